@@ -8,7 +8,10 @@ import MetadataClient
 struct ClusterOptions: ParsableArguments {
   @Option(
     name: .long,
-    help: "Directory of a quick start, or of kunlog cluster create (default: KUNLOG_DATA, or ~/.kunlog/cluster).")
+    help: """
+      The directory that kunlog quickstart or kunlog cluster create made (default: KUNLOG_DATA, or \
+      ~/.kunlog/cluster).
+      """)
   var data: String?
 
   @Option(name: .long, help: "Addresses of meta nodes: host:port,host:port,…")
@@ -20,7 +23,7 @@ struct ClusterOptions: ParsableArguments {
   @Option(name: .long, help: "Private key of the certificate (PEM).")
   var key: String?
 
-  @Option(name: .long, help: "Certificate of the cluster's authority (PEM).")
+  @Option(name: .long, help: "The cluster's CA certificate (PEM).")
   var authority: String?
 
   @Option(name: .long, help: "File with a token, instead of a certificate; or KUNLOG_TOKEN in the environment.")

@@ -8,31 +8,32 @@ import Passwords
 /// `kunlog access`: access without certificates.
 struct AccessCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "access", abstract: "Tokens for people and tools: make, list and revoke them. Passwords of SQL roles.",
+    commandName: "access", abstract: "Manage access tokens and the passwords of SQL roles.",
     subcommands: [AccessTokenCommand.self, AccessPassword.self])
 }
 
 /// `kunlog access token`.
 struct AccessTokenCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "token", abstract: "Secrets that stand for a certificate; the log keeps their digests only.",
+    commandName: "token",
+    abstract: "Manage tokens, which authenticate in place of certificates. The cluster stores only their hashes.",
     subcommands: [AccessTokenCreate.self, AccessTokenList.self, AccessTokenRevoke.self])
 }
 
 /// `kunlog access token create`.
 struct AccessTokenCreate: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "create", abstract: "Make a token; it is shown this once.")
+    commandName: "create", abstract: "Create a token. Its secret is shown only once.")
 
   @OptionGroup var cluster: ClusterOptions
 
-  @Option(name: .long, help: "Whose it is: letters, digits, '.', '_' and '-', 64 at most.")
+  @Option(name: .long, help: "The token's name: letters, digits, '.', '_' and '-', 64 at most.")
   var name: String
 
   @Option(name: .long, help: "admin, operator or reader: see docs/guides/security.md.")
   var role = "reader"
 
-  @Option(name: .long, help: "How long it is good for: 90m, 12h, 30d, or never.")
+  @Option(name: .long, help: "The token's lifetime: 90m, 12h, 30d, or never.")
   var expires = "30d"
 
   @Option(name: .long, help: "Write it to this file, which must not exist, instead of printing it.")
@@ -74,7 +75,7 @@ struct AccessTokenCreate: AsyncParsableCommand {
 
 /// `kunlog access token list`.
 struct AccessTokenList: AsyncParsableCommand {
-  static let configuration = CommandConfiguration(commandName: "list", abstract: "The tokens that there are.")
+  static let configuration = CommandConfiguration(commandName: "list", abstract: "List the tokens.")
 
   @OptionGroup var cluster: ClusterOptions
 
@@ -118,7 +119,7 @@ struct AccessTokenList: AsyncParsableCommand {
 /// `kunlog access token revoke`.
 struct AccessTokenRevoke: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "revoke", abstract: "End a token now; streams that were opened with it end too.")
+    commandName: "revoke", abstract: "Revoke a token, and close the streams that were opened with it.")
 
   @OptionGroup var cluster: ClusterOptions
 

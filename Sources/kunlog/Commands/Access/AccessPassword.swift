@@ -7,7 +7,7 @@ import Passwords
 /// `kunlog access password`.
 struct AccessPassword: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "password", abstract: "Set the password of a SQL role and let it log in, without a session.",
+    commandName: "password", abstract: "Set a SQL role's password and allow it to log in. No SQL connection is needed.",
     discussion:
       "It asks for the password, or reads one line of standard input. It needs an admin's certificate or token.")
 

@@ -8,7 +8,7 @@ import ProtocolStorage
 /// `kunlog backup`.
 struct BackupCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "backup", abstract: "Back up rows and metadata, and restore them as of any moment.",
+    commandName: "backup", abstract: "Back up rows and metadata, and restore them to a point in time.",
     subcommands: [BackupCreate.self, BackupArchive.self, BackupList.self, BackupVerify.self, BackupRestore.self])
 }
 
@@ -19,14 +19,18 @@ struct RepositoryOptions: ParsableArguments {
   var folder: String?
   @Option(name: .long, help: "In place of a folder: a shell command that stores the local file %p under the name %f.")
   var putCommand: String?
-  @Option(name: .long, help: "A command that fetches %f into the local file %p.")
+  @Option(name: .long, help: "A shell command that fetches the stored file %f into the local file %p.")
   var getCommand: String?
-  @Option(name: .long, help: "A command that prints a line for each stored file, which ends with its name.")
+  @Option(
+    name: .long,
+    help: """
+      A shell command that lists the stored files, one on each line. Each line must end with the file's name.
+      """)
   var listCommand: String?
   @Option(name: .long, help: "A command that deletes %f; only --keep needs it.")
   var deleteCommand: String?
   @Option(
-    name: .long, help: "How many pieces of a shard are stored or fetched at once. More help with a distant store.")
+    name: .long, help: "How many backup chunks of a shard are transferred in parallel. Raise it for a distant store.")
   var jobs = 3
 
   private var commands: [String: String] {
@@ -49,7 +53,7 @@ struct RepositoryOptions: ParsableArguments {
 
 /// Lets commands that need no cluster take the same `--data` as those that do.
 struct UnusedDataOption: ParsableArguments {
-  @Option(name: .long, help: "Accepted as by backup create, and ignored: this command reads only the backups.")
+  @Option(name: .long, help: "Ignored, because this command reads only the backups.")
   var data: String?
 }
 
@@ -72,18 +76,20 @@ extension Repository {
 /// `kunlog backup create`.
 struct BackupCreate: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "create", abstract: "Back up all shards and the metadata as of one moment, while clients write.",
-    discussion:
-      "Followers give the rows. Only what differs from the last backup is stored. It needs an admin's certificate or token."
+    commandName: "create", abstract: "Take a consistent online backup of all shards and the metadata.",
+    discussion: """
+      Rows are read from followers. The backup is incremental: it stores only what changed since the last one. The \
+      command needs an admin's certificate or token.
+      """
   )
 
   @OptionGroup var cluster: ClusterOptions
   @OptionGroup var place: RepositoryOptions
-  @Flag(name: .long, help: "Store every piece again, also those that the last backup has.")
+  @Flag(name: .long, help: "Store all data again, even chunks that the last backup already has.")
   var full = false
-  @Option(name: .long, help: "Afterwards delete all but so many backups, with their archived logs.")
+  @Option(name: .long, help: "Keep this many backups; delete older ones and their archived logs.")
   var keep: Int?
-  @Option(name: .long, help: "Read at most so many MB/s from each shard, to leave its disk to the clients.")
+  @Option(name: .long, help: "Read at most this many MB/s from each shard, to leave its disk to the clients.")
   var maxRate: UInt16?
 
   func validate() throws {
@@ -120,11 +126,11 @@ struct BackupCreate: AsyncParsableCommand {
 struct BackupArchive: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "archive",
-    abstract: "Add the logs up to now to the last backup, so that any moment since can be restored.")
+    abstract: "Archive the logs written since the last backup, for point-in-time recovery.")
 
   @OptionGroup var cluster: ClusterOptions
   @OptionGroup var place: RepositoryOptions
-  @Option(name: .long, help: "Go on, with a pause of so many seconds, also after failures.")
+  @Option(name: .long, help: "Keep archiving, even after errors, with a pause of this many seconds between runs.")
   var every: Int?
 
   func validate() throws {
@@ -152,7 +158,7 @@ struct BackupArchive: AsyncParsableCommand {
 /// `kunlog backup list`.
 struct BackupList: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "list", abstract: "Show the backups, and the moments that each can restore.")
+    commandName: "list", abstract: "List the backups, and the time range that each can restore.")
 
   @OptionGroup var place: RepositoryOptions
   @OptionGroup var unused: UnusedDataOption
@@ -192,7 +198,7 @@ struct BackupList: AsyncParsableCommand {
 /// `kunlog backup verify`.
 struct BackupVerify: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "verify", abstract: "Read every piece of every backup and compare its checksum.")
+    commandName: "verify", abstract: "Read all backups and verify their checksums.")
 
   @OptionGroup var place: RepositoryOptions
   @OptionGroup var unused: UnusedDataOption

@@ -9,34 +9,36 @@ import StorageNode
 /// `kunlog backup restore`.
 struct BackupRestore: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "restore", abstract: "Make a new cluster from a backup, as of a moment.",
+    commandName: "restore", abstract: "Restore a backup into a new cluster, to a point in time.",
     discussion: """
-      Without --description it is a quick start on this machine, with one node for each role and shard. With it, this command \
-      takes the place of 'kunlog cluster create'. The new cluster has an identity and certificates of its own.
-      With --table, that cluster runs only until the table is in the database that --to names, and is then deleted.
+      Without --description, the new cluster is a quick start on this machine, with one node for each role and \
+      shard. With --description, this command replaces 'kunlog cluster create'. The new cluster gets its own \
+      identity and certificates.
+      With --table, the command restores a temporary cluster, copies the table from there into the database given \
+      by --to, and deletes the temporary cluster.
       """)
 
   @OptionGroup var place: RepositoryOptions
   @Option(name: .long, help: "The new cluster's directory, which must not exist.")
   var into: String
-  @Option(name: .long, help: "The moment (default: the last one): \(AuditTime.help).")
+  @Option(name: .long, help: "The time to restore to (default: the latest possible): \(AuditTime.help).")
   var time: String?
-  @Option(name: .long, help: "The last moment at which the metadata log was at this index, or before it.")
+  @Option(name: .long, help: "Restore to the last moment before the metadata log passed this index.")
   var index: UInt64?
-  @Option(name: .long, help: "The description of the new cluster's machines, with the shards of the old one.")
+  @Option(name: .long, help: "The new cluster's description file. It must list the same shards as the old cluster.")
   var description: String?
-  @Option(name: .long, help: "Of a quick start: the port for psql; the next one is for MySQL's clients.")
+  @Option(name: .long, help: "PostgreSQL port of the restored quick start; its MySQL port is one higher.")
   var postgresPort = 5501
-  @Option(name: .long, help: "Of a quick start: the first port of its nodes.")
+  @Option(name: .long, help: "First of the ports that the restored quick start uses between its nodes.")
   var nodePort = 7001
 
   @Option(name: .long, help: "Restore only this table, [SCHEMA.]NAME, with its partitions, into a running cluster.")
   var table: String?
 
-  @Option(name: .long, help: "With --table: where it goes, as psql takes it: postgresql://USER@HOST:PORT/DATABASE.")
+  @Option(name: .long, help: "With --table: the target database, as postgresql://USER@HOST:PORT/DATABASE.")
   var to: String?
 
-  @Option(name: .long, help: "With --table: the database that it was in.")
+  @Option(name: .long, help: "With --table: the table's database in the backup.")
   var database = "postgres"
 
   @Option(name: .long, help: "With --table: put it into this schema, which is created if need be.")

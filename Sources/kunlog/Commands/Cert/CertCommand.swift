@@ -7,9 +7,9 @@ struct CertCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "cert", abstract: "Make, renew and show the certificates of a cluster.",
     discussion: """
-      A directory holds the authority (ca.pem, ca.key) and what it has issued (NAME.pem, NAME.key). Nodes need ca.pem and their
-      own pair; ca.key stays where certificates are made. Running nodes notice files that change, and use them for new
-      connections.
+      One directory holds the certificate authority, or CA (ca.pem, ca.key), and the certificates that it has \
+      issued (NAME.pem, NAME.key). A node needs ca.pem and its own certificate and key, but not ca.key. Running \
+      nodes reload changed files, and use them for new connections.
       """,
     subcommands: [
       CertInitAuthority.self, CertNode.self, CertOperator.self, CertRenew.self, CertRenewAuthority.self,
@@ -19,7 +19,7 @@ struct CertCommand: AsyncParsableCommand {
 
 /// The directory of the authority and its certificates.
 struct CertificateDirectory: ParsableArguments {
-  @Option(name: .long, help: "Directory of the authority; of a quick start, DIR/certificates.")
+  @Option(name: .long, help: "The CA's directory; in a quick start, DIR/certificates.")
   var directory: String
 
   var authorityFile: String { directory + "/ca.pem" }
@@ -59,7 +59,7 @@ struct CertificateDirectory: ParsableArguments {
 
 /// A certificate's validity, and whether it may replace another.
 struct CertificateTerms: ParsableArguments {
-  @Option(name: .long, help: "Days that it is valid for.")
+  @Option(name: .long, help: "Validity period in days.")
   var days = 825
 
   @Flag(name: .long, help: "Replace files that exist.")
@@ -72,17 +72,18 @@ struct CertificateTerms: ParsableArguments {
 
 /// `kunlog cert init-ca`.
 struct CertInitAuthority: AsyncParsableCommand {
-  static let configuration = CommandConfiguration(commandName: "init-ca", abstract: "Make a cluster's authority.")
+  static let configuration = CommandConfiguration(
+    commandName: "init-ca", abstract: "Create a cluster's certificate authority (CA).")
 
   @OptionGroup var place: CertificateDirectory
 
-  @Option(name: .long, help: "Its name, for people.")
+  @Option(name: .long, help: "The CA's display name.")
   var name = "Kunlog authority"
 
-  @Option(name: .long, help: "Days that it is valid for.")
+  @Option(name: .long, help: "Validity period in days.")
   var days = 3650
 
-  @Flag(name: .long, help: "Replace an authority that exists: what it has issued is worth nothing then.")
+  @Flag(name: .long, help: "Replace an existing CA, which invalidates all certificates that it has issued.")
   var force = false
 
   func validate() throws {
@@ -117,7 +118,7 @@ struct CertNode: AsyncParsableCommand {
 
   @Option(
     name: .long, parsing: .singleValue,
-    help: "A name or address at which the others reach it; repeat. By default those of the machine itself: localhost."
+    help: "A host name or address of the node; may be repeated (default: localhost)."
   )
   var host: [String] = []
 
@@ -143,7 +144,7 @@ struct CertOperator: AsyncParsableCommand {
   @OptionGroup var place: CertificateDirectory
   @OptionGroup var terms: CertificateTerms
 
-  @Option(name: .long, help: "Who it is: letters, digits, '.', '_' and '-', 64 at most.")
+  @Option(name: .long, help: "The holder's name: letters, digits, '.', '_' and '-', 64 at most.")
   var name: String
 
   @Option(name: .long, help: "admin, operator or reader: see docs/guides/security.md.")

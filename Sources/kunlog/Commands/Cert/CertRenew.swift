@@ -7,12 +7,12 @@ import Metadata
 /// `kunlog cert renew`: keeps identity and hosts, with a new key and validity.
 struct CertRenew: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "renew", abstract: "Renew certificates in place: the same bearer, a new key and validity.",
+    commandName: "renew", abstract: "Renew certificates in place, with a new key and expiry date.",
     discussion: "Nodes that run use the new files for new connections; nothing needs to be restarted.")
 
   @OptionGroup var place: CertificateDirectory
 
-  @Option(name: .long, help: "Days that they are valid for.")
+  @Option(name: .long, help: "Validity period in days.")
   var days = 825
 
   @Flag(name: .long, help: "Renew every certificate of the directory.")
@@ -49,15 +49,16 @@ struct CertRenew: AsyncParsableCommand {
 /// `kunlog cert renew-ca`: adds a new authority and keeps the old one.
 struct CertRenewAuthority: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "renew-ca", abstract: "Make a new authority; the old one is trusted beside it.",
+    commandName: "renew-ca", abstract: "Create a new CA. The old CA stays trusted until retire-ca.",
     discussion: """
-      Afterwards: 1. copy ca.pem, which holds both, to every node and client; 2. kunlog cert renew --all, and copy each pair to
-      its node; 3. kunlog cert retire-ca, and copy ca.pem again. The cluster goes on all the time.
+      To finish the rotation without downtime: 1. copy ca.pem, which now holds both CAs, to every node and client; \
+      2. run kunlog cert renew --all, and copy each certificate and key to its node; 3. run kunlog cert retire-ca, \
+      and copy ca.pem again.
       """)
 
   @OptionGroup var place: CertificateDirectory
 
-  @Option(name: .long, help: "Days that it is valid for.")
+  @Option(name: .long, help: "Validity period in days.")
   var days = 3650
 
   func run() async throws {
@@ -72,7 +73,7 @@ struct CertRenewAuthority: AsyncParsableCommand {
 /// `kunlog cert retire-ca`: stops trusting old authorities.
 struct CertRetireAuthority: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "retire-ca", abstract: "Trust no authority any more but the newest.")
+    commandName: "retire-ca", abstract: "Stop trusting all CAs but the newest.")
 
   @OptionGroup var place: CertificateDirectory
 
@@ -87,7 +88,7 @@ struct CertRetireAuthority: AsyncParsableCommand {
 /// `kunlog cert show`.
 struct CertShow: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "show", abstract: "Tell whose certificates these are, and until when.")
+    commandName: "show", abstract: "Show the holders and expiry dates of certificates.")
 
   @Flag(name: .long, help: "As JSON.")
   var json = false

@@ -4,17 +4,20 @@ import EventLoop
 /// `kunlog cluster apply`.
 struct ClusterApply: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "apply", abstract: "Bring the cluster to its description: start, replace, restart and remove nodes.",
-    discussion:
-      "It says first what it will do, and asks before it removes a node. A command that was cut off is given again: it goes on."
+    commandName: "apply",
+    abstract: "Start, replace, restart and remove nodes until the cluster matches its description file.",
+    discussion: """
+      The command prints its plan first, and asks before it removes a node. If it is interrupted, run it again to \
+      continue.
+      """
   )
 
   @OptionGroup var location: ClusterLocation
   @Flag(name: .long, help: "Only say what would be done.")
   var dryRun = false
-  @Flag(name: .long, help: "Do not ask.")
+  @Flag(name: .long, help: "Do not ask for confirmation.")
   var yes = false
-  @Option(name: .long, help: "Give up when a step has taken so many seconds.")
+  @Option(name: .long, help: "Give up when a step has taken this many seconds.")
   var timeout: UInt16 = 600
   @Argument(help: "The cluster's description (TOML).", completion: .file())
   var description: String

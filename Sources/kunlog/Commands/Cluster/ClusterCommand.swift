@@ -6,7 +6,7 @@ import MetadataClient
 /// `kunlog cluster`: the cluster as a whole.
 struct ClusterCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "cluster", abstract: "Create the cluster, change it, and look at it as a whole.",
+    commandName: "cluster", abstract: "Create, change and inspect the cluster.",
     subcommands: [
       ClusterCreate.self, ClusterJoin.self, ClusterApply.self, ClusterStatus.self, ClusterFailures.self,
       ClusterRetention.self, ClusterUpgrade.self,
@@ -17,8 +17,10 @@ struct ClusterCommand: AsyncParsableCommand {
 struct ClusterStatus: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "status", abstract: "Show nodes, roles, leaders and log indexes, as each node reports them.",
-    discussion:
-      "Exit codes: 0 all is well, 2 it serves but needs care, 3 a part does not serve, 64 no meta node answers. With --json, the keys 'outages' and 'warnings' tell it in place of 2 and 3."
+    discussion: """
+      Exit status: 0 if the cluster is healthy, 2 if it is degraded, 3 if a part is unavailable, 64 if no meta \
+      node answers. With --json, the keys 'warnings' and 'outages' replace the statuses 2 and 3.
+      """
   )
 
   @OptionGroup var cluster: ClusterOptions

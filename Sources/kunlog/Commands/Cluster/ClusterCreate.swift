@@ -16,8 +16,10 @@ struct ClusterLocation: ParsableArguments {
 struct ClusterCreate: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "create", abstract: "Make the identity, certificates and tokens of a cluster on real machines.",
-    discussion:
-      "Nothing runs yet. For a cluster that exists, it makes the tokens of machines that are new in the description.")
+    discussion: """
+      This command starts no nodes. For an existing cluster, it creates join tokens for the machines that were \
+      added to the description file.
+      """)
 
   @OptionGroup var location: ClusterLocation
   @Argument(help: "The cluster's description (TOML).", completion: .file())
@@ -54,7 +56,7 @@ struct ClusterCreate: AsyncParsableCommand {
 /// `kunlog cluster join`.
 struct ClusterJoin: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "join", abstract: "Let this machine belong to a cluster, and start its supervisor.",
+    commandName: "join", abstract: "Join this machine to a cluster, and start the supervisor that runs its nodes.",
     discussion:
       "With systemd and the standard directory, it enables kunlog.service. 'kunlog cluster apply' then gives the machine its nodes."
   )

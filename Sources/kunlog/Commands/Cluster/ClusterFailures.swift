@@ -8,23 +8,23 @@ import MetadataClient
 /// `kunlog cluster failures`: how the manager handles nodes that do not answer.
 struct ClusterFailures: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "failures", abstract: "Show which nodes have failed; say what the manager does about such.",
+    commandName: "failures", abstract: "Show failed nodes, and configure how the cluster manager handles failures.",
     discussion: """
-      A node that has not answered the manager for a while is marked in the log, and marked well once it answers. Where \
-      --replace-after is set, a storage node that stays away is replaced: by a node that waits for its shard (kunlog storage add \
-      --spare, or one that was started with --join), in a quick start by one that its supervisor starts.
+      The cluster manager marks a node as failed when it stops answering, and clears the mark when it answers \
+      again. With --replace-after, the manager replaces a failed storage node with a spare node of the same shard \
+      (kunlog storage add --spare, or a node started with --join). A quick start starts the replacement itself.
       """)
 
   @OptionGroup var cluster: ClusterOptions
 
-  @Option(name: .long, help: "Mark a node that has not answered for so many seconds.")
+  @Option(name: .long, help: "Mark a node as failed after this many seconds without an answer.")
   var markAfter: UInt64?
 
-  @Option(name: .long, help: "Replace a storage node that has not answered for so many seconds; off: never.")
+  @Option(name: .long, help: "Replace a storage node that has not answered for this many seconds; off: never.")
   var replaceAfter: SecondsOrOff?
 
   @Option(
-    name: .long, help: "Compare the replicas of all shards, at most every so many seconds (600 at first); off: never.")
+    name: .long, help: "Minimum seconds between automatic comparisons of the replicas (initially 600); off: never.")
   var verifyEvery: SecondsOrOff?
 
   func validate() throws {

@@ -8,17 +8,20 @@ import StorageModel
 /// `kunlog cluster retention`.
 struct ClusterRetention: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "retention", abstract: "Show or say how far back SET kunlog.as_of can read.",
-    discussion:
-      "Each replica keeps the changes of that time in its memory. Beyond --memory, the busiest tables reach less far back."
+    commandName: "retention", abstract: "Show or set how far into the past SET kunlog.as_of can read.",
+    discussion: """
+      Each replica keeps the changes of the retention period in memory. If they exceed --memory, the busiest \
+      tables keep a shorter history.
+      """
   )
 
   @OptionGroup var cluster: ClusterOptions
 
-  @Option(name: .long, help: "So many seconds (300 at first), up to a day; off: none.")
+  @Option(name: .long, help: "The retention period in seconds (initially 300, at most a day); off: none.")
   var seconds: SecondsOrOff?
 
-  @Option(name: .long, help: "Most memory for it on each storage node: 32MiB at first, up to 256MiB.")
+  @Option(
+    name: .long, help: "Memory limit for retained changes on each storage node (initially 32MiB, at most 256MiB).")
   var memory: SizeArgument?
 
   func validate() throws {

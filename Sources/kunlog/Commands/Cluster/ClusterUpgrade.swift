@@ -9,19 +9,21 @@ import StorageNode
 struct ClusterUpgrade: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "upgrade",
-    abstract: "Let the cluster use what is new in this version of kunlog.",
+    abstract: "Enable this version's new features, or restart the nodes with a new program (--binary).",
     discussion: """
-      To be run once every process of the cluster runs this version: an older one stops when it meets an event that it does not
-      know. There is no way back to the older version afterwards. Meta and storage nodes are asked for their versions first; see to
-      the compute nodes and managers yourself: those that are older end, and start again once they are replaced.
+      Enable the features only when every node runs this version, because an older node exits when it reads a \
+      metadata event that it does not know. You cannot downgrade afterwards. The command checks the versions of \
+      meta and storage nodes first. Check compute nodes and cluster managers yourself.
       """)
 
   @OptionGroup var cluster: ClusterOptions
 
   @Flag(
     name: .long,
-    help:
-      "Upgrade although nodes are older or do not answer: they stop. With --binary: also restart nodes that have its version."
+    help: """
+      Upgrade even if some nodes are older or do not answer; older nodes then exit. With --binary: also restart \
+      the nodes that already run that version.
+      """
   )
   var force = false
 
@@ -31,7 +33,7 @@ struct ClusterUpgrade: AsyncParsableCommand {
     completion: .file())
   var binary: String?
 
-  @Option(name: .long, help: "With --binary: give up when a node has taken so many seconds.")
+  @Option(name: .long, help: "With --binary: give up when a node has taken this many seconds.")
   var timeout: UInt16 = 600
 
   @Flag(

@@ -8,12 +8,12 @@ import ProtocolOperations
 /// `kunlog top`.
 struct TopCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "top", abstract: "Show what the sessions of all compute nodes do, and which statements take the time.")
+    commandName: "top", abstract: "Show the sessions of all compute nodes, and the statements that take the most time.")
 
   @OptionGroup var cluster: ClusterOptions
-  @Option(name: .long, help: "Seconds between two pictures.")
+  @Option(name: .long, help: "Seconds between refreshes.")
   var every: UInt8 = 1
-  @Option(name: .long, help: "End after so many pictures (default: never in a terminal, else 1).")
+  @Option(name: .long, help: "Exit after this many refreshes (default: unlimited in a terminal, otherwise 1).")
   var count: UInt?
 
   private static let rows = 12

@@ -7,7 +7,7 @@ import RPC
 /// `kunlog compute`: runs a compute node, or adds and removes nodes.
 struct ComputeCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "compute", abstract: "Run a compute node, or have nodes come and go.",
+    commandName: "compute", abstract: "Run, add or remove a compute node.",
     subcommands: [ComputeRun.self, ComputeAdd.self, ComputeRemove.self], defaultSubcommand: ComputeRun.self)
 }
 
@@ -16,8 +16,8 @@ struct ComputeAdd: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "add", abstract: "Add a compute node to a running quick start.",
     discussion: """
-      The quick start's supervisor starts it and keeps it running. Elsewhere start one by hand (kunlog compute run …): it holds \
-      nothing, and tells the log by itself that it is there.
+      The quick start starts the node and keeps it running. In other clusters, start the node yourself (kunlog \
+      compute run …): it stores no data, and registers itself.
       """)
 
   @OptionGroup var cluster: ClusterOptions
@@ -58,10 +58,10 @@ struct ComputeAdd: AsyncParsableCommand {
 /// `kunlog compute remove`.
 struct ComputeRemove: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "remove", abstract: "Take a compute node out of the cluster, for ever, and let its sessions end.",
+    commandName: "remove", abstract: "Drain a compute node's sessions, and permanently remove the node.",
     discussion: """
-      The node takes no new clients from now on, and ends once its sessions have; those that last longer than --grace get 57P01. It \
-      may be dead. A quick start ends its process; elsewhere it ends by itself.
+      The node stops accepting connections, and exits when its sessions have ended. Sessions that outlast --grace \
+      are terminated with SQLSTATE 57P01. You can also remove a node that is down.
       """)
 
   @OptionGroup var cluster: ClusterOptions

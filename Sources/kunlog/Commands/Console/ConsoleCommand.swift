@@ -7,14 +7,14 @@ struct ConsoleCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "console", abstract: "Serve the web console of a cluster, until Ctrl-C.",
     discussion: """
-      The console itself needs only a reader's certificate or token. People log in with tokens of their own \
-      (kunlog access token create), and may do what their role may do.
+      The console itself needs only a certificate or token with the reader role. Users log in with their own \
+      tokens (kunlog access token create), and get the permissions of the token's role.
       """)
 
   @OptionGroup var cluster: ClusterOptions
 
   @Option(
-    name: .long, help: "Where browsers reach it. Other than loopback, this needs --tls-certificate and --tls-key.")
+    name: .long, help: "The address for browsers. Any address but loopback needs --tls-certificate and --tls-key.")
   var listen = "127.0.0.1:\(ConsoleServer.standardPort)"
 
   @Option(name: .long, help: "The certificate that browsers get (PEM).")

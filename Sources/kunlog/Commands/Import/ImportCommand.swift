@@ -100,7 +100,7 @@ struct ImportList: AsyncParsableCommand {
 /// `kunlog import watch`.
 struct ImportWatch: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "watch", abstract: "Show an import's progress until it is ready for the cut, stops or ends.")
+    commandName: "watch", abstract: "Show an import's progress until it is ready for the cutover, stops or ends.")
 
   @OptionGroup var cluster: ClusterOptions
 

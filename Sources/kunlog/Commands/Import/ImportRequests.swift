@@ -46,7 +46,7 @@ struct ImportPause: AsyncParsableCommand {
 /// `kunlog import resume`.
 struct ImportResume: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "resume", abstract: "Go on with an import that was paused, or that a problem has stopped.")
+    commandName: "resume", abstract: "Resume an import that was paused or stopped by an error.")
 
   @OptionGroup var choice: ImportChoice
 
@@ -56,7 +56,7 @@ struct ImportResume: AsyncParsableCommand {
 /// `kunlog import abort`.
 struct ImportAbort: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "abort", abstract: "End an import before its cut, and drop what it has copied.")
+    commandName: "abort", abstract: "Cancel an import before its cutover, and drop what it has copied.")
 
   @OptionGroup var choice: ImportChoice
 
@@ -66,7 +66,8 @@ struct ImportAbort: AsyncParsableCommand {
 /// `kunlog import cut`.
 struct ImportCut: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "cut", abstract: "Stop writes at the source, apply the rest, and hand the writes to the cluster.")
+    commandName: "cut",
+    abstract: "Cut over: block writes on the source, apply its last changes, and allow writes on the cluster.")
 
   @OptionGroup var choice: ImportChoice
 
@@ -77,7 +78,7 @@ struct ImportCut: AsyncParsableCommand {
 struct ImportReverse: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "reverse",
-    abstract: "With --keep-source: stop writes at the cluster, and hand them back to the source.")
+    abstract: "Switch writes back from the cluster to the source (needs --keep-source).")
 
   @OptionGroup var choice: ImportChoice
 
@@ -88,7 +89,7 @@ struct ImportReverse: AsyncParsableCommand {
 struct ImportFinish: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "finish",
-    abstract: "With --keep-source: stop the flow back to the source, which gives up the way back.")
+    abstract: "Stop replicating back to the source (--keep-source). You cannot switch back afterwards.")
 
   @OptionGroup var choice: ImportChoice
 

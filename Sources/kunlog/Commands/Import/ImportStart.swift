@@ -13,23 +13,28 @@ struct ImportOptions: ParsableArguments {
 
   @Option(
     name: .long,
-    help:
-      "A file with the password, which the managers must find too. Otherwise: KUNLOG_IMPORT_PASSWORD; managers on other machines need it too."
+    help: """
+      A file with the source's password (default: the variable KUNLOG_IMPORT_PASSWORD). Cluster managers on other \
+      machines need the same file or variable.
+      """
   )
   var passwordFile: String?
 
   @Option(name: .customLong("table"), help: "Only this table; may be repeated.")
   var tables: [String] = []
 
-  @Option(name: .long, help: "Read the rows from this replica of the source, as a URL; from MySQL's also the binlog.")
+  @Option(
+    name: .long,
+    help: "The URL of a replica to copy the rows from. For MySQL, the binlog is also read from that replica.")
   var standby: String?
 
   @Option(
-    name: .long, help: "Read the rows of a MySQL source from this folder of mydumper, which the managers must find too."
+    name: .long,
+    help: "Load a MySQL source's rows from this mydumper folder. The cluster managers must be able to read it."
   )
   var dump: String?
 
-  @Flag(name: .long, help: "After the cut, changes flow back to the source, so that the application can return.")
+  @Flag(name: .long, help: "After the cutover, replicate changes back to the source, so that you can switch back.")
   var keepSource = false
 
   func plan(name: String? = nil, database: String? = nil, owner: String) throws -> ImportPlan {
@@ -48,7 +53,7 @@ struct ImportOptions: ParsableArguments {
 struct ImportCheck: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "check",
-    abstract: "Tell what cannot be carried over, and which setting the source lacks. It changes nothing.")
+    abstract: "List the source's unsupported objects and missing settings, without changing anything.")
 
   @OptionGroup var options: ImportOptions
 
@@ -74,9 +79,12 @@ struct ImportCheck: AsyncParsableCommand {
 /// `kunlog import start`.
 struct ImportStart: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "start", abstract: "Copy a database into a new one of the cluster, and follow its changes.",
-    discussion:
-      "The manager does the work, so it goes on if this command is interrupted. The source serves until kunlog import cut."
+    commandName: "start",
+    abstract: "Copy a source database into a new database of the cluster, and replicate its changes.",
+    discussion: """
+      The cluster manager runs the import, which continues if this command is interrupted. Applications keep using \
+      the source until kunlog import cut.
+      """
   )
 
   @OptionGroup var cluster: ClusterOptions
@@ -88,13 +96,13 @@ struct ImportStart: AsyncParsableCommand {
   @Option(name: .long, help: "The import's name; by default that of the database.")
   var name: String?
 
-  @Option(name: .long, help: "The role that gets all objects; by default the first superuser.")
+  @Option(name: .long, help: "The role that will own all objects (default: the first superuser).")
   var owner: String?
 
-  @Option(name: .long, help: "The import is ready when it is less behind than this.")
+  @Option(name: .long, help: "The import is ready for the cutover when its replication lag is below this.")
   var maxLag = TimeArgument(milliseconds: 3000)
 
-  @Option(name: .long, help: "Copy rows no faster than this, in bytes per second: 500kB, 48MiB; 0: as fast as it goes.")
+  @Option(name: .long, help: "Maximum copy rate in bytes per second: 500kB, 48MiB; 0: unlimited.")
   var throttle = SizeArgument(bytes: 0)
 
   @Flag(name: .long, help: "Return once the import is recorded.")

@@ -9,7 +9,7 @@ struct LogAt: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "at", abstract: "Show the metadata as it was at an index or a time.",
     discussion: """
-      Other commands show more of it with --at: kunlog table list, table show, shard list, cluster status.
+      For more detail, pass --at to kunlog table list, table show, shard list, cluster status.
         kunlog log at --index 1200
         kunlog log at --time 2h --list table,tablet
         kunlog log at --index 1200 --path /transactions/open
@@ -26,7 +26,7 @@ struct LogAt: AsyncParsableCommand {
   @Option(name: .long, help: "All objects of these kinds, with their fields: table, tablet, … or all; comma-separated.")
   var list: String?
 
-  @Option(name: .long, help: "What is at this path of the image, seen as a tree of folders: / shows which there are.")
+  @Option(name: .long, help: "Browse the metadata as a tree of folders, at this path; / lists the top level.")
   var path: String?
 
   @Flag(name: .long, help: "One JSON document on standard output.")

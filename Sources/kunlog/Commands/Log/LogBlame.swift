@@ -9,11 +9,12 @@ struct LogBlame: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "blame", abstract: "Show every event that touched an object: when, who, why, what.",
     discussion: """
-      Names an object by its kind and its name (or number): table public.t, view v, sequence s, index i, function f, type t, \
-      trigger t.name, policy t.name, extension e, schema s, database d, role r, shard 2, node compute-1, tablet 7, setting NAME, topic NAME, cluster.
-      To the history of a table belong those of its tablets, indexes, owned sequences, triggers, policies and partitions; to that of a shard its \
-      tablets. Where a name was used again after a drop, each object that bore it is shown for itself.
-      A note can say why: kunlog log note --about INDEX TEXT.
+      Give the object's kind and its name or number: table public.t, view v, sequence s, index i, function f, type \
+      t, trigger t.name, policy t.name, extension e, schema s, database d, role r, shard 2, node compute-1, tablet \
+      7, setting NAME, topic NAME, cluster.
+      A table's history includes its tablets, indexes, owned sequences, triggers, policies and partitions. A \
+      shard's history includes its tablets. If a name was reused after a DROP, each object is shown separately.
+      To add the reason for a change, run kunlog log note --about INDEX TEXT.
       """)
 
   @OptionGroup var cluster: ClusterOptions

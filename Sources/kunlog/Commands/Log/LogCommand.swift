@@ -23,7 +23,7 @@ struct LogFilter: ParsableArguments {
   @Option(name: .long, help: "Only events of these families: comma-separated.")
   var family: String?
 
-  @Option(name: .long, help: "Only what this one asked for; a * at the end stands for anything.")
+  @Option(name: .long, help: "Only changes requested by this user or node; a trailing * is a wildcard.")
   var principal: String?
 
   @Option(

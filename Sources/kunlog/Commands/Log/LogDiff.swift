@@ -16,10 +16,10 @@ struct LogDiff: AsyncParsableCommand {
   @Flag(name: .long, help: "One JSON document on standard output.")
   var json = false
 
-  @Argument(help: "From when.")
+  @Argument(help: "The earlier index or time.")
   var from: Moment
 
-  @Argument(help: "To when; by default the present.")
+  @Argument(help: "The later index or time (default: now).")
   var to: Moment?
 
   @LoopActor

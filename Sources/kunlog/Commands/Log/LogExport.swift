@@ -8,8 +8,8 @@ struct LogExport: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "export", abstract: "Write the history into an SQLite database or a file of JSON lines.",
     discussion: """
-      A file that is there already is continued from its last record, once that is found to be a record of this log. Queries to \
-      begin with are in docs/guides/audit.md.
+      If the file already holds an export of this log, only newer records are appended. docs/guides/audit.md has \
+      example queries.
       """)
 
   @OptionGroup var cluster: ClusterOptions

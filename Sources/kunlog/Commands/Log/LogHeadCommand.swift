@@ -8,15 +8,15 @@ import SQLTypes
 /// `kunlog log head`: the value that an auditor records.
 struct LogHeadCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "head", abstract: "Print the log's head: what an auditor writes down.",
+    commandName: "head", abstract: "Print the log's head: a hash of all records so far, for an auditor to save.",
     discussion: """
-      The head stands for every record until now. Later, 'kunlog log prove' shows that a record belongs to it, or that the log of \
-      that day continues it, and examples/verify-proof.py checks the proof without Kunlog.
+      Later, 'kunlog log prove' can prove that the saved head covers a record, or that the log has only been \
+      appended to since. examples/verify-proof.py checks such a proof without Kunlog.
       """)
 
   @OptionGroup var cluster: ClusterOptions
 
-  @Option(name: .long, help: "The head with so many records instead of the latest one.")
+  @Option(name: .long, help: "Print the head that the log had with this many records.")
   var count: UInt64?
 
   @Flag(name: .long, help: "One JSON document on standard output.")

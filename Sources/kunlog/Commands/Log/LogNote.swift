@@ -9,8 +9,8 @@ struct LogNote: AsyncParsableCommand {
     commandName: "note",
     abstract: "Record a note in the metadata log.",
     discussion: """
-      The note stands in the history between the changes around it, with its time and who recorded it, and nobody can alter it
-      later. Read notes with: kunlog log show --kind notes
+      The note is stored with its time and author, and cannot be changed later. Read notes with: kunlog log show \
+      --kind notes
       """)
 
   @OptionGroup var cluster: ClusterOptions
@@ -18,10 +18,10 @@ struct LogNote: AsyncParsableCommand {
   @Option(name: .long, help: "What the note belongs to: maintenance, a ticket, a tool's name.")
   var topic = "note"
 
-  @Option(name: .long, help: "Who records it.")
+  @Option(name: .long, help: "Has no effect for users: the recorded author is the name in your certificate or token.")
   var principal = "operator"
 
-  @Option(name: .long, help: "The record that the note is about, by its index: 'kunlog log blame' shows it there.")
+  @Option(name: .long, help: "The index of the record to annotate; 'kunlog log blame' shows the note with that record.")
   var about: UInt64?
 
   @Flag(name: .long, help: "One JSON document on standard output.")

@@ -8,11 +8,11 @@ import MetadataClient
 struct LogProve: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "prove",
-    abstract: "Prove that a record belongs to the log, or that the log continues an earlier head.",
+    abstract: "Prove that a record is in the log, or that the log was only appended to since a saved head.",
     discussion: """
-      kunlog log prove 1234 --head head.json    record 1234 belongs to the log of that head
-      kunlog log prove --from head.json         the log of today continues that of the head
-      The proof goes to standard output, as JSON. examples/verify-proof.py checks it with nothing but Python.
+      'kunlog log prove 1234 --head head.json' proves that the saved head covers record 1234.
+      'kunlog log prove --from head.json' proves that the records covered by the saved head are unchanged.
+      The proof goes to standard output, as JSON. examples/verify-proof.py checks it, and needs only Python.
       """)
 
   @OptionGroup var cluster: ClusterOptions
@@ -21,11 +21,11 @@ struct LogProve: AsyncParsableCommand {
   var index: UInt64?
 
   @Option(
-    name: .long, help: "File with the head that the proof leads to ('kunlog log head --json'); default: the latest one."
+    name: .long, help: "File with the head to prove against, from 'kunlog log head --json' (default: the latest head)."
   )
   var head: String?
 
-  @Option(name: .long, help: "File with an earlier head: prove that the log of the other one continues it.")
+  @Option(name: .long, help: "File with an earlier head: prove that the log was only appended to since.")
   var from: String?
 
   func validate() throws {

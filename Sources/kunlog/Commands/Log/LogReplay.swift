@@ -8,10 +8,12 @@ import MetadataService
 /// `kunlog log replay`: rebuilds the state from the records alone.
 struct LogReplayCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "replay", abstract: "Make the state anew from the records alone, and compare it with the live one.",
+    commandName: "replay",
+    abstract: "Rebuild the metadata by replaying the log, and compare the result with the live metadata.",
     discussion: """
-      Every record of archive and log is read from a meta node, checked against the chain and folded; the result is written as a \
-      snapshot file. Exit status 1 where it is not the state that the meta node has.
+      The command reads all records from a meta node, including archived ones, checks their hash chain, and \
+      applies them in order. It writes the result as a snapshot file. The exit status is 1 if the result differs \
+      from the meta node's state.
       """)
 
   @OptionGroup var cluster: ClusterOptions

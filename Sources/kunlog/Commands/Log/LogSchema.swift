@@ -7,10 +7,10 @@ import SystemCatalog
 /// `kunlog log schema`.
 struct LogSchema: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "schema", abstract: "Print the definitions of a database as SQL, as they are or as they were.",
+    commandName: "schema", abstract: "Print the current or a past schema of a database as DDL.",
     discussion: """
-      The output loads into an empty database with psql. It has no rows, passwords, positions of sequences, or what only MySQL's dialect \
-      can declare.
+      The output is for loading into an empty database with psql. It omits rows, passwords, current values of \
+      sequences and MySQL-only attributes. docs/guides/audit.md lists further limits.
       """)
 
   @OptionGroup var cluster: ClusterOptions

@@ -20,13 +20,13 @@ struct LogShow: AsyncParsableCommand {
   @Option(name: .long, help: "Last index; by default the present.")
   var to: UInt64?
 
-  @Option(name: .long, help: "At most so many records: the first of them, with --reverse the last.")
+  @Option(name: .long, help: "Print at most this many records: the oldest, or with --reverse the newest.")
   var limit: Int?
 
   @Flag(name: .long, help: "Newest first.")
   var reverse = false
 
-  @Flag(name: .long, help: "Go on with each record as it is committed.")
+  @Flag(name: .long, help: "Keep printing new records as they are committed.")
   var follow = false
 
   @Flag(name: .long, help: "One JSON document on standard output: {\"records\": [...]}.")

@@ -12,18 +12,18 @@ struct LogVerify: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "verify", abstract: "Check every byte of the log, its snapshots and its archive, on every meta node.",
     discussion: """
-      On a running cluster each meta node reads what it keeps (log, archive, snapshots, images, record tree) and checks it; then \
-      what they found is compared. Where the cluster of --data is stopped, or --data is a meta node's own directory, this command \
-      reads the files itself. Exit status 1 where anything is not as it must be.
+      In a running cluster, each meta node checks its own files, and the command compares the results. If the \
+      cluster is stopped, or --data is a meta node's own directory, the command reads the files directly. The exit \
+      status is 1 if any check fails.
       """)
 
   @OptionGroup var cluster: ClusterOptions
 
-  @Option(name: .long, help: "Where the archive of a stopped node lies, if not in its directory.")
+  @Option(name: .long, help: "The archive folder of a stopped node, if it is outside the data directory.")
   var archive: String?
 
   @Option(
-    name: .long, help: "File with a head that was written down: the log must contain it ('kunlog log head --json').")
+    name: .long, help: "File with a saved head ('kunlog log head --json'): check that the log still matches it.")
   var head: String?
 
   @Flag(name: .long, help: "One JSON document on standard output.")

@@ -50,7 +50,7 @@ extension Moment {
 
 /// The `--at` option of reading commands.
 struct MomentOptions: ParsableArguments {
-  @Option(name: .long, help: "As it was at this index of the log, or at this time: \(AuditTime.help).")
+  @Option(name: .long, help: "Show the past state at this metadata log index or time: \(AuditTime.help).")
   var at: Moment?
 
   /// The requested image: the current one, or a past one.

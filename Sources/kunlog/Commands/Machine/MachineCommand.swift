@@ -22,7 +22,7 @@ struct MachineRun: AsyncParsableCommand {
     commandName: "run", abstract: "Keep the nodes of this machine running. kunlog.service does this.")
 
   @OptionGroup var location: MachineLocation
-  @Flag(name: .long, help: "Go on in the background.")
+  @Flag(name: .long, help: "Run in the background.")
   var detach = false
 
   @LoopActor

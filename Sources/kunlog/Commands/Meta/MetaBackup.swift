@@ -13,20 +13,20 @@ struct MetaBackup: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "backup", abstract: "Write the metadata and its history into a file.",
     discussion: """
-      The cluster goes on meanwhile: the backup is that of one index. It holds the state there and every record that led to it, \
-      and is read again and checked before it gets its name. It holds the verifiers of passwords: keep it as safe as the cluster.
-      Rows are not in it: kunlog backup has them too.
+      The backup is taken online, and verified after it is written. It holds the metadata at one log index, and \
+      the records up to that index. Protect the file, because it contains password verifiers.
+      It contains no table rows; kunlog backup saves both rows and metadata.
       """)
 
   @OptionGroup var cluster: ClusterOptions
 
-  @Flag(name: .long, help: "Only the state, without the records that led to it.")
+  @Flag(name: .long, help: "Back up only the current metadata, without the log's records.")
   var withoutHistory = false
 
   @Flag(name: .long, help: "One JSON document on standard output.")
   var json = false
 
-  @Argument(help: "The file, which must not be there yet; or a directory, where it is named after cluster and index.")
+  @Argument(help: "A new file, or a directory in which to create a file named after the cluster and log index.")
   var path: String
 
   @LoopActor

@@ -7,9 +7,9 @@ import MetadataClient
 struct MetaImage: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "image",
-    abstract: "Look into the state that the metadata log has led to, as into a tree of folders.",
+    abstract: "Browse the cluster's metadata as a tree of folders.",
     discussion: """
-      A folder is listed: what ends with a slash is a folder itself, everything else is shown with its value.
+      In a listing, folders end with a slash, and other entries are shown with their values.
         kunlog meta image --data DIR
         kunlog meta image /tables/public/t --data DIR
         kunlog meta image /shards/1/replicas --data DIR

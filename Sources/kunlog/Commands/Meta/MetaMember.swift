@@ -6,10 +6,10 @@ import MetadataClient
 /// `kunlog meta member`: the members of the meta group.
 struct MetaMember: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "member", abstract: "Show and change who belongs to the group of meta nodes.",
+    commandName: "member", abstract: "List and change the members of the group of meta nodes.",
     discussion: """
-      A change is carried out by the group's leader, one at a time, while appends go on. It can be cut off and given again:
-      what is done already is not done twice. A node's number is never used again after its removal.
+      The leader makes one membership change at a time, and the log stays writable. If a command is interrupted, \
+      run it again to continue. A removed node's number is never reused.
       """,
     subcommands: [
       MemberList.self, MemberAdd.self, MemberPromote.self, MemberReplace.self, MemberRemove.self,
@@ -21,7 +21,7 @@ struct MetaMember: AsyncParsableCommand {
 struct MetaGroupOptions: ParsableArguments {
   @OptionGroup var cluster: ClusterOptions
 
-  @Option(name: .long, help: "Give up after so many seconds; what was begun can be taken up again.")
+  @Option(name: .long, help: "Give up after this many seconds. You can run the command again to continue.")
   var timeout = 600
 
   @Flag(name: .long, help: "One JSON document on standard output.")
@@ -50,7 +50,7 @@ struct MetaGroupOptions: ParsableArguments {
 /// `kunlog meta member list`.
 struct MemberList: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "list", abstract: "Show the meta nodes, who leads, and how far each has come.")
+    commandName: "list", abstract: "List the meta nodes, their leader and their log positions.")
 
   @OptionGroup var options: MetaGroupOptions
 
@@ -69,10 +69,10 @@ struct MemberAdd: AsyncParsableCommand {
   @Argument(help: "The new node: id=host:port.")
   var node: Member
 
-  @Option(name: .long, help: "Its name, for people (default: meta-ID).")
+  @Option(name: .long, help: "The new node's display name (default: meta-ID).")
   var name: String?
 
-  @Flag(name: .long, help: "Leave it without a vote: it receives the log and serves readers.")
+  @Flag(name: .long, help: "Add the node as a learner, which receives the log and serves reads but does not vote.")
   var learner = false
 
   @OptionGroup var options: MetaGroupOptions
@@ -110,13 +110,15 @@ struct MemberPromote: AsyncParsableCommand {
 struct MemberReplace: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "replace",
-    abstract: "Put a new meta node in the place of another: in one step, once the new one has caught up.",
+    abstract: "Replace a meta node atomically, once the new node has caught up.",
     discussion: """
-      Start the new one first, with an empty directory: kunlog meta --join --data DIR --node-id ID --listen HOST:PORT …
-      The old one may be dead, as long as a majority of the voters lives. Where it leads, it hands the leadership over first.
+      Start the new node first, with an empty directory: kunlog meta --join --data DIR --node-id ID --listen \
+      HOST:PORT …
+      The old node may be down, as long as a majority of the voters is up. If the old node is the leader, it hands \
+      over leadership first.
       """)
 
-  @Argument(help: "The number of the node that goes.")
+  @Argument(help: "The number of the node to replace.")
   var node: UInt64
 
   @Option(
@@ -124,7 +126,7 @@ struct MemberReplace: AsyncParsableCommand {
     help: "The new node: id=host:port. Without it, a quick start starts one and keeps it running.")
   var new: Member?
 
-  @Option(name: .long, help: "The new node's name, for people (default: meta-ID).")
+  @Option(name: .long, help: "The new node's display name (default: meta-ID).")
   var name: String?
 
   @OptionGroup var options: MetaGroupOptions
@@ -169,7 +171,7 @@ struct MemberReplace: AsyncParsableCommand {
 /// `kunlog meta member remove`.
 struct MemberRemove: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "remove", abstract: "Take a meta node out of the group, for ever.")
+    commandName: "remove", abstract: "Permanently remove a meta node from the group.")
 
   @Argument(help: "The node's number.")
   var node: UInt64
@@ -184,7 +186,7 @@ struct MemberRemove: AsyncParsableCommand {
 /// `kunlog meta member set-address`.
 struct MemberSetAddress: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "set-address", abstract: "Say where a meta node is now reached.",
+    commandName: "set-address", abstract: "Change a meta node's address.",
     discussion: "The node keeps its number and its data directory; restart it with the new --listen.")
 
   @Argument(help: "The node and its new address: id=host:port.")
@@ -202,7 +204,7 @@ struct MetaTransfer: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "transfer", abstract: "Hand the leadership of the meta nodes to another one, without a pause.")
 
-  @Option(name: .long, help: "The number of the node that is to lead (default: the one whose log is furthest).")
+  @Option(name: .long, help: "The new leader's number (default: the most up-to-date node).")
   var to: UInt64?
 
   @OptionGroup var options: MetaGroupOptions

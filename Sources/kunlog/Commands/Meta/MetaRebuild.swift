@@ -10,11 +10,13 @@ import MetadataService
 struct MetaRebuild: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "rebuild",
-    abstract: "Make new meta nodes for the shards that are there, when all meta nodes are lost.",
+    abstract: "Create new meta nodes for the surviving shards, after all meta nodes are lost.",
     discussion: """
-      Stop compute nodes and managers first, and leave the storage nodes running; a quick start is stopped as a whole. The \
-      command takes what is newer than the backup from the storage nodes, and names the transactions that it cannot decide. \
-      It needs an admin's certificate. If one meta node is left, 'kunlog meta recover' keeps more.
+      Stop compute nodes and cluster managers first, and leave the storage nodes running. In a quick start, stop \
+      everything. The command recovers metadata newer than the backup from the storage nodes, and lists the \
+      transactions whose outcome it cannot determine. It needs an admin's certificate.
+      All replication slots are dropped, so their subscribers must be set up again. If one meta node survives, use \
+      'kunlog meta recover', which loses less.
       """)
 
   @OptionGroup var cluster: ClusterOptions
@@ -22,7 +24,8 @@ struct MetaRebuild: AsyncParsableCommand {
   @Argument(help: "The last file of 'kunlog meta backup'. With --data it may be left out.")
   var backup: String?
 
-  @Option(name: .long, help: "The directory to make, with one per member in it. A quick start needs none.")
+  @Option(
+    name: .long, help: "A new directory, which gets one data directory for each member. Not needed for a quick start.")
   var into: String?
 
   @Option(
@@ -32,17 +35,18 @@ struct MetaRebuild: AsyncParsableCommand {
 
   @Option(
     name: .long, parsing: .singleValue,
-    help: "A transaction in doubt whose client was told that it is committed. Repeat.")
+    help: "Commit this in-doubt transaction, because its client saw it commit. May be repeated.")
   var commit: [String] = []
 
-  @Option(name: .long, parsing: .singleValue, help: "One that is to be rolled back. Repeat.")
+  @Option(name: .long, parsing: .singleValue, help: "Roll back this in-doubt transaction. May be repeated.")
   var abort: [String] = []
 
   @Flag(name: .long, help: "Only say what would be done.")
   var dryRun = false
 
   @Flag(
-    name: .long, help: "Go on although a shard has newer tables than all copies of the metadata. Their rows are lost.")
+    name: .long,
+    help: "Continue even if a shard has tables that no copy of the metadata knows. Those tables' rows are lost.")
   var force = false
 
   func validate() throws {

@@ -10,14 +10,14 @@ struct MetaRestoreCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "restore", abstract: "Make data directories for a new group of meta nodes from a backup. Offline.",
     discussion: """
-      The new group is another cluster with an id of its own: nodes of the old one are refused by it, and the log's first new \
-      record says from which cluster, index and hash it comes. Where only a majority of the meta nodes is lost and one is left, \
-      'kunlog meta recover' keeps more.
-      Rows are not in a backup: docs/guides/backup.md says what becomes of storage nodes.
+      The restored group has a new cluster ID, and refuses nodes of the old cluster. Its first new record names \
+      the original cluster, index and hash. If one meta node survives, use 'kunlog meta recover', which loses \
+      less.
+      A metadata backup contains no table rows; see docs/guides/backup.md.
       """)
 
   @Option(
-    name: .long, help: "The directory to make, with one per member in it: DIR/meta-1, …; it must not be there yet.")
+    name: .long, help: "A new directory, which gets one data directory for each member: DIR/meta-1, …")
   var into: String?
 
   @Option(
@@ -28,10 +28,10 @@ struct MetaRestoreCommand: AsyncParsableCommand {
   @Option(name: .long, help: "The new cluster's name; by default that of the old one.")
   var name: String?
 
-  @Flag(name: .long, help: "Only read the backup and say what it is.")
+  @Flag(name: .long, help: "Only verify and describe the backup.")
   var check = false
 
-  @Option(name: .long, help: "Who restores, for the metadata log.")
+  @Option(name: .long, help: "The operator's name to record in the metadata log.")
   var principal = "operator"
 
   @Flag(name: .long, help: "One JSON document on standard output.")

@@ -19,31 +19,37 @@ struct MetaRun: RoleCommand {
 
   @Option(
     name: .long,
-    help:
-      "How many MB of records that the log does not need any more are kept for audits ('kunlog log show'), the latest ones; 0: none; all: everything, for ever."
+    help: """
+      Size limit in MB of the archive, which keeps old log records for audits ('kunlog log show'); 0: no archive; \
+      all: unlimited.
+      """
   )
   var archiveMB = ArchiveLimit.megabytes(1024)
 
   @Option(
     name: .long,
-    help:
-      "A folder for the archive, on another disk for instance (default: in the data directory). While it is full or gone the node goes on."
+    help: """
+      The archive's folder (default: in the data directory). The node keeps running if this folder is full or \
+      missing.
+      """
   )
   var archive: String?
 
-  @Option(name: .long, help: "How many days something stays in the archive (default: as long as there is room for it).")
+  @Option(name: .long, help: "How many days records stay in the archive (default: until the size limit is reached).")
   var archiveDays: Int?
 
   @Option(
     name: .long,
-    help:
-      "How many MB wait for --archive while it takes nothing, before the oldest are dropped (default: as many as the disk holds)."
+    help: """
+      How many MB of records are queued while the --archive folder is not writable; beyond that, the oldest are \
+      dropped (default: unlimited).
+      """
   )
   var archiveBacklogMB: Int?
 
   @Flag(
     name: .long,
-    help: "This node comes into a group that exists: it waits until 'kunlog meta member add' or 'replace' names it.")
+    help: "Join an existing group: wait for 'kunlog meta member add' or 'replace' to add this node.")
   var join = false
 
   @Option(name: .long, help: "After how many MB of log a snapshot is taken.")

@@ -6,10 +6,10 @@ import MetadataClient
 /// `kunlog meta status`: each meta node's own status report.
 struct MetaStatus: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "status", abstract: "Show how each meta node is: role, log, disk, snapshot, subscribers.",
+    commandName: "status", abstract: "Show each meta node's role, log, disk, snapshot and subscribers.",
     discussion: """
-      Every node is asked, and answers for itself: this works without a leader too. One that does not answer is named with the
-      reason. Exit status 1 where no node answers.
+      The command asks each node directly, so it works without a leader. Unreachable nodes are listed with the \
+      error. The exit status is 1 if no node answers.
       """)
 
   @OptionGroup var cluster: ClusterOptions

@@ -7,7 +7,7 @@ import MetadataClient
 struct MigrationCommands: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "migration",
-    abstract: "Look at moves from shard to shard and at long schema changes, and pause, reverse or end them.",
+    abstract: "List table moves and long schema changes; pause, reverse or abort moves.",
     subcommands: [
       MigrationList.self, MigrationShow.self, MigrationWatchCommand.self, MigrationPause.self, MigrationResume.self,
       MigrationAbort.self, MigrationReverse.self, MigrationComplete.self,
@@ -129,7 +129,7 @@ struct MigrationList: AsyncParsableCommand {
 
   @OptionGroup var cluster: ClusterOptions
 
-  @Flag(name: .long, help: "Only those that are under way.")
+  @Flag(name: .long, help: "List only unfinished moves and schema changes.")
   var open = false
 
   @Flag(name: .long, help: "One JSON document on standard output.")
@@ -195,7 +195,7 @@ struct MigrationShow: AsyncParsableCommand {
   @Flag(name: .long, help: "One JSON document on standard output.")
   var json = false
 
-  @Argument(help: "Its number, as kunlog migration list shows it.")
+  @Argument(help: "The move's number, as kunlog migration list shows it.")
   var id: UInt64
 
   @LoopActor
@@ -234,7 +234,7 @@ struct MigrationWatchCommand: AsyncParsableCommand {
 
   @OptionGroup var cluster: ClusterOptions
 
-  @Argument(help: "Their numbers; none: all that are under way.")
+  @Argument(help: "The moves' numbers (default: all unfinished moves).")
   var ids: [UInt64] = []
 
   @LoopActor
@@ -264,10 +264,10 @@ struct MigrationArgument: ExpressibleByArgument, CustomStringConvertible {
 struct MigrationChange: ParsableArguments {
   @OptionGroup var cluster: ClusterOptions
 
-  @Option(name: .long, help: "Why, for the history.")
+  @Option(name: .long, help: "A reason to record in the metadata log.")
   var reason = "asked for by an operator"
 
-  @Argument(help: "Its number, as kunlog migration list shows it.")
+  @Argument(help: "The move's number, as kunlog migration list shows it.")
   var id: MigrationArgument
 
   /// Runs a command about a schema change; false: a migration is meant.
@@ -332,7 +332,7 @@ struct MigrationChange: ParsableArguments {
 /// `kunlog migration pause`.
 struct MigrationPause: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "pause", abstract: "Let a move rest before its next step; not while writes are cut.")
+    commandName: "pause", abstract: "Pause a move before its next step. A cutover cannot be paused.")
 
   @OptionGroup var change: MigrationChange
 
@@ -348,7 +348,7 @@ struct MigrationPause: AsyncParsableCommand {
 
 /// `kunlog migration resume`.
 struct MigrationResume: AsyncParsableCommand {
-  static let configuration = CommandConfiguration(commandName: "resume", abstract: "Let a paused move go on.")
+  static let configuration = CommandConfiguration(commandName: "resume", abstract: "Resume a paused move.")
 
   @OptionGroup var change: MigrationChange
 

@@ -7,7 +7,7 @@ import MetadataClient
 struct MigrationComplete: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "complete",
-    abstract: "End a move whose source was kept (table move --keep-source): the source's copy is deleted.")
+    abstract: "Finish a table move --keep-source, and delete the old copy.")
 
   @OptionGroup var change: MigrationChange
 
@@ -26,10 +26,11 @@ struct MigrationComplete: AsyncParsableCommand {
 struct MigrationReverse: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "reverse",
-    abstract: "Take a table back whose move has kept its source (table move --keep-source).",
+    abstract: "Return a table to its old shard, after table move --keep-source.",
     discussion: """
-      The source's copy has followed since the route moved: nothing that was written meanwhile is lost. Both sides are compared, then \
-      statements wait for a moment, and the route is at the source again. kunlog migration abort calls it off before that.
+      The old copy has received all changes since the cutover, so no writes are lost. Both copies are compared, \
+      and statements wait briefly while the table switches back. Until that switch, kunlog migration abort cancels \
+      the reversal.
       """)
 
   @OptionGroup var change: MigrationChange
@@ -50,8 +51,11 @@ struct MigrationReverse: AsyncParsableCommand {
 struct MigrationAbort: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "abort",
-    abstract: "End a move before its route has moved: the table stays where it is, what was copied is deleted.",
-    discussion: "Of a move that is being reversed: the table stays where it is too, and the source's copy follows on.")
+    abstract: "Cancel a move before its cutover, and delete the copy on the target shard.",
+    discussion: """
+      If the move is being reversed, this cancels only the reversal: the table stays on the new shard, and the old \
+      copy is still kept up to date.
+      """)
 
   @OptionGroup var change: MigrationChange
 

@@ -25,7 +25,7 @@ struct ComputeRun: RoleCommand {
   @Option(name: .long, help: "Where MySQL's clients connect: host:port (default: nowhere).")
   var mysql: String?
 
-  @Option(name: .long, help: "Clients at the same time; one more is refused (SQLSTATE 53300).")
+  @Option(name: .long, help: "The connection limit; further clients are refused (SQLSTATE 53300).")
   var maxConnections = ComputeNodeConfiguration.standardSessions
 
   @Option(name: .long, help: "Processes that serve clients, each on a core of its own. (default: one for each core)")

@@ -15,7 +15,10 @@ struct ManagerCommand: RoleCommand {
 
   @Option(
     name: .long,
-    help: "Data directory of the quick start whose supervisor starts storage nodes in the place of failed ones.")
+    help: """
+      A quick start's data directory. The manager asks that quick start to start replacements for failed storage \
+      nodes.
+      """)
   var quickstart: String?
 
   func run() async throws {

@@ -14,14 +14,14 @@ struct MonitoringOptions: ParsableArguments {
     help: "Serve /metrics (Prometheus), /healthz and /readyz over plain HTTP on this port (default: not at all).")
   var metricsPort: Int?
 
-  @Option(name: .long, help: "The address to serve them at; what is served there everybody can read who reaches it.")
+  @Option(name: .long, help: "The address for --metrics-port. That port needs no authentication.")
   var metricsHost = "127.0.0.1"
 
   @Option(name: .long, help: "The log on standard error: text, or json (one object per line).")
   var logFormat = LogFormat.text
 
   @Option(
-    name: .long, help: "What is logged: trace, debug, info, notice, warning, error or critical, and what is graver.")
+    name: .long, help: "The lowest severity to log: trace, debug, info, notice, warning, error or critical.")
   var logLevel = Logger.Level.info
 
   func validate() throws {

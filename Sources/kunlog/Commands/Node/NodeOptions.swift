@@ -16,7 +16,7 @@ struct NodeOptions: ParsableArguments {
   @Option(name: .long, help: "This node's number in the cluster; never used twice.")
   var nodeID: UInt64
 
-  @Option(name: .long, help: "This node's name, for people.")
+  @Option(name: .long, help: "This node's display name.")
   var name: String
 
   @Option(name: .long, help: "The cluster's identity: 32 hexadecimal digits.")
@@ -31,16 +31,16 @@ struct NodeOptions: ParsableArguments {
   @Option(name: .long, help: "Private key of the certificate (PEM).")
   var key: String
 
-  @Option(name: .long, help: "Certificate of the cluster's authority (PEM).")
+  @Option(name: .long, help: "The cluster's CA certificate (PEM).")
   var authority: String
 
   @Flag(
     name: .long,
-    help: "This node has run before: an empty data directory is refused, as its disk was lost (meta and storage nodes)."
+    help: "Refuse to start with an empty data directory, because this meta or storage node has run before."
   )
   var existing = false
 
-  @Option(name: .long, help: "End when the parent is no longer this process (for supervisors).")
+  @Option(name: .long, help: "Exit when the parent process with this ID exits (for supervisors).")
   var parent: Int32?
 
   @OptionGroup(title: "Observation") var monitoring: MonitoringOptions
@@ -61,7 +61,7 @@ struct NodeOptions: ParsableArguments {
 
 /// For the roles that have transactions.
 struct DrainOption: ParsableArguments {
-  @Option(name: .long, help: "After SIGTERM, open transactions have so many seconds to end.")
+  @Option(name: .long, help: "After SIGTERM, open transactions have this many seconds to end.")
   var drainSeconds: UInt16 = 10
 }
 

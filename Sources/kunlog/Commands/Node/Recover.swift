@@ -6,12 +6,14 @@ import ReplicationGroup
 /// `kunlog meta recover`: the last resort when a majority of the meta nodes is permanently lost.
 struct MetaRecover: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "recover", abstract: "Go on with one meta node where the majority is lost for good. Offline.",
+    commandName: "recover",
+    abstract: "Recover from one surviving meta node after a permanent loss of the majority. Offline.",
     discussion: """
-      Stop the node first. It becomes the only voter: what only the lost nodes knew is lost, even where clients were told that \
-      it is done, and what this node's log holds counts from now on, even where clients were told nothing. Of several survivors \
-      choose the one whose log ends last (the higher term, then the higher index): --dry-run shows it for each.
-      The lost nodes must never be started again. Afterwards start this node as before, and add new ones: kunlog meta member add.
+      Stop the node first. It becomes the only voter. Changes that only the lost nodes had are lost, even if they \
+      were acknowledged. All changes in this node's log take effect, even if they were never acknowledged. If \
+      several nodes survive, run --dry-run on each, and choose the newest log (highest term, then highest index).
+      Never start the lost nodes again. Afterwards, start this node as usual, and add new nodes with kunlog meta \
+      member add.
       """)
 
   @OptionGroup var options: RecoveryOptions
@@ -22,11 +24,12 @@ struct MetaRecover: AsyncParsableCommand {
 /// `kunlog storage recover`: the same for a shard.
 struct StorageRecover: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "recover", abstract: "Go on with one replica of a shard whose majority is lost for good. Offline.",
+    commandName: "recover",
+    abstract: "Recover a shard from one surviving replica after a permanent loss of the majority. Offline.",
     discussion: """
-      Stop the node first. Transactions that only the lost replicas knew are lost here, even if other shards have their parts. \
-      Of several survivors choose the one whose log ends last: --dry-run shows it. Afterwards start this node as before, add \
-      new replicas, and create a new backup.
+      Stop the node first. This shard loses the transactions that only the lost replicas had, even if other shards \
+      have committed their parts. If several replicas survive, run --dry-run on each, and choose the newest log. \
+      Afterwards, start this node as usual, add new replicas, and create a new backup.
       """)
 
   @OptionGroup var options: RecoveryOptions
@@ -35,16 +38,16 @@ struct StorageRecover: AsyncParsableCommand {
 }
 
 struct RecoveryOptions: ParsableArguments {
-  @Option(name: .long, help: "The node's own data directory (of a quick start: DIR/NAME).")
+  @Option(name: .long, help: "The node's own data directory (in a quick start: DIR/NAME).")
   var data: String
 
-  @Flag(name: .long, help: "Only show what is there.")
+  @Flag(name: .long, help: "Show the node's state, and change nothing.")
   var dryRun = false
 
-  @Flag(name: .long, help: "Do not ask.")
+  @Flag(name: .long, help: "Do not ask for confirmation.")
   var yes = false
 
-  @Option(name: .long, help: "Who decides, for the metadata log (default: USER@HOST).")
+  @Option(name: .long, help: "The operator's name to record in the metadata log (default: USER@HOST).")
   var principal: String?
 
   @Flag(name: .long, help: "One JSON document on standard output.")

@@ -30,7 +30,7 @@ struct StorageRun: RoleCommand {
 
   @Flag(
     name: .long,
-    help: "The shard exists: this node waits until 'kunlog storage add' or 'rebuild' names it.")
+    help: "Join an existing shard: wait for 'kunlog storage add' or 'rebuild' to add this node.")
   var join = false
 
   @OptionGroup var stopping: DrainOption

@@ -18,10 +18,11 @@ struct QuickstartStart: AsyncParsableCommand {
   @Flag(name: .long, help: "Return once the cluster is ready and leave it running.")
   var detach = false
 
-  @Option(name: .long, help: "Port of the first compute node for psql; the others follow (default 5401).")
+  @Option(
+    name: .long, help: "PostgreSQL port of the first compute node; the other nodes use the next ports (default 5401).")
   var postgresPort: Int?
 
-  @Option(name: .long, help: "The same for MySQL's clients (default: 3 above --postgres-port); 0 for none.")
+  @Option(name: .long, help: "MySQL port of the first compute node (default: 3 above --postgres-port); 0 for none.")
   var mysqlPort: Int?
 
   @Option(name: .long, help: "First of the 13 ports that nodes talk to each other on (default 6001).")
@@ -32,12 +33,12 @@ struct QuickstartStart: AsyncParsableCommand {
   var metricsPort: Int?
 
   @Option(
-    name: .long, help: "Clients of each compute node at the same time (default 200, or what an earlier start said).")
+    name: .long, help: "Connection limit of each compute node (default: the previous start's value, or 200).")
   var maxConnections: Int?
 
   @Option(
     name: .long,
-    help: "Processes of each compute node (default: a quarter of the cores, or what an earlier start said).")
+    help: "Processes of each compute node (default: the previous start's value, or a quarter of the cores).")
   var computeLoops: Int?
 
   @Option(name: .long, help: "Port of the web console (default: 5400, or any if that is taken); 0 for none.")

@@ -7,23 +7,25 @@ import MetadataClient
 /// `kunlog rebalance`.
 struct RebalanceCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "rebalance", abstract: "Even shards out: say which tables should move, and move them.",
+    commandName: "rebalance", abstract: "Plan or run table moves that balance the shards.",
     discussion: """
-      Counts the bytes of each table and partition, and its reads and writes, which are measured for a moment (--seconds). Nothing is \
-      moved where no two shards differ by more than 30 % of the mean, or where no table is small enough to make them more even.
+      The plan uses the size of each table and partition, and a short sample of its reads and writes (--seconds). \
+      Nothing moves if the shards differ by at most 30 % of the mean, or if no table is small enough to improve \
+      the balance.
 
-      Tables go to shards of their class first (shard_class, cold_after; docs/guides/placement.md), and are evened out among those.
+      Tables first move to shards of their storage class (docs/guides/placement.md), and are then balanced among \
+      those shards.
 
-      --automatic on lets the cluster's manager do it by itself, with averages over half a minute, some moves at a time \
-      (--migrations). New clusters have --automatic needed: it splits, merges and moves only tables that are large or busy.
+      With --automatic on, the cluster manager rebalances continuously, using load averaged over 30 seconds. New \
+      clusters have --automatic needed: the manager splits, merges and moves only large or busy tables.
       """)
 
   @OptionGroup var cluster: ClusterOptions
 
-  @Flag(name: .long, help: "Say what would be moved, and why (this is what it does unless told otherwise).")
+  @Flag(name: .long, help: "Show what would be moved, and why (the default).")
   var plan = false
 
-  @Flag(name: .long, help: "Move it.")
+  @Flag(name: .long, help: "Run the planned moves.")
   var apply = false
 
   @Flag(name: .long, help: "With --apply: ask for the moves and return at once.")
@@ -32,10 +34,10 @@ struct RebalanceCommand: AsyncParsableCommand {
   @Option(name: .long, help: "How long reads and writes are counted.")
   var seconds = 2.0
 
-  @Option(name: .long, help: "What the cluster's manager does by itself: off, needed or on.")
+  @Option(name: .long, help: "The mode of automatic rebalancing: off, needed or on.")
   var automatic: RebalanceSettings.Mode?
 
-  @Option(name: .long, help: "The size from which the manager may split a table, as 128MiB; at least 1MiB.")
+  @Option(name: .long, help: "The minimum size for an automatic split, such as 128MiB; at least 1MiB.")
   var splitSize: SizeArgument?
 
   @Option(name: .long, help: "How many moves the manager plans at a time, 1 to 64.")

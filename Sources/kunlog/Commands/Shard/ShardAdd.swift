@@ -10,18 +10,18 @@ struct ShardAdd: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "add", abstract: "Add a shard to a running cluster.",
     discussion: """
-      With --data DIR of a quick start, its supervisor starts the new storage nodes and keeps them running. Elsewhere start them by \
-      hand first (kunlog storage --shard N --member …, each with its certificate), and name them here: \
-      --member 31=host:port --member 32=host:port --member 33=host:port
+      In a quick start (--data DIR), the new storage nodes are started for you. Otherwise, start them first \
+      (kunlog storage --shard N --member …, each with its certificate), and name them here: --member 31=host:port \
+      --member 32=host:port --member 33=host:port
 
-      The new shard is empty: the manager gives it its share of large and busy tables, and kunlog table move brings others. A shard of \
-      another class than hot (--class cold) takes only what belongs to that class: tables with WITH (shard_class = cold), and \
-      partitions that have expired (cold_after).
+      The new shard starts empty. The cluster manager moves a share of the large and busy tables there; use kunlog \
+      table move for other tables. A shard with --class cold receives only tables that have WITH (shard_class = \
+      cold), and partitions older than their table's cold_after.
       """)
 
   @OptionGroup var cluster: ClusterOptions
 
-  @Option(name: .long, help: "How many storage nodes the supervisor of a quick start is to start.")
+  @Option(name: .long, help: "In a quick start: how many storage nodes to start.")
   var replicas = 3
 
   @Option(
@@ -35,7 +35,7 @@ struct ShardAdd: AsyncParsableCommand {
   @Option(name: .long, help: "The new shard's name (default: shard and its number).")
   var name: String?
 
-  @Option(name: .customLong("class"), help: "What its storage is for: hot, cold, or another name.")
+  @Option(name: .customLong("class"), help: "The shard's storage class: hot, cold, or another name.")
   var shardClass = ShardClass.hot
 
   /// How long the new nodes may take to elect a leader.

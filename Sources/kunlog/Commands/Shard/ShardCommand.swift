@@ -9,7 +9,7 @@ import MetadataClient
 struct ShardCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "shard",
-    abstract: "Look at shards, now or as they were; add, drain, verify and remove them, say what they are for.",
+    abstract: "List, add, configure, drain, verify and remove shards.",
     subcommands: [
       ShardList.self, ShardShow.self, ShardAdd.self, ShardDrain.self, ShardUndrain.self, ShardRemove.self,
       ShardSet.self, ShardSetClass.self, ShardTransfer.self, ShardVerify.self,
@@ -19,8 +19,8 @@ struct ShardCommand: AsyncParsableCommand {
 /// `kunlog shard list`.
 struct ShardList: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "list", abstract: "List shards with their replicas, how much they hold, and what their disks have.",
-    discussion: "Free space is that of a shard's fullest replica: it decides what can be moved there.")
+    commandName: "list", abstract: "List shards with their replicas, data size and free disk space.",
+    discussion: "A shard's free space is that of its fullest replica, which limits what can be moved to the shard.")
 
   @OptionGroup var cluster: ClusterOptions
 

@@ -10,26 +10,26 @@ struct ShardDrain: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "drain", abstract: "Move all tables of a shard to the others, while they are read and written.",
     discussion: """
-      From now on no new table goes there, and the cluster's manager moves those that it has to the other shards, a few at a time, \
-      evenly. This command watches; Ctrl-C ends the watching, not the drain. kunlog shard undrain N takes it back: what has been \
-      moved stays where it is.
+      The shard gets no new tables, and the cluster manager distributes its tables over the other shards, a few at \
+      a time. This command shows the progress; Ctrl-C does not stop the drain. kunlog shard undrain N cancels the \
+      drain, but moves no tables back.
 
-      A shard whose tables do not fit on the disks of the others is not drained, unless --force says so: then what fits is moved, \
-      and the rest waits until there is room.
+      The drain is refused if the other shards lack disk space. With --force, the tables that fit are moved, and \
+      the rest wait until there is space.
       """)
 
   @OptionGroup var cluster: ClusterOptions
 
-  @Flag(name: .long, help: "Also where the other shards have no room for all tables.")
+  @Flag(name: .long, help: "Drain even if the other shards lack space for some tables.")
   var force = false
 
-  @Flag(name: .long, help: "Ask for it and return at once.")
+  @Flag(name: .long, help: "Start the drain and return at once.")
   var noWait = false
 
-  @Flag(name: .long, help: "Take it back: the same as kunlog shard undrain.")
+  @Flag(name: .long, help: "Cancel the drain, like kunlog shard undrain.")
   var cancel = false
 
-  @Option(name: .long, help: "Why, for the history.")
+  @Option(name: .long, help: "A reason to record in the metadata log.")
   var reason = ""
 
   @Argument(help: "The shard: its number or its name.")
@@ -89,8 +89,8 @@ struct ShardDrain: AsyncParsableCommand {
 /// `kunlog shard undrain`.
 struct ShardUndrain: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "undrain", abstract: "Take a drain back: the shard takes tables again.",
-    discussion: "What has been moved stays where it is; moves that are under way come to their end.")
+    commandName: "undrain", abstract: "Cancel a drain, so that the shard accepts tables again.",
+    discussion: "Tables that have already moved stay on their new shards, and running moves finish.")
 
   @OptionGroup var cluster: ClusterOptions
 

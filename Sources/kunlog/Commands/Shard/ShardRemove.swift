@@ -9,15 +9,16 @@ import StorageWire
 /// `kunlog shard remove`.
 struct ShardRemove: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "remove", abstract: "Remove a shard that is empty, for ever.",
+    commandName: "remove", abstract: "Permanently remove an empty shard.",
     discussion: """
-      Refused while it has tables, moves or transactions: kunlog shard drain N empties it. Its number and those of its nodes are never \
-      used again. A quick start ends its processes and keeps their files in DIR/removed; elsewhere end them yourself.
+      The shard must have no tables, moves or transactions; kunlog shard drain N empties it. The numbers of the \
+      shard and its nodes are never reused. A quick start stops the shard's nodes and keeps their files in \
+      DIR/removed. In other clusters, stop the nodes yourself.
       """)
 
   @OptionGroup var cluster: ClusterOptions
 
-  @Flag(name: .long, help: "None of its nodes answers any more: do not ask them for transactions.")
+  @Flag(name: .long, help: "Skip the check for open transactions, because all of the shard's nodes are lost.")
   var lost = false
 
   @Argument(help: "The shard: its number or its name.")

@@ -6,10 +6,11 @@ import MetadataClient
 /// `kunlog shard set`.
 struct ShardSet: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "set", abstract: "Say how many followers must have a commit before a client is told of it.",
+    commandName: "set", abstract: "Set how many followers must store a commit before it is acknowledged.",
     discussion: """
-      A majority of the replicas is always needed. If the level is not reached in time, the client gets SQLSTATE 08007: the \
-      outcome is unknown. The level is never lowered by itself. Without options, the present values are printed.
+      A commit always needs a majority of the replicas. If too few followers confirm in time, the client gets \
+      SQLSTATE 08007 (outcome unknown). The requirement is never lowered automatically. Without options, the \
+      command prints the current values.
       """)
 
   @OptionGroup var cluster: ClusterOptions
@@ -17,10 +18,11 @@ struct ShardSet: AsyncParsableCommand {
   @Argument(help: "The shard: its number or its name.")
   var shard: String
 
-  @Option(name: .long, help: "The number of voting followers; 0, as at first: no more than a majority needs.")
+  @Option(
+    name: .long, help: "How many voting followers must confirm a commit; 0 (the initial value): a majority is enough.")
   var fullsyncConsistencyLevel: UInt32?
 
-  @Option(name: .long, help: "How long a commit waits for them: 500ms, 10s (as at first), 1m.")
+  @Option(name: .long, help: "How long a commit waits for the followers: 500ms, 10s (the initial value), 1m.")
   var fullsyncTimeout: TimeArgument?
 
   @LoopActor

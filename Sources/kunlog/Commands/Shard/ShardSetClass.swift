@@ -6,11 +6,11 @@ import MetadataClient
 /// `kunlog shard set-class`.
 struct ShardSetClass: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "set-class", abstract: "Say what a shard's storage is for: hot, cold, or another name.",
+    commandName: "set-class", abstract: "Set a shard's storage class: hot, cold, or another name.",
     discussion: """
-      New tables go to hot shards. Others take what belongs to their class: tables with WITH (shard_class = cold), and partitions that \
-      cold_after says have expired. What the shard has of another class is moved by kunlog rebalance --apply, or by itself where \
-      automatic rebalancing is on.
+      New tables go to hot shards by default. A cold shard receives only tables that have WITH (shard_class = \
+      cold), and partitions older than their table's cold_after. Tables that no longer match their shard's class \
+      are moved by kunlog rebalance --apply, or by automatic rebalancing if that is on.
       """)
 
   @OptionGroup var cluster: ClusterOptions

@@ -11,7 +11,7 @@ struct ShardTransfer: AsyncParsableCommand {
   @OptionGroup var options: ReplicaOptions
   @Argument(help: "The shard: its number or its name.")
   var shard: String
-  @Option(name: .long, help: "The replica that is to lead: its number or its name (default: the one that is furthest).")
+  @Option(name: .long, help: "The new leader's number or name (default: the most up-to-date replica).")
   var to: String?
   @Flag(name: .long, help: "Roll back transactions that stay open for more than a second.")
   var force = false

@@ -11,9 +11,9 @@ struct ShardVerify: AsyncParsableCommand {
     commandName: "verify",
     abstract: "Compare the replicas of shards, and rebuild tablets that differ from the majority.",
     discussion: """
-      All replicas read their tablets as of one entry of the shard's log, while clients go on. A leader that differs hands \
-      over first. Without a majority that agrees, nothing is overwritten. The exit status is 0 if all replicas have answered \
-      and hold the same in the end.
+      All replicas checksum their tablets at the same log position, while clients keep working. If the leader \
+      differs from the majority, it first hands over leadership. If no majority agrees, nothing is overwritten. \
+      The exit status is 0 if all replicas answered and are identical at the end.
       """)
 
   @OptionGroup var cluster: ClusterOptions

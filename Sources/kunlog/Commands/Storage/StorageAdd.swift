@@ -6,13 +6,13 @@ import MetadataClient
 /// `kunlog storage add`.
 struct StorageAdd: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "add", abstract: "Add a replica to a shard: it receives all that the shard has, then it votes.",
+    commandName: "add", abstract: "Add a replica to a shard. The replica votes once it has copied the shard's data.",
     discussion: """
       With --data DIR of a quick start, its supervisor starts the new storage node and keeps it running. Elsewhere start it by hand \
       first, with an empty directory and a certificate of its own, and name it here:
         kunlog storage --join --shard 1 --node-id 14 --name storage-1-4 --listen HOST:PORT --data … --metadata …
         kunlog storage add --shard 1 --member 14=HOST:PORT --endpoints …
-      A command that was cut off is given again: it goes on.
+      If the command is interrupted, run it again to continue.
       """)
 
   @OptionGroup var options: ReplicaOptions
@@ -20,18 +20,23 @@ struct StorageAdd: AsyncParsableCommand {
   @Option(name: .long, help: "The shard: its number or its name.")
   var shard: String
 
-  @Option(name: .long, help: "The storage node, where it runs already: id=host:port.")
+  @Option(name: .long, help: "The new storage node, if you have started it yourself: id=host:port.")
   var member: Member?
 
   @Flag(
     name: .long,
-    help: "Start it and let it wait: a manager takes it in the place of a replica that fails (kunlog cluster failures)."
+    help: """
+      Start a spare node, with which the cluster manager can replace a failed replica (kunlog cluster failures).
+      """
   )
   var spare = false
 
   @Flag(
     name: .long,
-    help: "It only serves reads (kunlog.max_staleness, kunlog.as_of): no commit waits for it, and it never leads.")
+    help: """
+      Add a read replica (for kunlog.max_staleness and kunlog.as_of). No commit waits for it, and it never becomes \
+      leader.
+      """)
   var noVote = false
 
   func validate() throws {

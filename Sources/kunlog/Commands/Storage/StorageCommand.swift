@@ -7,7 +7,7 @@ import MetadataClient
 /// `kunlog storage`: runs a storage node, or manages the replicas of shards.
 struct StorageCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "storage", abstract: "Run a storage node, or look after the replicas of shards.",
+    commandName: "storage", abstract: "Run a storage node, or manage the replicas of shards.",
     subcommands: [
       StorageRun.self, StorageList.self, StorageAdd.self, StorageRemove.self, StorageRebuild.self, StorageRecover.self,
       StorageSetAddress.self,
@@ -19,7 +19,7 @@ struct StorageCommand: AsyncParsableCommand {
 struct ReplicaOptions: ParsableArguments {
   @OptionGroup var cluster: ClusterOptions
 
-  @Option(name: .long, help: "Give up after so many seconds; what was begun can be taken up again.")
+  @Option(name: .long, help: "Give up after this many seconds. You can run the command again to continue.")
   var timeout = 600
 
   func validate() throws {
@@ -33,7 +33,7 @@ struct ReplicaOptions: ParsableArguments {
 struct StorageList: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "list",
-    abstract: "Show the replicas of a shard as its leader knows them, how far each has come, and what its disk has.")
+    abstract: "List a shard's replicas with their log positions and disk space.")
 
   @OptionGroup var options: ReplicaOptions
 

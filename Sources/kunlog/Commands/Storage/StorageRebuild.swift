@@ -7,20 +7,21 @@ import MetadataClient
 struct StorageRebuild: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "rebuild",
-    abstract: "Put a new replica in the place of one whose disk is lost or damaged, made from the others.",
+    abstract: "Replace a replica whose disk is lost or damaged with a new copy from the other replicas.",
     discussion: """
-      A lost disk does not come back under its old number: what it had promised is lost with it. A new node with an empty directory \
-      takes its place, in one step, once it has all that the shard has. A quick start starts the new node and keeps the old one's files in \
-      DIR/removed. Elsewhere start the new one first (kunlog storage --join …) and name it: --with 14=HOST:PORT
-      A command that was cut off is given again: it goes on.
+      A node that lost its disk cannot rejoin under its old number, because it has forgotten its votes and \
+      acknowledged writes. A new node copies the shard's data and then replaces it atomically. A quick start \
+      starts the new node, and keeps the old node's files in DIR/removed. Otherwise, start the new node first with \
+      an empty directory (kunlog storage --join …), and name it: --with 14=HOST:PORT
+      If the command is interrupted, run it again to continue.
       """)
 
   @OptionGroup var options: ReplicaOptions
 
-  @Argument(help: "The storage node that goes: its number or its name.")
+  @Argument(help: "The storage node to replace: its number or its name.")
   var node: String
 
-  @Option(name: .customLong("with"), help: "The new storage node, where it runs already: id=host:port.")
+  @Option(name: .customLong("with"), help: "The new storage node, if you have started it yourself: id=host:port.")
   var new: Member?
 
   func validate() throws {

@@ -6,10 +6,11 @@ import MetadataClient
 /// `kunlog storage remove`.
 struct StorageRemove: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "remove", abstract: "Take a replica out of its shard, for ever.",
+    commandName: "remove", abstract: "Permanently remove a replica from its shard.",
     discussion: """
-      Refused where too few of those that stay could be reached to decide anything. The node may be dead. Its number is never used \
-      again. A quick start ends its process and keeps its files in DIR/removed; elsewhere it ends by itself.
+      A majority of the remaining replicas must be reachable; the removed node may be down. Its number is never \
+      reused. A quick start stops the node and keeps its files in DIR/removed. In other clusters, the node exits \
+      by itself.
       """)
 
   @OptionGroup var options: ReplicaOptions

@@ -5,9 +5,11 @@ import Metadata
 /// `kunlog storage set-address`.
 struct StorageSetAddress: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "set-address", abstract: "Say where a storage node is now reached.",
-    discussion:
-      "For nodes that are started by hand: it keeps its number and its data directory; restart it with the new --listen."
+    commandName: "set-address", abstract: "Change a storage node's address.",
+    discussion: """
+      Use this for nodes that you start by hand. The node keeps its number and data directory; restart it with the \
+      new --listen.
+      """
   )
 
   @OptionGroup var options: ReplicaOptions

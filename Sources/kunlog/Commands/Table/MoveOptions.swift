@@ -6,22 +6,22 @@ struct MoveOptions: ParsableArguments {
   @Flag(
     name: .long,
     help: """
-      Keep the source's copy current after the route has moved, until kunlog migration complete deletes it or kunlog migration \
-      reverse takes the table back.
+      Keep the old copy up to date after the cutover, until you run kunlog migration complete or kunlog migration \
+      reverse.
       """)
   var keepSource = false
 
-  @Flag(name: .long, help: "Do not compare both sides' rows before the route moves.")
+  @Flag(name: .long, help: "Do not compare the two copies before the cutover.")
   var noVerify = false
 
-  @Option(name: .long, help: "Cut writes only once the target is no further behind: 200ms, 3s, 1m.")
+  @Option(name: .long, help: "Start the cutover only when the target lags by at most this: 200ms, 3s, 1m.")
   var maxLag = TimeArgument(milliseconds: MigrationOptions.standard.maximumLagMilliseconds)
 
   @Option(
     name: .long,
     help: """
-      Copy rows no faster than this, in bytes per second: 500kB, 48MiB, and slower while statements keep the nodes busy; \
-      0: as fast as it goes.
+      Maximum copy rate in bytes per second: 500kB, 48MiB; 0: unlimited. A limited copy slows down further while \
+      the nodes are busy.
       """)
   var throttle = SizeArgument(bytes: MigrationOptions.standard.bytesPerSecond)
 

@@ -8,13 +8,13 @@ import MetadataClient
 struct ReshapeOptions: ParsableArguments {
   @OptionGroup var cluster: ClusterOptions
 
-  @Option(name: .long, help: "Copy rows no faster than this, in bytes per second: 500kB, 48MiB; 0: as fast as it goes.")
+  @Option(name: .long, help: "Maximum copy rate in bytes per second: 500kB, 48MiB; 0: unlimited.")
   var throttle = SizeArgument(bytes: MigrationOptions.standard.bytesPerSecond)
 
-  @Option(name: .long, help: "How often a step that failed is tried again before it is undone.")
+  @Option(name: .long, help: "How many times a failed step is retried before the operation is rolled back.")
   var retries = MigrationPlan.standardRetries
 
-  @Option(name: .long, help: "Why, for the history.")
+  @Option(name: .long, help: "A reason to record in the metadata log.")
   var reason = ""
 
   @Argument(help: "The table or partition: NAME, SCHEMA.NAME, or its id.")

@@ -7,7 +7,7 @@ import MetadataClient
 /// `kunlog table`: tables according to the metadata.
 struct TableCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "table", abstract: "Look at tables, now or as they were; move, split, merge and recover them.",
+    commandName: "table", abstract: "List, move, split, merge and recover tables.",
     subcommands: [TableList.self, TableShow.self, TableMove.self, TableSplit.self, TableMerge.self, TableRecover.self])
 }
 

@@ -10,16 +10,16 @@ struct TableMove: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "move", abstract: "Move tables or partitions to another shard, while they are read and written.",
     discussion: """
-      Rows are copied, what changes meanwhile is taken over, both sides are compared, and the route moves: for that moment, some \
-      ten milliseconds, statements wait; none fails. Transactions that keep a table locked for longer than a quarter of a second at \
-      that moment are rolled back (40001).
+      A move copies the rows, applies the changes made meanwhile, compares both copies, and cuts over to the new \
+      shard. Statements wait briefly during the cutover. If a transaction holds row locks in the table, the move \
+      waits for that transaction to end. docs/guides/scale-out.md lists what clients can notice.
 
-      The cluster's manager does it: this command only asks for it and watches. Ctrl-C ends the watching, not the move; \
-      kunlog migration list shows it, kunlog migration abort ends it.
+      The cluster manager runs the move, and this command shows its progress. Ctrl-C does not stop the move: \
+      kunlog migration list shows it, and kunlog migration abort cancels it.
 
-      A shard that has no room for the tables is refused, also with --dry-run: the fullest of its replicas decides.
+      The move is refused if any replica of the target shard lacks disk space. --dry-run checks this too.
 
-      Tables of a table group (CREATE TABLE … WITH (tablegroup = g)) move together: --group g.
+      Tables of a table group (CREATE TABLE … WITH (tablegroup = g)) move together: use --group g.
       """)
 
   @OptionGroup var cluster: ClusterOptions
@@ -33,17 +33,20 @@ struct TableMove: AsyncParsableCommand {
   @Flag(name: .long, help: "Ask for the move and return at once.")
   var noWait = false
 
-  @Option(name: .long, help: "How often a step that failed is tried again before the move is undone.")
+  @Option(name: .long, help: "How many times a failed step is retried before the move is rolled back.")
   var retries = MigrationPlan.standardRetries
 
   @OptionGroup var how: MoveOptions
 
-  @Option(name: .long, help: "Why, for the history.")
+  @Option(name: .long, help: "A reason to record in the metadata log.")
   var reason = ""
 
   @Option(
     name: .long,
-    help: "All tables of a table group; with tables or partitions: what stands together with these.")
+    help: """
+      Move this table group. If you also name tables or partitions, move only those and the group's members that \
+      must stay with them.
+      """)
   var group: String?
 
   @Option(name: .long, help: "Only this piece of a split table: the number of its tablet.")

@@ -13,11 +13,12 @@ import StorageWire
 /// `kunlog table recover`.
 struct TableRecover: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "recover", abstract: "Bring back a table that is set aside, and list the changes that conflict.",
+    commandName: "recover",
+    abstract: "Return a quarantined (set aside) table to service, and list the conflicting changes.",
     discussion: """
-      A table is set aside if a committed change cannot be applied to its rows. All other changes are in the table. This \
-      command prints the changes that are not, drops them, and lets the table serve again. Keep its output: then decide for \
-      each row what it should be, and write that with SQL.
+      A table is quarantined if a committed change cannot be applied to its rows. This command prints the changes \
+      that could not be applied, discards them, and makes the table available again. All other changes are already \
+      in the table. Save the output, and correct the listed rows with SQL.
       """)
 
   @OptionGroup var cluster: ClusterOptions

@@ -8,16 +8,16 @@ struct TableSplit: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "split", abstract: "Split a table or partition into pieces, while it is read and written.",
     discussion: """
-      To SQL it stays one table. Rows are divided by the first column of the primary key: by its hash, or into ranges (--at). \
-      Rows without a primary key are dealt out evenly. The pieces stay on their shard unless you say --spread; kunlog table show \
-      lists them.
+      SQL still sees one table. Rows are divided by the hash of the primary key's first column, or by ranges of \
+      that column (--at). Rows of a table without a primary key are distributed evenly. The pieces stay on their \
+      shard unless you pass --spread. kunlog table show lists the pieces.
 
-      The cluster's manager does it: this command only asks for it and watches.
+      The cluster manager runs the split, and this command shows its progress.
       """)
 
   @OptionGroup var options: ReshapeOptions
 
-  @Option(name: .long, help: "How many pieces it is to have; twice as many as now if neither this nor --at is given.")
+  @Option(name: .long, help: "The number of pieces after the split (default without --at: twice the current number).")
   var into: Int?
 
   @Option(
@@ -27,7 +27,7 @@ struct TableSplit: AsyncParsableCommand {
   @Option(name: .long, help: "Split only this piece: the number of its tablet.")
   var piece: UInt64?
 
-  @Flag(name: .long, help: "Afterwards, move the pieces so that each shard has its share.")
+  @Flag(name: .long, help: "After the split, distribute the pieces evenly over the shards.")
   var spread = false
 
   func validate() throws {
@@ -107,7 +107,7 @@ struct TableMerge: AsyncParsableCommand {
 
   @OptionGroup var options: ReshapeOptions
 
-  @Option(name: .long, help: "Merge only these pieces: the numbers of their tablets. To be repeated.")
+  @Option(name: .long, help: "Merge only these pieces, given by tablet number. Repeat for each piece.")
   var piece: [UInt64] = []
 
   func validate() throws {

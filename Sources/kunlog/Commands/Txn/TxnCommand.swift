@@ -9,7 +9,7 @@ import StorageWire
 /// `kunlog txn`: current transactions.
 struct TxnCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "txn", abstract: "Look at transactions: who is active, prepared or in doubt, and who waits for whom.",
+    commandName: "txn", abstract: "Inspect open, prepared and in-doubt transactions, and their lock waits.",
     subcommands: [TxnList.self, TxnShow.self, TxnResolve.self])
 
   /// The reports of all shards whose leaders answer, and the shards that do not.
@@ -69,11 +69,12 @@ struct TransactionDocument: Encodable {
 struct TxnList: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "list",
-    abstract: "List transactions that are open on a shard, prepared, or decided and not forgotten.",
+    abstract: "List open, prepared and recently decided transactions.",
     discussion: """
-      States: active; waiting (for a lock); prepared (durable on its shards, the log has not decided); in doubt (prepared for more \
-      than a second: its shards ask the log to abort it); committing, aborting (decided, a shard has still to carry it out); \
-      committed, aborted (carried out everywhere, soon forgotten).
+      A transaction is 'active' while it runs, and 'waiting' while it waits for a lock. In a two-phase commit, it \
+      is 'prepared' when its changes are durable but the metadata log has not recorded the outcome. After a second \
+      in that state it is 'in doubt', and its shards request an abort. It is 'committing' or 'aborting' until all \
+      shards have applied the outcome, and is then briefly listed as 'committed' or 'aborted'.
       """)
 
   @OptionGroup var cluster: ClusterOptions
@@ -146,11 +147,11 @@ extension GlobalTransactionID {
 /// `kunlog txn show`.
 struct TxnShow: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "show", abstract: "Show what the log and each shard know of a transaction over several shards.")
+    commandName: "show", abstract: "Show a distributed transaction's state in the metadata log and on each shard.")
 
   @OptionGroup var cluster: ClusterOptions
 
-  @Argument(help: "Its gtid, as kunlog txn list shows it.")
+  @Argument(help: "The global transaction ID, as kunlog txn list shows it.")
   var gtid: String
 
   func validate() throws { _ = try GlobalTransactionID(argument: gtid) }
@@ -195,15 +196,15 @@ struct TxnShow: AsyncParsableCommand {
 struct TxnResolve: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "resolve",
-    abstract: "Have the log decide a transaction that is in doubt: to abort, unless it has been decided.",
+    abstract: "Abort an in-doubt transaction, unless its outcome is already recorded.",
     discussion: """
-      Shards do this by themselves within a second; this is for those who do not want to wait. The first decision in the log stands: \
-      a transaction whose commit was decided cannot be aborted any more, and this only says so.
+      You rarely need this command, because shards do the same after a second. The first outcome in the metadata \
+      log is final: if the transaction has committed, the command only reports that.
       """)
 
   @OptionGroup var cluster: ClusterOptions
 
-  @Argument(help: "Its gtid, as kunlog txn list shows it.")
+  @Argument(help: "The global transaction ID, as kunlog txn list shows it.")
   var gtid: String
 
   func validate() throws { _ = try GlobalTransactionID(argument: gtid) }
