@@ -4,11 +4,11 @@ import Testing
 extension FirstLane {
   /// What earlier releases promised to programs and stored on disks; each has a folder under `Releases`, named by its commit:
   /// `commands.txt` and `messages.txt` (one line per command, option, field, method), `data.tar.xz` (a stopped quick start on ports
-  /// 5801 and 9101 on; in later releases also its backup), `check.sql` and what it answered. `load.sql` made the data.
+  /// 5801 and 9101 on; in later releases also its backup), `check.sql` and what it answered. The `load` files made the data.
   @Suite("Earlier releases")
   struct ReleaseTests {
     static let folder = Program.folder + "/Releases"
-    static let releases = ["f831f23", "a3b5e6f"]
+    static let releases = ["f831f23", "a3b5e6f", "8a7a929"]
 
     private func lines(_ release: String, _ name: String) throws -> Set<String> {
       let text = try String(contentsOfFile: "\(Self.folder)/\(release)/\(name)", encoding: .utf8)
