@@ -9,7 +9,7 @@ import tempfile
 from operating import run
 
 sys.path.insert(0, str(pathlib.Path(__file__).parents[4] / "tools"))
-from benchlib.postgresql import Database, newest_postgresql, scratch_postgresql
+from kunlog_tools.bench.postgresql import Database, newest_postgresql, scratch_postgresql
 
 port = int(sys.argv[3])
 

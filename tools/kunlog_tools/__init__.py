@@ -1,0 +1,1 @@
+"""The Python code of the commands in tools/: a subpackage for each command."""

@@ -1,0 +1,48 @@
+"""Runs real applications, as they come from PyPI and Debian, against a quick start. They are installed in .build/applications."""
+
+import argparse
+import sys
+import tempfile
+import time
+from collections.abc import Callable
+from contextlib import ExitStack
+from pathlib import Path
+
+from kunlog_tools.bench.clusters import find_kunlog
+from kunlog_tools.bench.common import Failure
+from kunlog_tools.bench.sharded import quick_start
+from kunlog_tools.bench.watch import ROOT
+
+from . import clients, servers
+from .site import Site
+
+APPLICATIONS: dict[str, Callable[[Site], None]] = {
+    "synapse": servers.synapse, "wagtail": servers.wagtail, "prefect": servers.prefect, "mlflow": servers.mlflow,
+    "zabbix": clients.zabbix, "pgloader": clients.pgloader, "pgcli": clients.pgcli, "mycli": clients.mycli,
+    "postgres_fdw": clients.foreign_tables}
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(prog="tools/check-applications", description=__doc__)
+    parser.add_argument("names", nargs="*", metavar="NAME", help=f"only these of: {', '.join(APPLICATIONS)}")
+    parser.add_argument("--kunlog", help="the executable (.build/release/kunlog)")
+    parser.add_argument("--port", type=int, help="use the running quick start with this port for PostgreSQL's protocol")
+    arguments = parser.parse_args()
+    if unknown := set(arguments.names) - set(APPLICATIONS):
+        parser.error(f"unknown applications: {', '.join(sorted(unknown))}")
+    failed = 0
+    with ExitStack() as stack:
+        scratch = stack.enter_context(tempfile.TemporaryDirectory(prefix="kunlog-applications-", dir="/var/tmp"))
+        port = arguments.port or stack.enter_context(quick_start(find_kunlog(arguments.kunlog, ROOT), scratch, loops=2))[1]
+        for name in arguments.names or APPLICATIONS:
+            began = time.monotonic()
+            try:
+                APPLICATIONS[name](Site(name, Path(scratch, name), port))
+                print(f"ok      {name} ({time.monotonic() - began:.0f} s)", flush=True)
+            except Failure as failure:
+                failed += 1
+                print(f"FAILED  {name}: {str(failure)[-3000:]}", flush=True)
+    return 1 if failed else 0
+
+
+sys.exit(main())

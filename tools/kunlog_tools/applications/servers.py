@@ -1,0 +1,118 @@
+"""Applications with schemas and migrations of their own."""
+
+import json
+import time
+
+from kunlog_tools.bench.common import free_ports
+
+from .site import USERS, Site, as_users, expect, request
+
+
+def synapse(site: Site) -> None:
+    """Users join a room, write, and search for messages and for each other."""
+    programs, (port,) = site.install("matrix-synapse==1.163.2", "psycopg2-binary"), free_ports(1)
+    site.database("TEMPLATE template0 ENCODING 'UTF8' LOCALE 'C'")
+    unlimited = {"per_second": 1000, "burst_count": 1000}
+    (site.folder / "server.yaml").write_text(json.dumps({
+        "server_name": "localhost", "report_stats": False, "enable_registration": True, "trusted_key_servers": [],
+        "enable_registration_without_verification": True, "macaroon_secret_key": "test", "bcrypt_rounds": 4,
+        "signing_key_path": "signing.key", "federation_domain_whitelist": [], "rc_registration": unlimited,
+        "rc_message": unlimited, "rc_joins": {"local": unlimited},
+        "listeners": [{"port": port, "bind_addresses": ["127.0.0.1"], "type": "http", "resources": [{"names": ["client"]}]}],
+        "database": {"name": "psycopg2", "args": {"dsn": site.url()}}}))
+    server = [programs / "synapse_homeserver", "-c", "server.yaml"]
+    site.run(*server, "--generate-keys")
+    api = f"http://127.0.0.1:{port}/_matrix/client/v3"
+    with site.serving(f"http://127.0.0.1:{port}/_matrix/client/versions", *server):
+        account = {"password": "secret", "auth": {"type": "m.login.dummy"}}
+        tokens = [request(f"{api}/register", account | {"username": f"user{n}"})["access_token"] for n in range(USERS)]
+        room = request(f"{api}/createRoom", {"preset": "public_chat"}, tokens[0])["room_id"]
+
+        def chat(user: int) -> None:
+            request(f"{api}/join/{room}", {}, tokens[user])
+            for number, body in enumerate(["The foxes were jumping", "Nothing to see", "A fox jumps"]):
+                message = {"msgtype": "m.text", "body": body}
+                request(f"{api}/rooms/{room}/send/m.room.message/{number}", message, tokens[user], "PUT")
+            request(f"{api}/sync", token=tokens[user])
+
+        as_users(chat)
+        found = request(f"{api}/search", {"search_categories": {"room_events": {"search_term": "jumped fox"}}}, tokens[0])
+        expect(found["search_categories"]["room_events"]["count"], 2 * USERS, "messages found")
+        # The directory is filled in the background.
+        for _ in range(60):
+            if people := request(f"{api}/user_directory/search", {"search_term": "user2"}, tokens[0])["results"]:
+                break
+            time.sleep(1)
+        expect([person["user_id"] for person in people], ["@user2:localhost"], "users found")
+
+
+def wagtail(site: Site) -> None:
+    """Editors publish pages, and a search finds them."""
+    programs = site.install("wagtail==8.1.1", "psycopg[binary]")
+    site.database()
+    site.run(programs / "wagtail", "start", "blog", ".")
+    database = {
+        "ENGINE": "django.db.backends.postgresql", "NAME": site.name, "USER": "abc", "PASSWORD": "abc", "HOST": "127.0.0.1",
+        "PORT": site.port}
+    (site.folder / "blog/settings/local.py").write_text(f"DATABASES = {{'default': {database!r}}}\n")
+    manage = [programs / "python", "manage.py"]
+    site.run(*manage, "migrate")
+    # Wagtail's tree leaves it to the application to add one child at a time.
+    # Its search updates all entries whose title has the average length, so such pages could deadlock their editors.
+    site.run(*manage, "shell", "-c", f"""
+from home.models import HomePage
+for n in range({USERS}):
+    title = " ".join(f"draft{{word}}" for word in range(1 + n * n))
+    HomePage.objects.get(slug="home").add_child(instance=HomePage(title=title, slug=f"s{{n}}", live=False))""")
+    as_users(lambda user: site.run(*manage, "shell", "-c", f"""
+from home.models import HomePage
+page = HomePage.objects.get(slug="s{user}")
+page.title = "Running shoes {user}"
+page.save_revision().publish()"""))
+    site.run(*manage, "update_index")
+    found = site.run(*manage, "shell", "-c", """
+from wagtail.models import Page
+print(len(Page.objects.live().search("shoes")), len(Page.objects.live().autocomplete("runn")), len(Page.objects.search("hats")))""")
+    expect(found.splitlines()[-1], f"{USERS} {USERS} 0", "pages found")
+
+
+def prefect(site: Site) -> None:
+    """Users run flows with tasks."""
+    programs, (port,) = site.install("prefect==3.9.9"), free_ports(1)
+    site.database()
+    api = f"http://127.0.0.1:{port}/api"
+    settings = {
+        "PREFECT_API_DATABASE_CONNECTION_URL": site.url("postgresql+asyncpg"), "PREFECT_API_URL": api, "DO_NOT_TRACK": "1",
+        "PREFECT_SERVER_ANALYTICS_ENABLED": "false", "PREFECT_UI_ENABLED": "false", "NO_PROXY": "127.0.0.1"}
+    (site.folder / "flow.py").write_text(
+        "from prefect import flow, task\n\n@task\ndef double(n): return 2 * n\n\n"
+        "@flow\ndef total(): return sum(double(n) for n in range(3))\n\nprint(total())\n")
+    with site.serving(f"{api}/health", programs / "prefect", "server", "start", "--host", "127.0.0.1", "--port", port, **settings):
+        as_users(lambda _: expect(site.run(programs / "python", "flow.py", **settings).strip(), "6", "the flow's result"))
+        completed = {"state": {"type": {"any_": ["COMPLETED"]}}}
+        expect(request(f"{api}/flow_runs/count", {"flow_runs": completed}), USERS, "completed flows")
+        # Tasks are recorded in the background.
+        for _ in range(60):
+            if (tasks := request(f"{api}/task_runs/count", {"task_runs": completed})) == 3 * USERS:
+                break
+            time.sleep(1)
+        expect(tasks, 3 * USERS, "completed tasks")
+
+
+def mlflow(site: Site) -> None:
+    """Users log runs, and a search finds the best ones."""
+    programs = site.install("mlflow==3.19.0", "pymysql")
+    site.mysql_database()
+
+    def track(code: str) -> str:
+        return site.run(
+            programs / "python", "-c", f"import mlflow\nmlflow.set_experiment('trees')\n{code}",
+            MLFLOW_TRACKING_URI=site.url("mysql+pymysql"), DO_NOT_TRACK="1").strip()
+
+    track("")
+    as_users(lambda user: track(f"""
+with mlflow.start_run():
+    mlflow.log_param("depth", {user})
+    for step in range(5): mlflow.log_metric("score", {user} + step / 10, step=step)"""))
+    best = track("print(*mlflow.search_runs(filter_string='metrics.score > 2', order_by=['metrics.score DESC'])['params.depth'])")
+    expect(best, "3 2", "the best runs")

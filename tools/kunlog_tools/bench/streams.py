@@ -1,0 +1,180 @@
+"""tools/bench streams: imports beside COPY and mysqldump; the delay of a change stream, and what it costs writers."""
+
+import argparse
+import json
+import os
+import re
+import subprocess
+import threading
+import time
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from statistics import median
+
+from kunlog_tools.streams.site import Site, other_database, query, wait_until
+
+from .clusters import find_kunlog
+from .common import Failure, percentile, progress, run
+from .postgresql import Database, newest_postgresql
+from .sharded import MariaDBServer
+from .watch import ROOT
+
+TABLES = [f"t{number}" for number in range(4)]
+TABLE = "CREATE TABLE {} (id int PRIMARY KEY, k int, c varchar(200))"
+ROW_BYTES = 208
+MYSQL = dict(os.environ, MYSQL_PWD="abc")
+PARTS = ["snapshots", "catching-up", "subscriber"]
+
+
+def add_arguments(commands) -> None:
+    parser = commands.add_parser("streams", help="imports and change streams")
+    parser.add_argument("--megabytes", type=int, default=2000, help="of the snapshot (2000)")
+    parser.add_argument("--seconds", type=int, default=10, help="of each load (10)")
+    parser.add_argument("--only", choices=PARTS)
+    parser.add_argument("--kunlog", help="the executable (.build/release/kunlog)")
+    parser.set_defaults(run=benchmark)
+
+
+def check_arguments(parser: argparse.ArgumentParser, arguments: argparse.Namespace) -> None:
+    if min(arguments.megabytes, arguments.seconds) < 1:
+        parser.error("--megabytes and --seconds must be positive")
+
+
+def timed(action: Callable[[], object]) -> float:
+    began = time.monotonic()
+    action()
+    return time.monotonic() - began
+
+
+def peak_megabytes(site: Site) -> dict[str, int]:
+    """The most that a process of each role has had since the last call."""
+    peaks: dict[str, int] = {}
+    for process in json.loads(site.kunlog("quickstart", "status", "--json"))["processes"]:
+        role, folder = process["name"].split("-")[0], Path(f"/proc/{process['pid']}")
+        peaks[role] = max(peaks.get(role, 0), int(re.findall(r"VmHWM:\s*(\d+)", (folder / "status").read_text())[0]) // 1000)
+        (folder / "clear_refs").write_text("5")
+    return peaks
+
+
+def snapshots(site: Site, megabytes: int) -> None:
+    rows = megabytes * 1_000_000 // ROW_BYTES // len(TABLES)
+    site.postgresql.psql("CREATE DATABASE big")
+    site.mariadb.query("CREATE DATABASE big")
+    source, file = other_database(site.postgresql, "big"), site.folder / "rows"
+    for table in TABLES:
+        progress(f"filling {table} at the sources")
+        values = "seq, seq % 1000, concat(" + ", ".join(f"md5(concat(seq, '{letter}'))" for letter in "abcdef") + ")"
+        source.psql(f"{TABLE.format(table)}; INSERT INTO {table} SELECT {values} FROM generate_series(1, {rows}) seq")
+        query(site.mariadb.port, "big", f"{TABLE.format(table)}; INSERT INTO {table} SELECT {values} FROM seq_1_to_{rows}")
+    source.psql("VACUUM")
+    source.psql("CHECKPOINT")
+    source.psql(f"\\copy t0 TO {file}")
+    site.kunlog("rebalance", "--automatic", "off")
+    print("| Load | Time | MB/s | Of COPY's rate | Largest process |\n|---|--:|--:|--:|---|")
+
+    def report(name: str, seconds: float, shows_memory: bool = True) -> None:
+        role, peak = max(peak_megabytes(site).items(), key=lambda pair: pair[1])
+        memory = f"{peak} MB ({role})" if shows_memory else ""
+        print(f"| {name} | {seconds:.0f} s | {megabytes / seconds:.1f} | {own / seconds:.2f} | {memory} |", flush=True)
+    site.cluster.psql("; ".join(TABLE.format(table) for table in TABLES))
+    own = timed(lambda: [site.cluster.psql(f"\\copy {table} FROM {file}") for table in TABLES])
+    report("Kunlog's COPY", own)
+    site.cluster.psql(f"DROP TABLE {', '.join(TABLES)}")
+    for name, scheme, port in (("PostgreSQL", "postgresql", source.port), ("MariaDB", "mysql", site.mariadb.port)):
+        began = time.monotonic()
+        site.start_import(f"{scheme}://abc@127.0.0.1:{port}/big", "--name", scheme, "--no-wait")
+        while (state := site.state(scheme))["state"] in ("planned", "copying") and not state["is_paused"]:
+            time.sleep(0.5)
+        seconds = time.monotonic() - began
+        progress(f"the checksums have taken {timed(lambda: site.kunlog('import', 'watch', scheme)):.0f} s")  # noqa: B023
+        report(f"an import from {name}", seconds)
+        site.kunlog("import", "abort", scheme)
+    other = MariaDBServer(str(site.folder), "other", "127.0.0.1", lambda _: [])
+    site.callback(other.stop)
+    other.query("CREATE USER abc IDENTIFIED BY 'abc'; GRANT ALL ON *.* TO abc; CREATE DATABASE big")
+    login = "--no-defaults -h127.0.0.1 -uabc -P"
+    pipe = f"mariadb-dump {login}{site.mariadb.port} big | mariadb {login}{other.port} big"
+    report("mysqldump into a MariaDB", timed(lambda: run(["bash", "-o", "pipefail", "-c", pipe], env=MYSQL)), shows_memory=False)
+
+
+def catching_up(site: Site, seconds: int) -> None:
+    site.mariadb.query("CREATE DATABASE sbtest")
+    sysbench = [
+        "sysbench", "oltp_write_only", "--mysql-host=127.0.0.1", f"--mysql-port={site.mariadb.port}", "--mysql-user=abc",
+        "--mysql-password=abc", "--tables=4", "--table-size=100000", "--threads=8", f"--time={seconds}"]
+    run([*sysbench, "prepare"])
+    site.start_import(f"mysql://abc@127.0.0.1:{site.mariadb.port}/sbtest")
+    site.kunlog("import", "pause", "sbtest")
+    count = int(re.findall(r"transactions:\s*(\d+)", run([*sysbench, "run"]))[0])
+    query(site.mariadb.port, "sbtest", "INSERT INTO sbtest1 (id) VALUES (-1)")
+    site.kunlog("import", "resume", "sbtest")
+    needed = timed(
+        lambda: wait_until("the last row", lambda: query(site.port + 3, "sbtest", "SELECT id FROM sbtest1 WHERE id = -1"), 600))
+    print(f"transactions a second: {count / seconds:.0f} made, {count / needed:.0f} applied: {seconds / needed:.2f} times")
+    site.kunlog("import", "abort", "sbtest")
+
+
+@contextmanager
+def subscribed(database: Database, delays: list[float] | None = None) -> Iterator[None]:
+    """Adds the age of each time stamp that arrives to `delays`, in milliseconds. Without them, what arrives is thrown away."""
+    database.psql("CREATE PUBLICATION everything FOR TABLE s1, s2")
+    database.psql("SELECT pg_create_logical_replication_slot('bench', 'pgoutput')")
+    command = [
+        f"{newest_postgresql(None)}/pg_recvlogical", "-d", "postgres", "-S", "bench", "--start", "--no-loop", "-f", "-", "-F0",
+        "-o", "proto_version=1", "-o", "publication_names=everything"]
+    output = subprocess.DEVNULL if delays is None else subprocess.PIPE
+    with subprocess.Popen(command, env=database.environment(), stdout=output) as process:
+        def read() -> None:
+            while delays is not None and process.stdout and (data := os.read(process.stdout.fileno(), 1 << 20)):
+                now = time.time()
+                delays.extend((now - float(stamp)) * 1000 for stamp in re.findall(rb"at (\d{10}\.\d+)!", data))
+                time.sleep(0.002)
+        reader = threading.Thread(target=read)
+        reader.start()
+        try:
+            yield
+            if process.poll() is not None:
+                raise Failure("pg_recvlogical has ended early")
+        finally:
+            process.terminate()
+            reader.join()
+    wait_until("the slot is dropped", lambda: database.psql("SELECT pg_drop_replication_slot('bench'); SELECT 1"))
+    database.psql("DROP PUBLICATION everything")
+
+
+def subscriber(site: Site, seconds: int) -> None:
+    cluster, script = site.cluster, site.folder / "update.sql"
+    for shard in (1, 2):
+        cluster.psql(
+            f"CREATE TABLE s{shard} (id int PRIMARY KEY, stamp text, filler text) WITH (shard = {shard}); "
+            f"INSERT INTO s{shard} SELECT g, '', repeat('x', 100) FROM generate_series(1, 10000) g")
+    update = "UPDATE {} SET stamp = 'at ' || extract(epoch FROM now()) || '!' WHERE id = :id;\n"
+    script.write_text("\\set id random(1, 10000)\n" + update.format("s1") + update.format("s2"))
+
+    def rate() -> float:
+        report = run(["pgbench", "-n", "-Mprepared", "-c16", f"-T{seconds}", "-f", str(script)], env=cluster.environment())
+        return 2 * float(re.findall(r"tps = ([\d.]+)", report)[0])
+    alone, followed, delays = [], [], list[float]()
+    for _ in range(9):
+        alone.append(rate())
+        with subscribed(cluster):
+            followed.append(rate())
+    # Looking at each message has a cost of its own, which is not the stream's.
+    with subscribed(cluster, delays):
+        rate()
+    without, beside = median(alone), median(followed)
+    print(f"updates a second: {without:.0f} alone, {beside:.0f} with a stream: {beside / without:.2f} times")
+    print("of each round:", *(f"{one / other:.2f}" for one, other in zip(followed, alone, strict=True)))
+    delays.sort()
+    print(f"from an update to the subscriber: p50 {percentile(delays, 0.5):.0f} ms, p99 {percentile(delays, 0.99):.0f} ms")
+
+
+def benchmark(arguments: argparse.Namespace) -> None:
+    with Site(find_kunlog(arguments.kunlog, ROOT), 0) as site:
+        if arguments.only in (None, "subscriber"):
+            subscriber(site, arguments.seconds)
+        if arguments.only in (None, "catching-up"):
+            catching_up(site, arguments.seconds)
+        if arguments.only in (None, "snapshots"):
+            snapshots(site, arguments.megabytes)

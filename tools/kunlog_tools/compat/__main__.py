@@ -1,0 +1,164 @@
+"""Compares Kunlog's answers with PostgreSQL 15's: rows, types, tags, SQLSTATEs.
+
+  tools/compat                      generated statements, in each layout of Kunlog's tables
+  tools/compat --generated 5000 --seed 7
+  tools/compat --joins 2000         generated joins of larger tables
+  tools/compat --files DIR [NAME…]  the SQL files of a folder, such as PostgreSQL's own regression tests
+  tools/compat --mysql              a dump of MariaDB 10.11, to Kunlog and back
+
+It starts a quick start of Kunlog (or uses one: --port) and a scratch PostgreSQL, and ends them. The exit status is 1 if a
+difference is found. The project's own SQL files have their answers in them, and tools/test-sql runs those.
+"""
+
+import argparse
+import contextlib
+import json
+import sys
+import tempfile
+import time
+from collections import Counter
+from collections.abc import Iterator
+from pathlib import Path
+
+from kunlog_tools.bench.clusters import find_kunlog
+from kunlog_tools.bench.common import Failure
+from kunlog_tools.bench.postgresql import newest_postgresql, scratch_postgresql
+from kunlog_tools.bench.sharded import quick_start
+
+from . import mysql
+from .comparison import KINDS, failure
+from .connection import Connection, Lost
+from .joins import Joins
+from .layouts import LAYOUTS
+from .runs import Generated, run_file
+from .sessions import Outcome, Sessions
+
+# What is shown of a difference.
+SHOWN = 400
+
+
+class Report:
+    """Counts what is compared and prints what differs."""
+
+    def __init__(self, path: str | None) -> None:
+        self.counts: Counter[str] = Counter()
+        # What Kunlog has said already, where it fails: a function that is missing is missing in many statements.
+        self.said: set[str] = set()
+        self.file = open(path, "w", encoding="utf-8") if path else None
+
+    def add(self, place: str, outcome: Outcome) -> None:
+        difference = outcome.difference
+        self.counts["same" if difference is None else difference.kind] += 1
+        if self.file and difference:
+            self.file.write(
+                json.dumps(
+                    {
+                        "place": place,
+                        "kind": difference.kind,
+                        "detail": difference.detail,
+                        "sql": outcome.sql,
+                        "postgresql": [answer.text() for answer in outcome.expected],
+                        "kunlog": [answer.text() for answer in outcome.found],
+                    },
+                    ensure_ascii=False,
+                )
+                + "\n"
+            )
+        if difference is None:
+            return
+        failed = failure(outcome.found)
+        if failed and failed.message in self.said:
+            return
+        self.said.add(failed.message if failed else "")
+        print(f"{place}: {difference.kind}{': ' if difference.detail else ''}{difference.detail}")
+        print(f"  {' '.join(outcome.sql.split())[:SHOWN]}")
+        for name, answers in (("PostgreSQL", outcome.expected), ("Kunlog", outcome.found)):
+            print(f"  {name:10} {'; '.join(answer.text() for answer in answers)[:SHOWN]}")
+        sys.stdout.flush()
+
+    def summary(self) -> str:
+        return ", ".join(f"{self.counts[kind]} {kind}" for kind in ["same", *KINDS] if self.counts[kind])
+
+
+@contextlib.contextmanager
+def systems(arguments: argparse.Namespace) -> Iterator[tuple[Connection, Connection]]:
+    """A session of PostgreSQL and one of Kunlog."""
+    with contextlib.ExitStack() as stack:
+        directory = stack.enter_context(tempfile.TemporaryDirectory(prefix="kunlog-compat-"))
+        port = arguments.port
+        if port is None:
+            root = Path(__file__).parents[3]
+            port = stack.enter_context(quick_start(find_kunlog(arguments.kunlog, str(root)), directory, loops=2))[1]
+        oracle = stack.enter_context(
+            scratch_postgresql(newest_postgresql(None), arguments.scratch, ["-c", "fsync=off"])
+        )
+
+        def connect(name: str, port: int) -> Connection:
+            information = f"host=127.0.0.1 port={port} user=abc password=abc dbname=postgres"
+            return stack.enter_context(
+                contextlib.closing(Connection(name, information, ["SET TimeZone = 'Europe/Berlin'"]))
+            )
+
+        yield connect("PostgreSQL", oracle.port), connect("Kunlog", port)
+
+
+def parse() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(
+        prog="tools/compat", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
+    )
+    parser.add_argument("names", nargs="*", metavar="NAME", help="SQL files, without .sql (all)")
+    parser.add_argument("--files", type=Path, metavar="DIR", help="a folder of SQL files")
+    parser.add_argument("--mysql", action="store_true", help="compare with MariaDB; --port is one of MySQL's protocol then")
+    parser.add_argument("--no-files", action="store_true", help="only generated statements")
+    parser.add_argument(
+        "--generated", type=int, metavar="N", help="generated statements per layout (1000; with --files or --joins: 0)"
+    )
+    parser.add_argument("--joins", type=int, default=0, metavar="N", help="generated joins per layout (0)")
+    parser.add_argument("--seed", type=int, default=1, help="of the generated statements (1)")
+    parser.add_argument("--seconds", type=float, default=3600, help="no new generated statement after so long")
+    parser.add_argument("--layouts", default=",".join(LAYOUTS), help="how Kunlog's tables lie (%(default)s)")
+    parser.add_argument("--port", type=int, help="a compute node that runs; its user's tables are dropped")
+    parser.add_argument("--kunlog", help="the program to start (.build/release/kunlog)")
+    parser.add_argument("--scratch", default="/var/tmp", help="where the scratch PostgreSQL lies (/var/tmp)")
+    parser.add_argument("--json", metavar="FILE", help="writes each difference there, one a line")
+    arguments = parser.parse_args()
+    if unknown := set(arguments.layouts.split(",")) - set(LAYOUTS):
+        parser.error(f"--layouts knows no {', '.join(sorted(unknown))}")
+    if arguments.names and not arguments.files:
+        parser.error("names need --files; tools/test-sql runs the project's own files")
+    if arguments.generated is None:
+        arguments.generated = 0 if arguments.files or arguments.joins else 1000
+    return arguments
+
+
+def main() -> int:
+    arguments = parse()
+    if arguments.mysql:
+        return mysql.compare(arguments)
+    names: list[str] = []
+    if arguments.files and not arguments.no_files:
+        names = arguments.names or sorted(path.stem for path in arguments.files.glob("*.sql"))
+    report = Report(arguments.json)
+    deadline = time.monotonic() + arguments.seconds
+    with systems(arguments) as (postgresql, kunlog):
+        for layout in arguments.layouts.split(","):
+            sessions = Sessions(postgresql, kunlog, LAYOUTS[layout]())
+            for name in names:
+                for line, outcome in run_file(sessions, arguments.files / f"{name}.sql"):
+                    report.add(f"{layout}, {name}.sql:{line}", outcome)
+            generated = Generated(sessions, arguments.seed)
+            for outcome in generated.run(arguments.generated, deadline):
+                report.add(f"{layout}, seed {arguments.seed}, statement {generated.ran}", outcome)
+            joins = Joins(sessions, arguments.seed)
+            for outcome in joins.run(arguments.joins, deadline) if arguments.joins else []:
+                report.add(f"{layout}, seed {arguments.seed}, join {joins.ran}", outcome)
+            report.counts["same"] += generated.ran + joins.ran
+    print(f"compat: {report.summary()}")
+    return 1 if set(report.counts) - {"same"} else 0
+
+
+if __name__ == "__main__":
+    try:
+        sys.exit(main())
+    except (Failure, Lost) as error:
+        sys.exit(f"tools/compat: {error}")

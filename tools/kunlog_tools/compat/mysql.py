@@ -1,0 +1,99 @@
+"""A scratch MariaDB, and the check that what the SQL file `dump` leaves in it goes to Kunlog and back by mysqldump."""
+
+import argparse
+import contextlib
+import difflib
+import os
+import re
+import subprocess
+import tempfile
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import mysql.connector
+
+from kunlog_tools.bench.clusters import find_kunlog
+from kunlog_tools.bench.sharded import MariaDBServer, quick_start, require_mariadb
+
+ROOT = Path(__file__).parents[3]
+TABLES = ROOT / "Tests/SQLTests/Files/mysql/dump.sql"
+# Kunlog's defaults, which differ from MariaDB's in zero dates.
+SQL_MODE = "STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE,ERROR_FOR_DIVISION_BY_ZERO,NO_ENGINE_SUBSTITUTION"
+SERVER_OPTIONS = [
+    "--character-set-server=utf8mb4", "--innodb-flush-log-at-trx-commit=0",
+    f"--sql-mode={SQL_MODE}"]
+
+
+def connect(port: int, timeout: int = 60) -> Any:
+    connection = mysql.connector.connect(
+        host="127.0.0.1", port=port, user="abc", password="abc", autocommit=True, use_pure=True, ssl_disabled=True,
+        collation="utf8mb4_general_ci", time_zone="+00:00", read_timeout=timeout)
+    # Otherwise each cursor begins with a ping, which resets ROW_COUNT().
+    vars(connection)["is_connected"] = lambda: True
+    return connection
+
+
+def plain(value: object) -> object:
+    return bytes(value) if isinstance(value, bytearray) else sorted(value) if isinstance(value, set) else value
+
+
+@contextlib.contextmanager
+def scratch_mariadb(scratch: str) -> Iterator[int]:
+    """The port of a MariaDB that has Kunlog's defaults and the user abc, and is gone afterwards."""
+    require_mariadb()
+    with contextlib.ExitStack() as stack:
+        directory = stack.enter_context(tempfile.TemporaryDirectory(prefix="kunlog-compat-", dir=scratch))
+        os.chmod(directory, 0o755)
+        server = MariaDBServer(directory, "mariadb", "127.0.0.1", lambda _: SERVER_OPTIONS)
+        stack.callback(server.stop)
+        server.query("CREATE USER abc IDENTIFIED BY 'abc'; GRANT ALL ON *.* TO abc WITH GRANT OPTION")
+        yield server.port
+
+
+@contextlib.contextmanager
+def ports(arguments: argparse.Namespace) -> Iterator[tuple[int, int]]:
+    """Those of MariaDB and of Kunlog."""
+    with contextlib.ExitStack() as stack:
+        mariadb, port = stack.enter_context(scratch_mariadb(arguments.scratch)), arguments.port
+        if port is None:
+            directory = stack.enter_context(tempfile.TemporaryDirectory(prefix="kunlog-compat-", dir=arguments.scratch))
+            port = stack.enter_context(quick_start(find_kunlog(arguments.kunlog, str(ROOT)), directory, loops=2))[1] + 3
+        yield mariadb, port
+
+
+def login(port: int) -> list[str]:
+    """The first options of mariadb and mysqldump."""
+    return ["--no-defaults", "-h127.0.0.1", f"-P{port}", "-uabc", "-pabc"]
+
+
+def dump_differences(mariadb: int, kunlog: int) -> list[str]:
+    def client(program: str, port: int, *options: str, script: bytes = b"") -> bytes:
+        command = [program, *login(port), *options]
+        return subprocess.run(command, input=script, stdout=subprocess.PIPE, check=True, timeout=120).stdout
+
+    def dump(port: int, *options: str) -> bytes:
+        return client("mysqldump", port, "--skip-comments", "--order-by-primary", "--add-drop-database", *options, "-B", "compat")
+
+    def lines(text: bytes) -> list[str]:
+        # Compute nodes reserve values in ranges.
+        return re.sub(r" AUTO_INCREMENT=\d+", "", text.decode(errors="backslashreplace")).splitlines()
+
+    first = dump(mariadb)
+    client("mariadb", kunlog, script=first)
+    differences: list[str] = []
+    for options in ([], ["--single-transaction", "--routines", "--events", "--hex-blob"]):
+        client("mariadb", mariadb, script=dump(kunlog, *options))
+        differences += difflib.unified_diff(lines(first), lines(dump(mariadb)), n=0, lineterm="")
+    return differences
+
+
+def compare(arguments: argparse.Namespace) -> int:
+    with ports(arguments) as (mariadb, kunlog):
+        statements = [line for line in TABLES.read_text(encoding="utf-8").splitlines() if not line.startswith("--")]
+        with contextlib.closing(connect(mariadb)) as connection:
+            for sql in ["CREATE DATABASE compat", "USE compat", *statements]:
+                connection.cursor(buffered=True).execute(sql)
+        differences = dump_differences(mariadb, kunlog)
+    print(f"compat: the way to Kunlog and back has {'changed' if differences else 'kept'} the dump", *differences, sep="\n  ")
+    return 1 if differences else 0

@@ -1,0 +1,263 @@
+"""A server of either protocol with two sessions, in which each life has a schema of its own."""
+
+import contextlib
+import re
+import subprocess
+from abc import ABC, abstractmethod
+from decimal import Decimal
+from typing import Any
+
+import mysql.connector
+
+from kunlog_tools.bench.common import Failure
+from kunlog_tools.compat.connection import TIMEOUT, Answer, Connection, Lost
+from kunlog_tools.compat.mysql import SQL_MODE, connect, login, plain
+
+from .steps import STRING, Sending, Step, tokens
+
+# The name of the column that a sequence or AUTO_INCREMENT fills.
+COUNTER = "counter"
+# The SQLSTATE of an answer that the end of the connection has cut off.
+LOST = "lost"
+SESSIONS = (1, 2)
+TIMEOUT_SECONDS = 40
+DATABASE = "lives"
+
+
+class Server(ABC):
+    """Sessions are opened when they are first used."""
+
+    def __init__(self, name: str, ports: list[int]) -> None:
+        self.name, self.ports = name, ports
+
+    @abstractmethod
+    def run(self, step: Step) -> Answer: ...
+
+    @abstractmethod
+    def close(self) -> None: ...
+
+    @abstractmethod
+    def create(self, schema: str) -> None: ...
+
+    @abstractmethod
+    def drop(self, schema: str) -> None: ...
+
+    @abstractmethod
+    def enter(self, schema: str) -> None:
+        """Leaves both sessions in the schema, outside of a block and with default settings."""
+
+    @abstractmethod
+    def tables(self) -> list[str]:
+        """Those of the current schema, without partitions."""
+
+    @abstractmethod
+    def dump(self, schemas: list[str]) -> bytes: ...
+
+    @abstractmethod
+    def load(self, dump: bytes) -> None: ...
+
+    def has_failed_block(self, session: int) -> bool:
+        return False
+
+    def port(self, session: int) -> int:
+        return self.ports[(session - 1) % len(self.ports)]
+
+    def rows(self, sql: str, session: int = 1) -> list[tuple[str | None, ...]]:
+        """For statements that are no steps of a life, and must not fail."""
+        answer = self.run(Step(sql, session))
+        if answer.sqlstate:
+            raise Failure(f"{self.name} answers {answer.text()} to: {' '.join(sql.split())}")
+        return answer.rows or []
+
+
+def run_client(command: list[str], script: bytes = b"") -> bytes:
+    """Like kunlog_tools.bench's `run`, but a dump is bytes: text mode would change its line ends."""
+    try:
+        result = subprocess.run(command, input=script, capture_output=True, timeout=600, check=False)
+    except subprocess.TimeoutExpired:
+        raise Failure(f"{command[0]} does not end") from None
+    if result.returncode:
+        raise Failure(f"{command[0]} fails: {result.stderr.decode(errors='replace').strip()}")
+    return result.stdout
+
+
+class PostgreSQLServer(Server):
+    def __init__(self, name: str, ports: list[int]) -> None:
+        super().__init__(name, ports)
+        self.connections: dict[int, Connection] = {}
+
+    def address(self, session: int = 1, database: str = DATABASE) -> str:
+        return f"host=127.0.0.1 port={self.port(session)} user=abc password=abc dbname={database} sslmode=disable"
+
+    def connection(self, session: int) -> Connection:
+        if not self.connections:
+            with contextlib.closing(Connection(self.name, self.address(database="postgres"), [])) as first:
+                first.run(f"CREATE DATABASE {DATABASE}")
+        if session not in self.connections:
+            extensions = [f"CREATE EXTENSION IF NOT EXISTS {name}" for name in ("citext", "hstore")]
+            self.connections[session] = Connection(self.name, self.address(session), extensions, TIMEOUT_SECONDS)
+        return self.connections[session]
+
+    def run(self, step: Step) -> Answer:
+        try:
+            connection = self.connection(step.session)
+            match step.sending:
+                case Sending.LITERALS:
+                    return connection.run(step.sql)[-1]
+                case Sending.COPY:
+                    return connection.run(*self.as_copy(step.sql))[-1]
+                case Sending.PARAMETERS:
+                    sql, parameters = self.with_parameters(step.sql)
+                    return connection.run(sql, parameters=parameters, is_binary=False)[-1]
+        except Lost as error:
+            self.close()
+            return Answer(sqlstate=LOST, message=str(error))
+
+    @staticmethod
+    def with_parameters(sql: str) -> tuple[str, list[str]]:
+        """Strings become parameters, except in a conflict's target, which must repeat the index's definition."""
+        parts, values, is_target = tokens(sql), [], False
+        for place, token in enumerate(parts):
+            is_target = token == "CONFLICT" or is_target and token != "DO"
+            if token.startswith("'") and not is_target and parts[place - 2] != "interval":
+                values.append(token[1:-1].replace("''", "'"))
+                parts[place] = f"${len(values)}"
+        return "".join(parts), values
+
+    @staticmethod
+    def as_copy(sql: str) -> tuple[str, str]:
+        """The COPY and its data for an INSERT."""
+        head, _, rows = sql.removeprefix("INSERT INTO ").partition(" VALUES ")
+        lines: list[list[str]] = []
+        depth = 0
+        for token in tokens(rows):
+            depth += (token == "(") - (token == ")")
+            if token == "(" and depth == 1:
+                lines.append([])
+            elif token.startswith("'"):
+                escapes = str.maketrans({"\\": "\\\\", "\t": "\\t", "\n": "\\n", "\r": "\\r"})
+                lines[-1].append(token[1:-1].replace("''", "'").translate(escapes))
+            elif depth == 1 and (token == "NULL" or token[0].isdigit()):
+                lines[-1].append("\\N" if token == "NULL" else token)
+        return f"COPY {head} FROM STDIN", "".join("\t".join(line) + "\n" for line in lines)
+
+    def close(self) -> None:
+        while self.connections:
+            self.connections.popitem()[1].close()
+
+    def has_failed_block(self, session: int) -> bool:
+        return self.connection(session).status == "INERROR"
+
+    def end_blocks(self) -> None:
+        for connection in self.connections.values():
+            if connection.in_transaction:
+                connection.run("ROLLBACK")
+
+    def create(self, schema: str) -> None:
+        self.end_blocks()
+        self.rows(f"CREATE SCHEMA {schema}")
+
+    def drop(self, schema: str) -> None:
+        self.end_blocks()
+        self.rows(f"DROP SCHEMA IF EXISTS {schema} CASCADE")
+
+    def enter(self, schema: str) -> None:
+        self.end_blocks()
+        for session in SESSIONS:
+            self.rows(
+                f"SET search_path = {schema}, public; SET TimeZone = 'UTC'; SET DateStyle = 'ISO, MDY';"
+                " SET IntervalStyle = 'postgres'", session)
+
+    def tables(self) -> list[str]:
+        return [str(name) for (name,) in self.rows(
+            "SELECT relname FROM pg_class WHERE relnamespace = current_schema()::regnamespace AND relkind IN ('r', 'p')"
+            " AND NOT relispartition ORDER BY 1")]
+
+    def dump(self, schemas: list[str]) -> bytes:
+        return run_client(["pg_dump", "-d", self.address(), *(f"--schema={schema}" for schema in schemas)])
+
+    def load(self, dump: bytes) -> None:
+        run_client(["psql", "-X", "-q", "-v", "ON_ERROR_STOP=1", "-d", self.address()], dump)
+
+
+class MySQLServer(Server):
+    """An answer's `sqlstate` is the error's number, and its tag the count of affected rows."""
+
+    def __init__(self, name: str, ports: list[int]) -> None:
+        super().__init__(name, ports)
+        self.connections: dict[int, Any] = {}
+
+    def run(self, step: Step) -> Answer:
+        is_prepared = step.sending is Sending.PARAMETERS
+        try:
+            if step.session not in self.connections:
+                self.connections[step.session] = connect(self.port(step.session), TIMEOUT_SECONDS)
+            connection = self.connections[step.session]
+            with contextlib.closing(connection.cursor(prepared=True) if is_prepared else connection.cursor(raw=True)) as cursor:
+                cursor.execute(*self.with_parameters(step.sql) if is_prepared else [step.sql])
+                if not cursor.with_rows:
+                    # For a definition, MariaDB counts the rows that it copies.
+                    return Answer(f"{cursor.rowcount} rows" if step.is_write else "ok")
+                # The driver's fetchall waits for ever after an error behind a binary row.
+                rows = [tuple(self.text(value) for value in row) for row in iter(cursor.fetchone, None)]
+                return Answer(names=list(cursor.column_names), rows=rows)
+        except mysql.connector.Error as error:
+            is_late = isinstance(error, mysql.connector.errors.ReadTimeoutError)
+            if is_late or error.errno < 0 or 2000 <= error.errno < 3000:
+                self.close()
+                return Answer(sqlstate=TIMEOUT if is_late else LOST, message=str(error.msg))
+            return Answer(sqlstate=str(error.errno), message=str(error.msg))
+
+    @staticmethod
+    def text(value: object) -> str | None:
+        value = plain(value)
+        return None if value is None else value.decode(errors="surrogateescape") if isinstance(value, bytes) else str(value)
+
+    @staticmethod
+    def with_parameters(sql: str) -> tuple[str, list[object]]:
+        parts = tokens(sql)
+        values: list[object] = []
+        for place, token in enumerate(parts):
+            if re.fullmatch(STRING, token):
+                values.append(re.sub(r"''|\\.", lambda pair: "\0" if pair[0] == "\\0" else pair[0][1], token[1:-1]))
+            elif token.startswith("x'"):
+                values.append(bytes.fromhex(token[2:-1]))
+            elif re.fullmatch(r"\d{1,18}(\.\d+)?", token) and parts[place - 1] != "-":
+                values.append(Decimal(token) if "." in token else int(token))
+            else:
+                continue
+            parts[place] = "?"
+        return "".join(parts), values
+
+    def close(self) -> None:
+        while self.connections:
+            with contextlib.suppress(mysql.connector.Error):
+                self.connections.popitem()[1].close()
+
+    def end_blocks(self) -> None:
+        for session, connection in list(self.connections.items()):
+            if connection.in_transaction:
+                self.rows("ROLLBACK", session)
+
+    def create(self, schema: str) -> None:
+        self.end_blocks()
+        self.rows(f"CREATE DATABASE {schema} CHARACTER SET utf8mb4 COLLATE utf8mb4_general_ci")
+
+    def drop(self, schema: str) -> None:
+        self.end_blocks()
+        self.rows(f"DROP DATABASE IF EXISTS {schema}")
+
+    def enter(self, schema: str) -> None:
+        self.end_blocks()
+        for session in SESSIONS:
+            self.rows(f"USE {schema}", session)
+            self.rows(f"SET time_zone = '+00:00', sql_mode = '{SQL_MODE}', tx_isolation = 'READ-COMMITTED'", session)
+
+    def tables(self) -> list[str]:
+        return sorted(str(name) for (name,) in self.rows("SHOW TABLES"))
+
+    def dump(self, schemas: list[str]) -> bytes:
+        return run_client(["mysqldump", *login(self.port(1)), "--default-character-set=utf8mb4", "--databases", *schemas])
+
+    def load(self, dump: bytes) -> None:
+        run_client(["mariadb", *login(self.port(1)), "--binary-mode"], dump)

@@ -1,0 +1,147 @@
+"""What a batch of lives must survive: other replicas as leaders, a restart, a move, a restore and a dump."""
+
+import contextlib
+import json
+import tempfile
+from collections.abc import Callable, Generator
+from typing import Any
+
+from kunlog_tools.bench.common import Failure, run
+from kunlog_tools.bench.sharded import consecutive_ports
+from kunlog_tools.compat.comparison import Difference
+from kunlog_tools.compat.connection import Answer
+
+from .exclusions import loadable
+from .pair import Finding, Pair, Run
+from .servers import MySQLServer
+from .steps import Step
+
+# How many of its writes a life repeats after a stage.
+PROBES = 2
+# Says when the rows are compared.
+Moments = Generator[str, None, None]
+
+
+class Cluster:
+    """A quick start, as its operator sees it."""
+
+    def __init__(self, program: str, data: str, loops: int) -> None:
+        self.program, self.data, self.loops = program, data, loops
+
+    def command(self, *arguments: str) -> str:
+        return run([self.program, *arguments, "--data", self.data], timeout=600)
+
+    def document(self, *arguments: str) -> Any:
+        return json.loads(self.command(*arguments, "--json"))
+
+    def start(self, *options: str) -> None:
+        self.command("quickstart", "start", "--detach", "--compute-loops", str(self.loops), *options)
+
+    def stop(self) -> None:
+        self.command("quickstart", "stop")
+
+    def renew(self) -> int:
+        """Erases the data and starts again. Returns the first port of PostgreSQL's protocol."""
+        self.stop()
+        first = consecutive_ports(40)
+        self.start("--fresh", "--node-port", str(first), "--metrics-port", str(first + 13), "--postgres-port", str(first + 30))
+        return first + 30
+
+
+class Stages:
+    """Each stage yields whenever the rows are to be compared."""
+
+    def __init__(self, pair: Pair, cluster: Cluster | None, scratch: str) -> None:
+        self.pair, self.cluster, self.scratch = pair, cluster, scratch
+
+    def check(self, stage: str, runs: list[Run]) -> tuple[Run | None, Finding] | None:
+        """The first life that the stage has changed. If a command fails, the finding belongs to no single life."""
+        try:
+            with contextlib.closing(STAGES[stage](self, [life.schema for life in runs])) as moments:
+                for moment in moments:
+                    for life in runs:
+                        if finding := self.compare(life):
+                            finding.stage, finding.probe = stage, f"{moment}: {finding.probe}"
+                            return life, finding
+        except Failure as failure:
+            steps = runs[0].steps if len(runs) == 1 else []
+            return None, Finding(steps, Difference("error"), Answer("ok"), Answer(sqlstate="failure", message=str(failure)), stage)
+        return None
+
+    def compare(self, life: Run) -> Finding | None:
+        """Reads all rows. Then repeats some writes and takes them back, which shows constraints, defaults and triggers."""
+        again, reads = Run(life.schema), self.pair.reads(life.schema)
+        self.pair.follow(again, reads)
+        for write in [step for step in life.steps if step.is_write][-PROBES:]:
+            if not again.finding and not again.has_diverged:
+                self.pair.follow(again, [Step("BEGIN"), Step(write.sql), *reads, Step("ROLLBACK")])
+        self.pair.kunlog.enter(life.schema)
+        if finding := again.finding:
+            shown = again.steps[max((place for place, step in enumerate(again.steps) if step.sql == "BEGIN"), default=-1):]
+            finding.steps, finding.probe = life.steps, " ".join(step.line() for step in shown)
+        return finding
+
+    def operator(self) -> Cluster:
+        assert self.cluster, "only the dump works without the cluster's directory"
+        return self.cluster
+
+    def checksums(self, _: list[str]) -> Moments:
+        self.operator().command("shard", "verify")
+        yield from ()
+
+    def replicas(self, _: list[str]) -> Moments:
+        cluster = self.operator()
+        names = [one["name"] for one in cluster.document("quickstart", "status")["processes"] if one["role"] == "storage"]
+        for number in sorted({name.split("-")[2] for name in names}):
+            leaders = [name for name in names if name.split("-")[2] == number]
+            for name in leaders:
+                cluster.command("shard", "transfer", name.split("-")[1], "--to", name)
+            yield f"with the leaders {' and '.join(leaders)}"
+
+    def restart(self, _: list[str]) -> Moments:
+        self.pair.kunlog.close()
+        self.operator().stop()
+        self.operator().start()
+        yield "after a restart"
+
+    def move(self, schemas: list[str]) -> Moments:
+        cluster = self.operator()
+        # Partitions move one by one, and mirror tables are on both shards already.
+        tables = [
+            table for table in cluster.document("table", "list")["tables"]
+            if table["name"].split(".")[-2] in schemas and len(table["shards"]) == 1 and "partitioned" not in table["kind"]]
+        for source, target in ((1, 2), (2, 1)):
+            if identifiers := [str(table["id"]) for table in tables if table["shards"] == [source]]:
+                cluster.command("table", "move", *identifiers, "--to", str(target))
+        yield "after a move to the other shard"
+
+    def restore(self, _: list[str]) -> Moments:
+        cluster, kunlog = self.operator(), self.pair.kunlog
+        with tempfile.TemporaryDirectory(prefix="kunlog-lives-", dir=self.scratch) as directory:
+            restored = Cluster(cluster.program, f"{directory}/restored", cluster.loops)
+            port, ports = consecutive_ports(150), kunlog.ports
+            cluster.command("backup", "create", "--folder", f"{directory}/backup")
+            run([
+                cluster.program, "backup", "restore", "--folder", f"{directory}/backup", "--into", restored.data,
+                "--node-port", str(port), "--postgres-port", str(port + 30)], timeout=600)
+            try:
+                restored.start()
+                kunlog.close()
+                kunlog.ports = [port + 30 + isinstance(kunlog, MySQLServer)]
+                yield "in a restored backup"
+            finally:
+                kunlog.close()
+                kunlog.ports = ports
+                restored.stop()
+
+    def dump(self, schemas: list[str]) -> Moments:
+        dump = self.pair.kunlog.dump(schemas)
+        for schema in schemas:
+            self.pair.kunlog.drop(schema)
+        self.pair.kunlog.load(loadable(dump))
+        yield "after loading a dump"
+
+
+STAGES: dict[str, Callable[[Stages, list[str]], Moments]] = {
+    "checksums": Stages.checksums, "replicas": Stages.replicas, "restart": Stages.restart, "move": Stages.move,
+    "restore": Stages.restore, "dump": Stages.dump}

@@ -1,0 +1,52 @@
+"""Checks change streams and imports with real servers, under load and while processes are killed."""
+
+import argparse
+import signal
+import sys
+import time
+from collections.abc import Callable
+
+from kunlog_tools.bench.clusters import find_kunlog
+from kunlog_tools.bench.common import Failure
+from kunlog_tools.bench.watch import ROOT
+
+from . import mysql_imports, postgresql_imports, subscribers
+from .site import Site
+
+CHECKS: dict[str, Callable[[Site], None]] = {
+    "subscription": subscribers.subscription, "messages": subscribers.messages, "slots": subscribers.slots,
+    "moved-rows": subscribers.moved_rows,
+    "postgresql": postgresql_imports.under_load, "postgresql-values": postgresql_imports.values,
+    "mariadb": mysql_imports.under_load, "mariadb-values": mysql_imports.values, "mariadb-faults": mysql_imports.faults,
+    "mydumper": mysql_imports.dump, "mariadb-standby": mysql_imports.standby,
+    "mariadb-failover": mysql_imports.failover, "postgresql-standby": postgresql_imports.standby}
+# These need more than the tests install.
+NAMED_ONLY: dict[str, Callable[[Site], None]] = {"debezium": subscribers.debezium}
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(prog="tools/check-streams", description=__doc__)
+    parser.add_argument(
+        "names", nargs="*", metavar="NAME", help=f"only these of: {', '.join(CHECKS)}; or debezium, which needs Java 17")
+    parser.add_argument("--kunlog", help="the executable (.build/release/kunlog)")
+    parser.add_argument("--seconds", type=float, default=2, help="how long each load runs between two disturbances (2)")
+    parser.add_argument("--mysqld", help="this MySQL server instead of MariaDB, for mariadb, mariadb-values, mariadb-failover")
+    arguments = parser.parse_args()
+    if unknown := set(arguments.names) - set(CHECKS | NAMED_ONLY):
+        parser.error(f"unknown checks: {', '.join(sorted(unknown))}")
+    # Ended from outside, it must still end its servers.
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
+    failed = 0
+    with Site(find_kunlog(arguments.kunlog, ROOT), arguments.seconds, arguments.mysqld) as site:
+        for name in arguments.names or CHECKS:
+            began = time.monotonic()
+            try:
+                (CHECKS | NAMED_ONLY)[name](site)
+                print(f"ok      {name} ({time.monotonic() - began:.0f} s)", flush=True)
+            except Failure as failure:
+                failed += 1
+                print(f"FAILED  {name}: {str(failure)[-3000:]}", flush=True)
+    return 1 if failed else 0
+
+
+sys.exit(main())

@@ -1,0 +1,139 @@
+"""A quick start, and the other servers of a check."""
+
+import json
+import os
+import signal
+import subprocess
+import tempfile
+import time
+import urllib.request
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, contextmanager
+from functools import cached_property
+from pathlib import Path
+
+from kunlog_tools.bench.common import Failure, run
+from kunlog_tools.bench.postgresql import Database, newest_postgresql, scratch_postgresql
+from kunlog_tools.bench.sharded import MariaDBServer, quick_start
+
+
+def expect(what: str, found: object, wanted: object) -> None:
+    if found != wanted:
+        raise Failure(f"{what}: found\n{found}\ninstead of\n{wanted}")
+
+
+def expect_failure(words: str, action: Callable[[], object]) -> None:
+    try:
+        action()
+    except Failure as failure:
+        if words in str(failure):
+            return
+        raise Failure(f"an error lacks {words!r}: {failure}") from None
+    raise Failure(f"no error with {words!r}")
+
+
+def wait_until(what: str, condition: Callable[[], object], seconds: float = 60) -> None:
+    """A Failure of the condition counts as no: its server may just have been killed."""
+    deadline, reason = time.monotonic() + seconds, ""
+    while time.monotonic() < deadline:
+        try:
+            if condition():
+                return
+        except Failure as failure:
+            reason = str(failure)
+        time.sleep(0.1)
+    raise Failure(f"not within {seconds:.0f} s: {what} {reason}")
+
+
+def query(port: int, database: str, sql: str) -> str:
+    command = ["mariadb", "--no-defaults", "-BN", "--default-character-set=utf8mb4", "-h127.0.0.1", f"-P{port}", "-uabc", database]
+    return run(command, input="SET time_zone = '+00:00', sql_mode = '';\n" + sql, env=dict(os.environ, MYSQL_PWD="abc")).strip()
+
+
+def other_database(server: Database, name: str) -> Database:
+    return Database(server.name, server.host, server.port, server.user, server.password, name)
+
+
+@contextmanager
+def load(command: list[str], environment: dict[str, str] | None = None) -> Iterator[None]:
+    """Keeps a client running. It ends whenever its server is killed or stops writes, and is started again."""
+    with subprocess.Popen(
+            ["bash", "-c", 'while :; do "$@"; sleep 0.2; done', "load", *command], env=environment, start_new_session=True,
+            stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as process:
+        try:
+            yield
+        finally:
+            os.killpg(process.pid, signal.SIGKILL)
+
+
+class Site(ExitStack):
+    def __init__(self, program: str, seconds: float, mysqld: str | None = None) -> None:
+        super().__init__()
+        self.program, self.seconds, self.mysqld = program, seconds, mysqld
+        self.folder = Path(self.enter_context(tempfile.TemporaryDirectory(prefix="kunlog-streams-", dir="/var/tmp")))
+        self.folder.chmod(0o755)
+        self.data, self.port = self.enter_context(quick_start(program, str(self.folder), loops=2))
+        self.cluster = Database("kunlog", "127.0.0.1", self.port, "abc", "abc", "postgres")
+        self.password_file = self.folder / "password"
+        self.password_file.write_text("abc\n")
+
+    @cached_property
+    def postgresql(self) -> Database:
+        options = ["-c", "wal_level=logical", "-c", "wal_retrieve_retry_interval=200ms"]
+        return self.enter_context(scratch_postgresql(newest_postgresql(None), "/var/tmp", options))
+
+    @cached_property
+    def mariadb(self) -> MariaDBServer:
+        return self.start_mariadb("mariadb", 1)
+
+    def start_mariadb(self, name: str, server_id: int) -> MariaDBServer:
+        options = [
+            "--log-bin=log", "--binlog-format=ROW", f"--server-id={server_id}", "--sync-binlog=1", "--log-slave-updates",
+            "--character-set-server=utf8mb4"]
+        options += ["--mysqlx=OFF", "--gtid-mode=ON", "--enforce-gtid-consistency"] if self.mysqld else []
+        server = MariaDBServer(str(self.folder), name, "127.0.0.1", lambda _: options, self.mysqld)
+        self.callback(server.stop)
+        server.query("SET sql_log_bin = 0; CREATE USER abc IDENTIFIED BY 'abc'; GRANT ALL ON *.* TO abc")
+        return server
+
+    def kunlog(self, *arguments: str) -> str:
+        return run([self.program, *arguments, "--data", self.data], timeout=180)
+
+    def pause(self) -> None:
+        time.sleep(self.seconds)
+
+    def kill(self, name: str) -> None:
+        """The quick start starts it again."""
+        def pid() -> int | None:
+            processes = json.loads(self.kunlog("quickstart", "status", "--json"))["processes"]
+            return next(one.get("pid") for one in processes if one["name"] == name)
+        wait_until(f"{name} runs", pid)
+        os.kill(pid() or 1 << 30, signal.SIGKILL)
+
+    def metrics(self, name: str) -> str:
+        processes = json.loads(self.kunlog("quickstart", "status", "--json"))["processes"]
+        port = next(one["ports"]["metrics"] for one in processes if one["name"] == name)
+        with urllib.request.urlopen(f"http://127.0.0.1:{port}/metrics", timeout=10) as answer:
+            return str(answer.read().decode())
+
+    def kill_leader(self, shard: int) -> None:
+        def leader() -> str:
+            return json.loads(self.kunlog("cluster", "status", "--json"))["shards"][shard - 1].get("leader", "")
+        wait_until(f"shard {shard} has a leader", leader)
+        self.kill(leader())
+
+    # Imports.
+
+    def start_import(self, url: str, *options: str) -> str:
+        return self.kunlog("import", "start", url, "--password-file", str(self.password_file), *options)
+
+    def state(self, name: str) -> dict[str, object]:
+        return next(one for one in json.loads(self.kunlog("import", "list", "--json")) if one["name"] == name)
+
+    def hand_over(self, request: str, name: str) -> None:
+        """Cuts or reverses."""
+        self.kunlog("import", request, name)
+        stood = self.state(name)["stop_milliseconds"]
+        if not isinstance(stood, int) or not 0 < stood < 3000:
+            raise Failure(f"writes stood for {stood} ms")
+        print(f"        {request} of {name}: writes stood for {stood} ms", flush=True)

@@ -1,0 +1,87 @@
+"""Builds the program that holds all tests, and runs some of its tests."""
+
+import os
+import re
+import signal
+import subprocess
+import sys
+import tempfile
+from dataclasses import dataclass
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[3]
+# Only ends a run that hangs.
+TIMEOUT_SECONDS = 1800
+# On few cores, more tests at once only make each other miss their times.
+os.environ.setdefault("SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH", "4")
+
+
+def build_tests(*options: str) -> Path:
+    """The test program. The options are those of tools/build."""
+    built = subprocess.run([ROOT / "tools/build", *options], stdout=subprocess.PIPE, text=True, check=False)
+    if built.returncode:
+        sys.exit(built.returncode)
+    return Path(built.stdout.strip()).with_name("kunlogPackageTests.xctest")
+
+
+def changed_targets() -> list[str]:
+    """Those with a source file that is newer than the last fully optimized build."""
+    stamp = ROOT / ".build/optimized"
+    if not stamp.exists():
+        return []
+    since = stamp.stat().st_mtime
+    paths = [path.relative_to(ROOT / "Sources") for path in (ROOT / "Sources").rglob("*.swift") if path.stat().st_mtime > since]
+    targets = set(re.findall(r'\btarget\(\s*"(\w+)"', (ROOT / "Package.swift").read_text()))
+    # A target's folder is in its area's, or directly in Sources/.
+    return sorted({name for path in paths for name in [part for part in path.parts[:2] if part in targets][-1:]})
+
+
+def swift_tests(program: Path, pattern: str) -> list[str]:
+    """The command that runs the tests whose names match."""
+    return [str(program), "--testing-library", "swift-testing", "--filter", pattern]
+
+
+@dataclass
+class Outcome:
+    status: int
+    output: str
+
+    @property
+    def skipped(self) -> list[str]:
+        return re.findall(r"^➜ (Test .* skipped.*)", self.output, re.MULTILINE)
+
+    @property
+    def passed(self) -> int:
+        """Tests of Swift Testing; a script that succeeds is one test."""
+        if "◇ Test run started" not in self.output:
+            return int(self.status == 0)
+        return len(re.findall(r"^✔ Test (?!run with|case passing)", self.output, re.MULTILINE))
+
+    @property
+    def failed(self) -> int:
+        """A crash, a hang and a filter that matches no test count as one failure."""
+        named = len(re.findall(r"^✘ Test (?!run with|case passing).* failed after", self.output, re.MULTILINE))
+        return named or int(self.status != 0 or not (self.passed or self.skipped))
+
+    @property
+    def problems(self) -> str:
+        """The output without what went well."""
+        lines = self.output.splitlines()
+        started = [line for line in lines if line.startswith("◇")][-4:] if self.status not in (0, 1) else []
+        return "\n".join(line[:2000] for line in started + [line for line in lines if not line.startswith(("✔", "◇", "➜"))])
+
+
+def run(command: list[str], environment: dict[str, str] | None = None) -> Outcome:
+    # Into a file, not a pipe: a process that a test leaves behind would keep that open.
+    with tempfile.TemporaryFile() as output, subprocess.Popen(
+        command, stdout=output, stderr=subprocess.STDOUT, cwd=ROOT, env={**os.environ, **(environment or {})}
+    ) as process:
+        remark = ""
+        try:
+            process.wait(TIMEOUT_SECONDS)
+        except subprocess.TimeoutExpired:
+            process.send_signal(signal.SIGKILL)
+            remark = f"\nno end within {TIMEOUT_SECONDS} s"
+        status = process.wait()
+        output.seek(0)
+        return Outcome(status, output.read().decode(errors="replace") + (remark or f"\nsignal {-status}" * (status < 0)))

@@ -1,0 +1,89 @@
+"""Runs the SQL files in process. Targets that have changed since the last tools/build are built without the optimizer.
+
+  tools/test-sql                          all files, in each layout, simple and prepared
+  tools/test-sql triggers mysql/types     some files; `mysql` is a whole folder
+  tools/test-sql --record triggers        writes PostgreSQL's or MariaDB's answers into the files first
+
+Tests/SQLTests/README.md describes the files.
+"""
+
+import argparse
+import contextlib
+import sys
+import time
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+from kunlog_tools.bench.postgresql import newest_postgresql, scratch_postgresql
+from kunlog_tools.compat.mysql import scratch_mariadb
+
+from .builds import ROOT, build_tests, changed_targets, run, swift_tests
+
+FILES = ROOT / "Tests/SQLTests/Files"
+LAYOUTS = ["one-shard", "spread", "partitions", "pieces"]
+PROTOCOLS = ["simple", "prepared"]
+
+
+def find(name: str) -> list[Path]:
+    found = [path for path in sorted(FILES.glob("*/*.sql")) if name in (path.stem, path.parent.name, label(path))]
+    return found or sys.exit(f"tools/test-sql: no file or folder '{name}' in {FILES.relative_to(ROOT)}")
+
+
+def label(path: Path) -> str:
+    return f"{path.parent.name}/{path.stem}"
+
+
+@contextlib.contextmanager
+def peer(folder: str) -> Iterator[int]:
+    """The port of an empty server that gives the folder's answers."""
+    if folder == "postgresql":
+        with scratch_postgresql(newest_postgresql(None), "/var/tmp", ["-c", "fsync=off"]) as server:
+            yield server.port
+    elif folder == "mysql":
+        with scratch_mariadb("/var/tmp") as port:
+            yield port
+    else:
+        yield 0
+
+
+def record(program: Path, path: Path) -> None:
+    print(f"recording {label(path)}", flush=True)
+    with peer(path.parent.name) as port:
+        environment = {"KUNLOG_SQL_FILES": label(path), "KUNLOG_SQL_PEER_PORT": str(port)}
+        outcome = run(swift_tests(program, r"^SQLTests\.Recording"), environment)
+    if outcome.failed:
+        sys.exit(outcome.problems)
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser("tools/test-sql", description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
+    parser.add_argument("names", nargs="*", metavar="NAME")
+    parser.add_argument("--record", action="store_true", help="records the named files")
+    parser.add_argument("--layout", choices=LAYOUTS, default="", help="only this layout")
+    parser.add_argument("--protocol", choices=PROTOCOLS, help="only this protocol")
+    arguments = parser.parse_args()
+    paths = [path for name in arguments.names for path in find(name)]
+    if arguments.record and not paths:
+        parser.error("name the files or folders to record")
+    began = time.monotonic()
+    changed = changed_targets()
+    print(f"building; without the optimizer: {', '.join(changed) or 'nothing'}", flush=True)
+    program = build_tests("--only-tests", *(["--unoptimized", ",".join(changed)] if changed else []))
+    built = time.monotonic()
+    for path in paths if arguments.record else []:
+        record(program, path)
+    environment = {"KUNLOG_SQL_FILES": " ".join(map(label, paths)), "KUNLOG_SQL_LAYOUTS": arguments.layout}
+    protocols = [arguments.protocol] if arguments.protocol else PROTOCOLS
+    print(f"running {len(paths) or 'all'} files …", flush=True)
+    with ThreadPoolExecutor() as lanes:
+        outcomes = list(lanes.map(lambda name: run(swift_tests(program, rf"^SQLTests\.FileTests/{name}"), environment), protocols))
+    failed = [outcome for outcome in outcomes if outcome.failed]
+    for outcome in failed:
+        print(outcome.problems)
+    print(f"{'failed' if failed else 'passed'}: built in {built - began:.0f} s, run in {time.monotonic() - built:.0f} s")
+    return 1 if failed else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
