@@ -40,6 +40,9 @@ final class Cluster {
   }
 
   deinit {
+    // A thrown error is recorded only after the logs are gone.
+    let warnings = lastWarnings(inFolder: data + "/log")
+    Lane.onFailure { warnings }
     do {
       if isRunning { try stop() }
       if FileManager.default.fileExists(atPath: data + "/log") { try expectNoCrash() }
@@ -58,7 +61,10 @@ final class Cluster {
     guard result.status == 0 else { throw Failure(description: result.errors) }
   }
 
+  func showWarningsOnFailure() { Lane.onFailure { [data] in lastWarnings(inFolder: data + "/log") } }
+
   func start() throws {
+    showWarningsOnFailure()
     try kunlog(["quickstart", "--data", data, "--detach", "--compute-loops", "2"] + portOptions)
     isRunning = true
   }

@@ -2,10 +2,10 @@ import Foundation
 import Testing
 
 /// The tests of a lane run one after another, beside those of the other lane. Add a suite to the lane that ends first.
-@Suite(.serialized, Lane())
+@Suite(.serialized, Lane(), .compactMapIssues(Lane.addWarnings))
 enum FirstLane {}
 
-@Suite(.serialized, Lane())
+@Suite(.serialized, Lane(), .compactMapIssues(Lane.addWarnings))
 enum SecondLane {}
 
 /// Gives tests a thread of their own, and a shared cluster that is stopped after the last of them.
@@ -13,6 +13,7 @@ struct Lane: SuiteTrait, TestTrait, TestScoping {
   /// Only the lane's thread uses it.
   fileprivate final class State: @unchecked Sendable {
     var cluster: Cluster?
+    var warnings: (test: Test.ID?, read: () -> String)?
   }
 
   /// The tests block their thread, and Swift's pool has only one for each core.
@@ -23,6 +24,18 @@ struct Lane: SuiteTrait, TestTrait, TestScoping {
   }
 
   @TaskLocal fileprivate static var state: State?
+
+  /// Says how to get the nodes' warnings if the current test fails.
+  static func onFailure(show read: @escaping () -> String) { state?.warnings = (Test.current?.id, read) }
+
+  /// Adds the warnings to a test's first issue, because CI keeps the tests' output and no logs.
+  static func addWarnings(to issue: Issue) -> Issue? {
+    guard let warnings = state?.warnings, warnings.test == Test.current?.id else { return issue }
+    state?.warnings = nil
+    var issue = issue
+    issue.comments.append(Comment(rawValue: warnings.read()))
+    return issue
+  }
 
   func provideScope(
     for test: Test, testCase: Test.Case?, performing function: @Sendable () async throws -> Void
@@ -41,6 +54,7 @@ extension Cluster {
     let state = try #require(Lane.state, "only the tests of a lane share a cluster")
     let cluster = try state.cluster ?? Cluster()
     state.cluster = cluster
+    cluster.showWarningsOnFailure()
     return cluster
   }
 }
