@@ -17,7 +17,7 @@ struct Bookmark {
     let text =
       ([table.schema, table.name, "\(table.key)"] + table.columns.flatMap { [$0.name, $0.type, $0.characterSet] })
       .joined(separator: "\0")
-    return text.utf8.reduce(0xCBF2_9CE4_8422_2325) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
+    return text.utf8.fnvHash
   }
 
   func create() throws {

@@ -1,4 +1,5 @@
 import EventLoop
+import Execution
 import SQLTypes
 import StreamFormats
 
@@ -16,21 +17,16 @@ final class PieceOrder {
     var rank: UInt8 { stored?.rank ?? messages.first?.rank ?? 0 }
   }
 
-  private let thread: WorkerThread
   /// What does not fit waits in a temporary file.
   private var roomBytes = 4 << 20
-  private var file: TemporaryFile?
-  private var fileBytes = 0
+  private let file: SpillFile
   private var blocks: [Block] = []
   /// The places of each tablet's blocks.
   private var queues: [ArraySlice<Int>] = []
   /// Changes before and after a new description of their table must keep their order.
   private var isAltered = false
 
-  init(_ thread: WorkerThread) { self.thread = thread }
-
-  /// Freeing a large file takes long.
-  deinit { if let file { thread.post { extendLifetime(file) } } }
+  init(_ thread: WorkerThread) { file = SpillFile(thread, contents: "the changes of a large transaction") }
 
   func add(_ messages: [LogicalMessage], of piece: ShardTail.Piece) async throws(SQLError) {
     if !piece.definition.isEmpty, !exchange(&isAltered, with: true), !blocks.isEmpty {
@@ -54,7 +50,7 @@ final class PieceOrder {
     guard let place = heads.indices.min(by: { blocks[heads[$0]].rank < blocks[heads[$1]].rank }) else { return nil }
     let head = heads[place]
     if let range = blocks[head].stored.take()?.range {
-      let bytes = try await onThread { [file] in try file?.read(range) ?? [] }
+      let bytes = try await file.read(range)
       blocks[head].messages = EncodedMessage.unpacked(bytes)[...]
     }
     let rank = queues.count == 1 ? .max : blocks[head].rank
@@ -69,24 +65,9 @@ final class PieceOrder {
   }
 
   private func store(_ block: inout Block) async throws(SQLError) {
-    let bytes = EncodedMessage.packed(block.messages)
-    file = try await onThread { [file] in
-      let file = try file ?? TemporaryFile()
-      try file.append(bytes)
-      return file
-    }
-    block.stored = (fileBytes..<(fileBytes + bytes.count), block.rank)
+    let range = try await file.append(EncodedMessage.packed(block.messages))
+    block.stored = (range, block.rank)
     block.messages = []
-    fileBytes += bytes.count
-  }
-
-  private func onThread<Value: Sendable>(_ work: @escaping @Sendable () throws -> Value) async throws(SQLError) -> Value
-  {
-    do { return try await thread.run(work) } catch {
-      throw SQLError(
-        .ioError, "the compute node cannot keep the changes of a large transaction: \(error)",
-        hint: "Free space there, or start it with another TMPDIR.")
-    }
   }
 }
 

@@ -128,8 +128,12 @@ struct MySQLDefinitionCommands {
 
   /// The same without its notices, which would tell of PostgreSQL's objects.
   func quietly(_ statement: Statement) async throws(SQLError) {
+    try await quietly { () throws(SQLError) in try await run(statement) }
+  }
+
+  private func quietly(_ body: () async throws(SQLError) -> Void) async throws(SQLError) {
     let former = (backend.warnings, backend.completion.warnings)
-    try await run(statement)
+    try await body()
     (backend.warnings, backend.completion.warnings) = former
   }
 
@@ -137,9 +141,7 @@ struct MySQLDefinitionCommands {
   private func check(_ statement: GrantStatement) async throws(SQLError) {
     var toNobody = statement
     toNobody.grantees = []
-    let former = (backend.warnings, backend.completion.warnings)
-    try await grant(toNobody)
-    (backend.warnings, backend.completion.warnings) = former
+    try await quietly { () throws(SQLError) in try await grant(toNobody) }
   }
 
   func name(of relation: Relation) -> RelationName {

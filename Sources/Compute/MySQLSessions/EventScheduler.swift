@@ -1,4 +1,5 @@
 import ClientConnections
+import Coordination
 import EventLoop
 import Execution
 import Logging
@@ -24,7 +25,6 @@ final class EventScheduler: SessionClient {
   private static let pollMilliseconds = 200
   /// No function of SQL has a key of three numbers.
   private static let lockKey: [Int64] = [0, 0, 1]
-  private static let probeKey: [Int64] = [0, 0, 2]
   /// An option of the event's function: the time of the last run that a node has claimed.
   private static let claimOption = "claimed run"
   /// Repetitions at shorter intervals would fill the log. They keep their rate by the clock of the scheduler that acts.
@@ -36,8 +36,7 @@ final class EventScheduler: SessionClient {
   private var events: [ObjectID: Event] = [:]
   private var readIndex: UInt64?
   private var lastStep = Int64.min
-  /// The clock's time minus the steady time, when the scheduler started.
-  private let origin: Int64
+  private var clock = SteadyClock()
   private var running: [ObjectID: MySQLBackend] = [:]
   /// The session that has the lock.
   private var holder: ComputeSession?
@@ -45,7 +44,6 @@ final class EventScheduler: SessionClient {
   @discardableResult
   init(_ logins: MySQLLogins, _ listener: ClientListener) {
     (self.logins, self.listener) = (logins, listener)
-    origin = logins.factory.now - Int64(Loop.now / 1000)
     LoopActor.start { [self] in
       while self.listener?.isAccepting == true {
         do { try await step() } catch { holder.take()?.close() }
@@ -57,6 +55,7 @@ final class EventScheduler: SessionClient {
   }
 
   private func step() async throws {
+    let steady = clock.read(wall: logins.factory.now, monotonic: Int64(Loop.now / 1000))
     read()
     guard let first = events.values.first else { return holder.take()?.close() ?? () }
     if holder == nil {
@@ -70,9 +69,9 @@ final class EventScheduler: SessionClient {
     }
     try holder?.advisoryLocks.check()
     let now = logins.factory.now
-    if exchange(&lastStep, with: now) > now + 2_000_000 {
+    if exchange(&lastStep, with: now) > now + SteadyClock.toleratedMicroseconds {
       // The clock has gone back. That undoes a jump ahead, but repeats no time that has really passed.
-      let passed = max(now, origin + Int64(Loop.now / 1000))
+      let passed = max(now, steady)
       for (id, event) in events where event.due ?? passed > passed { events[id]?.due = next(of: event, after: passed) }
     }
     let due = events.filter { $0.value.due ?? now <= now && running[$0.key] == nil }
@@ -84,11 +83,11 @@ final class EventScheduler: SessionClient {
     }
   }
 
-  /// Asks the shard, because the lock may have expired while this process was paused. A second lock forces that request.
+  /// Asks the shard, because the lock may have expired while this process was paused. Taking it again does that.
   private func confirmLock() async throws -> Bool {
-    guard let holder, try await holder.advisoryLocks.run("pg_try_advisory_lock", Self.probeKey) else { return false }
+    guard let holder, try await holder.advisoryLocks.run("pg_try_advisory_lock", Self.lockKey) else { return false }
     try holder.advisoryLocks.check()
-    return try await holder.advisoryLocks.run("pg_advisory_unlock", Self.probeKey)
+    return try await holder.advisoryLocks.run("pg_advisory_unlock", Self.lockKey)
   }
 
   /// Whether this node may run the event. The log decides, because a new scheduler catches up on a first run, and its clock

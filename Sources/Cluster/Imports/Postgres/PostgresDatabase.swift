@@ -186,8 +186,7 @@ final class PostgresDatabase: Database {
   }
 
   func seizeLock(_ name: String) throws -> Bool {
-    // FNV-1a: the same in every process.
-    let hash = name.utf8.reduce(UInt64(0xcbf2_9ce4_8422_2325)) { ($0 ^ UInt64($1)) &* 0x100_0000_01b3 }
+    let hash = name.utf8.fnvHash
     let (high, low) = (hash >> 33, hash & 0x7fff_ffff)
     if try text("SELECT pg_try_advisory_lock(\(high), \(low))") == "t" { return true }
     let holders =

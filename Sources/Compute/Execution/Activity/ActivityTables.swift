@@ -67,8 +67,7 @@ struct ActivityTables {
     let image = session.image
     return NodeActivity.statements(of: all).values.map { sum in
       let mean = sum.total / Double(max(1, sum.calls))
-      // FNV-1a: the same on every node.
-      let id = sum.query.utf8.reduce(UInt64(0xcbf2_9ce4_8422_2325)) { ($0 ^ UInt64($1)) &* 0x100_0000_01b3 }
+      let id = sum.query.utf8.fnvHash
       let isShown = session.sees(sum.user)
       return [
         "userid": oid(image.role(named: sum.user)?.id), "dbid": oid(image.database(named: sum.database)?.id),

@@ -21,10 +21,9 @@ final class RowStore {
   private var starts: [Int] = []
   /// The piece that `rows` has read last.
   private var recent: (place: Int, batch: RowBatch)?
-  private var file: TemporaryFile?
+  private var file: SpillFile?
   private let limitBytes: Int
   private var roomBytes: Int
-  private var fileBytes = 0
 
   convenience init(columnCount: Int, _ session: ComputeSession) {
     self.init(
@@ -38,9 +37,6 @@ final class RowStore {
 
   /// Another store for such rows.
   func emptyCopy() -> RowStore { RowStore(columnCount: columnCount, thread, limitBytes: limitBytes) }
-
-  /// Freeing a large file takes long.
-  deinit { if let file { thread.post { extendLifetime(file) } } }
 
   var isInMemory: Bool { file == nil }
 
@@ -73,14 +69,12 @@ final class RowStore {
   }
 
   private func write(_ bytes: [UInt8], rowCount count: Int) async throws(SQLError) {
-    file = try await onThread { [file] in
-      let file = try file ?? TemporaryFile()
-      try file.append(bytes)
-      return file
-    }
-    pieces.append(.file(rowCount: count, fileBytes..<(fileBytes + bytes.count)))
+    let file = file ?? SpillFile(thread, contents: "the rows of a large query")
+    self.file = file
+    let range = try await file.append(bytes)
+    pieces.append(.file(rowCount: count, range))
     starts.append(rowCount)
-    (fileBytes, rowCount) = (fileBytes + bytes.count, rowCount + count)
+    rowCount += count
   }
 
   // MARK: Reading
@@ -114,17 +108,8 @@ final class RowStore {
     switch piece {
     case .memory(let batch): return batch
     case .file(let count, let place):
-      let values = try await onThread { [file] in try file?.read(place) ?? [] }
+      let values = try await file?.read(place) ?? []
       return try ShardReader.Rows(fragment: 0, rowCount: count, values: values).batch(columnCount: columnCount)
-    }
-  }
-
-  private func onThread<Value: Sendable>(_ work: @escaping @Sendable () throws -> Value) async throws(SQLError) -> Value
-  {
-    do { return try await thread.run(work) } catch {
-      throw SQLError(
-        .ioError, "the compute node cannot keep the rows of a large query: \(error)",
-        hint: "Free space there, or start it with another TMPDIR.")
     }
   }
 }
