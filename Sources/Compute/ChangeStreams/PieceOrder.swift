@@ -4,7 +4,8 @@ import SQLTypes
 import StreamFormats
 
 /// Orders the changes of one transaction to several tablets. The logs keep only the order within each tablet. A row that moves
-/// between partitions or pieces must leave before it arrives, or a subscriber's unique index would refuse it.
+/// between partitions or pieces must leave before it arrives, or a subscriber's unique index would refuse it. Without
+/// an order between tablets, that cannot be assured if several of them delete rows after inserting some.
 @LoopActor
 final class PieceOrder {
   /// The messages of one piece that are left to send.
@@ -23,6 +24,8 @@ final class PieceOrder {
   private var blocks: [Block] = []
   /// The places of each tablet's blocks.
   private var queues: [ArraySlice<Int>] = []
+  /// The number of deletes that each tablet has left to send.
+  private var deletes: [UInt64: Int] = [:]
   /// Changes before and after a new description of their table must keep their order.
   private var isAltered = false
 
@@ -34,6 +37,7 @@ final class PieceOrder {
     }
     guard !messages.isEmpty else { return }
     var block = Block(tablet: piece.tabletID, messages: messages.map(EncodedMessage.init)[...])
+    deletes[block.tablet, default: 0] += block.messages.count(where: \.isDelete)
     roomBytes -= piece.changes.count
     if roomBytes < 0 { try await store(&block) }
     if let place = queues.lastIndex(where: { isAltered || blocks[$0[$0.startIndex]].tablet == block.tablet }) {
@@ -47,14 +51,15 @@ final class PieceOrder {
   /// Once all pieces are added: the next messages, or nil. Of the next changes of all tablets, deletes come first, then updates.
   func next() async throws(SQLError) -> ArraySlice<EncodedMessage>? {
     let heads = queues.compactMap(\.first)
-    guard let place = heads.indices.min(by: { blocks[heads[$0]].rank < blocks[heads[$1]].rank }) else { return nil }
+    guard let place = heads.indices.min(by: { priority(heads[$0]) < priority(heads[$1]) }) else { return nil }
     let head = heads[place]
     if let range = blocks[head].stored.take()?.range {
       let bytes = try await file.read(range)
       blocks[head].messages = EncodedMessage.unpacked(bytes)[...]
     }
-    let rank = queues.count == 1 ? .max : blocks[head].rank
-    let taken = blocks[head].messages.prefix { $0.rank <= rank }
+    let rank = blocks[head].rank
+    let taken = queues.count == 1 ? blocks[head].messages : blocks[head].messages.prefix { $0.rank == rank }
+    deletes[blocks[head].tablet, default: 0] -= taken.count(where: \.isDelete)
     blocks[head].messages = blocks[head].messages.dropFirst(taken.count)
     if blocks[head].messages.isEmpty {
       blocks[head].messages = []
@@ -62,6 +67,11 @@ final class PieceOrder {
       if queues[place].isEmpty { queues.remove(at: place) }
     }
     return taken
+  }
+
+  /// Among equal ranks, a tablet with a delete to come goes first: the other's insert may be the arrival of that row.
+  private func priority(_ place: Int) -> (UInt8, Int) {
+    (blocks[place].rank, deletes[blocks[place].tablet] == 0 ? 1 : 0)
   }
 
   private func store(_ block: inout Block) async throws(SQLError) {
@@ -78,6 +88,7 @@ struct EncodedMessage {
   let bytes: ArraySlice<UInt8>
 
   var isChange: Bool { rank > 0 }
+  fileprivate var isDelete: Bool { rank == 1 }
 }
 
 extension EncodedMessage {
