@@ -13,6 +13,8 @@ struct Cut {
 
   /// Applies changes until an operator asks for the cut.
   func follow() throws {
+    let wayBack = plan.keepsSource ? WayBack(run) : nil
+    try wayBack?.endEarlierSessions()
     let (sources, target) = (try Sources(plan, run.sockets), try run.writer())
     let tables = try sources.reader.tables(plan)
     let follower = try run.follower(sources.reader, target, tables)
@@ -20,7 +22,6 @@ struct Cut {
     // PostgreSQL's log does not tell of definitions.
     _ = try Bookmark(plan, in: target).position(of: sources.reader.tables(plan))
     try run.control.report(.cutting)
-    let wayBack = plan.keepsSource ? WayBack(run) : nil
     try wayBack?.prepare(tables)
     let spare = try sources.primary.address.connect(Sockets())
     try run.takeOver(sources.primary, spare: spare, in: .cutting)

@@ -9,6 +9,20 @@ struct WayBack {
 
   private func cluster() throws -> PostgresDatabase { try PostgresDatabase(run.streamAddress, run.sockets) }
 
+  /// Ends the sessions that earlier runs have left in the cluster, so that a paused manager cannot drop the new slot or
+  /// publication. It cannot connect again, because each run gets a new password. Call it before this run opens sessions there.
+  func endEarlierSessions() throws {
+    let (cluster, began) = (try cluster(), nowMilliseconds)
+    let others = "SELECT pid FROM pg_stat_activity WHERE usename = current_user AND pid <> pg_backend_pid()"
+    while let pid = try Int(cluster.text(others)) {
+      guard nowMilliseconds - began < 10_000 else {
+        throw ImportFailure("a session of an earlier manager does not end", .retry)
+      }
+      try cluster.run("SELECT pg_terminate_backend(\(pid))")
+      try run.sockets.sleep(milliseconds: 20)
+    }
+  }
+
   /// Creates the slot, which may have to wait for transactions.
   func prepare(_ tables: [ImportedTable]) throws {
     _ = try cluster().snapshot(plan, run.streamed(tables), readers: 0, isFirst: true)
