@@ -89,6 +89,8 @@ package struct AdvisoryHolds: Sendable {
 
   package mutating func unlockAll() { held = held.mapValues { Uses(isOfTransaction: $0.isOfTransaction) } }
 
+  package mutating func rolledBack(_ lock: Lock) { held[lock]?.isOfTransaction = false }
+
   package mutating func transactionEnded() { held = held.mapValues { Uses(ofSession: $0.ofSession) } }
 
   /// Gives up the locks without uses, and returns the names for the shard to release. Call it only while none of the session's

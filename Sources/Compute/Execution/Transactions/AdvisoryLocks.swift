@@ -24,6 +24,8 @@ package final class AdvisoryLocks {
   unowned let session: ComputeSession
   private var node: NodeAdvisoryLocks { session.services.advisoryLocks }
   var holds = AdvisoryHolds()
+  /// For each lock of the transaction, the innermost savepoint when it was first taken; 0 if there was none.
+  private var savepoints: [AdvisoryHolds.Lock: UInt32] = [:]
   /// Empty until the next request.
   private(set) var owner: [UInt8] = []
   /// The shard of the last request.
@@ -86,7 +88,11 @@ package final class AdvisoryLocks {
       }
       // The name is released later all the same: a delayed copy of the request may still be granted.
       guard isGranted || isHeld else { return false }
-      if holds.granted(lock, isOfTransaction: isOfTransaction) { return true }
+      guard holds.granted(lock, isOfTransaction: isOfTransaction) else { continue }
+      if isOfTransaction, savepoints[lock] == nil {
+        savepoints[lock] = session.transaction?.savepoints.last?.number ?? 0
+      }
+      return true
     }
   }
 
@@ -110,8 +116,19 @@ package final class AdvisoryLocks {
 
   /// Releases the locks that were taken for the transaction.
   func transactionEnded() async throws(SQLError) {
+    savepoints = [:]
     holds.transactionEnded()
     if holds.hasUnused { try await session.inScope(releaseUnused) }
+  }
+
+  /// Releases the locks that were taken for the transaction since the savepoint.
+  func rolledBack(toSavepoint number: UInt32) async throws(SQLError) {
+    let later = savepoints.filter { $0.value >= number }.keys
+    for lock in later {
+      savepoints[lock] = nil
+      holds.rolledBack(lock)
+    }
+    if !later.isEmpty { try await session.inScope(releaseUnused) }
   }
 
   /// What it cannot release now, `tick` releases later.
@@ -131,7 +148,7 @@ package final class AdvisoryLocks {
     guard !session.epoch.mustKeepLocks else {
       return session.epoch.afterCommits { [session] in session.advisoryLocks.end() }
     }
-    holds = AdvisoryHolds()
+    (holds, savepoints) = (AdvisoryHolds(), [:])
     endOwner()
   }
 

@@ -52,6 +52,7 @@ extension TransactionControl {
       ])
     }
     await session.tableLocks.release(to: savepoint.tableLocks)
+    try? await session.usedAdvisoryLocks?.rolledBack(toSavepoint: savepoint.number)
     session.cursorCommands.rolledBack(toSavepoint: savepoint.number)
     block.returned(to: savepoint)
     block.savepoints.removeSubrange((place + 1)...)
