@@ -59,6 +59,10 @@ struct ExplainCommand {
       guard let tree = prepared.tree else { return .empty }
       let values = try await session.preparedStatements.values(of: arguments, for: name, text: command.text)
       (analyzed, parameters) = try await session.plans.current(prepared, tree, values)
+    case .createTableAs where isAnalyze, .cursor where isAnalyze:
+      throw SQLError(
+        .featureNotSupported, "EXPLAIN ANALYZE of this statement is not supported",
+        hint: "Use EXPLAIN ANALYZE on its query.")
     default:
       return .rows(explanation([format.utilityStatement], format, scope))
     }
