@@ -301,19 +301,39 @@ extension MySQLBackend {
     completion.affectedRows = 1
   }
 
-  /// SQL_CALC_FOUND_ROWS.
-  func countAllRows(of query: SelectStatement) async throws(SQLError) {
-    guard query.limit != nil else { return }
+  /// SQL_CALC_FOUND_ROWS. A second query counts the rows.
+  func runCountingAllRows(_ query: SelectStatement, _ text: String) async throws(SQLError) {
+    let bound = try await plan(.select(query), text: text)
+    if bound.command.analyzed?.dependencies.runsRoutines == true {
+      // The count comes first, so that nothing is committed if it is refused.
+      let values = variables.values
+      let count = try await countAllRows(of: query)
+      variables.values = values
+      try await run(bound)
+      variables.foundRows = count
+      return
+    }
+    try await run(bound)
     if case .constant(.integer(let limit), _)? = query.limit, variables.foundRows < limit,
       query.offset ?? .integer(0) == .integer(0)
     {
       return
     }
+    variables.foundRows = try await countAllRows(of: query)
+  }
+
+  private func countAllRows(of query: SelectStatement) async throws(SQLError) -> Int {
     var all = query
     (all.limit, all.offset, all.orderBy, all.locking) = (nil, nil, [], [])
     let count = SelectStatement(
       [.call("count", .integer(1))],
       from: [.subquery(all, isLateral: false, alias: TableAlias(name: "found"), location: -1)], mode: variables.mode)
-    variables.foundRows = Int(try await rows(of: count)[0][0].integer())
+    let effects = session.routines.effects
+    let found = try await rows(of: count) { _ throws(SQLError) in
+      guard session.routines.effects == effects else {
+        throw SQLError(.featureNotSupported, "SQL_CALC_FOUND_ROWS with a function that writes is not supported")
+      }
+    }
+    return Int(found[0][0].integer())
   }
 }

@@ -161,9 +161,10 @@ package final class MySQLBackend {
     } else {
       let parsed = try await parse(text.text, arguments: text.text == text.template ? text.values : [])
       kind = .other
-      try await run(parsed.statement, text.text)
-      if parsed.countsAllRows, case .planned(.select(let query)) = parsed.statement {
-        try await countAllRows(of: query)
+      if parsed.countsAllRows, case .planned(.select(let query)) = parsed.statement, query.limit != nil {
+        try await runCountingAllRows(query, text.text)
+      } else {
+        try await run(parsed.statement, text.text)
       }
     }
     variables.rowCount = client?.format == nil ? completion.affectedRows : -1

@@ -21,7 +21,7 @@ package struct RoutineState {
   var mayCommit = false
   var hasCommitted = false
   /// Counts what must not happen a second time when a statement is planned again.
-  var effects = 0
+  package internal(set) var effects = 0
   var lastCursor = 0
   /// The rows that a query of a `RowwisePlan` is about.
   var writtenRows: [[StoredValue]] = []
