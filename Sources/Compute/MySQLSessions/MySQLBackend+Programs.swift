@@ -20,7 +20,11 @@ extension MySQLBackend: ProgramHost {
   func interpret(_ body: @escaping @Sendable (Interpreter) throws -> Void) async throws(SQLError) {
     session.statementMicroseconds = session.services.now
     programRows = 0
-    try await session.interpreting(body)
+    do throws(SQLError) { try await session.interpreting(body) } catch {
+      // A cancelled program sends no more requests.
+      try await endArguments(keeps: false)
+      throw error
+    }
     (completion.affectedRows, completion.insertID) = (programRows, 0)
   }
 
@@ -37,6 +41,18 @@ extension MySQLBackend: ProgramHost {
   package func setVariable(_ name: String, to value: MySQLValue) { variables.values[name] = kept(value) }
 
   package func run(_ statement: TopLevelStatement, collect: (StatementResult) async throws(SQLError) -> Void)
+    async throws(SQLError) -> Int
+  {
+    switch statement.content {
+    case .beginArguments: try beginArguments()
+    case .endArguments(let keeps): try await endArguments(keeps: keeps)
+    case .text, .planned: return try await runInContext(statement, collect: collect)
+    }
+    return 0
+  }
+
+  /// Runs it with the program's role, database and mode.
+  private func runInContext(_ statement: TopLevelStatement, collect: (StatementResult) async throws(SQLError) -> Void)
     async throws(SQLError) -> Int
   {
     let former = (
@@ -57,6 +73,7 @@ extension MySQLBackend: ProgramHost {
       session.releaseUnusedLocks()
     }
     switch statement.content {
+    case .beginArguments, .endArguments: break
     case .text(let text, let values):
       locals = values
       try await run(MySQLText(text), nil)

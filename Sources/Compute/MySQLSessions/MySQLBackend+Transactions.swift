@@ -195,6 +195,26 @@ extension MySQLBackend {
     }
   }
 
+  /// Makes one statement of all until `endArguments`.
+  func beginArguments() throws(SQLError) {
+    openArguments = try openStatement(usesTables: true)
+    if session.transaction == nil { _ = try session.transactions.begin(TransactionStatement(kind: .begin)) }
+  }
+
+  func endArguments(keeps: Bool) async throws(SQLError) {
+    guard let statement = openArguments.take() else { return }
+    guard let block = statement.block else { return try await end(keeps ? .commit : .rollback) }
+    guard session.transaction === block else { return }
+    defer { close(statement) }
+    guard !keeps else { return }
+    try await endTransaction { () throws(SQLError) in
+      do throws(SQLError) { _ = try await session.transactions.rollBack(toSavepoint: Self.savepoint) } catch {
+        // Clients know from this number that the whole transaction is gone.
+        throw SQLError(.serializationFailure, error.message)
+      }
+    }
+  }
+
   private func begin(_ options: [DefinitionOption]) throws(SQLError) {
     _ = try session.transactions.begin(TransactionStatement(kind: .begin, options: nextOptions + options))
     nextOptions = []

@@ -25,6 +25,8 @@ package final class MySQLBackend {
   var locals: [ExactText: MySQLValue] = [:]
   /// The rows that its statements have affected so far.
   var programRows = 0
+  /// Set while the arguments of a CALL are computed.
+  var openArguments: OpenStatement?
   /// That of the login.
   let firstCollation: MySQLCollation
   package var variables = MySQLVariables()

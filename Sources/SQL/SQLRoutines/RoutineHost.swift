@@ -89,6 +89,9 @@ package struct TopLevelStatement: Sendable {
     case planned(NestedStatement)
     /// With the values of the variables that it sees.
     case text(String, [ExactText: MySQLValue])
+    /// The statements between these two compute the arguments of a CALL. They take effect together or not at all.
+    case beginArguments
+    case endArguments(keeps: Bool)
   }
 
   package var content: Content

@@ -182,19 +182,19 @@ extension Call {
         "Incorrect number of arguments for PROCEDURE \(function.name); expected \(function.arguments.count), got \(arguments.count)"
       )
     }
-    var values: [Value] = []
     for (place, parameter) in function.arguments.enumerated() {
       guard !parameter.isOutput || arguments[place].target != nil else {
         throw SQLError(mysql: 1414, "OUT or INOUT argument \(place + 1) for routine \(function.name) is not a variable")
       }
-      values.append(parameter.isInput ? try value(arguments[place].value) : .null)
     }
     if let role = mysql.role {
       try interpreter.checkExecute(function, as: role)
     } else {
       try interpreter.checkExecute(function)
     }
-    let callee = Call(try interpreter.routine(function.id), values, result: .void, interpreter)
+    let called = try interpreter.routine(function.id)
+    let inputs = zip(function.arguments, arguments).map { $0.isInput ? $1.value : nil }
+    let callee = Call(called, try argumentValues(inputs, for: called), result: .void, interpreter)
     callee.mysql.isTopLevel = mysql.isTopLevel
     if mysql.isTopLevel { callee.mysql.role = function.isSecurityDefiner ? function.ownerID : mysql.role }
     _ = try callee.run()
@@ -202,6 +202,30 @@ extension Call {
     for (place, parameter) in function.arguments.enumerated() where parameter.isOutput {
       if let target = arguments[place].target { try store(callee.variables[place], in: target) }
     }
+  }
+
+  /// If an argument fails or does not fit its parameter, the writes of all arguments' functions are undone.
+  ///
+  /// - Parameter inputs: nil for an OUT parameter.
+  private func argumentValues(_ inputs: [Program.SQL?], for called: Routine) throws(SQLError) -> [Value] {
+    var mayWrite = false
+    for case let sql? in inputs where mysql.isTopLevel && !mayWrite {
+      try readSession(for: sql)
+      mayWrite = try plan(sql, as: nil).expression?.dependencies.runsRoutines != false
+    }
+    if mayWrite { try ask(topLevel(.beginArguments)) }
+    var values: [Value] = []
+    do throws(SQLError) {
+      for (slot, sql) in inputs.enumerated() {
+        if let sql { values.append(try value(sql)) } else { values.append(.null) }
+        if mayWrite, let fit = called.fits[slot] { _ = try fitted(values[slot], fit) }
+      }
+    } catch {
+      if mayWrite { try ask(topLevel(.endArguments(keeps: false))) }
+      throw error
+    }
+    if mayWrite { try ask(topLevel(.endArguments(keeps: true))) }
+    return values
   }
 
   private func procedure(_ name: QualifiedName) throws(SQLError) -> FunctionDefinition {
