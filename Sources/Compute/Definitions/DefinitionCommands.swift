@@ -28,6 +28,9 @@ struct DefinitionCommands {
     }
     let isFirst = session.transaction?.isUnused != false
     session.transaction?.hasRun = true
+    if !session.isInBlock, !command.isInner, joinsPipeline(tree, isFirst: isFirst) {
+      session.transaction?.definesInPipeline = true
+    }
     session.definitionName = name
     session.definitionStatement = SchemaStatement(
       text: command.text, principal: session.user, startedMicroseconds: session.services.clock())
@@ -41,6 +44,17 @@ struct DefinitionCommands {
       var tag = name
       try await session.atomically { () throws(SQLError) in tag = try await define(tree, command, name, scope) }
       return tag
+    }
+  }
+
+  /// Whether a statement outside a block takes effect only with the commit at Sync. Drivers also send single statements in ways
+  /// that look like the start of a pipeline, so a first statement that could run online stays on its own.
+  private func joinsPipeline(_ tree: Statement, isFirst: Bool) -> Bool {
+    switch tree {
+    case .createDatabase, .reorganize, .createRole, .alterRole, .dropRole, .storeSetting: false
+    case .drop(let statement) where statement.kind == .database: false
+    case .createIndex(let statement) where statement.isConcurrent: false
+    default: !isFirst || takesSeveralSteps(tree) && session.transaction?.hasSeveralStatements == true
     }
   }
 

@@ -95,7 +95,9 @@ package final class ComputeSession: SessionBackend {
   /// So many of its next writes on several shards go to one after another: see `ShardWrites`.
   var orderedWrites = 0
   /// Whether the running statement shares its transaction with others.
-  package var isInBlock: Bool { transaction?.isBlock == true || statementsLeft > 0 || routines.depth > 0 }
+  package var isInBlock: Bool {
+    transaction.map { $0.isBlock || $0.definesInPipeline } == true || statementsLeft > 0 || routines.depth > 0
+  }
   package var routines = RoutineState()
   /// LISTEN, and the notifications that wait for the end of the transaction.
   var channels: Set<ExactText> = []
@@ -353,6 +355,7 @@ package final class ComputeSession: SessionBackend {
         .featureNotSupported, "\(name) is not supported", position: command.text.characterPosition(of: location))
     default:
       transactions.beginImplicitly()
+      if !endsTransaction { transaction?.hasSeveralStatements = true }
       return .done(.command(try await services.definitions.run(tree, command, scope, in: self)))
     }
   }

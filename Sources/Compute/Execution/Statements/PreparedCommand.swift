@@ -20,7 +20,7 @@ package final class PreparedCommand: ParsedStatement {
   /// The literals of `text`, if `tree` and `analyzed` have parameters in their place.
   let literals: [StoredValue]?
   /// Whether `text` is that of a statement around it, such as PREPARE. The plan cache must not find it by that text.
-  let isInner: Bool
+  package let isInner: Bool
   /// What has taken the place of both, for instance after new statistics.
   @LoopActor var replanned: (analyzed: AnalyzedStatement, searchPath: [String])?
   /// The last metadata index at which the plan was found to be valid.

@@ -57,7 +57,9 @@ package final class SessionTransaction {
   /// Whether routines have run statements in it.
   var hasNestedStatements = false
   /// Whether a statement has run that others were to follow, outside of a block: in one query, or before one Sync.
-  var hasSeveralStatements = false
+  package internal(set) var hasSeveralStatements = false
+  /// Set by a definition that shares a pipeline with other statements. Until Sync they then run as in a block.
+  package var definesInPipeline = false
   /// Whether several statements read one snapshot.
   var keepsSnapshot: Bool {
     isRepeatableRead && (isBlock || hasSeveralStatements || hasNestedStatements || snapshot != nil)
