@@ -145,6 +145,7 @@ struct RoleCommands {
     if session.hasOwnCatalog, session.routines.depth == 0, session.transaction?.isBlock == false {
       try await session.commitImplicitTransaction()
       session.transactions.beginImplicitly()
+      session.transaction?.followsEarlyCommit = true
       session.report(.warning(.activeSQLTransaction, "DROP ROLE has committed the earlier statements of this query"))
     }
     try await session.append(commands)

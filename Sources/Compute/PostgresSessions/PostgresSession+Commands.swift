@@ -65,7 +65,8 @@ extension PostgresSession {
       copy?.sink.fail()
       copy = nil
       if isGone { return nil }
-      return error.endsSession ? machine.fatal(error) : machine.failed(error)
+      if error.endsSession { return machine.fatal(error) }
+      return machine.failed(backend.hasCommittedEarly ? error.afterEarlyCommit : error)
     }
   }
 

@@ -24,6 +24,14 @@ extension SQLError {
   /// 08007, with this error as the cause.
   var asUnknownCommit: SQLError { sqlState == .transactionResolutionUnknown ? self : .unknownCommit(message) }
 
+  /// The client's error if DROP ROLE has committed earlier statements of the failed query.
+  package var afterEarlyCommit: SQLError {
+    guard sqlState != .transactionResolutionUnknown else { return self }
+    return SQLError(
+      .transactionResolutionUnknown, "the statements before DROP ROLE are committed, but the query failed: \(message)",
+      detail: detail, hint: "Look at what is there before you repeat it.")
+  }
+
   /// The client's error if earlier steps of the failed statement have taken effect. It must not invite a blind retry.
   package var afterCommittedSteps: SQLError {
     guard ["08", "40", "53", "55", "57"].contains(sqlState.rawValue.prefix(2)) else { return self }

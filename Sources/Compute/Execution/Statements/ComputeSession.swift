@@ -240,6 +240,8 @@ package final class ComputeSession: SessionBackend {
 
   package func commitImplicitTransaction() async throws(SQLError) { try await transactions.commitImplicitTransaction() }
 
+  package var hasCommittedEarly: Bool { transaction?.followsEarlyCommit == true && transaction?.isBlock == false }
+
   package func commitsAtOnce() -> Bool { transactions.commitsAtOnce() }
 
   package func transactionFailed() async { await transactions.failed() }

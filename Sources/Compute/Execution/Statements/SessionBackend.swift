@@ -75,6 +75,9 @@ package protocol SessionBackend: AnyObject {
   /// Of the running statement. The protocol's session resets it once the client has its answer.
   var commitProgress: CommitProgress { get set }
 
+  /// Whether a part of the implicit transaction is already committed, so that an error must say so.
+  var hasCommittedEarly: Bool { get }
+
   /// Called after any error, in the backend or before it. Rolls back an implicit transaction and marks a block as
   /// failed.
   func transactionFailed() async
@@ -102,6 +105,8 @@ package enum ShortAnswer: Sendable {
 }
 
 extension SessionBackend {
+  package var hasCommittedEarly: Bool { false }
+
   package func knownStatement(_ sql: String) -> (any ParsedStatement)? { nil }
 
   package func runShort(

@@ -60,6 +60,8 @@ package final class SessionTransaction {
   package internal(set) var hasSeveralStatements = false
   /// Set by a definition that shares a pipeline with other statements. Until Sync they then run as in a block.
   package var definesInPipeline = false
+  /// Whether DROP ROLE has committed earlier statements that the client expects to be part of it.
+  package var followsEarlyCommit = false
   /// Whether several statements read one snapshot.
   var keepsSnapshot: Bool {
     isRepeatableRead && (isBlock || hasSeveralStatements || hasNestedStatements || snapshot != nil)

@@ -192,9 +192,11 @@ package struct TransactionControl {
 
   func commitImplicitTransaction() async throws(SQLError) {
     guard let implicit = session.transaction, !implicit.isBlock else { return }
-    try await complete(implicit)
-    session.transaction = nil
-    try await commitAndEnd(implicit)
+    do throws(SQLError) {
+      try await complete(implicit)
+      session.transaction = nil
+      try await commitAndEnd(implicit)
+    } catch { throw implicit.followsEarlyCommit ? error.afterEarlyCommit : error }
   }
 
   /// The same for one that has left nothing anywhere but weak table locks. false: nothing was done.
