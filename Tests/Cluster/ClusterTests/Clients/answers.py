@@ -55,6 +55,15 @@ except psycopg.errors.DivisionByZero:
     db.execute("notify answers, 'committed'")
 eventually("the notification comes", lambda: value("select 1") and heard)
 assert heard == ["committed"], heard
+assert value("select to_regclass('piped') is null")
+assert not error_of(mysql, "create procedure take(a int) set @a = a") and not error_of(mysql, "call take(bump())")
+assert value("select sum(n) from tally") == 4
+
+# DROP ROLE commits the definitions before it, so a later error must not deny them.
+db.execute("create role leaving")
+assert error_of(db, "create table early (n int); drop role leaving; select 1 / 0") == "08007"
+assert error_of(db, "drop table early; select 1 / 0") == "22012"
+db.execute("drop table early")
 
 # Each statement is cancelled at ten moments of its run. Whichever wins, the answer must agree with what is there.
 for client, sql, state in [
