@@ -74,7 +74,7 @@ package enum PostgresFunctions {
     collation(type.sqliteOrderCollation ?? "") {
       $0
     } order: {
-      ValueOrder.compare(.text($0), .text($1), as: type)
+      ValueOrder.compareByValue(.text($0), .text($1), as: type)
     }
   }
 

@@ -58,6 +58,9 @@ extension SQLType {
     switch stored.oid {
     case SQLType.jsonb.oid: return "PG_JSONB_ORDER"
     case SQLType.timetz.oid: return "PG_TIMETZ"
+    case SQLType.byteaArray.oid:
+      let array = withoutDomain.elementType?.withoutDomain.arrayType ?? stored
+      return SQLType.arrayCollations[array.oid] ?? SQLType.arrayCollations[stored.oid]
     default: return SQLType.arrayCollations[stored.oid] ?? sqliteCollation
     }
   }
@@ -71,11 +74,15 @@ extension SQLType {
   package static let recordCollationPrefix = "PG_RECORD_"
 
   /// The array types whose literals are not ordered like the arrays: all of them.
-  package static let orderedArrays: [SQLType] = [
-    .boolArray, .byteaArray, .nameArray, .int2Array, .int4Array, .int8Array, .textArray, .bpcharArray, .varcharArray,
-    .float4Array, .float8Array, .oidArray, .timestampArray, .dateArray, .timeArray, .timestamptzArray, .intervalArray,
-    .numericArray, .uuidArray, .jsonbArray, .timetzArray, .citextArray,
-  ]
+  package static let orderedArrays: [SQLType] =
+    [
+      .boolArray, .byteaArray, .nameArray, .int2Array, .int4Array, .int8Array, .textArray, .bpcharArray, .varcharArray,
+      .float4Array, .float8Array, .oidArray, .timestampArray, .dateArray, .timeArray, .timestamptzArray, .intervalArray,
+      .numericArray, .uuidArray, .jsonbArray, .timetzArray, .citextArray,
+    ] + numericRangeArrays
+
+  /// `numrange[]` and `nummultirange[]` are stored like `bytea[]`, but compare differently.
+  private static let numericRangeArrays = [SQLType(oid: 3907), SQLType(oid: 6151)]
 
   private static let arrayCollations = Dictionary(
     uniqueKeysWithValues: orderedArrays.map { ($0.oid, "PG_ARRAY_\($0.oid)") })

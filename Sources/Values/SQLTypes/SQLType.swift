@@ -202,6 +202,8 @@ extension SQLType {
   package static let macaddr8 = SQLType(oid: 774)
   /// The type `numrange`.
   package static let numrange = SQLType(oid: 3906)
+  /// The type `nummultirange`.
+  package static let nummultirange = SQLType(oid: 4532)
   /// The range types whose equal values are stored alike.
   package static let plainRanges = [3904, 3908, 3910, 3912, 3926].map { SQLType(oid: $0) }
   /// The pseudo-type `anyenum`.

@@ -33,6 +33,10 @@ extension Analyzer {
             + "term but type \(type.displayName) overall",
           hint: "Cast the output of the non-recursive term to the correct type.")
       }
+      guard isAll || ![SQLType.numrange, .nummultirange].contains(column.type.withoutDomain) else {
+        throw unsupported(
+          "UNION over type \(column.type.base.displayName)", hint: "Use UNION ALL, or a column for each bound.")
+      }
       types.append(column.type)
     }
     second = try coerceColumns(second, types, context: "UNION")

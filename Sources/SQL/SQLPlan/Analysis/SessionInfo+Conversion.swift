@@ -38,7 +38,7 @@ extension SQLType {
     guard isArray || composite != nil else { return sqliteCollation }
     // After ADD ATTRIBUTE, older values of a composite type have fewer fields. A float in an array may be -0.
     let hasSeveralForms = hasPart {
-      $0.sqliteCollation != nil || $0.sqliteKeyFunction != nil || $0.sqliteColumnType == "REAL"
+      $0.sqliteCollation != nil || $0.groupingFunction != nil || $0.sqliteColumnType == "REAL"
         || $0.composite != nil && $0.oid != SQLType.record.oid
     }
     return hasSeveralForms ? sqliteOrderCollation : nil
@@ -52,8 +52,6 @@ extension SQLType {
     default: sqliteKeyFunction
     }
   }
-
-  static let nummultirange = SQLType(oid: 4532)
 
   /// Whether the meaning of its texts depends on TimeZone, DateStyle, IntervalStyle or the clock.
   var isTemporal: Bool { hasPart { $0.category == .dateTime || $0.category == .timespan } }

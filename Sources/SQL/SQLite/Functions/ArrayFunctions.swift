@@ -32,13 +32,13 @@ enum ArrayFunctions {
 
   private static func compare(_ name: String, _ test: @escaping @Sendable (Int) -> Bool) -> ScalarFunction {
     ScalarFunction("pg_array_\(name)", 4) { a, _ throws(SQLError) in
-      .boolean(test(ValueOrder.compare(a[1], a[3], as: a.type(0))))
+      .boolean(test(ValueOrder.compareByValue(a[1], a[3], as: a.type(0))))
     }
   }
 
   private static func contains(_ values: [StoredValue], _ value: StoredValue, _ type: SQLType) -> Bool {
     !value.isNull && !Interruption.isRequested
-      && values.contains { !$0.isNull && ValueOrder.compare($0, value, as: type) == 0 }
+      && values.contains { !$0.isNull && ValueOrder.compareByValue($0, value, as: type) == 0 }
   }
 
   private static let sets: [ScalarFunction] = [
@@ -284,7 +284,7 @@ enum ArrayFunctions {
   }
 
   static func matches(_ left: StoredValue, _ right: StoredValue, _ type: SQLType) -> Bool {
-    left.isNull || right.isNull ? left.isNull && right.isNull : ValueOrder.compare(left, right, as: type) == 0
+    left.isNull || right.isNull ? left.isNull && right.isNull : ValueOrder.compareByValue(left, right, as: type) == 0
   }
 
   // MARK: Searches
@@ -315,7 +315,7 @@ enum ArrayFunctions {
       var (low, high) = (0, bounds.count)
       while low < high {
         let middle = (low + high) / 2
-        if ValueOrder.compare(value, bounds[middle], as: type) < 0 { high = middle } else { low = middle + 1 }
+        if ValueOrder.compareByValue(value, bounds[middle], as: type) < 0 { high = middle } else { low = middle + 1 }
       }
       return .int(low)
     },

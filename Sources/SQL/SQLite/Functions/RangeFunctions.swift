@@ -54,18 +54,12 @@ enum RangeFunctions {
     relation("not_left") {
       !$0.isEmpty && !$1.isEmpty && RangeValue.compare($0.lower, isLower: true, $1.lower, isLower: true) >= 0
     },
-    ScalarFunction("pg_numrange_key", 1) { a, _ throws(SQLError) in .blob(withoutScales(try range(a))) },
+    ScalarFunction("pg_numrange_key", 1) { a, _ throws(SQLError) in .blob(try range(a).numericKey) },
     ScalarFunction("pg_nummultirange_key", 1) { a, _ in
-      .blob(Multirange([]).stored + Multirange(stored: a.blob(0)).ranges.flatMap(withoutScales))
+      .blob(Multirange(stored: a.blob(0)).numericKey)
     },
     ScalarFunction("pg_range_contains_value", 2) { a, _ throws(SQLError) in .boolean(try range(a).contains(a[1])) },
   ]
-
-  /// A stored numrange without the scales of its bounds.
-  private static func withoutScales(_ range: RangeValue) -> [UInt8] {
-    let scales = [range.lower.value, range.upper.value].count { $0 != nil }
-    return range.stored.dropLast(range.isEmpty ? 0 : 2 * scales)
-  }
 
   private static func result(
     _ name: String, _ body: @escaping @Sendable (RangeValue, RangeValue) throws(SQLError) -> RangeValue

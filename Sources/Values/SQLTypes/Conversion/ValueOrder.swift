@@ -24,6 +24,25 @@ package enum ValueOrder {
     }
   }
 
+  /// The same, but it ignores the scales of numeric ranges, also in arrays. `compare` must not: stored rows were placed in
+  /// partitions and pieces by its order.
+  package static func compareByValue(_ left: StoredValue, _ right: StoredValue, as type: SQLType) -> Int {
+    if case .text(let a) = left, case .text(let b) = right, let element = type.elementType,
+      element.stored.oid == SQLType.bytea.oid, let first = try? ArrayText.parse(a), let second = try? ArrayText.parse(b)
+    {
+      return compare(first, second, element, by: compareByValue)
+    }
+    guard case .blob(let a) = left, case .blob(let b) = right else { return compare(left, right, as: type) }
+    func key(_ bytes: [UInt8]) -> [UInt8] {
+      switch type.withoutDomain.oid {
+      case SQLType.numrange.oid: RangeValue(stored: bytes)?.numericKey ?? bytes
+      case SQLType.nummultirange.oid: Multirange(stored: bytes).numericKey
+      default: bytes
+      }
+    }
+    return compare(.blob(key(a)), .blob(key(b)), as: type)
+  }
+
   private static func compare(_ left: String, _ right: String, _ type: SQLType) -> Int {
     if let form = type.composite { return form.compare(.text(left), .text(right)) }
     if let folding = type.folding { return JSONValue.compareBytes(folding.key(left), folding.key(right)) }
@@ -45,17 +64,20 @@ package enum ValueOrder {
       return a.compare(b)
     }
     if let element = type.elementType, let a = try? ArrayText.parse(left), let b = try? ArrayText.parse(right) {
-      return compare(a, b, element)
+      return compare(a, b, element, by: compare(_:_:as:))
     }
     return JSONValue.compareBytes(left, right)
   }
 
-  private static func compare(_ left: ArrayText.Elements, _ right: ArrayText.Elements, _ element: SQLType) -> Int {
+  private static func compare(
+    _ left: ArrayText.Elements, _ right: ArrayText.Elements, _ element: SQLType,
+    by ordering: (StoredValue, StoredValue, SQLType) -> Int
+  ) -> Int {
     func value(_ text: String?) -> StoredValue {
       text.flatMap { try? TypeInput.parse($0, as: element, context: storing) } ?? .null
     }
     for (first, second) in zip(left.texts, right.texts) {
-      let order = compare(value(first), value(second), as: element)
+      let order = ordering(value(first), value(second), element)
       if order != 0 { return order }
     }
     // Arrays with the same elements can still differ in shape.

@@ -28,6 +28,9 @@ package struct Multirange: Sendable {
 
   package var stored: [UInt8] { [Self.tag] + ranges.flatMap { BinaryFields.counted($0.stored) } }
 
+  /// Equal for equal values of nummultirange.
+  package var numericKey: [UInt8] { [Self.tag] + ranges.flatMap(\.numericKey) }
+
   /// The smallest range with all.
   package var span: RangeValue { ranges.first.map { $0.merged(ranges[ranges.count - 1]) } ?? .empty }
 

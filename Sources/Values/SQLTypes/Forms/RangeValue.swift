@@ -119,6 +119,12 @@ package struct RangeValue: Sendable, Hashable {
     return bytes
   }
 
+  /// A stored numrange without the scales of its bounds, so that equal ranges have equal bytes.
+  package var numericKey: [UInt8] {
+    let scales = [lower.value, upper.value].count { $0 != nil }
+    return stored.dropLast(isEmpty ? 0 : 2 * scales)
+  }
+
   package init?(stored bytes: [UInt8]) {
     guard bytes.first == 1 else {
       guard bytes == [0] else { return nil }
