@@ -63,7 +63,21 @@ extension ComputeSession {
       if !isInBlock { await tableLocks.release(to: mark) }
     }
     transaction?.definitionCount += 1
+    for case .indexCreated(let index) in events where index.isUnique { warnOfNumericRanges(in: index) }
     return events
+  }
+
+  /// Such a key is not refused, so that dumps of existing tables can be restored.
+  private func warnOfNumericRanges(in index: IndexDefinition) {
+    for (place, column) in (image.tables[index.tableID]?.columns ?? []).enumerated()
+    where index.parts.contains(where: { $0.expression == nil && $0.column == place + 1 }) {
+      let type = column.type.withoutDomain
+      guard [SQLType.numrange, .nummultirange].contains((type.elementType ?? type).withoutDomain) else { continue }
+      report(
+        .warning(
+          .warning, "unique key \"\(index.name)\" treats ranges such as [1.0,2) and [1.00,2) as different",
+          detail: "So do foreign keys that refer to it. Write all bounds with the same number of decimal places."))
+    }
   }
 
   private func lockTables(for commands: [Command], _ manner: TableLockCommands.Manner) async throws(SQLError) {
