@@ -310,7 +310,8 @@ let package = Package(
         target(
           "MySQLSessions",
           [
-            "COpenSSL", "CZlib", "ClientConnections", "Coordination", "EventLoop", "Execution", "Metadata", "MySQLParser",
+            "COpenSSL", "CZlib", "ClientConnections", "Coordination", "EventLoop", "Execution", "Metadata",
+            "MySQLParser",
             "MySQLValues", "MySQLWire", "Passwords", "PostgresWire", "SQLPlan", "SQLRoutines", "SQLTree", "SQLTypes",
             "SessionModel",
             "TableLocking", logging,
