@@ -196,7 +196,7 @@ def moved_rows(site: Site) -> None:
     expect("the rows are whole", set(lines[4001:-1]) == {f"I one N{key},1,{'x' * 2000}" for key in range(1, 4001)}, True)
     database.psql("SELECT pg_create_logical_replication_slot('new', 'pgoutput')")
     for side in (1, 2):
-        database.psql(f"BEGIN; INSERT INTO parts VALUES (-{side}, {side}); UPDATE parts SET side = 3 - side WHERE id = -{side}; COMMIT")
+        database.psql(f"INSERT INTO parts VALUES (-{side}, {side}); UPDATE parts SET side = 3 - side WHERE id = -{side}")
     lines = receive(database, "new", database.psql("SELECT pg_current_wal_lsn()"))
     wait_until("the slot is dropped", lambda: database.psql("SELECT 1 FROM pg_drop_replication_slot('new')"))
     expect("a new row leaves first too", "".join(line[0] for line in lines), "BIDIC" * 2)
