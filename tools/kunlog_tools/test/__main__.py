@@ -1,8 +1,12 @@
-"""Runs every check that main must pass: the lint, then all tests on the release build. Nothing gets a second try.
+"""Runs every check that main must pass: the lint, the usual tests on the release build, and a share of the long tests and
+mutants. The commit chooses the share. Nothing gets a second try.
 
-  tools/test RaftTests check-sessions    only these, without the lint
+  tools/test RaftTests check-sessions    only these
+  tools/test --share 7 long mutants      only share 7
+  tools/test --all                       everything
+  tools/test --all long                  one part of what --all adds: long, mutants or assertions
 
-The whole output of each is in .build/test-output afterwards.
+The whole output of each check is in .build/test-output afterwards.
 """
 
 import argparse
@@ -13,31 +17,39 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from .builds import ROOT, Outcome, build_tests, run, swift_tests
+from . import shares
+from .builds import ROOT, TEST_PROGRAM, TIMEOUT_SECONDS, Outcome, build, run, swift_tests
+
+# Commands by name. A name is what the user can ask for, followed by a dot and a detail where that has several commands.
+Checks = dict[str, list[str]]
 
 LOGS = ROOT / ".build/test-output"
+LINT = {"lint": ["tools/lint"], "lint.prove": ["tools/lint", "--prove"]}
+# These need only the program, so they run while the tests are compiled.
+EARLY = {"check-lives", "check-lives-mysql", "check-streams", "reference"}
 # These measure no time, so they run beside the others, with the processor time that those leave: a lane for each set.
 BACKGROUND = [
     {"SQLTests"},
     {"CoordinationTests", "MetadataAuditTests", "MetadataLogTests", "MetadataTests", "MySQLTests", "PostgresWireTests",
      "RaftTests", "ReplicaCoreTests", "SQLParserTests", "SQLPlanTests", "SQLTypesTests", "SegmentedLogTests", "SimulatorTests",
-     "StreamFormatsTests", "TableLockingTests", "sessions-checker", "joins"}]
-# The usual run has no time for the other checks of streams.
-USUAL_STREAMS = [
-    "subscription", "messages", "slots", "moved-rows", "postgresql", "postgresql-values", "mariadb", "mariadb-values"]
+     "StreamFormatsTests", "TableLockingTests", "sessions-checker", "joins", "mutants"}]
+# These need both cores, so they run when all others have ended.
+ALONE = {"ClusterTests", "long"}
+# The part `assertions` leaves these out, because they take too long with unoptimized nodes. check-sessions runs such nodes.
+WITH_PROCESSES = {"ClusterTests", "MetaFaultTests"}
 
 
-def scripts(program: str) -> dict[str, list[str]]:
+def scripts(program: str) -> Checks:
     """The checks that are no test target."""
     lives = ["tools/check-lives", "--kunlog", program, "--lives", "3", "--stages", "checksums,dump"]
+    sessions = ["tools/check-sessions", "--kunlog", program, "--seconds", "20", "--sessions", "6", "--without", "counters"]
     return {
         "sessions-checker": [sys.executable, "-B", "-m", "unittest", "-q", "kunlog_tools.sessions.test_check"],
-        "check-sessions": [
-            "tools/check-sessions", "--kunlog", program, "--seconds", "20", "--sessions", "6", "--kill-every", "6",
-            "--move-every", "4", "--pause-every", "9", "--clock-skew", "500", "--without", "counters"],
+        "check-sessions": [*sessions, "--kill-every", "6", "--move-every", "4", "--pause-every", "9", "--clock-skew", "500"],
+        "partitions": [*sessions, "--kill-every", "0", "--partition-every", "4", "--outage-seconds", "2-4"],
         "check-lives": lives,
         "check-lives-mysql": [*lives, "--mysql"],
-        "check-streams": ["tools/check-streams", "--kunlog", program, *([] if os.getenv("KUNLOG_LONG_TESTS") else USUAL_STREAMS)],
+        "check-streams": ["tools/check-streams", "--kunlog", program, *shares.USUAL_STREAMS],
         "joins": ["tools/compat", "--kunlog", program, "--joins", "60"],
         "reference": ["tools/reference", program, "--check"],
     }
@@ -48,31 +60,107 @@ def test_targets() -> list[str]:
     return sorted(folder.name for folder in folders if folder.is_dir())
 
 
-def commands(tests: Path, program: str) -> dict[str, list[str]]:
+def targets(tests: Path) -> Checks:
     """A process for each target: each has one event loop, which tests of another target must not keep waiting."""
-    targets = {name: [*swift_tests(tests, rf"^{name}\."), "--skip", r"^SQLTests\.Recording"] for name in test_targets()}
-    # ClusterTests needs both cores, so it comes when the background has ended.
-    return dict(sorted((targets | scripts(program)).items(), key=lambda check: check[0] == "ClusterTests"))
+    elsewhere = ["--skip", r"^SQLTests\.Recording", "--skip", shares.pattern(shares.long_tests())]
+    return {name: [*swift_tests(tests, rf"^{name}\."), *elsewhere] for name in test_targets()}
+
+
+def long_checks(share: shares.Share, tests: Path, program: str) -> Checks:
+    """A process for each test, so that --all runs a test just as its share does, and a name that matches no test fails."""
+    checks = {
+        f"long.{name.replace('/', '.')}": ["env", "KUNLOG_LONG_TESTS=1", *swift_tests(tests, shares.pattern([name]))]
+        for name in share.tests}
+    return checks | {f"long.streams.{name}": ["tools/check-streams", "--kunlog", program, name] for name in share.streams}
+
+
+def commands(arguments: argparse.Namespace, tests: Path, program: str) -> Checks:
+    """The checks that the arguments ask for, except the lint and the part `assertions`."""
+    checks = targets(tests) | scripts(program)
+    names = set(arguments.names or [*checks, *([] if arguments.debug else ["long", "mutants"])])
+    whole = shares.everything(program)
+    checks["mutants"] = [program, "simulate", "--mutants"]
+    if not arguments.all and names & {"long", "mutants"}:
+        number = arguments.share or shares.number_of_commit()
+        share = shares.share(number, program)
+        print(f"share {number} of {shares.count()}: {', '.join(share.tests + share.streams)}; mutants {', '.join(share.mutants)}")
+        print(f"to repeat it: tools/test --share {number} long mutants")
+        search = checks.pop("mutants")
+        checks |= {f"mutants.{name}": [*search, "--mutant", name] for name in share.mutants}
+        checks |= long_checks(share, tests, program)
+    checks = only(checks, names)
+    if arguments.long:
+        long_tests = whole.tests if names & {"long", "ClusterTests"} else []
+        long_streams = whole.streams if names & {"long", "check-streams"} else []
+        checks |= long_checks(shares.Share(long_tests, long_streams, []), tests, program)
+    return checks
+
+
+def only(checks: Checks, names: set[str]) -> Checks:
+    return {name: command for name, command in checks.items() if name.partition(".")[0] in names}
+
+
+def yielding(checks: Checks, niceness: int) -> Checks:
+    return {name: ["nice", "-n", str(niceness), *command] for name, command in checks.items()}
 
 
 class Run:
-    """Reports each check as it ends. After a failure none is started."""
+    """Reports each check as it ends. After a failure none is started, unless the run keeps going."""
 
-    def __init__(self, count: int) -> None:
-        self.count = count
+    def __init__(self, keeps_going: bool, timeout_seconds: int) -> None:
+        self.keeps_going = keeps_going
+        self.timeout_seconds = timeout_seconds
+        self.began = time.monotonic()
         self.outcomes: dict[str, Outcome] = {}
+        self.not_started: list[str] = []
         self.lock = threading.Lock()
 
-    def lane(self, checks: dict[str, list[str]], goes_on: bool) -> None:
-        for name, command in checks.items():
-            if not goes_on and any(outcome.failed for outcome in list(self.outcomes.values())):
-                return
+    @property
+    def has_failed(self) -> bool:
+        return any(outcome.failed for outcome in list(self.outcomes.values()))
+
+    def lane(self, checks: Checks, suffix: str = "") -> None:
+        for base, command in checks.items():
+            name = base + suffix
+            if self.has_failed and not self.keeps_going:
+                self.not_started.append(name)
+                continue
             began = time.monotonic()
-            outcome = run(command)
+            outcome = run(command, timeout_seconds=self.timeout_seconds)
+            ended = time.monotonic()
             (LOGS / f"{name}.txt").write_text(outcome.output)
             with self.lock:
                 self.outcomes[name] = outcome
-                print(f"{len(self.outcomes):2} of {self.count}  {name:22} {time.monotonic() - began:4.0f} s  {summary([outcome])}")
+                print(f"at {ended - self.began:4.0f} s  {name:38} {ended - began:4.0f} s  {summary([outcome])}")
+                # The tests on disk are then those of an earlier build.
+                if base == "build-tests" and outcome.failed:
+                    self.keeps_going = False
+
+    def lanes(self, lanes: list[Checks], suffix: str) -> None:
+        with ThreadPoolExecutor() as pool:
+            list(pool.map(lambda lane: self.lane(lane, suffix), lanes))
+
+    def stages(self, checks: Checks, is_debug: bool) -> None:
+        """Builds the tests if a check needs them, and runs the checks."""
+        suffix = ".debug" if is_debug else ""
+        compiler = {"build-tests": ["tools/build", "--only-tests", *(["--debug"] if is_debug else [])]}
+        needs_tests = bool(only(checks, {*test_targets(), "long"}))
+        self.lanes([only(checks, EARLY), yielding(compiler if needs_tests else {}, 15)], suffix)
+        foreground = only(checks, set(checks).difference(EARLY, ALONE, *BACKGROUND))
+        self.lanes([foreground, *(yielding(only(checks, names), 10) for names in BACKGROUND)], suffix)
+        self.lane(only(checks, ALONE), suffix)
+
+    def report(self) -> None:
+        for outcome in self.outcomes.values():
+            for line in outcome.skipped:
+                print(f"skipped: {line[:160]}")
+        for name, outcome in self.outcomes.items():
+            if outcome.failed:
+                print(f"== {name} has failed", outcome.problems, sep="\n")
+        if self.not_started:
+            print(f"not started: {', '.join(self.not_started)}")
+        print(f"{time.monotonic() - self.began:.0f} s in all")
+        print(summary(list(self.outcomes.values())))
 
 
 def summary(outcomes: list[Outcome]) -> str:
@@ -81,47 +169,59 @@ def summary(outcomes: list[Outcome]) -> str:
 
 
 def parse() -> argparse.Namespace:
-    parser = argparse.ArgumentParser("tools/test", description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
-    parser.add_argument("names", nargs="*", metavar="NAME", help="test targets, or " + ", ".join(scripts("")))
-    parser.add_argument("--long", action="store_true", help="also the long tests: moves, installation, console, imports")
+    others = [*scripts(""), "lint", "long", "mutants", "assertions"]
+    parser = argparse.ArgumentParser("tools/test", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("names", nargs="*", metavar="NAME", help="test targets, or " + ", ".join(others))
+    amount = parser.add_mutually_exclusive_group()
+    amount.add_argument("--all", action="store_true", help="all long tests, all mutants and the part assertions; keeps going")
+    amount.add_argument("--share", type=int, metavar="NUMBER", help=f"this share (1 to {shares.count()}) instead of the commit's")
+    parser.add_argument("--long", action="store_true", help="all long tests: moves, installation, console, imports")
     parser.add_argument("--debug", action="store_true", help="on a debug build, which also checks assertions and exclusive access")
     parser.add_argument("--keep-going", action="store_true", help="starts the other checks also after one has failed")
     arguments = parser.parse_args()
-    if unknown := set(arguments.names) - {*test_targets(), *scripts("")}:
+    if unknown := set(arguments.names) - {*test_targets(), *others}:
         parser.error(f"there is no {', '.join(sorted(unknown))}; the targets are {', '.join(test_targets())}")
+    if arguments.share is not None and not 1 <= arguments.share <= shares.count():
+        parser.error(f"--share must be between 1 and {shares.count()}")
+    if arguments.debug and (arguments.all or "assertions" in arguments.names):
+        parser.error("--all and assertions choose their builds themselves: leave out --debug")
+    arguments.long |= arguments.all
     return arguments
+
+
+def check_assertions(result: Run) -> None:
+    """The tests that run in process, and one cluster under faults, on a debug build."""
+    os.environ.pop("KUNLOG_LONG_TESTS", None)
+    program = build("--debug")
+    os.environ["KUNLOG_PROGRAM"] = str(program)
+    result.stages(only(targets(program.with_name(TEST_PROGRAM)), set(test_targets()) - WITH_PROCESSES), is_debug=True)
+    result.lane(only(scripts(str(program)), {"check-sessions"}), ".debug")
 
 
 def main() -> int:
     arguments = parse()
-    began = time.monotonic()
-    for lint in [] if arguments.names else (["tools/lint"], ["tools/lint", "--prove"]):
-        if (outcome := run(lint)).failed:
-            sys.exit(f"{outcome.output}\n{' '.join(lint)} has failed\n{summary([outcome])}")
-    linted = time.monotonic()
-    tests = build_tests("--tests", *(["--debug"] if arguments.debug else []))
-    built = time.monotonic()
-    program = os.environ.setdefault("KUNLOG_PROGRAM", str(tests.with_name("kunlog")))
+    names = set(arguments.names)
+    has_assertions = "assertions" in names or (arguments.all and not names)
+    is_slow = arguments.all or arguments.debug or has_assertions
+    result = Run(arguments.keep_going or arguments.all, TIMEOUT_SECONDS * (3 if is_slow else 1))
+    LOGS.mkdir(parents=True, exist_ok=True)
     if arguments.long:
         os.environ["KUNLOG_LONG_TESTS"] = "1"
-    checks = {name: command for name, command in commands(tests, program).items() if name in (arguments.names or [name])}
-    lanes = [{name: command for name, command in checks.items() if not any(name in lane for lane in BACKGROUND)}]
-    lanes += [{name: ["nice", "-n", "10", *command] for name, command in checks.items() if name in lane} for lane in BACKGROUND]
-    LOGS.mkdir(exist_ok=True)
-    result = Run(len(checks))
-    with ThreadPoolExecutor() as pool:
-        list(pool.map(lambda lane: result.lane(lane, arguments.keep_going), lanes))
-    outcomes = list(result.outcomes.values())
-    print(*(f"skipped: {line[:160]}" for outcome in outcomes for line in outcome.skipped), sep="\n")
-    for name, outcome in result.outcomes.items():
-        if outcome.failed:
-            print(f"== {name} has failed", outcome.problems, sep="\n")
-    if left := [name for name in checks if name not in result.outcomes]:
-        print(f"not started: {', '.join(left)}")
-    ended = time.monotonic()
-    print(f"{ended - began:.0f} s in all: lint {linted - began:.0f}, build {built - linted:.0f}, tests {ended - built:.0f}")
-    print(summary(outcomes))
-    return int(any(outcome.failed for outcome in outcomes))
+    try:
+        with ThreadPoolExecutor() as pool:
+            lint = pool.submit(result.lane, yielding(only(LINT, names or {"lint"}), 15))
+            if not names or names - {"lint", "assertions"}:
+                built = build(*(["--debug"] if arguments.debug else []))
+                program = os.environ.setdefault("KUNLOG_PROGRAM", str(built))
+                result.stages(commands(arguments, built.with_name(TEST_PROGRAM), program), arguments.debug)
+            lint.result()
+        if has_assertions:
+            check_assertions(result)
+    except SystemExit as stop:
+        # A failed build must not hide the results so far.
+        result.outcomes["build"] = Outcome(1, f"see the output above ({stop.code})")
+    result.report()
+    return int(result.has_failed)
 
 
 if __name__ == "__main__":

@@ -10,18 +10,26 @@ from dataclasses import dataclass
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
+TEST_PROGRAM = "kunlogPackageTests.xctest"
 # Only ends a run that hangs.
 TIMEOUT_SECONDS = 1800
+# The exit status of a script that cannot run on this machine. Its output says why.
+SKIPPED = 77
 # On few cores, more tests at once only make each other miss their times.
 os.environ.setdefault("SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH", "4")
 
 
-def build_tests(*options: str) -> Path:
-    """The test program. The options are those of tools/build."""
+def build(*options: str) -> Path:
+    """The program. The options are those of tools/build."""
     built = subprocess.run([ROOT / "tools/build", *options], stdout=subprocess.PIPE, text=True, check=False)
     if built.returncode:
         sys.exit(built.returncode)
-    return Path(built.stdout.strip()).with_name("kunlogPackageTests.xctest")
+    return Path(built.stdout.strip())
+
+
+def build_tests(*options: str) -> Path:
+    """The test program."""
+    return build(*options).with_name(TEST_PROGRAM)
 
 
 def changed_targets() -> list[str]:
@@ -47,7 +55,13 @@ class Outcome:
     output: str
 
     @property
+    def is_skipped_script(self) -> bool:
+        return self.status == SKIPPED and "◇ Test run started" not in self.output
+
+    @property
     def skipped(self) -> list[str]:
+        if self.is_skipped_script:
+            return [self.output.strip()]
         return re.findall(r"^➜ (Test .* skipped.*)", self.output, re.MULTILINE)
 
     @property
@@ -60,6 +74,8 @@ class Outcome:
     @property
     def failed(self) -> int:
         """A crash, a hang and a filter that matches no test count as one failure."""
+        if self.is_skipped_script:
+            return 0
         named = len(re.findall(r"^✘ Test (?!run with|case passing).* failed after", self.output, re.MULTILINE))
         return named or int(self.status != 0 or not (self.passed or self.skipped))
 
@@ -71,17 +87,17 @@ class Outcome:
         return "\n".join(line[:2000] for line in started + [line for line in lines if not line.startswith(("✔", "◇", "➜"))])
 
 
-def run(command: list[str], environment: dict[str, str] | None = None) -> Outcome:
+def run(command: list[str], environment: dict[str, str] | None = None, timeout_seconds: int = TIMEOUT_SECONDS) -> Outcome:
     # Into a file, not a pipe: a process that a test leaves behind would keep that open.
     with tempfile.TemporaryFile() as output, subprocess.Popen(
         command, stdout=output, stderr=subprocess.STDOUT, cwd=ROOT, env={**os.environ, **(environment or {})}
     ) as process:
         remark = ""
         try:
-            process.wait(TIMEOUT_SECONDS)
+            process.wait(timeout_seconds)
         except subprocess.TimeoutExpired:
             process.send_signal(signal.SIGKILL)
-            remark = f"\nno end within {TIMEOUT_SECONDS} s"
+            remark = f"\nno end within {timeout_seconds} s"
         status = process.wait()
         output.seek(0)
         return Outcome(status, output.read().decode(errors="replace") + (remark or f"\nsignal {-status}" * (status < 0)))

@@ -1,0 +1,16 @@
+"""The checks by name."""
+
+from collections.abc import Callable
+
+from . import mysql_imports, postgresql_imports, subscribers
+from .site import Site
+
+CHECKS: dict[str, Callable[[Site], None]] = {
+    "subscription": subscribers.subscription, "messages": subscribers.messages, "slots": subscribers.slots,
+    "moved-rows": subscribers.moved_rows,
+    "postgresql": postgresql_imports.under_load, "postgresql-values": postgresql_imports.values,
+    "mariadb": mysql_imports.under_load, "mariadb-values": mysql_imports.values, "mariadb-faults": mysql_imports.faults,
+    "mydumper": mysql_imports.dump, "mariadb-standby": mysql_imports.standby,
+    "mariadb-failover": mysql_imports.failover, "postgresql-standby": postgresql_imports.standby}
+# These need more than the tests install.
+NAMED_ONLY: dict[str, Callable[[Site], None]] = {"debezium": subscribers.debezium}
