@@ -191,6 +191,15 @@ private func randomCluster(
     #expect(RebalancePlanner.plan(state).before.map(\.tablets) == [4, 4, 4])
   }
 
+  @Test func `A plan that was cut short reaches its goal, though the moved tablets have grown`() {
+    var state = cluster([5, 3])
+    state.tablets[7].sizeBytes += 4096
+    var options = RebalancePlanner.Options()
+    #expect(RebalancePlanner.plan(state, options).moves.isEmpty)
+    options.continues = true
+    #expect(RebalancePlanner.plan(state, options).after.map(\.tablets) == [4, 4])
+  }
+
   @Test func aSecondPlanIsEmptyAndNoiseMovesNothing() {
     var chance = Chance(seed: 1)
     for seed in 0..<400 {

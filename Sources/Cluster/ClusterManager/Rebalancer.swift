@@ -34,6 +34,8 @@ final class Rebalancer {
   private var moves = MoveBackoff<TabletID>()
   private var unplaced: [TabletID] = []
   private var full: [ShardID] = []
+  /// Whether the last plan has moved tablets for balance.
+  private var isBalancing = false
   private var plannedCount: UInt64 = 0
   /// The result of `hasScatteredGroups` at an index.
   private var scattered: (index: UInt64, isSo: Bool)?
@@ -90,9 +92,11 @@ final class Rebalancer {
       for step in steps.prefix(room) where await !ask([step], image, epoch) { moves.refused(step.tablet, now) }
       return
     }
+    if isWatching, !options.evensOut { isBalancing = false }
     guard isUrgent || options.sortsByClass || options.evensOut else { return }
-    options.maximumMoves = room
+    (options.maximumMoves, options.continues) = (room, isBalancing)
     let plan = RebalancePlanner.plan(cluster, options)
+    if options.evensOut { isBalancing = plan.moves.contains { $0.reason == .even } }
     warn(of: plan)
     var classifier = ShardClassifier(image, timeMicroseconds: time)
     for batch in plan.batches.prefix(room) {

@@ -24,6 +24,8 @@ package struct RebalancePlanner {
     package var sortsByClass = true
     /// Whether to balance the shards within each class.
     package var evensOut = true
+    /// Whether it continues a plan that `maximumMoves` has cut short. It then needs no `trigger`.
+    package var continues = false
     /// Most units that the plan moves.
     package var maximumMoves = Int.max
     package init() {}
@@ -325,8 +327,8 @@ package struct RebalancePlanner {
   private mutating func evenOut(_ shardClass: Int) {
     var tree = self.tree(shardClass)
     let mean = self.mean(totals, shardClass)
-    var part = options.firstPart
-    var difference = scaled(mean, options.trigger)
+    var part = options.continues ? options.furtherPart : options.firstPart
+    var difference = scaled(mean, options.continues ? options.goal : options.trigger)
     var stuck: [Int] = []
     while moved < options.maximumMoves, let source = tree.greatestPlace, let target = tree.leastPlace {
       guard totals[source] > totals[target] + difference else { return }
