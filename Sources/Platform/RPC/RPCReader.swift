@@ -101,11 +101,15 @@ package final class RPCReader<Element: Message & Sendable> {
 
   func receive(_ element: Element) {
     guard end == nil else { return }
+    guard let onMessage, !isPaused, first == queue.count else { return keep(element) }
+    onMessage(element)
+  }
+
+  /// Not inlined, because it begins by looking its generic types up.
+  @inline(never) private func keep(_ element: Element) {
     if let waiter {
       self.waiter = nil
       waiter.resume(returning: .success(element))
-    } else if let onMessage, !isPaused, queue.isEmpty {
-      onMessage(element)
     } else {
       queue.append(element)
       stream.isBacklogged = true

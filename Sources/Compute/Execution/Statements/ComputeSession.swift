@@ -155,7 +155,6 @@ package final class ComputeSession: SessionBackend {
     epoch = SessionEpoch(services.membership.current)
     tableLocks = SessionTableLocks(reference, epoch, services)
     self.client = client
-    tableLocks.onCommitsEnded = { [weak self] in if self?.scope == nil { self?.releaseUnusedLocks() } }
   }
 
   // MARK: SessionBackend

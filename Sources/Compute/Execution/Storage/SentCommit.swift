@@ -14,7 +14,7 @@ package final class SentCommit {
   private let shardID: ShardID
   private let sender: SessionEpoch
   private let epoch: UInt64
-  private let start = Loop.now
+  private let start: UInt64
   private var attempt = CommitAttempt()
   /// The rows that each fragment has changed, once the shard has been asked for the outcome.
   private(set) var affected: [UInt64] = []
@@ -22,10 +22,11 @@ package final class SentCommit {
   private var doubt: SQLError?
   private var resolved: WakeUp?
 
-  init(_ transactionID: [UInt8], on shardID: ShardID, by sender: SessionEpoch, _ client: StorageClient) {
-    (self.transactionID, self.shardID, self.sender, self.client, epoch) = (
-      transactionID, shardID, sender, client, sender.number
-    )
+  init(
+    _ transactionID: [UInt8], on shardID: ShardID, by sender: SessionEpoch, at start: UInt64, _ client: StorageClient
+  ) {
+    (self.transactionID, self.shardID, self.start) = (transactionID, shardID, start)
+    (self.sender, self.client, epoch) = (sender, client, sender.number)
   }
 
   /// The ticket for the next try; nil if the epoch has ended.

@@ -47,8 +47,9 @@ final class StorageCall: ShardCall {
   init(client: StorageClient, request: ShardRequest) {
     self.client = client
     self.request = request
+    if self.request.commits { self.request.clock = client.clockForCommit }
     if let sender = self.request.sender.take(), sender.number > 0 {
-      sentCommit = SentCommit(request.transactionID, on: request.shardID, by: sender, client)
+      sentCommit = SentCommit(request.transactionID, on: request.shardID, by: sender, at: startedAt, client)
     }
   }
 
@@ -254,7 +255,8 @@ final class StorageCall: ShardCall {
       client.askedClocks[request.shardID] = Timestamp(wire: response.clock)
     }
     if refusal != nil { client.noteFence(in: response.failure) }
-    if refusal != nil || response.hasCommitted { sentCommit?.answered(refusal: refusal) }
+    let isCommitted = response.hasCommitted
+    if refusal != nil || isCommitted { sentCommit?.answered(refusal: refusal) }
     // The node may lead again, after a time in which it did not.
     if refusal == .transactionLost, request.isContinuation, prepareSecondTry() { return state = .created }
     if pending.isEmpty {
@@ -263,7 +265,7 @@ final class StorageCall: ShardCall {
       pending += StorageMessages.answers(response)
     }
     if let refusal { return finish(.failure(refusal)) }
-    if response.hasCommitted {
+    if isCommitted {
       pending.append(.committed)
       if request.isContinuation { client.forget(request.transactionID, on: request.shardID) }
     }

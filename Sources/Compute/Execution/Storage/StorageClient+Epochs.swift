@@ -15,7 +15,7 @@ extension StorageClient {
     guard let node = node(of: transactionID, on: shardID), let channel = watchedLink(to: node)?.channel else {
       throw .transactionLost
     }
-    let commit = SentCommit(transactionID, on: shardID, by: sender, self)
+    let commit = SentCommit(transactionID, on: shardID, by: sender, at: Loop.now, self)
     guard let ticket = commit.send() else { throw .statement(.fenced, nil) }
     var request = commitRequest(transactionID, on: shardID)
     request.ticket = ticket

@@ -75,8 +75,6 @@ package final class StorageClient: ShardAccess {
   }
 
   package func execute(_ request: ShardRequest) -> any ShardCall {
-    var request = request
-    if request.commits { request.clock = clockForCommit }
     let call = StorageCall(client: self, request: request)
     call.start()
     return call

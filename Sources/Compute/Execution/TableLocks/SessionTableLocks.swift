@@ -42,8 +42,6 @@ package final class SessionTableLocks {
   private var hasNews = false
   /// The metadata index that other nodes reach before they release anything.
   private var metadataIndex: UInt64 = 0
-  /// Called when locks that stayed for a commit in doubt can be released, unless a new transaction uses them.
-  var onCommitsEnded: @LoopActor () -> Void = {}
   private var awaitsCommits = false
   /// A statement that is being stopped may still ask for locks then.
   private var hasEnded = false
@@ -211,7 +209,8 @@ package final class SessionTableLocks {
       if !exchange(&awaitsCommits, with: true) {
         epoch.afterCommits { [self] in
           awaitsCommits = false
-          if hasEnded { releaseSoon() } else { onCommitsEnded() }
+          guard let session = services.activity.sessions[owner] else { return releaseSoon() }
+          if session.scope == nil { session.releaseUnusedLocks() }
         }
       }
       return hasNews

@@ -181,7 +181,7 @@ package struct SQLTemplate: Sendable, Hashable {
         let index = indexes[tablets[slot].tableID] ?? ObjectID(rawValue: 0)
         text += "\"\(KeyTable.prefix(index))\(part)\""
       case .text(let piece): text += piece
-      case .table(let slot): text += "\"t\(tablets[slot].tabletID)\""
+      case .table(let slot): text += "\"t" + String(tablets[slot].tabletID.rawValue) + "\""
       case .tabletID(let slot): text += "\(tablets[slot].tabletID)"
       case .tableOID(let slot): text += "\(tablets[slot].tableID)"
       }

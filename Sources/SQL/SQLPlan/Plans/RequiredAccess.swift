@@ -13,7 +13,7 @@ package struct RequiredAccess: Sendable, Hashable {
 
   /// Whether rows change. FOR UPDATE needs the privilege to update too, but names no column.
   package var isWrite: Bool {
-    !privileges.isDisjoint(with: [.insert, .delete]) || columns.values.contains { $0.contains(.update) }
+    privileges.contains(.insert) || privileges.contains(.delete) || columns.values.contains { $0.contains(.update) }
   }
 
   /// Whether privileges on columns allow it.
