@@ -43,6 +43,23 @@ package struct GuestList<Owner: Hashable & Sendable>: Sendable {
     return remove { ended.contains(table.state(of: $0.epoch)) }
   }
 
+  /// The fenced epochs that, as this loop knows, can begin no commit under a strong lock.
+  ///
+  /// - Parameters:
+  ///   - isServing: every strong lock has then needed this loop's grant.
+  ///   - hasEnded: whether the epoch's sessions are known to be gone.
+  package func harmless(in table: EpochTable, isServing: Bool, hasEnded: (LoopEpoch) -> Bool) -> [UInt64] {
+    table.unretired.filter {
+      table.fences[$0.number] != nil && (isServing && !epochs.contains($0.number) || hasEnded($0))
+    }.map(\.number)
+  }
+
+  /// The epochs whose retirement a joining loop has to await, because it cannot learn their locks. Later epochs ask it for theirs.
+  package func awaited(in table: EpochTable, by joining: UInt64, known: [UInt64]) -> [UInt64] {
+    guard !mutants.contains(.joinsWithoutFencedLocks) else { return [] }
+    return table.unretired.map(\.number).filter { $0 < joining && table.fences[$0] != nil && !known.contains($0) }
+  }
+
   private mutating func remove(where isMeant: (Guest) -> Bool) -> [Owner] {
     let meant = guests.filter { isMeant($0.value) }
       .sorted { ($0.value.epoch, $0.value.sequence) < ($1.value.epoch, $1.value.sequence) }.map(\.key)

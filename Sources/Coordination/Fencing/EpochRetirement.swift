@@ -1,6 +1,6 @@
 import Metadata
 
-/// Followers cannot know of a fence. So a loop reads there only within a lease, which begins when it asks the metadata log or a
+/// Followers and a loop's own catalog know of no fence. So a loop uses them only within a lease, which begins when it asks the metadata log or a
 /// shard's leader whether its epoch is live. Times are nanoseconds of a monotonic clock.
 package struct EpochLease: Sendable {
   package static let nanoseconds: UInt64 = 1_000_000_000

@@ -25,4 +25,6 @@ package struct FencingMutants: OptionSet, Sendable {
   package static let believesLateGrant = FencingMutants(rawValue: 1 << 9)
   /// A delayed message releases a lock that was taken after it.
   package static let obeysOvertakenRelease = FencingMutants(rawValue: 1 << 10)
+  /// A joining loop serves without regard to the table locks of fenced epochs.
+  package static let joinsWithoutFencedLocks = FencingMutants(rawValue: 1 << 11)
 }

@@ -65,7 +65,7 @@ final class FencingChecker {
     let transaction: ModelTransaction
     var shard: ShardID?
 
-    /// Whether it is a weak table lock of a loop that joined after the other's fence.
+    /// Whether it is a weak table lock of a loop that joined after the other's sessions had ended.
     func joinedWithout(_ other: Use) -> Bool {
       guard case .table = grant.lock, !grant.isExclusive else { return false }
       return transaction.epoch.fencedBefore.contains(other.transaction.epoch.number)
@@ -135,7 +135,7 @@ final class FencingChecker {
     let (grant, own) = (commit.grant, commit.transaction)
     for use in uses[grant.place...] where use.grant.lock == grant.lock && (use.grant.isExclusive || grant.isExclusive) {
       if use.transaction.session == own.session, use.transaction.epoch === own.epoch { continue }
-      // A new loop does not wait for retirements. The design promises only that the fenced holder comes first on each shard.
+      // Such a commit was sent before the new loop served, so it only has to come first on its shard.
       if commit.joinedWithout(use) || use.joinedWithout(commit) && use.shard != commit.shard { continue }
       return world.violated(
         "18 locks", "\(own) commits under \(grant.lock), which \(use.transaction) has had meanwhile")

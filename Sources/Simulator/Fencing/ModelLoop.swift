@@ -6,7 +6,7 @@ final class ModelLoop: ModelProcess {
   /// `ServingEpoch`.
   final class Epoch {
     let number: UInt64
-    /// For the checker: the epochs that were fenced when this one began to serve, and whose table locks it need not know.
+    /// For the checker: the fenced epochs that had no sessions left when this one began to serve.
     let fencedBefore: Set<UInt64>
     var hasEnded: Bool
 
@@ -105,7 +105,8 @@ final class ModelLoop: ModelProcess {
     guard number == 0 else {
       return tableLocks.learnAll { [self] isLearned in
         guard isLearned, number > 0 else { return again() }
-        (current, unansweredQuestions) = (Epoch(number, fencedBefore: Set(epochs.fences.keys)), 0)
+        let served = world.loops.filter { $0.isAlive && !$0.current.hasEnded }.map(\.current.number)
+        (current, unansweredQuestions) = (Epoch(number, fencedBefore: Set(epochs.fences.keys).subtracting(served)), 0)
         world.tell("node \(machine) serves in epoch \(number)")
       }
     }

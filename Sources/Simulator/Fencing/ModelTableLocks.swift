@@ -18,6 +18,7 @@ final class ModelNodeTableLocks {
     var metadataIndex: UInt64 = 0
     var holdsAdvisoryLocks = false
     var announcements: [ModelNotifications.Part] = []
+    var harmlessEpochs: [UInt64] = []
   }
 
   private unowned let loop: ModelLoop
@@ -54,7 +55,11 @@ final class ModelNodeTableLocks {
     List(
       sessions: watched.filter { !$0.epoch.hasEnded }.map { $0.nextMessage(for: epoch) }, sequence: world.nextNumber(),
       metadataIndex: loop.imageIndex, holdsAdvisoryLocks: loop.advisoryLocks.areHeld,
-      announcements: loop.notifications.announcements)
+      announcements: loop.notifications.announcements, harmlessEpochs: harmlessEpochs)
+  }
+
+  private var harmlessEpochs: [UInt64] {
+    guests.harmless(in: loop.epochs, isServing: !loop.current.hasEnded) { $0.loop == loop.nodeID }
   }
 
   private func take(_ lists: ArraySlice<(epoch: UInt64, answer: ModelPeers.Answer)>, then: @escaping (Bool) -> Void) {
@@ -75,8 +80,12 @@ final class ModelNodeTableLocks {
   }
 
   func learnAll(then: @escaping (Bool) -> Void) {
-    loop.peers.broadcast(from: loop.number, kind: { _ in .listTableLocks }) { lists in
-      if let lists { self.take(lists[...], then: then) } else { then(false) }
+    loop.peers.broadcast(from: loop.number, kind: { _ in .listTableLocks }) { [self] lists in
+      guard let lists else { return then(false) }
+      take(lists[...]) { [self] isTaken in
+        let known = harmlessEpochs + lists.flatMap { $0.answer.list.harmlessEpochs + [$0.epoch] }
+        then(isTaken && guests.awaited(in: loop.epochs, by: loop.number, known: known).isEmpty)
+      }
     }
   }
 

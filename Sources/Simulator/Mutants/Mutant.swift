@@ -100,6 +100,7 @@ package enum Mutant: String, CaseIterable, Sendable {
   case retiresWithinLease = "retires-within-lease"
   case freesAdvisoryLocksWhenFenced = "frees-advisory-locks-early"
   case freesTableLocksWhenFenced = "frees-table-locks-early"
+  case joinsWithoutFencedLocks = "joins-without-fenced-locks"
   case grantsUnrestored = "grants-unrestored"
   case believesLateGrant = "believes-late-grant"
   case obeysOvertakenRelease = "obeys-overtaken-release"
@@ -164,6 +165,7 @@ package enum Mutant: String, CaseIterable, Sendable {
       "Raft thesis, section 6.4.1"
     case .resendsBlindly, .takesForgottenForAborted, .commitsAfterCancellation, .commitsWhenFenced,
       .retiresWithoutAllShards, .retiresWithinLease, .freesAdvisoryLocksWhenFenced, .freesTableLocksWhenFenced,
+      .joinsWithoutFencedLocks,
       .grantsUnrestored, .believesLateGrant, .obeysOvertakenRelease, .goesOnWithoutFence, .unlocksInDoubt,
       .definesAfterUnlock,
       .grantsWhenFenced, .forgetsRefusedLock, .endsListenersInDoubt, .joinsWithoutAnnouncements,
@@ -212,6 +214,7 @@ package enum Mutant: String, CaseIterable, Sendable {
       [.shuffles, .moves]
     case .resendsBlindly, .takesForgottenForAborted, .commitsAfterCancellation, .commitsWhenFenced,
       .retiresWithoutAllShards, .retiresWithinLease, .freesAdvisoryLocksWhenFenced, .freesTableLocksWhenFenced,
+      .joinsWithoutFencedLocks,
       .grantsUnrestored, .believesLateGrant, .obeysOvertakenRelease, .goesOnWithoutFence, .unlocksInDoubt,
       .definesAfterUnlock,
       .grantsWhenFenced, .forgetsRefusedLock, .endsListenersInDoubt, .joinsWithoutAnnouncements,
@@ -313,6 +316,7 @@ package enum Mutant: String, CaseIterable, Sendable {
       break
     case .resendsBlindly, .takesForgottenForAborted, .commitsAfterCancellation, .commitsWhenFenced,
       .retiresWithoutAllShards, .retiresWithinLease, .freesAdvisoryLocksWhenFenced, .freesTableLocksWhenFenced,
+      .joinsWithoutFencedLocks,
       .grantsUnrestored, .believesLateGrant, .obeysOvertakenRelease, .goesOnWithoutFence, .unlocksInDoubt,
       .definesAfterUnlock,
       .grantsWhenFenced, .forgetsRefusedLock, .endsListenersInDoubt, .joinsWithoutAnnouncements,
@@ -335,6 +339,7 @@ package enum Mutant: String, CaseIterable, Sendable {
     case .freesTableLocksWhenFenced: .freesTableLocksWhenFenced
     case .grantsUnrestored: .grantsUnrestored
     case .believesLateGrant: .believesLateGrant
+    case .joinsWithoutFencedLocks: .joinsWithoutFencedLocks
     case .obeysOvertakenRelease: .obeysOvertakenRelease
     default: []
     }

@@ -20,6 +20,19 @@ import Testing
     #expect(guests.accept("released", epoch: 1, sequence: 4) == false)
   }
 
+  @Test func `A joining loop waits for a fenced epoch unless another loop knows that it is harmless`() {
+    var (guests, table) = (GuestList<String>(), EpochTable())
+    for number: UInt64 in 1...4 {
+      let epoch = LoopEpoch(loop: NodeID(rawValue: 100 + number), number: number)
+      table.apply(.epochBegun(epoch))
+      if number < 4 { table.apply(.epochFenced(epoch, reason: "silent")) }
+    }
+    _ = guests.accept("holder", epoch: 1, sequence: 1)
+    #expect(guests.harmless(in: table, isServing: true) { _ in false } == [2, 3])
+    #expect(guests.harmless(in: table, isServing: false) { $0.number == 3 } == [3])
+    #expect(GuestList<String>().awaited(in: table, by: 4, known: [3]) == [1, 2])
+  }
+
   @Test func `Locks are free when their epoch is retired, not when it is fenced`() {
     var (guests, table) = (GuestList<String>(), EpochTable())
     let epoch = LoopEpoch(loop: NodeID(rawValue: 101), number: 1)

@@ -241,6 +241,9 @@ package nonisolated struct Kunlog_Operations_V1_PeerAnswer: Sendable {
   /// Those whose commits have no outcome yet.
   package var announcements: [Kunlog_Operations_V1_NotificationPart] = []
 
+  /// Fenced epochs that can begin no commit under a strong table lock.
+  package var harmlessEpochs: [UInt64] = []
+
   /// Each is a kunlog.storage.v1.AdvisoryHolder.
   package var advisoryHolders: [Data] = []
 
@@ -1176,7 +1179,7 @@ nonisolated extension Kunlog_Operations_V1_PeerMessage: SwiftProtobuf.Message, S
 
 nonisolated extension Kunlog_Operations_V1_PeerAnswer: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".PeerAnswer"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}is_behind\0\u{3}is_granted\0\u{3}table_locks\0\u{1}sequence\0\u{3}metadata_index\0\u{3}holds_advisory_locks\0\u{3}advisory_holders\0\u{1}announcements\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}is_behind\0\u{3}is_granted\0\u{3}table_locks\0\u{1}sequence\0\u{3}metadata_index\0\u{3}holds_advisory_locks\0\u{3}advisory_holders\0\u{1}announcements\0\u{3}harmless_epochs\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1192,6 +1195,7 @@ nonisolated extension Kunlog_Operations_V1_PeerAnswer: SwiftProtobuf.Message, Sw
       case 6: try { try decoder.decodeSingularBoolField(value: &self.holdsAdvisoryLocks) }()
       case 7: try { try decoder.decodeRepeatedBytesField(value: &self.advisoryHolders) }()
       case 8: try { try decoder.decodeRepeatedMessageField(value: &self.announcements) }()
+      case 9: try { try decoder.decodeRepeatedUInt64Field(value: &self.harmlessEpochs) }()
       default: break
       }
     }
@@ -1222,6 +1226,9 @@ nonisolated extension Kunlog_Operations_V1_PeerAnswer: SwiftProtobuf.Message, Sw
     if !self.announcements.isEmpty {
       try visitor.visitRepeatedMessageField(value: self.announcements, fieldNumber: 8)
     }
+    if !self.harmlessEpochs.isEmpty {
+      try visitor.visitPackedUInt64Field(value: self.harmlessEpochs, fieldNumber: 9)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1233,6 +1240,7 @@ nonisolated extension Kunlog_Operations_V1_PeerAnswer: SwiftProtobuf.Message, Sw
     if lhs.metadataIndex != rhs.metadataIndex {return false}
     if lhs.holdsAdvisoryLocks != rhs.holdsAdvisoryLocks {return false}
     if lhs.announcements != rhs.announcements {return false}
+    if lhs.harmlessEpochs != rhs.harmlessEpochs {return false}
     if lhs.advisoryHolders != rhs.advisoryHolders {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true

@@ -40,6 +40,8 @@ package final class LoopMembership {
   private(set) var epochsIndex: UInt64 = 0
   /// Woken when `epochs` or the loop's own state change.
   let changes = WakeUp()
+  /// The last epoch that had begun when this process started.
+  private var lastBeforeStart: UInt64 = 0
   private var isJoining = false
   private var timer: LoopTimer?
   private var lease = EpochLease()
@@ -57,6 +59,7 @@ package final class LoopMembership {
   /// Why the loop cannot serve; nil if it can.
   package var unreadiness: String? {
     if isCutOff { return Self.cutOffReason }
+    if current.hasEnded, number > 0 { return "it waits for the table locks of the other compute nodes" }
     return current.hasEnded ? "it has to join the cluster, for which it needs the metadata log" : nil
   }
 
@@ -64,6 +67,7 @@ package final class LoopMembership {
   package func open(log: MetadataClient, shards: StorageClient) {
     links = Links(log: log, shards: shards)
     current.hasEnded = log.image.featureLevel >= FeatureLevel.epochs
+    lastBeforeStart = log.image.epochs.last?.number ?? 0
     shards.onFenced = { [self] in if $0 == number { fenced() } }
   }
 
@@ -107,6 +111,11 @@ package final class LoopMembership {
   }
 
   // MARK: Epochs
+
+  /// Whether a fenced epoch was this loop's own, or belonged to this node before its restart. Further loops end with the first one.
+  func hasOutlived(_ epoch: LoopEpoch) -> Bool {
+    epoch.loop == services.nodeID || epoch.loop.loopOwner == services.nodeID && epoch.number <= lastBeforeStart
+  }
 
   private func followLog() {
     guard let image = links?.log.image, image.featureLevel >= FeatureLevel.epochs,
@@ -152,6 +161,12 @@ package final class LoopMembership {
   private func beginEpoch(isFirst: Bool) async {
     guard !exchange(&isJoining, with: true) else { return }
     defer { isJoining = false }
+    let patience = Fences.patienceMilliseconds
+    let warning = LoopTimer(afterMilliseconds: patience, repeatMilliseconds: patience) { [self] in
+      guard number > 0, let reason = services.fences.unconfirmed.detail else { return }
+      logger.warning("waits for the table locks of a compute node that does not answer. \(reason)")
+    }
+    defer { warning.cancel() }
     while let log = links?.log, current.hasEnded {
       do throws(MetadataError) {
         if number == 0 {

@@ -80,7 +80,13 @@ package final class NodeTableLocks {
       ($0.sequence, $0.metadataIndex) = (nextSequence(), services.metadata.catalogIndex)
       $0.holdsAdvisoryLocks = services.advisoryLocks.areHeld
       $0.announcements = services.notifications.announcements
+      $0.harmlessEpochs = harmlessEpochs
     }
+  }
+
+  private var harmlessEpochs: [UInt64] {
+    let own = services.membership
+    return guests.harmless(in: own.epochs, isServing: !own.current.hasEnded, hasEnded: own.hasOutlived)
   }
 
   /// False if the catalog that the list needs has not arrived.
@@ -97,12 +103,14 @@ package final class NodeTableLocks {
     return true
   }
 
-  /// Learns the locks of all live loops, before this one serves. False if one can be neither reached nor fenced.
+  /// Learns the locks of all live loops, before this one serves. False if one cannot be reached, or a fenced one may still use its locks.
   func learnAll() async -> Bool {
     guard let lists = await services.peers.broadcast(from: services.membership.number, { _ in .listTableLocks(true) })
     else { return false }
     for (peer, list) in lists where await !take(list, of: peer.number) { return false }
-    return true
+    let known = harmlessEpochs + lists.flatMap { peer, list in list.harmlessEpochs + [peer.number] }
+    let awaited = guests.awaited(in: services.membership.epochs, by: services.membership.number, known: known)
+    return await services.fences.areRetired(awaited, by: loopTime(inMilliseconds: 200))
   }
 
   /// Asks the loops that others may have to wait for. That makes up for lost messages, and fences a loop that is silent.
