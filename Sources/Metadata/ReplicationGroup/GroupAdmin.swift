@@ -115,6 +115,9 @@ package final class GroupAdmin<Machine: StateMachine> {
 
   // MARK: - Leadership transfer
 
+  /// How long a transfer waits for a follower that is behind or slow. Clients give a call 3 s.
+  private static var catchUpMilliseconds: Int { 2000 }
+
   private func transfer(to node: UInt64, sparesTransactions: Bool) async throws -> TransferResponse {
     let status = replica.status
     guard replica.isLeader else { return .with { $0.notLeader = notLeader } }
@@ -137,6 +140,31 @@ package final class GroupAdmin<Machine: StateMachine> {
         }
       }
     }
+    let deadline = loopTime(inMilliseconds: Self.catchUpMilliseconds)
+    while true {
+      await awaitCatchUp(of: node, until: deadline)
+      if let response = try await handOver(to: node, sparesTransactions: sparesTransactions) { return response }
+      guard Loop.now < deadline else { break }
+      // Writes go on meanwhile, and a follower with a slow disk may still win its election.
+      try await loopSleep(milliseconds: 300)
+      guard replica.isLeader else { return .with { $0.notLeader = notLeader } }
+    }
+    let reason = "the other voter did not take over in time; this node remains the leader"
+    return .with { $0.rejected = Rejection(.objectNotInPrerequisiteState, reason).wire }
+  }
+
+  /// Waits, without blocking writes, until the node has the present log. For node 0, any other voter will do.
+  private func awaitCatchUp(of node: UInt64, until deadline: UInt64) async {
+    let (index, own) = (replica.status.lastIndex, replica.configuration.nodeID)
+    while replica.isLeader, Loop.now < deadline, !Task.isCancelled {
+      let successors = replica.status.members.filter { node == 0 ? $0.isVoter && $0.id != own : $0.id == node }
+      guard let furthest = successors.compactMap(\.matchIndex).max(), furthest < index else { return }
+      try? await loopSleep(milliseconds: 10)
+    }
+  }
+
+  /// nil if the other voter has not taken over within an election timeout, which is as long as writes may be blocked.
+  private func handOver(to node: UInt64, sparesTransactions: Bool) async throws -> TransferResponse? {
     defer { resume() }
     guard await drain() || !sparesTransactions else {
       return .with {
@@ -153,14 +181,7 @@ package final class GroupAdmin<Machine: StateMachine> {
       switch error {
       case .notLeader: return .with { $0.notLeader = notLeader }
       case .refused(let refusal): return .with { $0.rejected = Rejection(refusal, of: kind).wire }
-      case .timedOut:
-        return .with {
-          $0.rejected =
-            Rejection(
-              .objectNotInPrerequisiteState,
-              "the other voter did not take over in time; this node remains the leader"
-            ).wire
-        }
+      case .timedOut: return nil
       default: throw RPCError(error)
       }
     }

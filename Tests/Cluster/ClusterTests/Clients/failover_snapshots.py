@@ -24,14 +24,7 @@ def change():
 def transfer():
     """Not to the node that was killed, which may know nothing of older snapshots."""
     follower = next(name for name in shard()["replicas"] if name not in (killed, shard()["leader"]))
-    command = (kunlog, "shard", "transfer", "1", "--to", follower, "--data", data)
-    try:
-        run(*command)
-    except AssertionError as refusal:
-        # A transfer has one election timeout, which a busy follower may miss. A reader that held it up would do so again.
-        assert "did not take over in time" in str(refusal), refusal
-        wait_for_status(kunlog, data, 0)
-        run(*command)
+    run(kunlog, "shard", "transfer", "1", "--to", follower, "--data", data)
 
 
 def shard():
