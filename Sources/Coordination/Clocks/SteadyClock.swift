@@ -13,8 +13,10 @@ package struct SteadyClock: Sendable {
     /// What it showed after the jump before.
     fileprivate let since: Int64
 
+    /// Rounded; negative for a jump back.
+    package var seconds: Int64 { (to - from + (to < from ? -500_000 : 500_000)) / 1_000_000 }
     /// For example "back by 3600 s".
-    package var text: String { "\(to < from ? "back" : "ahead") by \((abs(to - from) + 500_000) / 1_000_000) s" }
+    package var text: String { "\(to < from ? "back" : "ahead") by \(abs(seconds)) s" }
   }
 
   /// The wall clock minus the steady time: the sum of all jumps.

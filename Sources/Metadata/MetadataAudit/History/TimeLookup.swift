@@ -72,13 +72,7 @@ package struct TimeLookup: Sendable {
   package var notedJumps: [Int64] = []
 
   /// Whether the record belongs to `notedJumps`.
-  package static func notesJump(_ record: Record) -> Bool {
-    record.events.contains { event in
-      guard case .noteRecorded("clock", let content) = event else { return false }
-      return content.split(separator: UInt8(ascii: " ")).suffix(5).starts(
-        with: ["jumped", "ahead"].map { ArraySlice($0.utf8) })
-    }
-  }
+  package static func notesJump(_ record: Record) -> Bool { ClockNote(record)?.seconds ?? 0 > 0 }
 
   /// - Parameter index: the entry before the first one that will be added.
   package init(_ time: Int64, after index: UInt64 = 0) { (self.time, lastIndex) = (time, index) }

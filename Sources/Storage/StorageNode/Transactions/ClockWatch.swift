@@ -30,8 +30,7 @@ final class ClockWatch {
     if let jump = ProcessClock.state.lastJump, jump != noted {
       noted = jump
       if machine.isLeader { service.abandon(machine.newPartsNumber(), machine.leadership) }
-      // `TimeLookup.notesJump` reads this text.
-      note("the clock of \(name) jumped \(jump.text)")
+      note(ClockNote(node: service.configuration.nodeID.rawValue, seconds: jump.seconds).text)
     } else if machine.isLeader, ahead > SteadyClock.toleratedMicroseconds, Loop.now >= nextNote {
       nextNote = Loop.now + Self.noteNanoseconds
       note("commits are labelled \(ahead / 1_000_000) s ahead of the clock of \(name)")
@@ -40,7 +39,7 @@ final class ClockWatch {
 
   private func note(_ text: String) {
     LoopActor.start { [feed = service.feed] in
-      _ = await feed.record([.recordNote(topic: "clock", content: Array(text.utf8))])
+      _ = await feed.record([.recordNote(topic: ClockNote.topic, content: Array(text.utf8))])
     }
   }
 }

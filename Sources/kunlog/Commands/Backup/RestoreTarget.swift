@@ -51,8 +51,12 @@ struct RestoreTarget {
           + "\nFor a later one, run 'kunlog backup archive' first; 'kunlog backup list' shows the indexes.")
     }
     guard let ambiguity = found.ambiguity else { return found }
-    throw CommandFailure(
-      description: "\(AuditTime.text(found.time)) is ambiguous: \(ambiguity). "
+    throw refusal(of: found.time, ambiguity)
+  }
+
+  static func refusal(of time: Int64, _ ambiguity: String) -> CommandFailure {
+    CommandFailure(
+      description: "\(AuditTime.text(time)) is ambiguous: \(ambiguity). "
         + "Restore a moment before the clock went wrong or after its correction, or use --index.")
   }
 
@@ -183,7 +187,7 @@ struct RestoreTarget {
     if let jump = position.jump, !isAtStep { ambiguity = "in the metadata log after index \(position.index), \(jump)" }
   }
 
-  private var isAtStep: Bool { steps.last?.moment == time }
+  var isAtStep: Bool { steps.last?.moment == time }
 
   private static func record(_ entry: LogEntries.Entry) throws -> Record {
     try Record(body: Array(entry.payload), index: entry.index, term: entry.term)

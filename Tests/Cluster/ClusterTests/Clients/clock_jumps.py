@@ -94,3 +94,16 @@ for rows, offset, step in ROUNDS if os.getenv("KUNLOG_LONG_TESTS") else ROUNDS[:
     assert (restored("--time", after), restored()) == (rows + 2, rows + 3)
     run(kunlog, "log", "at", "--time", during, *CLUSTER, status=1, says="a clock jumped")
     run(kunlog, "table", "list", "--at", after, *CLUSTER, says=f"after_{rows}")
+
+if os.getenv("KUNLOG_LONG_TESTS"):
+    # The jump is shorter than the time since the last step, so the steps' times still rise.
+    time.sleep(20)
+    before = tick()
+    jump(-15)
+    tick()
+    run(kunlog, "backup", "create", *HERE, *CLUSTER, env=FAKED)
+    jump(0)
+    after = tick()
+    run(kunlog, "backup", "archive", *HERE, *CLUSTER)
+    run(*RESTORE, "--time", before, status=1, says="a clock jumped")
+    assert restored("--time", after) == 15
