@@ -9,7 +9,7 @@ import ProtocolRaft
 import RPC
 import Testing
 
-/// docs/guides/security.md, the policy and what really happens over TLS are the same.
+/// docs/reference/access.md, the policy and what really happens over TLS are the same.
 @Suite
 struct AccessTests {
   @Test("The documentation's table of commands is the policy, cell by cell")
@@ -121,7 +121,7 @@ struct AccessTests {
         let channel = try secure.channel(role)
         for method in methods {
           let cell = try #require(
-            table.cells[method]?[role.rawValue], "\(method) has no row in docs/guides/security.md")
+            table.cells[method]?[role.rawValue], "\(method) has no row in docs/reference/access.md")
           let isAllowed = cell == "yes" || (cell == "same" && role == .meta)
           let outcome = await secure.outcome(
             "/" + method, over: channel, timeoutMilliseconds: isAllowed ? 400 : 20_000)

@@ -2,14 +2,14 @@ import EventLoop
 import Metadata
 import Testing
 
-/// The tables of docs/guides/security.md, as they are written there.
+/// The tables of docs/reference/access.md, as they are written there.
 struct SecurityTable {
   /// By the row's name, then the column's.
   let cells: [String: [String: String]]
 
   /// Reads the table whose first column has the given title.
   init(_ title: String) throws {
-    let path = #filePath.split(separator: "/").dropLast(4).map { "/" + $0 }.joined() + "/docs/guides/security.md"
+    let path = #filePath.split(separator: "/").dropLast(4).map { "/" + $0 }.joined() + "/docs/reference/access.md"
     let lines = try FileSystem.readText(path).split(separator: "\n", omittingEmptySubsequences: false)
     let start = try #require(lines.firstIndex { $0.hasPrefix("| \(title) |") }, "no table of \(title) in \(path)")
     let header = Self.columns(lines[start])

@@ -1,4 +1,4 @@
-/// Access rules: the table of docs/guides/security.md, which a test compares with this.
+/// Access rules: the table of docs/reference/access.md, which a test compares with this.
 package enum AccessPolicy {
   /// The roles that may append a command.
   package struct Rule: Sendable, Hashable {
@@ -8,7 +8,7 @@ package enum AccessPolicy {
     package var own: AccessRoles = []
   }
 
-  /// The rule for a kind of command. A new kind needs a decision here and a row in docs/guides/security.md.
+  /// The rule for a kind of command. A new kind needs a decision here and a row in docs/reference/access.md.
   package static func rule(_ kind: CommandKind) -> Rule {
     switch kind {
     case .createCluster, .setAccessSetting: Rule(always: .admin)
