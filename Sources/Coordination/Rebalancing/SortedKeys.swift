@@ -5,7 +5,8 @@ struct SortedKeys {
   private var pieces: [[UInt64]] = []
 
   init(_ keys: [UInt64]) {
-    let sorted = keys.sorted()
+    var sorted = keys
+    sorted.sort()
     var start = 0
     while start < sorted.count {
       let end = min(start + Self.pieceLimit / 2, sorted.count)

@@ -16,7 +16,8 @@ struct SpilledRowLocks: FrozenRows {
 
   /// Blocks.
   init(_ rows: RecentRows, in store: SpillStore) throws(SQLError) {
-    let numbers = rows.numbers.sorted()
+    var numbers = Array(rows.numbers)
+    numbers.sort()
     var filter = [UInt64](repeating: 0, count: rows.count / 4 + 1)
     for number in numbers { filter[Self.word(number, of: filter.count)] |= Self.bits(number) }
     bytes = try LargeBytes(numbers.withUnsafeBytes { Array($0) }).spilled(to: store)
