@@ -34,6 +34,13 @@ private func applying(_ plan: RebalancePlan, to cluster: RebalanceCluster) -> Re
   return result
 }
 
+/// Balances also a cluster that is just below the trigger, which any noise could push over it.
+private func planToGoal(_ cluster: RebalanceCluster) -> RebalancePlan {
+  var options = RebalancePlanner.Options()
+  options.continues = true
+  return RebalancePlanner.plan(cluster, options)
+}
+
 private func withNoise(_ cluster: RebalanceCluster, _ chance: inout Chance) -> RebalanceCluster {
   var result = cluster
   for place in result.tablets.indices {
@@ -194,10 +201,8 @@ private func randomCluster(
   @Test func `A plan that was cut short reaches its goal, though the moved tablets have grown`() {
     var state = cluster([5, 3])
     state.tablets[7].sizeBytes += 4096
-    var options = RebalancePlanner.Options()
-    #expect(RebalancePlanner.plan(state, options).moves.isEmpty)
-    options.continues = true
-    #expect(RebalancePlanner.plan(state, options).after.map(\.tablets) == [4, 4])
+    #expect(RebalancePlanner.plan(state).moves.isEmpty)
+    #expect(planToGoal(state).after.map(\.tablets) == [4, 4])
   }
 
   @Test func aSecondPlanIsEmptyAndNoiseMovesNothing() {
@@ -206,9 +211,9 @@ private func randomCluster(
       let before = randomCluster(
         shards: Int.random(in: 1...12, using: &chance), tablets: Int.random(in: 0...300, using: &chance),
         grouped: seed % 3 == 0, &chance)
-      let plan = RebalancePlanner.plan(before)
-      let after = applying(plan, to: before)
-      #expect(RebalancePlanner.plan(after).moves.isEmpty, "cluster \(seed)")
+      #expect(
+        RebalancePlanner.plan(applying(RebalancePlanner.plan(before), to: before)).moves.isEmpty, "cluster \(seed)")
+      let after = applying(planToGoal(before), to: before)
       for _ in 0..<3 {
         let noisy = RebalancePlanner.plan(withNoise(after, &chance))
         #expect(noisy.moves.isEmpty, "cluster \(seed): \(noisy.before.map(\.share))")
@@ -328,12 +333,12 @@ private func randomCluster(
         if let group = before.tablets[place].group { ofGroup[group] = name }
         before.tablets[place].shardClass = name
       }
-      let after = applying(RebalancePlanner.plan(before), to: before)
-      #expect(RebalancePlanner.plan(after).moves.isEmpty, "cluster \(seed)")
-      // A class of few shards and tablets may leave one that almost fits elsewhere.
+      #expect(
+        RebalancePlanner.plan(applying(RebalancePlanner.plan(before), to: before)).moves.isEmpty, "cluster \(seed)")
+      let after = applying(planToGoal(before), to: before)
       for _ in 0..<3 {
         let noisy = RebalancePlanner.plan(withNoise(after, &chance))
-        #expect(noisy.moves.count <= 1 && noisy.moves.allSatisfy { $0.reason == .even }, "cluster \(seed)")
+        #expect(noisy.moves.isEmpty, "cluster \(seed)")
       }
       let classes = Set(before.shards.filter { !$0.isDraining }.map(\.shardClass))
       let classOf = Dictionary(uniqueKeysWithValues: before.shards.map { ($0.id, $0.shardClass) })
@@ -351,7 +356,7 @@ private func randomCluster(
     for place in 0..<shards / 50 { before.shards[place * 7].isDraining = true }
     for place in shards * 4 / 5..<shards { before.shards[place].shardClass = "cold" }
     for place in before.tablets.indices where place % 4 == 0 { before.tablets[place].shardClass = "cold" }
-    let plan = RebalancePlanner.plan(before)
+    let plan = planToGoal(before)
     let takers = plan.after.filter { !$0.isDraining }
     #expect(takers.allSatisfy { $0.share > 0.9 && $0.share < 1.1 })
     #expect(plan.after.filter(\.isDraining).allSatisfy { $0.tablets == 0 })

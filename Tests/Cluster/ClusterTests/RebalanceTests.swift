@@ -112,7 +112,12 @@ extension FirstLane {
       #expect(
         try cluster.kunlog(["rebalance", "--automatic", "on", "--migrations", "2", "--data", cluster.data])
           == "automatic rebalancing is on, 2 moves at a time\n")
-      try waitUntil("both shards have four") { try shards(cluster).map(\.tablets) == [4, 4] }
+      var counts: [Int] = []
+      try? waitUntil("both shards have four") {
+        counts = try shards(cluster).map(\.tablets)
+        return counts == [4, 4]
+      }
+      #expect(counts == [4, 4])
       #expect(
         try cluster.query("SELECT (SELECT count(*) FROM t1) + (SELECT count(*) FROM t8)") == "1000")
     }
