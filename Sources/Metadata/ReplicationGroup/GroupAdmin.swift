@@ -68,6 +68,10 @@ package final class GroupAdmin<Machine: StateMachine> {
   private func change(
     _ request: Kunlog_Metadata_V1_ChangeMembersRequest, principal: String
   ) async throws -> ChangeResponse {
+    // A leader that is new or was delayed has not heard from all members yet.
+    for _ in 0..<25 where replica.status.members.contains(where: { $0.isAlive == false }) {
+      try await loopSleep(milliseconds: 20)
+    }
     guard replica.isLeader else { return .with { $0.notLeader = notLeader } }
     let status = replica.status
     guard !status.isJoint, status.configurationIndex <= status.commitIndex else {
@@ -116,7 +120,7 @@ package final class GroupAdmin<Machine: StateMachine> {
   // MARK: - Leadership transfer
 
   /// How long a transfer waits for a follower that is behind or slow. Clients give a call 3 s.
-  private static var catchUpMilliseconds: Int { 2000 }
+  private static var catchUpNanoseconds: UInt64 { 2_000_000_000 }
 
   private func transfer(to node: UInt64, sparesTransactions: Bool) async throws -> TransferResponse {
     let status = replica.status
@@ -140,10 +144,10 @@ package final class GroupAdmin<Machine: StateMachine> {
         }
       }
     }
-    let deadline = loopTime(inMilliseconds: Self.catchUpMilliseconds)
+    let deadline = Loop.now + Self.catchUpNanoseconds
     while true {
       await awaitCatchUp(of: node, until: deadline)
-      if let response = try await handOver(to: node, sparesTransactions: sparesTransactions) { return response }
+      if let response = try await tryTransfer(to: node, sparesTransactions: sparesTransactions) { return response }
       guard Loop.now < deadline else { break }
       // Writes go on meanwhile, and a follower with a slow disk may still win its election.
       try await loopSleep(milliseconds: 300)
@@ -164,7 +168,7 @@ package final class GroupAdmin<Machine: StateMachine> {
   }
 
   /// nil if the other voter has not taken over within an election timeout, which is as long as writes may be blocked.
-  private func handOver(to node: UInt64, sparesTransactions: Bool) async throws -> TransferResponse? {
+  private func tryTransfer(to node: UInt64, sparesTransactions: Bool) async throws -> TransferResponse? {
     defer { resume() }
     guard await drain() || !sparesTransactions else {
       return .with {
