@@ -185,7 +185,7 @@ package struct TransactionControl {
       session.report(
         .warning(
           .warning, "definitions are not undone by ROLLBACK",
-          detail: "CREATE, ALTER, DROP and TRUNCATE take effect at once in this version."))
+          detail: "Some DDL, such as that on roles and databases, takes effect at once."))
     }
     return "ROLLBACK"
   }
