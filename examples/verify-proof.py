@@ -73,12 +73,15 @@ def consistent_roots(first, second, path, first_root):
 parser = argparse.ArgumentParser()
 parser.add_argument("proof")
 parser.add_argument("--head", help="the head that was written down: the later one of a proof that has two")
+parser.add_argument("--from", dest="first", help="the earlier head that was written down, for a proof that has two")
 arguments = parser.parse_args()
 proof = json.load(open(arguments.proof, encoding="utf-8"))
 path = [bytes.fromhex(step) for step in proof["path"]]
 head = proof.get("second") or proof["head"]
 if arguments.head and json.load(open(arguments.head, encoding="utf-8")) != head:
     refuse("the proof's head is not the one that was written down")
+if arguments.first and json.load(open(arguments.first, encoding="utf-8")) != proof.get("first"):
+    refuse("the proof does not begin at the head that was written down")
 if "record" in proof:
     record, place = proof["record"], proof["leaf"]
     body = base64.b64decode(record["body"], validate=True)
