@@ -379,6 +379,31 @@ let package = Package(
         tests("ClusterTests", exclude: ["Clients", "Clusters", "Releases"]),
         tests("BackupTests", ["Backup", "ProtocolStorage"]),
       ]),
+    area(
+      "Operations",
+      [
+        target(
+          "Console",
+          [
+            "CConsolePages", "CommandSupport", "Coordination", "EventLoop", "Execution", "Metadata", "MetadataAudit",
+            "MetadataClient", "Metrics", "Monitoring", "OperationsWire", "ProtocolOperations", "Reports", "StorageWire",
+            "SystemCatalog", arguments,
+          ], unoptimized),
+        target(
+          "Deployment",
+          [
+            "AccessControl", "BinaryCoding", "ClusterManager", "CommandSupport", "ComputeNode", "Coordination",
+            "EventLoop", "Metadata", "MetadataClient", "OperationsWire", "Passwords", "ProtocolOperations",
+            "ProtocolStorage", "RPC", "Reports", "SQLTypes", "StorageWire", arguments,
+          ], unoptimized),
+        target(
+          "Reports",
+          [
+            "CommandSupport", "ComputeNode", "Coordination", "EventLoop", "Metadata", "MetadataAudit", "MetadataClient",
+            "Metrics", "OperationsWire", "ProtocolOperations", "RPC", "StorageNode", arguments,
+          ], unoptimized),
+        target("CommandSupport", ["EventLoop", arguments], unoptimized),
+      ]),
     [
       support(target("TestChance", [], unoptimized)),
       support(
@@ -415,8 +440,8 @@ let package = Package(
           "ProtocolEtcd",
           "ProtocolMetadata",
           "RPC", "SQLTypes", "SQLite", "SQLiteEngine", "SegmentedLog", "TabletSQL",
-          "Simulator",
-          "Backup", "CBuild", "CConsolePages", "Execution", "SQLPlan", "SystemCatalog", "OperationsWire",
+          "Simulator", "CommandSupport", "Console", "Deployment", "Reports",
+          "Backup", "CBuild", "Execution", "SQLPlan", "SystemCatalog", "OperationsWire",
           "ProtocolOperations", "ProtocolStorage", "Replica", "ReplicationGroup",
           "StorageModel", "StorageNode", "StorageWire", arguments, logging,
           .product(name: "TOMLKit", package: "TOMLKit"),

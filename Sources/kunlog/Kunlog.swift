@@ -1,11 +1,12 @@
-import Logging
-import Monitoring
-import BinaryCoding
 import ArgumentParser
+import BinaryCoding
 import COpenSSL
+import CommandSupport
 import EventLoop
 import Glibc
+import Logging
 import Metadata
+import Monitoring
 import SegmentedLog
 
 /// The single executable: a subcommand per role, and the operator's commands.

@@ -1,4 +1,5 @@
 import ArgumentParser
+import CommandSupport
 import EventLoop
 import Glibc
 import Metadata
@@ -99,7 +100,7 @@ struct AccessTokenList: AsyncParsableCommand {
     let tokens = client.image.accessTokens
     if json {
       return print(
-        JSONDocument.textWithFormerNames(
+        JSONOutput.textWithFormerNames(
           tokens.map {
             Listed(
               name: $0.name, role: $0.role.rawValue, expires: $0.expiresSeconds, isExpired: $0.isExpired(atSeconds: now)

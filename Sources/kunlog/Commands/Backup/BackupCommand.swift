@@ -1,5 +1,6 @@
 import ArgumentParser
 import Backup
+import CommandSupport
 import Coordination
 import EventLoop
 import MetadataAudit
@@ -191,7 +192,7 @@ struct BackupList: AsyncParsableCommand {
         row.from, row.until, "\(row.indexes[0]) to \(row.indexes[1])", "\(row.shards)", ByteText.size(row.bytes),
       ])
     }
-    print(json ? JSONDocument.text(listed) : table.text)
+    print(json ? JSONOutput.text(listed) : table.text)
   }
 }
 

@@ -1,4 +1,6 @@
 import ArgumentParser
+import CommandSupport
+import Deployment
 import EventLoop
 import Metadata
 import MetadataAudit
@@ -152,9 +154,4 @@ struct BackupRestore: AsyncParsableCommand {
     }
     return events
   }
-}
-
-extension Image {
-  /// No node has ever had a higher number.
-  var highestNodeID: UInt64 { (nodes.keys.map(\.rawValue) + removedNodes.map(\.rawValue)).max() ?? 0 }
 }

@@ -1,5 +1,5 @@
-import ReplicationGroup
 import Backup
+import CommandSupport
 import Coordination
 import EventLoop
 import FoundationEssentials
@@ -8,14 +8,13 @@ import MetadataClient
 import MetadataWire
 import OperationsWire
 import ProtocolStorage
+import ReplicationGroup
+import Reports
 
 /// Writes the steps of backups. Each reads the clock, then the metadata, then the shards' logs: so it has all that was
 /// committed by its time, and all that its metadata rely on.
 @LoopActor
 final class BackupWriter {
-  /// Of the notes that tell of backups.
-  static let topic = "backup"
-
   private let repository: Repository
   private let client: MetadataClient
   private let tls: TLSConfiguration
@@ -70,7 +69,7 @@ final class BackupWriter {
     await release(holder)
     let note = "the backup of \(RecordTime.text(step.time)) is complete: \(ByteText.size(UInt64(done))) of snapshots"
     // The backup is good without it.
-    _ = try? await client.append([.recordNote(topic: Self.topic, content: Array(note.utf8))])
+    _ = try? await client.append([.recordNote(topic: BackupNote.topic, content: Array(note.utf8))])
     return step
   }
 

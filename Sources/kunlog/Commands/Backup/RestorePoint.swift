@@ -1,4 +1,5 @@
 import Backup
+import CommandSupport
 import EventLoop
 import Metadata
 import MetadataAudit

@@ -1,4 +1,5 @@
 import Backup
+import CommandSupport
 import Metadata
 import MetadataAudit
 import MetadataWire

@@ -1,10 +1,13 @@
+import CommandSupport
 import Definitions
+import Deployment
 import EventLoop
 import Foundation
 import Metadata
 import MetadataAudit
 import MetadataClient
 import Passwords
+import Reports
 import SQLTypes
 import TabletSQL
 

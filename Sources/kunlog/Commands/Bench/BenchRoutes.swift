@@ -1,8 +1,9 @@
-import MetadataRPC
 import ArgumentParser
+import CommandSupport
 import EventLoop
 import Metadata
 import MetadataClient
+import MetadataRPC
 import ProtocolMetadata
 import RPC
 

@@ -1,8 +1,9 @@
-import MetadataRPC
 import ArgumentParser
+import CommandSupport
 import EventLoop
 import FoundationEssentials
 import Glibc
+import MetadataRPC
 import ProtocolMetadata
 import RPC
 

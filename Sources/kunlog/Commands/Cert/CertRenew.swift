@@ -1,5 +1,6 @@
 import AccessControl
 import ArgumentParser
+import CommandSupport
 import EventLoop
 import FoundationEssentials
 import Metadata
@@ -117,7 +118,7 @@ struct CertShow: AsyncParsableCommand {
     for file in files {
       for details in try CertificateDetails.read(file) { shown.append(Self.shown(file, details)) }
     }
-    if json { return print(JSONDocument.textWithFormerNames(shown, isIndented: false)) }
+    if json { return print(JSONOutput.textWithFormerNames(shown, isIndented: false)) }
     for (number, entry) in shown.enumerated() {
       if number > 0 { print("") }
       print("\(entry.file): \(entry.name)")

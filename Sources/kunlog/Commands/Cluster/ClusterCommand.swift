@@ -2,6 +2,7 @@ import ArgumentParser
 import EventLoop
 import FoundationEssentials
 import MetadataClient
+import Reports
 
 /// `kunlog cluster`: the cluster as a whole.
 struct ClusterCommand: AsyncParsableCommand {

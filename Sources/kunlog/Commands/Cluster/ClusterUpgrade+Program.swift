@@ -1,6 +1,9 @@
+import CommandSupport
+import Deployment
 import EventLoop
 import Glibc
 import MetadataClient
+import Reports
 
 extension ClusterUpgrade {
   /// Restarts every node that does not run this program yet.

@@ -1,4 +1,6 @@
 import ArgumentParser
+import CommandSupport
+import Deployment
 import EventLoop
 import Metadata
 import MetadataClient
@@ -86,7 +88,7 @@ struct ComputeRemove: AsyncParsableCommand {
     try await client.catchUp()
     if let number = UInt64(node), client.image.removedNodes.contains(NodeID(rawValue: number)) {
       // An earlier command was interrupted: finish it.
-      guard try await QuickstartGrowth.endProcess(of: NodeID(rawValue: number), cluster) else {
+      guard try await QuickstartGrowth.endProcess(of: NodeID(rawValue: number), data: cluster.data) else {
         throw CommandFailure(description: "Node \(number) has already been removed.")
       }
       return
@@ -100,7 +102,7 @@ struct ComputeRemove: AsyncParsableCommand {
       _ = try await client.append([.removeNode(found.id)])
     } catch { throw CommandFailure(description: "Cannot remove \(found.name): \(error.forOperators)") }
     print("\(found.name) is removed")
-    _ = try await QuickstartGrowth.endProcess(of: found.id, cluster)
+    _ = try await QuickstartGrowth.endProcess(of: found.id, data: cluster.data)
   }
 
   /// Waits until the node no longer answers: it has ended, or was already dead.

@@ -1,8 +1,10 @@
 import ArgumentParser
+import CommandSupport
 import Coordination
 import EventLoop
 import Metadata
 import MetadataClient
+import Reports
 
 /// `kunlog import`.
 struct ImportCommand: AsyncParsableCommand {
@@ -13,65 +15,6 @@ struct ImportCommand: AsyncParsableCommand {
       ImportAbort.self,
       ImportCut.self, ImportReverse.self, ImportFinish.self,
     ])
-}
-
-/// An import as JSON, in tables and in the console.
-struct ImportDocument: Encodable {
-  var name: String
-  var source: String
-  var database: String
-  var state: String
-  var isPaused: Bool
-  var hasEnded: Bool
-  var keepsSource: Bool
-  var problem: String
-  var percent: Int
-  var bytes: UInt64
-  var rows: UInt64
-  var bytesPerSecond: UInt64
-  var secondsLeft: UInt64?
-  var lagMilliseconds: UInt64
-  var stopMilliseconds: UInt64
-  /// The progress in words.
-  var summary: String
-
-  enum CodingKeys: String, CodingKey {
-    case name, source, database, state, problem, percent, bytes, rows, summary
-    case isPaused = "is_paused"
-    case hasEnded = "has_ended"
-    case keepsSource = "keeps_source"
-    case bytesPerSecond = "bytes_per_second"
-    case secondsLeft = "seconds_left"
-    case lagMilliseconds = "lag_milliseconds"
-    case stopMilliseconds = "stop_milliseconds"
-  }
-
-  init(_ state: Import) {
-    let progress = state.progress
-    (name, source, database, keepsSource) = (
-      state.plan.name, state.plan.source, state.plan.database, state.plan.keepsSource
-    )
-    (self.state, isPaused, hasEnded, problem) = (
-      state.phase.rawValue, state.isPaused, state.phase.hasEnded, state.problem
-    )
-    (percent, bytes, rows, bytesPerSecond) = (state.percent, progress.bytes, progress.rows, progress.bytesPerSecond)
-    (secondsLeft, lagMilliseconds, stopMilliseconds) = (
-      state.secondsLeft, progress.lagMilliseconds, progress.stopMilliseconds
-    )
-    summary =
-      switch state.phase {
-      case .copying:
-        "\(state.percent) %, \(progress.rows) rows, \(ByteText.size(progress.bytesPerSecond))/s"
-          + (state.secondsLeft.map { ", about \($0) s left" } ?? "")
-      case .catchingUp, .ready, .cut: "\(progress.lagMilliseconds) ms behind"
-      case .completed, .reversed: "writes stood for \(progress.stopMilliseconds) ms"
-      case .planned, .comparing, .cutting, .reversing, .aborted: ""
-      }
-  }
-
-  var line: String {
-    [state + (isPaused ? " (paused)" : ""), summary, problem].filter { !$0.isEmpty }.joined(separator: ": ")
-  }
 }
 
 /// `kunlog import list`.
@@ -89,7 +32,7 @@ struct ImportList: AsyncParsableCommand {
     defer { client.stop() }
     try await client.catchUp()
     let imports = client.image.streams.sortedImports.map(ImportDocument.init)
-    guard !json else { return print(JSONDocument.text(imports)) }
+    guard !json else { return print(JSONOutput.text(imports)) }
     guard !imports.isEmpty else { return print("There are no imports. To begin one: kunlog import check URL") }
     var table = TextTable(header: ["name", "source", "database", "state"])
     for one in imports { table.add([one.name, one.source, one.database, one.line]) }

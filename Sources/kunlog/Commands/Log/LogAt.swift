@@ -1,8 +1,10 @@
 import ArgumentParser
+import CommandSupport
 import EventLoop
 import Metadata
 import MetadataAudit
 import MetadataClient
+import Reports
 
 /// `kunlog log at`: the metadata at a past moment.
 struct LogAt: AsyncParsableCommand {
@@ -68,7 +70,7 @@ struct LogAt: AsyncParsableCommand {
     let past = try await PastImage.read(client, cluster, at: moment)
     if let path { return try MetaImage.show(path, of: past.image, json: json) }
     let report = ImageReport(past, listing: try kinds(), isAll: isAll)
-    StandardStream.output.write((json ? JSONDocument.text(report) : report.text) + "\n")
+    StandardStream.output.write((json ? JSONOutput.text(report) : report.text) + "\n")
   }
 }
 

@@ -1,4 +1,5 @@
 import ArgumentParser
+import CommandSupport
 import EventLoop
 import Metadata
 import MetadataAudit
@@ -95,13 +96,13 @@ enum BlameReport {
 
   static func json(_ reference: ObjectReference, _ lives: [ObjectHistory.Life]) -> String {
     let all = lives.map { life in
-      var fields = ["\"id\":\(JSONDocument.quoted("\(life.identity)"))"]
+      var fields = ["\"id\":\(JSONOutput.quoted("\(life.identity)"))"]
       if let index = life.createdAt { fields.append("\"created_at\":\(index)") }
       if let index = life.droppedAt { fields.append("\"dropped_at\":\(index)") }
       fields.append("\"entries\":[\n\(life.entries.map(json).joined(separator: ",\n"))\n]")
       return "{\(fields.joined(separator: ","))}"
     }
-    return "{\"object\":\(JSONDocument.quoted("\(reference)")),\"lives\":[\(all.joined(separator: ",\n"))]}"
+    return "{\"object\":\(JSONOutput.quoted("\(reference)")),\"lives\":[\(all.joined(separator: ",\n"))]}"
   }
 
   private static func json(_ entry: ObjectHistory.Entry) -> String {

@@ -1,8 +1,10 @@
 import ArgumentParser
+import CommandSupport
 import EventLoop
 import Metadata
 import MetadataAudit
 import MetadataClient
+import Reports
 
 /// `kunlog log diff`: the differences between two moments.
 struct LogDiff: AsyncParsableCommand {
@@ -42,7 +44,7 @@ struct LogDiff: AsyncParsableCommand {
       return true
     }
     diff.statements = statements
-    guard !json else { return StandardStream.output.write(JSONDocument.text(diff) + "\n") }
+    guard !json else { return StandardStream.output.write(JSONOutput.text(diff) + "\n") }
     let lines = statements.map { "  \($0.index)  by \($0.principal), \($0.milliseconds) ms: \($0.statement)" }
     StandardStream.output.write(
       ([diff.text] + (lines.isEmpty ? [] : ["statements:"] + lines)).joined(separator: "\n") + "\n")

@@ -1,7 +1,9 @@
 import ArgumentParser
+import CommandSupport
 import EventLoop
 import Metadata
 import MetadataClient
+import Reports
 
 /// `kunlog log export`: exports the history as SQL tables or as lines of JSON.
 struct LogExport: AsyncParsableCommand {

@@ -1,4 +1,5 @@
 import ArgumentParser
+import CommandSupport
 import EventLoop
 import FoundationEssentials
 import Metadata
@@ -85,5 +86,5 @@ struct HeadFile: Codable, Equatable {
     } catch { throw ValidationError("\(path) is not a head as written by 'kunlog log head --json'.") }
   }
 
-  var json: String { JSONDocument.text(self) }
+  var json: String { JSONOutput.text(self) }
 }

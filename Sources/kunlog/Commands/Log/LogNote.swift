@@ -2,6 +2,7 @@ import ArgumentParser
 import EventLoop
 import Metadata
 import MetadataClient
+import Reports
 
 /// `kunlog log note`: adds a note to the history.
 struct LogNote: AsyncParsableCommand {

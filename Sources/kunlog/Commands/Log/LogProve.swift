@@ -1,4 +1,5 @@
 import ArgumentParser
+import CommandSupport
 import EventLoop
 import FoundationEssentials
 import Metadata
@@ -48,7 +49,7 @@ struct LogProve: AsyncParsableCommand {
       // A head from before a restore names the cluster of that time.
       var file = RecordProofFile(proof)
       file.head = wanted ?? file.head
-      StandardStream.output.write(JSONDocument.text(file) + "\n")
+      StandardStream.output.write(JSONOutput.text(file) + "\n")
     } else if let from {
       let earlier = try HeadFile.read(from)
       let proof = try await client.consistency(from: earlier.count, to: wanted?.count)
@@ -56,7 +57,7 @@ struct LogProve: AsyncParsableCommand {
       try Self.check(wanted, is: proof.second)
       var file = ConsistencyProofFile(proof)
       (file.first, file.second) = (earlier, wanted ?? file.second)
-      StandardStream.output.write(JSONDocument.text(file) + "\n")
+      StandardStream.output.write(JSONOutput.text(file) + "\n")
     }
   }
 

@@ -1,4 +1,5 @@
 import ArgumentParser
+import CommandSupport
 import EventLoop
 import Metadata
 import MetadataClient
@@ -59,7 +60,7 @@ struct LogReplayCommand: AsyncParsableCommand {
     let difference = ImageDifference.text(image, live)
     if json {
       StandardStream.output.write(
-        JSONDocument.text(
+        JSONOutput.text(
           Report(file: path, index: image.index, records: count, isEqual: difference == nil, difference: difference))
           + "\n")
     } else {

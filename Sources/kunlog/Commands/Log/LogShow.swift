@@ -1,9 +1,11 @@
 import ArgumentParser
+import CommandSupport
 import EventLoop
 import Metadata
 import MetadataAudit
 import MetadataClient
 import RPC
+import Reports
 
 /// `kunlog log show`: the records between two indexes, as one document.
 struct LogShow: AsyncParsableCommand {

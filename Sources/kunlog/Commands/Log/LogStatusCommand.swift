@@ -1,4 +1,5 @@
 import ArgumentParser
+import CommandSupport
 import Coordination
 import EventLoop
 import FoundationEssentials
@@ -29,7 +30,7 @@ struct LogStatusCommand: AsyncParsableCommand {
         report.nodes.append(LogStatusReport.Node(node.name, try await client.logStatus(node.endpoint)))
       } catch { report.silent.append("\(node.name) at \(node.endpoint): \(error)") }
     }
-    StandardStream.output.write(json ? JSONDocument.text(report) + "\n" : report.text)
+    StandardStream.output.write(json ? JSONOutput.text(report) + "\n" : report.text)
   }
 }
 

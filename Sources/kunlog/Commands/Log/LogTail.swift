@@ -1,8 +1,10 @@
 import ArgumentParser
+import CommandSupport
 import EventLoop
 import Metadata
 import MetadataAudit
 import MetadataClient
+import Reports
 
 /// `kunlog log tail`: the latest records, then new ones.
 struct LogTail: AsyncParsableCommand {

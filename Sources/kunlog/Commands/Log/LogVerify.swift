@@ -1,4 +1,6 @@
 import ArgumentParser
+import CommandSupport
+import Deployment
 import EventLoop
 import FoundationEssentials
 import Metadata
@@ -42,7 +44,7 @@ struct LogVerify: AsyncParsableCommand {
     }
     let passwords = Set(report.nodes.flatMap(\.recordsWithPasswords)).sorted()
     if !passwords.isEmpty { report.remarks.append(LogHistory.passwordAdvice(passwords)) }
-    StandardStream.output.write(json ? JSONDocument.text(report) + "\n" : report.text)
+    StandardStream.output.write(json ? JSONOutput.text(report) + "\n" : report.text)
     if !report.isGood { throw ExitCode(1) }
   }
 

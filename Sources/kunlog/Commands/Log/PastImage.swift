@@ -1,8 +1,10 @@
 import ArgumentParser
+import CommandSupport
 import EventLoop
 import Metadata
 import MetadataAudit
 import MetadataClient
+import Reports
 
 /// The image at a moment, with the time of its last record.
 struct PastImage: Sendable {

@@ -1,3 +1,4 @@
+import CommandSupport
 import Metadata
 import MetadataAudit
 import MetadataWire
@@ -24,7 +25,7 @@ enum RecordJSON {
     return "{\(fields.joined(separator: ","))}"
   }
 
-  private static func quoted(_ text: String) -> String { JSONDocument.quoted(text) }
+  private static func quoted(_ text: String) -> String { JSONOutput.quoted(text) }
 }
 
 /// Formats a record's time, in UTC with milliseconds.

@@ -1,8 +1,10 @@
+import CommandSupport
 import EventLoop
 import Glibc
 import Metadata
 import MetadataAudit
 import MetadataWire
+import Reports
 import SQLTypes
 import SQLite
 

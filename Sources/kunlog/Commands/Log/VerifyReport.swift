@@ -3,6 +3,7 @@ import FoundationEssentials
 import Metadata
 import MetadataClient
 import MetadataService
+import Reports
 import SQLTypes
 import SegmentedLog
 

@@ -1,3 +1,4 @@
+import CommandSupport
 import Coordination
 import FoundationEssentials
 import Metadata
@@ -64,7 +65,7 @@ struct MembershipReport: Codable, Sendable {
     }
   }
 
-  var json: String { JSONDocument.text(self) }
+  var json: String { JSONOutput.text(self) }
 
   /// For humans.
   var table: String {

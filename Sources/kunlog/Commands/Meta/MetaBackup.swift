@@ -1,4 +1,5 @@
 import ArgumentParser
+import CommandSupport
 import EventLoop
 import Glibc
 import Metadata
@@ -6,6 +7,7 @@ import MetadataAudit
 import MetadataClient
 import MetadataLog
 import RPC
+import Reports
 import SQLTypes
 
 /// `kunlog meta backup`: writes the metadata and its history to one file.
@@ -56,7 +58,7 @@ struct MetaBackup: AsyncParsableCommand {
       let contents = try BackupFile.read(temporary)
       try FileSystem.rename(temporary, path)
       let report = BackupReport(path, contents, sizeBytes: try FileSystem.size(path))
-      StandardStream.output.write((json ? JSONDocument.text(report) : report.text) + "\n")
+      StandardStream.output.write((json ? JSONOutput.text(report) : report.text) + "\n")
     } catch {
       try? FileSystem.remove(temporary)
       throw error

@@ -1,4 +1,5 @@
 import ArgumentParser
+import CommandSupport
 import EventLoop
 import Metadata
 import MetadataClient
@@ -64,12 +65,12 @@ struct MetaImage: AsyncParsableCommand {
     switch node {
     case .folder(let children):
       let inner = indent + "  "
-      let entries = children().map { "\(inner)\(JSONDocument.quoted($0.name)): \(json($0.node, inner))" }
+      let entries = children().map { "\(inner)\(JSONOutput.quoted($0.name)): \(json($0.node, inner))" }
       return entries.isEmpty ? "{}" : "{\n\(entries.joined(separator: ",\n"))\n\(indent)}"
-    case .text(let text): return JSONDocument.quoted(text)
+    case .text(let text): return JSONOutput.quoted(text)
     case .number(let digits): return digits
     case .flag(let flag): return flag ? "true" : "false"
-    case .list(let items): return "[\(items.map(JSONDocument.quoted).joined(separator: ", "))]"
+    case .list(let items): return "[\(items.map(JSONOutput.quoted).joined(separator: ", "))]"
     }
   }
 }

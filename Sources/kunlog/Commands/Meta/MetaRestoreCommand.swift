@@ -1,9 +1,12 @@
 import ArgumentParser
+import CommandSupport
+import Deployment
 import EventLoop
 import Glibc
 import Metadata
 import MetadataLog
 import MetadataService
+import Reports
 
 /// `kunlog meta restore`: creates data directories for a new group from a backup.
 struct MetaRestoreCommand: AsyncParsableCommand {
@@ -58,7 +61,7 @@ struct MetaRestoreCommand: AsyncParsableCommand {
     let contents = try BackupFile.read(backup)
     let report = BackupReport(backup, contents, sizeBytes: try FileSystem.size(backup))
     guard !check, let into else {
-      StandardStream.output.write((json ? JSONDocument.text(report) : report.text) + "\n")
+      StandardStream.output.write((json ? JSONOutput.text(report) : report.text) + "\n")
       return
     }
     let directory = ClusterDirectory(path: into).path
@@ -82,7 +85,7 @@ struct MetaRestoreCommand: AsyncParsableCommand {
       try FileSystem.atomicReplace(temporary + "/cluster-id", Array((clusterID.hexadecimal + "\n").utf8))
       try FileSystem.rename(temporary, directory)
       let done = RestoreReport(report, directory, clusterID, restore.record, member)
-      StandardStream.output.write((json ? JSONDocument.text(done) : done.text) + "\n")
+      StandardStream.output.write((json ? JSONOutput.text(done) : done.text) + "\n")
     } catch {
       try? FileSystem.remove(temporary)
       throw (error as? MetaNodeError).map { CommandFailure(description: $0.description) } ?? error

@@ -1,4 +1,6 @@
 import ArgumentParser
+import CommandSupport
+import Deployment
 import Metadata
 import MetadataService
 import Monitoring

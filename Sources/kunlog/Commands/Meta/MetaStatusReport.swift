@@ -1,9 +1,11 @@
+import CommandSupport
 import Coordination
 import EventLoop
 import FoundationEssentials
 import Metadata
 import MetadataClient
 import Monitoring
+import Reports
 
 /// The output of `kunlog meta status`.
 struct MetaStatusReport: Codable, Sendable {
@@ -100,7 +102,7 @@ struct MetaStatusReport: Codable, Sendable {
     nodes = group.nodes.map { node in Node(node, furthest: best?.lastIndex ?? 0, leading, now) }
   }
 
-  var json: String { JSONDocument.text(self) }
+  var json: String { JSONOutput.text(self) }
 
   /// For humans.
   var table: String {

@@ -1,7 +1,9 @@
 import ArgumentParser
+import CommandSupport
 import EventLoop
 import Metadata
 import MetadataClient
+import Reports
 
 /// `kunlog migration`: moves of tablets between shards.
 struct MigrationCommands: AsyncParsableCommand {
@@ -14,70 +16,6 @@ struct MigrationCommands: AsyncParsableCommand {
     ])
 }
 
-/// A migration as JSON and in tables.
-struct MigrationDocument: Encodable {
-  var id: UInt64
-  var tablet: UInt64
-  /// With its schema; nil: the table was dropped.
-  var table: String?
-  /// `split into 4 pieces`; nil for a move.
-  var reshaping: String?
-  var source: UInt32
-  var target: UInt32
-  var state: String
-  var percent: Int
-  var attempt: UInt32
-  var isPaused: Bool
-  var remark: String
-  var reason: String
-  var snapshotBytes: UInt64?
-  var keepsSource: Bool
-  /// open, requested or lost; nil: there is none.
-  var wayBack: String?
-  var maximumLagMilliseconds: UInt32
-  var maximumBytesPerSecond: UInt64
-  var isVerified: Bool
-  var bytes: UInt64?
-  var totalBytes: UInt64?
-  var rows: UInt64?
-  var bytesPerSecond: UInt64?
-  var lagMilliseconds: UInt64?
-  var secondsLeft: UInt64?
-  var startedIndex: UInt64
-  var changedIndex: UInt64
-
-  init(_ migration: Migration, _ image: Image) {
-    let plan = migration.plan
-    id = plan.id.rawValue
-    tablet = plan.tabletID.rawValue
-    table = image.tableName(of: plan)
-    reshaping = plan.options.reshaping?.text
-    source = plan.source.rawValue
-    target = plan.target.rawValue
-    state = migration.outcome?.text ?? migration.phase.text
-    percent = migration.percent
-    attempt = migration.attempt
-    isPaused = migration.isPaused
-    remark = migration.remark
-    reason = plan.reason
-    snapshotBytes = migration.snapshot?.lengthBytes
-    keepsSource = plan.options.keepsSource
-    wayBack = migration.wayBack?.text
-    maximumLagMilliseconds = plan.options.maximumLagMilliseconds
-    maximumBytesPerSecond = plan.options.bytesPerSecond
-    isVerified = plan.options.isVerified
-    let progress = migration.progress
-    bytes = progress?.bytes
-    totalBytes = progress?.totalBytes
-    rows = progress?.rows
-    bytesPerSecond = progress?.bytesPerSecond
-    lagMilliseconds = progress?.lagMilliseconds
-    secondsLeft = progress?.secondsLeft
-    startedIndex = migration.startedIndex
-    changedIndex = migration.changedIndex
-  }
-}
-
 extension Image {
   /// Finds a migration among those under way or ended recently.
   func migration(argument: UInt64) throws -> Migration {
@@ -87,37 +25,6 @@ extension Image {
       description: id < migrations.nextID
         ? "Migration \(id) ended long ago. For its history: kunlog log show --family migrations."
         : "There is no migration \(id). See kunlog migration list.")
-  }
-}
-
-/// A schema change as JSON and in tables.
-struct SchemaChangeDocument: Encodable {
-  var id: UInt64
-  /// nil: it was dropped.
-  var table: String?
-  var statement: String
-  var state: String
-  var percent: Int
-  var isPaused: Bool
-  var remark: String
-  /// The compute node that carries it out.
-  var node: UInt64?
-  var rows: UInt64
-  var startedIndex: UInt64
-  var changedIndex: UInt64
-
-  init(_ change: SchemaChange, _ image: Image) {
-    id = change.plan.id.rawValue
-    table = image.relation(change.plan.objectID)?.name
-    statement = change.plan.text
-    state = change.state
-    percent = change.percent
-    isPaused = change.isPaused
-    remark = change.reason
-    node = change.plan.work.session?.nodeID.rawValue
-    rows = change.plan.work.copies.reduce(0) { $0 + $1.rows }
-    startedIndex = change.startedIndex
-    changedIndex = change.changedIndex
   }
 }
 
@@ -154,7 +61,7 @@ struct MigrationList: AsyncParsableCommand {
     let changeDocuments = changes.map { SchemaChangeDocument($0, image) }
     if json {
       let document = Document(index: image.index, migrations: documents, schemaChanges: changeDocuments)
-      return StandardStream.output.write(JSONDocument.textWithFormerNames(document) + "\n")
+      return StandardStream.output.write(JSONOutput.textWithFormerNames(document) + "\n")
     }
     if !documents.isEmpty || changes.isEmpty { StandardStream.output.write(Self.text(documents) + "\n") }
     if !changes.isEmpty { StandardStream.output.write(Self.text(changeDocuments) + "\n") }
@@ -203,7 +110,7 @@ struct MigrationShow: AsyncParsableCommand {
     let client = try await cluster.connect(principal: "operator")
     defer { client.stop() }
     let document = MigrationDocument(try client.image.migration(argument: id), client.image)
-    guard !json else { return StandardStream.output.write(JSONDocument.textWithFormerNames(document) + "\n") }
+    guard !json else { return StandardStream.output.write(JSONOutput.textWithFormerNames(document) + "\n") }
     var lines = ["migration \(document.id)"]
     lines.append("  table     \(document.table ?? "dropped") (tablet \(document.tablet))")
     if let reshaping = document.reshaping { lines.append("  kind      \(reshaping)") }

@@ -1,5 +1,6 @@
 import ArgumentParser
 import ClusterManager
+import Deployment
 import Metadata
 import MetadataClient
 import Monitoring

@@ -1,6 +1,7 @@
-import CBuild
-import Backup
 import ArgumentParser
+import Backup
+import CBuild
+import Deployment
 import EventLoop
 import Logging
 import Metadata

@@ -1,3 +1,5 @@
+import CommandSupport
+import Deployment
 import EventLoop
 import Metadata
 import OperationsWire
@@ -23,7 +25,7 @@ final class MonitoringTargets {
     {
       addresses[node.id] = answer.metricsAddress
     }
-    return JSONDocument.text(
+    return JSONOutput.text(
       image.nodes.values.sorted { $0.id < $1.id }.filter { addresses[$0.id] != "" }.map { node in
         var labels = ["node": node.name, "role": "\(node.role)", "instance": node.name]
         labels["shard"] = image.shard(of: node.id).map { "\($0.id)" }

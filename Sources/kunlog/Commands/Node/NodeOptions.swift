@@ -1,13 +1,16 @@
-import RPC
-import OperationsWire
-import ProtocolOperations
 import ArgumentParser
+import CommandSupport
+import Deployment
 import EventLoop
 import Glibc
 import Logging
 import Metadata
 import Metrics
 import Monitoring
+import OperationsWire
+import ProtocolOperations
+import RPC
+import Reports
 
 /// Options common to all nodes.
 struct NodeOptions: ParsableArguments {
@@ -85,9 +88,6 @@ struct NodeRole {
   /// The first loop of its node serves the monitoring and watches the parent process.
   var isFurtherLoop: Bool { addedMetrics != nil }
 }
-
-/// Exit code of a node that was removed from its cluster: restarting it is useless.
-let removedExitCode: Int32 = 3
 
 /// Runs one role until SIGTERM, SIGINT, its own failure or the supervisor's death.
 @LoopActor

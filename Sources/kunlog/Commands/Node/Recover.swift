@@ -1,4 +1,6 @@
 import ArgumentParser
+import CommandSupport
+import Deployment
 import FoundationEssentials
 import Glibc
 import ReplicationGroup
@@ -160,7 +162,7 @@ struct RecoveryReport: Codable, Sendable {
     forcedTerm = recovery.forcedTerm
   }
 
-  var json: String { JSONDocument.text(self) }
+  var json: String { JSONOutput.text(self) }
 
   /// For humans: what was found, and what may be lost.
   var text: String {

@@ -1,4 +1,5 @@
 import ArgumentParser
+import Deployment
 
 /// `kunlog quickstart`: a whole cluster on this machine.
 struct QuickstartCommand: AsyncParsableCommand {

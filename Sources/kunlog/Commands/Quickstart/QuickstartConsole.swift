@@ -1,3 +1,6 @@
+import CommandSupport
+import Console
+import Deployment
 import EventLoop
 import Metadata
 import MetadataClient

@@ -1,3 +1,5 @@
+import Deployment
+
 /// The text shown when a quick start is ready.
 enum QuickstartGreeting {
   /// - Parameter logsIn: whether the console's link has the token.

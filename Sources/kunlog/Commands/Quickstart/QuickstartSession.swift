@@ -1,4 +1,7 @@
 import ArgumentParser
+import CommandSupport
+import Console
+import Deployment
 import EventLoop
 import FoundationEssentials
 import Glibc
@@ -6,6 +9,7 @@ import Metadata
 import MetadataClient
 import Passwords
 import PostgresWire
+import Reports
 
 /// A running quick start: starts the processes, registers them in the log, waits until psql can connect, shows a table,
 /// and stops everything on request.

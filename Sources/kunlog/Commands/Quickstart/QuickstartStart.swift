@@ -1,5 +1,6 @@
 import AccessControl
 import ArgumentParser
+import Deployment
 import EventLoop
 import FoundationEssentials
 import Glibc

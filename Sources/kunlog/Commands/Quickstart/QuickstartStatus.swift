@@ -1,4 +1,6 @@
 import ArgumentParser
+import CommandSupport
+import Deployment
 import EventLoop
 import FoundationEssentials
 
@@ -45,7 +47,7 @@ struct QuickstartStatus: AsyncParsableCommand {
           state: pid == nil ? "stopped" : accepts ? "running" : "starting"))
     }
     if json {
-      print(JSONDocument.text(report))
+      print(JSONOutput.text(report))
     } else {
       print(Self.table(report))
     }

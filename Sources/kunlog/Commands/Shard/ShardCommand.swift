@@ -1,4 +1,5 @@
 import ArgumentParser
+import CommandSupport
 import Coordination
 import EventLoop
 import Metadata
@@ -72,7 +73,7 @@ struct ShardList: AsyncParsableCommand {
       }
     }
     StandardStream.output.write(
-      (json ? JSONDocument.text(Document(index: image.index, shards: rows)) : Self.text(rows)) + "\n")
+      (json ? JSONOutput.text(Document(index: image.index, shards: rows)) : Self.text(rows)) + "\n")
   }
 
   private static func text(_ rows: [Row]) -> String {
@@ -118,7 +119,7 @@ struct ShardShow: AsyncParsableCommand {
         description: "There is no shard \(shard)\(moment.at == nil ? "" : " at index \(image.index)"). "
           + (all.isEmpty ? "There are no shards." : "Shards: \(all)."))
     }
-    StandardStream.output.write((json ? JSONDocument.text(details) : Self.text(details)) + "\n")
+    StandardStream.output.write((json ? JSONOutput.text(details) : Self.text(details)) + "\n")
   }
 
   static func text(_ details: ShardDetails) -> String {

@@ -1,5 +1,7 @@
 import ArgumentParser
+import CommandSupport
 import Coordination
+import Deployment
 import EventLoop
 import Metadata
 import MetadataClient

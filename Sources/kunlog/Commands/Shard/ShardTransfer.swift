@@ -1,4 +1,5 @@
 import ArgumentParser
+import Deployment
 import EventLoop
 import Metadata
 import MetadataClient
@@ -23,13 +24,5 @@ struct ShardTransfer: AsyncParsableCommand {
       defer { group.close() }
       try await group.transfer(to: to.map(client.image.requireStorageNode)?.id, sparesTransactions: !force)
     }
-  }
-}
-
-extension ShardReplicas {
-  func transfer(to node: NodeID?, sparesTransactions: Bool) async throws {
-    let members = try await goals.transfer(to: node, sparesTransactions: sparesTransactions)
-    StandardStream.output.write(
-      "\(members.leaderID.flatMap(members.member)?.name ?? "Another replica") leads shard \(id)\n")
   }
 }

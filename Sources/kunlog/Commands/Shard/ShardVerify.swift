@@ -1,5 +1,6 @@
 import ArgumentParser
 import ClusterManager
+import CommandSupport
 import EventLoop
 import Metadata
 import MetadataClient
@@ -80,7 +81,7 @@ struct ShardVerify: AsyncParsableCommand {
       if !json { StandardStream.output.write(row.text + "\n") }
       rows.append(row)
     }
-    if json { StandardStream.output.write(JSONDocument.text(["shards": rows]) + "\n") }
+    if json { StandardStream.output.write(JSONOutput.text(["shards": rows]) + "\n") }
     guard rows.allSatisfy(\.sound) else { throw ExitCode.failure }
   }
 }

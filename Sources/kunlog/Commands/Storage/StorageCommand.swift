@@ -1,5 +1,7 @@
 import ArgumentParser
 import ClusterManager
+import CommandSupport
+import Deployment
 import EventLoop
 import Metadata
 import MetadataClient
@@ -57,87 +59,6 @@ struct StorageList: AsyncParsableCommand {
   }
 }
 
-/// A shard's replication group, for commands.
-@LoopActor
-struct ShardReplicas {
-  let id: ShardID
-  let goals: GroupOperator
-  private let group: ReplicationGroupClient
-  private let client: MetadataClient
-
-  /// How long a node may take to register itself in the log.
-  private static let patienceMilliseconds = 30_000
-
-  /// Runs a command with a client that is up to date.
-  static func run(_ options: ReplicaOptions, _ body: @LoopActor (MetadataClient) async throws -> Void) async throws {
-    let client = try await options.cluster.connect(principal: "operator")
-    defer { client.stop() }
-    try await client.catchUp()
-    try await body(client)
-  }
-
-  init(_ options: ReplicaOptions, _ client: MetadataClient, _ id: ShardID) throws {
-    try self.init(client, id, tls: options.cluster.tls(), timeoutSeconds: options.timeout)
-  }
-
-  init(_ client: MetadataClient, _ id: ShardID, tls: TLSConfiguration, timeoutSeconds: Int) throws {
-    guard let group = ReplicationGroupClient(of: id, in: client.image, tls: tls) else {
-      throw CommandFailure(description: "Shard \(id) has no replicas.")
-    }
-    self.id = id
-    self.client = client
-    self.group = group
-    goals = GroupOperator(client: group, words: .shard(id), timeoutSeconds: timeoutSeconds) {
-      StandardStream.error.write($0 + "\n")
-    }
-  }
-
-  func close() { group.close() }
-
-  /// Throws if replicas cannot be changed at this feature level.
-  static func check(_ image: Image) throws {
-    guard image.featureLevel >= FeatureLevel.coordination else {
-      throw CommandFailure(
-        description:
-          "The replicas of shards cannot be changed at feature level \(image.featureLevel). Upgrade all nodes, "
-          + "then: kunlog cluster upgrade.")
-    }
-  }
-
-  /// Waits until the new node has registered itself in the log.
-  func awaitRegistered(_ node: NodeID, at endpoint: MetadataEndpoint, logs: String?) async throws -> NodeDefinition {
-    let deadline = Loop.now + UInt64(Self.patienceMilliseconds) * 1_000_000
-    while true {
-      if let known = client.image.nodes[node] {
-        guard known.role == .storage, known.host == endpoint.host, known.port == endpoint.port else {
-          throw CommandFailure(
-            description:
-              "Node \(node) is \(known.name) at \(known.host):\(known.port). A node's number is never used twice.")
-        }
-        return known
-      }
-      guard !client.image.removedNodes.contains(node) else {
-        throw CommandFailure(description: "Node \(node) was removed, and its number is never used again.")
-      }
-      guard Loop.now < deadline else {
-        throw CommandFailure(
-          description:
-            "Node \(node) has not come into the metadata log within \(Self.patienceMilliseconds / 1000) s: is it "
-            + "running? (\(GroupWords.shard(id).start(node, endpoint.description))) Repeat the command when it runs."
-            + (logs.map { " Its log: \($0)" } ?? ""))
-      }
-      try await loopSleep(milliseconds: 50)
-    }
-  }
-
-  /// Names of the replicas in the log, after catching up.
-  func replicas() async throws -> String {
-    try await client.catchUp()
-    return (client.image.shards[id]?.replicas ?? []).map { client.image.nodes[$0]?.name ?? "\($0)" }.joined(
-      separator: ", ")
-  }
-}
-
 extension Image {
   /// Finds a storage node by id or name.
   func requireStorageNode(_ text: String) throws -> NodeDefinition {
@@ -158,7 +79,18 @@ extension Image {
     }
     return node
   }
+}
 
-  /// The shard of which the node is a replica.
-  func shard(of node: NodeID) -> ShardDefinition? { shards.values.first { $0.replicas.contains(node) } }
+extension ShardReplicas {
+  /// Runs a command with a client that is up to date.
+  static func run(_ options: ReplicaOptions, _ body: @LoopActor (MetadataClient) async throws -> Void) async throws {
+    let client = try await options.cluster.connect(principal: "operator")
+    defer { client.stop() }
+    try await client.catchUp()
+    try await body(client)
+  }
+
+  init(_ options: ReplicaOptions, _ client: MetadataClient, _ id: ShardID) throws {
+    try self.init(client, id, tls: options.cluster.tls(), timeoutSeconds: options.timeout)
+  }
 }

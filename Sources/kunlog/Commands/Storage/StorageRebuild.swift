@@ -1,4 +1,6 @@
 import ArgumentParser
+import CommandSupport
+import Deployment
 import EventLoop
 import Metadata
 import MetadataClient
@@ -56,7 +58,7 @@ struct StorageRebuild: AsyncParsableCommand {
       print(
         "\(replica.node.name) is in the place of \(old.name); the replicas of shard \(shard.id) are "
           + "\(try await group.replicas())")
-      _ = try await QuickstartGrowth.endProcess(of: old.id, options.cluster)
+      _ = try await QuickstartGrowth.endProcess(of: old.id, data: options.cluster.data)
     }
   }
 }

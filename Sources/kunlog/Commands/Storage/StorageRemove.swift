@@ -1,4 +1,6 @@
 import ArgumentParser
+import CommandSupport
+import Deployment
 import EventLoop
 import Metadata
 import MetadataClient
@@ -24,7 +26,7 @@ struct StorageRemove: AsyncParsableCommand {
       let image = client.image
       if let number = UInt64(node), image.removedNodes.contains(NodeID(rawValue: number)) {
         // An earlier command was interrupted: finish it.
-        guard try await QuickstartGrowth.endProcess(of: NodeID(rawValue: number), options.cluster) else {
+        guard try await QuickstartGrowth.endProcess(of: NodeID(rawValue: number), data: options.cluster.data) else {
           throw CommandFailure(description: "Node \(number) has already been removed.")
         }
         return
@@ -35,7 +37,7 @@ struct StorageRemove: AsyncParsableCommand {
         // It was started but never joined a shard.
         _ = try await client.append([.removeNode(found.id)])
         print("\(found.name), which was no replica of any shard, is removed")
-        return _ = try await QuickstartGrowth.endProcess(of: found.id, options.cluster)
+        return _ = try await QuickstartGrowth.endProcess(of: found.id, data: options.cluster.data)
       }
       guard shard.replicas.count > 1 else {
         throw CommandFailure(
@@ -48,7 +50,7 @@ struct StorageRemove: AsyncParsableCommand {
       defer { group.close() }
       _ = try await group.goals.remove(found.id)
       print("\(found.name) is removed; the replicas of shard \(shard.id) are \(try await group.replicas())")
-      _ = try await QuickstartGrowth.endProcess(of: found.id, options.cluster)
+      _ = try await QuickstartGrowth.endProcess(of: found.id, data: options.cluster.data)
     }
   }
 }

@@ -1,4 +1,5 @@
 import ArgumentParser
+import CommandSupport
 import EventLoop
 import Metadata
 import MetadataAudit
@@ -35,7 +36,7 @@ struct TableList: AsyncParsableCommand {
     let image = try await moment.image(client, cluster)
     let tables = image.tableSummaries
     StandardStream.output.write(
-      (json ? JSONDocument.text(Document(index: image.index, tables: tables)) : Self.text(tables)) + "\n")
+      (json ? JSONOutput.text(Document(index: image.index, tables: tables)) : Self.text(tables)) + "\n")
   }
 
   static func text(_ tables: [TableSummary]) -> String {
@@ -76,7 +77,7 @@ struct TableShow: AsyncParsableCommand {
     let client = try await cluster.connect(principal: "operator")
     defer { client.stop() }
     let details = try await moment.image(client, cluster).requireTableDetails(table, isPast: moment.at != nil)
-    StandardStream.output.write((json ? JSONDocument.text(details) : Self.text(details)) + "\n")
+    StandardStream.output.write((json ? JSONOutput.text(details) : Self.text(details)) + "\n")
   }
 
   static func text(_ details: TableDetails) -> String {

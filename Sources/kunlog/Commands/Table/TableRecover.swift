@@ -1,5 +1,6 @@
 import ArgumentParser
 import ClusterManager
+import CommandSupport
 import EventLoop
 import Metadata
 import MetadataAudit
@@ -92,7 +93,7 @@ struct TableRecover: AsyncParsableCommand {
     let values = pairs.map { pair in
       let name = pair[0].textValue ?? ""
       let value = TypeOutput.text(pair[1], as: columns.first { $0.name == name }?.type ?? .text, context: .standard)
-      return "\(name) = \(value.map(JSONDocument.quoted) ?? "NULL")"
+      return "\(name) = \(value.map(JSONOutput.quoted) ?? "NULL")"
     }
     return "(\(values.joined(separator: ", ")))"
   }

@@ -1,9 +1,11 @@
 import ArgumentParser
+import CommandSupport
 import Coordination
 import EventLoop
 import Metadata
 import MetadataClient
 import RPC
+import Reports
 import StorageWire
 
 /// `kunlog txn`: current transactions.
@@ -44,27 +46,6 @@ struct TxnCommand: AsyncParsableCommand {
   }
 }
 
-/// A transaction as JSON.
-struct TransactionDocument: Encodable {
-  var transaction: String?
-  var gtid: String?
-  var state: String
-  var ageMilliseconds: UInt64
-  var shards: [UInt32]
-  var waitsFor: [String]
-  var decisionIndex: UInt64?
-
-  init(_ report: TransactionReport) {
-    transaction = report.name.isEmpty ? nil : report.name
-    gtid = report.id.map { "\($0)" }
-    state = report.state.rawValue
-    ageMilliseconds = report.ageMilliseconds
-    shards = report.shards.map(\.rawValue)
-    waitsFor = report.waitsFor
-    decisionIndex = report.decisionIndex
-  }
-}
-
 /// `kunlog txn list`.
 struct TxnList: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -102,7 +83,7 @@ struct TxnList: AsyncParsableCommand {
       let document = Document(
         index: client.image.index, transactions: reports.map { TransactionDocument($0) },
         silentShards: silent.map(\.rawValue))
-      StandardStream.output.write(JSONDocument.textWithFormerNames(document) + "\n")
+      StandardStream.output.write(JSONOutput.textWithFormerNames(document) + "\n")
       return
     }
     TxnCommand.warn(silent)

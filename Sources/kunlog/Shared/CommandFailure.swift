@@ -1,4 +1,0 @@
-/// A failed command: what failed, where, and what to do.
-struct CommandFailure: Error, CustomStringConvertible {
-  let description: String
-}
