@@ -102,7 +102,7 @@ struct RebalanceCommand: AsyncParsableCommand {
     let settings = RebalanceSettings(client.image)
     print(
       "automatic rebalancing is \(settings.mode == .needed ? "on where needed" : settings.mode.rawValue), "
-        + "\(settings.maximumMigrations) moves at a time")
+        + "\(Self.counted(settings.maximumMigrations, "move")) at a time")
   }
 
   /// Queries all leaders twice.
@@ -137,7 +137,7 @@ struct RebalanceCommand: AsyncParsableCommand {
         "\(before.shard)" + (before.isDraining ? " (draining)" : ""), before.shardClass, "\(before.tablets)",
         ByteText.size(before.sizeBytes),
         "\(Int(before.load.rounded()))", Self.percent(before.share), "->",
-        "\(after.tablets) tablets, \(ByteText.size(after.sizeBytes)), \(Self.percent(after.share))",
+        "\(Self.counted(after.tablets, "tablet")), \(ByteText.size(after.sizeBytes)), \(Self.percent(after.share))",
       ])
     }
     print(table.text)
@@ -148,14 +148,18 @@ struct RebalanceCommand: AsyncParsableCommand {
           + "\(ByteText.size(space.keptBytes)) stay free")
     }
     if !plan.unplaced.isEmpty {
-      print(
-        "\(plan.unplaced.count) tablets fit on no other shard of their class: add one (kunlog shard add), or free space"
-      )
+      let (tablets, their) =
+        plan.unplaced.count == 1 ? ("1 tablet fits", "its") : ("\(plan.unplaced.count) tablets fit", "their")
+      print("\(tablets) on no other shard of \(their) class: add one (kunlog shard add), or free space")
     }
     for homeless in plan.homeless {
+      let (tablets, outcome) =
+        homeless.tablets == 1
+        ? ("1 tablet belongs", "it stays where it is")
+        : ("\(homeless.tablets) tablets belong", "they stay where they are")
       print(
-        "\(homeless.tablets) tablets belong to class \(homeless.shardClass), of which no shard takes any: they stay where they "
-          + "are. To add one: kunlog shard add --class \(homeless.shardClass)")
+        "\(tablets) to class \(homeless.shardClass), of which no shard takes any: \(outcome). "
+          + "To add one: kunlog shard add --class \(homeless.shardClass)")
     }
     guard !plan.moves.isEmpty else {
       guard plan.full.isEmpty, plan.unplaced.isEmpty else { return print("nothing can be moved") }
@@ -178,8 +182,12 @@ struct RebalanceCommand: AsyncParsableCommand {
     if plan.moves.count > Self.movesShown { print("… and \(plan.moves.count - Self.movesShown) more") }
     let duration = Double(plan.sizeBytes) / Self.bytesPerSecond + Double(plan.moves.count) * 0.5
     print(
-      "\(plan.moves.count) moves, \(ByteText.size(plan.sizeBytes)), about \(Int(duration.rounded(.up))) s"
+      "\(Self.counted(plan.moves.count, "move")), \(ByteText.size(plan.sizeBytes)), about \(Int(duration.rounded(.up))) s"
         + (apply ? "" : ". To do it: kunlog rebalance --apply"))
+  }
+
+  private static func counted(_ count: some BinaryInteger, _ noun: String) -> String {
+    "\(count) \(noun)\(count == 1 ? "" : "s")"
   }
 
   private static func percent(_ share: Double) -> String { "\(Int((share * 100).rounded())) %" }
