@@ -73,7 +73,7 @@ package struct ClusterDirectory: Sendable {
   /// The layout of a quick start that must exist.
   package func requireLayout() throws -> ClusterLayout {
     guard let layout = try loadLayout() else {
-      throw ValidationError("There is no quick start in \(path). To start one: kunlog quickstart --data \(path)")
+      throw ValidationError("There is no quick start in \(path). To start one: \(command("quickstart"))")
     }
     return layout
   }
@@ -101,6 +101,11 @@ package struct ClusterDirectory: Sendable {
     let encoder = JSONEncoder()
     encoder.outputFormatting = [.prettyPrinted, .sortedKeys]
     try FileSystem.atomicReplace(layoutFile, Array(try encoder.encode(layout)))
+  }
+
+  /// A command for this cluster that works as printed.
+  package func command(_ words: String) -> String {
+    "\(KunlogExecutable.shellWord) \(words) --data \(ShellWord.quoted(path))"
   }
 
   package func createFolders() throws {

@@ -24,7 +24,7 @@ package struct QuickstartGrowth {
     guard directory.runningProcess("supervisor") != nil else {
       throw CommandFailure(
         description:
-          "The quick start in \(directory.path) is not running. Start it: kunlog quickstart --data \(directory.path)")
+          "The quick start in \(directory.path) is not running. Start it: \(directory.command("quickstart"))")
     }
   }
 

@@ -76,7 +76,7 @@ struct MetaRebuild: AsyncParsableCommand {
     }
     guard into == nil, member.isEmpty else { throw ValidationError("A quick start takes neither --into nor --member.") }
     guard let lock = try? DirectoryLock(directory.path) else {
-      throw CommandFailure(description: "Stop the quick start first: kunlog quickstart stop --data \(directory.path)")
+      throw CommandFailure(description: "Stop the quick start first: \(directory.command("quickstart stop"))")
     }
     defer { withExtendedLifetime(lock) {} }
     for meta in layout.processes(role: "meta").map({ directory.dataDirectory($0.name) })
@@ -141,6 +141,8 @@ struct MetaRebuild: AsyncParsableCommand {
     if plan.contents.header.historyAfter == nil {
       print("The new log begins there. Keep your backups for the history before it.")
     }
+    let slots = plan.contents.image.streams.sortedSlots.map(\.name).joined(separator: ", ")
+    print("A rebuild drops all replication slots\(slots.isEmpty ? "" : " (\(slots))"). Set up any subscribers again.")
     for decision in plan.decided where decision.isCertain { print("Transaction \(decision.text).") }
     let doubts = plan.decided.filter { !$0.isCertain }
     guard !doubts.isEmpty else { return print("No transaction is in doubt.") }
@@ -171,7 +173,7 @@ struct MetaRebuild: AsyncParsableCommand {
       var later = (plan.later ?? [])[...]
       try restore.write("\(temporary)/\(name)", node: node.nodeID) { try reader?.next() ?? later.popFirst() }
     }
-    guard quickStart != nil else {
+    guard let quickStart else {
       try FileSystem.rename(temporary, target)
       return print(
         "Bring each directory in \(target) to its machine, and start the meta nodes with it. Then start managers and compute "
@@ -181,6 +183,6 @@ struct MetaRebuild: AsyncParsableCommand {
       try FileSystem.remove("\(target)/\(name)")
       try FileSystem.rename("\(temporary)/\(name)", "\(target)/\(name)")
     }
-    print("Start the cluster, then make a new backup: kunlog quickstart --data \(target)")
+    print("Start the cluster, then make a new backup: \(quickStart.command("quickstart"))")
   }
 }

@@ -10,8 +10,8 @@ enum QuickstartGreeting {
     var lines = [
       "Kunlog is ready: \(compute.count) compute nodes listen on \(host), ports \(ports).",
       "  psql -h \(host) -p \(layout.postgresPort) -U abc postgres      # password abc",
-      "  kunlog cluster status --data \(directory.path)",
-      "  kunlog log tail --data \(directory.path)",
+      "  \(directory.command("cluster status"))",
+      "  \(directory.command("log tail"))",
     ]
     lines.insert(
       layout.mysqlPort.map { "  mysql -h \(host) -P \($0) -u abc -pabc public" }
@@ -22,7 +22,7 @@ enum QuickstartGreeting {
     if let port = layout.metricsPort {
       lines.append("  curl http://\(host):\(port)/metrics      # of meta-1; docs/guides/monitoring.md")
     }
-    lines.append(isDetached ? "  kunlog quickstart stop --data \(directory.path)" : "Ctrl-C stops everything.")
+    lines.append(isDetached ? "  \(directory.command("quickstart stop"))" : "Ctrl-C stops everything.")
     return lines.joined(separator: "\n")
   }
 }

@@ -85,7 +85,7 @@ struct QuickstartPreparation {
     if let pid = directory.runningProcess("supervisor") {
       throw ValidationError(
         "A quick start is running in \(directory.path) (process \(pid)). "
-          + "Stop it first: kunlog quickstart stop --data \(directory.path)")
+          + "Stop it first: \(directory.command("quickstart stop"))")
     }
     guard (try? directory.loadLayout())?.machines == nil else {
       throw ValidationError(
@@ -127,7 +127,7 @@ struct QuickstartPreparation {
       if let pid = directory.runningProcess(process.name) {
         throw ValidationError(
           "\(process.name) of \(directory.path) is still running (process \(pid)), without its supervisor. "
-            + "Stop it: kunlog quickstart stop --data \(directory.path)")
+            + "Stop it: \(directory.command("quickstart stop"))")
       }
     }
     try await checkPorts(layout)
