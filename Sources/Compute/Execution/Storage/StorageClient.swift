@@ -187,7 +187,7 @@ package final class StorageClient: ShardAccess {
 
   package func nextCommitMicroseconds() -> Int64 { commitClock.nextMicroseconds(metadataIndex: image().index) }
 
-  private var clockForCommit: Timestamp { commitClock.forCommit }
+  var clockForCommit: Timestamp { commitClock.forCommit }
 
   package func askedTerm(of shardID: ShardID) -> UInt64? { askedTerms[shardID] }
 
