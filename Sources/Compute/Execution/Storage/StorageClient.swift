@@ -42,7 +42,7 @@ package final class StorageClient: ShardAccess {
   package let statistics = StorageCallStatistics()
   package let reach = ShardReach()
   var slots = CommitSlots()
-  /// Of the last request that began a transaction.
+  /// Of the last request within a transaction.
   var lastSequence: UInt64 = 0
   /// Called when a shard says that an epoch of this loop has ended.
   var onFenced: @LoopActor (UInt64) -> Void = { _ in }

@@ -60,6 +60,11 @@ extension ExecuteCall {
           Failures.message(SQLError(.objectInUse, "another request of this transaction has not ended")))
       }
       if request.continues {
+        // A request that was given up must not arrive after a later one, such as ROLLBACK TO. A commit has a ticket instead.
+        if epoch > 0, !request.commit {
+          guard sequence >= entry.sequence else { throw .gone }
+          entry.sequence = sequence
+        }
         entry.heard(on: context.connectionProbe)
         service.engine.setLockTimeout(Int(request.lockTimeoutMilliseconds), of: id)
         return entry

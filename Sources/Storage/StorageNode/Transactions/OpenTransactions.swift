@@ -15,7 +15,7 @@ final class OpenTransactions {
     let openedAt = Loop.now
     /// That of the compute node's loop; 0: none.
     var epoch: UInt64 = 0
-    /// Of the request that opened it.
+    /// Of its newest request.
     var sequence: UInt64 = 0
     /// Counted by the timer, so a pause of this process does not count.
     fileprivate var silentMilliseconds = 0
