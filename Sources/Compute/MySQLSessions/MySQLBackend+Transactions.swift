@@ -257,7 +257,12 @@ extension MySQLBackend {
       if case .savepoint = statement.kind, session.transaction == nil { try begin([]) }
       // Variables are no part of transactions.
       let settings = session.settings
-      _ = try await session.transactions.run(statement)
+      do { _ = try await session.transactions.run(statement) } catch {
+        guard session.transaction?.unfinishedRollback != nil else { throw error }
+        try await end(.rollback)
+        // Clients know from this number that the whole transaction is gone.
+        throw SQLError(.serializationFailure, error.message)
+      }
       session.settings = settings
     }
   }

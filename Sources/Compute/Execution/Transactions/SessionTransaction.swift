@@ -110,6 +110,8 @@ package final class SessionTransaction {
   /// The open savepoints, outermost first.
   var savepoints: [Savepoint] = []
   private var lastSavepoint: UInt32 = 0
+  /// The savepoint of a ROLLBACK TO that has not reached all shards. The transaction cannot commit until it has returned there.
+  package internal(set) var unfinishedRollback: UInt32?
 
   package init(id: [UInt8], isBlock: Bool, isReadOnly: Bool, startMicroseconds: Int64, number: Int64) {
     self.number = number

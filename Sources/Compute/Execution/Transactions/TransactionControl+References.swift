@@ -13,6 +13,11 @@ extension TransactionControl {
     // The short path has found nothing to do here, and has sent the commit.
     guard transaction.commitRequest == nil else { return }
     do throws(SQLError) {
+      guard transaction.unfinishedRollback == nil else {
+        throw SQLError(
+          .serializationFailure, "the transaction was rolled back because a ROLLBACK TO has failed",
+          hint: "Repeat the transaction.")
+      }
       if !hasTakenEffect(transaction) {
         if session.epoch.hasEnded { throw .fenced }
         try session.tableLocks.checkNotExpired()

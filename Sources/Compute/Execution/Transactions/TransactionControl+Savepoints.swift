@@ -36,6 +36,8 @@ extension TransactionControl {
     let block = try block("ROLLBACK TO SAVEPOINT")
     let place = try place(of: name, in: block)
     let savepoint = block.savepoints[place]
+    block.savepoints.removeSubrange((place + 1)...)
+    block.unfinishedRollback = min(block.unfinishedRollback ?? .max, savepoint.number)
     if !block.isRepeatableRead, !block.written.isEmpty, savepoint.written.isEmpty, block.joined == block.written {
       // Nothing on the shards is needed any more, not even locks.
       rollBackRows(block)
@@ -55,7 +57,7 @@ extension TransactionControl {
     try? await session.usedAdvisoryLocks?.rolledBack(toSavepoint: savepoint.number)
     session.cursorCommands.rolledBack(toSavepoint: savepoint.number)
     block.returned(to: savepoint)
-    block.savepoints.removeSubrange((place + 1)...)
+    if block.unfinishedRollback == savepoint.number { block.unfinishedRollback = nil }
     block.hasFailed = false
     block.isReadOnly = savepoint.isReadOnly
     session.settings = savepoint.settings

@@ -211,7 +211,7 @@ package struct TransactionControl {
   func hasOnlyRows(_ transaction: SessionTransaction) -> Bool {
     transaction.references.isEmpty && transaction.definitions == nil && transaction.definitionCount == 0
       && transaction.pending.triggers.isEmpty && transaction.pending.isSilent && session.usedAdvisoryLocks == nil
-      && session.temporary.onCommit.isEmpty && session.tableLocks.areAllHere
+      && session.temporary.onCommit.isEmpty && session.tableLocks.areAllHere && transaction.unfinishedRollback == nil
   }
 
   /// Ends one that `hasOnlyRows`, once the shards that it has written have committed.
