@@ -63,7 +63,7 @@ extension MySQLBackend {
 
   /// - Parameter consume: reads the result before the statement ends.
   func execute(_ bound: Bound, consume: (StatementResult) async throws(SQLError) -> Void) async throws(SQLError) {
-    let former = variables.values
+    let start = AttemptStart(session)
     var bound = bound
     for repeats in 0... {
       defer { generatedKeys.unsent = [] }
@@ -72,16 +72,15 @@ extension MySQLBackend {
           update.mysql?.mode.insert(.warns).inserted == true
         {
           bound.command = try await command(.update(update), text: "\0", types: bound.command.parameterTypes.map(\.oid))
-          continue
-        }
-        guard error.sqlState == .generatedValueTaken, repeats < Self.maximumRepeats,
+        } else if error.sqlState == .generatedValueTaken, repeats < Self.maximumRepeats,
           let sequence = generatedKeys.sequence
-        else {
+        {
+          // The statement is undone. Its next values come from a new range above all rows.
+          session.services.sequences.discard(sequence)
+        } else {
           throw error
         }
-        // The statement is undone. Its next values come from a new range above all rows.
-        session.services.sequences.discard(sequence)
-        variables.values = former
+        try await start.restore()
       }
     }
   }
@@ -331,9 +330,7 @@ extension MySQLBackend {
     let bound = try await plan(.select(query), text: text)
     if bound.command.analyzed?.dependencies.runsRoutines == true {
       // The count comes first, so that nothing is committed if it is refused.
-      let values = variables.values
       let count = try await countAllRows(of: query)
-      variables.values = values
       try await run(bound)
       variables.foundRows = count
       return
@@ -353,12 +350,13 @@ extension MySQLBackend {
     let count = SelectStatement(
       [.call("count", .integer(1))],
       from: [.subquery(all, isLateral: false, alias: TableAlias(name: "found"), location: -1)], mode: variables.mode)
-    let effects = session.routines.effects
+    let (start, effects) = (AttemptStart(session), session.routines.effects)
     let found = try await rows(of: count) { _ throws(SQLError) in
       guard session.routines.effects == effects else {
         throw SQLError(.featureNotSupported, "SQL_CALC_FOUND_ROWS with a function that writes is not supported")
       }
     }
+    try await start.restore()
     return Int(found[0][0].integer())
   }
 }

@@ -22,7 +22,9 @@ struct MySQLDialect: Dialect {
 
   func saveVariables() -> @LoopActor () -> Void {
     guard let backend else { return {} }
-    return { [values = backend.variables.values] in backend.variables.values = values }
+    return { [values = backend.variables.values, names = backend.locks.names] in
+      (backend.variables.values, backend.locks.names) = (values, names)
+    }
   }
 
   func callSessionFunction(_ arguments: [StoredValue]) async throws(SQLError) -> StoredValue {

@@ -142,7 +142,7 @@ extension QueryExecution {
     try await session.transactions.takeSnapshot(scope, joins: true)
     if skips { reading.skipsUnless = locks.targets.map(\.strength).max() }
     var (tries, held): (Int, Set<[StoredValue]>) = (0, [])
-    let restoreVariables = session.dialect.saveVariables()
+    let start = AttemptStart(session)
     while tries < Self.maximumTries || skips {
       tries += 1
       if tries > Self.quickTries { try? await loopSleep(milliseconds: Int.random(in: 1...10)) }
@@ -153,7 +153,7 @@ extension QueryExecution {
         return rows
       }
       scope.forgetSnapshot()
-      restoreVariables()
+      try await failingAsync(start.restore)
     }
     throw .failed(
       SQLError(

@@ -59,13 +59,14 @@ extension ComputeSession {
       do {
         try scope.check()
       }
-      let (effects, known) = (routines.effects, image.index)
+      let (start, effects, known) = (AttemptStart(self), routines.effects, image.index)
       do {
         return try await attempt()
       } catch {
         try await prepareAttempt(after: error, number: number, known: known)
         // A second attempt would repeat what routines or a rowwise write have done.
         guard routines.effects == effects else { throw .heldMovingTable }
+        try await start.restore()
       }
     }
     throw SQLError(

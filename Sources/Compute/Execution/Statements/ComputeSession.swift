@@ -205,6 +205,7 @@ package final class ComputeSession: SessionBackend {
     var repeats =
       (transaction == nil || begun != nil && !isInBlock) && endsTransaction
         && ([.select, .insert, .update, .delete].contains(command.kind) || tree.runsProcedure) ? 3 : 0
+    let start = AttemptStart(self)
     while true {
       do {
         let result = try await run(command, tree, parameters, scope, endsTransaction: endsTransaction)
@@ -214,7 +215,8 @@ package final class ComputeSession: SessionBackend {
         if !result.isUnderWay { finish(scope) }
         return result
       } catch {
-        guard repeats > 0, !routines.hasCommitted, error.cause == .tableMoved else {
+        guard repeats > 0, !routines.hasCommitted, error.cause == .tableMoved, (try? await start.restore()) != nil
+        else {
           finish(scope)
           throw shown(error, scope)
         }
@@ -231,6 +233,7 @@ package final class ComputeSession: SessionBackend {
   /// The checks and the fresh state with which each statement begins, also on the short path.
   func admitStatement() throws(SQLError) {
     try knownAdvisoryLocks?.check()
+    knownAdvisoryLocks?.statementBegan()
     statementMicroseconds = services.now
     (sequences.firstOfStatement, sequences.givenInStatement) = (nil, nil)
     hidesRows = false

@@ -29,7 +29,7 @@ package protocol Dialect {
   /// Whether GRANT and REVOKE only warn about privileges that the role may not pass on.
   var allowsPartialGrants: Bool { get }
 
-  /// Returns what gives the dialect's variables their present values again, for a query that must run once more.
+  /// Returns what gives the dialect's variables their present values again, for a statement that must run once more.
   func saveVariables() -> @LoopActor () -> Void
   /// Calls a function that needs the dialect's state of the session. The first argument is its name.
   func callSessionFunction(_ arguments: [StoredValue]) async throws(SQLError) -> StoredValue

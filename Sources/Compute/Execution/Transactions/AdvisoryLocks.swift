@@ -26,6 +26,8 @@ package final class AdvisoryLocks {
   var holds = AdvisoryHolds()
   /// For each lock of the transaction, the innermost savepoint when it was first taken; 0 if there was none.
   private var savepoints: [AdvisoryHolds.Lock: UInt32] = [:]
+  /// The session's locks that the running statement has taken since it last released one, and the number of earlier changes.
+  private var taken: (locks: [AdvisoryHolds.Lock], earlier: Int) = ([], 0)
   /// Empty until the next request.
   private(set) var owner: [UInt8] = []
   /// The shard of the last request.
@@ -51,6 +53,8 @@ package final class AdvisoryLocks {
     if session.epoch.hasEnded, holds.outlastsTransaction { throw .fenced }
     if let loss = beforeEpochs.loss.take() { throw loss }
   }
+
+  func statementBegan() { taken = ([], mark) }
 
   /// Carries out one of `functions`. Whether the lock was taken, or released.
   package func run(_ function: String, _ key: [Int64]) async throws(SQLError) -> Bool {
@@ -89,7 +93,9 @@ package final class AdvisoryLocks {
       // The name is released later all the same: a delayed copy of the request may still be granted.
       guard isGranted || isHeld else { return false }
       guard holds.granted(lock, isOfTransaction: isOfTransaction) else { continue }
-      if isOfTransaction, savepoints[lock] == nil {
+      if !isOfTransaction {
+        taken.locks.append(lock)
+      } else if savepoints[lock] == nil {
         savepoints[lock] = session.transaction?.savepoints.last?.number ?? 0
       }
       return true
@@ -104,13 +110,30 @@ package final class AdvisoryLocks {
       session.report(.warning(.warning, "you don't own a lock of type \(mode)"))
       return false
     }
+    taken = ([], mark + 1)
     try await session.inScope(releaseUnused)
     return true
   }
 
   /// Releases the session's locks; those of the transaction stay.
   func releaseAll() async throws(SQLError) {
+    if holds.outlastsTransaction { taken = ([], mark + 1) }
     holds.unlockAll()
+    try await session.inScope(releaseUnused)
+  }
+
+  /// Counts the changes to the session's locks, for `release(to:)`.
+  var mark: Int { taken.earlier + taken.locks.count }
+
+  /// Releases the session's locks that were taken since the mark. Throws 40001 if one was released since then.
+  func release(to mark: Int) async throws(SQLError) {
+    guard mark < self.mark else { return }
+    guard mark >= taken.earlier else {
+      throw SQLError(
+        .serializationFailure, "the statement has to run again, but it has already released a lock",
+        hint: "Retry the transaction. The lock stays released.")
+    }
+    while self.mark > mark { _ = holds.unlock(taken.locks.removeLast()) }
     try await session.inScope(releaseUnused)
   }
 
