@@ -65,7 +65,7 @@ extension MySQLBackend {
       locks.names[name] = (count ?? 0) + 1
       return .integer(1)
     case ("is_used_lock", _?): return .integer(Int64(session.info.processID))
-    case ("is_used_lock", nil): return await LockRows(session: session).holder(ofAdvisory: key)
+    case ("is_used_lock", nil): return try await LockRows(session: session).holder(ofAdvisory: key)
     case ("release_all_locks", _):
       let count = locks.names.values.reduce(0, +)
       while let name = locks.names.keys.first { _ = try await namedLock("release_lock", name.text, seconds: 0) }
@@ -73,8 +73,7 @@ extension MySQLBackend {
     case ("release_lock", let count?):
       locks.names[name] = count > 1 ? count - 1 : nil
       return .boolean(try await session.advisoryLocks.run("pg_advisory_unlock", key))
-    case (_, nil) where try await take(key, seconds: 0):
-      _ = try await session.advisoryLocks.run("pg_advisory_unlock", key)
+    case (_, nil) where try await LockRows(session: session).holder(ofAdvisory: key).isNull:
       return function == "release_lock" ? .null : .integer(1)
     default: return .integer(0)
     }

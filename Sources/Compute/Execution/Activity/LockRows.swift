@@ -15,18 +15,23 @@ package struct LockRows {
   package init(session: ComputeSession) { self.session = session }
 
   /// The process that has the advisory lock with this key; NULL if none has, 0 if its node does not answer.
-  package func holder(ofAdvisory key: [Int64]) async -> StoredValue {
-    let name = key.flatMap { part in withUnsafeBytes(of: part.bigEndian, Array.init) }
-    let shards = await session.services.shards.transactions(onlyBlocking: false).values
-    guard
-      let holder = shards.flatMap(\.transactions).first(where: {
-        $0.advisoryLocks.contains { $0.name.suffix(name.count).elementsEqual(name) }
-      })
-    else { return .null }
-    return await session.services.activity.allSessions(for: session).session(of: holder.name).map {
-      .integer(Int64($0.pid))
+  package func holder(ofAdvisory key: [Int64]) async throws(SQLError) -> StoredValue {
+    // A new leader lists no locks until it has learnt them all. A list with this lock, which nobody waits for, is complete.
+    let witness: [Int64] = [0, 0, 0]
+    for _ in 0..<3 {
+      _ = try await session.advisoryLocks.run("pg_advisory_xact_lock_shared", witness)
+      let all = await session.services.shards.transactions(onlyBlocking: false).values.flatMap(\.transactions)
+      func holder(of key: [Int64]) -> TransactionName? {
+        let name = session.advisoryLocks.name(of: key)
+        return all.first { $0.advisoryLocks.contains { $0.name == name } }?.name
+      }
+      guard holder(of: witness) != nil else { continue }
+      guard let name = holder(of: key) else { return .null }
+      return await .integer(Int64(session.services.activity.allSessions(for: session).session(of: name)?.pid ?? 0))
     }
-      ?? .integer(0)
+    throw SQLError(
+      .connectionFailure, "the shard that keeps the named locks does not answer",
+      hint: "Repeat the statement once the shard has a leader again.")
   }
 
   /// Values in the order of the columns.

@@ -56,16 +56,20 @@ package final class AdvisoryLocks {
 
   func statementBegan() { taken = ([], mark) }
 
+  /// Keys of one number and of two are different names, in each database.
+  func name(of key: [Int64]) -> [UInt8] {
+    var name = [UInt8(key.count)]
+    for part in [Int64(session.databaseID.rawValue)] + key { withUnsafeBytes(of: part.bigEndian) { name += $0 } }
+    return name
+  }
+
   /// Carries out one of `functions`. Whether the lock was taken, or released.
   package func run(_ function: String, _ key: [Int64]) async throws(SQLError) -> Bool {
     guard function != "pg_advisory_unlock_all" else {
       try await releaseAll()
       return true
     }
-    // Keys of one number and of two are different names, in each database.
-    var name = [UInt8(key.count)]
-    for part in [Int64(session.databaseID.rawValue)] + key { withUnsafeBytes(of: part.bigEndian) { name += $0 } }
-    let lock = AdvisoryHolds.Lock(name: name, isShared: function.hasSuffix("_shared"))
+    let lock = AdvisoryHolds.Lock(name: name(of: key), isShared: function.hasSuffix("_shared"))
     if function.contains("unlock") { return try await unlock(lock) }
     let isOfTransaction = function.contains("_xact_")
     return try await session.inScope { (scope) throws(SQLError) -> Bool in
