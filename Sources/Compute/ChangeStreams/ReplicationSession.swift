@@ -26,6 +26,7 @@ package final class ReplicationSession {
       throw SQLError(
         .inFailedSQLTransaction, "current transaction is aborted, commands ignored until end of transaction block")
     }
+    if !session.isServed { try await session.awaitEpoch() }
     switch command {
     case .identifySystem:
       let identity = (session.image.clusterID?.rawValue ?? []).prefix(7).reduce(UInt64(0)) { $0 << 8 | UInt64($1) }

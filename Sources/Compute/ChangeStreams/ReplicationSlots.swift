@@ -28,6 +28,13 @@ package final class ReplicationSlots: SlotFunctions {
     return try await services.metadata.append(request).index
   }
 
+  /// The same for a change that a client asks for. The log refuses it if the loop is fenced before it arrives.
+  @discardableResult
+  private func change(_ command: StreamCommand, in session: ComputeSession) async throws(SQLError) -> UInt64 {
+    let request = AppendRequest(principal: session.user, loopEpoch: session.epochNumber, commands: [.stream(command)])
+    return try await services.metadata.append(request).index
+  }
+
   /// Throws unless the session may read all changes of its database.
   package static func checkMayReplicate(_ session: ComputeSession) throws(SQLError) {
     guard !session.isSuperuser, session.image.option(OptionName.replicates, of: session.roleID) == nil else { return }
@@ -50,7 +57,7 @@ package final class ReplicationSlots: SlotFunctions {
     }
     let slot = ReplicationSlot(
       name: name, databaseID: session.databaseID, isTemporary: isTemporary, holder: holder(session))
-    let index = try await append(.createSlot(slot), by: session)
+    let index = try await change(.createSlot(slot), in: session)
     do throws(SQLError) {
       var places: [ShardID: StreamPosition.Place] = [:]
       for shard in shards.client.image.shards.values where !shard.replicas.isEmpty {
@@ -114,7 +121,7 @@ package final class ReplicationSlots: SlotFunctions {
       throw SQLError(.objectNotInPrerequisiteState, "replication slot \"\(name)\" was not created in this database")
     }
     if let reason = slot.invalidation { throw .lostChanges(reason) }
-    try await append(.holdSlot(name, holder(session), former: slot.holder?.session), by: session)
+    try await change(.holdSlot(name, holder(session), former: slot.holder?.session), in: session)
     return slots[name] ?? slot
   }
 
@@ -127,7 +134,7 @@ package final class ReplicationSlots: SlotFunctions {
   func drop(_ name: String, waits: Bool, in session: ComputeSession) async throws(SQLError) {
     while true {
       do throws(SQLError) {
-        try await append(.dropSlot(name, former: free(name, for: session).holder?.session), by: session)
+        try await change(.dropSlot(name, former: free(name, for: session).holder?.session), in: session)
         return
       } catch {
         guard waits, error.sqlState == .objectInUse else { throw error }

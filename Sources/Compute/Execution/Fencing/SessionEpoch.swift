@@ -50,6 +50,9 @@ extension ComputeSession {
     !channels.isEmpty || tableLocks.kept > 0 || usedAdvisoryLocks?.holds.outlastsTransaction == true
   }
 
+  /// The log refuses a request with this number once the session's locks may be lost.
+  package var epochNumber: UInt64 { epoch.number }
+
   /// Whether statements may run without `awaitEpoch`.
   package var isServed: Bool { !epoch.hasEnded && services.membership.hasLease(of: epoch.number) }
 

@@ -138,13 +138,6 @@ package final class SequenceCache {
     return range.nextCount
   }
 
-  /// setval; `isCalled` is PostgreSQL's third argument.
-  func set(_ id: ObjectID, to value: Int64, isCalled: Bool, principal: String) async throws(SQLError) {
-    _ = try await metadata.append(
-      AppendRequest(principal: principal, commands: [.setSequenceValue(id, value: value, isCalled: isCalled)]))
-    ranges[id] = nil
-  }
-
   /// The part of a definition whose change voids reserved values. `resumesAt` changes with setval and RESTART.
   private static func essence(_ sequence: SequenceDefinition) -> SequenceDefinition {
     var essence = sequence

@@ -45,7 +45,11 @@ final class SessionFunctions: LocalSessionFunctions {
       try session.transactions.checkWritable("setval()")
       let sequence = try await session.lockCommands.take(session.expressions.sequence(sequence))
       try session.catalog.check(.update, on: sequence.id)
-      try await session.services.sequences.set(sequence.id, to: value, isCalled: isCalled, principal: session.principal)
+      // It is no part of the transaction, whose commit is not sent yet.
+      let progress = session.commitProgress
+      defer { session.commitProgress = progress }
+      try await session.appendAtOnce([.setSequenceValue(sequence.id, value: value, isCalled: isCalled)])
+      session.services.sequences.discard(sequence.id)
       // Other nodes must drop the values that they have reserved, so they hear of it as of a definition.
       session.transaction?.definitionCount += 1
       if isCalled { session.sequences.set(value, sequence.id) }

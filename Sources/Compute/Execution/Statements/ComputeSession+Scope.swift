@@ -97,7 +97,8 @@ extension ComputeSession {
       principal: principal, preconditions: preconditions, loopEpoch: epoch.number, commands: stated(commands))
     let metadata = services.metadata
     // The definitions of a block take effect only with its commit.
-    let reliesOnLocks = !hasOwnCatalog && (tableLocks.concernsOthers || usedAdvisoryLocks?.holds.isEmpty == false)
+    let waitsForCommit = commands.allSatisfy { if case .transaction = $0 { true } else { false } }
+    let reliesOnLocks = !waitsForCommit && (tableLocks.concernsOthers || usedAdvisoryLocks?.holds.isEmpty == false)
     // An unknown outcome would keep the locks for as long as the log is down.
     if reliesOnLocks, let log = services.membership.links?.log {
       try await waiting { () throws(SQLError) in
