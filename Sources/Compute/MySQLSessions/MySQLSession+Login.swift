@@ -32,11 +32,13 @@ extension MySQLSession {
 
   func logIn(_ request: LoginRequest) async throws(SQLError) {
     do throws(SQLError) {
+      try await logins.factory.awaitCatalog()
       let database = logins.factory.image.databases[WellKnown.firstDatabase]?.name ?? ""
       let verifier = logins.factory.image.role(named: request.user)?.verifier
       let isAccepted =
         try listener.gate.trusts(self, user: request.user, database: database) ? true : try await authenticate(request)
       // The password may have changed during the exchange.
+      try await logins.factory.awaitCatalog()
       guard isAccepted, verifier == logins.factory.image.role(named: request.user)?.verifier else {
         throw SQLError(mysql: 1045, "Access denied for user '\(request.user)'@'\(host)' (using password: YES)")
       }
@@ -61,7 +63,7 @@ extension MySQLSession {
   private func authenticate(_ request: LoginRequest) async throws(SQLError) -> Bool {
     // A role that does not exist fails like one with another password.
     let (scram, native) =
-      try logins.factory.verifier(user: request.user).map(RoleVerifier.parts) ?? (
+      logins.factory.verifier(user: request.user).map(RoleVerifier.parts) ?? (
         "", Authentication.nativeVerifier(SecureRandom.bytes(32))
       )
     let known = logins.passwords[request.user]

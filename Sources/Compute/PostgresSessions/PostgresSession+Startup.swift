@@ -79,8 +79,9 @@ extension PostgresSession {
       return startup.failed(ClientListener.tooManyClients)
     }
     do {
-      if try listener.gate.trusts(self, user: user, database: startup.request.database) { return startup.trusted() }
+      // This comes first, because it also waits for the catalog that the rules need.
       let text = try await logins.factory.authenticationVerifier(user: user)
+      if try listener.gate.trusts(self, user: user, database: startup.request.database) { return startup.trusted() }
       checkedVerifier = text
       return startup.verifierFound(
         text.flatMap { SCRAMVerifier($0) }, serverNonce: SecureRandom.bytes(18))

@@ -94,9 +94,23 @@ package final class LoopMembership {
     if let unreadiness { throw Self.refusal(unreadiness) }
   }
 
-  static func refusal(_ reason: String, _ state: SQLState = .connectionFailure) -> SQLError {
+  /// Returns when the loop serves under a lease. Throws 57P03.
+  func admitLogin() async throws(SQLError) {
+    do throws(SQLError) {
+      repeat {
+        if isCutOff { throw Self.refusal(Self.cutOffReason) }
+        try await awaitServing()
+        try await awaitLease(of: current)
+      } while current.hasEnded
+    } catch {
+      throw SQLError(.cannotConnectNow, error.message, hint: error.hint)
+    }
+  }
+
+  private static func refusal(_ reason: String) -> SQLError {
     SQLError(
-      state, "the compute node cannot serve: \(reason)", hint: "Connect to another compute node, or try again later.")
+      .connectionFailure, "the compute node cannot serve: \(reason)",
+      hint: "Connect to another compute node, or try again later.")
   }
 
   private func tick() {

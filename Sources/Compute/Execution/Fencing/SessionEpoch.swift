@@ -61,10 +61,6 @@ extension ComputeSession {
   /// - Parameter isChaining: the running statement only begins the next transaction, so it relies on nothing.
   func renewEpoch(isChaining: Bool = false) {
     guard epoch.hasEnded, transaction == nil, scope == nil || isChaining, !isClosed, !hasLastingState else { return }
-    // It may have logged in while the loop's catalog was old.
-    guard let role = image.roles[login.id], role.verifier == login.verifier, role.canLogin == login.canLogin else {
-      return terminate(because: "its compute node was fenced, and its role's login has changed")
-    }
     tableLocks.drop()
     usedAdvisoryLocks?.end()
     epoch.serving = services.membership.current

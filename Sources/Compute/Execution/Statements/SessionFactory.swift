@@ -24,7 +24,17 @@ package final class SessionFactory: SessionBackendFactory {
   }
 
   package func authenticationVerifier(user: String) async throws(SQLError) -> String? {
-    try verifier(user: user).map { RoleVerifier.parts($0).scram }
+    try await awaitCatalog()
+    return verifier(user: user).map { RoleVerifier.parts($0).scram }
+  }
+
+  /// Before each step of a login: returns when the catalog has every confirmed definition. Throws 57P03 if the loop cannot serve,
+  /// so that libpq tries the next host of its list.
+  package func awaitCatalog() async throws(SQLError) {
+    guard image.clusterID != nil else {
+      throw SQLError(.cannotConnectNow, "the compute node has not read the catalog yet", hint: "Try again in a moment.")
+    }
+    try await services.membership.admitLogin()
   }
 
   package var image: Image { services.metadata.image }
@@ -42,14 +52,7 @@ package final class SessionFactory: SessionBackendFactory {
   }
 
   /// The verifiers of both protocols.
-  package func verifier(user: String) throws(SQLError) -> String? {
-    guard image.clusterID != nil else {
-      throw SQLError(.cannotConnectNow, "the compute node has not read the catalog yet", hint: "Try again in a moment.")
-    }
-    // libpq then tries the next host of its list.
-    if services.membership.isCutOff {
-      throw LoopMembership.refusal(services.membership.unreadiness ?? "", .cannotConnectNow)
-    }
+  package func verifier(user: String) -> String? {
     guard let role = image.role(named: user),
       image.option(OptionName.validUntil, of: role.id).flatMap({ Int64($0) }) ?? .max > services.now
     else { return nil }
@@ -59,6 +62,7 @@ package final class SessionFactory: SessionBackendFactory {
   package func makeSession(
     user: String, database: String, parameters: [(name: String, value: String)], client: any SessionClient
   ) async throws(SQLError) -> any SessionBackend {
+    try await awaitCatalog()
     try await checkLimitOfNode(user: user)
     return try session(user: user, database: database, parameters: parameters, client: client)
   }
