@@ -39,10 +39,13 @@ struct DefinitionCommands {
     defer { session.tableLocks.kept = kept }
     return try await session.withoutHolders(scope) { () throws(SQLError) in
       try await lockNamedTables(of: tree)
-      // A transaction of its own would also commit the earlier statements of a pipeline.
-      guard isFirst, takesSeveralSteps(tree) else { return try await define(tree, command, name, scope) }
       var tag = name
-      try await session.atomically { () throws(SQLError) in tag = try await define(tree, command, name, scope) }
+      let steps = { () async throws(SQLError) in
+        tag = try await define(tree, command, name, scope)
+        session.confirmsCatalogAtCommit()
+      }
+      // A transaction of its own would also commit the earlier statements of a pipeline.
+      if isFirst, takesSeveralSteps(tree) { try await session.atomically(steps) } else { try await steps() }
       return tag
     }
   }

@@ -38,6 +38,9 @@ struct MySQLDefinitionCommands {
       try await backend.asStatement(usesTables: false) { () throws(SQLError) in
         try await session.awaitEpoch()
         try await define(definition)
+        guard !runner.hasCommittedStep else { return }
+        session.transactions.beginImplicitly()
+        session.confirmsCatalogAtCommit()
       }
     } catch {
       runner.postponed = former

@@ -67,6 +67,12 @@ extension ComputeSession {
     return events
   }
 
+  /// Call it after a definition that may have changed nothing. An earlier one may have done its work without being confirmed, so
+  /// its commit must also wait until all compute nodes have this node's catalog.
+  package func confirmsCatalogAtCommit() {
+    if transaction?.definitionCount == 0 { transaction?.definitionCount = 1 }
+  }
+
   /// Such a key is not refused, so that dumps of existing tables can be restored.
   private func warnOfNumericRanges(in index: IndexDefinition) {
     for (place, column) in (image.tables[index.tableID]?.columns ?? []).enumerated()
