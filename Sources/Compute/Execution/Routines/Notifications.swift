@@ -47,8 +47,12 @@ struct Notifications {
   /// Before the commit. Throws if a listener could miss the notifications unnoticed.
   func announce(_ transaction: SessionTransaction) async throws(SQLError) {
     let services = session.services
-    // A fenced loop may still commit notifications that it has not announced to this one.
-    if transaction.pending.channels?.isSubset(of: session.channels) == false { try await session.awaitRetirements() }
+    if let channels = transaction.pending.channels, !channels.isSubset(of: session.channels) {
+      // Others can see the commit before this session does, and notify at once.
+      session.channelsBeforeCommit = exchange(&session.channels, with: channels.union(session.channels))
+      // A fenced loop may still commit notifications that it has not announced to this one.
+      try await session.awaitRetirements()
+    }
     guard !transaction.pending.notifications.isEmpty, session.epoch.number > 0 else { return }
     let channels = Set(transaction.pending.notifications.map { ExactText($0.channel) }).map(\.text)
     let announcement = services.notifications.begin(channels, in: session.databaseID, epoch: session.epoch.number)
@@ -60,15 +64,17 @@ struct Notifications {
 
   /// The commit has failed with this error.
   func abandon(_ transaction: SessionTransaction, _ error: SQLError) {
+    let mayHaveCommitted = error.sqlState == .transactionResolutionUnknown
+    if let former = session.channelsBeforeCommit { listen(to: mayHaveCommitted ? session.channels : former) }
     guard let announcement = transaction.announcement.take() else { return }
     // Listeners that were ended before the commit lands would come back in time to miss it.
     session.epoch.afterCommits { [services = session.services] in
-      services.notifications.abandon(announcement, mayHaveCommitted: error.sqlState == .transactionResolutionUnknown)
+      services.notifications.abandon(announcement, mayHaveCommitted: mayHaveCommitted)
     }
   }
 
   func committed(_ transaction: SessionTransaction) async {
-    session.channels = transaction.pending.channels ?? session.channels
+    if let channels = transaction.pending.channels { listen(to: channels) }
     // A LISTEN that has committed just before the fence.
     if session.epoch.hasEnded, !session.channels.isEmpty { session.epochEnded() }
     var seen: Set<Notification> = []
@@ -93,10 +99,17 @@ struct Notifications {
       withinMilliseconds: Fences.patienceMilliseconds, of: [{ @LoopActor @Sendable in await delivery.value }])
   }
 
+  /// Call it when the outcome of a commit with LISTEN or UNLISTEN is known.
+  private func listen(to channels: Set<ExactText>) {
+    (session.channels, session.channelsBeforeCommit) = (channels, nil)
+    session.unheard.removeAll { !channels.contains($0.item.channel) }
+    if session.transaction == nil { deliver() }
+  }
+
   func receive(_ sent: Kunlog_Operations_V1_Notifications) {
     guard !session.channels.isEmpty, sent.databaseID == session.databaseID.rawValue else { return }
     session.unheard += sent.items.filter { session.channels.contains($0.channel) }.map { (sent.pid, $0) }
-    if session.transaction == nil {
+    if session.transaction == nil, session.channelsBeforeCommit == nil {
       deliver()
     } else if session.unheard.count > Self.maximumCount {
       session.client?.stop(ends: true)

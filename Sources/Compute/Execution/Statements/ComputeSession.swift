@@ -82,7 +82,7 @@ package final class ComputeSession: SessionBackend {
     didSet {
       if (oldValue == nil) == (transaction == nil) { return }
       if transaction == nil { services.counter.gaveBack(.transaction) } else { services.counter.took(.transaction) }
-      if transaction == nil, !unheard.isEmpty { notifications.deliver() }
+      if transaction == nil, !unheard.isEmpty, channelsBeforeCommit == nil { notifications.deliver() }
     }
   }
   package var commitProgress = CommitProgress.notSent
@@ -101,6 +101,8 @@ package final class ComputeSession: SessionBackend {
   package var routines = RoutineState()
   /// LISTEN, and the notifications that wait for the end of the transaction.
   var channels: Set<ExactText> = []
+  /// Set while a LISTEN commits, when `channels` already has the new ones.
+  var channelsBeforeCommit: Set<ExactText>?
   var unheard: [(pid: Int32, item: Notification)] = []
   /// Ends when other loops have the session's last notifications.
   var lastDelivery: Task<Void, Never>?
