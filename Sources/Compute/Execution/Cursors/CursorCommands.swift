@@ -56,6 +56,7 @@ struct CursorCommands {
     let handler = scope.onStop { lasting.stop(scope.failure ?? SQLError(.queryCanceled, "canceling statement")) }
     defer { scope.forget(handler) }
     do {
+      var isVolatile = false
       let cursor = try await session.withReplanning(scope) { () throws(AttemptFailure) in
         try await session.transactions.takeSnapshot(scope)
         let analyzed = try await failingAsync { () throws(SQLError) in
@@ -67,12 +68,14 @@ struct CursorCommands {
         guard case .query(let plan) = analyzed.plan else {
           throw .failed(SQLError(.internalError, "the cursor's statement is not a query"))
         }
+        isVolatile = analyzed.isVolatile
         let source = try await session.queries.open(plan, of: analyzed, parameters, lasting)
         return SessionCursor(
           declaration, columns: analyzed.columns.map(\.resultColumn), text: command.text, source: source,
           scope: lasting, session: session)
       }
-      try await cursor.begin()
+      // What its functions do, such as pg_notify, must be part of this transaction.
+      try await cursor.begin(readsAll: declaration.isHeld && isVolatile)
       session.cursors[declaration.name] = cursor
     } catch {
       lasting.finish()

@@ -50,7 +50,7 @@ final class SessionCursor {
   }
 
   /// Reads the first rows, so that a short result holds nothing between statements.
-  func begin() async throws(SQLError) { try await read(1, from: 0) }
+  func begin(readsAll: Bool) async throws(SQLError) { try await read(readsAll ? .max : 1, from: 0) }
 
   /// Ends the query and drops its rows.
   func close() {

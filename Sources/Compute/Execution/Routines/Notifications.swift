@@ -35,9 +35,9 @@ struct Notifications {
     }
     guard payload.utf8.count < 8000 else { throw SQLError(.invalidParameterValue, "payload string too long") }
     let item = Notification.with { ($0.channel, $0.payload) = (channel, payload) }
-    guard let transaction = session.transaction, !transaction.pending.notifications.suffix(8).contains(item) else {
-      return
-    }
+    guard let transaction = session.transaction,
+      !transaction.pending.notifications.suffix(8).contains(where: { $0.spelling == item.spelling })
+    else { return }
     guard transaction.pending.notifications.count < Self.maximumCount else {
       throw SQLError(.programLimitExceeded, "a transaction can send at most \(Self.maximumCount) notifications")
     }
@@ -77,8 +77,8 @@ struct Notifications {
     if let channels = transaction.pending.channels { listen(to: channels) }
     // A LISTEN that has committed just before the fence.
     if session.epoch.hasEnded, !session.channels.isEmpty { session.epochEnded() }
-    var seen: Set<Notification> = []
-    let items = transaction.pending.notifications.filter { seen.insert($0).inserted }
+    var seen: Set<[ExactText]> = []
+    let items = transaction.pending.notifications.filter { seen.insert($0.spelling).inserted }
     let batches = stride(from: 0, to: items.count, by: 256).map { start in
       NodeNotifications.Batch.with {
         ($0.databaseID, $0.pid) = (session.databaseID.rawValue, session.client?.processID ?? 0)
@@ -121,6 +121,11 @@ struct Notifications {
       session.client?.notify(item.channel, payload: item.payload, from: pid)
     }
   }
+}
+
+extension Notification {
+  /// Protobuf's own comparison takes different spellings of a letter as equal.
+  fileprivate var spelling: [ExactText] { [ExactText(channel), ExactText(payload)] }
 }
 
 extension ComputeSession {
