@@ -32,11 +32,8 @@ extension MySQLBackend {
       completion.changes.append(.variable(name, changed.shown(name)))
     }
     if changed.isAutocommit, !variables.isAutocommit { try await end(.commit) }
-    let former = exchange(&variables, with: changed)
-    do { try applyVariables() } catch {
-      variables = former
-      throw error
-    }
+    variables = changed
+    try applyVariables()
   }
 
   /// - Parameter values: of the settings that have one.
@@ -52,11 +49,22 @@ extension MySQLBackend {
         changed.values[setting.name] = value
       }
     }
+    _ = try sessionSettings(for: changed)
     return changed
   }
 
   /// Gives the session the settings that variables stand for.
   package func applyVariables() throws(SQLError) {
+    session.settings = try sessionSettings(for: variables)
+    session.checksForeignKeys = variables.text("foreign_key_checks") == "1"
+    for name in Self.replicaSettings where variables.values["@@kunlog_" + name] != nil {
+      variables.values["@@kunlog_" + name] = .text(session.settings.known("kunlog." + name))
+    }
+  }
+
+  private static let replicaSettings = ["as_of", "max_staleness"]
+
+  private func sessionSettings(for variables: MySQLVariables) throws(SQLError) -> SessionSettings {
     let timeout = min(max(Double(variables.text("max_statement_time")) ?? 0, 0), 2_000_000)
     var settings = session.settings
     for (name, value) in [
@@ -70,13 +78,11 @@ extension MySQLBackend {
       try settings.setDefault(name, to: value)
     }
     // Until they are set, those of the role count.
-    for name in ["as_of", "max_staleness"] where variables.values["@@kunlog_" + name] != nil {
+    for name in Self.replicaSettings where variables.values["@@kunlog_" + name] != nil {
       let value = variables.text("kunlog_" + name)
       try settings.setDefault("kunlog." + name, to: value.isEmpty && name != "as_of" ? "0" : value)
-      variables.values["@@kunlog_" + name] = .text(settings.known("kunlog." + name))
     }
-    session.settings = settings
-    session.checksForeignKeys = variables.text("foreign_key_checks") == "1"
+    return settings
   }
 
   /// The functions that change the session while a statement runs. The first argument is the name.
