@@ -39,6 +39,9 @@ extension SecondLane {
     @Test("A statement that fails or is cancelled has committed nothing, unless its error says otherwise")
     func answers() throws { try Cluster().run(script: "answers") }
 
+    @Test("Locks, LISTEN and NOTIFY take effect once, and with their transaction")
+    func sessionEffects() throws { try Cluster().run(script: "session_effects") }
+
     @Test("No lock is handed on while a shard is silent, and a node that is cut off says so", .long)
     func outages() throws { try Cluster().run(script: "outages") }
 

@@ -33,4 +33,23 @@ import Testing
     #expect(try await shard.ids() == [1])
     await shard.finish()
   }
+
+  @Test func `A write that arrives after a later request of its transaction is refused`() async throws {
+    let shard = ShardFixture()
+    try await shard.start()
+    shard.metadata.createTable(1)
+    let id = shard.newID()
+    func insert(_ row: Int) -> ShardRequest {
+      shard.request("INSERT INTO t1 (id, name) VALUES (\(row), '\(row)')", in: id, continues: row > 1, epoch: 1)
+    }
+    for row in 1...5 { _ = try await shard.answers(insert(row)) }
+    // Another client numbers its requests from 1 again.
+    let late = StorageClient(clusterID: ShardFixture.clusterID, tls: nil) { shard.metadata.image }
+    defer { late.close() }
+    _ = try await late.execute(shard.request("SELECT 1 FROM t1", in: [], write: false, columns: 1)).next()
+    await #expect(throws: ShardFailure.transactionLost) { try await late.execute(insert(6)).next() }
+    try await shard.client.commit(id, on: ShardFixture.shard, by: SessionEpoch(number: 1))
+    #expect(try await shard.ids() == [1, 2, 3, 4, 5])
+    await shard.finish()
+  }
 }

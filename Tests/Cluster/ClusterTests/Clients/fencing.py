@@ -74,12 +74,16 @@ db.execute("create view constant as select 1 as n")
 viewer = postgres("table constant")
 db.execute("create user leaver password 'abc'")
 leaver = postgres(user="leaver")
+db.execute("create user expired password 'abc'")
 after(["create procedure stale() insert into guarded values ('dropped procedure')"], other)
 caller = mysql()
 
 cases = session_holders + transaction_holders + writers + readers
-with ThreadPoolExecutor(len(cases) + 2) as pool, paused(kunlog, data, "compute-3"):
+with ThreadPoolExecutor(len(cases) + 4) as pool, paused(kunlog, data, "compute-3"):
     late = {session: pool.submit(answer, session, sql) for session, sql in cases}
+    # It changes nothing, but it must not overtake an earlier DROP that has not reached the paused node.
+    after(["drop table if exists missing"], other)
+    run(kunlog, "log", "show", "--kind", "EpochRetired", "--data", data, says="EpochRetired")
     db.execute("revoke select on secret from clerk")
     db.execute("create trigger stamp before insert on stamped for each row execute function stamp()")
     db.execute("notify news, 'during'")
@@ -88,16 +92,20 @@ with ThreadPoolExecutor(len(cases) + 2) as pool, paused(kunlog, data, "compute-3
     after(["lock tables locked_in_mysql write", "unlock tables"], other)
     db.execute("create or replace view constant as select 2 as n")
     db.execute("alter user leaver password 'other'")
+    db.execute("alter user expired valid until '2000-01-01'")
+    logins = [pool.submit(dialect, user="expired") for dialect in (postgres, mysql)]
     after(["drop procedure stale"], other)
     pool.submit(answer, caller, "call stale()")
     needs_no_shard = pool.submit(answer, viewer, "table constant")
     db.execute("begin; lock locked")
 assert needs_no_shard.result() == [(2,)], needs_no_shard.result()
+for login in logins:
+    assert isinstance(login.exception(), (psycopg.OperationalError, pymysql.OperationalError)), login.exception()
 
 # Sessions with lasting locks end, and so does the listener that has missed something.
 for session, sql in session_holders + transaction_holders:
     assert late[session].result() in ("retry", "unknown", "ended"), (sql, late[session].result())
-for session in [listener, leaver] + [session for session, _ in session_holders]:
+for session in [listener] + [session for session, _ in session_holders]:
     eventually("the session ends", lambda session=session: answer(session, "select 1") == "ended")
 eventually("the other listener hears it", lambda: answer(healthy_listener, "select 1") and heard == ["during"])
 
@@ -105,6 +113,7 @@ eventually("the other listener hears it", lambda: answer(healthy_listener, "sele
 eventually("all six loops have epochs", lambda: run(kunlog, "meta", "image", "/epochs", "--data", data).count("loop") == 6)
 assert answer(idle, "select current_setting('application_name') from secret") == [("kept",)]
 assert answer(idle_in_mysql, "select @name from secret") == [("kept",)]
+assert answer(leaver, "select current_user") == [("leaver",)]
 assert answer(chained, "select n from secret") == "retry"
 after(["rollback and chain", "select n from secret", "commit"], chained)
 assert answer(idle, "select pg_try_advisory_lock(1)") == [(False,)]

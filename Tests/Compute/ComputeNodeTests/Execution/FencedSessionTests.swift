@@ -17,4 +17,12 @@ import Testing
     #expect(try await cluster.query("select n from a union all select n from b") == [["2"]])
     #expect(try await cluster.query("select to_regclass('c')") == [[nil]])
   }
+
+  @Test func `setval names its epoch, so that the log refuses it after a fence`() async throws {
+    let cluster = try await SQLCluster()
+    try await cluster.run("create sequence numbers")
+    try await cluster.run("select setval('numbers', 7)")
+    #expect(try #require(cluster.metadata.lastRequest).loopEpoch > 0)
+    #expect(try await cluster.query("select nextval('numbers')") == [["8"]])
+  }
 }

@@ -12,6 +12,7 @@ final class ObservedMetadata: MetadataAccess {
   private let real: any MetadataAccess
   /// The indexes that statements have waited for.
   private(set) var awaited: [UInt64] = []
+  private(set) var lastRequest: AppendRequest?
   /// The decisions that the log has answered.
   private(set) var decisions: [TransactionOutcome] = []
   /// How many decisions the log was told to forget.
@@ -54,6 +55,7 @@ final class ObservedMetadata: MetadataAccess {
   func checkReachable() async throws(SQLError) { try await real.checkReachable() }
 
   func append(_ request: AppendRequest) async throws(SQLError) -> (index: UInt64, events: [Event]) {
+    lastRequest = request
     await beforeAppend.take()?()
     if let failure = appendFailure.take() { throw failure }
     defer { afterAppend.take()?() }
