@@ -158,8 +158,8 @@ let package = Package(
     area(
       "Metadata",
       [
-        target("Metadata", ["BinaryCoding", "SQLTypes", hashTrees], optimizedForSize),
-        target("MetadataAudit", ["BinaryCoding", "Metadata", "SQLTypes"], unoptimized),
+        target("Metadata", ["BinaryCoding", "SQLTypes", hashTrees]),
+        target("MetadataAudit", ["BinaryCoding", "Metadata", "SQLTypes"], optimizedForSize),
         target(
           "KunlogClient", ["EventLoop", "Metadata", "MetadataClient", "MetadataWire", "ProtocolMetadata"], unoptimized),
         target(
@@ -193,7 +193,7 @@ let package = Package(
             "SQLTypes", "SegmentedLog", logging,
           ], unoptimized),
         target("MetadataRPC", ["ProtocolMetadata", "RPC"], optimizedForSize),
-        target("ProtocolMetadata", [protobuf], unoptimized),
+        target("ProtocolMetadata", [protobuf], optimizedForSize),
         target("ProtocolEtcd", [protobuf], optimizedForSize),
         tests(
           "MetadataServiceTests",
@@ -227,7 +227,7 @@ let package = Package(
           "SQLPlan", ["CatalogLists", "MySQLValues", "SQLTree", "SQLTypes", "Metadata", "TabletSQL"], optimizedForSize),
         target(
           "SystemCatalog", ["CatalogLists", "Metadata", "MySQLParser", "MySQLValues", "SQLPlan", "SQLTypes"],
-          unoptimized),
+          optimizedForSize),
         target("TextSearch", ["SQLTypes", "CICU", "CStemmer"], optimizedForSize),
         target("SQLite", ["MySQLValues", "SQLTypes", "TextSearch", "CCrypt", "CICU", "CSQLite"]),
         target(
@@ -254,7 +254,7 @@ let package = Package(
           [
             "Coordination", "StorageEngine", "StorageModel", "EventLoop", "Metadata", "SQLTypes", "SQLite", "TabletSQL",
             "SegmentedLog", "CSQLite", "CZstd",
-          ], optimizedForSize),
+          ]),
         target(
           "StorageNode",
           [
@@ -263,11 +263,11 @@ let package = Package(
             "ProtocolStorage", "RPC", "StorageModel", "StorageWire",
             "MetadataWire", "Raft", "Replica", "ReplicaCore", "ReplicationGroup", "SegmentedLog", "SQLTypes",
             logging, protobuf,
-          ], optimizedForSize),
+          ]),
         target(
           "StorageWire",
           ["Coordination", "EventLoop", "Metadata", "ProtocolStorage", "RPC", "SQLTypes", "StorageModel", protobuf]),
-        target("ProtocolStorage", [protobuf], optimizedForSize),
+        target("ProtocolStorage", [protobuf]),
         tests("SQLiteEngineTests", ["Coordination", "SQLiteEngine", "SQLite", "CSQLite"]),
         tests("StorageNodeTests", ["StorageNode", "SQLiteEngine", "SQLite", "Execution", "ReplicationGroup", "RPC"]),
       ]),
@@ -282,7 +282,7 @@ let package = Package(
             "MySQLValues", "OperationsWire", "ProtocolOperations", "ProtocolStorage", "RPC", "SQLParser", "SQLPlan",
             "SQLRoutines", "SQLTree", "SQLTypes", "SQLite", "SessionModel", "StorageModel", "StorageWire",
             "SystemCatalog", "TableLocking", "TabletSQL", logging,
-          ], optimizedForSize),
+          ]),
         target(
           "Definitions",
           [
@@ -291,7 +291,7 @@ let package = Package(
             "TableLocking",
             "TabletSQL",
           ], unoptimized),
-        target("Passwords", ["COpenSSL", "Metadata", "MySQLWire", "PostgresWire", "SQLTypes"], unoptimized),
+        target("Passwords", ["COpenSSL", "Metadata", "MySQLWire", "PostgresWire", "SQLTypes"]),
         target("ClientConnections", ["EventLoop", "Execution", "Metadata", "SQLTypes", "SessionModel", logging]),
         target(
           "ChangeStreams",
@@ -420,7 +420,7 @@ let package = Package(
         "SQLTests",
         ["BinaryCoding", "CLibPQ", "CMariaDB", "EventLoop", "Metadata", "MetadataClient", "SQLTypes", "TestCluster"],
         exclude: ["Files", "README.md"]),
-      target("Coordination", ["Metadata", "SQLTypes"], optimizedForSize),
+      target("Coordination", ["Metadata", "SQLTypes"]),
       tests("CoordinationTests", ["Coordination", "Metadata", "MetadataDecisions", "SQLTypes", "TestChance"]),
       target(
         "Simulator",
