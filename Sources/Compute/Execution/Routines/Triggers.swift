@@ -82,5 +82,5 @@ extension ComputeSession {
     try await inScope { (scope) throws(SQLError) in _ = try await writes.write(own: sql, [], scope) }
   }
 
-  var isReplica: Bool { settings.known("session_replication_role") == "replica" }
+  var isReplica: Bool { statementSettings.isReplica }
 }

@@ -208,6 +208,7 @@ struct StatementSettings {
   let isolation: String
   let isReadOnly: Bool
   let isDeferrable: Bool
+  let isReplica: Bool
   let workMemoryBytes: Int
   let disabledRules: [Rule]
   let replicaReading: ReplicaReading?
@@ -229,5 +230,6 @@ struct StatementSettings {
     isolation = settings.known("default_transaction_isolation")
     isReadOnly = settings.flag("default_transaction_read_only")
     isDeferrable = settings.flag("default_transaction_deferrable")
+    isReplica = settings.known("session_replication_role") == "replica"
   }
 }

@@ -452,7 +452,8 @@ extension ComputeSession {
   /// The catalog, with what the running transaction block has defined.
   package var image: Image {
     let log = services.metadata.image
-    return visible(transaction?.definitions?.image(log) ?? log)
+    guard let definitions = transaction?.definitions else { return visible(log) }
+    return visible(definitions.image(log))
   }
 
   /// Whether the session sees another catalog than others, so that it cannot share plans.

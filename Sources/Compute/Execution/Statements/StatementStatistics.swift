@@ -34,7 +34,7 @@ package final class StatementStatistics {
     } else {
       succeeded[place] &+= 1
     }
-    let nanoseconds = Loop.now - min(startedAt, Loop.now)
+    let nanoseconds = max(startedAt, Loop.now) - startedAt
     latency[place].record(nanoseconds)
     if nanoseconds > Self.slowNanoseconds { slowCount += 1 }
   }

@@ -255,7 +255,7 @@ final class StorageCall: ShardCall {
       client.askedClocks[request.shardID] = Timestamp(wire: response.clock)
     }
     if refusal != nil { client.noteFence(in: response.failure) }
-    let isCommitted = response.hasCommitted
+    let isCommitted = request.commits && response.hasCommitted
     if refusal != nil || isCommitted { sentCommit?.answered(refusal: refusal) }
     // The node may lead again, after a time in which it did not.
     if refusal == .transactionLost, request.isContinuation, prepareSecondTry() { return state = .created }

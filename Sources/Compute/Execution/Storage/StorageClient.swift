@@ -453,7 +453,7 @@ package final class StorageCallStatistics {
   nonisolated init() {}
 
   func ended(_ shard: ShardID, isGood: Bool, startedAt: UInt64) {
-    let nanoseconds = Loop.now - min(startedAt, Loop.now)
+    let nanoseconds = max(startedAt, Loop.now) - startedAt
     if isGood {
       shards[shard, default: Shard()].latency.record(nanoseconds)
     } else {

@@ -41,8 +41,14 @@ package final class FollowedMetadata: MetadataFeed {
   package init(_ client: MetadataClient) { self.client = client }
 
   private var catalog = ShardCatalog()
+  /// Whether `catalog` keeps an image. Every request asks for the image, and using `catalog` costs it several large copies.
+  private var usesCatalog = false
 
-  package var image: Image { catalog.image(client.image) }
+  package var image: Image {
+    let image = client.image
+    let hasDefinitions = !image.transactions.definitions.isEmpty
+    return exchange(&usesCatalog, with: hasDefinitions) || hasDefinitions ? catalog.image(image) : image
+  }
 
   package func redefinition(of tablet: TabletID, at index: UInt64) -> (
     table: TableDefinition, indexes: [IndexDefinition]

@@ -39,7 +39,7 @@ final class ExecuteStatistics {
   nonisolated init() {}
 
   func ended(isWrite: Bool, _ result: Result, startedAt: UInt64) {
-    let nanoseconds = Loop.now - min(startedAt, Loop.now)
+    let nanoseconds = max(startedAt, Loop.now) - startedAt
     if isWrite {
       writes[result.rawValue] &+= 1
       if result == .ok { writeLatency.record(nanoseconds) }
