@@ -150,7 +150,7 @@ final class MetaProcesses {
 
   /// Starts a compute node that follows the group; its standard error is the log file of that number.
   func startCompute(_ id: UInt64, prefix: [String] = []) throws {
-    try certify("compute-\(id)", .compute, id)
+    if !FileSystem.exists("\(directory)/compute-\(id).pem") { try certify("compute-\(id)", .compute, id) }
     let line =
       prefix + [
         Self.executable, "compute", "--name", "compute-\(id)", "--node-id", "\(id)", "--cluster-id", Self.clusterText,

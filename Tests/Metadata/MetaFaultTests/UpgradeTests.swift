@@ -64,12 +64,15 @@ extension MetaFaults {
       #expect(result.events.map(\.kind) == ["TransactionDecided"])
       try await load.progress(50)
 
-      // The compute node that was left behind ends, and says why; a newer one takes its place.
+      // The compute node that was left behind ends, and says why; it starts again with the newer program.
       try await group.eventually("the older compute node ends") { group.exit(21) != nil }
       #expect(group.exit(21) == .code(1))
       #expect(log(group, 21).contains("run a newer version of kunlog"))
-      try group.startCompute(22)
-      try await group.eventually("the newer compute node is ready") { log(group, 22).contains("ready") }
+      let olderLog = log(group, 21)
+      try group.startCompute(21)
+      try await group.eventually("the newer compute node is ready") {
+        log(group, 21).dropFirst(olderLog.count).contains("ready")
+      }
       try group.startCompute(23, prefix: Self.older)
       try await group.eventually("an older compute node does not start") { group.exit(23) != nil }
       #expect(group.exit(23) == .code(1))
