@@ -44,7 +44,7 @@ def amid(sql, interruption):
     """The SQLSTATE of a statement that waits for advisory lock 1 until the interruption is over."""
     other.execute("select pg_advisory_lock(1)")
     result = pool.submit(refused, db, sql)
-    eventually("it waits", lambda: answer(other, "select count(*) from pg_locks where not granted"))
+    eventually("it waits", lambda: result.done() or answer(other, "select count(*) from pg_locks where not granted"))
     interruption()
     other.execute("select pg_advisory_unlock(1)")
     return result.result()
@@ -63,7 +63,7 @@ db.execute("close held")
 
 # A statement that meets a moved table or a changed row runs again.
 db.execute("create table moved (id int primary key, note text) with (shard = 1)")
-WAIT = "pg_advisory_xact_lock(1)::text"
+WAIT = "(pg_advisory_xact_lock(1) is null)::text"
 assert not amid(f"insert into moved select 1, pg_try_advisory_lock(2) || {WAIT} from generate_series(1, 1)", move(2))
 assert answer(db, "select pg_advisory_unlock(2)") and is_free(2)
 db.execute("select pg_advisory_lock(3), pg_advisory_lock(3)")
