@@ -34,12 +34,12 @@ extension MySQLSession {
     do throws(SQLError) {
       try await logins.factory.awaitCatalog()
       let database = logins.factory.image.databases[WellKnown.firstDatabase]?.name ?? ""
-      let verifier = logins.factory.image.role(named: request.user)?.verifier
+      let verifier = logins.factory.verifier(user: request.user)
       let isAccepted =
         try listener.gate.trusts(self, user: request.user, database: database) ? true : try await authenticate(request)
       // The password may have changed during the exchange.
       try await logins.factory.awaitCatalog()
-      guard isAccepted, verifier == logins.factory.image.role(named: request.user)?.verifier else {
+      guard isAccepted, verifier == logins.factory.verifier(user: request.user) else {
         throw SQLError(mysql: 1045, "Access denied for user '\(request.user)'@'\(host)' (using password: YES)")
       }
       try await logins.factory.checkLimitOfNode(user: request.user)

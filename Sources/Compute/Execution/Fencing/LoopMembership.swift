@@ -94,11 +94,12 @@ package final class LoopMembership {
     if let unreadiness { throw Self.refusal(unreadiness) }
   }
 
-  /// Returns when the loop serves under a lease. Throws 57P03.
+  /// Returns when the loop serves under a lease, or is fenced and lacks the log; see `hasStaleLogin`. Throws 57P03.
   func admitLogin() async throws(SQLError) {
     do throws(SQLError) {
       repeat {
         if isCutOff { throw Self.refusal(Self.cutOffReason) }
+        if current.hasEnded, links?.log.silenceMilliseconds ?? 0 > Self.silenceMilliseconds { return }
         try await awaitServing()
         try await awaitLease(of: current)
       } while current.hasEnded
@@ -203,8 +204,9 @@ package final class LoopMembership {
   }
 
   private func serve() {
-    // The manager drops the temporary tables of a node that it has marked as failed.
     for session in services.activity.sessions.values {
+      if session.hasStaleLogin { session.terminate(because: "it logged in while its compute node was fenced") }
+      // The manager drops the temporary tables of a node that it has marked as failed.
       guard let schema = session.temporary.schemaID, services.metadata.image.schemas[schema] == nil else { continue }
       session.terminate(because: "its compute node was marked as failed")
     }

@@ -60,7 +60,8 @@ extension ComputeSession {
   ///
   /// - Parameter isChaining: the running statement only begins the next transaction, so it relies on nothing.
   func renewEpoch(isChaining: Bool = false) {
-    guard epoch.hasEnded, transaction == nil, scope == nil || isChaining, !isClosed, !hasLastingState else { return }
+    guard epoch.hasEnded, transaction == nil, scope == nil || isChaining, !isClosed, !hasLastingState, !hasStaleLogin
+    else { return }
     tableLocks.drop()
     usedAdvisoryLocks?.end()
     epoch.serving = services.membership.current

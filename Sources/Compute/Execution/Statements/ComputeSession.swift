@@ -44,6 +44,8 @@ package final class ComputeSession: SessionBackend {
   /// The session as the metadata log knows it.
   package let reference: SessionReference
   let epoch: SessionEpoch
+  /// It has logged in while the loop was fenced, perhaps against an old catalog. So it never runs a statement.
+  var hasStaleLogin = false
   package var temporary = TemporaryObjects() {
     didSet {
       cachedInfo = nil

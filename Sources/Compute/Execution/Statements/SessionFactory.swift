@@ -28,8 +28,8 @@ package final class SessionFactory: SessionBackendFactory {
     return verifier(user: user).map { RoleVerifier.parts($0).scram }
   }
 
-  /// Before each step of a login: returns when the catalog has every confirmed definition. Throws 57P03 if the loop cannot serve,
-  /// so that libpq tries the next host of its list.
+  /// Before each step of a login: waits until the catalog has every confirmed definition. Throws 57P03, after which libpq tries the
+  /// next host of its list.
   package func awaitCatalog() async throws(SQLError) {
     guard image.clusterID != nil else {
       throw SQLError(.cannotConnectNow, "the compute node has not read the catalog yet", hint: "Try again in a moment.")
@@ -69,7 +69,9 @@ package final class SessionFactory: SessionBackendFactory {
 
   /// Throws 53300 if the role has all its sessions, counted over the node's loops. `session` counts only those of this one.
   package func checkLimitOfNode(user: String) async throws(SQLError) {
-    guard let role = image.role(named: user), role.connectionLimit >= 0, !role.isSuperuser else { return }
+    guard let role = image.role(named: user), role.connectionLimit >= 0, !role.isSuperuser,
+      !services.membership.current.hasEnded
+    else { return }
     let others = await services.activity.sessionsOfOtherLoops().count { $0.user == user }
     guard others == 0 || others + services.openSessions[role.id, default: 0] < role.connectionLimit else {
       throw Self.tooManyConnections(user)
@@ -101,6 +103,9 @@ package final class SessionFactory: SessionBackendFactory {
     }
     let session = ComputeSession(services: services, dialect: dialect, role: role, database: opened, client: client)
     try session.catalog.check(.connect, on: opened.id)
+    session.hasStaleLogin = session.epoch.hasEnded
+    // With target_session_attrs, libpq then tries the next host of its list.
+    if session.hasStaleLogin { try session.settings.setDefault("in_hot_standby", to: "on", isTrusted: true) }
     try session.settings.setDefault("is_superuser", to: role.isSuperuser ? "on" : "off", isTrusted: true)
     try session.settings.setDefault("session_authorization", to: user, isTrusted: true)
     try session.settings.setDefault("max_connections", to: "\(maximumSessions)", isTrusted: true)
