@@ -105,7 +105,7 @@ final class StorageService {
         try check(request.clusterID, request.shardID)
         let call = ExecuteCall(
           service: self, DecodedRequest(request), writer: writer, context: context, isInSeries: false)
-        try start(call) { end() }
+        try start(call) { end(call.missingAnswer) }
       } catch {
         end(error)
       }

@@ -160,6 +160,9 @@ final class ExecuteCall {
     do throws(RPCError) { try await writer.send(pending) } catch { result = .gone }
   }
 
+  /// What ends the call if the request was dropped. A stream that just ends would count as a success.
+  var missingAnswer: RPCError? { result == .gone ? RPCError(.aborted, "the request ended without an answer") : nil }
+
   // MARK: Before
 
   /// Whether it leaves nothing behind, and any leader gives the same answer.

@@ -38,7 +38,7 @@ final class SeriesCall {
       try service.start(call) { [self] in
         isBusy = false
         context.forgetCancelHandlers()
-        if call.result == .gone { end(RPCError(.aborted, "the request ended without an answer")) }
+        if let error = call.missingAnswer { end(error) }
       }
     } catch {
       end(error)
