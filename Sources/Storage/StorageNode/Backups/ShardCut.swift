@@ -14,7 +14,7 @@ package struct ShardCut {
 
   /// - Parameters:
   ///   - image: the metadata at the time of the restore.
-  ///   - lastInTime: the index of that time in the shard's log.
+  ///   - lastInTime: the index of that time in the shard's log; `.max` if the metadata alone end it.
   package init(_ image: Image, lastInTime: UInt64) { (self.image, self.lastInTime) = (image, lastInTime) }
 
   /// Takes the next entry, and returns those that are now known to come before the cut.
@@ -24,6 +24,8 @@ package struct ShardCut {
     let isInTime = entry.index <= lastInTime
     // What the last record relies on was logged before any leader knew that record.
     isReached = isInTime ? decoded.metadataIndex > image.index : decoded.metadataIndex >= image.index
+    // Without a time, this keeps out a commit that depends on one which another shard's cut leaves out.
+    if lastInTime == .max, decoded.timestamp?.metadataIndex ?? 0 > image.index { isReached = true }
     guard !isReached else { return [] }
     late.append(entry)
     guard isInTime || isReliedOn(decoded.kind) else { return [] }

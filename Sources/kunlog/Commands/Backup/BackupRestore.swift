@@ -25,7 +25,7 @@ struct BackupRestore: AsyncParsableCommand {
   var into: String
   @Option(name: .long, help: "The time to restore to (default: the latest possible): \(AuditTime.help).")
   var time: String?
-  @Option(name: .long, help: "Restore to the last moment before the metadata log passed this index.")
+  @Option(name: .long, help: "Restore this metadata record, and all row changes up to the next metadata record.")
   var index: UInt64?
   @Option(name: .long, help: "The new cluster's description file. It must list the same shards as the old cluster.")
   var description: String?

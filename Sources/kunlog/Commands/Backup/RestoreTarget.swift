@@ -63,7 +63,7 @@ struct RestoreTarget {
 
   /// - Parameter timeline: the moments of all backups, and how many of them come before this one's.
   private static func find(
-    time: Int64, in backup: Repository.Backup, timeline: (all: [Int64], earlier: Int)? = nil, _ repository: Repository
+    time: Int64, in backup: Repository.Backup, timeline: (all: [Int64], earlier: Int)?, _ repository: Repository
   ) throws -> RestoreTarget? {
     let moments = try backup.times.map { try repository.moment(of: backup, at: $0) }
     if let place = moments.lastIndex(of: time) {
@@ -115,7 +115,7 @@ struct RestoreTarget {
     return metadataIndex < last.metadata.through || shardIndexes.contains { $1 < last.shards[$0]?.through ?? 0 }
   }
 
-  /// The moment just before the next record. If clocks do not tell when that was, each shard's log ends where its leader learned of it.
+  /// The moment just before the next record. No clock decides: each shard's log ends where its leader learned of that record.
   private static func find(index: UInt64, in backup: Repository.Backup, _ repository: Repository) throws
     -> RestoreTarget?
   {
@@ -126,16 +126,11 @@ struct RestoreTarget {
       target.metadataIndex = index
       return target
     }
-    var last = steps[place - 1].metadata.through
     for piece in steps[place].metadata.entries {
-      for entry in try LogEntries(serializedBytes: repository.get(piece)).entries {
-        defer { last = entry.index }
-        guard entry.index > index else { continue }
-        let time = try record(entry).timeMicroseconds - 1
-        let target = try find(time: time, in: backup, repository)
-        if let target, target.ambiguity == nil, target.metadataIndex == last { return target }
-        return RestoreTarget(Array(steps[...place]), time: time, metadataIndex: index)
-      }
+      let entries = try LogEntries(serializedBytes: repository.get(piece)).entries
+      guard let next = entries.first(where: { $0.index > index }) else { continue }
+      // A step reads the shards' logs after the metadata, so it has all that was committed before this record.
+      return RestoreTarget(Array(steps[...place]), time: try record(next).timeMicroseconds - 1, metadataIndex: index)
     }
     return nil
   }
