@@ -208,7 +208,7 @@ final class PastImages {
         for entry in entries where entry.index <= last {
           let record = try MetadataState.decode(index: entry.index, term: entry.term, body: entry.payload)
           lookup.add(record.timeMicroseconds, at: entry.index)
-          if TimeLookup.notesJump(record) { lookup.notedJumps.append(record.timeMicroseconds) }
+          if let note = ClockNote(record) { lookup.notedJumps.append((record.timeMicroseconds, note.seconds)) }
         }
         return !lookup.isFarBeyond(now: now)
       }

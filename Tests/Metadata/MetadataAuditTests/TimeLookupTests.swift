@@ -13,7 +13,7 @@ struct TimeLookupTests {
     lookup.add(checkpoint: time(0)...time(0))
     for (index, label) in zip(UInt64(1)..., labels) { lookup.add(time(label), at: index) }
     lookup.add(checkpoint: time(end)...time(end + 1))
-    lookup.notedJumps = notes.map(time)
+    lookup.notedJumps = notes.map { (time($0), 5) } + stepsBack.map { (time($0.at), -$0.seconds) }
     return lookup.position
   }
 
@@ -56,6 +56,13 @@ struct TimeLookupTests {
       #expect(before.index == 1 && before.jump == nil)
       #expect(during.jump != nil)
     }
+  }
+
+  @Test func `A pause after a clock was set back for good is not taken for a correction`() {
+    let (labels, note) = ([2, 4, 6, 8, 10, 5, 7, 9, 11, 13, 15, 40] as [Int64], (at: Int64(6), seconds: Int64(5)))
+    #expect(position(8, labels, stepsBack: [note]).jump != nil)
+    let later = position(14, labels, stepsBack: [note])
+    #expect(later.index == 10 && later.jump == nil)
   }
 
   @Test func `A slow commit at a checkpoint is no jump`() { #expect(indexes([5], [-4, 10]) == [1]) }

@@ -68,11 +68,8 @@ package struct TimeLookup: Sendable {
   private var runs: [Run] = []
   /// The label from which on no correction can lead back to the time.
   private var horizon: Int64?
-  /// The labels of the records in which nodes have noted that their clocks jumped ahead.
-  package var notedJumps: [Int64] = []
-
-  /// Whether the record belongs to `notedJumps`.
-  package static func notesJump(_ record: Record) -> Bool { ClockNote(record)?.seconds ?? 0 > 0 }
+  /// The nodes' notes of their jumps, with the labels of their records.
+  package var notedJumps: [(label: Int64, seconds: Int64)] = []
 
   /// - Parameter index: the entry before the first one that will be added.
   package init(_ time: Int64, after index: UInt64 = 0) { (self.time, lastIndex) = (time, index) }
@@ -189,7 +186,9 @@ package struct TimeLookup: Sendable {
   /// The gaps that may explain a fall. Those with a note come first, then a correction that has just the size of the fall.
   private func gaps(around jump: Jump, _ trusted: [Int], _ next: Int) -> (start: Int?, end: Int?) {
     let noted = (gap(before: jump, trusted, needsNote: true), gap(after: jump, next, needsNote: true))
-    let (start, end) = noted == (nil, nil) ? (gap(before: jump, trusted), gap(after: jump, next)) : noted
+    // A node that has noted the fall would also have noted its cause or its correction. Other gaps are then only idle times.
+    let isNoted = noted != (nil, nil) || notedJumps.contains { !Self.falls(jump.from + $0.seconds * 1_000_000, jump.to) }
+    let (start, end) = isNoted ? noted : (gap(before: jump, trusted), gap(after: jump, next))
     guard let first = start, let last = end else { return (start, end) }
     func fits(_ left: Int, _ right: Int) -> Bool {
       !Self.falls(runs[right].start - runs[left].last, jump.from - jump.to)
@@ -198,7 +197,7 @@ package struct TimeLookup: Sendable {
   }
 
   private func hasNote(between left: Run, _ right: Run) -> Bool {
-    notedJumps.contains { $0 >= left.last && !Self.falls($0, right.start) }
+    notedJumps.contains { $0.seconds > 0 && $0.label >= left.last && !Self.falls($0.label, right.start) }
   }
 
   /// The place in `trusted` from which on the clock may have been ahead.

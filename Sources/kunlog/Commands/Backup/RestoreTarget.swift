@@ -150,11 +150,11 @@ struct RestoreTarget {
   ) throws {
     self.init(steps, time: time, metadataIndex: 0)
     self.outside = outside
-    var (labels, notedJumps) = ([(index: UInt64, label: Int64)](), [Int64]())
+    var (labels, notedJumps) = ([(index: UInt64, label: Int64)](), [(label: Int64, seconds: Int64)]())
     var records = try lookUp(in: steps.map(\.metadata), from: first, repository) { entry in
       let record = try Self.record(entry)
       labels.append((entry.index, record.timeMicroseconds))
-      if TimeLookup.notesJump(record) { notedJumps.append(record.timeMicroseconds) }
+      if let note = ClockNote(record) { notedJumps.append((record.timeMicroseconds, note.seconds)) }
       return record.timeMicroseconds
     }
     records.notedJumps = notedJumps
