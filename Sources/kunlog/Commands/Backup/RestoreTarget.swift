@@ -1,5 +1,6 @@
 import Backup
 import CommandSupport
+import Coordination
 import Metadata
 import MetadataAudit
 import MetadataWire
@@ -160,11 +161,16 @@ struct RestoreTarget {
     records.notedJumps = notedJumps
     // The last record that a shard knew of at the time.
     var known: (record: UInt64, shard: TimeLookup.Position)?
+    // For each shard, the last label up to the time, and the last record that its leader knew of then.
+    var lastInTime: [UInt32: (label: Int64, record: UInt64)] = [:]
     for shard in steps[steps.count - 1].shards.keys.sorted() {
       var learned: [(entry: UInt64, record: UInt64)] = []
       var entries = try lookUp(in: steps.map { $0.shards[shard] }, from: first, repository) { entry in
         let decoded = try ShardEntry(encoded: Array(entry.payload))
         if decoded.metadataIndex > learned.last?.record ?? 0 { learned.append((entry.index, decoded.metadataIndex)) }
+        if decoded.metadataIndex > 0, decoded.timeMicroseconds <= time {
+          lastInTime[shard] = (decoded.timeMicroseconds, decoded.metadataIndex)
+        }
         return decoded.timeMicroseconds
       }
       entries.notedJumps = notedJumps
@@ -180,7 +186,24 @@ struct RestoreTarget {
     var position = records.position
     if let known, let record { position.include(record, knownTo: known.shard, at: time) }
     metadataIndex = isAtStep ? max(position.latestIndex, record?.index ?? 0) : position.index
-    if let jump = position.jump, !isAtStep { ambiguity = "in the metadata log after index \(position.index), \(jump)" }
+    guard !isAtStep else { return }
+    if let jump = position.jump { ambiguity = "in the metadata log after index \(position.index), \(jump)" }
+    if ambiguity == nil, let last = labels.last(where: { $0.index <= metadataIndex }) {
+      ambiguity = Self.doubt(about: last, lastInTime)
+    }
+  }
+
+  /// A record under a clock that was behind leaves no trace in an idle metadata log. But shards then learn of it too late.
+  private static func doubt(
+    about record: (index: UInt64, label: Int64), _ shards: [UInt32: (label: Int64, record: UInt64)]
+  ) -> String? {
+    let late = shards.filter {
+      $0.value.record < record.index && $0.value.label - record.label > SteadyClock.toleratedMicroseconds
+    }
+    return late.keys.min().map {
+      "shard \($0) did not know record \(record.index) of \(AuditTime.text(record.label)) yet, "
+        + "so the clock of a meta node jumped back, or the shard could not reach the meta nodes"
+    }
   }
 
   var isAtStep: Bool { steps.last?.moment == time }
