@@ -33,7 +33,10 @@ extension TabletHistory {
   /// The error if wrong clocks hide which commits a past moment contains.
   fileprivate func ambiguity(of snapshot: Moment, _ point: ReplicaPoint, _ retention: Retention) -> SQLError? {
     guard let time = point.timeMicroseconds else { return nil }
-    if let jump = ProcessClock.state.jump(affecting: Int64(clamping: time), reach: Int64(retention.seconds) * 1_000_000)
+    let (clock, moment) = (ProcessClock.state, Int64(clamping: time))
+    // An open transaction keeps its time, which is in the future once the clock has jumped far back.
+    let isAhead = moment > Loop.wallClockMicroseconds() + SteadyClock.toleratedMicroseconds
+    if let jump = isAhead ? clock.lastJump : clock.jump(affecting: moment, reach: Int64(retention.seconds) * 1_000_000)
     {
       return .ambiguousMoment("the clock of a storage node jumped \(jump.text)")
     }
