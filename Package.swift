@@ -344,7 +344,10 @@ let package = Package(
           ]),
         tests(
           "MySQLTests",
-          ["MySQLParser", "MySQLValues", "MySQLWire", "SQLTree", "SQLTypes", "SessionModel", "TestChance"]),
+          [
+            "MySQLParser", "MySQLSessions", "MySQLValues", "MySQLWire", "SQLTree", "SQLTypes", "SessionModel",
+            "TestChance",
+          ]),
         tests("PostgresWireTests", ["PostgresWire", "SessionModel"]),
         tests("TableLockingTests", ["Metadata", "TableLocking"]),
       ]),
