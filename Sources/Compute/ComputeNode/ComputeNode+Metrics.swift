@@ -57,6 +57,7 @@ extension ComputeNode {
   /// Why the node cannot serve clients; nil if it can.
   package var unreadiness: String? {
     if isStopped { return "the node is stopping" }
+    if leavesSince != nil { return "the node takes no new clients, because it is leaving" }
     if listener == nil { return "the catalog has not been read yet" }
     if let reason = services.membership.unreadiness { return reason }
     if storage.reach.isLost { return "it reaches the leader of no shard" }

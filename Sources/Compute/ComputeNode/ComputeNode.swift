@@ -93,7 +93,7 @@ package final class ComputeNode {
   package private(set) var isRemoved = false
   private var housekeeping: LoopTimer?
   /// When this node first saw that it is to leave, in nanoseconds of `Loop.now`.
-  private var leavesSince: UInt64?
+  private(set) var leavesSince: UInt64?
   private var wasServing = true
   let plans: PlanCache
   let coordinator: TransactionCoordinator
@@ -286,12 +286,12 @@ package final class ComputeNode {
 
   /// Keeps gRPC's health service in step with `/readyz`.
   private func tellHealth() {
-    let isServing = unreadiness == nil && leavesSince == nil
+    let isServing = unreadiness == nil
     guard !isStopped, isServing != wasServing else { return }
     wasServing = isServing
     loops?.setServing(isServing)
     server.health.set("", isServing ? .serving : .notServing)
-    if let unreadiness { log.error("compute node \(configuration.nodeID) cannot answer: \(unreadiness)") }
+    if let unreadiness, leavesSince == nil { log.error("compute node \(configuration.nodeID) cannot answer: \(unreadiness)") }
   }
 
   private static let housekeepingMilliseconds = 500

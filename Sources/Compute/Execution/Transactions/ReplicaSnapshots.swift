@@ -31,8 +31,8 @@ final class ReplicaSnapshots {
   }
 
   /// A snapshot with these shards. Waits for their leaders if there is none that is recent enough.
-  func snapshot(for reading: ReplicaReading, with shards: Set<ShardID>, _ scope: StatementScope) async throws(SQLError)
-    -> ClusterSnapshot
+  func snapshot(for reading: ReplicaReading, with shards: Set<ShardID>, reach: ShardReach?, _ scope: StatementScope)
+    async throws(SQLError) -> ClusterSnapshot
   {
     let (wallClock, now) = (clock(), Loop.now)
     let time = try checkedTime(of: reading, now: wallClock)
@@ -54,9 +54,9 @@ final class ReplicaSnapshots {
       if let last = taken.first, last.nanoseconds > now,
         let shard = shards.sorted().first(where: { last.snapshot.points?[$0] == nil })
       {
-        guard Loop.now - now < UInt64(StorageClient.electionPatienceMilliseconds) * 1_000_000 else {
-          throw .noSnapshot(of: shard)
-        }
+        guard Loop.now - now < UInt64(StorageClient.electionPatienceMilliseconds) * 1_000_000,
+          reach?.givesUp(since: now) != true
+        else { throw .noSnapshot(of: shard) }
         try? await loopSleep(milliseconds: 50)
       }
       guard await scope.answer({ [task = refresh()] in await task.value }) != nil else {

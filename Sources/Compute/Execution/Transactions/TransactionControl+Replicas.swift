@@ -40,7 +40,8 @@ extension TransactionControl {
     }
     guard transaction.snapshot == nil else { return false }
     transaction.snapshot = try await failingAsync { () throws(SQLError) in
-      try await session.services.replicaSnapshots.snapshot(for: reading, with: shards, scope)
+      try await session.services.replicaSnapshots.snapshot(
+        for: reading, with: shards, reach: session.services.membership.links?.shards.reach, scope)
     }
     transaction.replicaStatement = transaction.statements
     return true
