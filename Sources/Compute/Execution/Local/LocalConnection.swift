@@ -180,16 +180,26 @@ final class LocalConnection {
     var context: LocalContext? { didSet { sizes = nil } }
     weak var connection: LocalConnection?
     /// The sizes of tablets, once the statement has asked for one.
-    private var sizes: [TabletID: UInt64]?
+    private var sizes: [ShardID: [TabletID: UInt64]]?
 
     /// The size of all tablets of these tables.
     func size(of tables: some Sequence<ObjectID>) throws(SQLError) -> StoredValue {
       guard let context, let functions = context.functions else { throw LocalConnection.noSession }
-      let known: [TabletID: UInt64]
+      let known: [ShardID: [TabletID: UInt64]]
       if let sizes { known = sizes } else { known = try functions.tabletSizes() }
       sizes = known
-      let tablets = tables.flatMap { context.image.tabletsOfTable[$0] ?? [] }
-      return .integer(Int64(clamping: tablets.reduce(0) { $0 + (known[$1] ?? 0) }))
+      var total: UInt64 = 0
+      for tablet in tables.flatMap({ context.image.tabletsOfTable[$0] ?? [] }) {
+        guard let shard = context.image.tablets[tablet]?.shardID else { continue }
+        guard let ofShard = known[shard] else {
+          throw SQLError(
+            .connectionFailure, "the size is unknown, because shard \(shard) does not answer",
+            hint: "Repeat the statement once the shard is back; see kunlog cluster status.")
+        }
+        // A tablet that is just moving may be on another shard.
+        total += ofShard[tablet] ?? known.values.compactMap { $0[tablet] }.max() ?? 0
+      }
+      return .integer(Int64(clamping: total))
     }
   }
 

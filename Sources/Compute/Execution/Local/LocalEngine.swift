@@ -119,7 +119,7 @@ package protocol LocalSessionFunctions: Sendable {
   /// A function of MySQL's dialect; the first argument is its name.
   func mysqlCall(_ arguments: [StoredValue]) throws(SQLError) -> StoredValue
   /// The sizes of tablets in bytes.
-  func tabletSizes() throws(SQLError) -> [TabletID: UInt64]
+  func tabletSizes() throws(SQLError) -> [ShardID: [TabletID: UInt64]]
   /// Also returns the context if its stamp is another now.
   func answer(_ request: RoutineRequest, stamp: UInt64) throws(SQLError) -> (RoutineAnswer, LocalContext?)
   /// One of `SessionFunctions.names`.

@@ -117,7 +117,7 @@ final class SessionFunctions: LocalSessionFunctions {
     try ask { (session) throws(SQLError) in try await session.dialect.callSessionFunction(arguments) }
   }
 
-  func tabletSizes() throws(SQLError) -> [TabletID: UInt64] {
+  func tabletSizes() throws(SQLError) -> [ShardID: [TabletID: UInt64]] {
     try ask { (session) throws(SQLError) in await session.services.shards.tabletSizes() }
   }
 

@@ -74,7 +74,7 @@ package protocol ShardAccess: AnyObject {
   func transactions(onlyBlocking: Bool) async -> [ShardID: ShardTransactions]
 
   /// The sizes of tablets' files in bytes, of all shards whose leaders answer.
-  func tabletSizes() async -> [TabletID: UInt64]
+  func tabletSizes() async -> [ShardID: [TabletID: UInt64]]
 
   /// What has changed in the shard's log; nil if no leader answers.
   func touched(_ request: Kunlog_Storage_V1_TouchedRequest, on shard: ShardID) async

@@ -272,17 +272,16 @@ package final class StorageClient: ShardAccess {
     return nil
   }
 
-  package func tabletSizes() async -> [TabletID: UInt64] {
-    let asking = image().shards.values.filter { !$0.replicas.isEmpty }.map { shard in
+  package func tabletSizes() async -> [ShardID: [TabletID: UInt64]] {
+    let shards = image().shards.values.filter { !$0.replicas.isEmpty }
+    let asking = shards.map { shard in
       Task { @LoopActor in
         await ShardUsage.ask(
           replicas: shard.replicas, timeoutMilliseconds: Self.transactionsMilliseconds, channel: { channel(to: $0) })
       }
     }
-    var sizes: [TabletID: UInt64] = [:]
-    for task in asking {
-      for (tablet, usage) in await task.value?.tablets ?? [:] { sizes[tablet] = usage.sizeBytes }
-    }
+    var sizes: [ShardID: [TabletID: UInt64]] = [:]
+    for (shard, task) in zip(shards, asking) { sizes[shard.id] = await task.value?.tablets.mapValues(\.sizeBytes) }
     return sizes
   }
 

@@ -110,7 +110,7 @@ final class ObservedShards: ShardAccess {
     await real.transactions(onlyBlocking: onlyBlocking)
   }
 
-  func tabletSizes() async -> [TabletID: UInt64] { await real.tabletSizes() }
+  func tabletSizes() async -> [ShardID: [TabletID: UInt64]] { await real.tabletSizes() }
 
   func touched(_ request: Kunlog_Storage_V1_TouchedRequest, on shard: ShardID) async
     -> Kunlog_Storage_V1_TouchedResponse?
