@@ -291,7 +291,9 @@ package final class ComputeNode {
     wasServing = isServing
     loops?.setServing(isServing)
     server.health.set("", isServing ? .serving : .notServing)
-    if let unreadiness, leavesSince == nil { log.error("compute node \(configuration.nodeID) cannot answer: \(unreadiness)") }
+    if let unreadiness, leavesSince == nil {
+      log.error("compute node \(configuration.nodeID) cannot answer: \(unreadiness)")
+    }
   }
 
   private static let housekeepingMilliseconds = 500

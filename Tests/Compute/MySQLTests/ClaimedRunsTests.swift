@@ -12,7 +12,9 @@ import Testing
     }
   }
 
-  @Test func `A time that comes again does not run again`() { #expect(runs([10, 20, 30, 10, 20, 40]) == [10, 20, 30, 40]) }
+  @Test func `A time that comes again does not run again`() {
+    #expect(runs([10, 20, 30, 10, 20, 40]) == [10, 20, 30, 40])
+  }
 
   @Test func `A run under a clock that was ahead suppresses only its own time`() {
     #expect(runs([10, 40, 20, 30, 40, 50]) == [10, 40, 20, 30, 50])

@@ -6,9 +6,10 @@ struct TimeLookupTests {
   private func time(_ seconds: Int64) -> Int64 { (1_800_000_000 + seconds) * 1_000_000 }
 
   /// The log has checkpoints at 0 and at the end.
-  private func position(_ seconds: Int64, _ labels: [Int64], end: Int64 = 100, notes: [Int64] = [])
-    -> TimeLookup.Position
-  {
+  private func position(
+    _ seconds: Int64, _ labels: [Int64], end: Int64 = 100, notes: [Int64] = [],
+    stepsBack: [(at: Int64, seconds: Int64)] = []
+  ) -> TimeLookup.Position {
     var lookup = TimeLookup(time(seconds))
     lookup.add(checkpoint: time(0)...time(0))
     for (index, label) in zip(UInt64(1)..., labels) { lookup.add(time(label), at: index) }

@@ -186,14 +186,20 @@ package struct TimeLookup: Sendable {
   /// The gaps that may explain a fall. Those with a note come first, then a correction that has just the size of the fall.
   private func gaps(around jump: Jump, _ trusted: [Int], _ next: Int) -> (start: Int?, end: Int?) {
     let noted = (gap(before: jump, trusted, needsNote: true), gap(after: jump, next, needsNote: true))
-    // A node that has noted the fall would also have noted its cause or its correction. Other gaps are then only idle times.
-    let isNoted = noted != (nil, nil) || notedJumps.contains { !Self.falls(jump.from + $0.seconds * 1_000_000, jump.to) }
-    let (start, end) = isNoted ? noted : (gap(before: jump, trusted), gap(after: jump, next))
+    var (start, end) = noted == (nil, nil) ? (gap(before: jump, trusted), gap(after: jump, next)) : noted
+    // Once the labels have caught up with a clock that was set back for good, a gap is only an idle time.
+    if let place = end, isFinal(jump), !Self.falls(jump.from, runs[place - 1].last) { end = nil }
     guard let first = start, let last = end else { return (start, end) }
     func fits(_ left: Int, _ right: Int) -> Bool {
       !Self.falls(runs[right].start - runs[left].last, jump.from - jump.to)
     }
     return (fits(last - 1, last) && !fits(trusted[first - 1], trusted[first]) ? nil : start, end)
+  }
+
+  /// Whether a node has noted the fall, and none has noted a jump ahead that could undo it.
+  private func isFinal(_ jump: Jump) -> Bool {
+    let sizes = notedJumps.map(\.seconds).filter { !Self.falls(jump.from - abs($0) * 1_000_000, jump.to) }
+    return !sizes.isEmpty && sizes.allSatisfy { $0 < 0 }
   }
 
   private func hasNote(between left: Run, _ right: Run) -> Bool {

@@ -1,4 +1,5 @@
 import Coordination
+import EventLoop
 import Metadata
 import SQLTypes
 import StorageEngine
