@@ -11,6 +11,9 @@ extension FirstLane {
 
     @Test("Restores and past moments after the clock has jumped", .long)
     func clockJumps() throws { try Cluster().run(script: "clock_jumps") }
+
+    @Test("Restores after only the meta nodes' clock was behind", .long)
+    func metaClock() throws { try Cluster().run(script: "meta_clock") }
   }
 }
 

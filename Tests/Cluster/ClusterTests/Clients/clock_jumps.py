@@ -9,7 +9,7 @@ import sys
 import time
 
 import psycopg
-from operating import connect, eventually, run
+from operating import connect, eventually, refused, run
 
 kunlog, data, port = sys.argv[1], sys.argv[2], int(sys.argv[3])
 HERE, CLUSTER = ("--folder", f"{data}/backups"), ("--data", data)
@@ -107,3 +107,12 @@ if os.getenv("KUNLOG_LONG_TESTS"):
     run(kunlog, "backup", "archive", *HERE, *CLUSTER)
     run(*RESTORE, "--time", before, status=1, says="a clock jumped")
     assert restored("--time", after) == 15
+
+# An open transaction keeps its moment, or fails.
+with connect(port) as reader:
+    rows = eventually("past moments are read again", lambda: count_as_of("-1ms"))
+    reader.execute("set kunlog.as_of = '-1ms'")
+    reader.execute("begin isolation level repeatable read")
+    assert reader.execute(COUNT).fetchone()[0] == rows
+    jump(-3600)
+    assert refused(reader, COUNT) == "72000"

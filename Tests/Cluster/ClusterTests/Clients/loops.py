@@ -129,6 +129,7 @@ third.execute("create temp table mine (n int)")
 removal = pool.submit(run, kunlog, "compute", "remove", "compute-1", "--grace", "100", "--data", data)
 eventually("it leaves", lambda: value(other, "select count(*) from kunlog.history where kind = 'NodeDrainBegun'"))
 assert value(third, "select count(*) from two") == 4 and not removal.done()
+eventually("it says that it is not ready", lambda: metric("kunlog_ready") == 0)
 third.close()
 removal.result()
 assert value(other, "select count(*) from pg_class where relname = 'mine'") == 0

@@ -98,6 +98,8 @@ with contextlib.ExitStack() as shard:
     for replica in (1, 2, 3):
         shard.enter_context(paused(kunlog, data, f"storage-2-{replica}"))
     assert answer(mysql, "rollback to s") == 1213
+    assert refused(db, "select pg_total_relation_size('second')") == "08006"
+    assert answer(db, "select pg_total_relation_size('first')") > 0
 assert answer(mysql, "set max_statement_time = 0") is None and answer(mysql, "commit") is None
 assert answer(db, "select count(*) from (table first union all table second) as rows") == 0
 
