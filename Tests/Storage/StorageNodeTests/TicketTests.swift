@@ -87,6 +87,25 @@ struct TicketTests {
     await shard.finish()
   }
 
+  @Test("A delayed first request does not open a transaction again that the shard has dropped")
+  func delayedFirstRequest() async throws {
+    try await start()
+    let id = try await insert(1)
+    _ = try await shard.answers(shard.request("INSERT INTO t1 (id) VALUES (2)", in: id, continues: true, epoch: 1))
+    var late = Kunlog_Storage_V1_ExecuteRequest()
+    (late.clusterID, late.shardID) = (.init(ShardFixture.clusterID.rawValue), 1)
+    (late.transactionID, late.session.epoch, late.sequence) = (.init(id), 1, 1)
+    // Without its connection, the shard rolls the transaction back. Until then, the row is locked.
+    shard.client.close()
+    shard.client = StorageClient(clusterID: ShardFixture.clusterID, tls: nil) { [shard] in shard.metadata.image }
+    try await insert(1, epoch: 2, commits: true)
+    let channel = RPCChannel(host: "127.0.0.1", port: try #require(shard.nodes[try await shard.leader()]).port)
+    defer { channel.close() }
+    await #expect(throws: RPCError.self) { try await channel.serverStream(StorageMethods.execute, late).next() }
+    #expect(try await send(StorageMethods.commit, id).unknownTransaction)
+    await shard.finish()
+  }
+
   @Test("A fenced epoch neither reads nor writes, also at a next leader whose metadata has no fence")
   func fencedEpoch() async throws {
     try await start()

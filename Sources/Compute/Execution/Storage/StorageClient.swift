@@ -103,8 +103,13 @@ package final class StorageClient: ShardAccess {
     defer { forget(transactionID, on: shardID) }
     var request = preparation.wire
     (request.clusterID, request.shardID) = (Data(clusterID.rawValue), shardID.rawValue)
-    (request.transactionID, request.keepsLocks) = (Data(transactionID), keepsLocks)
-    return try await askLeader(of: shardID, StorageMethods.prepare, request) { response in
+    request.keepsLocks = keepsLocks
+    // Another node can only know the name from a delayed first try, which lacks the later statements.
+    let (keeper, hasEpochs) = (node(of: transactionID, on: shardID), image().featureLevel >= FeatureLevel.epochs)
+    return try await askLeader(of: shardID, StorageMethods.prepare) { node in
+      request.transactionID = node == keeper || !hasEpochs ? Data(transactionID) : Data()
+      return request
+    } read: { response in
       switch response.kind {
       case .preparedIndex: .answer(.success(true))
       case .nothingWritten: .answer(.success(false))
@@ -206,6 +211,17 @@ package final class StorageClient: ShardAccess {
     patienceMilliseconds: Int = commitPatienceMilliseconds, searchMilliseconds: Int = electionPatienceMilliseconds,
     read: (Response) -> LeaderAnswer<Value>?
   ) async throws(ShardFailure) -> Value {
+    try await askLeader(
+      of: shardID, method, patienceMilliseconds: patienceMilliseconds, searchMilliseconds: searchMilliseconds,
+      request: { _ in request }, read: read)
+  }
+
+  /// The same with a request that depends on the node.
+  private func askLeader<Request, Response, Value>(
+    of shardID: ShardID, _ method: RPCMethod<Request, Response>, patienceMilliseconds: Int = commitPatienceMilliseconds,
+    searchMilliseconds: Int = electionPatienceMilliseconds, request: (NodeID) -> Request,
+    read: (Response) -> LeaderAnswer<Value>?
+  ) async throws(ShardFailure) -> Value {
     let search = LeaderSearch(deadlineMilliseconds: searchMilliseconds, reach)
     var wasAsked = false
     while true {
@@ -215,7 +231,7 @@ package final class StorageClient: ShardAccess {
       let response: Response
       let askedAt = Loop.now
       do throws(RPCError) {
-        response = try await channel.unary(method, request, timeoutMilliseconds: patienceMilliseconds)
+        response = try await channel.unary(method, request(node), timeoutMilliseconds: patienceMilliseconds)
       } catch {
         search.extend(byNanoseconds: Loop.now - askedAt)
         wasAsked = wasAsked || !error.isUnsent

@@ -84,6 +84,9 @@ extension ExecuteCall {
             hint: "Retry the transaction."), isTransactionLost: true))
     }
 
+    // If it is a new transaction after all, the compute node sends it again with a higher sequence.
+    if !request.commit, service.transactions.mayBeOfDropped(epoch: epoch, sequence: sequence) { throw .gone }
+
     var options = TransactionOptions(
       isReadOnly: request.readOnly, isRepeatableRead: request.repeatableRead,
       lockTimeoutMilliseconds: Int(request.lockTimeoutMilliseconds))

@@ -365,7 +365,7 @@ final class ExecuteCall {
       // A cancelled statement is undone alone, and its transaction stays open for the session. If the compute node is
       // gone, the whole transaction is rolled back.
       if commits || !entry.isConnected() && !entry.outlivesSilence {
-        Task { await transactions.rollback(entry) }
+        transactions.drop(entry)
       } else {
         transactions.stop(entry)
       }

@@ -66,6 +66,8 @@ final class OpenTransactions {
 
   private let engine: any StorageEngine
   private var entries: [TransactionName: Entry] = [:]
+  /// For each epoch, the newest request of the transactions that were rolled back without their compute node's knowledge.
+  private var droppedSequences: [UInt64: UInt64] = [:]
   private var timer: LoopTimer?
 
   init(engine: any StorageEngine) {
@@ -124,6 +126,22 @@ final class OpenTransactions {
     close(entry)
   }
 
+  /// Rolls it back although its compute node may still go on with it.
+  func drop(_ entry: Entry) {
+    noteDropped(entry)
+    Task { await rollback(entry) }
+  }
+
+  /// Whether a first request may be a delayed try of a dropped transaction. If it opened that again, its COMMIT would succeed without the
+  /// later statements.
+  func mayBeOfDropped(epoch: UInt64, sequence: UInt64) -> Bool { sequence < droppedSequences[epoch] ?? 0 }
+
+  private func noteDropped(_ entry: Entry) {
+    // Tickets and advisory locks have sequences of their own.
+    guard entry.epoch > 0, !entry.isBrief, !entry.outlivesSilence else { return }
+    droppedSequences[entry.epoch] = max(entry.sequence, droppedSequences[entry.epoch] ?? 0)
+  }
+
   /// Waits until no request is running in it.
   func rested(_ entry: Entry) async {
     while entry.isBusy { await withUnsafeContinuation { entry.waiters.append($0) } }
@@ -133,11 +151,15 @@ final class OpenTransactions {
   func forgetAll() {
     let all = Array(entries.values)
     entries = [:]
-    for entry in all where !entry.isBusy { wake(entry) }
+    for entry in all {
+      noteDropped(entry)
+      if !entry.isBusy { wake(entry) }
+    }
   }
 
   /// Rolls back the transactions of fenced loops. Those from before feature level 18 have no epoch.
   func rollbackEnded(_ roster: EpochRoster) {
+    droppedSequences = droppedSequences.filter { !roster.hasEnded($0.key) }
     for entry in entries.values where !entry.outlivesSilence && entry.epoch > 0 && roster.hasEnded(entry.epoch) {
       Task { await rollback(entry) }
     }
@@ -161,7 +183,7 @@ final class OpenTransactions {
       let isLost = entry.lostAt.map { now - $0 > UInt64(Self.disconnectedMilliseconds) * 1_000_000 } ?? false
       let patience = mayLock ? RoundTrip.extend(Self.lockingSilenceMilliseconds, trips: 2) : Self.silenceMilliseconds
       guard isLost || entry.silentMilliseconds > patience else { continue }
-      Task { await rollback(entry) }
+      drop(entry)
     }
   }
 }

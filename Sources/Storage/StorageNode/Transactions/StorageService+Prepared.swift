@@ -23,7 +23,8 @@ extension StorageService {
     if let entry = transactions[id], entry.isBusy { await transactions.rested(entry) }
     guard machine.isLeader else { return .with { $0.notLeader = notLeader } }
     if let known = prepared[preparation.id] {
-      guard known.transaction == id else {
+      // A request without the name only asks whether the transaction is prepared.
+      guard known.transaction == id || id.bytes.isEmpty else {
         return failure(
           SQLError(
             .internalError, "the name \(preparation.id) is that of another prepared transaction",
@@ -31,7 +32,7 @@ extension StorageService {
       }
       if request.keepsLocks {
         guard await leadsStill() else { return .with { $0.notLeader = notLeader } }
-        guard engine.keepLocks(of: id) else {
+        guard engine.keepLocks(of: known.transaction) else {
           return failure(
             SQLError(
               .serializationFailure, "the shard changed its leader while the transaction was committing",
