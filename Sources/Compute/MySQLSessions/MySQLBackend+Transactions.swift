@@ -25,6 +25,9 @@ extension MySQLBackend {
   /// How often a statement is repeated because rows have the values that AUTO_INCREMENT generates.
   private static let maximumRepeats = 8
 
+  /// The error that tells clients that the whole transaction is gone.
+  private static let rolledBackNumber: UInt16 = 1213
+
   package func run(_ bound: Bound) async throws(SQLError) {
     kind = bound.command.kind
     if case .transaction(let statement)? = bound.command.tree {
@@ -80,7 +83,7 @@ extension MySQLBackend {
         } else {
           throw error
         }
-        try await start.restore()
+        try await endTransactionUnless(start.restore)
       }
     }
   }
@@ -183,13 +186,12 @@ extension MySQLBackend {
     } catch {
       await session.transactionFailed()
       guard block != nil, session.transaction === block else { throw error }
-      let endsTransaction =
-        error.sqlState == .serializationFailure || error.sqlState == .deadlockDetected || error.endsSession
+      // SIGNAL can raise the SQLSTATE of a deadlock with another number.
+      let endsTransaction = MySQLError(error).number == Self.rolledBackNumber || error.endsSession
       if !endsTransaction, (try? await session.transactions.rollBack(toSavepoint: Self.savepoint)) != nil {
         throw error
       }
       try await end(.rollback)
-      // Clients know from this number that the whole transaction is gone.
       throw endsTransaction ? error : SQLError(.serializationFailure, error.message)
     }
   }
@@ -206,12 +208,14 @@ extension MySQLBackend {
     guard session.transaction === block else { return }
     defer { close(statement) }
     guard !keeps else { return }
-    try await endTransaction { () throws(SQLError) in
-      do throws(SQLError) { _ = try await session.transactions.rollBack(toSavepoint: Self.savepoint) } catch {
-        // Clients know from this number that the whole transaction is gone.
-        throw SQLError(.serializationFailure, error.message)
-      }
+    try await endTransactionUnless { () throws(SQLError) in
+      _ = try await session.transactions.rollBack(toSavepoint: Self.savepoint)
     }
+  }
+
+  /// Undoes a part of the transaction. If that fails, rolls back all of it, and says so by `rolledBackNumber`.
+  private func endTransactionUnless(_ undo: () async throws(SQLError) -> Void) async throws(SQLError) {
+    do { try await endTransaction(undo) } catch { throw SQLError(.serializationFailure, error.message) }
   }
 
   private func begin(_ options: [DefinitionOption]) throws(SQLError) {
@@ -259,7 +263,6 @@ extension MySQLBackend {
       do { _ = try await session.transactions.run(statement) } catch {
         guard session.transaction?.unfinishedRollback != nil else { throw error }
         try await end(.rollback)
-        // Clients know from this number that the whole transaction is gone.
         throw SQLError(.serializationFailure, error.message)
       }
       session.settings = settings
@@ -356,7 +359,7 @@ extension MySQLBackend {
         throw SQLError(.featureNotSupported, "SQL_CALC_FOUND_ROWS with a function that writes is not supported")
       }
     }
-    try await start.restore()
+    try await endTransactionUnless(start.restore)
     return Int(found[0][0].integer())
   }
 }
