@@ -58,7 +58,7 @@ struct PipelinedWrites {
   func run(_ runs: [[StoredValue]], _ scope: StatementScope) async throws(SQLError) -> WriteOutcome? {
     session.transactions.beginStatement(canRestart: false, isLast: false)
     guard let transaction = session.transaction else { return nil }
-    let savepoint = session.transactions.setHiddenSavepoint(in: transaction)
+    let (start, savepoint) = (AttemptStart(session), session.transactions.setHiddenSavepoint(in: transaction))
     var outcome: WriteOutcome?
     do { outcome = try await write(runs, scope) } catch {
       try scope.check()
@@ -70,6 +70,7 @@ struct PipelinedWrites {
     if outcome?.affected != runs.count {
       outcome = nil
       _ = try await session.transactions.rollBack(toSavepoint: savepoint)
+      try await start.restore()
     }
     _ = try session.transactions.releaseSavepoint(savepoint)
     return outcome
