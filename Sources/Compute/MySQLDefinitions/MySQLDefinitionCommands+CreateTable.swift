@@ -17,10 +17,11 @@ extension MySQLDefinitionCommands {
     let schema = try await session.temporaryObjects.creationSchema(
       written.isTemporary ? RelationName(name: written.name.name) : written.name, isTemporary: written.isTemporary)
     let name = RelationName(schema: schema.name, name: written.name.name)
-    if session.image.relation(named: name.name, in: schema.id) != nil {
+    if let existing = session.image.relation(named: name.name, in: schema.id) {
       guard written.orReplace else {
         return try refuse(SQLError(mysql: 1050, "Table '\(name.name)' already exists"), onlyWarns: written.ifNotExists)
       }
+      try backend.checkCanReplace(existing.id)
       try await dropTables([name], ifExists: false, isTemporary: false)
     }
     let table = if let source = written.like { try copy(of: source) } else { written }

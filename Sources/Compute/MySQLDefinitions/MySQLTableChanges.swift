@@ -90,6 +90,7 @@ struct MySQLTableChanges {
     case .addHashPartitions(let count):
       try await session.atomically { () throws(SQLError) in try await addHashPartitions(count) }
     case .repartition(let partitioning):
+      try definitions.backend.checkCanReplace(first.id)
       try await session.atomically { () throws(SQLError) in try await repartition(partitioning) }
     case .dropPartitions(let names, let onlyRows): try await dropPartitions(names, onlyRows: onlyRows)
     }

@@ -10,7 +10,8 @@ import TableLocking
 // LOCK TABLES and GET_LOCK, which outlast transactions.
 extension MySQLBackend {
   struct Locks {
-    /// The tables that are locked for reading.
+    /// The locked tables, and those of them that are locked for reading.
+    var tables: Set<ObjectID> = []
     var read: Set<ObjectID> = []
     /// How often GET_LOCK has given each name.
     var names: [ExactText: Int] = [:]
@@ -24,7 +25,7 @@ extension MySQLBackend {
   /// Releases the locks that the session has, and takes these: READ keeps out writers, WRITE everybody.
   func lockTables(read: [RelationName], write: [RelationName]) async throws(SQLError) {
     guard session.tableLocks.kept > 0 || !read.isEmpty || !write.isEmpty else { return }
-    (session.tableLocks.kept, locks.read) = (0, [])
+    (session.tableLocks.kept, locks.tables, locks.read) = (0, [], [])
     try await end(.commit)
     await session.tableLocks.release()
     var (shared, exclusive) = ([TableLock](), [TableLock]())
@@ -34,6 +35,7 @@ extension MySQLBackend {
       return shared + exclusive
     }
     session.tableLocks.kept = session.tableLocks.mark
+    locks.tables = Set((shared + exclusive).map(\.relation))
     locks.read = Set(shared.map(\.relation)).subtracting(exclusive.map(\.relation))
   }
 
@@ -46,6 +48,14 @@ extension MySQLBackend {
       locks += try session.lockCommands.locks(on: name, mode)
     }
     return locks
+  }
+
+  /// Call it before a definition that puts a new object in the table's place. The lock would stay with the old one.
+  package func checkCanReplace(_ table: ObjectID) throws(SQLError) {
+    guard locks.tables.contains(table) else { return }
+    throw SQLError(
+      .featureNotSupported, "replacing or repartitioning a table under LOCK TABLES is not supported",
+      hint: "Run UNLOCK TABLES first.")
   }
 
   func checkTableLocks(_ command: PreparedCommand) throws(SQLError) {
