@@ -115,8 +115,12 @@ extension MySQLSession {
     case .statistics:
       return stream.send(Array("Uptime: \(backend.uptimeSeconds)  Threads: \(listener.sessionCount)".utf8))
     case .resetConnection:
+      let login = backend.session.login
+      guard logins.factory.image.role(named: login.name)?.id == login.id else {
+        return terminate(SQLError(mysql: 1045, "Access denied for user '\(login.name)'@'\(host)': it was dropped"))
+      }
       return try open(
-        user: backend.session.login.name, database: backend.variables.database ?? "", backend.firstCollation)
+        user: login.name, database: backend.variables.database ?? "", backend.firstCollation)
     case .changeUser(let request):
       do { return try await logIn(request) } catch { return terminate(error) }
     case .allowSeveralStatements(let isAllowed):

@@ -65,12 +65,13 @@ package final class ComputeSession: SessionBackend {
       (cachedFormats, cachedShardSettings) = (nil, nil)
       statementSettings = StatementSettings(settings)
       settingsVersion += 1
-      let role = settings.definer ?? settings.role ?? settings.sessionUser ?? login.name
-      // A dropped role gets id 0, which has only the privileges of PUBLIC.
-      if role != user { (user, roleID) = (role, image.role(named: role)?.id ?? ObjectID(rawValue: 0)) }
+      followRole()
       cachedConversion = nil
     }
   }
+  /// The role outside of SECURITY DEFINER functions. It keeps its id, because a new role may take a dropped one's name.
+  private var ownRole: (name: String, id: ObjectID)
+  private var definer: String?
   private(set) var statementSettings = StatementSettings(SessionSettings())
   private var settingsVersion: UInt64 = 0
   private var cachedInfo: SessionInfo?
@@ -152,13 +153,24 @@ package final class ComputeSession: SessionBackend {
     self.dialect = dialect
     user = role.name
     roleID = role.id
-    login = role
+    (login, ownRole) = (role, (role.name, role.id))
     self.database = database.name
     databaseID = database.id
     reference = services.nextSession()
     epoch = SessionEpoch(services.membership.current)
     tableLocks = SessionTableLocks(reference, epoch, services)
     self.client = client
+  }
+
+  private func followRole() {
+    // A dropped role gets id 0, which has only the privileges of PUBLIC.
+    func id(of role: String) -> ObjectID { image.role(named: role)?.id ?? ObjectID(rawValue: 0) }
+    if case let name = settings.role ?? settings.sessionUser ?? login.name, name != ownRole.name {
+      ownRole = (name, name == login.name ? login.id : id(of: name))
+    }
+    let formerDefiner = exchange(&definer, with: settings.definer)
+    guard let definer else { return (user, roleID) = ownRole }
+    if definer != formerDefiner { (user, roleID) = (definer, id(of: definer)) }
   }
 
   // MARK: SessionBackend
