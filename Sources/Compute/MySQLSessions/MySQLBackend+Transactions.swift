@@ -26,7 +26,7 @@ extension MySQLBackend {
   private static let maximumRepeats = 8
 
   /// The error that tells clients that the whole transaction is gone.
-  private static let rolledBackNumber: UInt16 = 1213
+  private static let rolledBackNumber = 1213
 
   package func run(_ bound: Bound) async throws(SQLError) {
     kind = bound.command.kind

@@ -20,7 +20,9 @@ package struct LockRows {
     let witness: [Int64] = [0, 0, 0]
     for _ in 0..<3 {
       _ = try await session.advisoryLocks.run("pg_advisory_xact_lock_shared", witness)
-      let all = await session.services.shards.transactions(onlyBlocking: false).values.flatMap(\.transactions)
+      let home = [session.advisoryLocks.home.flatMap { session.image.shards[$0] }].compactMap(\.self)
+      let lists = await session.services.membership.links?.shards.transactions(of: home, onlyBlocking: false)
+      let all = lists?.values.flatMap(\.transactions) ?? []
       func holder(of key: [Int64]) -> TransactionName? {
         let name = session.advisoryLocks.name(of: key)
         return all.first { $0.advisoryLocks.contains { $0.name == name } }?.name

@@ -259,8 +259,11 @@ package final class StorageClient: ShardAccess {
   }
 
   package func transactions(onlyBlocking: Bool) async -> [ShardID: ShardTransactions] {
+    await transactions(of: image().shards.values.filter { !$0.replicas.isEmpty }, onlyBlocking: onlyBlocking)
+  }
+
+  func transactions(of shards: [ShardDefinition], onlyBlocking: Bool) async -> [ShardID: ShardTransactions] {
     let timeout = onlyBlocking ? Self.waitsMilliseconds : Self.transactionsMilliseconds
-    let shards = image().shards.values.filter { !$0.replicas.isEmpty }
     let asking = shards.map { shard in
       Task { @LoopActor in
         // The known leader first, then the other replicas.
