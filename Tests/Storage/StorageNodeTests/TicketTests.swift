@@ -90,14 +90,18 @@ struct TicketTests {
   @Test("A delayed first request does not open a transaction again that the shard has dropped")
   func delayedFirstRequest() async throws {
     try await start()
-    let id = try await insert(1)
-    _ = try await shard.answers(shard.request("INSERT INTO t1 (id) VALUES (2)", in: id, continues: true, epoch: 1))
+    let id = shard.newID()
+    let client = StorageClient(clusterID: ShardFixture.clusterID, tls: nil) { [shard] in shard.metadata.image }
+    for row in 1...2 {
+      let call = client.execute(
+        shard.request("INSERT INTO t1 (id) VALUES (\(row))", in: id, continues: row > 1, epoch: 1))
+      while try await call.next() != nil {}
+    }
     var late = Kunlog_Storage_V1_ExecuteRequest()
     (late.clusterID, late.shardID) = (.init(ShardFixture.clusterID.rawValue), 1)
     (late.transactionID, late.session.epoch, late.sequence) = (.init(id), 1, 1)
     // Without its connection, the shard rolls the transaction back. Until then, the row is locked.
-    shard.client.close()
-    shard.client = StorageClient(clusterID: ShardFixture.clusterID, tls: nil) { [shard] in shard.metadata.image }
+    client.close()
     try await insert(1, epoch: 2, commits: true)
     let channel = RPCChannel(host: "127.0.0.1", port: try #require(shard.nodes[try await shard.leader()]).port)
     defer { channel.close() }

@@ -75,6 +75,11 @@ assert not amid(
 assert heard() == ["changed"]
 assert answer(db, "select pg_advisory_unlock(4)") and is_free(4)
 
+# So does a batch in which a row is skipped.
+db.cursor().executemany(
+    "insert into moved values (%s, pg_try_advisory_lock(%s::bigint)) on conflict do nothing", [(key, key + 10) for key in (5, 1, 6, 7)])
+assert all(answer(db, f"select pg_advisory_unlock({key})") and is_free(key) for key in (15, 11, 16, 17))
+
 # Looking at a named lock does not take it.
 looks = pool.submit(lambda: {answer(other_mysql, "select is_free_lock('job')") for _ in range(100)})
 while not looks.done():
@@ -86,6 +91,12 @@ LOOKS = ["select is_free_lock('job')", "select release_lock('job')", "select is_
 assert [answer(other_mysql, sql) for sql in LOOKS] == [0, 0, mysql.thread_id()]
 answer(mysql, "select release_lock('job')")
 assert [answer(other_mysql, sql) for sql in LOOKS] == [1, None, None]
+
+answer(mysql, "create table locked (id int primary key)")
+answer(mysql, "lock tables locked write")
+for sql in ("alter table locked partition by hash (id) partitions 2", "create or replace table locked (n int)"):
+    assert answer(mysql, sql) == 1235, sql
+answer(mysql, "unlock tables")
 
 db.execute("create table first (n int) with (shard = 1); create table second (n int) with (shard = 2)")
 for sql, expected in [
