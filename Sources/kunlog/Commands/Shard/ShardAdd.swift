@@ -23,7 +23,7 @@ struct ShardAdd: AsyncParsableCommand {
 
   @OptionGroup var cluster: ClusterOptions
 
-  @Option(name: .long, help: "In a quick start: how many storage nodes to start.")
+  @Option(name: .long, help: "For a quick start cluster only: the number of storage nodes to start for this shard.")
   var replicas = 3
 
   @Option(

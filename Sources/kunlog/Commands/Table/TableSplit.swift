@@ -108,7 +108,7 @@ struct TableMerge: AsyncParsableCommand {
 
   @OptionGroup var options: ReshapeOptions
 
-  @Option(name: .long, help: "Merge only these pieces, given by tablet number. Repeat for each piece.")
+  @Option(name: .long, help: "Merge only the piece of the split table with this tablet number. Repeat for each piece.")
   var piece: [UInt64] = []
 
   func validate() throws {
