@@ -48,6 +48,7 @@ def pair(site: Site, name: str) -> tuple[Database, Database, str]:
 @contextmanager
 def paused_manager(side: Database) -> Iterator[None]:
     """Stands for a manager that was paused in a cutover: the next one must end its connection."""
+    wait_until("the database has recovered", lambda: side.psql("SELECT 1"))
     connection = psycopg.connect(
         host=side.host, port=side.port, user=side.user, password=side.password, dbname=side.database, autocommit=True)
     # The hash of "kunlog_import_bench 1".

@@ -7,9 +7,9 @@ import time
 
 import psycopg
 import pymysql
+from mysql import connector
 from operating import connect, eventually
 
-RESET_CONNECTION = 31
 port = int(sys.argv[3])
 db, observer = connect(port), connect(port)
 mysql, killer = (
@@ -64,21 +64,20 @@ assert value("select sum(n) from tally") == 4
 # Only error 1213 rolls back more than its statement, whatever the SQLSTATE.
 for sql, expected in [
         ("create trigger stale before insert on many for each row signal sqlstate '40001'", None), ("begin", None),
-        ("update tally set n = n + 1", None), ("insert into many values (0)", 1644), ("commit", None), ("drop trigger stale", None)]:
+        ("update tally set n = n + 1", None), ("insert into many values (0)", 1644), ("commit", None),
+        ("drop trigger stale", None)]:
     assert (found := error_of(mysql, sql)) == expected, (sql, found)
 assert value("select sum(n) from tally") == 6
 
 # The sessions of a dropped role do not become those of a new role with its name.
 db.execute("create user reborn password 'abc'; create function as_owner() returns int security definer language sql as 'select 1'")
 former = connect(port, "reborn")
-former_mysql = pymysql.connect(host="127.0.0.1", port=port + 3, user="reborn", password="abc")
+former_mysql = connector.connect(host="127.0.0.1", port=port + 3, user="reborn", password="abc")
 db.execute("drop role reborn")
 db.execute("create user reborn password 'other'; grant select on tally to reborn")
 assert not error_of(former, "select as_owner()") and error_of(former, "table tally") == "42501"
-former_mysql._execute_command(RESET_CONNECTION, b"")
-with contextlib.suppress(pymysql.OperationalError):
-    former_mysql._read_ok_packet()
-    raise AssertionError("the reset has let the dropped user in")
+with contextlib.suppress(connector.Error):
+    assert not former_mysql.cmd_reset_connection(), "the reset has let the dropped user in"
 
 # DROP ROLE commits the definitions before it, so a later error must not deny them.
 db.execute("create role leaving")

@@ -24,7 +24,8 @@ def set_lag(milliseconds):
 set_lag(0)
 run("clang", "-shared", "-fPIC", "-o", f"{data}/meta_clock.so", pathlib.Path(__file__).with_suffix(".c"))
 run(kunlog, "quickstart", "stop", *CLUSTER)
-run(kunlog, "quickstart", "--detach", *CLUSTER, env=os.environ | {"LD_PRELOAD": f"{data}/meta_clock.so", "META_CLOCK": f"{data}/lag"})
+preloaded = os.environ | {"LD_PRELOAD": f"{data}/meta_clock.so", "META_CLOCK": f"{data}/lag"}
+run(kunlog, "quickstart", "--detach", *CLUSTER, env=preloaded)
 db = connect(port)
 db.execute("create table dropped (n int)")
 run(kunlog, "backup", "create", *HERE, *CLUSTER)

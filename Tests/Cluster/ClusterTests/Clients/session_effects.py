@@ -77,7 +77,8 @@ assert answer(db, "select pg_advisory_unlock(4)") and is_free(4)
 
 # So does a batch in which a row is skipped.
 db.cursor().executemany(
-    "insert into moved values (%s, pg_try_advisory_lock(%s::bigint)) on conflict do nothing", [(key, key + 10) for key in (5, 1, 6, 7)])
+    "insert into moved values (%s, pg_try_advisory_lock(%s::bigint)) on conflict do nothing",
+    [(key, key + 10) for key in (5, 1, 6, 7)])
 assert all(answer(db, f"select pg_advisory_unlock({key})") and is_free(key) for key in (15, 11, 16, 17))
 
 # Looking at a named lock does not take it.
