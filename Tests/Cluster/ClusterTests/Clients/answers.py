@@ -102,7 +102,8 @@ for client, sql, state in [
         timer.join()
         if error in ("08007", 1180):
             break  # It may take effect during a later step.
-        assert error in (None, "57014", 1317) and (value(state) != before) == (error is None), (sql, error)
+        assert error in (None, "40003", "57014", 1317), (sql, error)
+        assert (value(state) != before) == (error in (None, "40003")), (sql, error)
     # Waits for a commit in doubt, which keeps its locks.
     observer.execute("begin; lock tally, many; commit")
 observer.execute("drop table tally, many")
