@@ -61,7 +61,7 @@ package final class ReplicationSlots: SlotFunctions {
     do throws(SQLError) {
       var places: [ShardID: StreamPosition.Place] = [:]
       for shard in shards.client.image.shards.values where !shard.replicas.isEmpty {
-        places[shard.id] = try await session.waiting { [shards] () throws(SQLError) in
+        places[shard.id] = try await session.waitingForShard { [shards] () throws(SQLError) in
           try await shards.begin(shard.id, metadataIndex: index)
         }
       }

@@ -54,6 +54,12 @@ extension ComputeNode {
       ].contains(metric.name)
   }
 
+  /// `unreadiness` for a health check. It also makes an idle node find out whether it reaches a shard.
+  package func checkReadiness() -> String? {
+    storage.reach.check()
+    return unreadiness
+  }
+
   /// Why the node cannot serve clients; nil if it can.
   package var unreadiness: String? {
     if isStopped { return "the node is stopping" }

@@ -79,6 +79,21 @@ extension ComputeSession {
     }
   }
 
+  /// The same for a question to a shard that does not go through `StorageClient`. Throws 08006 once no shard is within reach.
+  package func waitingForShard<Answer: Sendable>(
+    _ question: @escaping @LoopActor @Sendable () async throws(SQLError) -> Answer
+  ) async throws(SQLError) -> Answer {
+    try await inScope { (scope) throws(SQLError) in
+      let (reach, start) = (services.membership.links?.shards.reach, Loop.now)
+      let timer = LoopTimer(everyMilliseconds: 250) {
+        reach?.check()
+        if reach?.givesUp(since: start) == true { scope.stop(SQLError(.connectionFailure, "no shard can be reached")) }
+      }
+      defer { timer.cancel() }
+      return try await waiting(question)
+    }
+  }
+
   func waitForMetadata(_ index: UInt64) async throws(SQLError) {
     guard image.index < index else { return }
     let metadata = services.metadata

@@ -72,6 +72,9 @@ package final class SentCommit {
   /// - Throws: 08007, or `.cancelled` if `answerLost` is called while the condition holds.
   func outcome(unless isCancelled: () -> Bool = { false }) async throws(ShardFailure) -> [UInt64]? {
     answerLost()
+    // Nothing else wakes it when the shards are found to be out of reach.
+    let timer = resolved.map { resolved in LoopTimer(everyMilliseconds: 250) { resolved.wake() } }
+    defer { timer?.cancel() }
     _ = await resolved?.wait(until: loopTime(inMilliseconds: StorageClient.electionPatienceMilliseconds)) {
       if case .inDoubt = attempt.state { isCancelled() || client.reach.givesUp(since: start) } else { true }
     }

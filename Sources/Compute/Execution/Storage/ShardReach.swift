@@ -3,7 +3,7 @@ import Metadata
 import RPC
 
 /// Notices that this loop reaches the leader of no shard. Requests then give up early, so that clients try another compute node.
-/// It asks the shards only while requests wait.
+/// It asks the shards only while requests wait, or somebody checks the node's readiness.
 @LoopActor
 package final class ShardReach {
   private static let questionMilliseconds = 1000
@@ -21,6 +21,9 @@ package final class ShardReach {
   nonisolated init() {}
 
   package var isLost: Bool { unansweredRounds >= Self.rounds && !hasAnswer }
+
+  /// Asks the shards at the next tick, unless one answers before.
+  package func check() { hasMiss = true }
 
   /// Whether a request that began at this time of `Loop.now` is to stop looking for a leader.
   func givesUp(since start: UInt64) -> Bool { isLost && Loop.now - start >= Self.patienceNanoseconds }

@@ -160,6 +160,7 @@ package final class AdvisoryLocks {
 
   /// What it cannot release now, `tick` releases later.
   private func releaseUnused(_ scope: StatementScope) async throws(SQLError) {
+    guard session.services.membership.links?.shards.reach.isLost != true else { return }
     try await beginAsking(scope)
     defer { isAsking = false }
     guard !session.epoch.mustKeepLocks, !session.epoch.hasEnded, case let names = holds.dropUnused(), !names.isEmpty

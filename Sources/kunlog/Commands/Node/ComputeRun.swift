@@ -82,7 +82,7 @@ struct ComputeRun: RoleCommand {
         server: compute.server, drain: { await compute.drain(seconds: Int(stopping.drainSeconds)) },
         start: { try await compute.start() }, stop: { await compute.stop() },
         failureCode: { compute.isRemoved ? removedExitCode : 1 },
-        monitoring: MonitoringSource(metrics: { compute.metrics }, unreadiness: { compute.unreadiness }))
+        monitoring: MonitoringSource(metrics: { compute.metrics }, unreadiness: { compute.checkReadiness() }))
       role.monitoring.further = { await compute.metricsOfFurtherLoops() }
       guard loop > 0 else { return role }
       let process = ProcessMetrics()

@@ -66,6 +66,13 @@ with contextlib.suppress(psycopg.OperationalError):
 assert (value(db, "select count(*) from two"), value(db, "select to_regclass('never')")) == (0, None)
 wait_for_status(kunlog, data, 0)
 
+# Even an idle node finds out that it reaches no shard.
+with silent("storage"):
+    eventually("the node is not ready", lambda: readiness() == 503)
+    assert refused(db, "select pg_create_logical_replication_slot('never', 'pgoutput')") == "08006"
+eventually("it is ready again", lambda: readiness() == 200)
+wait_for_status(kunlog, data, 0)
+
 # A node needs the metadata log or a shard. Without both it sends its clients elsewhere.
 with silent("meta", "manager"):
     db.execute("select pg_sleep(5); insert into one values (2)")
