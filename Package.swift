@@ -175,7 +175,8 @@ let package = Package(
           "MetadataService",
           [
             "MetadataRPC",
-            "AccessControl", "Metadata", "MetadataAudit", "MetadataLog", "MetadataWire", "Metrics", "ProtocolMetadata",
+            "AccessControl", "Metadata", "MetadataAudit", "MetadataClient", "MetadataLog", "MetadataWire", "Metrics",
+            "ProtocolMetadata",
             "Raft",
             "Replica",
             "ReplicationGroup", "SegmentedLog", "LogStore", "EventLoop", "RPC", "SQLTypes", logging,
@@ -189,7 +190,8 @@ let package = Package(
           "ReplicationGroup",
           [
             "MetadataRPC",
-            "AccessControl", "EventLoop", "Metadata", "MetadataWire", "ProtocolMetadata", "RPC", "Raft", "Replica",
+            "AccessControl", "EventLoop", "Metadata", "MetadataAudit", "MetadataClient", "MetadataWire",
+            "ProtocolMetadata", "RPC", "Raft", "Replica",
             "SQLTypes", "SegmentedLog", logging,
           ], unoptimized),
         target("MetadataRPC", ["ProtocolMetadata", "RPC"], optimizedForSize),
@@ -259,7 +261,8 @@ let package = Package(
           "StorageNode",
           [
             "BinaryCoding",
-            "AccessControl", "Coordination", "StorageEngine", "EventLoop", "Metadata", "MetadataClient", "Metrics",
+            "AccessControl", "Coordination", "StorageEngine", "EventLoop", "Metadata", "MetadataAudit",
+            "MetadataClient", "Metrics",
             "ProtocolStorage", "RPC", "StorageModel", "StorageWire",
             "MetadataWire", "Raft", "Replica", "ReplicaCore", "ReplicationGroup", "SegmentedLog", "SQLTypes",
             logging, protobuf,

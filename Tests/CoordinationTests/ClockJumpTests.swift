@@ -1,4 +1,5 @@
 import Coordination
+import Metadata
 import Testing
 
 /// What stays right when wall clocks jump.

@@ -22,16 +22,14 @@ package final class ReplicationSlots: SlotFunctions {
 
   private var slots: [String: ReplicationSlot] { shards.client.image.streams.slots }
 
+  /// - Parameter needsEpoch: for a change that a client asks for. The log refuses it if the loop is fenced before it arrives.
   @discardableResult
-  func append(_ command: StreamCommand, by session: ComputeSession? = nil) async throws(SQLError) -> UInt64 {
-    let request = AppendRequest(principal: session?.user ?? "node \(services.nodeID)", commands: [.stream(command)])
-    return try await services.metadata.append(request).index
-  }
-
-  /// The same for a change that a client asks for. The log refuses it if the loop is fenced before it arrives.
-  @discardableResult
-  private func change(_ command: StreamCommand, in session: ComputeSession) async throws(SQLError) -> UInt64 {
-    let request = AppendRequest(principal: session.user, loopEpoch: session.epochNumber, commands: [.stream(command)])
+  func append(_ command: StreamCommand, by session: ComputeSession? = nil, needsEpoch: Bool = false)
+    async throws(SQLError) -> UInt64
+  {
+    let request = AppendRequest(
+      principal: session?.user ?? "node \(services.nodeID)", loopEpoch: needsEpoch ? session?.epochNumber ?? 0 : 0,
+      commands: [.stream(command)])
     return try await services.metadata.append(request).index
   }
 
@@ -57,7 +55,7 @@ package final class ReplicationSlots: SlotFunctions {
     }
     let slot = ReplicationSlot(
       name: name, databaseID: session.databaseID, isTemporary: isTemporary, holder: holder(session))
-    let index = try await change(.createSlot(slot), in: session)
+    let index = try await append(.createSlot(slot), by: session, needsEpoch: true)
     do throws(SQLError) {
       var places: [ShardID: StreamPosition.Place] = [:]
       for shard in shards.client.image.shards.values where !shard.replicas.isEmpty {
@@ -121,7 +119,7 @@ package final class ReplicationSlots: SlotFunctions {
       throw SQLError(.objectNotInPrerequisiteState, "replication slot \"\(name)\" was not created in this database")
     }
     if let reason = slot.invalidation { throw .lostChanges(reason) }
-    try await change(.holdSlot(name, holder(session), former: slot.holder?.session), in: session)
+    try await append(.holdSlot(name, holder(session), former: slot.holder?.session), by: session, needsEpoch: true)
     return slots[name] ?? slot
   }
 
@@ -134,7 +132,8 @@ package final class ReplicationSlots: SlotFunctions {
   func drop(_ name: String, waits: Bool, in session: ComputeSession) async throws(SQLError) {
     while true {
       do throws(SQLError) {
-        try await change(.dropSlot(name, former: free(name, for: session).holder?.session), in: session)
+        try await append(
+          .dropSlot(name, former: free(name, for: session).holder?.session), by: session, needsEpoch: true)
         return
       } catch {
         guard waits, error.sqlState == .objectInUse else { throw error }

@@ -1,3 +1,5 @@
+import Metadata
+
 /// Compares the times with which commits are labelled to the times at which a replica applies them. Where the two differ, the replica
 /// cannot tell which commits a past moment contains. All times are those of a `SteadyClock`.
 package struct CommitLabels: Sendable {

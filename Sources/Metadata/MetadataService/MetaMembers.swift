@@ -1,6 +1,7 @@
 import EventLoop
 import Logging
 import Metadata
+import MetadataClient
 import MetadataWire
 import RPC
 import Replica
@@ -57,9 +58,26 @@ extension MetadataService {
   func record(_ commands: [Command], principal: String) async -> RecordingOutcome {
     switch await append(AppendRequest(principal: principal, commands: commands)) {
     case .success(let response):
-      if case .rejected(let rejection) = response.kind { .rejected(rejection.message) } else { .recorded }
+      switch response.kind {
+      case .appended: .recorded
+      case .rejected(let rejection): .rejected(rejection.message)
+      case .notLeader, nil: .failed("this node no longer leads")
+      }
     case .failure(let error): .failed("\(error)")
     }
+  }
+
+  /// Appends a command of this node, whichever member leads.
+  func recordAtLeader(_ command: Command, tls: TLSConfiguration?) async -> RecordingOutcome {
+    let (principal, status) = ("meta \(replica.configuration.nodeID)", replica.status)
+    guard !replica.isLeader else { return await record([command], principal: principal) }
+    guard
+      let leader = status.members.first(where: { $0.id == status.leaderID }).flatMap({ MetadataEndpoint($0.address) })
+    else { return .failed("no leader is known") }
+    let client = MetadataClient(.init(endpoints: [leader], tls: tls, principal: principal, clusterID: clusterID))
+    client.start()
+    defer { client.stop() }
+    return await client.record([command])
   }
 
   /// Records that an operator has made this node the only voter; returns true once it is in the log.

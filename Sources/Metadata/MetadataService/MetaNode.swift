@@ -102,7 +102,7 @@ package final class MetaNode {
 
   package init(_ configuration: MetaNodeConfiguration) {
     self.configuration = configuration
-    machine = MetadataMachine(recentBytes: configuration.recentBytes)
+    machine = MetadataMachine(node: configuration.nodeID, recentBytes: configuration.recentBytes)
     server = RPCServer(
       host: configuration.host, port: configuration.port, tls: configuration.tls?.acceptingTokens)
     var replicaConfiguration = ReplicaConfiguration(
@@ -178,6 +178,7 @@ package final class MetaNode {
       audit.history.start()
       try server.start()
       removalWatch = RemovalWatch(service, tls: configuration.tls) { [weak self] in self?.removed() }
+      machine.labels.start { [service, configuration] in await service.recordAtLeader($0, tls: configuration.tls) }
     } catch {
       await stop()
       throw MetaNodeError(description: "\(error)")
@@ -193,6 +194,7 @@ package final class MetaNode {
   /// Leaves the group, ends all streams and releases the data directory.
   package func stop() async {
     removalWatch?.stop()
+    machine.labels.stop()
     await server.shutdown(graceMilliseconds: 100)
     await replica.stop()
     audit.close()

@@ -2,6 +2,7 @@ import EventLoop
 import Metadata
 import MetadataLog
 import Replica
+import ReplicationGroup
 
 /// The state replicated by the meta nodes (`MetadataState`), as a replica's state machine.
 ///
@@ -14,6 +15,7 @@ final class MetadataMachine: StateMachine {
   }
 
   private(set) var state: MetadataState
+  let labels: LabelClock
   /// Called when the image or the leadership has changed. See `MetadataState.urgentIndex`.
   var onChange: (@LoopActor (_ isUrgent: Bool) -> Void)?
   /// Receives each applied record; nil: the tree's nodes are not kept.
@@ -33,7 +35,10 @@ final class MetadataMachine: StateMachine {
   var appliedIndex: UInt64 { 0 }
 
   /// - Parameter recentBytes: how many bytes of records are kept in memory for subscribers that keep up.
-  nonisolated init(recentBytes: Int) { state = MetadataState(recentBytes: recentBytes) }
+  nonisolated init(node: Metadata.NodeID, recentBytes: Int) {
+    state = MetadataState(recentBytes: recentBytes)
+    labels = LabelClock(node: node.rawValue, isMeta: true)
+  }
 
   func apply(_ entries: [CommittedEntry]) async throws -> [Applied] {
     var position = 0
@@ -69,7 +74,7 @@ final class MetadataMachine: StateMachine {
 
   /// Decides a request; see `MetadataState.decide`.
   func decide(_ request: AppendRequest) -> AppendVerdict {
-    state.decide(request, timeMicroseconds: Loop.wallClockMicroseconds())
+    state.decide(request, timeMicroseconds: labels.label())
   }
 
   /// Records a proposal's index.

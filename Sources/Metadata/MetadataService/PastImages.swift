@@ -202,15 +202,17 @@ final class PastImages {
     case .time(let time):
       let (now, latest) = (Loop.wallClockMicroseconds(), image.tree.latestTimeMicroseconds)
       let isBefore = image.index == 0 || latest > 0 && latest <= time
-      var lookup = TimeLookup(time, after: image.index)
-      if isBefore { lookup.add(latest, at: image.index) }
-      lookup = try await read(after: image.index, through: last, into: lookup) { lookup, entries in
+      var start = TimeLookup(time, after: image.index)
+      if isBefore { start.add(latest, at: image.index) }
+      var (lookup, clocks) = try await read(after: image.index, through: last, into: (start, ClockHistory())) {
+        found, entries in
         for entry in entries where entry.index <= last {
           let record = try MetadataState.decode(index: entry.index, term: entry.term, body: entry.payload)
-          lookup.add(record.timeMicroseconds, at: entry.index)
-          if let note = ClockNote(record) { lookup.notedJumps.append((record.timeMicroseconds, note.seconds)) }
+          found.0.add(record.timeMicroseconds, at: entry.index)
+          found.1.add(record)
+          if let note = ClockNote(record) { found.0.notedJumps.append((record.timeMicroseconds, note.seconds)) }
         }
-        return !lookup.isFarBeyond(now: now)
+        return !found.0.isFarBeyond(now: now) || found.1.awaitsCorrection
       }
       lookup.add(checkpoint: now...now)
       let position = lookup.position
@@ -218,6 +220,10 @@ final class PastImages {
         throw RPCError(
           .invalidArgument,
           "that time is ambiguous, because \(jump); name an index from \(position.index) to \(position.latestIndex)")
+      }
+      if let period = clocks.periods.first(where: { $0.jump.isMeta && lookup.mayBeMisled(by: $0) }) {
+        throw RPCError(
+          .invalidArgument, "that time is ambiguous, because \(period); name an index near \(position.index)")
       }
       return isBefore || position.index > image.index ? position.index : nil
     }

@@ -3,14 +3,6 @@ import Logging
 import Metadata
 import Replica
 
-/// The result of an append to the metadata log.
-package enum RecordingOutcome: Sendable {
-  case recorded
-  case rejected(String)
-  /// A retry may succeed.
-  case failed(String)
-}
-
 /// Keeps the metadata log in step with a group's members: clients learn from the image whom to ask, operators from the
 /// log who joined and left.
 ///

@@ -1,5 +1,5 @@
-import Coordination
 import EventLoop
+import Metadata
 
 /// The `SteadyClock` of this process.
 @LoopActor

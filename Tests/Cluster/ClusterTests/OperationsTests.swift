@@ -12,8 +12,8 @@ extension FirstLane {
     @Test("Restores and past moments after the clock has jumped", .long)
     func clockJumps() throws { try Cluster().run(script: "clock_jumps") }
 
-    @Test("Restores after only the meta nodes' clock was behind", .long)
-    func metaClock() throws { try Cluster().run(script: "meta_clock") }
+    @Test("Restores after the clocks of one role were wrong", .long)
+    func roleClock() throws { try Cluster().run(script: "role_clock") }
   }
 }
 

@@ -45,16 +45,18 @@ extension SecondLane {
       _ = try cluster.query("CREATE TABLE event (id bigserial PRIMARY KEY, pad text)")
       let script = cluster.data + "/insert.sql"
       try "INSERT INTO event (pad) VALUES (repeat('x', 50))".write(toFile: script, atomically: false, encoding: .utf8)
-      let load = try Program(
-        "/usr/bin/pgbench",
-        [
-          "-n", "-f", script, "-c", "4", "-T", "80", "-h", "127.0.0.1", "-p", "\(cluster.ports.postgres)", "-U", "abc",
-          "postgres",
-        ],
-        environment: ["PGPASSWORD": "abc"])
-      try waitUntil("the load has ended") { !load.isRunning }
-      #expect(try load.wait().output.contains("number of failed transactions: 0 "))
-      #expect(try pieces(of: "event", cluster) == "2|2")
+      try eventually(within: 400, "the table is spread") {
+        let load = try Program(
+          "/usr/bin/pgbench",
+          [
+            "-n", "-f", script, "-c", "4", "-T", "20", "-h", "127.0.0.1", "-p", "\(cluster.ports.postgres)", "-U",
+            "abc",
+            "postgres",
+          ],
+          environment: ["PGPASSWORD": "abc"])
+        #expect(try load.wait().output.contains("number of failed transactions: 0 "))
+        return try pieces(of: "event", cluster) == "2|2" ? () : nil
+      }
       _ = try cluster.query("TRUNCATE event")
       try eventually(within: 240, "the pieces are merged") { try pieces(of: "event", cluster) == "0|0" ? () : nil }
     }

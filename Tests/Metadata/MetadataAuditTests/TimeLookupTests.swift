@@ -75,4 +75,57 @@ struct TimeLookupTests {
     #expect(busy.index == 2 && busy.jump == nil)
     #expect(idle.index == 1 && idle.jump != nil)
   }
+
+  /// A clock is wrong by the error from 40 to 60, or for good.
+  private func period(error: Int64, isCorrected: Bool = true) -> ClockHistory.Period {
+    var clocks = ClockHistory()
+    let jump = ClockNote(node: 1, isMeta: false, seconds: error, time: time(40 + error))
+    clocks.add(jump, at: 1)
+    clocks.add(jump, at: 2)
+    if isCorrected { clocks.add(ClockNote(node: 1, isMeta: false, seconds: -error, time: time(60)), at: 3) }
+    #expect(clocks.periods.count == 1 && clocks.awaitsCorrection != isCorrected)
+    return clocks.periods[0]
+  }
+
+  private func lookup(_ seconds: Int64, _ labels: [Int64], end: Int64 = 100) -> TimeLookup {
+    var lookup = TimeLookup(time(seconds))
+    lookup.add(checkpoint: time(0)...time(0))
+    for (index, label) in zip(UInt64(1)..., labels) { lookup.add(time(label), at: index) }
+    lookup.add(checkpoint: time(end)...time(end))
+    return lookup
+  }
+
+  @Test(arguments: [-30, -8, 8, 15] as [Int64])
+  func `Whenever an idle log's only wrong entry is written, each time is right or refused`(error: Int64) {
+    for written in Int64(41)...59 {
+      // The leader marks the correction.
+      let labels = [5, written + error, 60]
+      for moment in Int64(1)...99 where moment != written {
+        let lookup = lookup(moment, labels)
+        let isRefused = lookup.position.jump != nil || lookup.mayBeMisled(by: period(error: error))
+        let hasEntry = lookup.position.index >= 2
+        // A label may be ahead of the next one by the tolerance.
+        let isTolerated = moment >= 60 && moment < written + error && written + error <= 62
+        #expect(
+          isRefused || hasEntry == (moment > written) || isTolerated, "written at \(written), asked for \(moment)")
+        #expect(!isRefused || moment < 60, "written at \(written), asked for \(moment)")
+      }
+    }
+  }
+
+  @Test(arguments: [-8, 8] as [Int64])
+  func `A follower's jump makes no time of a busy log ambiguous`(error: Int64) {
+    for moment in Int64(1)...99 { #expect(!lookup(moment, Array(1...99)).mayBeMisled(by: period(error: error))) }
+  }
+
+  @Test func `A log that ends under the wrong clock needs no gap to be in doubt`() {
+    let lookup = lookup(35, [5, 32, 34, 36, 38], end: 39)
+    #expect(!lookup.mayBeMisled(by: period(error: -8)))
+    #expect(lookup.mayBeMisled(by: period(error: -8), trustsCheckpoints: false))
+  }
+
+  @Test func `Without a correction, only a time that the clock has shown twice is in doubt`() {
+    let period = period(error: -8, isCorrected: false)
+    #expect([30, 35, 45].map { lookup($0, [5, 33, 42]).mayBeMisled(by: period) } == [false, true, false])
+  }
 }

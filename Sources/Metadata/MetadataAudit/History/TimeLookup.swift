@@ -68,6 +68,8 @@ package struct TimeLookup: Sendable {
   private var runs: [Run] = []
   /// The label from which on no correction can lead back to the time.
   private var horizon: Int64?
+  /// The labels next to the time, on either side.
+  private var nearest = (inTime: Int64.min, late: Int64.max)
   /// The nodes' notes of their jumps, with the labels of their records.
   package var notedJumps: [(label: Int64, seconds: Int64)] = []
 
@@ -78,6 +80,7 @@ package struct TimeLookup: Sendable {
   package mutating func add(_ label: Int64, at index: UInt64) {
     defer { lastIndex = index }
     guard label > 0 else { return }
+    if label <= time { nearest.inTime = max(nearest.inTime, label) } else { nearest.late = min(nearest.late, label) }
     if label <= time {
       horizon = nil
     } else if horizon == nil {
@@ -128,6 +131,26 @@ package struct TimeLookup: Sendable {
     for run in runs where run.jump == nil { position.latestIndex = max(position.latestIndex, run.lastInTime ?? 0) }
     if let overlap { (position.index, position.jump) = (min(position.index, overlap.index), overlap.jump) }
     return position
+  }
+
+  /// Whether the position may be wrong because of a jump that left no fall, as in a log that was idle for longer than the jump.
+  ///
+  /// - Parameter trustsCheckpoints: false if the last one was made under that clock. Otherwise the jump ahead has left a gap.
+  package func mayBeMisled(by period: ClockHistory.Period, trustsCheckpoints: Bool = true) -> Bool {
+    let label = period.error < 0 ? nearest.inTime : nearest.late
+    guard period.affects(time), period.labels.contains(label), abs(label - time) <= abs(period.error) + 1_000_000
+    else { return false }
+    var runs = runs
+    _ = markWrongLabels(&runs)
+    if runs.contains(where: { $0.jump != nil && period.labels.overlaps($0.start...max($0.first, $0.last)) }) {
+      return false
+    }
+    return !trustsCheckpoints
+      || zip(runs, runs.dropFirst()).contains { left, right in
+        let isOnItsSide =
+          period.error < 0 ? left.last >= label : right.start <= label && right.start >= period.jump.time
+        return isOnItsSide && !Self.falls(abs(period.error), right.start - left.last)
+      }
   }
 
   /// Explains each fall. Returns one that has no single explanation and repeats the time, with the last entry that it does not affect.

@@ -62,7 +62,7 @@ extension ShardStateMachine {
     sequence += 1
     var entry = ShardEntry(
       origin: ShardEntry.Origin(nodeID: nodeID, life: life, sequence: sequence), kind: kind,
-      timeMicroseconds: Loop.wallClockMicroseconds(), metadataIndex: max(record, knownMetadataIndex()))
+      timeMicroseconds: labels.label(), metadataIndex: max(record, knownMetadataIndex()))
     (entry.timestamp, entry.oldestSnapshot) = (clock.lastGiven, engine.oldestSnapshot)
     followersKeepHistory = entry.oldestSnapshot != nil
     return try entry.encoded()

@@ -3,6 +3,7 @@ import EventLoop
 import Logging
 import Metadata
 import Replica
+import ReplicationGroup
 import SQLTypes
 import StorageEngine
 
@@ -43,6 +44,7 @@ package final class ShardStateMachine: StateMachine {
   let engine: any StorageEngine
   let clock = ShardClock()
   let nodeID: UInt64
+  let labels: LabelClock
   /// A random number that distinguishes this process's entries from those of an earlier process of the node.
   let life: UInt64
   private let logger: Logger
@@ -105,6 +107,7 @@ package final class ShardStateMachine: StateMachine {
     self.engine = engine
     self.nodeID = nodeID
     self.logger = logger
+    labels = LabelClock(node: nodeID, isMeta: false)
     life = UInt64.random(in: 1...UInt64.max)
     state = try ShardState(encoded: opened.nodeState)
     partsSince = state.hasOpenParts ? 0 : nil

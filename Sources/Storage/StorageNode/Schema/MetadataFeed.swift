@@ -74,16 +74,5 @@ package final class FollowedMetadata: MetadataFeed {
     _ = try await client.append([.migration(.expireCut(id, attempt: attempt, reason: reason))])
   }
 
-  package func record(_ commands: [Command]) async -> RecordingOutcome {
-    do throws(MetadataError) {
-      _ = try await client.append(commands)
-      return .recorded
-    } catch {
-      switch error {
-      case .rejected(let rejection): return .rejected(rejection.message)
-      case .refused: return .rejected("\(error)")
-      default: return .failed("\(error)")
-      }
-    }
-  }
+  package func record(_ commands: [Command]) async -> RecordingOutcome { await client.record(commands) }
 }

@@ -1,11 +1,11 @@
-import Coordination
 import EventLoop
 import Metadata
+import MetadataAudit
 import StorageEngine
 
 /// Marks jumps of wall clocks in the logs, so that the times after a correction are unambiguous even if nobody writes.
 ///
-/// The note in the metadata log also frees timestamps that have followed a wrong clock: they can fall only with a new record.
+/// A note in the metadata log also frees timestamps that have followed a wrong clock: they can fall only with a new record.
 @LoopActor
 final class ClockWatch {
   /// The least time between two notes about another machine's clock.
@@ -13,31 +13,35 @@ final class ClockWatch {
 
   private let service: StorageService
   private var timer: LoopTimer?
-  private var noted: SteadyClock.Jump?
+  private var offset: Int64 = 0
   private var nextNote: UInt64 = 0
 
   init(_ service: StorageService) {
     self.service = service
+    service.machine.labels.start { [feed = service.feed] in
+      await feed.record([$0])
+    } onJump: { [weak service] in
+      guard let service, case let machine = service.machine, machine.isLeader else { return }
+      service.abandon(machine.newPartsNumber(), machine.leadership)
+    }
     timer = LoopTimer(everyMilliseconds: 1000) { [weak self] in self?.check() }
   }
 
-  func stop() { timer?.cancel() }
+  func stop() {
+    service.machine.labels.stop()
+    timer?.cancel()
+  }
 
   private func check() {
     ProcessClock.now()
-    let (machine, name) = (service.machine, "node \(service.configuration.nodeID)")
+    let hasJumped = exchange(&offset, with: ProcessClock.state.offset) != ProcessClock.state.offset
     let ahead = Int64(clamping: service.clock.last.microseconds) - Loop.wallClockMicroseconds()
-    if let jump = ProcessClock.state.lastJump, jump != noted {
-      noted = jump
-      if machine.isLeader { service.abandon(machine.newPartsNumber(), machine.leadership) }
-      note(ClockNote(node: service.configuration.nodeID.rawValue, seconds: jump.seconds).text)
-    } else if machine.isLeader, ahead > SteadyClock.toleratedMicroseconds, Loop.now >= nextNote {
-      nextNote = Loop.now + Self.noteNanoseconds
-      note("commits are labelled \(ahead / 1_000_000) s ahead of the clock of \(name)")
-    }
-  }
-
-  private func note(_ text: String) {
+    // A jump of its own clock gets a note anyway.
+    guard !hasJumped, service.machine.isLeader, ahead > SteadyClock.toleratedMicroseconds,
+      Loop.now >= nextNote
+    else { return }
+    nextNote = Loop.now + Self.noteNanoseconds
+    let text = "commits are labelled \(ahead / 1_000_000) s ahead of the clock of node \(service.configuration.nodeID)"
     LoopActor.start { [feed = service.feed] in
       _ = await feed.record([.recordNote(topic: ClockNote.topic, content: Array(text.utf8))])
     }

@@ -25,7 +25,9 @@ struct BackupRestore: AsyncParsableCommand {
   var into: String
   @Option(name: .long, help: "The time to restore to (default: the latest possible): \(AuditTime.help).")
   var time: String?
-  @Option(name: .long, help: "Restore this metadata record, and all row changes up to the next metadata record.")
+  @Option(
+    name: .long,
+    help: "Restore this metadata record, and the row changes that each shard made before it learned of the next one.")
   var index: UInt64?
   @Option(name: .long, help: "The new cluster's description file. It must list the same shards as the old cluster.")
   var description: String?

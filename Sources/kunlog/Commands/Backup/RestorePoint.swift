@@ -25,15 +25,12 @@ struct RestorePoint {
     self.repository = repository
     target = try RestoreTarget.find(in: repository, time: time, index: index)
     var reader = MetadataBackup.Reader()
-    var jumps: [ClockNote] = []
+    var clocks = ClockHistory()
     for piece in target.steps[0].metadata.snapshot {
-      try reader.add(try repository.get(piece)) { sealed in
-        guard let note = ClockNote(sealed.record) else { return }
-        if let place = jumps.lastIndex(where: note.corrects) { jumps.remove(at: place) } else { jumps.append(note) }
-      }
+      try reader.add(try repository.get(piece)) { clocks.add($0.record) }
     }
     contents = try reader.finish()
-    if time != nil, !target.isAtStep { try refuseBeforeCorrection(of: jumps.filter { $0.seconds < 0 }) }
+    if time != nil, !target.isAtStep { try target.refuse(ifMisledBy: addingArchivedNotes(to: clocks)) }
     try advance(to: target.metadataIndex)
     let needed = steps[steps.count - 1]
     if let shard = contents.image.shards.keys.first(where: { needed.shards[$0.rawValue] == nil }) {
@@ -44,20 +41,20 @@ struct RestorePoint {
     }
   }
 
-  /// Snapshots that were taken under a clock that was behind contain rows from after their time, and the entries that show the jump
-  /// are not archived. So this backup answers only for times after the correction.
-  private func refuseBeforeCorrection(of jumps: [ClockNote]) throws {
-    guard !jumps.isEmpty, let backup = try repository.requireBackups().last(where: { $0.first == steps[0].backup })
-    else { return }
-    for piece in try repository.chain(of: backup, to: backup.last).flatMap(\.metadata.entries) {
-      for record in try records(piece).map(\.record) {
-        // A node notes a jump within about a second.
-        guard record.timeMicroseconds - 2_000_000 > time, let note = ClockNote(record),
-          let jump = jumps.first(where: note.corrects)
-        else { continue }
-        throw RestoreTarget.refusal(of: time, "a clock jumped back by \(-jump.seconds) s before the backup was created")
+  /// A note can come after the jump's step, and its correction in any later backup.
+  private func addingArchivedNotes(to clocks: ClockHistory) throws -> ClockHistory {
+    var clocks = clocks
+    var needed = steps.count + 1
+    for backup in try repository.requireBackups().drop(while: { $0.first != steps[0].backup }) {
+      for time in backup.times where needed > 0 || clocks.awaitsCorrection {
+        needed -= 1
+        // Damage after the moment does not prevent its restore.
+        for piece in (try? repository.step(of: backup, at: time))?.metadata.entries ?? [] {
+          for sealed in (try? records(piece)) ?? [] { clocks.add(sealed.record) }
+        }
       }
     }
+    return clocks
   }
 
   private mutating func advance(to index: UInt64) throws {

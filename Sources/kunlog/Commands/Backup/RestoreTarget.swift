@@ -28,6 +28,8 @@ struct RestoreTarget {
   /// Why the time is ambiguous.
   private var ambiguity: String?
   private var outside = Outside()
+  /// The labels around the time, and the last record of the last step that began before it.
+  private var lookups: (records: TimeLookup, shards: [TimeLookup], startIndex: UInt64)?
 
   /// Without a time and an index, the last moment.
   static func find(in repository: Repository, time: Int64?, index: UInt64?) throws -> RestoreTarget {
@@ -56,7 +58,21 @@ struct RestoreTarget {
     throw refusal(of: found.time, ambiguity)
   }
 
-  static func refusal(of time: Int64, _ ambiguity: String) -> CommandFailure {
+  /// Refuses the time if a clock was wrong around it, and the labels in the logs do not show that.
+  func refuse(ifMisledBy clocks: ClockHistory) throws {
+    guard let (records, shards, startIndex) = lookups, let endIndex = steps.last?.metadata.through else { return }
+    for period in clocks.periods where period.affects(time) {
+      // A step succeeds only if its clock agrees with those of the storage nodes, so it may share their error.
+      let isMisled =
+        period.jump.isMeta
+        ? records.mayBeMisled(by: period, trustsCheckpoints: !clocks.isStorageWrong(atRecord: endIndex))
+        : period.includes(record: startIndex)
+          || shards.contains { $0.mayBeMisled(by: period, trustsCheckpoints: !period.includes(record: endIndex)) }
+      if isMisled { throw Self.refusal(of: time, period.description) }
+    }
+  }
+
+  private static func refusal(of time: Int64, _ ambiguity: String) -> CommandFailure {
     CommandFailure(
       description: "\(AuditTime.text(time)) is ambiguous: \(ambiguity). "
         + "Restore a moment before the clock went wrong or after its correction, or use --index.")
@@ -163,6 +179,7 @@ struct RestoreTarget {
     var known: (record: UInt64, shard: TimeLookup.Position)?
     // For each shard, the last label up to the time, and the last record that its leader knew of then.
     var lastInTime: [UInt32: (label: Int64, record: UInt64)] = [:]
+    lookups = (records, [], steps[first].metadata.through)
     for shard in steps[steps.count - 1].shards.keys.sorted() {
       var learned: [(entry: UInt64, record: UInt64)] = []
       var entries = try lookUp(in: steps.map { $0.shards[shard] }, from: first, repository) { entry in
@@ -174,6 +191,7 @@ struct RestoreTarget {
         return decoded.timeMicroseconds
       }
       entries.notedJumps = notedJumps
+      lookups?.shards.append(entries)
       let position = entries.position
       let index = isAtStep ? position.latestIndex : position.index
       shardIndexes[shard] = index

@@ -36,7 +36,7 @@ def jump(seconds):
     """Returns when all six storage nodes have noted the jump."""
 
     def notes():
-        return run(kunlog, "log", "show", *CLUSTER).count("jumped")
+        return run(kunlog, "log", "show", *CLUSTER).count("the clock of node")
 
     before = notes()
     write_offset(seconds)

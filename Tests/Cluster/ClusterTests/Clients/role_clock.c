@@ -1,9 +1,8 @@
-// Preloaded by meta_clock.py: sets the wall clock of meta nodes back by the milliseconds in the file that META_CLOCK names.
+// Preloaded by role_clock.py: sets the wall clock back by the milliseconds in the file $CLOCK_LAGS/ROLE, if the role has one.
 #define _GNU_SOURCE
 #include <fcntl.h>
 #include <stdint.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sys/mman.h>
 #include <sys/syscall.h>
 #include <time.h>
@@ -12,8 +11,8 @@
 static volatile int64_t *lag_milliseconds;
 
 __attribute__((constructor)) static void open_lag(int count, char **arguments) {
-  if (count < 2 || strcmp(arguments[1], "meta") != 0) return;
-  lag_milliseconds = mmap(NULL, sizeof(int64_t), PROT_READ, MAP_SHARED, open(getenv("META_CLOCK"), O_RDONLY), 0);
+  int file = count < 2 ? -1 : openat(open(getenv("CLOCK_LAGS"), O_RDONLY | O_CLOEXEC), arguments[1], O_RDONLY | O_CLOEXEC);
+  if (file >= 0) lag_milliseconds = mmap(NULL, sizeof(int64_t), PROT_READ, MAP_SHARED, file, 0);
 }
 
 int clock_gettime(clockid_t clock, struct timespec *time) {

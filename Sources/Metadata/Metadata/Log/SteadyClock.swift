@@ -3,13 +3,15 @@ package struct SteadyClock: Sendable {
   /// Wall clocks that work differ by less than this.
   package static let toleratedMicroseconds: Int64 = 2_000_000
   /// After this time, no replica that agrees with a reader's clock takes an applied commit for a future one.
-  static let settlingMicroseconds = 3 * toleratedMicroseconds
+  package static let settlingMicroseconds = 3 * toleratedMicroseconds
 
   /// A sudden change of the wall clock.
   package struct Jump: Sendable, Equatable {
     /// What the clock would have shown, and what it showed.
     package let from: Int64
     package let to: Int64
+    /// The time of the reading before, by the new clock.
+    package let earliest: Int64
     /// What it showed after the jump before.
     fileprivate let since: Int64
 
@@ -23,6 +25,7 @@ package struct SteadyClock: Sendable {
   package private(set) var offset: Int64 = 0
   package private(set) var lastJump: Jump?
   private var start: (wall: Int64, monotonic: Int64)?
+  private var lastMonotonic: Int64 = 0
 
   package init() {}
 
@@ -32,9 +35,11 @@ package struct SteadyClock: Sendable {
     self.start = start
     let expected = start.wall + (monotonic - start.monotonic) + offset
     if abs(wall - expected) > Self.toleratedMicroseconds {
-      lastJump = Jump(from: expected, to: wall, since: lastJump?.to ?? start.wall)
+      lastJump = Jump(
+        from: expected, to: wall, earliest: wall - (monotonic - lastMonotonic), since: lastJump?.to ?? start.wall)
       offset += wall - expected
     }
+    lastMonotonic = monotonic
     return wall - offset
   }
 
