@@ -8,7 +8,7 @@ import re
 import shutil
 import subprocess
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
@@ -29,10 +29,13 @@ TABLES = """
 READ = "SELECT balance FROM account WHERE id = :id;"
 UPDATE = "UPDATE account SET balance = balance + 1 WHERE id = :id;"
 INSERT = "INSERT INTO entry VALUES (:new, 1, now());"
+# The alias changes with each run, so no plan is reused.
+NEW_JOIN = """SELECT a.balance, count(*) AS n:new FROM account a JOIN line l ON l.account = a.id LEFT JOIN entry e ON e.id = l.id
+    WHERE a.id = :id GROUP BY a.balance ORDER BY 2;"""
 # The statements, and how they are sent. A block has its own cost, so others in it count as the difference.
 LOADS = {
     "read": ([READ], "prepared"), "read as text": ([READ], "simple"), "update": ([UPDATE], "prepared"),
-    "block with an update": (["BEGIN;", UPDATE, "COMMIT;"], "prepared")}
+    "block with an update": (["BEGIN;", UPDATE, "COMMIT;"], "prepared"), "new join": ([NEW_JOIN], "simple")}
 IN_BLOCK = {
     "read": (READ, "prepared"), "update": (UPDATE, "prepared"), "update as text": (UPDATE, "simple"),
     "insert": (INSERT, "prepared"), "insert with a foreign key": ("INSERT INTO line VALUES (:new, :id);", "prepared")}
@@ -87,14 +90,19 @@ class Counter:
             run(["vgdb", f"--pid={pid}", *words])
 
     def count(self, name: str, statements: list[str], protocol: str) -> Counts:
-        """For one transaction. Two runs of different length take the cost of connecting out."""
-        progress(f"{name} …")
-        script, number = self.folder / "script", self.arguments.transactions
+        """For one transaction."""
+        script = self.folder / "script"
         script.write_text("".join(f"\\set id random(1, 20000)\n\\set new random(1, 2000000000)\n{one}\n" for one in statements))
+        command = ["pgbench", "-n", f"-M{protocol}", "-f", str(script)]
+        return self.measure(name, lambda times: [*command, f"-t{times}"], 8, self.arguments.transactions)
+
+    def measure(self, name: str, command: Callable[[int], list[str]], least: int, number: int) -> Counts:
+        """For one repetition. Two runs of different length take the cost of connecting out."""
+        progress(f"{name} …")
         runs = []
-        for transactions in (8, 8, 8 + number):
+        for times in (least, least, least + number):
             self.tell("zero")
-            run(["pgbench", "-n", f"-M{protocol}", f"-t{transactions}", "-f", str(script)], env=self.cluster.environment())
+            run(command(times), env=self.cluster.environment())
             self.tell("dump")
             runs.append([value for role, pid in self.pids.items() for value in self.take(pid, f"{name}.{role}")])
         return [(long - short) / number for short, long in zip(*runs[1:], strict=True)]
@@ -117,6 +125,7 @@ def report(counter: Counter) -> None:
     for name, (statement, protocol) in IN_BLOCK.items():
         longer = counter.count(f"further {name}", ["BEGIN;", UPDATE, *[statement] * REPEATS, "COMMIT;"], protocol)
         row(f"a further {name} in it", [(long - short) / REPEATS for short, long in zip(blocks[protocol], longer, strict=True)])
+    row("psql's `\\d account`", counter.measure("describe", lambda times: ["psql", "-X", *["-c", "\\d account"] * times], 1, 4))
 
 
 def benchmark(arguments: argparse.Namespace) -> None:
