@@ -23,8 +23,22 @@ let unoptimized = inRelease("-Onone")
 /// For what somebody is working on: without the optimizer, and only the files that a change concerns.
 let incremental = unoptimized + inRelease("-no-whole-module-optimization", "-incremental", "-enable-batch-mode")
 
-/// For what is not on the path of each row or each prepared statement. It builds a quarter faster.
-let optimizedForSize = inRelease("-Osize")
+/// For what is not on the path of each row or each prepared statement. It builds in little more than half the time, because it also
+/// skips the optimizer's slowest passes. A compiler that does not know a pass ignores its name.
+let optimizedForSize =
+  inRelease("-Osize")
+  + skipping(
+    "arc-sequence-opts", "bcopts", "cowarray-opt", "dead-store-elimination", "destroy-hoisting",
+    "early-redundant-load-elimination", "late-release-hoisting", "loop-invariant-code-motion",
+    "redundant-load-elimination",
+    "release-hoisting", "retain-sinking")
+
+/// The same without its own copies of generic functions, for what spends its time in libraries.
+let unspecialized = optimizedForSize + skipping("generic-specializer")
+
+func skipping(_ passes: String...) -> [SwiftSetting] {
+  inRelease("-Xllvm", "-sil-disable-pass=" + passes.joined(separator: ","))
+}
 
 func inRelease(_ flags: String...) -> [SwiftSetting] { [.unsafeFlags(flags, .when(configuration: .release))] }
 
@@ -159,7 +173,7 @@ let package = Package(
       "Metadata",
       [
         target("Metadata", ["BinaryCoding", "SQLTypes", hashTrees]),
-        target("MetadataAudit", ["BinaryCoding", "Metadata", "SQLTypes"], optimizedForSize),
+        target("MetadataAudit", ["BinaryCoding", "Metadata", "SQLTypes"], unspecialized),
         target(
           "KunlogClient", ["EventLoop", "Metadata", "MetadataClient", "MetadataWire", "ProtocolMetadata"], unoptimized),
         target(
@@ -194,9 +208,9 @@ let package = Package(
             "ProtocolMetadata", "RPC", "Raft", "Replica",
             "SQLTypes", "SegmentedLog", logging,
           ], unoptimized),
-        target("MetadataRPC", ["ProtocolMetadata", "RPC"], optimizedForSize),
-        target("ProtocolMetadata", [protobuf], optimizedForSize),
-        target("ProtocolEtcd", [protobuf], optimizedForSize),
+        target("MetadataRPC", ["ProtocolMetadata", "RPC"], unspecialized),
+        target("ProtocolMetadata", [protobuf], unspecialized),
+        target("ProtocolEtcd", [protobuf], unspecialized),
         tests(
           "MetadataServiceTests",
           [
@@ -332,7 +346,7 @@ let package = Package(
             "AccessControl", "ClientConnections", "Definitions", "EventLoop", "Execution", "Metadata", "MetadataClient",
             "Metrics", "MySQLDefinitions", "MySQLSessions", "PostgresSessions", "RPC", "SQLPlan", "SQLTypes",
             "ChangeStreams", "OperationsWire", "Passwords", "ProtocolOperations", "SQLite", logging,
-          ], optimizedForSize),
+          ], unspecialized),
         target("PostgresWire", ["BinaryCoding", "SQLTypes", "SessionModel"]),
         target("MySQLWire", ["BinaryCoding", "MySQLValues", "SQLTypes", "SessionModel"]),
         target("SessionModel", ["SQLTypes"]),
