@@ -37,7 +37,8 @@ struct AccessTokenCreate: AsyncParsableCommand {
   @Option(name: .long, help: "The token's lifetime: 90m, 12h, 30d, or never.")
   var expires = "30d"
 
-  @Option(name: .long, help: "Write it to this file, which must not exist, instead of printing it.")
+  @Option(
+    name: .long, help: "Write the token's secret to this file, which must not exist, instead of printing the secret.")
   var output: String?
 
   @LoopActor
@@ -120,7 +121,7 @@ struct AccessTokenList: AsyncParsableCommand {
 /// `kunlog access token revoke`.
 struct AccessTokenRevoke: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "revoke", abstract: "Revoke a token, and close the streams that were opened with it.")
+    commandName: "revoke", abstract: "Revoke a token, and end the streaming requests that were opened with it.")
 
   @OptionGroup var cluster: ClusterOptions
 

@@ -10,10 +10,13 @@ struct AccessPassword: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "password", abstract: "Set a SQL role's password and allow it to log in. No SQL connection is needed.",
     discussion:
-      "It asks for the password, or reads one line of standard input. It needs an admin's certificate or token.")
+      """
+      The command prompts for the password, or reads it as one line of standard input. You need a certificate or token \
+      with the admin role.
+      """)
 
   @OptionGroup var cluster: ClusterOptions
-  @Argument(help: "The role.")
+  @Argument(help: "The name of the SQL role.")
   var role: String
 
   @LoopActor

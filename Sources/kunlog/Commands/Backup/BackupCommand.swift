@@ -28,7 +28,8 @@ struct RepositoryOptions: ParsableArguments {
       A shell command that lists the stored files, one on each line. Each line must end with the file's name.
       """)
   var listCommand: String?
-  @Option(name: .long, help: "A command that deletes %f; only --keep needs it.")
+  @Option(
+    name: .long, help: "A shell command that deletes the stored file %f. Needed only for kunlog backup create --keep.")
   var deleteCommand: String?
   @Option(
     name: .long, help: "How many backup chunks of a shard are transferred in parallel. Raise it for a distant store.")
@@ -90,7 +91,9 @@ struct BackupCreate: AsyncParsableCommand {
   var full = false
   @Option(name: .long, help: "Keep this many backups; delete older ones and their archived logs.")
   var keep: Int?
-  @Option(name: .long, help: "Read at most this many MB/s from each shard, to leave its disk to the clients.")
+  @Option(
+    name: .long,
+    help: "Read at most this many MB/s from each shard, so that the backup leaves disk bandwidth for queries.")
   var maxRate: UInt16?
 
   func validate() throws {

@@ -21,7 +21,7 @@ struct ClusterApply: AsyncParsableCommand {
   var yes = false
   @Option(name: .long, help: "Give up when a step has taken this many seconds.")
   var timeout: UInt16 = 600
-  @Argument(help: "The cluster's description (TOML).", completion: .file())
+  @Argument(help: "The TOML file that describes the cluster's machines and nodes.", completion: .file())
   var description: String
 
   @LoopActor

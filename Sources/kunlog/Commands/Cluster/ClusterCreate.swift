@@ -17,14 +17,15 @@ struct ClusterLocation: ParsableArguments {
 /// `kunlog cluster create`.
 struct ClusterCreate: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "create", abstract: "Make the identity, certificates and tokens of a cluster on real machines.",
+    commandName: "create",
+    abstract: "Create the ID, the certificates and the machines' join tokens for a new cluster on your own servers.",
     discussion: """
       This command starts no nodes. For an existing cluster, it creates join tokens for the machines that were \
       added to the description file.
       """)
 
   @OptionGroup var location: ClusterLocation
-  @Argument(help: "The cluster's description (TOML).", completion: .file())
+  @Argument(help: "The TOML file that describes the cluster's machines and nodes.", completion: .file())
   var description: String
 
   func run() async throws {
@@ -60,7 +61,10 @@ struct ClusterJoin: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "join", abstract: "Join this machine to a cluster, and start the supervisor that runs its nodes.",
     discussion:
-      "With systemd and the standard directory, it enables kunlog.service. 'kunlog cluster apply' then gives the machine its nodes."
+      """
+      If the machine uses systemd and --data is the default, the command enables kunlog.service. Afterwards, run \
+      'kunlog cluster apply' to start the machine's nodes.
+      """
   )
 
   @OptionGroup var location: MachineLocation

@@ -12,7 +12,8 @@ struct ClusterFailures: AsyncParsableCommand {
     discussion: """
       The cluster manager marks a node as failed when it stops answering, and clears the mark when it answers \
       again. With --replace-after, the manager replaces a failed storage node with a spare node of the same shard \
-      (kunlog storage add --spare, or a node started with --join). A quick start starts the replacement itself.
+      (kunlog storage add --spare, or a node started with --join). A cluster started by kunlog quickstart needs no \
+      spare node, because it starts a new node itself.
       """)
 
   @OptionGroup var cluster: ClusterOptions

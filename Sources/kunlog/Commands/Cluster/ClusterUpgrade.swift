@@ -22,15 +22,18 @@ struct ClusterUpgrade: AsyncParsableCommand {
   @Flag(
     name: .long,
     help: """
-      Upgrade even if some nodes are older or do not answer; older nodes then exit. With --binary: also restart \
-      the nodes that already run that version.
+      Upgrade even if some nodes are older or do not answer; older nodes then exit. With --binary: also restart the \
+      nodes that already run the new program's version.
       """
   )
   var force = false
 
   @Option(
     name: .long,
-    help: "Restart all nodes with this program instead, one at a time. On real machines, install it there first.",
+    help: """
+      Restart all nodes with this program instead, one at a time. Except in a quickstart cluster, first install the \
+      program on every machine.
+      """,
     completion: .file())
   var binary: String?
 
@@ -39,7 +42,10 @@ struct ClusterUpgrade: AsyncParsableCommand {
 
   @Flag(
     name: .long,
-    help: "With --binary, in a quick start: new compute nodes take the ports, and the old ones keep their sessions.")
+    help: """
+      Do not disconnect clients: new compute nodes take over the SQL ports, while the old nodes keep serving their \
+      open sessions. Needs --binary, and works only in a quickstart cluster.
+      """)
   var keepSessions = false
 
   @LoopActor

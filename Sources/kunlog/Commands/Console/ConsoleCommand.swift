@@ -22,7 +22,7 @@ struct ConsoleCommand: AsyncParsableCommand {
   @Option(name: .long, help: "The certificate that browsers get (PEM).")
   var tlsCertificate: String?
 
-  @Option(name: .long, help: "Its private key (PEM).")
+  @Option(name: .long, help: "The private key of --tls-certificate (PEM).")
   var tlsKey: String?
 
   func validate() throws {

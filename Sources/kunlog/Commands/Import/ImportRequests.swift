@@ -37,7 +37,8 @@ struct ImportChoice: ParsableArguments {
 /// `kunlog import pause`.
 struct ImportPause: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "pause", abstract: "Stop an import for a while. The source keeps its log meanwhile.")
+    commandName: "pause",
+    abstract: "Pause an import. The source database must keep its binlog or WAL until the import resumes.")
 
   @OptionGroup var choice: ImportChoice
 

@@ -106,7 +106,7 @@ struct ImportStart: AsyncParsableCommand {
   @Option(name: .long, help: "Maximum copy rate in bytes per second: 500kB, 48MiB; 0: unlimited.")
   var throttle = SizeArgument(bytes: 0)
 
-  @Flag(name: .long, help: "Return once the import is recorded.")
+  @Flag(name: .long, help: "Return as soon as the cluster has accepted the import, which continues in the background.")
   var noWait = false
 
   func validate() throws {

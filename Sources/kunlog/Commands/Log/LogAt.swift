@@ -19,7 +19,7 @@ struct LogAt: AsyncParsableCommand {
 
   @OptionGroup var cluster: ClusterOptions
 
-  @Option(name: .long, help: "Index of the log.")
+  @Option(name: .long, help: "The number (index) of the metadata log record as of which to show the metadata.")
   var index: UInt64?
 
   @Option(name: .long, help: "Time: \(AuditTime.help).")

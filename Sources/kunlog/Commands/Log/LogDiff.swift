@@ -11,7 +11,7 @@ struct LogDiff: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "diff",
     abstract: "Show what differs in the metadata between two moments: objects added, removed, changed.",
-    discussion: "A moment is an index of the log or a time: \(AuditTime.help).")
+    discussion: "A moment is the number (index) of a metadata log record, or a time: \(AuditTime.help).")
 
   @OptionGroup var cluster: ClusterOptions
 

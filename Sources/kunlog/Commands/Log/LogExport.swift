@@ -22,7 +22,7 @@ struct LogExport: AsyncParsableCommand {
   @Flag(name: .long, help: "One JSON document per record and line, into FILE or to standard output.")
   var jsonl = false
 
-  @Option(name: .long, help: "Last index; by default the present.")
+  @Option(name: .long, help: "The number (index) of the last record to include (default: the newest record).")
   var to: UInt64?
 
   @Argument(help: "The file for --jsonl.")

@@ -9,15 +9,18 @@ import SQLTypes
 /// `kunlog log head`: the value that an auditor records.
 struct LogHeadCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "head", abstract: "Print the log's head: a hash of all records so far, for an auditor to save.",
+    commandName: "head",
+    abstract: """
+      Print the metadata log's head: a hash of all records so far, which an auditor can save to detect tampering.
+      """,
     discussion: """
-      Later, 'kunlog log prove' can prove that the saved head covers a record, or that the log has only been \
-      appended to since. examples/verify-proof.py checks such a proof without Kunlog.
+      Later, 'kunlog log prove' can prove that a record was in the log when the head was saved, or that the log has \
+      only been appended to since then. examples/verify-proof.py checks such a proof without Kunlog.
       """)
 
   @OptionGroup var cluster: ClusterOptions
 
-  @Option(name: .long, help: "Print the head that the log had with this many records.")
+  @Option(name: .long, help: "Print an earlier head: the hash of the log when it had this many records.")
   var count: UInt64?
 
   @Flag(name: .long, help: "One JSON document on standard output.")

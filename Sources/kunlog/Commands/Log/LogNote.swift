@@ -16,10 +16,15 @@ struct LogNote: AsyncParsableCommand {
 
   @OptionGroup var cluster: ClusterOptions
 
-  @Option(name: .long, help: "What the note belongs to: maintenance, a ticket, a tool's name.")
+  @Option(name: .long, help: "A label for the note, such as maintenance, a ticket number or a tool's name.")
   var topic = "note"
 
-  @Option(name: .long, help: "Has no effect for users: the recorded author is the name in your certificate or token.")
+  @Option(
+    name: .long,
+    help: """
+      Do not use this option: the note's author is always the name in your certificate or token. The value counts only \
+      with a compute node's certificate, which records the author as VALUE@NODE.
+      """)
   var principal = "operator"
 
   @Option(name: .long, help: "The index of the record to annotate; 'kunlog log blame' shows the note with that record.")
@@ -28,7 +33,7 @@ struct LogNote: AsyncParsableCommand {
   @Flag(name: .long, help: "One JSON document on standard output.")
   var json = false
 
-  @Argument(help: "The text.")
+  @Argument(help: "The text of the note.")
   var text: String
 
   func validate() throws {

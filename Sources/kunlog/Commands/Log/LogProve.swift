@@ -9,10 +9,10 @@ import MetadataClient
 struct LogProve: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "prove",
-    abstract: "Prove that a record is in the log, or that the log was only appended to since a saved head.",
+    abstract: "Prove that a record is in the log, or that no record has changed since 'kunlog log head' was run.",
     discussion: """
-      'kunlog log prove 1234 --head head.json' proves that the saved head covers record 1234.
-      'kunlog log prove --from head.json' proves that the records covered by the saved head are unchanged.
+      'kunlog log prove 1234 --head head.json' proves that record 1234 was in the log when head.json was saved.
+      'kunlog log prove --from head.json' proves that the records that existed when head.json was saved are unchanged.
       The proof goes to standard output, as JSON. examples/verify-proof.py checks it, and needs only Python.
       """)
 

@@ -20,7 +20,7 @@ struct LogSchema: AsyncParsableCommand {
   @Option(name: .long, help: "The database.")
   var database = "postgres"
 
-  @Flag(name: .long, help: "Without roles, owners and privileges.")
+  @Flag(name: .long, help: "Omit roles, owners and privileges.")
   var noOwner = false
 
   @LoopActor

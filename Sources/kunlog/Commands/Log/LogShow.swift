@@ -16,10 +16,12 @@ struct LogShow: AsyncParsableCommand {
 
   @OptionGroup var filter: LogFilter
 
-  @Option(name: .long, help: "First index; by default the oldest that is kept.")
+  @Option(
+    name: .long,
+    help: "The number (index) of the first record to include (default: the oldest record that is still stored).")
   var from: UInt64?
 
-  @Option(name: .long, help: "Last index; by default the present.")
+  @Option(name: .long, help: "The number (index) of the last record to include (default: the newest record).")
   var to: UInt64?
 
   @Option(name: .long, help: "Print at most this many records: the oldest, or with --reverse the newest.")

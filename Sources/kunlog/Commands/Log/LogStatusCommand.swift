@@ -10,7 +10,7 @@ import MetadataClient
 struct LogStatusCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "status",
-    abstract: "Print what each meta node keeps: log, archive, snapshots, and what holds compaction back.")
+    abstract: "Show each meta node's log, archive and snapshots, and what prevents it from deleting old log records.")
 
   @OptionGroup var cluster: ClusterOptions
 

@@ -15,10 +15,10 @@ struct LogTail: AsyncParsableCommand {
 
   @OptionGroup var filter: LogFilter
 
-  @Option(name: .long, help: "Begin at this index instead of with the latest records.")
+  @Option(name: .long, help: "Begin with the record that has this number (index), instead of with the latest records.")
   var from: UInt64?
 
-  @Option(name: .long, help: "End after this index.")
+  @Option(name: .long, help: "Exit after the record with this number (index).")
   var to: UInt64?
 
   @Option(name: .long, help: "How many of the latest records to begin with.")

@@ -52,7 +52,11 @@ extension Moment {
 
 /// The `--at` option of reading commands.
 struct MomentOptions: ParsableArguments {
-  @Option(name: .long, help: "Show the past state at this metadata log index or time: \(AuditTime.help).")
+  @Option(
+    name: .long,
+    help: """
+      Show the past state as of this record number (index) in the metadata log, or as of this time: \(AuditTime.help).
+      """)
   var at: Moment?
 
   /// The requested image: the current one, or a past one.

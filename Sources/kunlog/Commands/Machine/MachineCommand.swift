@@ -20,7 +20,10 @@ struct MachineLocation: ParsableArguments {
 
 struct MachineRun: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "run", abstract: "Keep the nodes of this machine running. kunlog.service does this.")
+    commandName: "run",
+    abstract: """
+      Start this machine's nodes, and restart them if they crash. The systemd unit kunlog.service runs this command.
+      """)
 
   @OptionGroup var location: MachineLocation
   @Flag(name: .long, help: "Run in the background.")

@@ -21,7 +21,7 @@ struct MetaImage: AsyncParsableCommand {
 
   @OptionGroup var moment: MomentOptions
 
-  @Flag(name: .long, help: "All that is below the path, as one JSON document on standard output.")
+  @Flag(name: .long, help: "Print everything below the path as one JSON document.")
   var json = false
 
   @Argument(help: "The path: names separated by slashes.")

@@ -125,7 +125,10 @@ struct MemberReplace: AsyncParsableCommand {
 
   @Option(
     name: .customLong("with"),
-    help: "The new node: id=host:port. Without it, a quick start starts one and keeps it running.")
+    help: """
+      The new node: id=host:port. In a quickstart cluster you can omit this option; the new node is then started for \
+      you.
+      """)
   var new: Member?
 
   @Option(name: .long, help: "The new node's display name (default: meta-ID).")

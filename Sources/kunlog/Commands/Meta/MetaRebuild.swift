@@ -18,12 +18,12 @@ struct MetaRebuild: AsyncParsableCommand {
       everything. The command recovers metadata newer than the backup from the storage nodes, and lists the \
       transactions whose outcome it cannot determine. It needs an admin's certificate.
       All replication slots are dropped, so their subscribers must be set up again. If one meta node survives, use \
-      'kunlog meta recover', which loses less.
+      'kunlog meta recover', which loses fewer recent changes.
       """)
 
   @OptionGroup var cluster: ClusterOptions
 
-  @Argument(help: "The last file of 'kunlog meta backup'. With --data it may be left out.")
+  @Argument(help: "The newest file that 'kunlog meta backup' wrote. Optional if you pass --data.")
   var backup: String?
 
   @Option(
@@ -31,7 +31,11 @@ struct MetaRebuild: AsyncParsableCommand {
   var into: String?
 
   @Option(
-    name: .long, parsing: .singleValue, help: "A new meta node: id=host:port. Repeat. By default, those that were lost."
+    name: .long, parsing: .singleValue,
+    help: """
+      A new meta node: id=host:port. Repeat. By default, the new nodes get the numbers and addresses of the lost \
+      ones.
+      """
   )
   var member: [Member] = []
 
@@ -48,7 +52,10 @@ struct MetaRebuild: AsyncParsableCommand {
 
   @Flag(
     name: .long,
-    help: "Continue even if a shard has tables that no copy of the metadata knows. Those tables' rows are lost.")
+    help: """
+      Continue even if a shard holds tables that are missing from every surviving copy of the metadata. Those \
+      tables' rows are lost.
+      """)
   var force = false
 
   func validate() throws {

@@ -11,11 +11,12 @@ import Reports
 /// `kunlog meta restore`: creates data directories for a new group from a backup.
 struct MetaRestoreCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "restore", abstract: "Make data directories for a new group of meta nodes from a backup. Offline.",
+    commandName: "restore",
+    abstract: "Make data directories for a new group of meta nodes from a metadata backup. Runs offline.",
     discussion: """
-      The restored group has a new cluster ID, and refuses nodes of the old cluster. Its first new record names \
-      the original cluster, index and hash. If one meta node survives, use 'kunlog meta recover', which loses \
-      less.
+      The restored group has a new cluster ID, and refuses nodes of the old cluster. The first new record in its log \
+      identifies the original cluster, and the index and hash of the log in the backup. If one meta node survives, use \
+      'kunlog meta recover', which loses fewer recent changes.
       A metadata backup contains no table rows; see docs/guides/backup.md.
       """)
 

@@ -7,7 +7,8 @@ import Monitoring
 
 /// `kunlog meta [run]`: runs one replica of the metadata log.
 struct MetaRun: RoleCommand {
-  static let configuration = CommandConfiguration(commandName: "run", abstract: "Run a meta node.")
+  static let configuration = CommandConfiguration(
+    commandName: "run", abstract: "Run a meta node, which holds one copy of the cluster's metadata.")
 
   @OptionGroup var node: NodeOptions
 

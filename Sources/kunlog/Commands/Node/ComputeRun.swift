@@ -11,7 +11,8 @@ import SQLite
 
 /// `kunlog compute [run]`: accepts clients, plans and runs their statements.
 struct ComputeRun: RoleCommand {
-  static let configuration = CommandConfiguration(commandName: "run", abstract: "Run a compute node.")
+  static let configuration = CommandConfiguration(
+    commandName: "run", abstract: "Run a compute node, which accepts SQL clients and runs their queries.")
 
   @OptionGroup var node: NodeOptions
 
@@ -30,7 +31,9 @@ struct ComputeRun: RoleCommand {
   @Option(name: .long, help: "The connection limit; further clients are refused (SQLSTATE 53300).")
   var maxConnections = ComputeNodeConfiguration.standardSessions
 
-  @Option(name: .long, help: "Processes that serve clients, each on a core of its own. (default: one for each core)")
+  @Option(
+    name: .long,
+    help: "How many processes serve clients; each process uses one core (default: one process for each core).")
   var loops: Int?
 
   /// Which of them this process is.

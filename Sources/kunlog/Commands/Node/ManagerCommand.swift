@@ -7,7 +7,9 @@ import Monitoring
 
 /// `kunlog manager`: monitors the nodes.
 struct ManagerCommand: RoleCommand {
-  static let configuration = CommandConfiguration(commandName: "manager", abstract: "Run a cluster manager.")
+  static let configuration = CommandConfiguration(
+    commandName: "manager",
+    abstract: "Run a cluster manager, which monitors the nodes, moves tables and replaces failed replicas.")
 
   @OptionGroup var node: NodeOptions
 
@@ -17,8 +19,8 @@ struct ManagerCommand: RoleCommand {
   @Option(
     name: .long,
     help: """
-      A quick start's data directory. The manager asks that quick start to start replacements for failed storage \
-      nodes.
+      The data directory of a quickstart cluster. With this option, the manager has new storage nodes started in that \
+      cluster to replace failed ones.
       """)
   var quickstart: String?
 

@@ -16,7 +16,9 @@ import Reports
 struct NodeOptions: ParsableArguments {
   @OptionGroup var file: ConfigurationOption
 
-  @Option(name: .long, help: "This node's number in the cluster; never used twice.")
+  @Option(
+    name: .long, help: "This node's number. No other node of the cluster, even a removed one, may have had this number."
+  )
   var nodeID: UInt64
 
   @Option(name: .long, help: "This node's display name.")
@@ -39,7 +41,10 @@ struct NodeOptions: ParsableArguments {
 
   @Flag(
     name: .long,
-    help: "Refuse to start with an empty data directory, because this meta or storage node has run before."
+    help: """
+      Declare that this meta or storage node has run before. The node then refuses to start if its data directory is \
+      empty.
+      """
   )
   var existing = false
 

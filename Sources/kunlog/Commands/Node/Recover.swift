@@ -9,7 +9,7 @@ import ReplicationGroup
 struct MetaRecover: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "recover",
-    abstract: "Recover from one surviving meta node after a permanent loss of the majority. Offline.",
+    abstract: "Recover from one surviving meta node after a permanent loss of the majority. Runs offline.",
     discussion: """
       Stop the node first. It becomes the only voter. Changes that only the lost nodes had are lost, even if they \
       were acknowledged. All changes in this node's log take effect, even if they were never acknowledged. If \
@@ -27,7 +27,7 @@ struct MetaRecover: AsyncParsableCommand {
 struct StorageRecover: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "recover",
-    abstract: "Recover a shard from one surviving replica after a permanent loss of the majority. Offline.",
+    abstract: "Recover a shard from one surviving replica after a permanent loss of the majority. Runs offline.",
     discussion: """
       Stop the node first. This shard loses the transactions that only the lost replicas had, even if other shards \
       have committed their parts. If several replicas survive, run --dry-run on each, and choose the newest log. \

@@ -12,7 +12,8 @@ import StorageNode
 
 /// `kunlog storage [run]`: one replica of one shard.
 struct StorageRun: RoleCommand {
-  static let configuration = CommandConfiguration(commandName: "run", abstract: "Run a storage node.")
+  static let configuration = CommandConfiguration(
+    commandName: "run", abstract: "Run a storage node, which holds one replica of a shard.")
 
   @OptionGroup var node: NodeOptions
 

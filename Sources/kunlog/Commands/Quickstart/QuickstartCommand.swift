@@ -5,10 +5,12 @@ import Deployment
 struct QuickstartCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "quickstart",
-    abstract: "Run a whole cluster on this machine: 3 meta, 2 shards of 3 storage, 3 compute nodes, 1 manager.",
+    abstract: """
+      Run a whole cluster on this machine: 3 meta nodes, 2 shards of 3 storage nodes, 3 compute nodes, 1 manager.
+      """,
     discussion: """
       Connect with: psql -h 127.0.0.1 -p 5401 -U abc postgres   (password abc)
-      The data directory is kept; the next start finds everything again.
+      The data directory is kept when the cluster stops, so your data is still there at the next start.
       """,
     subcommands: [QuickstartStart.self, QuickstartStop.self, QuickstartStatus.self],
     defaultSubcommand: QuickstartStart.self)

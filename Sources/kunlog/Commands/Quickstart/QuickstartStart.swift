@@ -9,7 +9,8 @@ import Metadata
 /// `kunlog quickstart [start]`: starts the cluster and stays in the foreground, or leaves it running with `--detach`.
 struct QuickstartStart: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "start", abstract: "Start the cluster; Ctrl-C stops it. With --detach it goes on in the background.")
+    commandName: "start",
+    abstract: "Start the cluster; Ctrl-C stops it. With --detach, the cluster runs in the background.")
 
   @OptionGroup var location: QuickstartLocation
 
@@ -39,7 +40,7 @@ struct QuickstartStart: AsyncParsableCommand {
 
   @Option(
     name: .long,
-    help: "Processes of each compute node (default: the previous start's value, or a quarter of the cores).")
+    help: "How many processes each compute node runs (default: the previous start's value, or a quarter of the cores).")
   var computeLoops: Int?
 
   @Option(name: .long, help: "Port of the web console (default: 5400, or any if that is taken); 0 for none.")

@@ -6,7 +6,7 @@ import Glibc
 /// `kunlog quickstart stop --data DIR`.
 struct QuickstartStop: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "stop", abstract: "Stop a quick start and all its processes.")
+    commandName: "stop", abstract: "Stop all processes of a quick start (a cluster started by kunlog quickstart).")
 
   @OptionGroup var location: QuickstartLocation
 

@@ -11,14 +11,15 @@ struct RebalanceCommand: AsyncParsableCommand {
     commandName: "rebalance", abstract: "Plan or run table moves that balance the shards.",
     discussion: """
       The plan uses the size of each table and partition, and a short sample of its reads and writes (--seconds). \
-      Nothing moves if the shards differ by at most 30 % of the mean, or if no table is small enough to improve \
-      the balance.
+      Nothing moves if the difference between any two shards is at most 30 % of the average over the shards, or if no \
+      table is small enough to improve the balance.
 
       Tables first move to shards of their storage class (docs/guides/placement.md), and are then balanced among \
       those shards.
 
-      With --automatic on, the cluster manager rebalances continuously, using load averaged over 30 seconds. New \
-      clusters have --automatic needed: the manager splits, merges and moves only large or busy tables.
+      With --automatic on, the cluster manager rebalances continuously, using load averaged over 30 seconds. With \
+      --automatic needed, the initial mode of a new cluster, the manager splits, merges and moves only large or busy \
+      tables.
       """)
 
   @OptionGroup var cluster: ClusterOptions
@@ -29,10 +30,10 @@ struct RebalanceCommand: AsyncParsableCommand {
   @Flag(name: .long, help: "Run the planned moves.")
   var apply = false
 
-  @Flag(name: .long, help: "With --apply: ask for the moves and return at once.")
+  @Flag(name: .long, help: "With --apply: start the moves and return without waiting for them to finish.")
   var noWait = false
 
-  @Option(name: .long, help: "How long reads and writes are counted.")
+  @Option(name: .long, help: "For how many seconds to sample the reads and writes of each table before planning.")
   var seconds = 2.0
 
   @Option(name: .long, help: "The mode of automatic rebalancing: off, needed or on.")

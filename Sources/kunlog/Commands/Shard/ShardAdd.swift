@@ -18,7 +18,7 @@ struct ShardAdd: AsyncParsableCommand {
 
       The new shard starts empty. The cluster manager moves a share of the large and busy tables there; use kunlog \
       table move for other tables. A shard with --class cold receives only tables that have WITH (shard_class = \
-      cold), and partitions older than their table's cold_after.
+      cold), and partitions whose date range is older than their table's cold_after option.
       """)
 
   @OptionGroup var cluster: ClusterOptions
@@ -34,7 +34,7 @@ struct ShardAdd: AsyncParsableCommand {
   @Option(name: .long, help: "The new shard's number (default: the next one).")
   var number: UInt32?
 
-  @Option(name: .long, help: "The new shard's name (default: shard and its number).")
+  @Option(name: .long, help: "The new shard's name (default: the word 'shard' followed by the shard's number).")
   var name: String?
 
   @Option(name: .customLong("class"), help: "The shard's storage class: hot, cold, or another name.")

@@ -96,7 +96,10 @@ struct ShardList: AsyncParsableCommand {
 /// `kunlog shard show`.
 struct ShardShow: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "show", abstract: "Show a shard: its replicas and its tablets.")
+    commandName: "show",
+    abstract: """
+      Show a shard's replicas and its tablets (the tables, partitions and pieces of split tables that it stores).
+      """)
 
   @OptionGroup var cluster: ClusterOptions
 

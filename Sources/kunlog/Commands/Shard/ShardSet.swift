@@ -11,8 +11,8 @@ struct ShardSet: AsyncParsableCommand {
     commandName: "set", abstract: "Set how many followers must store a commit before it is acknowledged.",
     discussion: """
       A commit always needs a majority of the replicas. If too few followers confirm in time, the client gets \
-      SQLSTATE 08007 (outcome unknown). The requirement is never lowered automatically. Without options, the \
-      command prints the current values.
+      SQLSTATE 08007 (outcome unknown). Kunlog never lowers the required number of followers automatically. Without \
+      options, the command prints the current values.
       """)
 
   @OptionGroup var cluster: ClusterOptions

@@ -10,8 +10,8 @@ struct ShardSetClass: AsyncParsableCommand {
     commandName: "set-class", abstract: "Set a shard's storage class: hot, cold, or another name.",
     discussion: """
       New tables go to hot shards by default. A cold shard receives only tables that have WITH (shard_class = \
-      cold), and partitions older than their table's cold_after. Tables that no longer match their shard's class \
-      are moved by kunlog rebalance --apply, or by automatic rebalancing if that is on.
+      cold), and partitions whose date range is older than their table's cold_after option. Tables that no longer \
+      match their shard's class are moved by kunlog rebalance --apply, or by automatic rebalancing if that is on.
       """)
 
   @OptionGroup var cluster: ClusterOptions

@@ -10,7 +10,7 @@ import OperationsWire
 struct ShardVerify: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "verify",
-    abstract: "Compare the replicas of shards, and rebuild tablets that differ from the majority.",
+    abstract: "Compare the replicas of shards, and rebuild any copy of a table that differs from the majority's.",
     discussion: """
       All replicas checksum their tablets at the same log position, while clients keep working. If the leader \
       differs from the majority, it first hands over leadership. If no majority agrees, nothing is overwritten. \

@@ -10,8 +10,8 @@ struct StorageAdd: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "add", abstract: "Add a replica to a shard. The replica votes once it has copied the shard's data.",
     discussion: """
-      With --data DIR of a quick start, its supervisor starts the new storage node and keeps it running. Elsewhere start it by hand \
-      first, with an empty directory and a certificate of its own, and name it here:
+      In a quickstart cluster (--data DIR), the new storage node is started for you and kept running. In other \
+      clusters, start the node yourself first, with an empty directory and a certificate of its own, and name it here:
         kunlog storage --join --shard 1 --node-id 14 --name storage-1-4 --listen HOST:PORT --data … --metadata …
         kunlog storage add --shard 1 --member 14=HOST:PORT --endpoints …
       If the command is interrupted, run it again to continue.

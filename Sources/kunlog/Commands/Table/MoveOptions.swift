@@ -14,7 +14,9 @@ struct MoveOptions: ParsableArguments {
   @Flag(name: .long, help: "Do not compare the two copies before the cutover.")
   var noVerify = false
 
-  @Option(name: .long, help: "Start the cutover only when the target lags by at most this: 200ms, 3s, 1m.")
+  @Option(
+    name: .long, help: "Start the cutover only when the new copy's replication lag is at most this long: 200ms, 3s, 1m."
+  )
   var maxLag = TimeArgument(milliseconds: MigrationOptions.standard.maximumLagMilliseconds)
 
   @Option(

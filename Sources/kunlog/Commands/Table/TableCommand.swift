@@ -15,7 +15,9 @@ struct TableCommand: AsyncParsableCommand {
 /// `kunlog table list`.
 struct TableList: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "list", abstract: "List tables, partitioned tables and partitions with their tablets and shards.")
+    commandName: "list",
+    abstract: "List tables and partitions with their shards and tablets (the units in which rows are stored and moved)."
+  )
 
   @OptionGroup var cluster: ClusterOptions
 

@@ -31,7 +31,7 @@ struct TableMove: AsyncParsableCommand {
   @Flag(name: .long, help: "Say what would be moved, and move nothing.")
   var dryRun = false
 
-  @Flag(name: .long, help: "Ask for the move and return at once.")
+  @Flag(name: .long, help: "Start the move and return without waiting for it to finish.")
   var noWait = false
 
   @Option(name: .long, help: "How many times a failed step is retried before the move is rolled back.")
@@ -45,12 +45,14 @@ struct TableMove: AsyncParsableCommand {
   @Option(
     name: .long,
     help: """
-      Move this table group. If you also name tables or partitions, move only those and the group's members that \
-      must stay with them.
+      Move this table group. If you also name tables or partitions, move only the named ones and the group's members \
+      that must share their shard, such as partitions with the same bounds.
       """)
   var group: String?
 
-  @Option(name: .long, help: "Only this piece of a split table: the number of its tablet.")
+  @Option(
+    name: .long,
+    help: "Move only one piece of a split table. Give the piece's tablet number, as kunlog table show lists it.")
   var piece: UInt64?
 
   @Argument(

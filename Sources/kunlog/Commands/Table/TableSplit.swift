@@ -22,10 +22,13 @@ struct TableSplit: AsyncParsableCommand {
   var into: Int?
 
   @Option(
-    name: .long, parsing: .unconditionalSingleValue, help: "A key with which a new piece begins. May be repeated.")
+    name: .long, parsing: .unconditionalSingleValue,
+    help: "A value of the primary key's first column at which a new piece begins. May be repeated.")
   var at: [String] = []
 
-  @Option(name: .long, help: "Split only this piece: the number of its tablet.")
+  @Option(
+    name: .long,
+    help: "Split only one piece of the table. Give the piece's tablet number, as kunlog table show lists it.")
   var piece: UInt64?
 
   @Flag(name: .long, help: "After the split, distribute the pieces evenly over the shards.")
@@ -104,11 +107,15 @@ struct TableSplit: AsyncParsableCommand {
 struct TableMerge: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "merge", abstract: "Merge the pieces of a table or partition, while it is read and written.",
-    discussion: "Pieces first move to the shard that has most of them.")
+    discussion: """
+      If the pieces are on different shards, they are first moved to the shard that already holds the most pieces.
+      """)
 
   @OptionGroup var options: ReshapeOptions
 
-  @Option(name: .long, help: "Merge only the piece of the split table with this tablet number. Repeat for each piece.")
+  @Option(
+    name: .long,
+    help: "Merge only some pieces. Give each piece's tablet number (see kunlog table show) in a --piece of its own.")
   var piece: [UInt64] = []
 
   func validate() throws {

@@ -179,8 +179,9 @@ struct TxnResolve: AsyncParsableCommand {
     commandName: "resolve",
     abstract: "Abort an in-doubt transaction, unless its outcome is already recorded.",
     discussion: """
-      You rarely need this command, because shards do the same after a second. The first outcome in the metadata \
-      log is final: if the transaction has committed, the command only reports that.
+      You rarely need this command, because the shards themselves request an abort when a prepared transaction has had \
+      no outcome for a second. The first outcome in the metadata log is final: if the transaction has committed, the \
+      command only reports that.
       """)
 
   @OptionGroup var cluster: ClusterOptions
