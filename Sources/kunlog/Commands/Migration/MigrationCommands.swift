@@ -95,7 +95,7 @@ struct MigrationList: AsyncParsableCommand {
 /// `kunlog migration show`.
 struct MigrationShow: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "show", abstract: "Show one move; kunlog log history migration ID has its history.")
+    commandName: "show", abstract: "Show one move. For the move's history, run kunlog log blame migration ID.")
 
   @OptionGroup var cluster: ClusterOptions
 
