@@ -74,7 +74,8 @@ extension QueryExecution {
   func openForInsert(
     _ plan: QueryPlan, _ parameters: [StoredValue], _ scope: StatementScope
   ) async throws(AttemptFailure) -> any BatchSource {
-    if plan.locks == nil, let transaction = session.transaction, transaction.mayLockGaps {
+    // A query that locks its rows locks their gaps with them.
+    if plan.rowLocks == nil, let transaction = session.transaction, transaction.mayLockGaps {
       let watched = session.services.deadlocks.begin(transaction.id, scope, of: session)
       defer { session.services.deadlocks.end(watched) }
       try await lockGaps(of: plan.bind(parameters, reading: .first, locksGaps: true), scope)
@@ -115,12 +116,7 @@ extension QueryExecution {
     let copies = locksMirror ? .first : copyChoice
     var query = plan.bind(parameters, reading: copies)
     var reading = QueryExecution(session: session)
-    // A single statement on one table is over before anybody could notice its gaps.
-    if let transaction = session.transaction, transaction.mayLockGaps, transaction.isBlock || plan.relations.count > 1,
-      locks.wait != .skipLocked
-    {
-      reading.locksGaps = true
-    }
+    reading.locksGaps = session.transaction?.mayLockGaps == true && locks.wait != .skipLocked
     let isOnShards = plan.rowLocks != nil && !query.isLocal
     let watched =
       isOnShards || reading.locksGaps

@@ -76,7 +76,8 @@ package final class SessionTransaction {
   /// With `writesNewest`: what its plain queries see.
   private(set) lazy var querySnapshot = SharedSnapshot()
   var mayLockGaps: Bool { writesNewest && !readsNewest }
-  var locksGaps: Bool { mayLockGaps && isBlock }
+  /// For a plain UPDATE or DELETE. If that is the whole transaction, nothing later relies on the rows that it did not find.
+  var locksGaps: Bool { mayLockGaps && (isBlock || hasNestedStatements) }
   /// Those of pg_export_snapshot(), which shards keep until it ends.
   var exportedSnapshots: [ClusterSnapshot] = []
   /// Set while foreign keys are checked, which must see all commits.

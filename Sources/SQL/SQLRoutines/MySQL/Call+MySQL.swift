@@ -59,7 +59,8 @@ extension Call {
         for slot in cursors { mysql.cursors[slot] = nil }
       }
       return try run(body)
-    case .set(let target, let sql): try store(value(sql), in: target)
+    case .set(let target, let sql):
+      do { try store(value(sql), in: target) } catch { throw clear(target, after: error) }
     case .return(let sql):
       let value = try value(sql)
       returned = if let fit = routine.resultFit { try fitted(value, fit) } else { value }
@@ -115,6 +116,12 @@ extension Call {
     }
   }
 
+  /// As in MySQL, a handler finds NULL in a local variable whose assignment has failed.
+  private func clear(_ target: Program.Target, after error: SQLError) -> SQLError {
+    if target.field == nil, let fit = routine.fits[target.slot] { set(target.slot, Value(.null, fit.type.stored)) }
+    return error
+  }
+
   /// `SET NEW.name = value`.
   private func store(_ value: Value, inColumn name: String) throws(SQLError) {
     let image = interpreter.planner.image
@@ -151,7 +158,8 @@ extension Call {
 
   private func store(_ row: [StoredValue], _ answer: RoutineAnswer, in targets: [Program.Target]) throws(SQLError) {
     for (place, column) in (answer.columns ?? []).enumerated() {
-      try store(Value(row[place], column.type), in: targets[place])
+      let target = targets[place]
+      do { try store(Value(row[place], column.type), in: target) } catch { throw clear(target, after: error) }
     }
   }
 
