@@ -6,10 +6,10 @@ import MetadataAudit
 package struct LogFilter: ParsableArguments {
   @Option(
     name: .long,
-    help: "Only events of these kinds (TableCreated) or families (catalog): comma-separated, in any case.")
+    help: "Only events of these kinds (TableCreated) or families (catalog): comma-separated, case is ignored.")
   var kind: String?
 
-  @Option(name: .long, help: "Only events of these families: comma-separated.")
+  @Option(name: .long, help: "Only events of these families (groups of related event kinds): comma-separated.")
   var family: String?
 
   @Option(name: .long, help: "Only changes requested by this user or node; a trailing * is a wildcard.")
