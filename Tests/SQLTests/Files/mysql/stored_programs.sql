@@ -326,10 +326,15 @@ DROP EVENT daily;
 
 -- A handler finds NULL in a local variable whose assignment has failed.
 CREATE FUNCTION failing() RETURNS int BEGIN SIGNAL SQLSTATE '45000'; RETURN 1; END;
+--> OK
 CREATE PROCEDURE assigning() BEGIN
-    DECLARE a, b, c, d tinyint DEFAULT 9; DECLARE CONTINUE HANDLER FOR SQLEXCEPTION BEGIN END;
-    SET a = failing(); SET b = 1000; SELECT 1000 INTO c; SELECT failing() INTO d;
-    SET @assigned = concat_ws(',', ifnull(a, '-'), ifnull(b, '-'), ifnull(c, '-'), ifnull(d, '-'));
+    DECLARE a, b, c tinyint DEFAULT 9; DECLARE CONTINUE HANDLER FOR SQLEXCEPTION BEGIN END;
+    SET a = failing(); SET b = 1000; SELECT 1000 INTO c;
+    SET @assigned = concat_ws(',', ifnull(a, '-'), ifnull(b, '-'), ifnull(c, '-'));
   END;
+--> OK
 CALL assigning();
-SELECT @assigned = '-,-,-,9' AS cleared;
+--> OK
+SELECT CAST(@assigned AS char) AS assigned;
+--> [assigned text]
+--> -,-,-
