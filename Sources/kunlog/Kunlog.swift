@@ -13,7 +13,7 @@ import SegmentedLog
 @main
 struct Kunlog: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "kunlog", abstract: "A sharded SQL database around one replicated, event-sourced metadata log.",
+    commandName: "kunlog", abstract: "A sharded SQL database that records every metadata change in one replicated log.",
     version: BuildInformation.text,
     groupedSubcommands: [
       CommandGroup(name: "To begin", subcommands: [QuickstartCommand.self, ConsoleCommand.self]),

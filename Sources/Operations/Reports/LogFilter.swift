@@ -6,10 +6,14 @@ import MetadataAudit
 package struct LogFilter: ParsableArguments {
   @Option(
     name: .long,
-    help: "Only events of these kinds (TableCreated) or families (catalog): comma-separated, case is ignored.")
+    help: """
+      Only changes of these kinds, such as TableCreated, or families of kinds, such as catalog. Separate them with \
+      commas; case is ignored.
+      """)
   var kind: String?
 
-  @Option(name: .long, help: "Only events of these families (groups of related event kinds): comma-separated.")
+  @Option(
+    name: .long, help: "Only changes in these families (groups of related kinds, such as catalog): comma-separated.")
   var family: String?
 
   @Option(name: .long, help: "Only changes requested by this user or node; a trailing * is a wildcard.")
@@ -17,7 +21,7 @@ package struct LogFilter: ParsableArguments {
 
   @Option(
     name: .long,
-    help: "Only events that touch this object and what belongs to it: \"table public.t\", \"shard 2\", \"role abc\".")
+    help: "Only changes to this object or its parts, such as \"table public.t\", \"shard 2\", \"role abc\".")
   var object: String?
 
   @Option(name: .long, help: "Only records of this time or later: \(AuditTime.help).")

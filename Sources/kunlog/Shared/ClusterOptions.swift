@@ -28,7 +28,9 @@ struct ClusterOptions: ParsableArguments {
   @Option(name: .long, help: "The cluster's CA certificate (PEM).")
   var authority: String?
 
-  @Option(name: .long, help: "File with a token, instead of a certificate; or KUNLOG_TOKEN in the environment.")
+  @Option(
+    name: .long,
+    help: "File with an access token, to use instead of a certificate. You can also put the token in KUNLOG_TOKEN.")
   var tokenFile: String?
 
   mutating func validate() throws {

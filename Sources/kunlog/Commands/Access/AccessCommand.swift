@@ -31,7 +31,7 @@ struct AccessTokenCreate: AsyncParsableCommand {
   @Option(name: .long, help: "The token's name: letters, digits, '.', '_' and '-', 64 at most.")
   var name: String
 
-  @Option(name: .long, help: "admin, operator or reader: see docs/guides/security.md.")
+  @Option(name: .long, help: "What the token may do: admin, operator or reader; see docs/guides/security.md.")
   var role = "reader"
 
   @Option(name: .long, help: "The token's lifetime: 90m, 12h, 30d, or never.")

@@ -32,7 +32,10 @@ struct RepositoryOptions: ParsableArguments {
     name: .long, help: "A shell command that deletes the stored file %f. Needed only for kunlog backup create --keep.")
   var deleteCommand: String?
   @Option(
-    name: .long, help: "How many backup chunks of a shard are transferred in parallel. Raise it for a distant store.")
+    name: .long,
+    help: """
+      How many chunks of a shard's backup are transferred in parallel. Raise it if the backup storage is far away.
+      """)
   var jobs = 3
 
   private var commands: [String: String] {
@@ -80,8 +83,8 @@ struct BackupCreate: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "create", abstract: "Take a consistent online backup of all shards and the metadata.",
     discussion: """
-      Rows are read from followers. The backup is incremental: it stores only what changed since the last one. The \
-      command needs an admin's certificate or token.
+      Rows are read from followers (replicas other than a shard's leader). The backup is incremental: it stores only \
+      what changed since the last one. The command needs an admin's certificate or token.
       """
   )
 

@@ -13,8 +13,8 @@ struct BackupRestore: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "restore", abstract: "Restore a backup into a new cluster, to a point in time.",
     discussion: """
-      Without --description, the new cluster is a quick start on this machine, with one node for each role and \
-      shard. With --description, this command replaces 'kunlog cluster create'. The new cluster gets its own \
+      Without --description, the new cluster runs on this machine under 'kunlog quickstart', with one node for each \
+      role and shard. With --description, this command replaces 'kunlog cluster create'. The new cluster gets its own \
       identity and certificates.
       With --table, the command restores a temporary cluster, copies the table from there into the database given \
       by --to, and deletes the temporary cluster.
@@ -27,13 +27,17 @@ struct BackupRestore: AsyncParsableCommand {
   var time: String?
   @Option(
     name: .long,
-    help: "Restore this metadata record, and the row changes that each shard made before it learned of the next one.")
+    help: """
+      Restore to the metadata log record with this number. Row changes are included up to the moment when each shard \
+      received the next record.
+      """)
   var index: UInt64?
   @Option(name: .long, help: "The new cluster's description file. It must list the same shards as the old cluster.")
   var description: String?
-  @Option(name: .long, help: "PostgreSQL port of the restored quick start; its MySQL port is one higher.")
+  @Option(name: .long, help: "Without --description: the new cluster's PostgreSQL port. Its MySQL port is one higher.")
   var postgresPort = 5501
-  @Option(name: .long, help: "First of the ports that the restored quick start uses between its nodes.")
+  @Option(
+    name: .long, help: "Without --description: the first of the ports that the new cluster uses between its nodes.")
   var nodePort = 7001
 
   @Option(name: .long, help: "Restore only this table, [SCHEMA.]NAME, with its partitions, into a running cluster.")
@@ -45,7 +49,7 @@ struct BackupRestore: AsyncParsableCommand {
   @Option(name: .long, help: "With --table: the table's database in the backup.")
   var database = "postgres"
 
-  @Option(name: .long, help: "With --table: put it into this schema, which is created if need be.")
+  @Option(name: .long, help: "With --table: put the table into this schema, which is created if need be.")
   var schema: String?
 
   func validate() throws {

@@ -6,7 +6,7 @@ import SQLTypes
 /// `kunlog bench meta catalog`: creates a catalog of many tables, each with a primary key and a tablet.
 struct BenchCatalog: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "catalog", abstract: "Create many tables by commands to the metadata log; print how many.")
+    commandName: "catalog", abstract: "Create many tables directly in the metadata log, and print their count.")
 
   private static let batch = 100
   private static let storageNode = NodeID(rawValue: 1_000_001)
@@ -16,13 +16,17 @@ struct BenchCatalog: AsyncParsableCommand {
   @Option(name: .long, help: "How many tables.")
   var tables = 50_000
 
-  @Option(name: .long, help: "The number of the first one.")
+  @Option(name: .long, help: "The number in the first table's name.")
   var first = 0
 
-  @Option(name: .long, help: "What their names begin with.")
+  @Option(name: .long, help: "The prefix of the table names.")
   var prefix = "table_"
 
-  @Flag(name: .long, help: "The cluster has shards, which get the tables; else the log is new, its shard a name.")
+  @Flag(
+    name: .long,
+    help: """
+      Put the tables on the cluster's shards. Without this flag, the log must be new, and a dummy shard is registered.
+      """)
   var inCluster = false
 
   func validate() throws {

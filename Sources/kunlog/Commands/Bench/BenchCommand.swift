@@ -3,7 +3,7 @@ import ArgumentParser
 /// `kunlog bench`: the client side of `tools/bench`, which starts the servers, alternates the rounds and reports.
 struct BenchCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "bench", abstract: "Measure a running cluster (tools/bench does the rest).",
+    commandName: "bench", abstract: "Benchmark a running cluster. For other benchmarks, use tools/bench.",
     subcommands: [BenchMeta.self, BenchWatch.self])
 }
 

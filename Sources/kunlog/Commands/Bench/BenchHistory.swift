@@ -8,14 +8,14 @@ import MetadataClient
 struct BenchHistory: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "history",
-    abstract: "Ask for images at random earlier indexes and for proofs; print how long they took.")
+    abstract: "Time requests for past states of the metadata, and for proofs that a record is in the log.")
 
   @OptionGroup var target: BenchTarget
 
-  @Option(name: .long, help: "How many images.")
+  @Option(name: .long, help: "How many past states to request, at random log positions.")
   var images = 50
 
-  @Option(name: .long, help: "How many proofs that a record belongs to the log's head.")
+  @Option(name: .long, help: "How many proofs to request.")
   var proofs = 2000
 
   func validate() throws {

@@ -4,7 +4,8 @@ import Glibc
 
 /// `kunlog bench meta load`: concurrent operations, or a fixed rate, on the leader; prints one line of JSON.
 struct BenchLoad: AsyncParsableCommand {
-  static let configuration = CommandConfiguration(commandName: "load", abstract: "Load the leader; print what it did.")
+  static let configuration = CommandConfiguration(
+    commandName: "load", abstract: "Send requests to the leader of the metadata log, and print the measurements.")
 
   enum Operation: String, ExpressibleByArgument, CaseIterable {
     case append, read, ping
@@ -12,10 +13,10 @@ struct BenchLoad: AsyncParsableCommand {
 
   @OptionGroup var target: BenchTarget
 
-  @Option(name: .long, help: "append, read (linearizable) or ping (the least request).")
+  @Option(name: .long, help: "append, read (linearizable) or ping (a minimal request).")
   var operation = Operation.append
 
-  @Option(name: .long, help: "Operations that wait for their answers at any time.")
+  @Option(name: .long, help: "How many operations are in flight at a time.")
   var outstanding = 1
 
   @Option(
@@ -25,10 +26,10 @@ struct BenchLoad: AsyncParsableCommand {
   @Option(name: .long, help: "Bytes of a value.")
   var valueBytes = 256
 
-  @Option(name: .long, help: "Events of one append, which stand or fall together (Kunlog).")
+  @Option(name: .long, help: "How many changes each append commits atomically (Kunlog only).")
   var events = 1
 
-  @Flag(name: .long, help: "Append on one stream instead of by a call for each (Kunlog).")
+  @Flag(name: .long, help: "Send all appends on one stream, instead of one call for each (Kunlog only).")
   var stream = false
 
   @Option(name: .long, help: "Operations to carry out, however long they take; 0: as many as the time allows.")
@@ -37,10 +38,11 @@ struct BenchLoad: AsyncParsableCommand {
   @Option(name: .long, help: "Seconds that are measured.")
   var seconds = 5.0
 
-  @Option(name: .long, help: "Seconds before that.")
+  @Option(name: .long, help: "Seconds of warm-up before the measurement.")
   var warmup = 1.0
 
-  @Option(name: .long, parsing: .singleValue, help: "A server's process, whose processor time counts. Repeat.")
+  @Option(
+    name: .long, parsing: .singleValue, help: "The ID of a server process whose CPU time is measured. May be repeated.")
   var process: [Int32] = []
 
   func validate() throws {

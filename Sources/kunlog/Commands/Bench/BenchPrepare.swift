@@ -8,12 +8,12 @@ import RPC
 /// `kunlog bench meta certificates`: creates an authority and certificates for a measurement's servers and client.
 struct BenchCertificates: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "certificates", abstract: "Make an authority and certificates: ca.crt, NAME.crt, NAME.key.")
+    commandName: "certificates", abstract: "Create a CA and certificates: ca.crt, NAME.crt, NAME.key.")
 
   @Option(name: .long, help: "An existing directory.")
   var directory: String
 
-  @Argument(help: "For whom: NAME=ROLE. Nodes are numbered from 1.")
+  @Argument(help: "The certificates' holders: NAME=ROLE. Nodes are numbered from 1.")
   var names: [String]
 
   func run() async throws {
@@ -64,11 +64,12 @@ struct BenchPrepare: AsyncParsableCommand {
 /// `kunlog bench meta reach`: waits until every member has applied a given index, or the highest one applied now.
 struct BenchReach: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "reach", abstract: "Wait until all members have applied an index; print clock, index and term.")
+    commandName: "reach",
+    abstract: "Wait until all members have applied a log position (index); print the time, index and Raft term.")
 
   @OptionGroup var target: BenchTarget
 
-  @Option(name: .long, help: "The index; 0: the highest that any of them has applied now.")
+  @Option(name: .long, help: "The log position to wait for; 0: the highest that any member has applied so far.")
   var index: UInt64 = 0
 
   @Option(name: .long, help: "Seconds to wait.")

@@ -11,14 +11,14 @@ import RPC
 /// So it measures the log's own time without a leader, not one client's retry delays.
 struct BenchProbe: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "probe", abstract: "Append at every member all the time; print each acknowledgement.")
+    commandName: "probe", abstract: "Append to the log continuously through every member; print each acknowledgement.")
 
   @OptionGroup var target: BenchTarget
 
   @Option(name: .long, help: "Milliseconds between the appends at one member.")
   var interval = 1
 
-  @Option(name: .long, help: "Most appends that wait at one member.")
+  @Option(name: .long, help: "The maximum number of unanswered appends for each member.")
   var outstanding = 2000
 
   @Option(name: .long, help: "Milliseconds after which an append is given up.")

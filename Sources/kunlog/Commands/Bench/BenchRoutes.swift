@@ -11,13 +11,14 @@ import RPC
 /// of route costs a consumer; prints one line of JSON.
 struct BenchRoutes: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "routes", abstract: "Move tablets of a large catalog; print what each new route cost a consumer.")
+    commandName: "routes",
+    abstract: "Record table moves in a large catalog; print what each move costs a subscriber to the log.")
 
   static let secondNode = NodeID(rawValue: 1_000_002)
 
   @OptionGroup var target: BenchTarget
 
-  @Option(name: .long, help: "How many tablets are moved.")
+  @Option(name: .long, help: "How many moves to record.")
   var moves = 200
 
   func validate() throws {

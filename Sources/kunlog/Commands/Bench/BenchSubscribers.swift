@@ -20,7 +20,7 @@ struct BenchSubscribers: AsyncParsableCommand {
   @Option(name: .long, help: "Subscriptions that never read.")
   var stalled = 1
 
-  @Option(name: .long, help: "Connections that those who read share.")
+  @Option(name: .long, help: "How many connections the reading subscriptions share.")
   var connections = 10
 
   @Option(name: .long, help: "Records appended per second.")

@@ -6,14 +6,14 @@ import RPC
 /// `kunlog bench watch`: many subscribers at one server while records are appended; prints one line of JSON.
 struct BenchWatch: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "watch", abstract: "Subscribe many times while records are appended; print how far behind they are.")
+    commandName: "watch", abstract: "Open many subscriptions while records are appended; print the subscribers' lag.")
 
   @OptionGroup var target: BenchTarget
 
   @Option(name: .long, help: "Subscriptions that read.")
   var count = 1000
 
-  @Option(name: .long, help: "Connections that they share.")
+  @Option(name: .long, help: "How many connections the reading subscriptions share.")
   var connections = 100
 
   @Option(name: .long, help: "Subscriptions that never read, each on a connection of its own.")
@@ -28,7 +28,7 @@ struct BenchWatch: AsyncParsableCommand {
   @Option(name: .long, help: "Seconds that are measured.")
   var seconds = 8.0
 
-  @Option(name: .long, help: "Seconds of appending before that.")
+  @Option(name: .long, help: "Seconds of warm-up before the measurement.")
   var warmup = 2.0
 
   @Option(name: .long, help: "The server's process, whose processor time and memory are measured.")

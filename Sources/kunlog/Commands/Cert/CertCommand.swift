@@ -19,7 +19,8 @@ struct CertCommand: AsyncParsableCommand {
 
 /// The directory of the authority and its certificates.
 struct CertificateDirectory: ParsableArguments {
-  @Option(name: .long, help: "The CA's directory; in a quick start, DIR/certificates.")
+  @Option(
+    name: .long, help: "The CA's directory; in a quickstart cluster, the certificates folder of its data directory.")
   var directory: String
 
   var authorityFile: String { directory + "/ca.pem" }
@@ -107,7 +108,7 @@ struct CertNode: AsyncParsableCommand {
   @OptionGroup var place: CertificateDirectory
   @OptionGroup var terms: CertificateTerms
 
-  @Option(name: .long, help: "meta, storage, compute or manager.")
+  @Option(name: .long, help: "The node's role: meta, storage, compute or manager.")
   var role: String
 
   @Option(name: .long, help: "The node's name: letters, digits, '.', '_' and '-', 64 at most.")
@@ -147,7 +148,7 @@ struct CertOperator: AsyncParsableCommand {
   @Option(name: .long, help: "The holder's name: letters, digits, '.', '_' and '-', 64 at most.")
   var name: String
 
-  @Option(name: .long, help: "admin, operator or reader: see docs/guides/security.md.")
+  @Option(name: .long, help: "What the holder may do: admin, operator or reader; see docs/guides/security.md.")
   var role = "operator"
 
   func run() async throws {

@@ -9,7 +9,7 @@ import Metadata
 struct CertRenew: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "renew", abstract: "Renew certificates in place, with a new key and expiry date.",
-    discussion: "Nodes that run use the new files for new connections; nothing needs to be restarted.")
+    discussion: "Running nodes use the new files for new connections; nothing needs to be restarted.")
 
   @OptionGroup var place: CertificateDirectory
 
@@ -50,7 +50,8 @@ struct CertRenew: AsyncParsableCommand {
 /// `kunlog cert renew-ca`: adds a new authority and keeps the old one.
 struct CertRenewAuthority: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "renew-ca", abstract: "Create a new CA. The old CA stays trusted until retire-ca.",
+    commandName: "renew-ca",
+    abstract: "Create a new certificate authority (CA). The old CA stays trusted until you run kunlog cert retire-ca.",
     discussion: """
       To finish the rotation without downtime: 1. copy ca.pem, which now holds both CAs, to every node and client; \
       2. run kunlog cert renew --all, and copy each certificate and key to its node; 3. run kunlog cert retire-ca, \

@@ -59,7 +59,8 @@ struct ClusterCreate: AsyncParsableCommand {
 /// `kunlog cluster join`.
 struct ClusterJoin: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "join", abstract: "Join this machine to a cluster, and start the supervisor that runs its nodes.",
+    commandName: "join",
+    abstract: "Join this machine to a cluster, and start the supervisor process that runs the machine's nodes.",
     discussion:
       """
       If the machine uses systemd and --data is the default, the command enables kunlog.service. Afterwards, run \

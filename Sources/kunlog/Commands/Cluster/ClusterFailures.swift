@@ -25,7 +25,10 @@ struct ClusterFailures: AsyncParsableCommand {
   var replaceAfter: SecondsOrOff?
 
   @Option(
-    name: .long, help: "Minimum seconds between automatic comparisons of the replicas (initially 600); off: never.")
+    name: .long,
+    help: """
+      Minimum seconds between automatic checks that a shard's replicas hold the same data (initially 600); off: never.
+      """)
   var verifyEvery: SecondsOrOff?
 
   func validate() throws {

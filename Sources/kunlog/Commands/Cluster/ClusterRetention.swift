@@ -9,7 +9,7 @@ import StorageModel
 /// `kunlog cluster retention`.
 struct ClusterRetention: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "retention", abstract: "Show or set how far into the past SET kunlog.as_of can read.",
+    commandName: "retention", abstract: "Show or set how far back queries can read past data (SET kunlog.as_of).",
     discussion: """
       Each replica keeps the changes of the retention period in memory. If they exceed --memory, the busiest \
       tables keep a shorter history.

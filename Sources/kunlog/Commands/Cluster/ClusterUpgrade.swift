@@ -12,9 +12,9 @@ struct ClusterUpgrade: AsyncParsableCommand {
     commandName: "upgrade",
     abstract: "Enable this version's new features, or restart the nodes with a new program (--binary).",
     discussion: """
-      Enable the features only when every node runs this version, because an older node exits when it reads a \
-      metadata event that it does not know. You cannot downgrade afterwards. The command checks the versions of \
-      meta and storage nodes first. Check compute nodes and cluster managers yourself.
+      Enable the features only when every node runs this version, because an older node exits when it reads a kind of \
+      metadata change that it does not know. You cannot downgrade afterwards. The command checks the versions of meta \
+      and storage nodes first. Check compute nodes and cluster managers yourself.
       """)
 
   @OptionGroup var cluster: ClusterOptions

@@ -16,10 +16,10 @@ struct ComputeCommand: AsyncParsableCommand {
 /// `kunlog compute add`.
 struct ComputeAdd: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "add", abstract: "Add a compute node to a running quick start.",
+    commandName: "add", abstract: "Add a compute node to a running cluster that kunlog quickstart started.",
     discussion: """
-      The quick start starts the node and keeps it running. In other clusters, start the node yourself (kunlog \
-      compute run …): it stores no data, and registers itself.
+      The node is started for you and kept running. In other clusters, start the node yourself (kunlog compute run …): \
+      it stores no data, and registers itself.
       """)
 
   @OptionGroup var cluster: ClusterOptions

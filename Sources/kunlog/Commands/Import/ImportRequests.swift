@@ -80,7 +80,7 @@ struct ImportCut: AsyncParsableCommand {
 struct ImportReverse: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "reverse",
-    abstract: "Switch writes back from the cluster to the source (needs --keep-source).")
+    abstract: "Switch writes back from the cluster to the source, if the import was started with --keep-source.")
 
   @OptionGroup var choice: ImportChoice
 
@@ -91,7 +91,9 @@ struct ImportReverse: AsyncParsableCommand {
 struct ImportFinish: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "finish",
-    abstract: "Stop replicating back to the source (--keep-source). You cannot switch back afterwards.")
+    abstract: """
+      Stop replicating back to the source of an import started with --keep-source. You cannot switch back afterwards.
+      """)
 
   @OptionGroup var choice: ImportChoice
 

@@ -9,7 +9,8 @@ import Reports
 /// `kunlog log at`: the metadata at a past moment.
 struct LogAt: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "at", abstract: "Show the metadata as it was at an index or a time.",
+    commandName: "at",
+    abstract: "Show the metadata as it was at a given record of the metadata log, or at a given time.",
     discussion: """
       For more detail, pass --at to kunlog table list, table show, shard list, cluster status.
         kunlog log at --index 1200
@@ -25,7 +26,12 @@ struct LogAt: AsyncParsableCommand {
   @Option(name: .long, help: "Time: \(AuditTime.help).")
   var time: String?
 
-  @Option(name: .long, help: "All objects of these kinds, with their fields: table, tablet, … or all; comma-separated.")
+  @Option(
+    name: .long,
+    help: """
+      List the objects of these kinds with their fields. Give kinds such as table, separated by commas, or the word \
+      'all'.
+      """)
   var list: String?
 
   @Option(name: .long, help: "Browse the metadata as a tree of folders, at this path; / lists the top level.")

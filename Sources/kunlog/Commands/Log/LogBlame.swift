@@ -8,13 +8,14 @@ import MetadataClient
 /// `kunlog log blame`: who did what to an object, when and why.
 struct LogBlame: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "blame", abstract: "Show every event that touched an object: when, who, why, what.",
+    commandName: "blame", abstract: "Show every change to an object in the metadata log: when, who, why, what.",
     discussion: """
       Give the object's kind and its name or number: table public.t, view v, sequence s, index i, function f, type \
       t, trigger t.name, policy t.name, extension e, schema s, database d, role r, shard 2, node compute-1, tablet \
       7, setting NAME, topic NAME, cluster.
-      A table's history includes its tablets, indexes, owned sequences, triggers, policies and partitions. A \
-      shard's history includes its tablets. If a name was reused after a DROP, each object is shown separately.
+      A table's history includes its tablets (the units in which its rows are stored and moved), indexes, owned \
+      sequences, triggers, policies and partitions. A shard's history includes its tablets. If a name was reused after \
+      a DROP, each object is shown separately.
       To add the reason for a change, run kunlog log note --about INDEX TEXT.
       """)
 

@@ -8,7 +8,7 @@ import Reports
 /// `kunlog log export`: exports the history as SQL tables or as lines of JSON.
 struct LogExport: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "export", abstract: "Write the history into an SQLite database or a file of JSON lines.",
+    commandName: "export", abstract: "Export the metadata log to an SQLite database or a file of JSON lines.",
     discussion: """
       If the file already holds an export of this log, only newer records are appended. docs/guides/audit.md has \
       example queries.
@@ -16,7 +16,12 @@ struct LogExport: AsyncParsableCommand {
 
   @OptionGroup var cluster: ClusterOptions
 
-  @Option(name: .long, help: "An SQLite database: tables records, events, objects, event_objects, and views over them.")
+  @Option(
+    name: .long,
+    help: """
+      Write to this SQLite database. It gets the tables 'records', 'events', 'objects' and 'event_objects', and views \
+      over them.
+      """)
   var sqlite: String?
 
   @Flag(name: .long, help: "One JSON document per record and line, into FILE or to standard output.")

@@ -27,7 +27,9 @@ struct LogNote: AsyncParsableCommand {
       """)
   var principal = "operator"
 
-  @Option(name: .long, help: "The index of the record to annotate; 'kunlog log blame' shows the note with that record.")
+  @Option(
+    name: .long,
+    help: "The number (index) of the log record to annotate; 'kunlog log blame' shows the note with that record.")
   var about: UInt64?
 
   @Flag(name: .long, help: "One JSON document on standard output.")

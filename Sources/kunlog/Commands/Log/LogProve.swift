@@ -18,15 +18,20 @@ struct LogProve: AsyncParsableCommand {
 
   @OptionGroup var cluster: ClusterOptions
 
-  @Argument(help: "The record's index.")
+  @Argument(help: "The record's number (index) in the metadata log.")
   var index: UInt64?
 
   @Option(
-    name: .long, help: "File with the head to prove against, from 'kunlog log head --json' (default: the latest head)."
+    name: .long,
+    help: "File with the log's hash to prove against, from 'kunlog log head --json' (default: the current hash)."
   )
   var head: String?
 
-  @Option(name: .long, help: "File with an earlier head: prove that the log was only appended to since.")
+  @Option(
+    name: .long,
+    help: """
+      File saved earlier from 'kunlog log head --json': prove that the log has only been appended to since then.
+      """)
   var from: String?
 
   func validate() throws {

@@ -25,7 +25,8 @@ struct LogVerify: AsyncParsableCommand {
   var archive: String?
 
   @Option(
-    name: .long, help: "File with a saved head ('kunlog log head --json'): check that the log still matches it.")
+    name: .long,
+    help: "File with a hash saved from 'kunlog log head --json': check that the log still matches that hash.")
   var head: String?
 
   @Flag(name: .long, help: "One JSON document on standard output.")

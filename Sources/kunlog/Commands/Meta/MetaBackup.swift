@@ -15,8 +15,9 @@ struct MetaBackup: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "backup", abstract: "Write the metadata and its history into a file.",
     discussion: """
-      The backup is taken online, and verified after it is written. It holds the metadata at one log index, and \
-      the records up to that index. Protect the file, because it contains password verifiers.
+      The backup is taken online, and verified after it is written. It holds the metadata at one position of the \
+      metadata log, and the log's records up to that position. Protect the file, because it contains password \
+      verifiers.
       It contains no table rows; kunlog backup saves both rows and metadata.
       """)
 

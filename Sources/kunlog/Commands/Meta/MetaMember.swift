@@ -92,7 +92,7 @@ struct MemberAdd: AsyncParsableCommand {
 /// `kunlog meta member promote`.
 struct MemberPromote: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "promote", abstract: "Give a learner a vote, once it has caught up.")
+    commandName: "promote", abstract: "Give a learner (a non-voting meta node) a vote, once it has caught up.")
 
   @Argument(help: "The learner's number.")
   var node: UInt64

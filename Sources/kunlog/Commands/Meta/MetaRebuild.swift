@@ -14,8 +14,8 @@ struct MetaRebuild: AsyncParsableCommand {
     commandName: "rebuild",
     abstract: "Create new meta nodes for the surviving shards, after all meta nodes are lost.",
     discussion: """
-      Stop compute nodes and cluster managers first, and leave the storage nodes running. In a quick start, stop \
-      everything. The command recovers metadata newer than the backup from the storage nodes, and lists the \
+      Stop compute nodes and cluster managers first, and leave the storage nodes running. In a quickstart cluster, \
+      stop all nodes. The command recovers metadata newer than the backup from the storage nodes, and lists the \
       transactions whose outcome it cannot determine. It needs an admin's certificate.
       All replication slots are dropped, so their subscribers must be set up again. If one meta node survives, use \
       'kunlog meta recover', which loses fewer recent changes.
@@ -27,7 +27,10 @@ struct MetaRebuild: AsyncParsableCommand {
   var backup: String?
 
   @Option(
-    name: .long, help: "A new directory, which gets one data directory for each member. Not needed for a quick start.")
+    name: .long,
+    help: """
+      A new directory, which gets one data directory for each new meta node. Not needed for a quickstart cluster.
+      """)
   var into: String?
 
   @Option(

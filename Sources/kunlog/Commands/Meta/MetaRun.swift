@@ -55,7 +55,7 @@ struct MetaRun: RoleCommand {
     help: "Join an existing group: wait for 'kunlog meta member add' or 'replace' to add this node.")
   var join = false
 
-  @Option(name: .long, help: "After how many MB of log a snapshot is taken.")
+  @Option(name: .long, help: "Save a snapshot of the metadata each time the log has grown by this many MB.")
   var snapshotMB = 64
 
   func validate() throws {

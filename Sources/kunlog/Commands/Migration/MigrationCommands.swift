@@ -239,7 +239,8 @@ struct MigrationChange: ParsableArguments {
 /// `kunlog migration pause`.
 struct MigrationPause: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "pause", abstract: "Pause a move before its next step. A cutover cannot be paused.")
+    commandName: "pause",
+    abstract: "Pause a move before its next step. The cutover (the switch to the new shard) cannot be paused.")
 
   @OptionGroup var change: MigrationChange
 

@@ -7,7 +7,7 @@ import MetadataClient
 struct MigrationComplete: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "complete",
-    abstract: "Finish a table move --keep-source, and delete the old copy.")
+    abstract: "Finish a move that was started with --keep-source, and delete the table's old copy.")
 
   @OptionGroup var change: MigrationChange
 
@@ -26,7 +26,7 @@ struct MigrationComplete: AsyncParsableCommand {
 struct MigrationReverse: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "reverse",
-    abstract: "Return a table to its old shard, after table move --keep-source.",
+    abstract: "Return a table to its old shard, after a move that was started with --keep-source.",
     discussion: """
       The old copy has received all changes since the cutover, so no writes are lost. Both copies are compared, \
       and statements wait briefly while the table switches back. Until that switch, kunlog migration abort cancels \

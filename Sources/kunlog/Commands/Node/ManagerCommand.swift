@@ -19,8 +19,8 @@ struct ManagerCommand: RoleCommand {
   @Option(
     name: .long,
     help: """
-      The data directory of a quickstart cluster. With this option, the manager has new storage nodes started in that \
-      cluster to replace failed ones.
+      The data directory of a quickstart cluster. This option lets the manager start new storage nodes in that \
+      cluster, to replace failed ones.
       """)
   var quickstart: String?
 

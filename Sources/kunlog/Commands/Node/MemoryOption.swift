@@ -5,7 +5,7 @@ import SQLite
 struct MemoryOption: ParsableArguments {
   @Option(
     name: .long,
-    help: "How many MB all running statements may use together. (default: a quarter of the machine's memory)")
+    help: "Memory limit in MB for all running statements together (default: a quarter of the machine's memory).")
   var queryMemory: UInt32?
 
   func validate() throws {

@@ -11,9 +11,10 @@ struct MetaRecover: AsyncParsableCommand {
     commandName: "recover",
     abstract: "Recover from one surviving meta node after a permanent loss of the majority. Runs offline.",
     discussion: """
-      Stop the node first. It becomes the only voter. Changes that only the lost nodes had are lost, even if they \
-      were acknowledged. All changes in this node's log take effect, even if they were never acknowledged. If \
-      several nodes survive, run --dry-run on each, and choose the newest log (highest term, then highest index).
+      Stop the node first. It becomes the only voter. Changes that only the lost nodes had are lost, even if they were \
+      acknowledged. All changes in this node's log take effect, even if they were never acknowledged. If several nodes \
+      survive, run --dry-run on each, and choose the newest log (its last entry has the highest Raft term, and then \
+      the highest entry number).
       Never start the lost nodes again. Afterwards, start this node as usual, and add new nodes with kunlog meta \
       member add.
       """)
@@ -40,7 +41,8 @@ struct StorageRecover: AsyncParsableCommand {
 }
 
 struct RecoveryOptions: ParsableArguments {
-  @Option(name: .long, help: "The node's own data directory (in a quick start: DIR/NAME).")
+  @Option(
+    name: .long, help: "The node's own data directory (in a quickstart cluster: the folder named after the node).")
   var data: String
 
   @Flag(name: .long, help: "Show the node's state, and change nothing.")

@@ -14,7 +14,7 @@ struct QuickstartStart: AsyncParsableCommand {
 
   @OptionGroup var location: QuickstartLocation
 
-  @Flag(name: .long, help: "Erase what an earlier quick start left in the data directory.")
+  @Flag(name: .long, help: "Erase what an earlier run of kunlog quickstart left in the data directory.")
   var fresh = false
 
   @Flag(name: .long, help: "Return once the cluster is ready and leave it running.")

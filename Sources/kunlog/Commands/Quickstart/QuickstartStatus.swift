@@ -7,7 +7,7 @@ import FoundationEssentials
 /// `kunlog quickstart status --data DIR [--json]`: the running processes. For their state see `kunlog cluster status`.
 struct QuickstartStatus: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "status", abstract: "Show the processes of a quick start.")
+    commandName: "status", abstract: "Show the processes of a cluster started by kunlog quickstart.")
 
   @OptionGroup var location: QuickstartLocation
 

@@ -14,12 +14,12 @@ struct RebalanceCommand: AsyncParsableCommand {
       Nothing moves if the difference between any two shards is at most 30 % of the average over the shards, or if no \
       table is small enough to improve the balance.
 
-      Tables first move to shards of their storage class (docs/guides/placement.md), and are then balanced among \
-      those shards.
+      Tables first move to shards of their storage class (a label such as hot or cold; see docs/guides/placement.md), \
+      and are then balanced among those shards.
 
       With --automatic on, the cluster manager rebalances continuously, using load averaged over 30 seconds. With \
-      --automatic needed, the initial mode of a new cluster, the manager splits, merges and moves only large or busy \
-      tables.
+      '--automatic needed' (the initial mode of a new cluster), the manager splits, merges and moves only large or \
+      busy tables.
       """)
 
   @OptionGroup var cluster: ClusterOptions
@@ -36,10 +36,10 @@ struct RebalanceCommand: AsyncParsableCommand {
   @Option(name: .long, help: "For how many seconds to sample the reads and writes of each table before planning.")
   var seconds = 2.0
 
-  @Option(name: .long, help: "The mode of automatic rebalancing: off, needed or on.")
+  @Option(name: .long, help: "Automatic rebalancing: 'off', 'needed' (only large or busy tables) or 'on' (continuous).")
   var automatic: RebalanceSettings.Mode?
 
-  @Option(name: .long, help: "The minimum size for an automatic split, such as 128MiB; at least 1MiB.")
+  @Option(name: .long, help: "The minimum size of a table for an automatic split, such as 128MiB; at least 1MiB.")
   var splitSize: SizeArgument?
 
   @Option(name: .long, help: "How many moves the manager plans at a time, 1 to 64.")

@@ -12,7 +12,7 @@ struct ShardAdd: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "add", abstract: "Add a shard to a running cluster.",
     discussion: """
-      In a quick start (--data DIR), the new storage nodes are started for you. Otherwise, start them first \
+      In a quickstart cluster (--data DIR), the new storage nodes are started for you. Otherwise, start them first \
       (kunlog storage --shard N --member …, each with its certificate), and name them here: --member 31=host:port \
       --member 32=host:port --member 33=host:port
 
@@ -37,7 +37,12 @@ struct ShardAdd: AsyncParsableCommand {
   @Option(name: .long, help: "The new shard's name (default: the word 'shard' followed by the shard's number).")
   var name: String?
 
-  @Option(name: .customLong("class"), help: "The shard's storage class: hot, cold, or another name.")
+  @Option(
+    name: .customLong("class"),
+    help: """
+      The shard's storage class, a label that decides which tables it gets: hot (for new tables by default), cold, or \
+      another name.
+      """)
   var shardClass = ShardClass.hot
 
   /// How long the new nodes may take to elect a leader.

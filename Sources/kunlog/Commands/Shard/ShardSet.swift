@@ -8,7 +8,11 @@ import MetadataClient
 /// `kunlog shard set`.
 struct ShardSet: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "set", abstract: "Set how many followers must store a commit before it is acknowledged.",
+    commandName: "set",
+    abstract: """
+      Set how many of a shard's followers (replicas other than the leader) must store a commit before it is \
+      acknowledged.
+      """,
     discussion: """
       A commit always needs a majority of the replicas. If too few followers confirm in time, the client gets \
       SQLSTATE 08007 (outcome unknown). Kunlog never lowers the required number of followers automatically. Without \

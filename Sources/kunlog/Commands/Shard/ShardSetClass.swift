@@ -7,7 +7,8 @@ import MetadataClient
 /// `kunlog shard set-class`.
 struct ShardSetClass: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "set-class", abstract: "Set a shard's storage class: hot, cold, or another name.",
+    commandName: "set-class",
+    abstract: "Set a shard's storage class, a label (such as hot or cold) that decides which tables it gets.",
     discussion: """
       New tables go to hot shards by default. A cold shard receives only tables that have WITH (shard_class = \
       cold), and partitions whose date range is older than their table's cold_after option. Tables that no longer \
@@ -19,7 +20,7 @@ struct ShardSetClass: AsyncParsableCommand {
   @Argument(help: "The shard: its number or its name.")
   var shard: String
 
-  @Argument(help: "The class: an identifier in lower case.")
+  @Argument(help: "The class: hot, cold, or another identifier in lower case.")
   var shardClass: String
 
   @LoopActor

@@ -14,7 +14,7 @@ struct ShardTransfer: AsyncParsableCommand {
   var shard: String
   @Option(name: .long, help: "The new leader's number or name (default: the most up-to-date replica).")
   var to: String?
-  @Flag(name: .long, help: "Roll back transactions that stay open for more than a second.")
+  @Flag(name: .long, help: "Roll back transactions that delay the handover by staying open for more than a second.")
   var force = false
 
   @LoopActor

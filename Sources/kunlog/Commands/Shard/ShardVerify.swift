@@ -12,9 +12,9 @@ struct ShardVerify: AsyncParsableCommand {
     commandName: "verify",
     abstract: "Compare the replicas of shards, and rebuild any copy of a table that differs from the majority's.",
     discussion: """
-      All replicas checksum their tablets at the same log position, while clients keep working. If the leader \
-      differs from the majority, it first hands over leadership. If no majority agrees, nothing is overwritten. \
-      The exit status is 0 if all replicas answered and are identical at the end.
+      All replicas checksum their tables at the same log position, while clients keep working. If the leader differs \
+      from the majority, it first hands over leadership. If no majority agrees, nothing is overwritten. The exit \
+      status is 0 if all replicas answered and are identical at the end.
       """)
 
   @OptionGroup var cluster: ClusterOptions

@@ -6,10 +6,11 @@ import Simulator
 struct SimulateCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "simulate",
-    abstract: "Run the metadata group in a simulated world full of faults, and check what must hold.",
+    abstract: "Simulate the meta nodes with injected faults, and check their invariants.",
     discussion: """
-      The real consensus, log format and state machine run on a simulated clock, network and disk. Everything follows from \
-      the seed: the same command gives the same run. The exit status is 1 where an invariant broke, or a mutant was not found.
+      The real consensus, log format and state machine run on a simulated clock, network and disk. Everything follows \
+      from the seed: the same command gives the same run. The exit status is 1 if an invariant is violated, or a \
+      deliberate bug (--mutant) is not detected.
       """)
 
   @Option(help: "The first seed.")
@@ -18,32 +19,32 @@ struct SimulateCommand: AsyncParsableCommand {
   var seeds: UInt64 = 1
   @Option(
     help:
-      "Which faults there may be: \(Profile.allCases.map(\.rawValue).joined(separator: ", ")). By turns where not given."
+      "The fault profile: \(Profile.allCases.map(\.rawValue).joined(separator: ", ")) (default: each in turn)."
   )
   var profile: Profile?
-  @Option(help: "Virtual hours of each seed. (default: 1; ten minutes for the profile fencing)")
+  @Option(help: "Simulated hours for each seed (default: 1, or ten minutes with --profile fencing).")
   var hours: Double?
-  @Option(help: "The same in seconds; takes precedence.")
+  @Option(help: "Simulated seconds for each seed; overrides --hours.")
   var seconds: UInt64?
-  @Option(help: "Turmoil and calm take so many seconds together.")
+  @Option(help: "Seconds for one cycle: a period with faults, and a period without.")
   var cycleSeconds: UInt64?
   @Option(help: "Kinds of fault that are left out, separated by commas.")
   var without: FaultList?
   @Option(help: "How many clients.")
   var clients: Int?
-  @Option(name: .customLong("faults"), help: "No further faults after so many (those of single messages not counted).")
+  @Option(name: .customLong("faults"), help: "Inject at most this many faults, not counting faults of single messages.")
   var maximumFaults: Int?
-  @Option(help: "Put this mistake into the code under test.")
+  @Option(help: "Enable this deliberate bug in the code under test.")
   var mutant: Mutant?
-  @Flag(help: "Put each mistake (or that of --mutant) into the code, and look for the seed that shows it.")
+  @Flag(help: "Enable each deliberate bug in turn (or only --mutant), and search for a seed that exposes it.")
   var mutants = false
-  @Option(help: "Runs at the same time.")
+  @Option(help: "How many simulations run in parallel.")
   var jobs = max(1, ProcessInfo.processInfo.activeProcessorCount)
   @Flag(help: "One JSON document per line; the last one sums up.")
   var json = false
   @Flag(help: "Tell what happens, line by line.")
   var trace = false
-  @Flag(inversion: .prefixedNo, help: "Make the first failing run as small as it goes.")
+  @Flag(inversion: .prefixedNo, help: "Reduce the first failing run to a minimal one.")
   var shrink = true
 
   func validate() throws {

@@ -8,7 +8,11 @@ import MetadataClient
 /// `kunlog storage add`.
 struct StorageAdd: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "add", abstract: "Add a replica to a shard. The replica votes once it has copied the shard's data.",
+    commandName: "add",
+    abstract: """
+      Add a replica to a shard. Once it has copied the shard's data, it counts toward the majority for commits and \
+      elections.
+      """,
     discussion: """
       In a quickstart cluster (--data DIR), the new storage node is started for you and kept running. In other \
       clusters, start the node yourself first, with an empty directory and a certificate of its own, and name it here:
@@ -36,8 +40,8 @@ struct StorageAdd: AsyncParsableCommand {
   @Flag(
     name: .long,
     help: """
-      Add a read replica (for kunlog.max_staleness and kunlog.as_of). No commit waits for it, and it never becomes \
-      leader.
+      Add a read replica for queries that accept older data (settings kunlog.max_staleness and kunlog.as_of). No \
+      commit waits for this replica, and it never becomes leader.
       """)
   var noVote = false
 

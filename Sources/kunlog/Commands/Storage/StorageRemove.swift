@@ -11,8 +11,8 @@ struct StorageRemove: AsyncParsableCommand {
     commandName: "remove", abstract: "Permanently remove a replica from its shard.",
     discussion: """
       A majority of the remaining replicas must be reachable; the removed node may be down. Its number is never \
-      reused. A quick start stops the node and keeps its files in DIR/removed. In other clusters, the node exits \
-      by itself.
+      reused. A quickstart cluster stops the node and keeps its files in DIR/removed. In other clusters, the node \
+      exits by itself.
       """)
 
   @OptionGroup var options: ReplicaOptions

@@ -22,8 +22,8 @@ struct MoveOptions: ParsableArguments {
   @Option(
     name: .long,
     help: """
-      Maximum copy rate in bytes per second: 500kB, 48MiB; 0: unlimited. A limited copy slows down further while \
-      the nodes are busy.
+      Maximum copy rate in bytes per second: 500kB, 48MiB; 0: unlimited. With a limit, the copy slows down further \
+      while the nodes are busy.
       """)
   var throttle = SizeArgument(bytes: MigrationOptions.standard.bytesPerSecond)
 

@@ -60,7 +60,11 @@ struct TableList: AsyncParsableCommand {
 /// `kunlog table show`.
 struct TableShow: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "show", abstract: "Show a table: columns, keys, indexes, sequences, partitions, tablets.")
+    commandName: "show",
+    abstract: """
+      Show a table: columns, keys, indexes, sequences, partitions, and tablets (the units in which rows are stored and \
+      moved).
+      """)
 
   @OptionGroup var cluster: ClusterOptions
 

@@ -45,8 +45,8 @@ struct TableMove: AsyncParsableCommand {
   @Option(
     name: .long,
     help: """
-      Move this table group. If you also name tables or partitions, move only the named ones and the group's members \
-      that must share their shard, such as partitions with the same bounds.
+      Move this table group (tables that are kept on the same shard). If you also name tables or partitions, move only \
+      the named ones and the group's members that must share their shard, such as partitions with the same bounds.
       """)
   var group: String?
 

@@ -15,7 +15,9 @@ import StorageWire
 struct TableRecover: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "recover",
-    abstract: "Return a quarantined (set aside) table to service, and list the conflicting changes.",
+    abstract: """
+      Return a table to service after a conflicting change has quarantined it (set it aside), and list the conflicts.
+      """,
     discussion: """
       A table is quarantined if a committed change cannot be applied to its rows. This command prints the changes \
       that could not be applied, discards them, and makes the table available again. All other changes are already \

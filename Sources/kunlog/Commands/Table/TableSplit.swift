@@ -7,7 +7,8 @@ import SQLTypes
 /// `kunlog table split`.
 struct TableSplit: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "split", abstract: "Split a table or partition into pieces, while it is read and written.",
+    commandName: "split",
+    abstract: "Split a table or partition into pieces that can be on different shards, while it is read and written.",
     discussion: """
       SQL still sees one table. Rows are divided by the hash of the primary key's first column, or by ranges of \
       that column (--at). Rows of a table without a primary key are distributed evenly. The pieces stay on their \
@@ -106,7 +107,7 @@ struct TableSplit: AsyncParsableCommand {
 /// `kunlog table merge`.
 struct TableMerge: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "merge", abstract: "Merge the pieces of a table or partition, while it is read and written.",
+    commandName: "merge", abstract: "Merge the pieces of a split table or partition, while it is read and written.",
     discussion: """
       If the pieces are on different shards, they are first moved to the shard that already holds the most pieces.
       """)
