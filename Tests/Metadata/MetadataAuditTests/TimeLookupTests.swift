@@ -124,6 +124,19 @@ struct TimeLookupTests {
     #expect(lookup.mayBeMisled(by: period(error: -8), trustsCheckpoints: false))
   }
 
+  @Test(arguments: [[-8, -8, 16], [-16, 8, 8], [50, -16, 17]] as [[Int64]])
+  func `A clock that goes wrong or is corrected in stages is wrong until its jumps add up to nothing`(jumps: [Int64]) {
+    var clocks = ClockHistory()
+    for (index, (seconds, shown)) in zip(UInt64(1)..., zip(jumps, [20, 25, 60] as [Int64])) {
+      clocks.add(ClockNote(node: 7, isMeta: false, seconds: seconds, time: time(shown)), at: index)
+    }
+    #expect([2, 3].map { clocks.wrongStorageNodes(atRecord: $0) } == [[7], []])
+    let isInDoubt = [50, 61].map { moment in
+      clocks.periods.contains { lookup(moment, [5, 45, 60]).mayBeMisled(by: $0) }
+    }
+    #expect(isInDoubt == [true, false])
+  }
+
   @Test func `Without a correction, only a time that the clock has shown twice is in doubt`() {
     let period = period(error: -8, isCorrected: false)
     #expect([30, 35, 45].map { lookup($0, [5, 33, 42]).mayBeMisled(by: period) } == [false, true, false])

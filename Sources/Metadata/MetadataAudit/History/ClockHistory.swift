@@ -5,12 +5,14 @@ package struct ClockHistory: Sendable {
   /// From a jump of one clock to the jump that undoes it.
   package struct Period: Sendable, CustomStringConvertible {
     package let jump: ClockNote
-    fileprivate(set) var correction: ClockNote?
+    fileprivate var correction: ClockNote?
     /// From the record of the jump to that of the correction.
-    fileprivate(set) var records: Range<UInt64>
+    fileprivate let records: Range<UInt64>
+    /// How wrong the clock was after the jump. Negative if it was behind.
+    fileprivate let seconds: Int64
 
-    /// Negative if the clock was behind.
-    var error: Int64 { jump.seconds * 1_000_000 }
+    /// The same in microseconds.
+    var error: Int64 { seconds * 1_000_000 }
 
     /// The labels that the wrong clock may have given.
     var labels: ClosedRange<Int64> {
@@ -25,9 +27,6 @@ package struct ClockHistory: Sendable {
       return time >= min(jump.time, byOldClock - margin) && time < correction.time
     }
 
-    /// Whether the clock was wrong, and was corrected later, while the metadata log ended at the index.
-    package func includes(record index: UInt64) -> Bool { correction != nil && records.contains(index) }
-
     package var description: String { jump.text }
   }
 
@@ -38,9 +37,9 @@ package struct ClockHistory: Sendable {
 
   package var awaitsCorrection: Bool { periods.contains { $0.correction == nil } }
 
-  /// Whether the clock of a storage node was wrong while the metadata log ended at the index.
-  package func isStorageWrong(atRecord index: UInt64) -> Bool {
-    periods.contains { !$0.jump.isMeta && $0.includes(record: index) }
+  /// The storage nodes whose clocks were wrong, and were corrected later, while the metadata log ended at the index.
+  package func wrongStorageNodes(atRecord index: UInt64) -> Set<UInt64> {
+    Set(periods.filter { !$0.jump.isMeta && $0.correction != nil && $0.records.contains(index) }.map(\.jump.node))
   }
 
   /// Takes the next record. A note that comes twice counts once.
@@ -51,10 +50,17 @@ package struct ClockHistory: Sendable {
   package mutating func add(_ note: ClockNote, at index: UInt64) {
     guard !notes.contains(note) else { return }
     notes.append(note)
-    guard let place = periods.lastIndex(where: { $0.correction == nil && note.corrects($0.jump) }) else {
-      return periods.append(Period(jump: note, records: index..<UInt64.max))
+    // A clock can go wrong in stages, and be corrected in stages: the jumps then add up to nothing.
+    let open = periods.indices.filter { periods[$0].correction == nil && periods[$0].jump.node == note.node }
+    let first = open.indices.last { abs(open[$0...].reduce(note.seconds) { $0 + periods[$1].jump.seconds }) <= 2 }
+    guard let first else {
+      return periods.append(Period(jump: note, records: index..<UInt64.max, seconds: note.seconds))
     }
-    let first = periods[place].records.lowerBound
-    (periods[place].correction, periods[place].records) = (note, first..<max(first, index))
+    var seconds: Int64 = 0
+    for place in open[first...] {
+      let (jump, start) = (periods[place].jump, periods[place].records.lowerBound)
+      seconds += jump.seconds
+      periods[place] = Period(jump: jump, correction: note, records: start..<max(start, index), seconds: seconds)
+    }
   }
 }

@@ -35,7 +35,4 @@ package struct ClockNote: Sendable, Equatable {
       node: node, isMeta: isMeta, seconds: words[3] == "back" ? -Int64(size) : Int64(size),
       time: time ?? record.timeMicroseconds - SteadyClock.toleratedMicroseconds)
   }
-
-  /// Whether this jump undoes an earlier one.
-  func corrects(_ earlier: ClockNote) -> Bool { node == earlier.node && abs(seconds + earlier.seconds) <= 2 }
 }

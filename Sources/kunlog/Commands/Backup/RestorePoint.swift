@@ -30,7 +30,10 @@ struct RestorePoint {
       try reader.add(try repository.get(piece)) { clocks.add($0.record) }
     }
     contents = try reader.finish()
-    if time != nil, !target.isAtStep { try target.refuse(ifMisledBy: addingArchivedNotes(to: clocks)) }
+    if time != nil, !target.isAtStep {
+      let replicas = contents.image.shards.values.flatMap(\.replicas)
+      try target.refuse(ifMisledBy: addingArchivedNotes(to: clocks), storageNodeCount: replicas.count)
+    }
     try advance(to: target.metadataIndex)
     let needed = steps[steps.count - 1]
     if let shard = contents.image.shards.keys.first(where: { needed.shards[$0.rawValue] == nil }) {

@@ -59,16 +59,18 @@ struct RestoreTarget {
   }
 
   /// Refuses the time if a clock was wrong around it, and the labels in the logs do not show that.
-  func refuse(ifMisledBy clocks: ClockHistory) throws {
+  func refuse(ifMisledBy clocks: ClockHistory, storageNodeCount: Int) throws {
     guard let (records, shards, startIndex) = lookups, let endIndex = steps.last?.metadata.through else { return }
+    /// A step succeeds only if its clock agrees with all storage nodes that answer.
+    func hasWrongClock(stepAt index: UInt64) -> Bool {
+      clocks.wrongStorageNodes(atRecord: index).count * 2 > storageNodeCount
+    }
+    let (startsWrong, endsWrong) = (hasWrongClock(stepAt: startIndex), hasWrongClock(stepAt: endIndex))
     for period in clocks.periods where period.affects(time) {
-      // A step succeeds only if its clock agrees with those of the storage nodes, so it may share their error.
-      let isMisled =
-        period.jump.isMeta
-        ? records.mayBeMisled(by: period, trustsCheckpoints: !clocks.isStorageWrong(atRecord: endIndex))
-        : period.includes(record: startIndex)
-          || shards.contains { $0.mayBeMisled(by: period, trustsCheckpoints: !period.includes(record: endIndex)) }
-      if isMisled { throw Self.refusal(of: time, period.description) }
+      let logs = period.jump.isMeta ? [records] : shards
+      if startsWrong || logs.contains(where: { $0.mayBeMisled(by: period, trustsCheckpoints: !endsWrong) }) {
+        throw Self.refusal(of: time, period.description)
+      }
     }
   }
 
