@@ -34,11 +34,12 @@ NEW_JOIN = """SELECT a.balance, count(*) AS n:new FROM account a JOIN line l ON 
     WHERE a.id = :id GROUP BY a.balance ORDER BY 2;"""
 # The statements, and how they are sent. A block has its own cost, so others in it count as the difference.
 LOADS = {
-    "read": ([READ], "prepared"), "read as text": ([READ], "simple"), "update": ([UPDATE], "prepared"),
-    "block with an update": (["BEGIN;", UPDATE, "COMMIT;"], "prepared"), "new join": ([NEW_JOIN], "simple")}
+    "SELECT": ([READ], "prepared"), "SELECT, unprepared": ([READ], "simple"), "UPDATE": ([UPDATE], "prepared"),
+    "BEGIN, UPDATE, COMMIT": (["BEGIN;", UPDATE, "COMMIT;"], "prepared"),
+    "a new join of three tables, with its planning": ([NEW_JOIN], "simple")}
 IN_BLOCK = {
-    "read": (READ, "prepared"), "update": (UPDATE, "prepared"), "update as text": (UPDATE, "simple"),
-    "insert": (INSERT, "prepared"), "insert with a foreign key": ("INSERT INTO line VALUES (:new, :id);", "prepared")}
+    "SELECT": (READ, "prepared"), "UPDATE": (UPDATE, "prepared"), "unprepared UPDATE": (UPDATE, "simple"),
+    "INSERT": (INSERT, "prepared"), "INSERT with a foreign key check": ("INSERT INTO line VALUES (:new, :id);", "prepared")}
 REPEATS = 4
 ALLOCATORS = {"malloc", "calloc", "realloc", "posix_memalign", "aligned_alloc"}
 Counts = list[float]
@@ -124,7 +125,8 @@ def report(counter: Counter) -> None:
     blocks = {way: counter.count(f"block {way}", ["BEGIN;", UPDATE, "COMMIT;"], way) for way in ("prepared", "simple")}
     for name, (statement, protocol) in IN_BLOCK.items():
         longer = counter.count(f"further {name}", ["BEGIN;", UPDATE, *[statement] * REPEATS, "COMMIT;"], protocol)
-        row(f"a further {name} in it", [(long - short) / REPEATS for short, long in zip(blocks[protocol], longer, strict=True)])
+        extra = [(long - short) / REPEATS for short, long in zip(blocks[protocol], longer, strict=True)]
+        row(f"each extra {name} in a transaction", extra)
     row("psql's `\\d account`", counter.measure("describe", lambda times: ["psql", "-X", *["-c", "\\d account"] * times], 1, 4))
 
 

@@ -24,7 +24,7 @@ struct MetaImage: AsyncParsableCommand {
   @Flag(name: .long, help: "Print everything below the path as one JSON document.")
   var json = false
 
-  @Argument(help: "The path: names separated by slashes.")
+  @Argument(help: "The part of the metadata to show, written like a file's path.")
   var path = "/"
 
   @LoopActor

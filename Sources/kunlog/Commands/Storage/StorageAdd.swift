@@ -32,7 +32,7 @@ struct StorageAdd: AsyncParsableCommand {
   @Flag(
     name: .long,
     help: """
-      Start a spare node, with which the cluster manager can replace a failed replica (kunlog cluster failures).
+      Start a spare node, which can replace a failed replica. `kunlog cluster failures` sets when that happens.
       """
   )
   var spare = false
