@@ -101,7 +101,8 @@ struct TimeLookupTests {
       // The leader marks the correction.
       let labels = [5, written + error, 60]
       for moment in Int64(1)...99 where moment != written {
-        let lookup = lookup(moment, labels)
+        var lookup = lookup(moment, labels)
+        lookup.notedJumps = [(time(40), error), (time(60), -error)]
         let isRefused = lookup.position.jump != nil || lookup.mayBeMisled(by: period(error: error))
         let hasEntry = lookup.position.index >= 2
         // A label may be ahead of the next one by the tolerance.

@@ -68,7 +68,7 @@ package struct TimeLookup: Sendable {
   private var runs: [Run] = []
   /// The label from which on no correction can lead back to the time.
   private var horizon: Int64?
-  /// The labels next to the time, on either side.
+  /// The highest label up to the time, and the label of the first entry after it.
   private var nearest = (inTime: Int64.min, late: Int64.max)
   /// The nodes' notes of their jumps, with the labels of their records.
   package var notedJumps: [(label: Int64, seconds: Int64)] = []
@@ -80,7 +80,11 @@ package struct TimeLookup: Sendable {
   package mutating func add(_ label: Int64, at index: UInt64) {
     defer { lastIndex = index }
     guard label > 0 else { return }
-    if label <= time { nearest.inTime = max(nearest.inTime, label) } else { nearest.late = min(nearest.late, label) }
+    if label <= time {
+      nearest.inTime = max(nearest.inTime, label)
+    } else if nearest.late == .max {
+      nearest.late = label
+    }
     if label <= time {
       horizon = nil
     } else if horizon == nil {

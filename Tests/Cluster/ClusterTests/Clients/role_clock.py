@@ -63,7 +63,8 @@ for name in NODES:
     set_lag(name, 0)
 run("clang", "-shared", "-fPIC", "-o", f"{data}/role_clock.so", pathlib.Path(__file__).with_suffix(".c"))
 run(kunlog, "quickstart", "stop", *CLUSTER)
-run(kunlog, "quickstart", "--detach", *CLUSTER, env=os.environ | {"LD_PRELOAD": f"{data}/role_clock.so", "CLOCK_LAGS": f"{data}/lags"})
+preloaded = os.environ | {"LD_PRELOAD": f"{data}/role_clock.so", "CLOCK_LAGS": f"{data}/lags"}
+run(kunlog, "quickstart", "--detach", *CLUSTER, env=preloaded)
 db = connect(port)
 db.execute("create table ticks (n int); create table dropped (n int)")
 run(kunlog, "backup", "create", *HERE, *CLUSTER)
