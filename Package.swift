@@ -229,7 +229,7 @@ let package = Package(
         tests(
           "MetadataTests", ["Metadata", "MetadataDecisions", "MetadataWire", "ProtocolMetadata", protobuf],
           exclude: ["Golden"]),
-        tests("MetadataAuditTests", ["Metadata", "MetadataAudit", "MetadataDecisions", "SQLTypes"]),
+        tests("MetadataAuditTests", ["Metadata", "MetadataAudit", "MetadataDecisions", "SQLTypes", "TestChance"]),
         tests("MetadataLogTests", ["Metadata", "MetadataDecisions", "MetadataLog", "MetadataWire", "SQLTypes"]),
       ]),
     area(

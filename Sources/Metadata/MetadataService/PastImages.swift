@@ -210,7 +210,7 @@ final class PastImages {
           let record = try MetadataState.decode(index: entry.index, term: entry.term, body: entry.payload)
           found.0.add(record.timeMicroseconds, at: entry.index)
           found.1.add(record)
-          if let note = ClockNote(record) { found.0.notedJumps.append((record.timeMicroseconds, note.seconds)) }
+          if let note = ClockNote(record) { found.0.notedJumps.append((note.time, note.seconds)) }
         }
         return !found.0.isFarBeyond(now: now) || found.1.awaitsCorrection
       }

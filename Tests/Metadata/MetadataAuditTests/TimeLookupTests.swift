@@ -1,4 +1,5 @@
 import MetadataAudit
+import TestChance
 import Testing
 
 /// Times are in seconds here, and entries have the indexes 1, 2 and so on.
@@ -76,14 +77,14 @@ struct TimeLookupTests {
     #expect(idle.index == 1 && idle.jump != nil)
   }
 
-  /// A clock is wrong by the error from 40 to 60, or for good.
-  private func period(error: Int64, isCorrected: Bool = true) -> ClockHistory.Period {
+  /// A clock is wrong by the error from 40 until its correction; nil: for good.
+  private func period(error: Int64, until end: Int64? = 60) -> ClockHistory.Period {
     var clocks = ClockHistory()
     let jump = ClockNote(node: 1, isMeta: false, seconds: error, time: time(40 + error))
     clocks.add(jump, at: 1)
     clocks.add(jump, at: 2)
-    if isCorrected { clocks.add(ClockNote(node: 1, isMeta: false, seconds: -error, time: time(60)), at: 3) }
-    #expect(clocks.periods.count == 1 && clocks.awaitsCorrection != isCorrected)
+    if let end { clocks.add(ClockNote(node: 1, isMeta: false, seconds: -error, time: time(end)), at: 3) }
+    #expect(clocks.periods.count == 1 && clocks.awaitsCorrection == (end == nil))
     return clocks.periods[0]
   }
 
@@ -95,22 +96,23 @@ struct TimeLookupTests {
     return lookup
   }
 
-  @Test(arguments: [-30, -8, 8, 15] as [Int64])
-  func `Whenever an idle log's only wrong entry is written, each time is right or refused`(error: Int64) {
-    for written in Int64(41)...59 {
+  @Test(arguments: [-3600, -30, -8, -4, 4, 8, 15, 30, 3600] as [Int64])
+  func `In random logs, each time is right within 2 s or refused, and later times are never refused`(error: Int64) {
+    var chance = Chance()
+    for _ in 0..<100 * Chance.factor {
+      let end = chance.pick(41...80 as ClosedRange<Int64>)
       // The leader marks the correction.
-      let labels = [5, written + error, 60]
-      for moment in Int64(1)...99 where moment != written {
+      let written = (chance.some(1...99 as ClosedRange<Int64>, upTo: 8) + chance.some([40], upTo: 1) + [end]).sorted()
+      let labels = written.map { (40..<end).contains($0) ? $0 + error : $0 }
+      let period = period(error: error, until: end)
+      let wrong = (Int64(1)...99).filter { moment in
         var lookup = lookup(moment, labels)
-        lookup.notedJumps = [(time(40), error), (time(60), -error)]
-        let isRefused = lookup.position.jump != nil || lookup.mayBeMisled(by: period(error: error))
-        let hasEntry = lookup.position.index >= 2
-        // A label may be ahead of the next one by the tolerance.
-        let isTolerated = moment >= 60 && moment < written + error && written + error <= 62
-        #expect(
-          isRefused || hasEntry == (moment > written) || isTolerated, "written at \(written), asked for \(moment)")
-        #expect(!isRefused || moment < 60, "written at \(written), asked for \(moment)")
+        lookup.notedJumps = [(time(40 + error), error), (time(end), -error)]
+        guard lookup.position.jump == nil, !lookup.mayBeMisled(by: period) else { return moment > end + 2 }
+        let right = written.count { $0 < moment - 2 }...written.count { $0 <= moment + 2 }
+        return !right.contains(Int(lookup.position.index))
       }
+      #expect(wrong.isEmpty, "written at \(written), corrected at \(end)")
     }
   }
 
@@ -139,7 +141,7 @@ struct TimeLookupTests {
   }
 
   @Test func `Without a correction, only a time that the clock has shown twice is in doubt`() {
-    let period = period(error: -8, isCorrected: false)
+    let period = period(error: -8, until: nil)
     #expect([30, 35, 45].map { lookup($0, [5, 33, 42]).mayBeMisled(by: period) } == [false, true, false])
   }
 }

@@ -27,6 +27,10 @@ package struct ClockHistory: Sendable {
       return time >= min(jump.time, byOldClock - margin) && time < correction.time
     }
 
+    func isBeforeJump(_ time: Int64) -> Bool {
+      time < jump.time - jump.seconds * 1_000_000 + SteadyClock.toleratedMicroseconds
+    }
+
     package var description: String { jump.text }
   }
 

@@ -70,7 +70,9 @@ package struct TimeLookup: Sendable {
   private var horizon: Int64?
   /// The highest label up to the time, and the label of the first entry after it.
   private var nearest = (inTime: Int64.min, late: Int64.max)
-  /// The nodes' notes of their jumps, with the labels of their records.
+  /// Whether a lower label has followed that one.
+  private var isOvertaken = false
+  /// The nodes' notes of their jumps, with what each clock showed right after its jump.
   package var notedJumps: [(label: Int64, seconds: Int64)] = []
 
   /// - Parameter index: the entry before the first one that will be added.
@@ -85,6 +87,7 @@ package struct TimeLookup: Sendable {
     } else if nearest.late == .max {
       nearest.late = label
     }
+    if label < nearest.late, nearest.late < .max { isOvertaken = true }
     if label <= time {
       horizon = nil
     } else if horizon == nil {
@@ -142,13 +145,15 @@ package struct TimeLookup: Sendable {
   /// - Parameter trustsCheckpoints: false if the last one was made under that clock. Otherwise the jump ahead has left a gap.
   package func mayBeMisled(by period: ClockHistory.Period, trustsCheckpoints: Bool = true) -> Bool {
     let label = period.error < 0 ? nearest.inTime : nearest.late
-    guard period.affects(time), period.labels.contains(label), abs(label - time) <= abs(period.error) + 1_000_000
-    else { return false }
+    guard period.labels.contains(label), abs(label - time) <= abs(period.error) + 1_000_000 else { return false }
     var runs = runs
     _ = markWrongLabels(&runs)
-    if runs.contains(where: { $0.jump != nil && period.labels.overlaps($0.start...max($0.first, $0.last)) }) {
-      return false
+    let ignored = runs.filter { $0.jump != nil }.map { $0.start...max($0.first, $0.last) }
+    guard period.affects(time) else {
+      // At the correction of a clock that was ahead, its last labels may exceed the next ones by too little for a fall.
+      return period.error > 0 && isOvertaken && !ignored.contains { $0.contains(label) }
     }
+    if period.isBeforeJump(time), ignored.contains(where: period.labels.overlaps) { return false }
     return !trustsCheckpoints
       || zip(runs, runs.dropFirst()).contains { left, right in
         let isOnItsSide =
@@ -230,7 +235,10 @@ package struct TimeLookup: Sendable {
   }
 
   private func hasNote(between left: Run, _ right: Run) -> Bool {
-    notedJumps.contains { $0.seconds > 0 && $0.label >= left.last && !Self.falls($0.label, right.start) }
+    notedJumps.contains { label, seconds in
+      // The seconds are rounded.
+      seconds > 0 && left.last <= label - seconds * 1_000_000 + 500_000 && !Self.falls(label, right.start)
+    }
   }
 
   /// The place in `trusted` from which on the clock may have been ahead.

@@ -66,11 +66,10 @@ struct RestoreTarget {
       clocks.wrongStorageNodes(atRecord: index).count * 2 > storageNodeCount
     }
     let (startsWrong, endsWrong) = (hasWrongClock(stepAt: startIndex), hasWrongClock(stepAt: endIndex))
-    for period in clocks.periods where period.affects(time) {
+    for period in clocks.periods {
       let logs = period.jump.isMeta ? [records] : shards
-      if startsWrong || logs.contains(where: { $0.mayBeMisled(by: period, trustsCheckpoints: !endsWrong) }) {
-        throw Self.refusal(of: time, period.description)
-      }
+      let isMisled = logs.contains { $0.mayBeMisled(by: period, trustsCheckpoints: !endsWrong) }
+      if isMisled || startsWrong && period.affects(time) { throw Self.refusal(of: time, period.description) }
     }
   }
 
@@ -173,7 +172,7 @@ struct RestoreTarget {
     var records = try lookUp(in: steps.map(\.metadata), from: first, repository) { entry in
       let record = try Self.record(entry)
       labels.append((entry.index, record.timeMicroseconds))
-      if let note = ClockNote(record) { notedJumps.append((record.timeMicroseconds, note.seconds)) }
+      if let note = ClockNote(record) { notedJumps.append((note.time, note.seconds)) }
       return record.timeMicroseconds
     }
     records.notedJumps = notedJumps
