@@ -47,7 +47,13 @@ struct MoveSteps {
     switch call.step {
     case .snapshot: break
     case .load: load(migration, tablet, leader, done)
-    case .catchUp(let through): catchUp(migration, tablet, leader, through: through, tries: 40, done)
+    case .catchUp(let through):
+      catchUp(migration, tablet, leader, through: through, tries: 40, done)
+      guard migration.isFollowedBack, transactions.chance.below(4) == 0 else { return }
+      // A repeated request stalls after it has read the metadata, perhaps until the tablet is back.
+      transactions.after(UInt64(transactions.chance.below(20_000_000)), leader.process) {
+        catchUp(migration, tablet, leader, through: through, tries: 40) { _ in }
+      }
     case .checksumOrigin:
       transactions.confirm(leader) { isLeading in
         guard isLeading, leader.isServing else { return done(.notLeader(nil)) }
