@@ -97,7 +97,7 @@ def commands():
         "--config",
         file,
         "--put-command",
-        "cp %p /dev/full # %f",
+        "cp %p /dev/full 2> /dev/null # %f",
         status=1,
         says="--put-command has failed",
     )
