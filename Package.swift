@@ -136,7 +136,7 @@ let package = Package(
         tests("EventLoopTests", ["EventLoop"]),
         tests("MetricsTests", ["Metrics"]),
         tests("MonitoringTests", ["EventLoop", "Metrics", "Monitoring", logging]),
-        tests("RPCTests", ["RPC", "EventLoop", protobuf], exclude: ["Protos", "Python"]),
+        tests("RPCTests", ["RPC", "EventLoop", "TestAddresses", protobuf], exclude: ["Protos", "Python"]),
       ]),
     area(
       "Consensus",
@@ -217,7 +217,7 @@ let package = Package(
             "AccessControl", "KunlogClient", "Metadata", "MetadataAudit", "MetadataClient", "MetadataService",
             "MetadataWire", "ProtocolMetadata",
             "ReplicationGroup", "ProtocolRaft", "Raft", "Metrics", "EventLoop", "RPC", "SQLTypes", "LogStore",
-            "SegmentedLog",
+            "SegmentedLog", "TestAddresses",
           ]),
         tests(
           "MetaFaultTests",
@@ -286,7 +286,9 @@ let package = Package(
           ["Coordination", "EventLoop", "Metadata", "ProtocolStorage", "RPC", "SQLTypes", "StorageModel", protobuf]),
         target("ProtocolStorage", [protobuf]),
         tests("SQLiteEngineTests", ["Coordination", "SQLiteEngine", "SQLite", "CSQLite"]),
-        tests("StorageNodeTests", ["StorageNode", "SQLiteEngine", "SQLite", "Execution", "ReplicationGroup", "RPC"]),
+        tests(
+          "StorageNodeTests",
+          ["StorageNode", "SQLiteEngine", "SQLite", "Execution", "ReplicationGroup", "RPC", "TestAddresses"]),
       ]),
     area(
       "Compute",
@@ -425,6 +427,7 @@ let package = Package(
         target("CommandSupport", ["EventLoop", arguments], unoptimized),
       ]),
     [
+      support(target("TestAddresses", ["EventLoop"], unoptimized)),
       support(target("TestChance", [], unoptimized)),
       support(
         target(
@@ -433,12 +436,15 @@ let package = Package(
             "BinaryCoding", "SegmentedLog", "ClusterManager", "ComputeNode", "Passwords", "EventLoop", "Metadata",
             "MetadataClient",
             "MetadataService", "SQLiteEngine",
-            "StorageNode",
+            "StorageNode", "TestAddresses",
             logging,
           ], unoptimized)),
       tests(
         "SQLTests",
-        ["BinaryCoding", "CLibPQ", "CMariaDB", "EventLoop", "Metadata", "MetadataClient", "SQLTypes", "TestCluster"],
+        [
+          "BinaryCoding", "CLibPQ", "CMariaDB", "EventLoop", "Metadata", "MetadataClient", "SQLTypes", "TestAddresses",
+          "TestCluster",
+        ],
         exclude: ["Files", "README.md"]),
       target("Coordination", ["Metadata", "SQLTypes"]),
       tests("CoordinationTests", ["Coordination", "Metadata", "MetadataDecisions", "SQLTypes", "TestChance"]),

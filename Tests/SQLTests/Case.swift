@@ -1,5 +1,6 @@
 import EventLoop
 import Foundation
+import TestAddresses
 import TestCluster
 import Testing
 
@@ -53,7 +54,7 @@ struct Case: Sendable, CustomTestStringConvertible {
   ) async throws -> Value {
     let cluster = try await TestCluster(shards: layout.shards)
     let node = cluster.computeNodes[0].configuration
-    let address = Address(host: TestCluster.host, port: folder == .mysql ? node.mysql?.port ?? 0 : node.postgresPort)
+    let address = Address(host: TestAddress.host, port: folder == .mysql ? node.mysql?.port ?? 0 : node.postgresPort)
     let splitter = layout == .pieces ? try await Splitter(cluster) : nil
     let thread = WorkerThread(name: "client")
     defer { thread.shutdown() }

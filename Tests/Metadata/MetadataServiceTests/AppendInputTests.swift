@@ -6,6 +6,7 @@ import MetadataWire
 import ProtocolMetadata
 import RPC
 import SQLTypes
+import TestAddresses
 import Testing
 
 @Suite(.serialized) struct AppendInputTests {
@@ -88,7 +89,7 @@ import Testing
       #expect(rejection?.message == "the change is too large: its record may have 8388608 bytes at most")
       #expect(client.image.index == before)
       // Beyond what a message may have it is not even read.
-      let channel = RPCChannel(host: "127.0.0.1", port: cluster.endpoints[0].port)
+      let channel = RPCChannel(host: TestAddress.host, port: cluster.endpoints[0].port)
       defer { channel.close() }
       let enormous = AppendRequest(
         principal: "tester", commands: (0..<300).map { .recordNote(topic: "t\($0)", content: large) })

@@ -4,6 +4,7 @@ import MetadataClient
 import MetadataService
 import ProtocolMetadata
 import RPC
+import TestAddresses
 import Testing
 
 @Suite(.serialized) struct AppendStreamTests {
@@ -34,7 +35,7 @@ import Testing
     try await withMetaCluster { cluster in
       let client = try await cluster.bootstrapped()
       let leader = try #require(cluster.leader)
-      let channel = RPCChannel(host: "127.0.0.1", port: cluster.endpoints[leader].port)
+      let channel = RPCChannel(host: TestAddress.host, port: cluster.endpoints[leader].port)
       defer { channel.close() }
       let (writer, reader) = channel.bidirectional(Self.method)
       let sending = Task { @LoopActor in
@@ -69,7 +70,7 @@ import Testing
     try await withMetaCluster { cluster in
       _ = try await cluster.bootstrapped()
       let leader = try #require(cluster.leader)
-      let channel = RPCChannel(host: "127.0.0.1", port: cluster.endpoints[(leader + 1) % 3].port)
+      let channel = RPCChannel(host: TestAddress.host, port: cluster.endpoints[(leader + 1) % 3].port)
       defer { channel.close() }
       let (writer, reader) = channel.bidirectional(Self.method)
       try await writer.send(note(1, sequence: 1))

@@ -5,6 +5,7 @@ import MetadataService
 import ProtocolMetadata
 import RPC
 import SQLTypes
+import TestAddresses
 import Testing
 
 @Suite(.serialized) struct AppendTests {
@@ -82,7 +83,7 @@ import Testing
       let leader = try #require(cluster.leader)
       let follower = (leader + 1) % 3
       try await cluster.eventually { cluster.nodes[follower]?.status.leaderID == UInt64(leader + 1) }
-      let channel = RPCChannel(host: "127.0.0.1", port: cluster.endpoints[follower].port)
+      let channel = RPCChannel(host: TestAddress.host, port: cluster.endpoints[follower].port)
       defer { channel.close() }
       let method = RPCMethod<Kunlog_Metadata_V1_AppendRequest, Kunlog_Metadata_V1_AppendResponse>(
         path: "/kunlog.metadata.v1.Metadata/Append")
@@ -96,7 +97,7 @@ import Testing
   @Test func requestsThatMakeNoSenseAreRefusedAndNothingElseNotices() async throws {
     try await withMetaCluster(1) { cluster in
       let client = try await cluster.bootstrapped()
-      let channel = RPCChannel(host: "127.0.0.1", port: cluster.endpoints[0].port)
+      let channel = RPCChannel(host: TestAddress.host, port: cluster.endpoints[0].port)
       defer { channel.close() }
       let method = RPCMethod<Kunlog_Metadata_V1_AppendRequest, Kunlog_Metadata_V1_AppendResponse>(
         path: "/kunlog.metadata.v1.Metadata/Append")

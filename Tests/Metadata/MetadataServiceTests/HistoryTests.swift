@@ -3,13 +3,14 @@ import Metadata
 import MetadataClient
 import MetadataService
 import RPC
+import TestAddresses
 import Testing
 
 @Suite(.serialized) struct HistoryTests {
   /// All records that a node gives, its archive included.
   @LoopActor
   static func records(_ cluster: MetaCluster, node: Int) async throws -> [Record] {
-    let channel = RPCChannel(host: "127.0.0.1", port: cluster.endpoints[node].port)
+    let channel = RPCChannel(host: TestAddress.host, port: cluster.endpoints[node].port)
     defer { channel.close() }
     var request = MetadataSubscription.Request()
     request.endsAtPresent = true

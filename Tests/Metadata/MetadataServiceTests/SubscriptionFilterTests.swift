@@ -4,6 +4,7 @@ import MetadataClient
 import MetadataService
 import RPC
 import SQLTypes
+import TestAddresses
 import Testing
 
 @Suite(.serialized) struct SubscriptionFilterTests {
@@ -12,7 +13,7 @@ import Testing
   private func subscription(
     _ cluster: MetaCluster, node: Int = 0, _ change: (inout MetadataSubscription.Request) -> Void
   ) -> (MetadataSubscription, RPCChannel) {
-    let channel = RPCChannel(host: "127.0.0.1", port: cluster.endpoints[node].port)
+    let channel = RPCChannel(host: TestAddress.host, port: cluster.endpoints[node].port)
     var request = MetadataSubscription.Request()
     change(&request)
     return (MetadataSubscription(request, on: channel), channel)

@@ -5,6 +5,7 @@ import MetadataService
 import ProtocolMetadata
 import RPC
 import SQLTypes
+import TestAddresses
 import Testing
 
 @Suite(.serialized) struct SubscriptionTests {
@@ -13,7 +14,7 @@ import Testing
   private func history(
     _ cluster: MetaCluster, node: Int, _ change: (inout MetadataSubscription.Request) -> Void = { _ in }
   ) async throws -> [MetadataSubscription.Message] {
-    let channel = RPCChannel(host: "127.0.0.1", port: cluster.endpoints[node].port)
+    let channel = RPCChannel(host: TestAddress.host, port: cluster.endpoints[node].port)
     defer { channel.close() }
     var request = MetadataSubscription.Request()
     request.endsAtPresent = true
@@ -79,7 +80,7 @@ import Testing
   @Test func anIdleSubscriberGetsBookmarks() async throws {
     try await withMetaCluster(1) { cluster in
       let client = try await cluster.bootstrapped()
-      let channel = RPCChannel(host: "127.0.0.1", port: cluster.endpoints[0].port)
+      let channel = RPCChannel(host: TestAddress.host, port: cluster.endpoints[0].port)
       defer { channel.close() }
       var request = MetadataSubscription.Request()
       request.families = [.roles]
@@ -189,7 +190,7 @@ import Testing
   @Test func aStalledSubscriberHoldsUpNobody() async throws {
     try await withMetaCluster(1) { cluster in
       let client = try await cluster.bootstrapped()
-      let channel = RPCChannel(host: "127.0.0.1", port: cluster.endpoints[0].port)
+      let channel = RPCChannel(host: TestAddress.host, port: cluster.endpoints[0].port)
       defer { channel.close() }
       var request = MetadataSubscription.Request()
       request.families = []
@@ -241,7 +242,7 @@ import Testing
     try await withMetaCluster { cluster in
       let client = try await cluster.bootstrapped()
       let leader = try #require(cluster.leader)
-      let channel = RPCChannel(host: "127.0.0.1", port: cluster.endpoints[leader].port)
+      let channel = RPCChannel(host: TestAddress.host, port: cluster.endpoints[leader].port)
       defer { channel.close() }
       let status = try await MetadataStatus.ask(channel, timeoutMilliseconds: 5_000)
       #expect(status.role == "leader")

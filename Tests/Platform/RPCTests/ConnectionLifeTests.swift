@@ -1,6 +1,7 @@
 import EventLoop
 import Glibc
 import RPC
+import TestAddresses
 import Testing
 
 @Suite("Connections of channels and servers", .timeLimit(.minutes(1)))
@@ -35,8 +36,8 @@ struct ConnectionLifeTests {
   @Test("A channel fails calls while nobody listens, and connects by itself when somebody does")
   @LoopActor
   func reconnects() async throws {
-    let first = try EchoFixture()
-    let port = first.server.port
+    let (host, port) = (TestAddress.host, TestAddress.newPort())
+    let first = try EchoFixture(host: host, port: port)
     let request = EchoRequest.with { $0.text = "x" }
     _ = try await first.channel.unary(Echo.unary, request, timeoutMilliseconds: 5000)
     await first.server.shutdown()
@@ -44,9 +45,9 @@ struct ConnectionLifeTests {
       try await first.channel.unary(Echo.unary, request, timeoutMilliseconds: 5000)
     }
     #expect(error?.code == .unavailable)
-    #expect(error?.message == "cannot connect to 127.0.0.1:\(port): connection refused")
+    #expect(error?.message == "cannot connect to \(host):\(port): connection refused")
 
-    let second = RPCServer(host: "127.0.0.1", port: port)
+    let second = RPCServer(host: host, port: port)
     EchoService().register(second)
     try second.start()
     try await loopSleep(milliseconds: 150)

@@ -89,13 +89,16 @@ struct EchoFixture {
   let server: RPCServer
   let channel: RPCChannel
 
-  init(options: RPCOptions = RPCOptions(), serverTLS: TLSConfiguration? = nil, clientTLS: TLSConfiguration? = nil)
+  init(
+    host: String = "127.0.0.1", port: Int = 0, options: RPCOptions = RPCOptions(), serverTLS: TLSConfiguration? = nil,
+    clientTLS: TLSConfiguration? = nil
+  )
     throws
   {
-    server = RPCServer(host: "127.0.0.1", port: 0, tls: serverTLS, options: options)
+    server = RPCServer(host: host, port: port, tls: serverTLS, options: options)
     service.register(server)
     try server.start()
-    channel = RPCChannel(host: "127.0.0.1", port: server.port, tls: clientTLS, options: options)
+    channel = RPCChannel(host: host, port: server.port, tls: clientTLS, options: options)
   }
 
   func end() async {

@@ -8,6 +8,7 @@ import SQLTypes
 import SQLiteEngine
 import StorageModel
 import StorageNode
+import TestAddresses
 import Testing
 
 /// Metadata that a test sets.
@@ -110,7 +111,7 @@ final class ShardFixture {
   let directory = "/tmp/kunlog-shard-\(getpid())-\(UInt32.random(in: 0...UInt32.max))"
   private(set) var nodes: [StorageNode?] = [nil, nil, nil]
   private(set) var client: StorageClient!
-  private var ports: [Int] = []
+  private let ports = (0..<3).map { _ in TestAddress.newPort() }
   private var counter = 0
   private let changeMemoryBytes: Int
 
@@ -122,18 +123,12 @@ final class ShardFixture {
   }
 
   func start() async throws {
-    for _ in 0..<3 {
-      let server = RPCServer(host: "127.0.0.1", port: 0)
-      try server.start()
-      ports.append(server.port)
-      await server.shutdown()
-    }
     metadata.change { image in
       image.clusterID = Self.clusterID
       for (place, port) in ports.enumerated() {
         let id = NodeID(rawValue: UInt64(place + 1))
         image.nodes[id] = NodeDefinition(
-          id: id, role: .storage, name: "storage-\(place + 1)", host: "127.0.0.1", port: port)
+          id: id, role: .storage, name: "storage-\(place + 1)", host: TestAddress.host, port: port)
       }
       image.shards[Self.shard] = ShardDefinition(
         id: Self.shard, name: "shard1", replicas: (1...3).map { NodeID(rawValue: $0) })
@@ -147,9 +142,9 @@ final class ShardFixture {
     var configuration = StorageNodeConfiguration(
       clusterID: Self.clusterID, shardID: Self.shard, nodeID: NodeID(rawValue: UInt64(place + 1)),
       members: ports.enumerated().map {
-        StorageNodeConfiguration.Member(id: NodeID(rawValue: UInt64($0 + 1)), host: "127.0.0.1", port: $1)
+        StorageNodeConfiguration.Member(id: NodeID(rawValue: UInt64($0 + 1)), host: TestAddress.host, port: $1)
       },
-      dataDirectory: "\(directory)/\(place)", host: "127.0.0.1", port: ports[place])
+      dataDirectory: "\(directory)/\(place)", host: TestAddress.host, port: ports[place])
     configuration.tune = { [snapshotLogBytes] replica in
 
       replica.seed = UInt64(place)

@@ -8,6 +8,7 @@ import SQLTypes
 import StorageModel
 import StorageNode
 import StorageWire
+import TestAddresses
 import Testing
 
 @LoopActor
@@ -34,7 +35,7 @@ struct TicketTests {
     -> Response
   {
     let leader = try await shard.leader()
-    let channel = RPCChannel(host: "127.0.0.1", port: try #require(shard.nodes[leader]).port)
+    let channel = RPCChannel(host: TestAddress.host, port: try #require(shard.nodes[leader]).port)
     defer { channel.close() }
     return try await channel.unary(method, request, timeoutMilliseconds: 60_000)
   }
@@ -103,7 +104,7 @@ struct TicketTests {
     // Without its connection, the shard rolls the transaction back. Until then, the row is locked.
     client.close()
     try await insert(1, epoch: 2, commits: true)
-    let channel = RPCChannel(host: "127.0.0.1", port: try #require(shard.nodes[try await shard.leader()]).port)
+    let channel = RPCChannel(host: TestAddress.host, port: try #require(shard.nodes[try await shard.leader()]).port)
     defer { channel.close() }
     await #expect(throws: RPCError.self) { try await channel.serverStream(StorageMethods.execute, late).next() }
     #expect(try await send(StorageMethods.commit, id).unknownTransaction)

@@ -4,6 +4,7 @@ import Metadata
 import ProtocolStorage
 import RPC
 import StorageWire
+import TestAddresses
 import Testing
 
 /// Which replicas are asked for what when a shard's usage is requested.
@@ -103,7 +104,7 @@ import Testing
     fixture.metadata.createTable(1)
     try await fixture.insert(1, "one")
     for place in 0..<3 {
-      let channel = RPCChannel(host: "127.0.0.1", port: fixture.nodes[place]?.port ?? 0)
+      let channel = RPCChannel(host: TestAddress.host, port: fixture.nodes[place]?.port ?? 0)
       defer { channel.close() }
       let answer = try await channel.unary(
         StorageMethods.status,

@@ -11,14 +11,13 @@ import Passwords
 import SQLiteEngine
 import SegmentedLog
 import StorageNode
+import TestAddresses
 
 /// A whole cluster in this process: the product's meta node, storage nodes and compute node, on sockets and files.
 /// Each group has one replica, and there is no manager at first. The role abc has the password abc.
 @LoopActor
 package final class TestCluster {
   package static let id = ClusterID(rawValue: Array(1...16))
-  /// A loopback address that only this process uses, so that test processes can run side by side.
-  package nonisolated static let host = "127.\(1 + getpid() >> 16).\(getpid() >> 8 & 255).\(getpid() & 255)"
 
   package private(set) var storageNodes: [StorageNode] = []
   package private(set) var computeNodes: [ComputeNode] = []
@@ -32,7 +31,6 @@ package final class TestCluster {
 
   /// Segments and reserves are small, because each is filled with zeros when it is made.
   private nonisolated static let fileBytes = 1 << 20
-  private static var lastPort = 20_000
   /// One round of hashing instead of 4,096, which each login would repeat.
   private static let verifier = RoleVerifier.make(password: "abc", iterations: 1)
   /// What the program does when it starts.
@@ -49,7 +47,8 @@ package final class TestCluster {
   /// Returns once the compute node accepts clients.
   package init(shards: Int = 2) async throws {
     Self.prepareProcess
-    let member = MetaNodeConfiguration.Member(nodeID: NodeID(rawValue: 1), host: Self.host, port: Self.freePort())
+    let member = MetaNodeConfiguration.Member(
+      nodeID: NodeID(rawValue: 1), host: TestAddress.host, port: TestAddress.newPort())
     // In memory if there is room: nothing here tests the disk.
     let hasRoom = (try? FileSystem.space("/dev/shm").freeBytes) ?? 0 > 2 << 30
     directory = "\(hasRoom ? "/dev/shm" : "/tmp")/kunlog-test-\(getpid())-\(member.port)"
@@ -77,14 +76,15 @@ package final class TestCluster {
 
   package func addShard() async throws {
     let shard = ShardID(rawValue: UInt32(storageNodes.count + 1))
-    let (id, port) = (NodeID(rawValue: 10 + UInt64(shard.rawValue)), Self.freePort())
+    let (id, port) = (NodeID(rawValue: 10 + UInt64(shard.rawValue)), TestAddress.newPort())
     let configuration = StorageNodeConfiguration(
-      clusterID: Self.id, shardID: shard, nodeID: id, members: [.init(id: id, host: Self.host, port: port)],
-      dataDirectory: "\(directory)/storage-\(id)", host: Self.host, port: port,
+      clusterID: Self.id, shardID: shard, nodeID: id, members: [.init(id: id, host: TestAddress.host, port: port)],
+      dataDirectory: "\(directory)/storage-\(id)", host: TestAddress.host, port: port,
       tune: { $0.segmentBytes = Self.fileBytes })
     let client = client(named: configuration.name)
     _ = try await client.append([
-      .registerNode(NodeDefinition(id: id, role: .storage, name: configuration.name, host: Self.host, port: port)),
+      .registerNode(
+        NodeDefinition(id: id, role: .storage, name: configuration.name, host: TestAddress.host, port: port)),
       .createShard(ShardDraft(id: shard, replicas: [id])),
     ])
     var engine = SQLiteEngineConfiguration(directory: configuration.engineDirectory)
@@ -99,9 +99,9 @@ package final class TestCluster {
   package func addComputeNode() async throws -> ComputeNode {
     let id = NodeID(rawValue: 101 + UInt64(computeNodes.count))
     var configuration = ComputeNodeConfiguration(
-      nodeID: id, name: "compute-\(id)", clusterID: Self.id, host: Self.host, port: Self.freePort(),
-      postgresHost: Self.host, postgresPort: Self.freePort(), metadataEndpoints: endpoints)
-    configuration.mysql = (Self.host, Self.freePort())
+      nodeID: id, name: "compute-\(id)", clusterID: Self.id, host: TestAddress.host, port: TestAddress.newPort(),
+      postgresHost: TestAddress.host, postgresPort: TestAddress.newPort(), metadataEndpoints: endpoints)
+    configuration.mysql = (TestAddress.host, TestAddress.newPort())
     let node = ComputeNode(configuration)
     node.onFailure = { [weak self] in self?.failures.append($0) }
     computeNodes.append(node)
@@ -111,7 +111,7 @@ package final class TestCluster {
 
   package func addManager() async throws {
     let definition = NodeDefinition(
-      id: NodeID(rawValue: 201), role: .manager, name: "manager", host: Self.host, port: Self.freePort())
+      id: NodeID(rawValue: 201), role: .manager, name: "manager", host: TestAddress.host, port: TestAddress.newPort())
     _ = try await client(named: definition.name).append([.registerNode(definition)])
     manager = ManagerNode(
       .init(
@@ -128,11 +128,5 @@ package final class TestCluster {
     for client in clients { client.stop() }
     await meta.stop()
     try? FileSystem.remove(directory)
-  }
-
-  /// Free, because the address is this process's own.
-  private static func freePort() -> Int {
-    lastPort += 1
-    return lastPort
   }
 }

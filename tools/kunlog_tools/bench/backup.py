@@ -13,9 +13,9 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from .clusters import find_kunlog
-from .common import Failure, percentile, progress, require_disk, run
+from .common import Failure, consecutive_ports, percentile, progress, require_disk, run
 from .postgresql import Database, newest_postgresql, scratch_postgresql
-from .sharded import consecutive_ports, quick_start
+from .sharded import quick_start
 from .watch import ROOT
 
 # Four rows fill a page of SQLite. Their text is hexadecimal, so it compresses to half.

@@ -2,10 +2,16 @@
 
 import contextlib
 import datetime
+import itertools
 import os
+import random
 import socket
 import subprocess
 import sys
+
+PORT_BLOCKS = range(20_000, 30_000, 50)
+# In a random order: ports are free until the caller uses them, and another tool may be looking too.
+NEXT_PORT_BLOCKS = itertools.cycle(random.sample(PORT_BLOCKS, len(PORT_BLOCKS)))
 
 
 class Failure(Exception):
@@ -27,13 +33,20 @@ def run(command, **options):
     return result.stdout
 
 
+def consecutive_ports(count):
+    """The first of so many free ports in a row, below those that the kernel gives to outgoing connections."""
+    for first in itertools.islice(NEXT_PORT_BLOCKS, len(PORT_BLOCKS)):
+        with contextlib.ExitStack() as stack, contextlib.suppress(OSError):
+            for port in range(first, first + count):
+                stack.enter_context(socket.socket()).bind(("127.0.0.1", port))
+            return first
+    raise Failure(f"no {count} free ports in a row between 20,000 and 30,000")
+
+
 def free_ports(count):
     """TCP ports that nobody listens on, all different."""
-    with contextlib.ExitStack() as stack:
-        probes = [stack.enter_context(socket.socket()) for _ in range(count)]
-        for probe in probes:
-            probe.bind(("127.0.0.1", 0))
-        return [probe.getsockname()[1] for probe in probes]
+    first = consecutive_ports(count)
+    return list(range(first, first + count))
 
 
 def percentile(values, fraction):

@@ -5,16 +5,14 @@ import contextlib
 import json
 import os
 import pwd
-import random
 import shutil
 import signal
-import socket
 import subprocess
 import tempfile
 import time
 
 from .clusters import end_with_parent
-from .common import Failure, free_ports, progress, run
+from .common import Failure, consecutive_ports, free_ports, progress, run
 from .libpq import Connection
 
 START_BALANCE = 1000
@@ -127,22 +125,6 @@ class Spider(MySQLProtocol):
 
 
 # Kunlog.
-
-def consecutive_ports(count):
-    """The first of so many free ports in a row, below those that the kernel gives to clients."""
-    # In a random order: they are free until the caller uses them, and another tool may be looking too.
-    places = range(20_000, 30_000, 50)
-    for first in random.sample(places, len(places)):
-        with contextlib.ExitStack() as stack:
-            try:
-                for port in range(first, first + count):
-                    probe = stack.enter_context(contextlib.closing(socket.socket()))
-                    probe.bind(("127.0.0.1", port))
-                return first
-            except OSError:
-                continue
-    raise Failure(f"no {count} free ports in a row between 20,000 and 30,000")
-
 
 @contextlib.contextmanager
 def quick_start(program, directory, loops=None):

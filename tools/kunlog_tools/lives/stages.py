@@ -6,8 +6,7 @@ import tempfile
 from collections.abc import Callable, Generator
 from typing import Any
 
-from kunlog_tools.bench.common import Failure, run
-from kunlog_tools.bench.sharded import consecutive_ports
+from kunlog_tools.bench.common import Failure, consecutive_ports, run
 from kunlog_tools.compat.comparison import Difference
 from kunlog_tools.compat.connection import Answer
 

@@ -15,7 +15,7 @@ import shutil
 import sys
 import tempfile
 
-from kunlog_tools.bench.sharded import consecutive_ports
+from kunlog_tools.bench.common import consecutive_ports
 
 from .clocks import Clocks
 from .cluster import ROLES, Cluster, Failure, QuickStart

@@ -33,11 +33,6 @@ def status(path, bearer=token, method="GET", base=address, context=None, **heade
         return error.code
 
 
-def free_address():
-    with socket.create_server(("127.0.0.1", 0)) as free:
-        return f"127.0.0.1:{free.getsockname()[1]}"
-
-
 def open_page(browser, link):
     page = browser.new_page(viewport={"width": 1280, "height": 800})
     page.on("console", lambda message: message.type in ("error", "warning") and problems.append(message.text))
@@ -154,7 +149,7 @@ def it_listens_with_tls():
     certificate, key = f"{data}/browser.pem", f"{data}/browser.key"
     request = "req -x509 -newkey ed25519 -nodes -subj /CN=console -addext subjectAltName=IP:127.0.0.1"
     run("openssl", *request.split(), "-out", certificate, "-keyout", key)
-    listen = free_address()
+    listen = f"127.0.0.1:{port + 20}"
     secure = ["--tls-certificate", certificate, "--tls-key", key]
     with started(kunlog, "console", "--data", data, "--listen", listen, *secure) as console:
         assert f"https://{listen}/" in console.stdout.readline()
@@ -249,7 +244,7 @@ def a_lost_leader_is_shown(page):
 
 def a_reader_cannot_act(browser):
     reader = run(kunlog, "access", "token", "create", "--name", "auditor", "--data", data).strip()
-    listen = free_address()
+    listen = f"127.0.0.1:{port + 21}"
     with started(kunlog, "console", "--data", data, "--listen", listen) as console:
         own = f"http://{listen}/"
         assert own in console.stdout.readline()
