@@ -204,15 +204,13 @@ final class PastImages {
       let isBefore = image.index == 0 || latest > 0 && latest <= time
       var start = TimeLookup(time, after: image.index)
       if isBefore { start.add(latest, at: image.index) }
-      var (lookup, clocks) = try await read(after: image.index, through: last, into: (start, ClockHistory())) {
-        found, entries in
+      var lookup = try await read(after: image.index, through: last, into: start) { lookup, entries in
         for entry in entries where entry.index <= last {
           let record = try MetadataState.decode(index: entry.index, term: entry.term, body: entry.payload)
-          found.0.add(record.timeMicroseconds, at: entry.index)
-          found.1.add(record)
-          if let note = ClockNote(record) { found.0.notedJumps.append((note.time, note.seconds)) }
+          lookup.add(record.timeMicroseconds, at: entry.index)
+          lookup.clocks.add(record)
         }
-        return !found.0.isFarBeyond(now: now) || found.1.awaitsCorrection
+        return !lookup.isFarBeyond(now: now) || lookup.clocks.awaitsCorrection
       }
       lookup.add(checkpoint: now...now)
       let position = lookup.position
@@ -221,7 +219,7 @@ final class PastImages {
           .invalidArgument,
           "that time is ambiguous, because \(jump); name an index from \(position.index) to \(position.latestIndex)")
       }
-      if let period = clocks.periods.first(where: { $0.jump.isMeta && lookup.mayBeMisled(by: $0) }) {
+      if let period = lookup.clocks.periods.first(where: { $0.jump.isMeta && lookup.mayBeMisled(by: $0) }) {
         throw RPCError(
           .invalidArgument, "that time is ambiguous, because \(period); name an index near \(position.index)")
       }

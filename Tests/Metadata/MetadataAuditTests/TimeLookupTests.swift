@@ -15,8 +15,16 @@ struct TimeLookupTests {
     lookup.add(checkpoint: time(0)...time(0))
     for (index, label) in zip(UInt64(1)..., labels) { lookup.add(time(label), at: index) }
     lookup.add(checkpoint: time(end)...time(end + 1))
-    lookup.notedJumps = notes.map { (time($0), 5) } + stepsBack.map { (time($0.at), -$0.seconds) }
+    lookup.clocks = history(notes.map { ($0, 5) } + stepsBack.map { ($0.at, -$0.seconds) })
     return lookup.position
+  }
+
+  private func history(_ jumps: [(to: Int64, seconds: Int64)]) -> ClockHistory {
+    var clocks = ClockHistory()
+    for (index, jump) in zip(UInt64(1)..., jumps) {
+      clocks.add(ClockNote(node: 1, isMeta: false, seconds: jump.seconds, time: time(jump.to)), at: index)
+    }
+    return clocks
   }
 
   /// nil: ambiguous.
@@ -107,7 +115,7 @@ struct TimeLookupTests {
       let period = period(error: error, until: end)
       let wrong = (Int64(1)...99).filter { moment in
         var lookup = lookup(moment, labels)
-        lookup.notedJumps = [(time(40 + error), error), (time(end), -error)]
+        lookup.clocks = history([(40 + error, error), (end, -error)])
         guard lookup.position.jump == nil, !lookup.mayBeMisled(by: period) else { return moment > end + 2 }
         let right = written.count { $0 < moment - 2 }...written.count { $0 <= moment + 2 }
         return !right.contains(Int(lookup.position.index))

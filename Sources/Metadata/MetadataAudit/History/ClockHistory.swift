@@ -9,10 +9,7 @@ package struct ClockHistory: Sendable {
     /// From the record of the jump to that of the correction.
     fileprivate let records: Range<UInt64>
     /// How wrong the clock was after the jump. Negative if it was behind.
-    fileprivate let seconds: Int64
-
-    /// The same in microseconds.
-    var error: Int64 { seconds * 1_000_000 }
+    let error: Int64
 
     /// The labels that the wrong clock may have given.
     var labels: ClosedRange<Int64> {
@@ -28,14 +25,14 @@ package struct ClockHistory: Sendable {
     }
 
     func isBeforeJump(_ time: Int64) -> Bool {
-      time < jump.time - jump.seconds * 1_000_000 + SteadyClock.toleratedMicroseconds
+      time < jump.time - jump.microseconds + SteadyClock.toleratedMicroseconds
     }
 
     package var description: String { jump.text }
   }
 
   package private(set) var periods: [Period] = []
-  private var notes: [ClockNote] = []
+  private(set) var notes: [ClockNote] = []
 
   package init() {}
 
@@ -58,13 +55,13 @@ package struct ClockHistory: Sendable {
     let open = periods.indices.filter { periods[$0].correction == nil && periods[$0].jump.node == note.node }
     let first = open.indices.last { abs(open[$0...].reduce(note.seconds) { $0 + periods[$1].jump.seconds }) <= 2 }
     guard let first else {
-      return periods.append(Period(jump: note, records: index..<UInt64.max, seconds: note.seconds))
+      return periods.append(Period(jump: note, records: index..<UInt64.max, error: note.microseconds))
     }
-    var seconds: Int64 = 0
+    var error: Int64 = 0
     for place in open[first...] {
       let (jump, start) = (periods[place].jump, periods[place].records.lowerBound)
-      seconds += jump.seconds
-      periods[place] = Period(jump: jump, correction: note, records: start..<max(start, index), seconds: seconds)
+      error += jump.microseconds
+      periods[place] = Period(jump: jump, correction: note, records: start..<max(start, index), error: error)
     }
   }
 }

@@ -16,6 +16,8 @@ package struct ClockNote: Sendable, Equatable {
     (self.node, self.isMeta, self.seconds, self.time) = (node, isMeta, seconds, time)
   }
 
+  var microseconds: Int64 { seconds * 1_000_000 }
+
   package var text: String {
     "the clock of \(isMeta ? "meta " : "")node \(node) jumped \(seconds < 0 ? "back" : "ahead") by \(abs(seconds)) s"
       + " to \(AuditTime.text(time))"

@@ -72,8 +72,8 @@ package struct TimeLookup: Sendable {
   private var nearest = (inTime: Int64.min, late: Int64.max)
   /// Whether a lower label has followed that one.
   private var isOvertaken = false
-  /// The nodes' notes of their jumps, with what each clock showed right after its jump.
-  package var notedJumps: [(label: Int64, seconds: Int64)] = []
+  /// The nodes' notes of their jumps.
+  package var clocks = ClockHistory()
 
   /// - Parameter index: the entry before the first one that will be added.
   package init(_ time: Int64, after index: UInt64 = 0) { (self.time, lastIndex) = (time, index) }
@@ -230,14 +230,14 @@ package struct TimeLookup: Sendable {
 
   /// Whether a node has noted the fall, and none has noted a jump ahead that could undo it.
   private func isFinal(_ jump: Jump) -> Bool {
-    let sizes = notedJumps.map(\.seconds).filter { !Self.falls(jump.from - abs($0) * 1_000_000, jump.to) }
+    let sizes = clocks.notes.map(\.microseconds).filter { !Self.falls(jump.from - abs($0), jump.to) }
     return !sizes.isEmpty && sizes.allSatisfy { $0 < 0 }
   }
 
   private func hasNote(between left: Run, _ right: Run) -> Bool {
-    notedJumps.contains { label, seconds in
+    clocks.notes.contains { note in
       // The seconds are rounded.
-      seconds > 0 && left.last <= label - seconds * 1_000_000 + 500_000 && !Self.falls(label, right.start)
+      note.seconds > 0 && left.last <= note.time - note.microseconds + 500_000 && !Self.falls(note.time, right.start)
     }
   }
 

@@ -77,6 +77,11 @@ struct BackupRestore: AsyncParsableCommand {
     }
     let described = try description.map(ClusterDescription.init(file:))
     let point = try RestorePoint(place.open(), time: moment, index: index)
+    if let damage = point.unreadNotes {
+      StandardStream.error.write(
+        "warning: \(damage)\nThat file comes after the target, but may record that a clock was wrong at the target's time. "
+          + "Check the restored data, or restore with --index, which uses no clock.\n")
+    }
     let image = point.contents.image
     let layout = try layout(described, image)
     let partial = ClusterDirectory(path: "\(directory.path).partial-\(layout.clusterID.prefix(8))")

@@ -18,6 +18,8 @@ struct RestorePoint {
   private var steps: [BackupStep] { target.steps }
   /// The metadata of that moment.
   private(set) var contents: MetadataBackup.Contents
+  /// Why notes about the clocks could not be read. A damaged file after the moment does not prevent the restore.
+  private(set) var unreadNotes: (any Error)?
   var time: Int64 { target.time }
 
   /// The last moment that is not after the time, and not after the time at which the metadata were at the index.
@@ -32,7 +34,8 @@ struct RestorePoint {
     contents = try reader.finish()
     if time != nil, !target.isAtStep {
       let replicas = contents.image.shards.values.flatMap(\.replicas)
-      try target.refuse(ifMisledBy: addingArchivedNotes(to: clocks), storageNodeCount: replicas.count)
+      try addArchivedNotes(to: &clocks)
+      try target.refuse(ifMisledBy: clocks, storageNodeCount: replicas.count)
     }
     try advance(to: target.metadataIndex)
     let needed = steps[steps.count - 1]
@@ -45,19 +48,20 @@ struct RestorePoint {
   }
 
   /// A note can come after the jump's step, and its correction in any later backup.
-  private func addingArchivedNotes(to clocks: ClockHistory) throws -> ClockHistory {
-    var clocks = clocks
+  private mutating func addArchivedNotes(to clocks: inout ClockHistory) throws {
     var needed = steps.count + 1
     for backup in try repository.requireBackups().drop(while: { $0.first != steps[0].backup }) {
       for time in backup.times where needed > 0 || clocks.awaitsCorrection {
         needed -= 1
-        // Damage after the moment does not prevent its restore.
-        for piece in (try? repository.step(of: backup, at: time))?.metadata.entries ?? [] {
-          for sealed in (try? records(piece)) ?? [] { clocks.add(sealed.record) }
+        do {
+          for piece in try repository.step(of: backup, at: time).metadata.entries {
+            for sealed in try records(piece) { clocks.add(sealed.record) }
+          }
+        } catch {
+          unreadNotes = unreadNotes ?? error
         }
       }
     }
-    return clocks
   }
 
   private mutating func advance(to index: UInt64) throws {

@@ -168,14 +168,14 @@ struct RestoreTarget {
   ) throws {
     self.init(steps, time: time, metadataIndex: 0)
     self.outside = outside
-    var (labels, notedJumps) = ([(index: UInt64, label: Int64)](), [(label: Int64, seconds: Int64)]())
+    var (labels, clocks) = ([(index: UInt64, label: Int64)](), ClockHistory())
     var records = try lookUp(in: steps.map(\.metadata), from: first, repository) { entry in
       let record = try Self.record(entry)
       labels.append((entry.index, record.timeMicroseconds))
-      if let note = ClockNote(record) { notedJumps.append((note.time, note.seconds)) }
+      clocks.add(record)
       return record.timeMicroseconds
     }
-    records.notedJumps = notedJumps
+    records.clocks = clocks
     // The last record that a shard knew of at the time.
     var known: (record: UInt64, shard: TimeLookup.Position)?
     // For each shard, the last label up to the time, and the last record that its leader knew of then.
@@ -191,7 +191,7 @@ struct RestoreTarget {
         }
         return decoded.timeMicroseconds
       }
-      entries.notedJumps = notedJumps
+      entries.clocks = clocks
       lookups?.shards.append(entries)
       let position = entries.position
       let index = isAtStep ? position.latestIndex : position.index

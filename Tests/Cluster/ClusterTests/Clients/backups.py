@@ -35,6 +35,20 @@ def restored(*options):
     shutil.rmtree(place)
 
 
+def damage_after(when):
+    """The next step may have a note about a clock, so its damage gives a warning."""
+    before = set(folder.glob("*.zst"))
+    db.execute("create table afterwards (id int)")
+    run(kunlog, "backup", "archive", *HERE, *CLUSTER)
+    files = {file: file.read_bytes() for file in set(folder.glob("*.zst")) - before}
+    for file in files:
+        file.write_bytes(b"damaged")
+    run(kunlog, "backup", "restore", *HERE, *when, "--into", f"{data}/warned", *PORTS, says="may record that a clock was wrong")
+    shutil.rmtree(f"{data}/warned")
+    for file, whole in files.items():
+        file.write_bytes(whole)
+
+
 def mistake():
     writers = Writers(lambda: connect(port), 16)
     writers.go_on()
@@ -60,6 +74,7 @@ def mistake():
         print(f"restored {count} of {len(writers.acknowledged)} acknowledged rows")
         assert count < len(writers.acknowledged)
         assert copy.execute("insert into later default values returning id").fetchone()[0] > 1
+    damage_after(when)
     one = (kunlog, "backup", "restore", *HERE, *when, "--into", f"{data}/one", *PORTS)
     one += ("--to", f"postgresql://abc@127.0.0.1:{port}/postgres", "--table")
     run(*one, "legder", status=1, says="ledger")
