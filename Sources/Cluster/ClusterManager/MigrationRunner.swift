@@ -209,14 +209,16 @@ final class MigrationRunner {
     while Loop.now < deadline {
       guard numbers[id] == number, epoch != nil else { return nil }
       let replicas = client.image.shards[shard]?.replicas ?? []
-      guard let node = next ?? replicas.first(where: { !asked.contains($0) }), let definition = client.image.nodes[node]
+      // The last known leader may have been removed from the shard.
+      let known = next.take().flatMap { replicas.contains($0) ? $0 : nil }
+      guard let node = known ?? replicas.first(where: { !asked.contains($0) }),
+        let definition = client.image.nodes[node]
       else {
         asked = []
         if replicas.isEmpty { break }
         try? await loopSleep(milliseconds: 30)
         continue
       }
-      next = nil
       asked.insert(node)
       do throws(RPCError) {
         let answer = try await step.ask(

@@ -131,13 +131,16 @@ struct ImportStart: AsyncParsableCommand {
     }
     try await ImportCheck.check(plan)
     // The managers of a cluster on this machine were started without this environment.
+    var savedPassword: String?
     if plan.passwordFile.isEmpty, let data = cluster.data, image.streams.imports[plan.name]?.phase.hasEnded != false,
       let password = ProcessInfo.processInfo.environment[ServerAddress.passwordVariable]
     {
       plan.passwordFile = URL(fileURLWithPath: data).appending(path: plan.ownPasswordFile).path
       try FileSystem.write(plan.passwordFile, Array(password.utf8))
+      savedPassword = plan.passwordFile
     }
     do throws(MetadataError) { _ = try await client.append([.stream(.planImport(plan))]) } catch {
+      if case .rejected = error, let savedPassword { try? FileSystem.remove(savedPassword) }
       throw CommandFailure(description: "Cannot start the import: \(error.forOperators)")
     }
     print("Import \(plan.name) has begun. To follow it: kunlog import watch \(plan.name)")

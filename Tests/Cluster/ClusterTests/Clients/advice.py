@@ -1,5 +1,6 @@
 """Commands say what has happened, and advise what works: advice.py KUNLOG DATA PORT. Damages its quick start."""
 
+import json
 import shutil
 import subprocess
 import sys
@@ -61,14 +62,25 @@ def backups() -> None:
     run(kunlog, "backup", "verify", *options, says="whole")
 
 
+def members_of_second_shard() -> list[str]:
+    """The leader comes first."""
+    members = json.loads(run(kunlog, "storage", "list", "--shard", 2, "--json", *CLUSTER))["members"]
+    return [member["name"] for member in sorted(members, key=lambda member: not member["is_leader"])]
+
+
 def rebuild() -> None:
-    text = output("storage", "rebuild", "storage-2-3")
-    assert "is in the place of storage-2-3" in text and "?" not in text, text
+    """The manager knows the leader from the first move, and must not ask it for the second."""
+    execute(*(f"create table {name} (id int primary key) with (shard = 1)" for name in ("early", "late")))
+    run(kunlog, "table", "move", "early", "--to", 2, *CLUSTER)
+    leader = members_of_second_shard()[0]
+    text = output("storage", "rebuild", leader)
+    assert f"is in the place of {leader}" in text and "?" not in text, text
+    run(kunlog, "table", "move", "late", "--to", 2, *CLUSTER)
 
 
 def few_replicas() -> None:
     wait_for_status(kunlog, data, 0)
-    for name, left in (("storage-2-2", "two replicas"), ("storage-2-1", "one replica")):
+    for name, left in zip(sorted(members_of_second_shard())[1::-1], ("two replicas", "one replica"), strict=True):
         run(kunlog, "storage", "remove", name, *CLUSTER)
         wait_for_status(kunlog, data, 2, says=f"Shard 2 has only {left}")
 

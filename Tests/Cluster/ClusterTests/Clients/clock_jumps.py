@@ -105,7 +105,7 @@ if os.getenv("KUNLOG_LONG_TESTS"):
     jump(0)
     after = tick()
     run(kunlog, "backup", "archive", *HERE, *CLUSTER)
-    run(*RESTORE, "--time", before, status=1, says="a clock jumped")
+    run(*RESTORE, "--time", before, status=1, says="is ambiguous")
     assert restored("--time", after) == 15
 
 # An open transaction keeps its moment, or fails.
