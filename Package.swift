@@ -433,7 +433,8 @@ let package = Package(
         target(
           "TestCluster",
           [
-            "BinaryCoding", "SegmentedLog", "ClusterManager", "ComputeNode", "Passwords", "EventLoop", "Metadata",
+            "BinaryCoding", "SegmentedLog", "ClusterManager", "ComputeNode", "Passwords", "EventLoop", "Execution",
+            "Metadata",
             "MetadataClient",
             "MetadataService", "SQLiteEngine",
             "StorageNode", "TestAddresses",

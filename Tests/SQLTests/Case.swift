@@ -23,6 +23,7 @@ struct Case: Sendable, CustomTestStringConvertible {
   var folder: Folder
   var name: String
   var layout: Layout
+  var wrapper: Wrapper?
 
   static let root = URL(filePath: #filePath).deletingLastPathComponent().path + "/Files"
 
@@ -37,13 +38,27 @@ struct Case: Sendable, CustomTestStringConvertible {
       }
   }
 
+  /// Each file in the wrappers that KUNLOG_SQL_WRAPPERS names, or in one that KUNLOG_SQL_SHARE chooses.
+  static let wrapped = selected.filter { $0.folder != .kunlog && $0.layout == .spread }.enumerated().flatMap {
+    place, file in
+    let environment = ProcessInfo.processInfo.environment
+    let share = (place + (environment["KUNLOG_SQL_SHARE"].flatMap { Int($0) } ?? 0)) % Wrapper.allCases.count
+    let named = environment["KUNLOG_SQL_WRAPPERS"]?.words ?? []
+    let chosen =
+      named.isEmpty
+      ? [Wrapper.allCases[share]] : Wrapper.allCases.filter { named == ["all"] || named.contains($0.rawValue) }
+    return chosen.filter { file.folder == .postgresql || $0 == .smallBatches }.map {
+      Case(folder: file.folder, name: file.name, layout: $0 == .smallBatches ? .partitions : .spread, wrapper: $0)
+    }
+  }
+
   private static func selects(_ variable: String, _ names: String...) -> Bool {
     let wanted = ProcessInfo.processInfo.environment[variable]?.words ?? []
     return wanted.isEmpty || names.contains(where: wanted.contains)
   }
 
   var path: String { "\(Self.root)/\(folder)/\(name).sql" }
-  var testDescription: String { "\(folder)/\(name), \(layout.rawValue)" }
+  var testDescription: String { "\(folder)/\(name), \(wrapper?.rawValue ?? layout.rawValue)" }
 
   func read() throws -> SQLFile { try SQLFile(String(contentsOfFile: path, encoding: .utf8)) }
 
@@ -52,7 +67,7 @@ struct Case: Sendable, CustomTestStringConvertible {
   func onCluster<Value: Sendable>(
     isPrepared: Bool, _ body: @escaping @Sendable (Sessions) throws -> Value
   ) async throws -> Value {
-    let cluster = try await TestCluster(shards: layout.shards)
+    let cluster = try await TestCluster(shards: layout.shards, hasSmallBatches: wrapper == .smallBatches)
     let node = cluster.computeNodes[0].configuration
     let address = Address(host: TestAddress.host, port: folder == .mysql ? node.mysql?.port ?? 0 : node.postgresPort)
     let splitter = layout == .pieces ? try await Splitter(cluster) : nil
@@ -78,13 +93,14 @@ struct Case: Sendable, CustomTestStringConvertible {
             title + lines.joined(separator: "\n" + String(repeating: " ", count: title.count))
           }
           let parts = [
-            "\(folder)/\(name).sql:\(statement.line): \(layout.rawValue), \(isPrepared ? "prepared" : "simple")\(remark)",
+            "\(folder)/\(name).sql:\(statement.line): \(layout.rawValue), \(wrapper.map { "in \($0)" } ?? (isPrepared ? "prepared" : "simple"))\(remark)",
             indented("  ", statement.lines), indented("  expected: ", expected.lines), indented("  found:    ", found),
           ]
           failures.append((statement.line, parts.joined(separator: "\n")))
         }
         do throws(ClientFailure) {
-          let found = try sessions.run(statement)
+          let found = try sessions.run(
+            statement, in: statement.staysUnwrapped || difference != nil ? nil : wrapper.map { ($0, expected) })
           if difference != nil, found.matches(statement.answer) {
             fail(found.lines, ": the difference is gone; remove its lines")
           } else if !found.matches(expected) {

@@ -1,12 +1,15 @@
 import Testing
 
-/// The files of Files/ on clusters in this process. tools/test-sql runs the two tests side by side.
+/// The files of Files/ on clusters in this process. tools/test-sql runs the tests side by side.
 struct FileTests {
   @Test(arguments: Case.selected)
   func simple(_ file: Case) async throws { try await check(file, isPrepared: false) }
 
   @Test(arguments: Case.selected)
   func prepared(_ file: Case) async throws { try await check(file, isPrepared: true) }
+
+  @Test(arguments: Case.wrapped)
+  func wrapped(_ file: Case) async throws { try await check(file, isPrepared: false) }
 
   private func check(_ file: Case, isPrepared: Bool) async throws {
     for (line, text) in try await file.failures(of: file.read(), isPrepared: isPrepared) {

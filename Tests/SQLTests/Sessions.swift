@@ -24,7 +24,8 @@ final class Sessions {
     return client
   }
 
-  func run(_ statement: SQLFile.Statement) throws(ClientFailure) -> Answer {
+  /// - Parameter wrapper: with the answer that the statement should have.
+  func run(_ statement: SQLFile.Statement, in wrapper: (Wrapper, Answer)? = nil) throws(ClientFailure) -> Answer {
     let client = try client(of: statement)
     defer { waiting += statement.isLateAnswer ? -1 : statement.isExpectedToWait ? 1 : 0 }
     if statement.isLateAnswer { return try client.lateAnswer() }
@@ -34,6 +35,9 @@ final class Sessions {
       splitter?.splitNewTables()
     }
     if layout == .partitions, !statement.staysUnpartitioned, let answer = try partition(statement.text, client) {
+      return answer
+    }
+    if let (wrapper, expected) = wrapper, let answer = try wrapper.run(statement, expected: expected, on: client) {
       return answer
     }
     return try client.run(

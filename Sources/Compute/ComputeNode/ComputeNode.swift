@@ -42,6 +42,7 @@ package struct ComputeNodeConfiguration: Sendable {
   package var maximumSessions = Self.standardSessions
   /// The file with the rules for logins; nil: everybody may, with a password.
   package var accessFile: String?
+  package var batches = BatchSizes.standard
   package var loops = LoopConfiguration(count: 1, number: 0, commandLine: [])
 
   /// Default of `maximumSessions`.
@@ -119,6 +120,7 @@ package final class ComputeNode {
     let services = ExecutionServices(
       metadata: MetadataClientAccess(metadata), shards: storage, local: local,
       definitions: CatalogDefinitions(), nodeID: configuration.nodeID.loop(configuration.loops.number))
+    services.batches = configuration.batches
     self.services = services
     slots = ReplicationSlots(services, client: metadata, tls: configuration.nodeTLS)
     services.slots = slots

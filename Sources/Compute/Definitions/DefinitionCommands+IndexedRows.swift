@@ -16,11 +16,13 @@ extension DefinitionCommands {
     guard draft.mayRefuseRows, !session.isNew(table.id) else { return }
     let (parts, rows) = (draft.parts, session.image.sqlName(of: table))
     let trial = IndexTrial(table: table, parts: parts, options: draft.options)
-    if draft.hasExpressions { _ = try await session.queries.rows(ofOwn: trial.evaluation(in: rows), [], scope) }
+    if draft.hasExpressions {
+      _ = try await session.runner.rows(of: InternalStatement(trial.evaluation(in: rows)), scope)
+    }
     guard draft.isUnique else { return }
     // An index without the partition key will be refused anyway.
     if let partitioning = table.partitioning, !Set(partitioning.columns).isSubset(of: parts.map(\.column)) { return }
-    let found = try await session.queries.rows(ofOwn: trial.duplicate(in: rows), [], scope)
+    let found = try await session.runner.rows(of: InternalStatement(trial.duplicate(in: rows)), scope)
     guard found.rowCount > 0 else { return }
     let index = draft.name ?? ([table.name] + table.indexColumnNames(parts) + ["idx"]).joined(separator: "_")
     throw trial.error(Array(found[0]), index: index, session.image, session.conversionContext)

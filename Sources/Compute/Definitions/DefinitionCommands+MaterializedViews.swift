@@ -42,11 +42,7 @@ extension DefinitionCommands {
     defer { session.filledView = nil }
     try await session.writes.lock(table: table.id)
     let old = "DELETE FROM \(TabletSchema.quoted(schema)).\(TabletSchema.quoted(table.name))"
-    try await session.withReplanning(scope) { () throws(AttemptFailure) in
-      let analyzed = try await failingAsync { () throws(SQLError) in try await session.plans.own(old) }
-      guard case .write(let plan) = analyzed.plan else { return }
-      _ = try await session.writes.write(analyzed, plan, [], scope, mayCommit: false)
-    }
+    try await session.runner.write(InternalStatement(old), scope)
     if isFilled, case .select(let query)? = try SQLParser.parse(view.query).first?.statement {
       let insert = InsertStatement(table: RelationName(schema: schema, name: table.name), source: .query(query))
       // Its functions and policies are those of its owner.

@@ -27,15 +27,16 @@ extension DefinitionCommands {
     var parameters: [StoredValue] = []
     switch statement.source {
     case .query(let select):
-      let analyzed = try await session.plans.plan(.select(select), text: text, declaredTypes: [])
-      query = PreparedCommand(
-        text: text, tree: .select(select), parameterTypes: analyzed.parameterTypes, columns: analyzed.resultColumns)
+      query = try await session.plans.inner(.select(select), text: text)
     case .execute(let prepared, let arguments):
       query = try session.preparedStatements.command(prepared)
       parameters = try await session.preparedStatements.values(of: arguments, for: prepared, text: text)
     }
     guard case .select(let select)? = query.tree else {
       throw SQLError(.wrongObjectType, "prepared statement is not a SELECT")
+    }
+    guard statement.viewQuery == nil || query.analyzed?.writes.isEmpty == true else {
+      throw SQLError(.featureNotSupported, "materialized views must not use data-modifying statements in WITH")
     }
     var draft = TableDraft(schemaID: schema.id, name: name, ownerID: session.roleID, columns: [])
     try apply(
@@ -48,7 +49,10 @@ extension DefinitionCommands {
     remember(id, statement.onCommit)
     guard statement.isFilled else { return tag }
     do {
-      let insert = InsertStatement(table: RelationName(schema: schema.name, name: name), source: .query(select))
+      var source = select
+      let with = Statement.select(select).writesInWith ? source.with.take() : nil
+      var insert = InsertStatement(table: RelationName(schema: schema.name, name: name), source: .query(source))
+      insert.with = with
       session.filledView = id
       defer { session.filledView = nil }
       let rows = try await fill(insert, query, parameters, scope)
@@ -87,20 +91,10 @@ extension DefinitionCommands {
   func fill(
     _ insert: InsertStatement, _ query: PreparedCommand, _ parameters: [StoredValue], _ scope: StatementScope
   ) async throws(SQLError) -> Int {
-    let tree = Statement.insert(insert)
     let types = query.parameterTypes.map(\.oid)
-    let analyzed = try await session.plans.plan(tree, text: query.text, declaredTypes: types)
-    let command = PreparedCommand(
-      text: query.text, tree: tree, declaredTypes: types, parameterTypes: analyzed.parameterTypes,
-      analyzed: analyzed, searchPath: session.info.searchPath, isInner: true)
-    session.transactions.beginImplicitly()
-    let result = try await session.runPlanned(
-      command, tree, parameters.isEmpty ? session.routines.statement?.values ?? [] : parameters, scope,
-      endsTransaction: false)
-    guard case .done(.inserted(let rows, _)) = result else {
-      throw SQLError(.internalError, "the rows were not inserted")
-    }
-    return rows
+    let command = try await session.plans.inner(.insert(insert), text: query.text, declaredTypes: types)
+    let values = parameters.isEmpty ? session.routines.statement?.values ?? [] : parameters
+    return try await session.runner.run(command, values, scope).affected
   }
 
   /// Notes what becomes of a temporary table at the end of a transaction.

@@ -74,7 +74,7 @@ extension DefinitionCommands {
       guard let column = columns.first(where: { $0.name == declaration.name }) else { continue }
       for constraint in declaration.constraints {
         guard case .defaultValue(let expression) = constraint.kind,
-          case .expression(let local) = try session.planner().scalar(expression, as: column.type, text: text)
+          case .expression(let local) = try session.planner().scalar(expression, as: column.type, text: text).value
         else { continue }
         texts.append(local.sql)
       }

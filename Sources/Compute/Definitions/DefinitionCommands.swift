@@ -57,7 +57,7 @@ struct DefinitionCommands {
     case .createDatabase, .reorganize, .createRole, .alterRole, .dropRole, .storeSetting: false
     case .drop(let statement) where statement.kind == .database: false
     case .createIndex(let statement) where statement.isConcurrent: false
-    default: !isFirst || takesSeveralSteps(tree) && session.transaction?.hasSeveralStatements == true
+    default: !isFirst || takesSeveralSteps(tree) && session.transaction?.isCompound == true
     }
   }
 

@@ -52,7 +52,7 @@ extension TableAlteration {
     let command = try await session.plans.command(tree, text: sql, declaredTypes: [])
     let (session, scope) = (session, scope)
     try await apart { () throws(SQLError) in
-      _ = try await session.runPlanned(command, tree, parameters, scope, endsTransaction: false)
+      try await session.runner.run(command, parameters, scope)
       try await session.commitImplicitTransaction()
     }
   }
@@ -135,7 +135,7 @@ extension DefinitionCommands {
     for event in events { after.apply(event, at: before.index + 1) }
     // If the rows cannot be counted, the index is built as for a small table.
     let copies = try? await LargeTables.copies(of: table.id, from: before, to: after) { (sql) throws(SQLError) in
-      let found = try await self.session.queries.rows(ofOwn: sql, [], scope)
+      let found = try await self.session.runner.rows(of: InternalStatement(sql), scope)
       return found.rowCount > 0 ? Array(found[0]).first?.integerValue : nil
     }
     var undo = SchemaChangeUndo()

@@ -99,7 +99,7 @@ extension DefinitionCommands {
   ) async throws(SQLError) {
     guard let condition = session.alterationPlanner(after).partitionCondition(of: partition) else { return }
     let sql = "SELECT 1 FROM \(session.image.sqlName(of: standard)) WHERE (\(condition)) LIMIT 1"
-    guard try await session.queries.rows(ofOwn: sql, [], scope).rowCount > 0 else { return }
+    guard try await session.runner.rows(of: InternalStatement(sql), scope).rowCount > 0 else { return }
     throw SQLError(
       .checkViolation,
       "updated partition constraint for default partition \"\(standard.name)\" would be violated by some row",

@@ -146,7 +146,9 @@ extension TableAlteration {
   /// The first row of a query; nil where it has none.
   func firstRow(_ sql: String, _ parameters: [StoredValue] = []) async throws(SQLError) -> [StoredValue]? {
     let (session, scope) = (session, scope)
-    let found = try await apart { () throws(SQLError) in try await session.queries.rows(ofOwn: sql, parameters, scope) }
+    let found = try await apart { () throws(SQLError) in
+      try await session.runner.rows(of: InternalStatement(sql, parameters), scope)
+    }
     return found.rowCount > 0 ? Array(found[0]) : nil
   }
 

@@ -59,7 +59,8 @@ extension MySQLBackend {
   }
 
   func checkTableLocks(_ command: PreparedCommand) throws(SQLError) {
-    guard !locks.read.isEmpty, let table = command.analyzed?.writtenTable, locks.read.contains(table) else {
+    guard !locks.read.isEmpty, let table = command.analyzed?.writes.map(\.table).first(where: locks.read.contains)
+    else {
       return
     }
     throw SQLError(

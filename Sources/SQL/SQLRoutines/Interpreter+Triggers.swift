@@ -82,38 +82,26 @@ extension Interpreter {
     return Int(try Call(routine, rows + [Value(.null, .int8)], result: .int8, self).run().scalar.integerValue ?? 0)
   }
 
-  private func routine(of armed: ArmedTrigger) throws(SQLError) -> Routine {
+  func routine(of armed: ArmedTrigger) throws(SQLError) -> Routine {
     guard armed.trigger.builtInName != nil else { return try routine(armed.trigger.functionID) }
     // The trigger's own id is that of its WHEN.
     let function = try armed.trigger.vectorFunction(id: ObjectID(rawValue: ~armed.id.rawValue))
     return try routine(function.id) { function }
   }
 
-  /// WHEN runs as a function in SQL.
   private func applies(_ armed: ArmedTrigger, _ rows: [Value]) throws(SQLError) -> Bool {
-    guard !armed.trigger.condition.isEmpty else { return true }
-    let condition = try routine(armed.id) {
+    guard let condition = try condition(of: armed) else { return true }
+    return try Call(condition, rows, result: .bool, self).run().scalar == .boolean(true)
+  }
+
+  /// WHEN, as a function in SQL.
+  func condition(of armed: ArmedTrigger) throws(SQLError) -> Routine? {
+    guard !armed.trigger.condition.isEmpty else { return nil }
+    return try routine(armed.id) {
       FunctionDefinition(
         id: armed.id, schemaID: armed.id, name: "WHEN", ownerID: armed.id,
         arguments: ["new", "old"].map { .init(name: $0, type: .record) }, result: .bool,
         body: "SELECT " + armed.trigger.condition)
     }
-    return try Call(condition, rows, result: .bool, self).run().scalar == .boolean(true)
   }
-
-  /// Whether these triggers can run for many rows before the first is written, as none of them looks at a table.
-  package func seeOnlyTheirRow(_ triggers: [ArmedTrigger]) throws(SQLError) -> Bool {
-    for armed in triggers where try reachesTables(routine(of: armed).program) { return false }
-    return true
-  }
-
-  func reachesTables(_ program: Program) -> Bool {
-    !program.words.isDisjoint(with: Self.reaching)
-      || program.words.contains { !planner.image.functions(named: $0).isEmpty }
-  }
-
-  private static let reaching: Set = [
-    "select", "insert", "update", "delete", "replace", "merge", "execute", "perform", "call", "table", "open", "do",
-    "for", "from",
-  ]
 }

@@ -71,6 +71,8 @@ package protocol StorageEngine: AnyObject {
   /// Sets the open savepoints, outermost first. Their numbers ascend, and a transaction uses each number once. nil
   /// keeps those of the last write.
   func setSavepoints(_ savepoints: [UInt32]?, in id: TransactionName) throws(SQLError)
+  /// Hides from the next reads what the transaction has changed since an open savepoint. nil shows all again.
+  func hideChanges(since savepoint: UInt32?, in id: TransactionName)
   /// Gives a tablet another definition within a transaction, which locks the whole tablet. Fragments name it by its
   /// `definitionIndex`. Only the transaction sees it; the log has it among the changes (`TabletChangeset.definitions`).
   func define(_ tablet: TabletID, as definition: TabletRedefinition, in id: TransactionName) async throws(EngineFailure)

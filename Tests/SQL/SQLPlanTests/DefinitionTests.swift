@@ -86,12 +86,12 @@ import Testing
   }
 
   @Test func boundsAndParametersAreConstantsWhereTheyCanBe() throws {
-    #expect(try planner.scalar(expression("'2024-01-01'"), as: .date, text: "") == .constant(.integer(8766)))
-    #expect(try planner.scalar(expression("-5"), as: .int8, text: "") == .constant(.integer(-5)))
-    #expect(try planner.scalar(expression("1"), as: .numeric, text: "") == .constant(.text("1")))
-    #expect(try planner.scalar(expression("NULL"), as: .text, text: "") == .constant(.null))
+    #expect(try planner.scalar(expression("'2024-01-01'"), as: .date, text: "").value == .constant(.integer(8766)))
+    #expect(try planner.scalar(expression("-5"), as: .int8, text: "").value == .constant(.integer(-5)))
+    #expect(try planner.scalar(expression("1"), as: .numeric, text: "").value == .constant(.text("1")))
+    #expect(try planner.scalar(expression("NULL"), as: .text, text: "").value == .constant(.null))
     #expect(
-      try planner.scalar(expression("1 + 1"), as: .int4, text: "")
+      try planner.scalar(expression("1 + 1"), as: .int4, text: "").value
         == .expression(
           LocalExpression(sql: "pg_int4_add(?1, ?1)", parameters: [.constant(.integer(1))], isStable: true)))
   }

@@ -40,6 +40,12 @@ final class PostgresClient: SQLClient {
     return try answer(copyLines: copyLines, mayWait: mayWait)
   }
 
+  func run(_ sql: String, like query: String) throws(ClientFailure) -> Answer {
+    statement = query
+    guard PQsendQuery(connection, sql) == 1 else { throw failure }
+    return try answer(copyLines: nil, mayWait: false)
+  }
+
   func lateAnswer() throws(ClientFailure) -> Answer { try answer(copyLines: nil, mayWait: false) }
 
   private func answer(copyLines: [String]?, mayWait: Bool) throws(ClientFailure) -> Answer {

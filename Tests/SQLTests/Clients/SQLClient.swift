@@ -3,6 +3,8 @@ protocol SQLClient: AnyObject {
   /// Runs one message.
   /// - Parameter mayWait: answers `Answer.waits` if the statement waits for another session.
   func run(_ sql: String, copyLines: [String]?, isPrepared: Bool, mayWait: Bool) throws(ClientFailure) -> Answer
+  /// The same, with rows that are ordered if those of `query` are.
+  func run(_ sql: String, like query: String) throws(ClientFailure) -> Answer
   /// The answer to the statement that waited.
   func lateAnswer() throws(ClientFailure) -> Answer
   /// The statements that make a table with hash partitions, instead of `sql`.
@@ -15,6 +17,8 @@ extension SQLClient {
   func run(_ sql: String, isPrepared: Bool = false) throws(ClientFailure) -> Answer {
     try run(sql, copyLines: nil, isPrepared: isPrepared, mayWait: false)
   }
+
+  func run(_ sql: String, like query: String) throws(ClientFailure) -> Answer { try run(sql) }
 
   /// For statements of the runner itself.
   func require(_ sql: String) throws(ClientFailure) {

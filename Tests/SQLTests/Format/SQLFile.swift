@@ -22,6 +22,7 @@ struct SQLFile {
     var session = "main"
     var user = "abc"
     var staysUnpartitioned = false
+    var staysUnwrapped = false
     /// The session's next statement is `\answer`.
     var isExpectedToWait = false
     var answer = Answer()
@@ -82,6 +83,7 @@ struct SQLFile {
           (next.session, next.user) = (words[0], words.count > 1 ? words[1] : "abc")
         }
         if line.after("-- unpartitioned: ") != nil { next.staysUnpartitioned = true }
+        if line.after("-- unwrapped: ") != nil { next.staysUnwrapped = true }
       } else if line.after(" ") != nil {
         guard follows, statements[last].answer.lines.isEmpty else { throw malformed("continues no statement") }
         statements[last].lines.append(line)

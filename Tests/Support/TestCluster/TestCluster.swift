@@ -2,6 +2,7 @@ import BinaryCoding
 import ClusterManager
 import ComputeNode
 import EventLoop
+import Execution
 import Glibc
 import Logging
 import Metadata
@@ -28,6 +29,7 @@ package final class TestCluster {
   private let endpoints: [MetadataEndpoint]
   private var clients: [MetadataClient] = []
   private let directory: String
+  private let hasSmallBatches: Bool
 
   /// Segments and reserves are small, because each is filled with zeros when it is made.
   private nonisolated static let fileBytes = 1 << 20
@@ -45,7 +47,8 @@ package final class TestCluster {
   }()
 
   /// Returns once the compute node accepts clients.
-  package init(shards: Int = 2) async throws {
+  package init(shards: Int = 2, hasSmallBatches: Bool = false) async throws {
+    self.hasSmallBatches = hasSmallBatches
     Self.prepareProcess
     let member = MetaNodeConfiguration.Member(
       nodeID: NodeID(rawValue: 1), host: TestAddress.host, port: TestAddress.newPort())
@@ -102,6 +105,7 @@ package final class TestCluster {
       nodeID: id, name: "compute-\(id)", clusterID: Self.id, host: TestAddress.host, port: TestAddress.newPort(),
       postgresHost: TestAddress.host, postgresPort: TestAddress.newPort(), metadataEndpoints: endpoints)
     configuration.mysql = (TestAddress.host, TestAddress.newPort())
+    if hasSmallBatches { configuration.batches = .smallest }
     let node = ComputeNode(configuration)
     node.onFailure = { [weak self] in self?.failures.append($0) }
     computeNodes.append(node)

@@ -80,11 +80,13 @@ def commands(arguments: argparse.Namespace, tests: Path, program: str) -> Checks
     names = set(arguments.names or [*checks, *([] if arguments.debug else ["long", "mutants"])])
     whole = shares.everything(program)
     checks["mutants"] = [program, "simulate", "--mutants"]
-    if not arguments.all and names & {"long", "mutants"}:
+    os.environ["KUNLOG_SQL_WRAPPERS"] = "all" if arguments.all else os.environ.get("KUNLOG_SQL_WRAPPERS", "")
+    if not arguments.all and names & {"long", "mutants", "SQLTests"}:
         number = arguments.share or shares.number_of_commit()
         share = shares.share(number, program)
+        os.environ["KUNLOG_SQL_SHARE"] = str(number)
         print(f"share {number} of {shares.count()}: {', '.join(share.tests + share.streams)}; mutants {', '.join(share.mutants)}")
-        print(f"to repeat it: tools/test --share {number} long mutants")
+        print(f"to repeat it: tools/test --share {number} long mutants SQLTests")
         search = checks.pop("mutants")
         checks |= {f"mutants.{name}": [*search, "--mutant", name] for name in share.mutants}
         checks |= long_checks(share, tests, program)
@@ -191,7 +193,8 @@ def parse() -> argparse.Namespace:
 
 def check_assertions(result: Run) -> None:
     """The tests that run in process, and one cluster under faults, on a debug build."""
-    os.environ.pop("KUNLOG_LONG_TESTS", None)
+    for name in ("KUNLOG_LONG_TESTS", "KUNLOG_SQL_WRAPPERS"):
+        os.environ.pop(name, None)
     program = build("--debug")
     os.environ["KUNLOG_PROGRAM"] = str(program)
     result.stages(only(targets(program.with_name(TEST_PROGRAM)), set(test_targets()) - WITH_PROCESSES), is_debug=True)

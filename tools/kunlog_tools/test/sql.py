@@ -1,6 +1,6 @@
 """Runs the SQL files in process. Targets that have changed since the last tools/build are built without the optimizer.
 
-  tools/test-sql                          all files, in each layout, simple and prepared
+  tools/test-sql                          all files, in each layout, simple and prepared, and in each wrapper
   tools/test-sql triggers mysql/types     some files; `mysql` is a whole folder
   tools/test-sql --record triggers        writes PostgreSQL's or MariaDB's answers into the files first
 
@@ -22,7 +22,7 @@ from .builds import ROOT, build_tests, changed_targets, run, swift_tests
 
 FILES = ROOT / "Tests/SQLTests/Files"
 LAYOUTS = ["one-shard", "spread", "partitions", "pieces"]
-PROTOCOLS = ["simple", "prepared"]
+PROTOCOLS = ["simple", "prepared", "wrapped"]
 
 
 def find(name: str) -> list[Path]:
@@ -74,7 +74,9 @@ def main() -> int:
     for path in paths if arguments.record else []:
         record(program, path)
     environment = {"KUNLOG_SQL_FILES": " ".join(map(label, paths)), "KUNLOG_SQL_LAYOUTS": arguments.layout}
-    protocols = [arguments.protocol] if arguments.protocol else PROTOCOLS
+    environment["KUNLOG_SQL_WRAPPERS"] = "all"
+    is_wrapped = arguments.layout in ("", "spread") and (not paths or any(path.parent.name != "kunlog" for path in paths))
+    protocols = [arguments.protocol] if arguments.protocol else PROTOCOLS if is_wrapped else PROTOCOLS[:2]
     print(f"running {len(paths) or 'all'} files …", flush=True)
     with ThreadPoolExecutor() as lanes:
         outcomes = list(lanes.map(lambda name: run(swift_tests(program, rf"^SQLTests\.FileTests/{name}"), environment), protocols))

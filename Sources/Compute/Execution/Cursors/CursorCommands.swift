@@ -50,32 +50,23 @@ struct CursorCommands {
     guard session.cursors[declaration.name] == nil else {
       throw SQLError(.duplicateCursor, "cursor \"\(declaration.name)\" already exists")
     }
+    let query = try await session.plans.inner(
+      .select(declaration.query), text: command.text, declaredTypes: command.declaredTypes)
+    guard query.analyzed?.writes.isEmpty == true else {
+      throw SQLError(.featureNotSupported, "DECLARE CURSOR must not contain data-modifying statements in WITH")
+    }
     // Its rows do not depend on the transaction: what it has written is read at once, and shards answer each request
     // with the rows of one moment. So a cursor WITH HOLD goes on after COMMIT.
     let lasting = StatementScope(counter: session.services.counter)
     let handler = scope.onStop { lasting.stop(scope.failure ?? SQLError(.queryCanceled, "canceling statement")) }
     defer { scope.forget(handler) }
     do {
-      var isVolatile = false
-      let cursor = try await session.withReplanning(scope) { () throws(AttemptFailure) in
-        try await session.transactions.takeSnapshot(scope)
-        let analyzed = try await failingAsync { () throws(SQLError) in
-          let analyzed = try await session.plans.plan(
-            .select(declaration.query), text: command.text, declaredTypes: command.declaredTypes)
-          try session.admit(analyzed.dependencies)
-          return analyzed
-        }
-        guard case .query(let plan) = analyzed.plan else {
-          throw .failed(SQLError(.internalError, "the cursor's statement is not a query"))
-        }
-        isVolatile = analyzed.isVolatile
-        let source = try await session.queries.open(plan, of: analyzed, parameters, lasting)
-        return SessionCursor(
-          declaration, columns: analyzed.columns.map(\.resultColumn), text: command.text, source: source,
-          scope: lasting, session: session)
-      }
+      let outcome = try await session.runner.run(query, parameters, lasting, .init(isLast: !session.isInBlock))
+      let cursor = SessionCursor(
+        declaration, columns: query.columns ?? [], text: command.text,
+        source: outcome.rows ?? StaticSource(RowBatch(columnCount: 0)), scope: lasting, session: session)
       // What its functions do, such as pg_notify, must be part of this transaction.
-      try await cursor.begin(readsAll: declaration.isHeld && isVolatile)
+      try await cursor.begin(readsAll: declaration.isHeld && outcome.analyzed.isVolatile)
       session.cursors[declaration.name] = cursor
     } catch {
       lasting.finish()

@@ -106,7 +106,9 @@ package struct ExpressionEvaluation {
     let planner = session.planner()
     var parameters: [PlanParameter] = []
     for (expression, type) in zip(expressions, types) {
-      parameters.append(try planner.scalar(expression, as: type, text: text))
+      let (value, dependencies) = try planner.scalar(expression, as: type, text: text)
+      try session.catalog.checkAccess(dependencies)
+      parameters.append(value)
     }
     return try await evaluate(parameters)
   }

@@ -42,7 +42,7 @@ final class SessionFunctions: LocalSessionFunctions {
 
   func setValue(_ sequence: UInt32, to value: Int64, isCalled: Bool) throws(SQLError) -> Int64 {
     try ask { (session) throws(SQLError) in
-      try session.transactions.checkWritable("setval()")
+      try session.transactions.checkWritable("setval()", on: ObjectID(rawValue: sequence))
       let sequence = try await session.lockCommands.take(session.expressions.sequence(sequence))
       try session.catalog.check(.update, on: sequence.id)
       // It is no part of the transaction, whose commit is not sent yet.

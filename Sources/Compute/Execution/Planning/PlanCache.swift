@@ -20,6 +20,7 @@ package final class PlanCache {
     var formats: ValueFormats
     var variables: RoutineVariables?
     var ignoresPolicies = false
+    var ignoresUserOperators = false
     var disabledRules: [Rule] = []
   }
 

@@ -4,15 +4,15 @@ import SQLPlan
 /// The planners for a session's statements.
 extension ComputeSession {
   /// A planner for the current image.
-  ///
-  /// - Parameter isOwn: for a statement that the compute node itself has written.
-  package func planner(isOwn: Bool = false) -> Planner {
+  package func planner(for own: InternalStatement? = nil) -> Planner {
     var info = info
-    (info.variables, info.ignoresPolicies) = (isOwn ? nil : routines.statement?.variables, isOwn || isAltering)
+    (info.variables, info.ignoresPolicies) = (
+      own == nil ? routines.statement?.variables : nil, own != nil || isAltering
+    )
+    info.ignoresUserOperators = own?.comparesKeys == true
     info.transactionMicroseconds = transactionMicroseconds
     var planner = Planner(image: image, session: info, parse: CatalogText.parse)
     planner.evaluate = KeyExpressions.evaluate
-    planner.givenRelations = routines.storedParts.mapValues(\.columns)
     return planner
   }
 

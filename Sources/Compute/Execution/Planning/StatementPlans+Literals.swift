@@ -42,8 +42,7 @@ extension StatementPlans {
     if let statements = try? SQLParser.parse(literals.text), statements.count == 1,
       let analyzed = try? session.planner().analyze(
         statements[0].statement, text: literals.text, parameterTypes: literals.literals.map(\.type)),
-      // `LockingSubqueries` may find a better way for the statement as it is written.
-      analyzed.subqueryLocks.isEmpty, isShareable(literals, analyzed.parameterTypes)
+      isShareable(literals, analyzed.parameterTypes)
     {
       return PlanCache.Entry(tree: statements[0].statement, analyzed: analyzed, context: context([]))
     }

@@ -66,7 +66,6 @@ package struct StatementPlans {
   {
     switch tree {
     case .select, .insert, .update, .delete, .merge, .call:
-      if let command = try await commandInParts(tree, text: text, declaredTypes: declaredTypes) { return command }
       let analyzed = try await analyze(tree, text: text, declaredTypes: declaredTypes)
       return command(text, tree, declaredTypes, analyzed)
     case .show(let name):
@@ -92,18 +91,14 @@ package struct StatementPlans {
     }
   }
 
-  /// For a statement with writes or locking queries within it, which run first; nil for others.
-  func commandInParts(_ tree: Statement, text: String, declaredTypes: [UInt32]) async throws(SQLError)
-    -> PreparedCommand?
+  /// Plans a statement that stands within another one, whose text this is.
+  package func inner(_ tree: Statement, text: String, declaredTypes: [UInt32] = []) async throws(SQLError)
+    -> PreparedCommand
   {
-    let parts = WritesInWith(session: session)
-    if let moved = LockingSubqueries.movedToWith(tree) {
-      do { return try await parts.command(moved, text: text, declaredTypes: declaredTypes) } catch {
-        // A subquery that names columns of the outer query must stay where it is.
-        guard error.sqlState.rawValue.hasPrefix("42") || error.sqlState == .featureNotSupported else { throw error }
-      }
-    }
-    return tree.writesInWith ? try await parts.command(tree, text: text, declaredTypes: declaredTypes) : nil
+    let analyzed = try await plan(tree, text: text, declaredTypes: declaredTypes)
+    return PreparedCommand(
+      text: text, tree: tree, declaredTypes: declaredTypes, parameterTypes: analyzed.parameterTypes,
+      columns: analyzed.resultColumns, analyzed: analyzed, searchPath: session.info.searchPath, isInner: true)
   }
 
   private func command(
@@ -146,12 +141,12 @@ package struct StatementPlans {
   // MARK: Plans
 
   /// Plans SELECT, INSERT, UPDATE or DELETE against the current image, once nobody has locked its tables against it.
-  package func plan(_ tree: Statement, text: String, declaredTypes: [UInt32], isOwn: Bool = false)
+  package func plan(_ tree: Statement, text: String, declaredTypes: [UInt32], of own: InternalStatement? = nil)
     async throws(SQLError)
     -> AnalyzedStatement
   {
     try await session.lockCommands.planning { () throws(SQLError) in
-      var planner = session.planner(isOwn: isOwn)
+      var planner = session.planner(for: own)
       let image = session.image
       let types = declaredTypes.map { $0 == 0 ? SQLType.unknown : image.described(SQLType(oid: $0)) }
       func analyze(_ planner: Planner) async throws(SQLError) -> AnalyzedStatement {
@@ -180,22 +175,18 @@ package struct StatementPlans {
     return analyzed
   }
 
-  /// The plan of a statement that the compute node itself has written, in PostgreSQL's SQL. Takes its table locks.
-  package func own(_ sql: String, declaredTypes: [UInt32] = []) async throws(SQLError) -> AnalyzedStatement {
-    var context = context(declaredTypes)
-    (context.variables, context.ignoresPolicies) = (nil, true)
-    if let entry = cached(sql, in: context) {
-      session.lockCommands.hold(entry.analyzed.dependencies)
-      return entry.analyzed
-    }
-    guard let tree = try SQLParser.parse(sql).first?.statement else {
+  func plan(_ statement: InternalStatement) async throws(SQLError) -> AnalyzedStatement {
+    var context = context(statement.types)
+    (context.variables, context.ignoresPolicies, context.ignoresUserOperators) = (nil, true, statement.comparesKeys)
+    if let entry = cached(statement.sql, in: context) { return entry.analyzed }
+    guard let tree = try SQLParser.parse(statement.sql).first?.statement else {
       throw SQLError(.internalError, "the statement is empty")
     }
-    let analyzed = try await plan(tree, text: sql, declaredTypes: declaredTypes, isOwn: true)
+    let analyzed = try await plan(tree, text: statement.sql, declaredTypes: statement.types, of: statement)
     if !session.hasOwnCatalog {
-      session.services.planCache.insert(sql, PlanCache.Entry(tree: tree, analyzed: analyzed, context: context))
+      session.services.planCache.insert(
+        statement.sql, PlanCache.Entry(tree: tree, analyzed: analyzed, context: context))
     }
-    session.lockCommands.hold(analyzed.dependencies)
     return analyzed
   }
 

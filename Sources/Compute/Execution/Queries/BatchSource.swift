@@ -183,20 +183,20 @@ final class LimitSource: BatchSource {
 /// The rows of a query that runs in the compute node's SQLite.
 @LoopActor
 final class LocalSource: BatchSource {
-  private static let batchRows = 512
-
   private let run: any LocalRun
+  private let batchRows: Int
   private let columnCount: Int
   private var isOver = false
 
-  init(_ run: any LocalRun, columnCount: Int) {
+  init(_ run: any LocalRun, columnCount: Int, isStepwise: Bool = false) {
+    batchRows = isStepwise ? 1 : 512
     self.run = run
     self.columnCount = columnCount
   }
 
   func next() async throws(SQLError) -> RowBatch? {
     guard !isOver else { return nil }
-    let rows = try await run.next(maximumRows: Self.batchRows, closesAtEnd: true)
+    let rows = try await run.next(maximumRows: batchRows, closesAtEnd: true)
     if rows.areLast { isOver = true }
     return rows.count > 0 ? RowBatch(columnCount: columnCount, rowCount: rows.count, values: rows.values) : nil
   }

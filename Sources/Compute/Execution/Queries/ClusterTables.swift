@@ -13,10 +13,6 @@ struct ClusterTables {
 
   /// The rows of a table; nil if it is another.
   func rows(of relation: VirtualRelation) async -> [[StoredValue]]? {
-    if relation.schema == VirtualRelation.given {
-      return relation.name == RowwisePlan.givenName
-        ? session.routines.writtenRows : session.routines.statement?.tables[relation.name]
-    }
     if relation.schema == "pg_catalog", let rows = SessionTables(session: session).rows(of: relation.name) {
       return rows
     }

@@ -21,19 +21,24 @@ struct LocalQuery {
     let run = session.services.local.open(context: session.localContext, scope: scope)
     do throws(AttemptFailure) {
       for input in inputs { run.create(input.table, sql: input.createSQL, columnCount: input.columnCount) }
+      try await failingAsync { () throws(SQLError) in try await loadGivenRows(&schedule, into: run) }
       try await fetch(&schedule, at: snapshot, into: run)
       let values = try await failingAsync { () throws(SQLError) in
         var loaded: [Int: [[StoredValue]]] = [:]
         let memo = CatalogMemo()
         for (index, input) in inputs.enumerated() {
-          guard case .virtual(let relation, let columns, let key) = input.source else { continue }
+          guard case .virtual(let relation, let columns, let key) = input.source, relation.content != .given else {
+            continue
+          }
           loaded[index] = try await load(relation, columns, key, loaded, memo, into: input.table, run)
         }
         return try await session.expressions.evaluate(parameters)
       }
       while true {
         run.query(sql, values: values, columnCount: columnCount)
-        guard let required = schedule.requiredRows else { return LocalSource(run, columnCount: columnCount) }
+        guard let required = schedule.requiredRows else {
+          return LocalSource(run, columnCount: columnCount, isStepwise: reading.isStepwise)
+        }
         let rows = try await failingAsync { () throws(SQLError) in try await result(of: run, columnCount) }
         if rows.rowCount >= required {
           run.close()
@@ -101,6 +106,37 @@ struct LocalQuery {
     return RowBatch(columnCount: columnCount, rowCount: all.count, values: all.values)
   }
 
+  /// Loads the rows that the statement has itself: those of its parts, of transition tables, and those that it is writing. Their
+  /// keys narrow what is fetched.
+  private func loadGivenRows(_ schedule: inout FetchSchedule, into run: any LocalRun) async throws(SQLError) {
+    for (index, input) in inputs.enumerated() {
+      guard case .virtual(let relation, let columns, _) = input.source, relation.content == .given else { continue }
+      schedule.expectRows(of: index)
+      let source = try givenRows(relation)
+      while let batch = try await source.next() {
+        try scope.check()
+        for piece in Self.pieces(batch.rows.map { row in columns.map { row[$0] } }) {
+          try schedule.noteKeys(of: FetchSchedule.Rows(input: index, count: piece.rowCount, values: piece.values))
+          try await run.load(input.table, rowCount: piece.rowCount, values: piece.values)
+        }
+      }
+    }
+  }
+
+  private func givenRows(_ relation: VirtualRelation) throws(SQLError) -> any BatchSource {
+    if let part = scope.parts[relation.name] { return part.source() }
+    let given =
+      relation.name == RowwisePlan.givenName
+      ? session.routines.writtenRows : session.routines.statement?.tables[relation.name]
+    guard let rows = given else { throw SQLError(.internalError, "the rows of \"\(relation.name)\" are missing") }
+    // Written rows may have operands that only a later query needs.
+    let width = rows.first?.count ?? relation.columns.count
+    guard width == relation.columns.count || relation.name == RowwisePlan.givenName else {
+      throw SQLError(.objectInUse, "the columns of \"\(relation.name)\" have changed while its trigger ran")
+    }
+    return StaticSource(RowBatch(columnCount: width, rows: rows))
+  }
+
   /// Loads a table of the system catalog or of the schema `kunlog`.
   ///
   /// - Parameter loaded: the rows of inputs that are loaded already, if they are few.
@@ -110,16 +146,6 @@ struct LocalQuery {
     _ memo: CatalogMemo,
     into table: String, _ run: any LocalRun
   ) async throws(SQLError) -> [[StoredValue]]? {
-    if relation.schema == VirtualRelation.given, let source = session.routines.storedParts[relation.name]?.rows.source()
-    {
-      while let batch = try await source.next() {
-        try scope.check()
-        for piece in Self.pieces(batch.rows.map { row in columns.map { row[$0] } }) {
-          try await run.load(table, rowCount: piece.rowCount, values: piece.values)
-        }
-      }
-      return nil
-    }
     if relation.isHistory {
       try await HistoryTable(session: session, scope: scope).read(
         key, columns: columns.map { relation.columns[$0].name }
@@ -132,12 +158,6 @@ struct LocalQuery {
     let pieces: [(rowCount: Int, values: [UInt8])]
     var few: [[StoredValue]]?
     if let rows = await ClusterTables(session: session).rows(of: relation) {
-      guard
-        relation.schema != VirtualRelation.given
-          || rows.first?.count ?? relation.columns.count == relation.columns.count
-      else {
-        throw SQLError(.objectInUse, "the columns of \"\(relation.name)\" have changed while its trigger ran")
-      }
       pieces = Self.pieces(rows.map { row in columns.map { row[$0] } })
     } else {
       // A large catalog takes a while, so this runs on the statement's thread.

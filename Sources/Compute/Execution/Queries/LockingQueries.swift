@@ -28,7 +28,7 @@ extension QueryExecution {
       throw .snapshotLost
     }
     var query = self
-    query.isReadAtOnce = isReadAtOnce
+    (query.isReadAtOnce, query.hiddenSince) = (isReadAtOnce, scope.startSavepoint)
     if plan.locks == nil, analyzed.subqueryLocks.isEmpty {
       query.shared = try await failingAsync { () throws(SQLError) in
         try await session.transactions.sharedSnapshot(for: analyzed, scope)
@@ -50,7 +50,7 @@ extension QueryExecution {
       try await lockBeforeReading(plan, locks, parameters, scope)
       return try await open(plan, parameters, scope, copies: .first)
     }
-    try failing { () throws(SQLError) in try session.transactions.checkWritable("SELECT \(locks.clause)") }
+    try failing { () throws(SQLError) in try session.admission.check(locks) }
     do throws(AttemptFailure) {
       return try await lockedRows(plan, rowLocks, parameters, scope).source(firstColumns: rowLocks.visibleColumns)
     } catch {
@@ -80,7 +80,14 @@ extension QueryExecution {
       defer { session.services.deadlocks.end(watched) }
       try await lockGaps(of: plan.bind(parameters, reading: .first, locksGaps: true), scope)
     }
-    return try await openLocking(plan, parameters, scope)
+    var query = self
+    query.hiddenSince = scope.startSavepoint
+    if plan.locks == nil, !plan.relations.isEmpty, session.transaction?.writesNewest == false {
+      query.shared = try await failingAsync { () throws(SQLError) in
+        try await session.transactions.snapshot(of: scope.sharedSnapshot(isNeeded: false), scope)
+      }
+    }
+    return try await query.openLocking(plan, parameters, scope)
   }
 
   /// Runs only the shards' parts, which have no effects, and drops their rows.
@@ -218,7 +225,7 @@ extension QueryExecution {
     let shards = ShardWrites(
       session: session, scope: scope, lockTimeoutMilliseconds: locks.wait == .block ? nil : Self.patienceMilliseconds)
     for target in locks.targets {
-      let slices = RowSlices(rows.source(), scope)
+      let slices = rows.slices(scope)
       while let slice = try await failingAsync({ () throws(SQLError) in try await slices.next() }) {
         let fragments = lookups(of: slice, target, plan, locks.wait == .block ? .block : .noWait)
         var outcome = WriteOutcome(columnCount: 0)
@@ -235,7 +242,7 @@ extension QueryExecution {
   {
     guard rows.isInMemory else { return nil }
     var identities: Set<[StoredValue]> = []
-    let slices = RowSlices(rows.source(), scope)
+    let slices = rows.slices(scope)
     while let slice = try await failingAsync({ () throws(SQLError) in try await slices.next() }) {
       for (number, target) in locks.targets.enumerated() {
         let columns = [target.tabletColumn] + target.keyColumns

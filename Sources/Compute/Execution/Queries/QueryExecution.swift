@@ -22,6 +22,10 @@ package struct QueryExecution {
   var beginning: ClusterSnapshot?
   /// The session runs nothing else until the rows have been read.
   var isReadAtOnce = false
+  /// The compute node computes no row before the last one has been used.
+  var isStepwise = false
+  /// The savepoint whose later changes it does not see: see `StatementScope.startSavepoint`.
+  var hiddenSince: UInt32?
 
   /// Which copies of mirror tables the next query reads.
   var copyChoice: CopyChoice {
@@ -261,9 +265,14 @@ package struct QueryExecution {
       (request.isContinuation, request.isResumable) = (transaction.knows(shard), !transaction.written.contains(shard))
       request.isRepeatableRead = transaction.isRepeatableRead
       request.isSerializable = transaction.isSerializable
-      request.isReadOnly = transaction.isReadOnly
+      // It may still write temporary tables.
+      request.isReadOnly = transaction.isReadOnly && session.temporary.schemaID == nil
       request.savepoints = transaction.savepoints.map(\.number)
-      if locks { transaction.locked.insert(shard) }
+      if locks {
+        transaction.locked.insert(shard)
+      } else if let place = hiddenSince.flatMap(request.savepoints.firstIndex) {
+        request.beforeSavepoint = UInt32(place + 1)
+      }
       // A shard alters tablets for the transaction, which a rollback undoes like a write.
       if transaction.redefines(fragments) {
         transaction.wrote(shard)
@@ -288,27 +297,6 @@ package struct QueryExecution {
     if let skipsUnless { (encoded.lockWait, encoded.unchangedStrength) = (.skipLocked, skipsUnless) }
     encoded.locksGaps = locksGaps
     return encoded
-  }
-
-  /// All rows of a query that the compute node itself has written, in PostgreSQL's SQL.
-  package func rows(
-    ofOwn sql: String, _ values: [StoredValue], _ scope: StatementScope
-  ) async throws(SQLError) -> RowBatch {
-    let (source, columnCount) = try await open(own: sql, values, scope)
-    return try await drain(source, columnCount, scope)
-  }
-
-  /// Starts such a query.
-  func open(
-    own sql: String, _ values: [StoredValue], _ scope: StatementScope
-  ) async throws(SQLError) -> (source: any BatchSource, columnCount: Int) {
-    try await session.withReplanning(scope) { () throws(AttemptFailure) in
-      let analyzed = try await failingAsync { () throws(SQLError) in try await session.plans.own(sql) }
-      guard case .query(let plan) = analyzed.plan else {
-        throw .failed(SQLError(.internalError, "the statement is no query"))
-      }
-      return (try await openLocking(plan, values, scope), plan.rowLocks?.visibleColumns ?? plan.columnCount)
-    }
   }
 
   /// Reads all rows of a source, however many.

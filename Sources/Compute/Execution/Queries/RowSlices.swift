@@ -1,28 +1,30 @@
 import EventLoop
 import SQLTypes
+import SessionModel
 
-/// Reads a source in slices of the size that one turn of the loop handles.
+/// Reads a source in slices of one size. It asks for no batch before it needs a row of it.
 @LoopActor
 final class RowSlices {
   private let source: any BatchSource
   private let scope: StatementScope
-  private var hasEnded = false
+  private let size: Int
+  /// The last batch and the place of its next row; nil after the end.
+  private var rest: (batch: RowBatch, place: Int)? = (RowBatch(columnCount: 0), 0)
 
-  init(_ source: any BatchSource, _ scope: StatementScope) {
-    self.source = source
-    self.scope = scope
+  init(_ source: any BatchSource, _ scope: StatementScope, size: Int) {
+    (self.source, self.scope, self.size) = (source, scope, size)
   }
 
   /// nil after the last.
   func next() async throws(SQLError) -> [ArraySlice<StoredValue>]? {
     var rows: [ArraySlice<StoredValue>] = []
-    while !hasEnded, rows.count < WriteExecution.sliceRows {
-      guard let batch = try await source.next() else {
-        hasEnded = true
-        break
-      }
+    while rows.count < size, let (batch, place) = rest {
+      let end = min(batch.rowCount, place + size - rows.count)
+      for row in place..<end { rows.append(batch[row]) }
+      rest = (batch, end)
+      guard rows.count < size else { break }
+      rest = try await source.next().map { ($0, 0) }
       try scope.check()
-      for row in 0..<batch.rowCount { rows.append(batch[row]) }
     }
     return rows.isEmpty ? nil : rows
   }

@@ -6,14 +6,14 @@ import SessionModel
 /// They can be read more than once.
 @LoopActor
 final class RowStore {
-  private static let memoryBytes = 16 << 20
-
   fileprivate enum Piece {
     case memory(RowBatch)
     case file(rowCount: Int, Range<Int>)
   }
 
   let columnCount: Int
+  /// How many rows its users append or read at a time.
+  let sliceRows: Int
   private(set) var rowCount = 0
   private let thread: WorkerThread
   private var pieces: [Piece] = []
@@ -28,15 +28,19 @@ final class RowStore {
   convenience init(columnCount: Int, _ session: ComputeSession) {
     self.init(
       columnCount: columnCount, session.services.spoolThread,
-      limitBytes: min(Self.memoryBytes, session.statementSettings.workMemoryBytes))
+      limitBytes: min(session.services.batches.storedBytes, session.statementSettings.workMemoryBytes),
+      sliceRows: session.services.batches.sliceRows)
   }
 
-  private init(columnCount: Int, _ thread: WorkerThread, limitBytes: Int) {
+  private init(columnCount: Int, _ thread: WorkerThread, limitBytes: Int, sliceRows: Int) {
+    self.sliceRows = sliceRows
     (self.columnCount, self.thread, self.limitBytes, roomBytes) = (columnCount, thread, limitBytes, limitBytes)
   }
 
   /// Another store for such rows.
-  func emptyCopy() -> RowStore { RowStore(columnCount: columnCount, thread, limitBytes: limitBytes) }
+  func emptyCopy() -> RowStore {
+    RowStore(columnCount: columnCount, thread, limitBytes: limitBytes, sliceRows: sliceRows)
+  }
 
   var isInMemory: Bool { file == nil }
 
@@ -85,6 +89,8 @@ final class RowStore {
   func source(_ range: Range<Int>? = nil, firstColumns: Int? = nil) -> any BatchSource {
     StoredSource(store: self, pieces: pieces[range ?? pieces.indices], columnCount: firstColumns ?? columnCount)
   }
+
+  func slices(_ scope: StatementScope) -> RowSlices { RowSlices(source(), scope, size: sliceRows) }
 
   /// Rows by their numbers, from 0.
   func rows(_ range: Range<Int>) async throws(SQLError) -> RowBatch {

@@ -25,8 +25,6 @@ package struct RoutineState {
   var lastCursor = 0
   /// The rows that a query of a `RowwisePlan` is about.
   var writtenRows: [[StoredValue]] = []
-  /// The large results of parts of WITH that have run, by the names that `WritesInWith` gave them.
-  var storedParts: [String: (columns: [OutputColumn], rows: RowStore)] = [:]
 }
 
 /// Does for the interpreter, whose thread waits meanwhile, what needs the session.
@@ -54,7 +52,6 @@ struct RoutineRequests {
         try await run(statement, together: runs, within: scope)
       }
     case .setSavepoint:
-      transaction.canRestart = false
       session.transactions.setHiddenSavepoint(in: transaction)
       return RoutineAnswer(count: transaction.savepoints.count)
     case .endSavepoint(let number, let keeps):
@@ -150,14 +147,13 @@ struct RoutineRequests {
     let (outer, scope) = (session.routines, StatementScope(within: parent, sees: statement.sight))
     let around = (
       session.definitionName, session.definitionStatement.take(), session.filledView.take(),
-      session.sequences.firstOfStatement, session.hidesRows
+      session.sequences.firstOfStatement
     )
     (session.scope, session.routines.statement, session.routines.depth) = (scope, statement, outer.depth + 1)
     session.routines.mayCommit = outer.mayCommit && statement.mayCommit && statement.tree.runsProcedure
-    session.transaction?.hasNestedStatements = true
+    session.transaction?.isCompound = true
     (session.routines.isKeyAction, session.sequences.firstOfStatement) = (false, nil)
     let given = session.sequences.givenInStatement
-    session.transaction?.canRestart = false
     defer {
       scope.finish()
       if !parent.isOver { session.scope = parent }
@@ -166,8 +162,7 @@ struct RoutineRequests {
         outer.statement, outer.depth, outer.mayCommit
       )
       (
-        session.definitionName, session.definitionStatement, session.filledView, session.sequences.firstOfStatement,
-        session.hidesRows
+        session.definitionName, session.definitionStatement, session.filledView, session.sequences.firstOfStatement
       ) = around
     }
     do {
@@ -177,7 +172,7 @@ struct RoutineRequests {
         command = try await session.plans.command(statement.tree, text: statement.text, declaredTypes: [])
       }
       guard let command, let tree = command.tree else { return RoutineAnswer() }
-      if command.kind != .select || tree.writesInWith { session.routines.effects += 1 }
+      if command.kind != .select || command.analyzed?.parts.isEmpty == false { session.routines.effects += 1 }
       var answer = RoutineAnswer()
       let writes = PipelinedWrites(command, session).flatMap { $0.suitsRoutines ? $0 : nil }
       if let runs {
@@ -188,7 +183,7 @@ struct RoutineRequests {
         answer.runsTogether = writes != nil
       }
       return answer
-    } catch { throw session.shown(error, scope) }
+    } catch { throw scope.reason(for: error) }
   }
 
   private static func checkIsAllowed(_ tree: Statement) throws(SQLError) {
@@ -212,7 +207,7 @@ struct RoutineRequests {
     defer { source.close() }
     var (answer, rest) = (RoutineAnswer(), RowStore?.none)
     answer.columns = source.columns.map { .init(name: $0.name, type: $0.type) }
-    while let batch = try await source.nextBatch(maximumRows: WriteExecution.sliceRows) {
+    while let batch = try await source.nextBatch(maximumRows: session.services.batches.sliceRows) {
       answer.count += batch.rowCount
       guard answer.rows.count < limit else { continue }
       if answer.rows.isEmpty {

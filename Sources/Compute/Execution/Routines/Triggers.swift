@@ -79,7 +79,7 @@ extension ComputeSession {
       "ALTER TABLE", SchemaStatement(text: sql, principal: user, startedMicroseconds: services.clock())
     )
     defer { (definitionName, definitionStatement) = outer }
-    try await inScope { (scope) throws(SQLError) in _ = try await writes.write(own: sql, [], scope) }
+    try await inScope { (scope) throws(SQLError) in _ = try await runner.write(InternalStatement(sql), scope) }
   }
 
   var isReplica: Bool { statementSettings.isReplica }

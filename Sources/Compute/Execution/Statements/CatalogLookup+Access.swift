@@ -32,15 +32,18 @@ extension CatalogLookup {
     if session.image.privileges(of: session.roleID, on: id).isDisjoint(with: privileges) { throw denial(id) }
   }
 
-  package func checkAccess(_ dependencies: PlanDependencies) throws(SQLError) {
+  /// Returns whether errors must hide the rows that the plan writes.
+  @discardableResult
+  package func checkAccess(_ dependencies: PlanDependencies) throws(SQLError) -> Bool {
+    var hidesRows = false
     if let table = dependencies.securedTable {
-      session.hidesRows = true
+      hidesRows = true
       guard session.settings.flag("row_security") else {
         throw SQLError(
           .insufficientPrivilege, "query would be affected by row-level security policy for table \"\(table)\"")
       }
     }
-    guard !session.isSuperuser else { return }
+    guard !session.isSuperuser else { return hidesRows }
     for schema in dependencies.routineSchemas where !session.image.isOpen(schema) { try check(.usage, on: schema) }
     for access in dependencies.access {
       let role = access.viewOwner ?? session.roleID
@@ -57,8 +60,17 @@ extension CatalogLookup {
       // An error shows the table's whole row, also if the statement writes through a view.
       let isWrittenByView = access.viewOwner != nil && access.privileges != .select
       let own = isWrittenByView ? session.image.privileges(of: session.roleID, on: access.relation) : held
-      if !own.contains(.select) { session.hidesRows = true }
+      if !own.contains(.select) { hidesRows = true }
     }
+    return hidesRows
+  }
+
+  /// Whether an error may show values of any of the table's rows.
+  func mayShowRows(of table: TableDefinition) -> Bool {
+    let image = session.image
+    let tables = sequence(first: table) { $0.partition.flatMap { image.tables[$0.parentID] } }
+    return tables.contains { image.privileges(of: session.roleID, on: $0.id).contains(.select) }
+      && !tables.contains { $0.hasRowSecurity(for: session.roleID, in: image) }
   }
 
   /// Throws if the session may not use the relation's schema.
@@ -78,6 +90,7 @@ extension CatalogLookup {
 
   /// The sequence of an identity column comes with the right to write its table.
   func checkNextValue(_ id: ObjectID) throws(SQLError) {
+    if session.transaction?.isReadOnly == true { try session.transactions.checkWritable("nextval()", on: id) }
     guard !session.isSuperuser, let sequence = session.image.sequences[id], sequence.ownerID != session.roleID else {
       return
     }

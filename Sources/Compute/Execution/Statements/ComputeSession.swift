@@ -10,7 +10,7 @@ import SystemCatalog
 import TableLocking
 
 /// A client's session, independent of its protocol. It holds the state between statements and takes each statement from
-/// its text to its result. The work is done by types with one job each: `plans`, `queries`, `writes`, `transactions`,
+/// its text to its result. The work is done by types with one job each: `plans`, `runner`, `transactions`,
 /// `settingCommands`, `catalog`, `expressions`, and the node's `DefinitionRunner`.
 ///
 /// Confined to the loop. The protocol's session makes one call at a time, except for `cancel` and `close`.
@@ -33,8 +33,6 @@ package final class ComputeSession: SessionBackend {
   private var knownSuperuser: (index: UInt64, role: ObjectID?, value: Bool) = (0, nil, false)
   /// The tables whose changes subscribers can apply, as of an index of the catalog.
   var identified: (index: UInt64, updated: Set<ObjectID>, deleted: Set<ObjectID>) = (0, [], [])
-  /// The running statement writes rows that the role may not read, so errors must not show them.
-  var hidesRows = false
   /// What a role may do with the relations that the session has used, at one index of the metadata.
   var knownPrivileges: (index: UInt64, role: ObjectID?, held: [ObjectID: Privileges]) = (0, nil, [:])
   package let database: String
@@ -234,7 +232,7 @@ package final class ComputeSession: SessionBackend {
         guard repeats > 0, !routines.hasCommitted, error.cause == .tableMoved, (try? await start.restore()) != nil
         else {
           finish(scope)
-          throw shown(error, scope)
+          throw scope.reason(for: error)
         }
         repeats -= 1
         await transactions.failed()
@@ -252,7 +250,6 @@ package final class ComputeSession: SessionBackend {
     knownAdvisoryLocks?.statementBegan()
     statementMicroseconds = services.now
     (sequences.firstOfStatement, sequences.givenInStatement) = (nil, nil)
-    hidesRows = false
     commitProgress = .notSent
   }
 
@@ -285,13 +282,6 @@ package final class ComputeSession: SessionBackend {
 
   // MARK: Running
 
-  /// A statement's error as the role may see it.
-  func shown(_ error: SQLError, _ scope: StatementScope) -> SQLError {
-    var reason = scope.reason(for: error)
-    if hidesRows, reason.sqlState.rawValue.hasPrefix("23") { reason.detail = nil }
-    return reason
-  }
-
   /// Commits an implicit transaction after its last statement, before the client is told that the statement succeeded.
   /// If rows are still to be read, `ResultRows` commits after the last one, because reading can still fail.
   private func commit(with result: StatementResult) async throws(SQLError) {
@@ -315,18 +305,12 @@ package final class ComputeSession: SessionBackend {
     _ command: PreparedCommand, _ tree: Statement, _ parameters: [StoredValue], _ scope: StatementScope,
     endsTransaction: Bool
   ) async throws(SQLError) -> StatementResult {
-    // Only the first statement may restart the transaction: a restart undoes the earlier ones.
-    if scope.rest == nil { transaction?.canRestart = false }
     if temporary.isOverdue { try await temporaryObjects.catchUp(before: tree) }
     switch tree {
     case .select, .insert, .update, .delete, .merge, .call:
-      if scope.rest == nil || transaction == nil {
-        transactions.beginStatement(canRestart: true, isLast: endsTransaction)
-      }
-      if tree.writesInWith { return try await WritesInWith(session: self).run(command, tree, parameters, scope) }
-      return try await runPlanned(command, tree, parameters, scope, endsTransaction: endsTransaction)
+      return try await runner.result(of: command, parameters, scope, endsTransaction: endsTransaction)
     case .block(let text):
-      transactions.beginStatement(canRestart: false, isLast: endsTransaction)
+      transactions.beginStatement(isLast: endsTransaction)
       try await interpreting { try $0.run(block: text) }
       return .done(.command("DO"))
     case .listen, .unlisten, .notify: return .done(.command(try notifications.run(tree)))
@@ -340,11 +324,10 @@ package final class ComputeSession: SessionBackend {
         throw failure
       }
     case .copy(let statement):
-      transactions.beginStatement(canRestart: false, isLast: endsTransaction)
       return try await CopyCommands(session: self).run(statement, command, scope, endsTransaction: endsTransaction)
     case .explain(let inner, let options):
-      transactions.beginStatement(canRestart: false, isLast: endsTransaction)
-      return try await ExplainCommand(session: self).run(inner, options, command, parameters, scope)
+      return try await ExplainCommand(session: self).run(
+        inner, options, command, parameters, scope, endsTransaction: endsTransaction)
     case .prepare, .execute, .deallocate:
       return try await preparedStatements.run(tree, command, scope, endsTransaction: endsTransaction)
     case .cursor(let statement):
@@ -375,52 +358,9 @@ package final class ComputeSession: SessionBackend {
         .featureNotSupported, "\(name) is not supported", position: command.text.characterPosition(of: location))
     default:
       transactions.beginImplicitly()
-      if !endsTransaction { transaction?.hasSeveralStatements = true }
+      if !endsTransaction { transaction?.isCompound = true }
       return .done(.command(try await services.definitions.run(tree, command, scope, in: self)))
     }
-  }
-
-  /// Runs SELECT, INSERT, UPDATE or DELETE. Repeats it if a tablet has moved.
-  package func runPlanned(
-    _ command: PreparedCommand, _ tree: Statement, _ parameters: [StoredValue], _ scope: StatementScope,
-    endsTransaction: Bool
-  ) async throws(SQLError) -> StatementResult {
-    if let rest = scope.rest.take() {
-      // Even a stopped statement must learn what has become of its request.
-      do { return try await rest() } catch { try await prepareAttempt(after: error, number: 1, known: 0) }
-    }
-    return try await withReplanning(scope) { () throws(AttemptFailure) in
-      try await transactions.takeSnapshot(scope)
-      let (analyzed, parameters) = try await failingAsync { () throws(SQLError) in
-        let current = try await plans.current(command, tree, parameters)
-        try admit(current.analyzed.dependencies)
-        return current
-      }
-      switch analyzed.plan {
-      case .query(let plan):
-        let columns = analyzed.columns.map(\.resultColumn)
-        let source = try await queries.open(
-          plan, of: analyzed, parameters, scope, isReadAtOnce: dialect.sendsWholeResults)
-        guard analyzed.command == .call else { return .rows(rows(columns, source, scope) { .selected(rows: $0) }) }
-        return columns.isEmpty ? .done(.command("CALL")) : .rows(rows(columns, source, scope) { _ in .command("CALL") })
-      case .write(let plan):
-        let written = try await writes.write(
-          analyzed, plan, parameters, scope,
-          mayCommit: endsTransaction && transaction?.isBlock != true && !hasOwnCatalog
-            && !analyzed.dependencies.runsRoutines)
-        return try await result(of: written, analyzed, scope)
-      }
-    }
-  }
-
-  func result(of written: WriteOutcome, _ analyzed: AnalyzedStatement, _ scope: StatementScope)
-    async throws(AttemptFailure) -> StatementResult
-  {
-    let outcome = analyzed.outcome(rows: written.affected, firstID: sequences.firstOfStatement)
-    guard written.rows != nil,
-      let source = try await failingAsync({ () throws(SQLError) in try await written.result() })
-    else { return .done(outcome) }
-    return .rows(rows(analyzed.columns.map(\.resultColumn), source, scope) { _ in outcome })
   }
 
   /// The result of the running statement.

@@ -12,6 +12,7 @@ package final class ExecutionServices {
   let definitions: any DefinitionRunner
   package let sequences: SequenceCache
   package let planCache: PlanCache
+  package var batches = BatchSizes.standard
   let keyLookups = KeyLookups()
   let names: TransactionNames
   package let coordinator: TransactionCoordinator

@@ -28,7 +28,7 @@ struct ExplainCommand {
   /// Returns the plan as text, one row per line. ANALYZE also runs the statement and reports rows and time.
   func run(
     _ inner: Statement, _ options: [DefinitionOption], _ command: PreparedCommand, _ parameters: [StoredValue],
-    _ scope: StatementScope
+    _ scope: StatementScope, endsTransaction: Bool
   ) async throws(SQLError) -> StatementResult {
     var (isAnalyze, isVerbose, hasSummary) = (false, false, Bool?.none)
     var (format, findings) = (Explanation.Format.text, Explanation.Findings())
@@ -49,30 +49,29 @@ struct ExplainCommand {
       }
     }
     let start = Loop.now
-    let analyzed: AnalyzedStatement
-    var parameters = parameters
-    switch inner {
-    case .select, .insert, .update, .delete, .merge:
-      analyzed = try await session.plans.plan(inner, text: command.text, declaredTypes: command.declaredTypes)
-    case .execute(let name, let arguments):
-      let prepared = try session.preparedStatements.command(name)
-      guard let tree = prepared.tree else { return .empty }
-      let values = try await session.preparedStatements.values(of: arguments, for: name, text: command.text)
-      (analyzed, parameters) = try await session.plans.current(prepared, tree, values)
-    case .createTableAs where isAnalyze, .cursor where isAnalyze:
-      throw SQLError(
-        .featureNotSupported, "EXPLAIN ANALYZE of this statement is not supported",
-        hint: "Use EXPLAIN ANALYZE on its query.")
-    default:
+    session.transactions.beginImplicitly()
+    session.transaction?.hasRun = true
+    if !endsTransaction { session.transaction?.isCompound = true }
+    guard let (explained, values) = try await explained(inner, command, parameters), let tree = explained.tree else {
       return .rows(explanation([format.utilityStatement], format, scope))
     }
-    try session.admit(analyzed.dependencies)
+    let (analyzed, parameters) = try await session.plans.current(explained, tree, values)
+    try session.catalog.checkAccess(analyzed.dependencies)
+    session.lockCommands.hold(analyzed.dependencies)
     var summary = [(name: "Planning Time", value: Self.milliseconds(Int(Loop.now - start) / 1000))]
     var paths: [(sql: String, lines: [(text: String, isNested: Bool)])] = []
     if case .query(let plan) = analyzed.plan { paths = try await accessPaths(plan, parameters, scope) }
     for path in paths { findings.steps[path.sql] = TabletSteps(path.lines) }
     if isAnalyze {
-      let work = try await analyzeRun(analyzed, parameters, scope)
+      let work = try await measure(scope) { () throws(SQLError) in
+        guard case .createTableAs = inner else {
+          let outcome = try await session.runner.run(explained, values, scope, .init(isLast: endsTransaction))
+          return (outcome.rows, outcome.affected)
+        }
+        let definition = PreparedCommand(text: command.text, tree: inner)
+        let tag = try await session.services.definitions.run(inner, definition, scope, in: session)
+        return (nil, tag.split(separator: " ").last.flatMap { Int($0) } ?? 0)
+      }
       (findings.work, findings.fragmentWork) = (work, scope.fragmentWork)
       summary.append(("Execution Time", Self.milliseconds(work.lastMicroseconds)))
     }
@@ -90,6 +89,29 @@ struct ExplainCommand {
       lines.append("Rows: \(work.rows)")
     }
     return .rows(self.explanation(lines + summary.map { "\($0.name): \($0.value) ms" }, .text, scope))
+  }
+
+  /// The query or write that the statement runs, with its parameters; nil if it has no plan.
+  private func explained(_ inner: Statement, _ command: PreparedCommand, _ parameters: [StoredValue])
+    async throws(SQLError) -> (PreparedCommand, [StoredValue])?
+  {
+    switch inner {
+    case .select, .insert, .update, .delete, .merge:
+      return (
+        try await session.plans.inner(inner, text: command.text, declaredTypes: command.declaredTypes), parameters
+      )
+    case .execute(let name, let arguments):
+      let values = try await session.preparedStatements.values(of: arguments, for: name, text: command.text)
+      return (try session.preparedStatements.command(name), values)
+    case .cursor(.declare(let declaration)): return try await explained(.select(declaration.query), command, parameters)
+    case .createTableAs(let statement):
+      switch statement.source {
+      case .query(let query): return try await explained(.select(query), command, parameters)
+      case .execute(let name, let arguments):
+        return try await explained(.execute(name: name, parameters: arguments), command, [])
+      }
+    default: return nil
+    }
   }
 
   private static func milliseconds(_ microseconds: Int) -> String {
@@ -115,28 +137,22 @@ struct ExplainCommand {
     }
   }
 
-  private func analyzeRun(
-    _ analyzed: AnalyzedStatement, _ parameters: [StoredValue], _ scope: StatementScope
-  ) async throws(SQLError) -> Explanation.Work {
+  /// - Parameter run: returns the statement's rows, if it has any, and how many it has changed.
+  private func measure(_ scope: StatementScope, _ run: () async throws(SQLError) -> ((any BatchSource)?, Int))
+    async throws(SQLError) -> Explanation.Work
+  {
     let start = Loop.now
     scope.shardWork = [:]
     var work = Explanation.Work()
     let elapsed = { Int(Loop.now - start) / 1000 }
-    switch analyzed.plan {
-    case .query(let plan):
-      let source = try await session.withReplanning(scope) { () throws(AttemptFailure) in
-        try await session.queries.open(plan, of: analyzed, parameters, scope)
-      }
-      while let batch = try await source.next() {
-        try scope.check()
-        if work.rows == 0 { work.firstMicroseconds = elapsed() }
-        work.rows += batch.rowCount
-      }
-    case .write(let plan):
-      work.rows = try await session.withReplanning(scope) { () throws(AttemptFailure) in
-        try await session.writes.write(analyzed, plan, parameters, scope, mayCommit: false).affected
-      }
+    let (source, affected) = try await run()
+    defer { source?.close() }
+    while let batch = try await source?.next() {
+      try scope.check()
+      if work.rows == 0 { work.firstMicroseconds = elapsed() }
+      work.rows += batch.rowCount
     }
+    if source == nil { work.rows = affected }
     (work.loops, work.lastMicroseconds) = (1, elapsed())
     if work.firstMicroseconds == 0 { work.firstMicroseconds = work.lastMicroseconds }
     return work

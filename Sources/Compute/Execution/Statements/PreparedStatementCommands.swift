@@ -10,9 +10,7 @@ package struct PreparedStatementCommands {
   let session: ComputeSession
 
   package func command(_ name: String) throws(SQLError) -> PreparedCommand {
-    if let command = session.client?.preparedStatement(named: name) as? PreparedCommand,
-      command.analyzed != nil || command.tree?.writesInWith == true
-    {
+    if let command = session.client?.preparedStatement(named: name) as? PreparedCommand, command.analyzed != nil {
       return command
     }
     guard let command = session.prepared[name] else {
@@ -31,6 +29,7 @@ package struct PreparedStatementCommands {
         .syntaxError, "wrong number of parameters for prepared statement \"\(name)\"",
         detail: "Expected \(types.count) parameters but got \(arguments.count).")
     }
+    session.transactions.beginImplicitly()
     return try await session.expressions.scalarValues(arguments, types, text: text)
   }
 
@@ -66,25 +65,15 @@ package struct PreparedStatementCommands {
       let resolved = try planner.resolve(type, text: text)
       oids.append(resolved.oid == SQLType.unknown.oid ? 0 : resolved.oid)
     }
-    if let command = try await session.plans.commandInParts(inner, text: text, declaredTypes: oids) {
-      return session.prepared[name] = command
-    }
-    let analyzed = try await session.plans.plan(inner, text: text, declaredTypes: oids)
-    let command = PreparedCommand(
-      text: text, tree: inner, declaredTypes: oids, parameterTypes: analyzed.parameterTypes,
-      columns: analyzed.resultColumns, analyzed: analyzed, searchPath: session.info.searchPath, isInner: true)
-    session.prepared[name] = command
+    session.prepared[name] = try await session.plans.inner(inner, text: text, declaredTypes: oids)
   }
 
   private func execute(
     _ name: String, _ arguments: [Expression], text: String, _ scope: StatementScope, endsTransaction: Bool
   ) async throws(SQLError) -> StatementResult {
     let command = try command(name)
-    guard let tree = command.tree else { return .empty }
-    session.transactions.beginStatement(canRestart: true, isLast: endsTransaction)
     let values = try await values(of: arguments, for: name, text: text)
-    if tree.writesInWith { return try await WritesInWith(session: session).run(command, tree, values, scope) }
-    return try await session.runPlanned(command, tree, values, scope, endsTransaction: endsTransaction)
+    return try await session.runner.result(of: command, values, scope, endsTransaction: endsTransaction)
   }
 
   private func deallocate(_ name: String?) throws(SQLError) -> String {

@@ -34,6 +34,15 @@ package final class StatementScope {
   var run: StatementRun?
   /// Set if the statement has begun without a task: its first attempt goes on with this.
   var rest: (@LoopActor () async throws(AttemptFailure) -> StatementResult)?
+  /// Whether the statement writes rows that its role may not read, so that errors must not show them.
+  var hidesRows = false
+  /// The savepoint at its start, if its queries must not see its own writes. Its STABLE functions share it.
+  var startSavepoint: UInt32?
+  /// The rows of its parts that have run, by their names.
+  var parts: [String: RowStore] = [:]
+  var hasParts = false
+  /// With parts: what its triggers and functions have written.
+  var changedByRoutines: Set<PlannedWrite> = []
   /// What each shard has done, if EXPLAIN ANALYZE asks.
   var shardWork: [ShardID: (requests: Int, rows: Int, nanoseconds: UInt64)]?
   /// Then also what each fragment of an input has done, by `Fragment.name`.
@@ -67,7 +76,7 @@ package final class StatementScope {
     self.init(counter: scope.counter)
     switch sight {
     case .own: break
-    case .statement: snapshot = scope.sharedSnapshot(isNeeded: true)
+    case .statement: (snapshot, startSavepoint) = (scope.sharedSnapshot(isNeeded: true), scope.startSavepoint)
     case .call(let number):
       if scope.snapshotOfCall?.number != number { scope.snapshotOfCall = (number, SharedSnapshot()) }
       snapshot = scope.snapshotOfCall?.snapshot
@@ -78,14 +87,21 @@ package final class StatementScope {
   /// Whether a routine runs the statement.
   var isNested: Bool { parent != nil }
 
+  /// Tells the statements that run this one what it writes.
+  func noteRoutineWrites(_ writes: [PlannedWrite]) {
+    guard let caller = parent?.scope else { return }
+    if caller.hasParts { caller.changedByRoutines.formUnion(writes) }
+    caller.noteRoutineWrites(writes)
+  }
+
   /// What its queries see; nil: each takes what it needs.
   func sharedSnapshot(isNeeded: Bool) -> SharedSnapshot? {
     if isNeeded, snapshot == nil { snapshot = SharedSnapshot() }
     return snapshot
   }
 
-  /// Before the statement runs again.
-  func forgetSnapshot() { if parent == nil { snapshot = nil } }
+  /// Before its query runs again. The parts of a statement keep theirs.
+  func forgetSnapshot() { if parent == nil, !hasParts { snapshot = nil } }
 
   private func startTimer() {
     guard timeoutMilliseconds > 0 else { return }
@@ -112,7 +128,10 @@ package final class StatementScope {
   /// The error to report to the client. After a stop, other errors are only its consequences, except those that
   /// say that it is, or may be, committed.
   func reason(for error: SQLError) -> SQLError {
-    [.transactionResolutionUnknown, .statementCompletionUnknown].contains(error.sqlState) ? error : failure ?? error
+    if [.transactionResolutionUnknown, .statementCompletionUnknown].contains(error.sqlState) { return error }
+    var reason = failure ?? error
+    if hidesRows, reason.sqlState.rawValue.hasPrefix("23") { reason.detail = nil }
+    return reason
   }
 
   /// Stops the statement with an error and interrupts what it waits for. Only the first call counts.
@@ -215,6 +234,7 @@ package final class StatementScope {
     if let parent { parent.scope.forget(parent.handler) }
     stopTimer()
     (handlers, snapshot, snapshotOfCall) = ([:], nil, nil)
+    if !parts.isEmpty { parts = [:] }
     while let (kind, resource) = held.popLast() {
       if let kind { counter.gaveBack(kind) }
       resource.release()

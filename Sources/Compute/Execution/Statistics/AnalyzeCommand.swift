@@ -86,7 +86,7 @@ package struct AnalyzeCommand {
     try await session.inScope { (scope) throws(SQLError) in
       // Others need not wait for a table until all tables are analysed.
       let mark = session.tableLocks.mark
-      let source = try await session.queries.open(own: sql, values, scope).source
+      let source = try await session.runner.open(InternalStatement(sql, values), scope).source
       defer { source.close() }
       while let batch = try await source.next() {
         try scope.check()

@@ -149,6 +149,8 @@ package struct ShardRequest: Sendable, Equatable {
   package var savepoints: [UInt32] = []
   /// Savepoint to roll back to before the fragments run; 0 for none.
   package var rollbackToSavepoint: UInt32 = 0
+  /// The place in `savepoints`, from 1, of the one whose later changes a read does not see; 0 for none.
+  var beforeSavepoint: UInt32 = 0
   /// The fragments see the commits up to it; nil: those that the shard has when they run.
   package var readAt: Timestamp?
   /// Set if any replica may read at `readAt`.

@@ -26,6 +26,7 @@ enum StorageMessages {
       $0.lockTimeoutMilliseconds = UInt32(clamping: request.lockTimeoutMilliseconds)
       $0.savepoints = request.savepoints
       $0.rollbackToSavepoint = request.rollbackToSavepoint
+      $0.beforeSavepoint = request.beforeSavepoint
       if let readAt = request.readAt { $0.readAt = readAt.wire }
       if let point = request.replicaPoint {
         $0.replicaPoint = .with {

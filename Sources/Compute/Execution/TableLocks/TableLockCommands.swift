@@ -195,10 +195,4 @@ extension ComputeSession {
 
   /// Releases the locks of a statement that was only planned, and has no transaction whose end would release them.
   package func releaseUnusedLocks() { if transaction == nil { tableLocks.releaseSoon() } }
-
-  /// Checks the role's privileges for a plan that is about to run, and takes its table locks.
-  func admit(_ dependencies: PlanDependencies) throws(SQLError) {
-    try catalog.checkAccess(dependencies)
-    lockCommands.hold(dependencies)
-  }
 }

@@ -24,8 +24,6 @@ package final class SessionTransaction {
   private(set) var writesNewest = false
   /// SERIALIZABLE is REPEATABLE READ, and the shards check at the end what was read.
   private(set) var isSerializable = false
-  /// Whether the running statement writes.
-  var isWriting = false
   package var isReadOnly: Bool
   /// It is read-only, and has been or will be nothing else.
   var cannotWrite: Bool { isReadOnly && written.isEmpty && savepoints.allSatisfy(\.isReadOnly) }
@@ -54,17 +52,16 @@ package final class SessionTransaction {
   var announcement: NodeNotifications.Announcement?
   /// Set if the short path has sent its commit, and has not had the usual answer.
   var commitRequest: ShardReader?
-  /// Whether routines have run statements in it.
-  var hasNestedStatements = false
-  /// Whether a statement has run that others were to follow, outside of a block: in one query, or before one Sync.
-  package internal(set) var hasSeveralStatements = false
+  /// Whether it may read in one step and rely on that in another, although it is no block. It is set before the first read: for
+  /// one of several statements in a query or before a Sync, and by `AnalyzedStatement.isCompound`.
+  package internal(set) var isCompound = false
   /// Set by a definition that shares a pipeline with other statements. Until Sync they then run as in a block.
   package var definesInPipeline = false
   /// Whether DROP ROLE has committed earlier statements that the client expects to be part of it.
   package var followsEarlyCommit = false
   /// Whether several statements read one snapshot.
   var keepsSnapshot: Bool {
-    isRepeatableRead && (isBlock || hasSeveralStatements || hasNestedStatements || snapshot != nil)
+    isRepeatableRead && (isBlock || isCompound || snapshot != nil)
   }
   /// Under REPEATABLE READ, what all its statements see. Under READ COMMITTED, set while a statement locks the rows
   /// that it has read.
@@ -77,7 +74,7 @@ package final class SessionTransaction {
   private(set) lazy var querySnapshot = SharedSnapshot()
   var mayLockGaps: Bool { writesNewest && !readsNewest }
   /// For a plain UPDATE or DELETE. If that is the whole transaction, nothing later relies on the rows that it did not find.
-  var locksGaps: Bool { mayLockGaps && (isBlock || hasNestedStatements) }
+  var locksGaps: Bool { mayLockGaps && (isBlock || isCompound) }
   /// Those of pg_export_snapshot(), which shards keep until it ends.
   var exportedSnapshots: [ClusterSnapshot] = []
   /// Set while foreign keys are checked, which must see all commits.
@@ -89,9 +86,6 @@ package final class SessionTransaction {
   private var epochs: [TabletID: UInt64] = [:]
   /// Whether a statement has run. The isolation level can then no longer change.
   package var hasRun = false
-  /// Whether the whole transaction can be repeated: it is a single statement outside of a block and returns nothing
-  /// before its end. If a tablet moves halfway, the transaction is rolled back and starts again.
-  var canRestart = false
   /// Number of statements so far.
   var statements = 0
   /// Whether it has run definitions (DDL) that took effect at once, so that a rollback does not undo them.
@@ -152,7 +146,7 @@ package final class SessionTransaction {
   /// Whether a read of the shard must be part of the transaction.
   func mustJoin(_ shard: ShardID) -> Bool {
     guard replicaReading == nil else { return false }
-    return keepsSnapshot || isSerializable && isWriting || written.contains(shard) && !onlyLocked.contains(shard)
+    return keepsSnapshot || written.contains(shard) && !onlyLocked.contains(shard)
       || altersTables
   }
 

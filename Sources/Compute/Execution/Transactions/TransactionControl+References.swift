@@ -26,15 +26,13 @@ extension TransactionControl {
         while !transaction.pending.triggers.isEmpty {
           try await session.triggers.fire(exchange(&transaction.pending.triggers, with: []))
         }
-        try await checkDeferred(nil, of: transaction)
+        try await session.foreignKeyChecks.checkDeferred()
         try await session.defineTablets(transaction)
       }
       if !transaction.pending.isSilent { try await session.notifications.announce(transaction) }
     } catch {
       let failure = hasTakenEffect(transaction) && !transaction.pending.isSilent ? error.asUnknownCommit : error
-      session.transaction = nil
-      rollback(transaction)
-      await commitFailed(transaction, failure)
+      await end(transaction, .commitFailed(failure))
       throw failure
     }
   }
@@ -43,26 +41,6 @@ extension TransactionControl {
   private func hasTakenEffect(_ transaction: SessionTransaction) -> Bool {
     !transaction.isBlock && transaction.written.isEmpty && transaction.definitions == nil
       && (session.commitProgress == .confirmed || transaction.hasDefined)
-  }
-
-  /// Runs the pending checks of foreign keys (nil: all). An error shows a key only to a role that may read its table.
-  private func checkDeferred(_ keys: [ObjectID]?, of transaction: SessionTransaction) async throws(SQLError) {
-    let pending = transaction.references
-    do {
-      try await session.foreignKeyChecks.checkDeferred(keys)
-    } catch {
-      let image = session.image
-      let referring = pending.needed.keys.compactMap { image.tableOfForeignKey[$0] }
-      let referenced = pending.gone.keys.compactMap { key in
-        image.tableOfForeignKey[key].flatMap { image.tables[$0] }?.foreignKeys.first { $0.id == key }?.referencedTableID
-      }
-      let mayRead = (referring + referenced).allSatisfy {
-        image.privileges(of: session.roleID, on: $0).contains(.select)
-      }
-      var shown = error
-      if !mayRead, error.sqlState == .foreignKeyViolation { shown.detail = nil }
-      throw shown
-    }
   }
 
   /// Runs the pending checks of a table's unique constraints, before its values get another type.
@@ -96,7 +74,7 @@ extension TransactionControl {
     }
     let ids = names.isEmpty ? nil : keys
     transaction.references.set(ids, isDeferred: isDeferred)
-    if !isDeferred { try await checkDeferred(ids, of: transaction) }
+    if !isDeferred { try await session.foreignKeyChecks.checkDeferred(ids) }
     try await session.triggers.fireDue()
     return "SET CONSTRAINTS"
   }

@@ -23,6 +23,21 @@ extension TransactionControl {
     return name
   }
 
+  /// Sets `StatementScope.startSavepoint`. Returns the number of savepoints before it.
+  func markStart(of scope: StatementScope) -> Int {
+    guard let transaction = session.transaction else { return 0 }
+    setHiddenSavepoint(in: transaction)
+    scope.startSavepoint = transaction.savepoints.last?.number
+    return transaction.savepoints.count - 1
+  }
+
+  func forgetStart(of scope: StatementScope, depth: Int) {
+    scope.startSavepoint = nil
+    if let transaction = session.transaction, transaction.savepoints.count > depth {
+      transaction.savepoints.removeSubrange(depth...)
+    }
+  }
+
   package func releaseSavepoint(_ name: String) throws(SQLError) -> String {
     let block = try block("RELEASE SAVEPOINT")
     let place = try place(of: name, in: block)
@@ -40,7 +55,7 @@ extension TransactionControl {
     block.unfinishedRollback = min(block.unfinishedRollback ?? .max, savepoint.number)
     if !block.isRepeatableRead, !block.written.isEmpty, savepoint.written.isEmpty, block.joined == block.written {
       // Nothing on the shards is needed any more, not even locks.
-      rollBackRows(block)
+      leaveShards(of: block)
       block.restart(id: session.transactionName())
     } else {
       for shard in block.written.sorted() {

@@ -22,25 +22,31 @@ extension TransactionControl {
   }
 
   /// The snapshot that a plain query shares with others although the transaction has none for all statements: under InnoDB's
-  /// REPEATABLE READ, or with STABLE functions.
+  /// REPEATABLE READ, with STABLE functions, or among the parts of a statement.
   func sharedSnapshot(
     for analyzed: AnalyzedStatement, _ scope: StatementScope
   ) async throws(SQLError) -> ClusterSnapshot? {
-    guard let transaction = session.transaction, !transaction.isRepeatableRead, !analyzed.dependencies.tables.isEmpty,
-      transaction.replicaReading == nil
-    else { return nil }
+    guard let transaction = session.transaction, !analyzed.dependencies.tables.isEmpty else { return nil }
     let shared =
       transaction.writesNewest && transaction.isBlock
       ? transaction.querySnapshot : session.scope?.sharedSnapshot(isNeeded: analyzed.dependencies.runsStableRoutines)
-    if let shared, shared.snapshot == nil { shared.snapshot = try await session.services.snapshots.take(scope) }
-    return shared?.snapshot
+    return try await snapshot(of: shared, scope)
+  }
+
+  /// The first query that shares a snapshot takes it. nil if the transaction has one for all statements.
+  func snapshot(of shared: SharedSnapshot?, _ scope: StatementScope) async throws(SQLError) -> ClusterSnapshot? {
+    guard let shared, let transaction = session.transaction, !transaction.isRepeatableRead,
+      transaction.replicaReading == nil
+    else { return nil }
+    if shared.snapshot == nil { shared.snapshot = try await session.services.snapshots.take(scope) }
+    return shared.snapshot
   }
 
   /// The image for which a plain query must be planned, because its tables were split or merged after the transaction's snapshot;
   /// nil: the present one.
   func imageBeforeSplits(for analyzed: AnalyzedStatement) -> Image? {
     guard session.transaction != nil, case .query(let plan) = analyzed.plan, plan.locks == nil, plan.rowLocks == nil,
-      analyzed.subqueryLocks.isEmpty
+      analyzed.subqueryLocks.isEmpty, analyzed.parts.isEmpty
     else { return nil }
     return imageBeforeSplits(of: analyzed.dependencies.tables.keys)
   }

@@ -16,20 +16,16 @@ package struct TransactionControl {
     session.transaction = makeTransaction(isBlock: false)
   }
 
-  /// Called before each statement that reads or writes rows.
+  /// Called before each statement that reads or writes rows. Returns whether a rollback would undo nothing but that statement.
   ///
-  /// - Parameters:
-  ///   - canRestart: whether the statement returns nothing before its end, so that it can be repeated.
-  ///   - isLast: outside of a block, the transaction ends with it.
-  func beginStatement(canRestart: Bool, isLast: Bool) {
+  /// - Parameter isLast: outside of a block, the transaction ends with it.
+  @discardableResult
+  func beginStatement(isLast: Bool) -> Bool {
     beginImplicitly()
-    guard let transaction = session.transaction else { return }
-    transaction.canRestart =
-      canRestart && !transaction.isBlock && !transaction.hasRun && !transaction.hasNestedStatements
-      && transaction.joined.isEmpty
-    transaction.hasRun = true
+    guard let transaction = session.transaction else { return false }
     transaction.statements += 1
-    if !isLast { transaction.hasSeveralStatements = true }
+    if !isLast { transaction.isCompound = true }
+    return !exchange(&transaction.hasRun, with: true) && !transaction.isBlock && transaction.joined.isEmpty
   }
 
   private func makeTransaction(isBlock: Bool) -> SessionTransaction {
@@ -137,7 +133,8 @@ package struct TransactionControl {
     throw Self.failedBlock
   }
 
-  package func checkWritable(_ command: String) throws(SQLError) {
+  /// - Parameter relation: what the command changes. A read-only transaction may change temporary ones.
+  package func checkWritable(_ command: String, on relation: ObjectID? = nil) throws(SQLError) {
     if let name = session.statementSettings.replicaReading?.settingName {
       throw SQLError(
         .readOnlySQLTransaction, "cannot execute \(command) while \(name) is set",
@@ -145,6 +142,7 @@ package struct TransactionControl {
     }
     try followSettings()
     guard session.transaction?.isReadOnly == true else { return }
+    if let schema = relation.flatMap(session.image.relation)?.schemaID, schema == session.temporary.schemaID { return }
     throw SQLError(.readOnlySQLTransaction, "cannot execute \(command) in a read-only transaction")
   }
 
@@ -175,12 +173,7 @@ package struct TransactionControl {
       try await commitAndEnd(block)
       return "COMMIT"
     }
-    let abandoning = rollback(block) ?? block.abandoning
-    settingsAfterTransaction(isCommitted: false)
-    // The names of what it has defined are free for the next statement.
-    if let abandoning { try? await session.waiting { () throws(SQLError) in await abandoning.value } }
-    await releaseTableLocks(of: block)
-    await transactionEnded()
+    await end(block, .rolledBack)
     if block.hasDefined {
       session.report(
         .warning(
@@ -216,14 +209,8 @@ package struct TransactionControl {
 
   /// Ends one that `hasOnlyRows`, once the shards that it has written have committed.
   func endCommitted(_ transaction: SessionTransaction) {
-    if !transaction.joined.isEmpty {
-      for shard in transaction.joined.subtracting(transaction.written).sorted() {
-        session.services.shards.rollback(transaction.id, on: shard)
-      }
-      transaction.forgetShards()
-    }
-    session.transaction = nil
-    settingsAfterTransaction(isCommitted: true)
+    if !transaction.joined.isEmpty { leaveShards(of: transaction, except: transaction.written) }
+    forget(transaction, isCommitted: true)
     session.tableLocks.releaseSoon()
   }
 
@@ -231,13 +218,10 @@ package struct TransactionControl {
     do {
       try await commit(transaction)
     } catch {
-      await commitFailed(transaction, error)
+      await end(transaction, .commitFailed(error))
       throw error
     }
-    settingsAfterTransaction(isCommitted: true)
-    let isConfirmed = await releaseTableLocks(of: transaction)
-    if !transaction.pending.isSilent { await session.notifications.committed(transaction) }
-    await transactionEnded()
+    let isConfirmed = await end(transaction, .committed)
     guard isConfirmed || transaction.definitionCount == 0 else {
       throw SQLError(
         .transactionResolutionUnknown,
@@ -248,55 +232,20 @@ package struct TransactionControl {
     }
   }
 
-  /// Cleans up after a commit that has failed, or whose outcome is unknown.
-  func commitFailed(_ transaction: SessionTransaction, _ error: SQLError) async {
-    settingsAfterTransaction(isCommitted: false)
-    session.notifications.abandon(transaction, error)
-    await releaseTableLocks(of: transaction)
-    try? await session.usedAdvisoryLocks?.transactionEnded()
-  }
-
-  /// Before the client hears of the end, every compute node knows what the transaction has defined, or is fenced. False if
-  /// that is not certain.
-  @discardableResult
-  func releaseTableLocks(of transaction: SessionTransaction) async -> Bool {
-    await session.tableLocks.release(hasDefined: transaction.definitionCount > 0)
-  }
-
-  /// Cleans up when the outcome is final. A failure is only a warning: an error would say that nothing was committed.
-  private func transactionEnded() async {
-    guard session.usedAdvisoryLocks != nil || !session.temporary.onCommit.isEmpty else { return }
-    await session.uninterrupted {
-      do throws(SQLError) { try await session.usedAdvisoryLocks?.transactionEnded() } catch {
-        session.report(.warning(.warning, "could not release the transaction's advisory locks", detail: error.message))
-      }
-      do throws(SQLError) { try await session.temporaryObjects.transactionEnded() } catch {
-        session.report(
-          .warning(.warning, "ON COMMIT actions are put off until the next statement", detail: error.message))
-      }
-    }
-  }
-
   func failed() async {
     session.statementsLeft = 0
     guard let failed = session.transaction else { return }
     failed.savepoints.removeAll { $0.name.hasPrefix(RoutineRequests.savepointPrefix) }
-    // The client may still roll back to a savepoint and keep what was written before it.
-    let hasEnded = failed.savepoints.isEmpty
-    if hasEnded { rollback(failed) }
-    if failed.isBlock {
-      failed.hasFailed = true
-      // As in PostgreSQL, what was set since the savepoint ends now: its timeout must not stop ROLLBACK TO.
-      if let savepoint = failed.savepoints.last { session.settings = savepoint.settings }
-    } else {
-      session.transaction = nil
-      settingsAfterTransaction(isCommitted: false)
-      if let abandoning = failed.abandoning {
-        try? await session.waiting { () throws(SQLError) in await abandoning.value }
-      }
-      try? await session.usedAdvisoryLocks?.transactionEnded()
+    guard failed.isBlock else {
+      await end(failed, .statementFailed)
+      return
     }
-    if hasEnded || !failed.isBlock { await releaseTableLocks(of: failed) }
+    failed.hasFailed = true
+    // The client may still roll back to a savepoint and keep what was written before it. As in PostgreSQL, what was set since
+    // then ends now: its timeout must not stop ROLLBACK TO.
+    if let savepoint = failed.savepoints.last { return session.settings = savepoint.settings }
+    rollback(failed)
+    await releaseTableLocks(of: failed)
   }
 
   /// Commits on the written shards and tells the others that the transaction has ended.
@@ -307,10 +256,7 @@ package struct TransactionControl {
     // What only reads has its place among the others at its snapshot, and needs no check.
     let isReader = transaction.isSerializable && definitions == nil && transaction.written == onlyLocked
     let written = isReader ? [] : transaction.written
-    for shard in transaction.joined.subtracting(written).sorted() {
-      session.services.shards.rollback(transaction.id, on: shard)
-    }
-    transaction.forgetShards()
+    leaveShards(of: transaction, except: written)
     guard !written.isEmpty || definitions != nil else { return }
     let (id, epoch) = (transaction.id, session.epoch.number)
     session.commitProgress = .sent
@@ -409,29 +355,6 @@ package struct TransactionControl {
     if definitions.isRecorded { return definitions.id }
     session.services.coordinator.abandon(definitions.id)
     return nil
-  }
-
-  /// Rolls back rows and definitions. Returns a task that ends when the log has dropped the definitions; nil if there
-  /// were none.
-  @discardableResult
-  package func rollback(_ transaction: SessionTransaction) -> Task<Void, Never>? {
-    rollBackRows(transaction)
-    guard let definitions = transaction.definitions else { return nil }
-    transaction.definitions = nil
-    transaction.abandoning = session.services.coordinator.abandon(definitions.id)
-    return transaction.abandoning
-  }
-
-  func rollBackRows(_ transaction: SessionTransaction) {
-    for shard in transaction.joined.sorted() { session.services.shards.rollback(transaction.id, on: shard) }
-    transaction.forgetShards()
-  }
-
-  func settingsAfterTransaction(isCommitted: Bool) {
-    session.cursorCommands.transactionEnded(isCommitted: isCommitted)
-    // Assigning settings discards cached session state, so this is skipped if nothing can change.
-    guard session.settings.belongToTransaction else { return }
-    if session.settings.transactionEnded(isCommitted: isCommitted) { session.settingCommands.reportAllSettings() }
   }
 }
 

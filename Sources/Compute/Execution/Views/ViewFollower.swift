@@ -152,7 +152,7 @@ final class ViewFollower {
         .all, [.table(name(of: table), alias: nil)], Self.test([table.columns[from].name], part)
       )
       guard case .rows(let rows) = try await run(.select(SelectStatement(body: .select(core))), part) else { continue }
-      while let batch = try await rows.nextBatch(maximumRows: WriteExecution.sliceRows) {
+      while let batch = try await rows.nextBatch(maximumRows: session.services.batches.sliceRows) {
         found.formUnion(batch.values)
       }
     }
@@ -160,9 +160,7 @@ final class ViewFollower {
   }
 
   private func run(_ tree: Statement, _ values: [StoredValue]) async throws -> StatementResult {
-    // The lock of the view must last.
-    session.transaction?.hasNestedStatements = true
-    return try await session.execute(
+    try await session.execute(
       PreparedCommand(text: "REFRESH MATERIALIZED VIEW \(view.name)", tree: tree, isInner: true), parameters: values,
       endsTransaction: false)
   }

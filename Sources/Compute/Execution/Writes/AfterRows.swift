@@ -32,7 +32,7 @@ final class AfterRows {
 
   /// Moves the last rows to where they may spill, if they are many.
   func flush() async throws(SQLError) {
-    guard last.rowCount >= WriteExecution.sliceRows else { return }
+    guard last.rowCount >= store.sliceRows else { return }
     try await store.append(exchange(&last, with: RowBatch(columnCount: last.columnCount)))
   }
 

@@ -62,10 +62,14 @@ struct CheckedKeys {
     }
   }
 
-  /// Whether there are so many keys that they should be checked before the end of the statement. Not possible if rows
-  /// refer to rows of their own table, which may come later.
-  var isLarge: Bool {
-    (needed + distinct).contains { $0.keys.count >= 10_000 }
-      && checks.referencing.allSatisfy { $0.reference.tableID != $0.reference.key.referencedTableID }
+  /// The most written keys that one check has.
+  var largestCount: Int { (needed + distinct).map(\.keys.count).max() ?? 0 }
+
+  /// Only these of the keys that must exist.
+  func needing(_ keys: [[[StoredValue]]]) -> CheckedKeys {
+    var rest = CheckedKeys(checks)
+    rest.halfNull = halfNull
+    for (place, all) in keys.enumerated() { for key in all { rest.needed[place].insert(key) } }
+    return rest
   }
 }

@@ -12,9 +12,7 @@ struct ConstraintErrors {
     switch failure {
     case .statement(let error, nil): return error
     case .statement(let error, let violation?): return worded(error, violation, request)
-    case .staleRoute:
-      return SQLError(
-        .serializationFailure, "a table moved while the statement ran", hint: "Repeat the transaction.")
+    case .staleRoute: return .movedMidway
     case .unavailable(let reason):
       return SQLError(
         .connectionFailure, "shard \(shard) cannot be reached", detail: reason,

@@ -16,25 +16,11 @@ struct ForeignKeyChecks {
 
   let session: ComputeSession
 
-  /// Checks what a statement has done, or notes it for the end of the transaction.
+  /// Checks what a statement has done after `KeyActions`, or notes it for the end of the transaction.
   func check(_ keys: CheckedKeys, _ scope: StatementScope) async throws(SQLError) {
-    try await UniqueKeyChecks(session: session).check(keys, scope)
     guard let transaction = session.transaction, areMade(for: keys.checks) else { return }
-    // The statement's changes are there: it cannot begin again if a tablet moves.
-    transaction.canRestart = false
     if let place = keys.halfNull { throw halfNull(keys.checks.referencing[place].reference) }
-    // Actions come first, because they may remove what NO ACTION would find.
-    let groups = zip(keys.checks.referenced, keys.changes).flatMap { check, changes in
-      [(check, changes.filter { $0.new == nil }), (check, changes.filter { $0.new != nil })]
-    }
-    let changed = groups.compactMap { check, changes in
-      changes.isEmpty ? nil : current(check.reference.key.id).map { ($0, changes) }
-    }
-    if !changed.isEmpty { try await actInOrder(changed, scope) }
-    for (check, changes) in groups where !changes.isEmpty {
-      guard let reference = current(check.reference.key.id),
-        action(reference, isDelete: changes[0].new == nil) == .noAction
-      else { continue }
+    for (reference, changes) in groups(of: keys) where reference.action(for: changes) == .noAction {
       if transaction.references.defers(reference.key) {
         transaction.references.addGone(changes.map(\.old), for: reference.key)
       } else {
@@ -48,6 +34,28 @@ struct ForeignKeyChecks {
       } else {
         try await checkNeeded(needed.keys, reference, scope)
       }
+    }
+  }
+
+  /// Locks the rows that new ones refer to. Returns the keys that the end of the statement must still check.
+  func unresolved(_ keys: CheckedKeys, _ scope: StatementScope) async throws(SQLError) -> CheckedKeys {
+    var rest: [[[StoredValue]]] = []
+    for (check, needed) in zip(keys.checks.referencing, keys.needed) where areMade(for: keys.checks) {
+      guard let key = current(check.reference.key.id)?.key, session.transaction?.references.defers(key) == false else {
+        rest.append(needed.keys)
+        continue
+      }
+      rest.append(try await missing(needed.keys, key, scope))
+    }
+    return keys.needing(rest)
+  }
+
+  /// The deleted keys and the changed keys for each foreign key that still exists.
+  func groups(of keys: CheckedKeys) -> [(Reference, [CheckedKeys.Change])] {
+    zip(keys.checks.referenced, keys.changes).flatMap { check, changes -> [(Reference, [CheckedKeys.Change])] in
+      guard !changes.isEmpty, let reference = current(check.reference.key.id) else { return [] }
+      return [changes.filter { $0.new == nil }, changes.filter { $0.new != nil }].filter { !$0.isEmpty }
+        .map { (reference, $0) }
     }
   }
 
@@ -68,7 +76,6 @@ struct ForeignKeyChecks {
   /// - Parameter keys: only those of these foreign keys; nil for all.
   func checkDeferred(_ keys: [ObjectID]? = nil) async throws(SQLError) {
     guard let transaction = session.transaction, !transaction.references.isEmpty else { return }
-    transaction.canRestart = false
     try await session.inScope { (scope) throws(SQLError) in
       for id in transaction.references.pending where keys?.contains(id) != false {
         let (needed, gone) = transaction.references.take(id)
@@ -80,10 +87,6 @@ struct ForeignKeyChecks {
         try await checkNeeded(needed, reference, scope)
       }
     }
-  }
-
-  private func action(_ reference: Reference, isDelete: Bool) -> ForeignKeyDefinition.Action {
-    isDelete ? reference.key.options.onDelete : reference.key.options.onUpdate
   }
 
   // MARK: Checks
@@ -100,7 +103,8 @@ struct ForeignKeyChecks {
     let other = session.image.tables[reference.key.referencedTableID]?.name ?? ""
     throw violation(
       "insert or update on table \"\(table.name)\" violates foreign key constraint \"\(reference.key.name)\"",
-      detail: "\(shown(key, reference.key.columns, of: table)) is not present in table \"\(other)\".", reference)
+      detail: shown(key, reference.key.columns, of: table).map { "\($0) is not present in table \"\(other)\"." },
+      reference)
   }
 
   /// Throws 23503 if rows refer to one of these keys, unless it exists again.
@@ -112,14 +116,14 @@ struct ForeignKeyChecks {
   }
 
   /// Throws 23503 for the first key to which a row still refers, after waiting for transactions that are deleting such rows.
-  private func refuse(_ keys: [[StoredValue]], _ reference: Reference, _ scope: StatementScope) async throws(SQLError) {
+  func refuse(_ keys: [[StoredValue]], _ reference: Reference, _ scope: StatementScope) async throws(SQLError) {
     guard !keys.isEmpty, let table = session.image.tables[reference.tableID] else { return }
     for key in keys {
       let condition = self.condition(reference.key, of: table, keys: [key])
       let sql = "SELECT 1 FROM \(text(of: table)) WHERE \(condition.sql) LIMIT 1 FOR KEY SHARE"
       do {
         let rows = try await session.transactions.onNewestRows { () throws(SQLError) in
-          try await session.queries.rows(ofOwn: sql, condition.values, scope)
+          try await session.runner.rows(of: .keys(sql, condition.values), scope)
         }
         if rows.rowCount == 0 { continue }
       } catch {
@@ -151,19 +155,19 @@ struct ForeignKeyChecks {
   }
 
   /// Those of the keys to which rows refer.
-  private func used(
+  func used(
     _ keys: [[StoredValue]], _ reference: Reference, _ scope: StatementScope
   ) async throws(SQLError) -> [[StoredValue]] {
     guard !keys.isEmpty, let table = session.image.tables[reference.tableID] else { return [] }
     let names = operands(reference.key, of: table)
     var found: [[StoredValue]] = []
-    for part in KeyCondition.parts(keys) {
+    for part in KeyCondition.parts(keys, of: session.services.batches.keys) {
       let condition = self.condition(reference.key, of: table, keys: part)
       let select = part.count == 1 ? "SELECT" : "SELECT DISTINCT"
       let limit = part.count == 1 ? " LIMIT 1" : ""
       let sql = "\(select) \(names.joined(separator: ", ")) FROM \(text(of: table)) WHERE \(condition.sql)\(limit)"
       let rows = try await session.transactions.onNewestRows { () throws(SQLError) in
-        try await session.queries.rows(ofOwn: sql, condition.values, scope)
+        try await session.runner.rows(of: .keys(sql, condition.values), scope)
       }
       found += (0..<rows.rowCount).map { Array(rows[$0]) }
     }
@@ -173,112 +177,14 @@ struct ForeignKeyChecks {
     return found.sorted { (places[$0] ?? .max) < (places[$1] ?? .max) }
   }
 
-  // MARK: Actions
-
-  /// Carries out the actions for groups of deleted or of changed keys, in the rounds of `CascadeOrder`.
-  private func actInOrder(_ groups: [(Reference, [CheckedKeys.Change])], _ scope: StatementScope) async throws(SQLError)
-  {
-    var order = CascadeOrder()
-    for (reference, changes) in groups where changes.count > 1 && cascades(changes, reference) {
-      guard let parent = session.image.tables[reference.key.referencedTableID] else { continue }
-      order.add(changes, types: reference.key.referencedColumns.map { parent.columns[$0 - 1].type })
-    }
-    let rounds = order.rounds()
-    let byRound = groups.map { reference, changes in
-      (reference, Dictionary(grouping: changes) { $0.new == nil ? 0 : rounds[$0.row] ?? 0 })
-    }
-    for round in [0] + Set(rounds.values).sorted() {
-      for (reference, all) in byRound {
-        guard let changes = all[round] else { continue }
-        if round == CascadeOrder.cyclic, cascades(changes, reference) {
-          try await refuseCycle(changes, reference, scope)
-        } else {
-          try await act(on: changes, reference, scope)
-        }
-      }
-    }
-  }
-
-  private func cascades(_ changes: [CheckedKeys.Change], _ reference: Reference) -> Bool {
-    changes[0].new != nil && reference.key.options.onUpdate == .cascade
-  }
-
-  /// Throws 0A000 if rows refer to keys that were swapped. PostgreSQL and MySQL refuse every swap, as a duplicate key.
-  private func refuseCycle(_ changes: [CheckedKeys.Change], _ reference: Reference, _ scope: StatementScope)
-    async throws(SQLError)
-  {
-    guard try await !used(changes.map(\.old), reference, scope).isEmpty else { return }
-    throw SQLError(
-      .featureNotSupported,
-      "swapping keys is not supported with ON UPDATE CASCADE of foreign key \"\(reference.key.name)\"",
-      hint: "First give one of the rows an unused key, in a statement of its own.", constraint: reference.key.name)
-  }
-
-  /// Carries out ON DELETE and ON UPDATE, except for NO ACTION.
-  private func act(
-    on changes: [CheckedKeys.Change], _ reference: Reference, _ scope: StatementScope
-  ) async throws(SQLError) {
-    guard let table = session.image.tables[reference.tableID], let isDelete = changes.first.map({ $0.new == nil })
-    else { return }
-    let old = changes.map(\.old)
-    let key = reference.key
-    let outer = exchange(&session.routines.isKeyAction, with: true)
-    defer { session.routines.isKeyAction = outer }
-    switch action(reference, isDelete: isDelete) {
-    case .noAction: return
-    case .restrict: try await refuse(used(old, reference, scope), reference, scope)
-    case .cascade where isDelete:
-      for part in KeyCondition.parts(old) {
-        let condition = self.condition(key, of: table, keys: part)
-        try await session.writes.write(
-          own: "DELETE FROM \(text(of: table)) WHERE \(condition.sql)", condition.values, scope)
-      }
-    case .cascade: try await cascade(changes, key, table, scope)
-    case .setNull: try await set(old, "NULL", key, table, isDelete: isDelete, scope)
-    case .setDefault: try await set(old, "DEFAULT", key, table, isDelete: isDelete, scope)
-    }
-  }
-
-  private func set(
-    _ old: [[StoredValue]], _ value: String, _ key: ForeignKeyDefinition, _ table: TableDefinition, isDelete: Bool,
-    _ scope: StatementScope
-  ) async throws(SQLError) {
-    let columns = isDelete && !key.setColumns.isEmpty ? key.setColumns : key.columns
-    let assignments = names(columns, of: table).map { "\($0) = \(value)" }.joined(separator: ", ")
-    for part in KeyCondition.parts(old) {
-      let condition = self.condition(key, of: table, keys: part)
-      try await session.writes.write(
-        own: "UPDATE \(text(of: table)) SET \(assignments) WHERE \(condition.sql)", condition.values, scope)
-    }
-  }
-
-  /// Gives referring rows the new keys, one after another, as each has its own.
-  private func cascade(
-    _ changes: [CheckedKeys.Change], _ key: ForeignKeyDefinition, _ table: TableDefinition, _ scope: StatementScope
-  ) async throws(SQLError) {
-    guard let other = session.image.tables[key.referencedTableID] else { return }
-    let names = names(key.columns, of: table)
-    let assignments = names.enumerated().map { "\($1) = $\(names.count + $0 + 1)" }.joined(separator: ", ")
-    // New values have the types of the referenced columns, whose range may be larger.
-    let types = names.map { _ in UInt32(0) } + key.referencedColumns.map { other.columns[$0 - 1].type.oid }
-    for change in changes {
-      guard let new = change.new else { continue }
-      let condition = self.condition(key, of: table, keys: [change.old])
-      try await session.writes.write(
-        own: "UPDATE \(text(of: table)) SET \(assignments) WHERE \(condition.sql)", condition.values + new,
-        types: types,
-        scope)
-    }
-  }
-
   // MARK: Texts
 
-  private func text(of table: TableDefinition) -> String {
+  func text(of table: TableDefinition) -> String {
     let schema = session.image.schemas[table.schemaID]?.name ?? "public"
     return "\(TabletSchema.quoted(schema)).\(TabletSchema.quoted(table.name))"
   }
 
-  private func names(_ columns: [Int], of table: TableDefinition) -> [String] {
+  func names(_ columns: [Int], of table: TableDefinition) -> [String] {
     columns.map { TabletSchema.quoted(table.columns[$0 - 1].name) }
   }
 
@@ -288,8 +194,7 @@ struct ForeignKeyChecks {
   }
 
   /// Finds the rows that refer to these keys.
-  private func condition(_ key: ForeignKeyDefinition, of table: TableDefinition, keys: [[StoredValue]]) -> KeyCondition
-  {
+  func condition(_ key: ForeignKeyDefinition, of table: TableDefinition, keys: [[StoredValue]]) -> KeyCondition {
     let integerTypes = [SQLType.int2.oid, SQLType.int4.oid, SQLType.int8.oid]
     let isInteger = key.columns.map { integerTypes.contains(table.columns[$0 - 1].type.oid) }
     // An integer may refer to a numeric, which is stored as text. Only the integer leads to the right partition.
@@ -304,12 +209,13 @@ struct ForeignKeyChecks {
     return KeyCondition(operands(key, of: table), keys: converted)
   }
 
-  private func shown(_ key: [StoredValue], _ columns: [Int], of table: TableDefinition) -> String {
-    ViolationDetail(table: table, image: session.image, context: session.conversionContext)
+  private func shown(_ key: [StoredValue], _ columns: [Int], of table: TableDefinition) -> String? {
+    guard session.catalog.mayShowRows(of: table) else { return nil }
+    return ViolationDetail(table: table, image: session.image, context: session.conversionContext)
       .key(columns.map { IndexDefinition.Part(column: $0) }, key)
   }
 
-  private func violation(_ message: String, detail: String, _ reference: Reference) -> SQLError {
+  private func violation(_ message: String, detail: String?, _ reference: Reference) -> SQLError {
     let table = session.image.tables[reference.tableID]
     return SQLError(
       .foreignKeyViolation, message, detail: detail, schema: table.flatMap { session.image.schemas[$0.schemaID]?.name },
@@ -324,7 +230,9 @@ struct ForeignKeyChecks {
     return violation(
       "update or delete on table \"\(other.name)\" violates foreign key constraint \"\(reference.key.name)\" "
         + "on table \"\(table)\"",
-      detail: "\(shown(key, reference.key.referencedColumns, of: other)) is still referenced from table \"\(table)\".",
+      detail: shown(key, reference.key.referencedColumns, of: other).map {
+        "\($0) is still referenced from table \"\(table)\"."
+      },
       reference)
   }
 
@@ -333,6 +241,13 @@ struct ForeignKeyChecks {
     return violation(
       "insert or update on table \"\(table)\" violates foreign key constraint \"\(reference.key.name)\"",
       detail: "MATCH FULL does not allow mixing of null and nonnull key values.", reference)
+  }
+}
+
+extension ReferenceChecks.Reference {
+  /// - Parameter changes: all deleted, or all changed.
+  func action(for changes: [CheckedKeys.Change]) -> ForeignKeyDefinition.Action {
+    changes.first?.new == nil ? key.options.onDelete : key.options.onUpdate
   }
 }
 

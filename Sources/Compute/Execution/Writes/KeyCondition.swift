@@ -2,9 +2,6 @@ import SQLTypes
 
 /// `a = $1`, or the same for several keys.
 struct KeyCondition {
-  /// One key, or as many as this: few texts mean few plans.
-  private static let size = 100
-
   let sql: String
   let values: [StoredValue]
 
@@ -26,8 +23,8 @@ struct KeyCondition {
     sql = "\(names[0]) IN (\((1...keys.count).map { "$\($0)" }.joined(separator: ", ")))"
   }
 
-  /// The keys in parts for one statement each; the last key is repeated to fill a part.
-  static func parts(_ keys: [[StoredValue]]) -> [[[StoredValue]]] {
+  /// The keys in parts for one statement each; the last key is repeated to fill a part, because few texts mean few plans.
+  static func parts(_ keys: [[StoredValue]], of size: Int) -> [[[StoredValue]]] {
     stride(from: 0, to: keys.count, by: size).map { start in
       let part = Array(keys[start..<min(start + size, keys.count)])
       return part.count == 1 ? part : part + Array(repeating: part[part.count - 1], count: size - part.count)

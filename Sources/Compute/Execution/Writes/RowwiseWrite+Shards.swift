@@ -27,24 +27,29 @@ extension RowwiseWrite {
   func forEachSlice(of found: RowStore, _ search: RowwisePlan.Search, _ body: ([Change]) async throws -> Void)
     async throws
   {
-    let (slices, leaves) = (RowSlices(found.source(), scope), leaves)
+    let (slices, leaves) = (found.slices(scope), leaves)
     var last: ArraySlice<StoredValue>?
+    let isFilteredLate = search.actions[0].late?.isFilter == true
     while let rows = try await slices.next() {
       var changes: [Change] = []
       for var rest in rows {
         let identity = rest.take(1 + search.keyCount)
-        let event = rest.removeFirst().integerValue.map { search.actions[Int($0)].event } ?? []
+        let action = rest.removeFirst().integerValue.map { Int($0) }
+        let event = action.map { search.actions[$0].event } ?? []
         var old = [StoredValue](repeating: .null, count: plan.table.columns.count)
         for column in search.oldColumns { old[column] = rest.removeFirst() }
         var new = old
         for column in search.newColumns { new[column] = rest.removeFirst() }
+        var change = Change(event: event, new: new, others: Array(rest.prefix(search.otherCount)), action: action)
         if event == .insert {
-          changes.append(Change(event: event, leaf: try leaf(for: new), new: new))
-        } else if plan.isView || event.isEmpty || exchange(&last, with: identity) != identity {
-          changes.append(
-            Change(
-              event: event, leaf: identity.first.flatMap { leaves[$0] }, key: Array(identity.dropFirst()), old: old,
-              new: event == .update ? new : nil, others: Array(rest.prefix(search.otherCount))))
+          if action.flatMap({ search.actions[$0].late }) == nil { change.leaf = try leaf(for: new) }
+          changes.append(change)
+        } else if plan.isView || event.isEmpty || isFilteredLate || exchange(&last, with: identity) != identity {
+          (change.leaf, change.key, change.old) = (
+            identity.first.flatMap { leaves[$0] }, Array(identity.dropFirst()), old
+          )
+          if event != .update { change.new = nil }
+          if plan.conflict != nil || !end.tracked.skips(change) { changes.append(change) }
         } else if search.isMerge {
           throw SQLError(
             .cardinalityViolation, "MERGE command cannot affect row a second time",
@@ -52,7 +57,7 @@ extension RowwiseWrite {
         }
       }
       try await body(changes)
-      if rows.count >= WriteExecution.sliceRows { await session.writes.nextTurn() }
+      if rows.count >= session.services.batches.sliceRows { await session.writes.nextTurn() }
     }
   }
 
@@ -136,18 +141,31 @@ extension RowwiseWrite {
     session.routines.effects += 1
   }
 
-  /// ON CONFLICT DO UPDATE. Others may delete the row in the way before it is locked.
+  /// ON CONFLICT DO UPDATE, and REPLACE. Others may delete the row in the way before it is locked.
   func upsert(_ proposed: Change) async throws {
     guard let (search, count) = plan.conflict, let new = proposed.new else { return }
-    for _ in 0..<20 {
+    var misses = 0
+    while misses < 20 {
       let inserted = try await write([proposed])
       guard inserted.isEmpty else { return try await record(inserted) }
       var first: Change?
-      try await forEachSlice(of: lockedRows(search, parameters.prefix(count) + new), search) {
-        first = first ?? $0.first
+      let values = Array(parameters.prefix(count)) + new
+      try await forEachSlice(of: lockedRows(search, values), search) { first = first ?? $0.first }
+      first?.parameters = values
+      guard let found = first else {
+        misses += 1
+        continue
       }
-      guard let found = first else { continue }
-      guard session.dialect.upsertsRowTwice || found.old.map(upserted.contains) != true else {
+      if found.event == .delete {
+        let before = outcome.affected
+        try await apply([found])
+        try await finishRows(withKeys: true)
+        // A trigger can keep the row.
+        if outcome.affected == before { misses += 1 }
+        continue
+      }
+      guard session.dialect.upsertsRowTwice || found.old.map(upserted.contains) != true && !end.tracked.skips(found)
+      else {
         throw SQLError(.cardinalityViolation, "ON CONFLICT DO UPDATE command cannot affect row a second time")
       }
       return try await apply(found.event.isEmpty ? [] : [found])

@@ -5,7 +5,7 @@ import SQLRoutines
 import SQLTypes
 import SessionModel
 
-/// Runs a `RowwisePlan`. Rows go to the shards in batches, unless a BEFORE trigger could tell the difference.
+/// Runs a `RowwisePlan`. Rows go to the shards in batches, unless a trigger or a function could tell the difference.
 @LoopActor
 final class RowwiseWrite {
   struct Change {
@@ -15,16 +15,25 @@ final class RowwiseWrite {
     var key: [StoredValue] = []
     var old: [StoredValue]?
     var new: [StoredValue]?
-    /// What RETURNING needs of other tables.
+    /// What RETURNING and `LateValues` need besides the row.
     var others: [StoredValue] = []
     /// Set if an updated row is removed and inserted again.
     var destination: TabletTarget?
+    /// The search's action for the row; nil if no search has found it.
+    var action: Int?
+    /// For ON CONFLICT: the statement's parameters and the proposed row.
+    var parameters: [StoredValue]?
+
+    /// The tablet and the key.
+    var identity: [StoredValue] { [leaf?.storedID ?? .null] + key }
   }
 
   let session: ComputeSession
   let plan: RowwisePlan
   let parameters: [StoredValue]
-  let scope: StatementScope
+  /// It holds this write while its triggers wait.
+  unowned let end: StatementEnd
+  var scope: StatementScope { end.scope }
   var outcome: WriteOutcome
   /// What foreign keys have to check, by event.
   var keys: [Trigger.Kind: CheckedKeys] = [:]
@@ -36,33 +45,42 @@ final class RowwiseWrite {
   private var found: RowStore?
   /// Rows that `reinsertsRows` has removed.
   var removed: RowStore?
-  private(set) var batchRows = WriteExecution.sliceRows
+  /// The tablet and key of the last row that has met the condition of `LateValues`.
+  private var lastFiltered: [StoredValue] = []
+  private(set) var batchRows: Int
   private var armed: [[UInt32]: [ArmedTrigger]] = [:]
-  private var after: AfterRows?
+  var after: AfterRows?
   /// nil if no trigger has a transition table.
-  private var transitions: [Trigger.Kind: (old: [[StoredValue]], new: [[StoredValue]])]?
+  var transitions: [Trigger.Kind: StatementEnd.Transition]?
   /// For the rows that stay in memory: those of transition tables, deferrable triggers and ON CONFLICT.
   private var roomBytes: Int
-  private lazy var hasTriggers = ([plan.table] + session.image.leaves(of: plan.table.id)).contains {
+  lazy var hasTriggers = ([plan.table] + session.image.leaves(of: plan.table.id)).contains {
     !session.image.triggers(of: $0.id).isEmpty
   }
 
-  /// Whether the table has triggers of MySQL's dialect. They see no generated key before an insert, and REPLACE as a delete and an insert.
-  private lazy var hasMySQLTriggers = session.image.triggers(of: plan.table.id).contains {
+  /// Whether the table has triggers of MySQL's dialect. They see no generated key before an insert, and a row's AFTER triggers
+  /// run before the next row begins.
+  lazy var hasMySQLTriggers = session.image.triggers(of: plan.table.id).contains {
     session.image.mysqlOrder(of: $0) != nil
   }
 
+  /// Whether the action of a foreign key could change rows that the statement has found, or miss that it is about to delete them.
+  lazy var keepsKeysForEnd =
+    plan.isOneOfSeveral || session.image.references(to: plan.table.id).contains { $0.table.id == plan.table.id }
+
+  var tableEvents: [StatementEnd.TableEvent] { plan.events.map { .init(table: plan.table.id, event: $0) } }
   var rowMoment: Trigger.Kind { [.row, plan.isView ? .instead : .before] }
 
   init(
     _ plan: RowwisePlan, _ parameters: [StoredValue], columnCount: Int, _ session: ComputeSession,
-    _ scope: StatementScope
+    _ end: StatementEnd
   ) {
-    (self.plan, self.parameters, self.session, self.scope) = (plan, parameters, session, scope)
+    (self.plan, self.parameters, self.session, self.end) = (plan, parameters, session, end)
     (outcome, roomBytes) = (WriteOutcome(returning: columnCount, session), session.statementSettings.workMemoryBytes)
+    batchRows = plan.isStepwise ? 1 : session.services.batches.sliceRows
   }
 
-  /// Comes between `begin` and `end`.
+  /// Comes between `begin` and `finish`.
   func run() async throws {
     switch plan.source {
     case .search(let search):
@@ -72,12 +90,16 @@ final class RowwiseWrite {
       }
       try await reinsert()
     case .rows(.values(let rows), let automatic):
-      try await insert(session.writes.completed(rows.map { $0.map { $0.bound(parameters) } }))
+      for group in plan.isStepwise ? rows.map({ [$0] }) : [rows] {
+        try await insert(session.writes.completed(group.map { $0.map { $0.bound(parameters) } }))
+      }
       if let automatic, automatic.isReturned { session.writes.note(writtenKeys: writtenKeys, outcome, automatic) }
     case .rows(.query(let query, let slots), _):
-      let source = try await session.queries.openForInsert(query, parameters, scope)
+      var queries = session.queries
+      queries.isStepwise = plan.isStepwise
+      let source = try await queries.openForInsert(query, parameters, scope)
       defer { source.close() }
-      let slices = RowSlices(source, scope)
+      let slices = RowSlices(source, scope, size: batchRows)
       while let rows = try await slices.next() {
         try await insert(session.writes.completed(rows.map { row in slots.map { $0.parameter(row, parameters) } }))
       }
@@ -90,7 +112,8 @@ final class RowwiseWrite {
     if session.image.triggers(of: id).compactMap(\.trigger).contains(where: { !($0.oldTable + $0.newTable).isEmpty }) {
       transitions = [:]
     }
-    try await session.triggers.fire(plan.events.map { Firing(triggers(.before, $0, on: id)) })
+    try await session.triggers.fire(
+      tableEvents.filter { !end.hasBegun($0) }.map { Firing(triggers(.before, $0.event, on: id)) })
     if let insertion = plan.insertion { try await session.writes.lockMirror(insertion, scope) }
     guard case .search(let search) = plan.source else { return }
     var isWritten = false
@@ -126,38 +149,23 @@ final class RowwiseWrite {
     }
     let changes = try rows.map { Change(event: .insert, leaf: hasMySQLTriggers ? nil : try leaf(for: $0), new: $0) }
     guard plan.conflict != nil else { return try await apply(changes) }
-    for change in changes { for proposed in try await admit([change]) { try await upsert(proposed) } }
-  }
-
-  func end() async throws {
-    for keys in [Trigger.Kind.delete, .update, .insert].compactMap({ keys[$0] }) {
-      try await session.foreignKeyChecks.check(keys, scope)
+    for change in changes {
+      for proposed in try await admit([change]) { try await upsert(proposed) }
+      try await finishRowForMySQL()
     }
-    try await after?.forEachBatch { (rows) throws(SQLError) in try await fireAfter(.row, rows) }
-    try await fireAfter([], plan.events.reversed().map { AfterRows.Row(event: $0, tableID: plan.table.id) })
-  }
-
-  private func fireAfter(_ level: Trigger.Kind, _ rows: [AfterRows.Row]) async throws(SQLError) {
-    try await session.triggers.fireOrDefer(
-      rows.map { row in
-        var firing = Firing(triggers(level, row.event, on: row.tableID), old: row.old, new: row.new)
-        if let all = transitions?[row.event] { (firing.oldRows, firing.newRows) = all }
-        return firing
-      })
   }
 
   // MARK: The way of a row
 
   /// Carries out changes of one event.
   func apply(_ given: [Change]) async throws {
-    let changes = try await passRules(given, areWritten: false)
-    guard let event = changes.first?.event else { return }
-    let before = Set(changes.map { $0.leaf?.tableID }).flatMap { triggers(rowMoment, event, on: $0) }
-    if changes.count > 1, !before.isEmpty, !plan.isView,
-      try await !session.interpreting({ try $0.seeOnlyTheirRow(before) })
-    {
-      batchRows = 1
+    if plan.isStepwise, given.count > 1 {
+      for change in given { try await apply([change]) }
+      return
     }
+    let changes = try await passRules(withLateValues(given), areWritten: false)
+    guard let event = changes.first?.event else { return }
+    if changes.count > 1, batchRows > 1, try await triggersTellBatches(changes) { batchRows = 1 }
     for start in stride(from: 0, to: changes.count, by: batchRows) {
       var (staying, moving) = ([Change](), [Change]())
       for var change in try await admit(Array(changes[start...].prefix(batchRows))) {
@@ -171,7 +179,32 @@ final class RowwiseWrite {
         }
       }
       try await record(write(staying) + move(moving))
+      if batchRows == 1 { try await finishRowForMySQL() }
     }
+  }
+
+  private func triggersTellBatches(_ changes: [Change]) async throws -> Bool {
+    let (tables, event) = (Set(changes.map { $0.leaf?.tableID }), changes[0].event)
+    let before = tables.flatMap { triggers(rowMoment, event, on: $0) }
+    let after = hasMySQLTriggers ? tables.flatMap { triggers(.row, event, on: $0) } : []
+    guard !plan.isView, case let all = before + after, !all.isEmpty else { return false }
+    // MySQL's triggers also share user variables.
+    if !before.isEmpty, !after.isEmpty { return true }
+    return try await !session.interpreting { try $0.seeOnlyTheirRow(all) }
+  }
+
+  private func withLateValues(_ given: [Change]) async throws -> [Change] {
+    guard var change = given.first, let late = change.action.flatMap({ plan.search?.actions[$0].late })
+    else { return given }
+    // A join may find a row several times, of which the first that meets the condition counts.
+    guard !late.isFilter || plan.isView || change.identity != lastFiltered,
+      let values = try await rows(late.query, over: self.given([change], areOld: change.old != nil), change.parameters)
+        .first
+    else { return [] }
+    lastFiltered = change.identity
+    for (column, value) in zip(late.columns, values) { change.new?[column] = value }
+    if change.event == .insert { change.leaf = try change.new.flatMap(leaf) }
+    return [change]
   }
 
   private func mayStay(_ change: Change, ratherThanIn leaf: TabletTarget) -> Bool {
@@ -193,17 +226,25 @@ final class RowwiseWrite {
   }
 
   private func passTriggers(_ changes: [Change]) async throws -> [Change] {
-    if let first = changes.first, isReplacement(first) {
-      try await session.triggers.fire(
-        changes.map { firing(rowMoment, Change(event: .delete, leaf: $0.leaf, old: $0.old)) })
-      return changes
-    }
     let rows = try await session.triggers.fire(changes.map { firing(rowMoment, $0) })
+    let times = try await session.expressions.evaluate(plan.updateTimes.map { $0.value.bound(parameters) })
     return zip(changes, rows).compactMap { given, row in
+      guard let row else { return nil }
       var change = given
-      if change.new != nil { change.new = row }
-      return row == nil ? nil : change
+      if change.new != nil { change.new = stamped(row, of: given, times) }
+      return change
     }
+  }
+
+  /// ON UPDATE CURRENT_TIMESTAMP follows the row as functions and BEFORE triggers have left it, unless they have set the column.
+  private func stamped(_ row: [StoredValue], of change: Change, _ times: [StoredValue]) -> [StoredValue] {
+    guard !times.isEmpty, let old = change.old, let proposed = change.new, plan.search?.oldColumns.count == row.count
+    else { return row }
+    var (stamped, rest) = (row, row)
+    let stamps = zip(plan.updateTimes.map(\.column), times).filter { row[$0.0] == proposed[$0.0] }
+    for (column, _) in stamps { rest[column] = old[column] }
+    for (column, time) in stamps { stamped[column] = rest == old ? old[column] : time }
+    return stamped
   }
 
   /// Sends changes of one event, and notes their AFTER triggers. Returns them as they were written.
@@ -223,13 +264,7 @@ final class RowwiseWrite {
     keys[change.event, default: CheckedKeys(checks)].add(checks.values(of: change.new ?? old, old: old)[...])
   }
 
-  private func isReplacement(_ change: Change) -> Bool { change.event == .update && plan.replaces && hasMySQLTriggers }
-
   func noteTriggers(of change: Change) throws {
-    guard !isReplacement(change) else {
-      try noteTriggers(of: Change(event: .delete, leaf: change.leaf, old: change.old))
-      return try noteTriggers(of: Change(event: .insert, leaf: change.leaf, new: change.new))
-    }
     let tableID = change.leaf?.tableID ?? plan.table.id
     let armed = triggers(.row, change.event, on: tableID)
     guard !armed.isEmpty else { return }
@@ -251,13 +286,15 @@ final class RowwiseWrite {
       let counting = change.event == .update ? plan.counting : nil
       outcome.affected += counting.map { Int(change.old == change.new ? $0.unchanged : $0.changed) } ?? 1
     }
-    for change in changes where transitions != nil || plan.conflict != nil {
+    for change in changes where transitions != nil || plan.conflict != nil || plan.tracksRows {
       try keep(change)
+      if plan.tracksRows { end.tracked.add(change) }
       if let old = change.old { transitions?[change.event, default: ([], [])].old.append(old) }
       if let new = change.new { transitions?[change.event, default: ([], [])].new.append(new) }
       if let new = change.new, plan.conflict != nil { upserted.insert(new) }
     }
-    switch plan.returning {
+    // REPLACE returns only the new rows.
+    switch changes[0].event == .delete && plan.conflict != nil ? nil : plan.returning {
     case .values(let slots)?:
       let rows = given(changes).map { row in slots.map { $0.parameter(row[...], parameters) } }
       for row in try await session.writes.completed(rows) { outcome.rows?.append(row) }
@@ -306,10 +343,19 @@ final class RowwiseWrite {
     }
   }
 
-  private func rows(_ query: QueryPlan, over given: [[StoredValue]]) async throws -> [[StoredValue]] {
+  /// Its subqueries see the rows from before the statement.
+  private func rows(_ query: QueryPlan, over given: [[StoredValue]], _ values: [StoredValue]? = nil) async throws
+    -> [[StoredValue]]
+  {
     let outer = exchange(&session.routines.writtenRows, with: given)
     defer { session.routines.writtenRows = outer }
-    return try await session.queries.drain(session.queries.open(query, parameters, scope), query.columnCount, scope)
-      .rows
+    var queries = session.queries
+    queries.hiddenSince = scope.startSavepoint
+    if scope.startSavepoint != nil, !query.relations.isEmpty {
+      let isOneOfSeveral = plan.conflict != nil || given.count >= batchRows
+      queries.shared = try await session.transactions.snapshot(
+        of: scope.sharedSnapshot(isNeeded: isOneOfSeveral), scope)
+    }
+    return try await queries.drain(queries.open(query, values ?? parameters, scope), query.columnCount, scope).rows
   }
 }

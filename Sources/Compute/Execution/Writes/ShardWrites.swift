@@ -210,12 +210,7 @@ struct ShardWrites {
     case .staleRoute(let index) where isFirst:
       if !request.commits, !request.isContinuation { session.transaction?.leave(request.shardID) }
       throw .replan(atLeast: index)
-    case .staleRoute(let index) where session.transaction?.canRestart == true:
-      if let transaction = session.transaction {
-        session.transactions.rollback(transaction)
-        transaction.restart(id: session.transactionName())
-      }
-      throw .replan(atLeast: index)
+    case .staleRoute(let index): throw .movedMidway(atLeast: index)
     case .interrupted where request.commits, .cancelled where request.commits:
       do throws(ShardFailure) {
         try await session.transactions.confirmCommit(

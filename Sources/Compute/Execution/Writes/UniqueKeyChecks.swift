@@ -20,7 +20,6 @@ struct UniqueKeyChecks {
     guard let transaction = session.transaction else { return }
     for (check, written) in zip(keys.checks.distinct, keys.distinct) where !written.keys.isEmpty {
       guard let index = session.image.indexes[check.key.indexID] else { continue }
-      transaction.canRestart = false
       let values = try await values(of: check.key, index, written.keys)
       try await lock(values, index, scope)
       guard check.isCounted else { continue }
@@ -38,7 +37,7 @@ struct UniqueKeyChecks {
   func check(_ values: [Value], _ index: IndexDefinition, _ scope: StatementScope) async throws(SQLError) {
     guard let table = session.image.tables[index.tableID] else { return }
     let list = operands(index, table).joined(separator: ", ")
-    for part in KeyCondition.parts(values) {
+    for part in KeyCondition.parts(values, of: session.services.batches.keys) {
       let (rows, parameters) = rows(with: part, index, table)
       var sql = "SELECT \(list) FROM \(rows) GROUP BY \(list) HAVING pg_catalog.count(*) > 1 LIMIT 1"
       if index.options.isExclusion {
@@ -60,11 +59,10 @@ struct UniqueKeyChecks {
         isExclusion
         ? detail.conflict(index.parts, found, with: "existing key")
         : "\(detail.key(index.parts, found)) already exists."
-      let mayRead = session.image.privileges(of: session.roleID, on: table.id).contains(.select)
       throw SQLError(
         isExclusion ? .exclusionViolation : .uniqueViolation,
         "\(isExclusion ? "conflicting key value violates exclusion" : "duplicate key value violates unique") constraint \"\(index.name)\"",
-        detail: mayRead ? key : nil, schema: session.image.schemas[table.schemaID]?.name,
+        detail: session.catalog.mayShowRows(of: table) ? key : nil, schema: session.image.schemas[table.schemaID]?.name,
         table: table.name, constraint: index.name)
     }
   }
@@ -77,7 +75,7 @@ struct UniqueKeyChecks {
   {
     for (index, table, values) in try await claim(rows, plan, scope) {
       guard Set(values.map { name(of: $0, index, table) }).count == values.count else { return true }
-      for part in KeyCondition.parts(values) {
+      for part in KeyCondition.parts(values, of: session.services.batches.keys) {
         let (found, parameters) = self.rows(with: part, index, table)
         guard try await newest("SELECT 1 FROM \(found) LIMIT 1", parameters, scope) != nil else { continue }
         guard rows.count == 1 else { return true }
@@ -97,9 +95,9 @@ struct UniqueKeyChecks {
   {
     var count = 0
     for (index, table, values) in try await claim(rows, plan, scope) {
-      for part in KeyCondition.parts(values) {
+      for part in KeyCondition.parts(values, of: session.services.batches.keys) {
         let (found, parameters) = self.rows(with: part, index, table)
-        count += try await session.writes.write(own: "DELETE FROM \(found)", parameters, scope)
+        count += try await session.runner.write(.keys("DELETE FROM \(found)", parameters), scope)
       }
     }
     return count
@@ -109,7 +107,6 @@ struct UniqueKeyChecks {
   private func claim(_ rows: [[StoredValue]], _ plan: InsertPlan, _ scope: StatementScope) async throws(SQLError)
     -> [(IndexDefinition, TableDefinition, [Value])]
   {
-    session.transaction?.canRestart = false
     let tables = try rows.map { (row) throws(SQLError) in
       plan.router.tree.leaves[try plan.router.leaf(for: row)].tableID
     }
@@ -199,7 +196,7 @@ struct UniqueKeyChecks {
   {
     let isOfColumns = index.options.condition == nil && index.parts.allSatisfy { $0.expression == nil }
     let sql = "SELECT 1 FROM \(rows) FOR \(isOfColumns ? "KEY SHARE" : "SHARE")"
-    return try await session.queries.rows(ofOwn: sql, parameters, scope).rowCount > 0
+    return try await session.runner.rows(of: .keys(sql, parameters), scope).rowCount > 0
   }
 
   /// The first row of a query on the newest rows.
@@ -207,7 +204,7 @@ struct UniqueKeyChecks {
     -> [StoredValue]?
   {
     let found = try await session.transactions.onNewestRows { () throws(SQLError) in
-      try await session.queries.rows(ofOwn: sql, parameters, scope)
+      try await session.runner.rows(of: .keys(sql, parameters), scope)
     }
     return found.rowCount > 0 ? Array(found[0]) : nil
   }

@@ -74,7 +74,7 @@ extension WriteExecution {
     let sql = "SELECT pg_catalog.max(\(names[0])) FROM \(names[1]).\(names[2])"
     return try await session.transactions.onNewestRows { () throws(SQLError) in
       try await session.inScope { scope throws(SQLError) in
-        try await session.queries.rows(ofOwn: sql, [], scope).values.first?.integerValue ?? 0
+        try await session.runner.rows(of: InternalStatement(sql), scope).values.first?.integerValue ?? 0
       }
     }
   }

@@ -5,13 +5,13 @@ import SQLTypes
 /// INSERT. Rows are completed, routed and sent in slices, so that the loop is never blocked for long and the result of
 /// a query is never entirely in memory.
 extension WriteExecution {
-  /// Rows per turn of the loop.
-  static let sliceRows = 2000
+  private var sliceRows: Int { session.services.batches.sliceRows }
 
   func insert(
-    _ plan: InsertPlan, _ parameters: [StoredValue], _ outcome: inout WriteOutcome, _ scope: StatementScope,
+    _ plan: InsertPlan, _ parameters: [StoredValue], _ outcome: inout WriteOutcome, _ end: StatementEnd,
     mayCommit: Bool
   ) async throws(AttemptFailure) {
+    let scope = end.scope
     try await lockMirror(plan, scope)
     switch plan.source {
     case .values(let rows):
@@ -20,7 +20,7 @@ extension WriteExecution {
       try await insert(rows, plan, parameters, &outcome, scope, mayCommit: mayCommit)
       if let automatic { note(writtenKeys: outcome.rows.take()?.values ?? [], outcome, automatic) }
     case .query(let query, let slots):
-      try await insert(query, slots, plan, parameters, &outcome, scope, mayCommit: mayCommit)
+      try await insert(query, slots, plan, parameters, &outcome, end, mayCommit: mayCommit)
     case .rows:
       throw .failed(SQLError(.internalError, "rows of COPY outside of COPY"))
     }
@@ -42,10 +42,10 @@ extension WriteExecution {
     var (slices, lastRows) = try await failingAsync { () throws(SQLError) in
       var slices: [Slice] = []
       var values: [[StoredValue]] = []
-      for start in stride(from: 0, to: rows.count, by: Self.sliceRows) {
+      for start in stride(from: 0, to: rows.count, by: sliceRows) {
         if start > 0 { await self.nextTurn() }
         try scope.check()
-        let slice = rows[start..<min(start + Self.sliceRows, rows.count)]
+        let slice = rows[start..<min(start + sliceRows, rows.count)]
         values = try await self.completed(slice.map { row in row.map { $0.bound(parameters) } })
         if let automatic = plan.autoIncrement { try await number(&values, automatic) }
         slices.append(try await self.slice(plan, values, parameters, &arbiter, scope))
@@ -73,11 +73,12 @@ extension WriteExecution {
   private func insert(
     _ query: QueryPlan, _ slots: [InsertSlot], _ plan: InsertPlan, _ parameters: [StoredValue],
     _ outcome: inout WriteOutcome,
-    _ scope: StatementScope, mayCommit: Bool
+    _ end: StatementEnd, mayCommit: Bool
   ) async throws(AttemptFailure) {
+    let scope = end.scope
     let source = try await session.queries.openForInsert(query, parameters, scope)
     defer { source.close() }
-    let slices = RowSlices(source, scope)
+    let slices = RowSlices(source, scope, size: sliceRows)
     var arbiter = InsertArbiter(plan)
     var isFirst = true
     var present = try await failingAsync { () throws(SQLError) in try await slices.next() }
@@ -92,7 +93,7 @@ extension WriteExecution {
         slice, &arbiter, &outcome, scope, mayCommit: mayCommit && plan.checks == nil && present == nil, isFirst: isFirst
       )
       isFirst = false
-      try await checkLarge(&outcome, scope)
+      try await checkLarge(&outcome, end)
     }
   }
 
@@ -141,10 +142,17 @@ extension WriteExecution {
     do { try arbiter.check(slice.openKeys) { written.contains($0) } } catch { throw .failed(error) }
   }
 
-  /// Checks the keys of a large statement before its end, so that they do not fill the memory.
-  func checkLarge(_ outcome: inout WriteOutcome, _ scope: StatementScope) async throws(AttemptFailure) {
-    guard let keys = outcome.keys, keys.isLarge else { return }
-    try await failingAsync { () throws(SQLError) in try await session.foreignKeyChecks.check(keys, scope) }
+  /// Checks the keys of a large INSERT before its end, so that they do not fill the memory. Those that are missing may still come.
+  func checkLarge(_ outcome: inout WriteOutcome, _ end: StatementEnd) async throws(AttemptFailure) {
+    // A later part may undo what this one has done to a key.
+    guard let keys = outcome.keys, keys.largestCount >= session.services.batches.uncheckedKeys, !end.scope.hasParts
+    else {
+      return
+    }
+    try await failingAsync { () throws(SQLError) in
+      try await UniqueKeyChecks(session: session).check(keys, end.scope)
+      end.add(try await session.foreignKeyChecks.unresolved(keys, end.scope))
+    }
     outcome.keys = CheckedKeys(keys.checks)
   }
 

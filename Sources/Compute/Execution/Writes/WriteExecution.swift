@@ -11,71 +11,48 @@ import SessionModel
 package struct WriteExecution {
   let session: ComputeSession
 
-  /// Runs the plan of a write, and what foreign keys require after it.
+  /// Runs an admitted plan. The checks of its keys and its AFTER triggers wait for the end.
   ///
   /// - Parameter mayCommit: whether the statement is a transaction of its own, so that it can commit at once.
-  package func write(
-    _ analyzed: AnalyzedStatement, _ plan: WritePlan, _ parameters: [StoredValue], _ scope: StatementScope,
-    mayCommit: Bool
+  func write(
+    _ analyzed: AnalyzedStatement, _ usual: WritePlan, _ parameters: [StoredValue], _ end: StatementEnd, mayCommit: Bool
   ) async throws(AttemptFailure) -> WriteOutcome {
-    session.transaction?.isWriting = true
-    defer { session.transaction?.isWriting = false }
-    for locks in analyzed.subqueryLocks { try await lock(locks, parameters, scope) }
-    try failing { () throws(SQLError) in try admit(analyzed) }
-    if !session.temporary.onCommit.isEmpty { session.temporary.writes(analyzed.dependencies.tables.keys) }
+    for locks in analyzed.subqueryLocks { try await lock(locks, parameters, end.scope) }
+    var plan = usual
+    if analyzed.stepwise != nil {
+      plan = try await failingAsync { () throws(SQLError) in try await choose(usual, of: analyzed) }
+    }
     var outcome = WriteOutcome(returning: analyzed.columns.count, checks: plan.checks, session)
     switch plan {
-    case .insert(let insert): try await self.insert(insert, parameters, &outcome, scope, mayCommit: mayCommit)
-    case .rowwise(let rowwise): return try await write(rowwise, parameters, analyzed.columns.count, scope)
+    case .insert(let insert): try await self.insert(insert, parameters, &outcome, end, mayCommit: mayCommit)
+    case .rowwise(let rowwise): outcome = try await write(rowwise, parameters, analyzed.columns.count, end)
     case .modify(let modify):
       do throws(AttemptFailure) {
-        try await write(modify, parameters, &outcome, scope, mayCommit: mayCommit)
+        try await write(modify, parameters, &outcome, end.scope, mayCommit: mayCommit)
       } catch {
         guard case .rowwise(let reinsertion)? = modify.reinsertion, case .failed(let failure) = error,
           failure.sqlState == .uniqueViolation
         else { throw error }
         // The shard has undone the statement, which wrote a single tablet.
-        return try await write(reinsertion, parameters, analyzed.columns.count, scope)
+        outcome = try await write(reinsertion, parameters, analyzed.columns.count, end)
       }
     }
-    try await conclude(&outcome, scope)
+    finish(outcome, before: end)
     return outcome
   }
 
-  /// Throws if the session may not run the write now.
-  func admit(_ analyzed: AnalyzedStatement) throws(SQLError) {
-    try session.transactions.checkWritable(analyzed.commandName)
-    let table = analyzed.writtenTable
-    try session.checkIsNoMaterializedView(table)
-    if analyzed.command != .insert, let table {
-      try session.checkReplicaIdentity(of: table, deletes: analyzed.command == .delete)
-    }
+  /// The stepwise plan if the statement's functions could tell the difference.
+  func choose(_ usual: WritePlan, of analyzed: AnalyzedStatement) async throws(SQLError) -> WritePlan {
+    guard let stepwise = analyzed.stepwise, case let functions = analyzed.dependencies.volatileRoutines,
+      try await session.interpreting({ try $0.maySee(stepwise.writes, from: functions) })
+    else { return usual }
+    return stepwise
   }
 
-  /// Does what is left once the tablets have the rows.
-  func conclude(_ outcome: inout WriteOutcome, _ scope: StatementScope) async throws(AttemptFailure) {
-    if let keys = outcome.uncheckedKeys {
-      session.transaction?.isWriting = true
-      defer { session.transaction?.isWriting = false }
-      try await failingAsync { () throws(SQLError) in try await session.foreignKeyChecks.check(keys, scope) }
-    }
+  /// Notes what is left once the tablets have the rows.
+  func finish(_ outcome: WriteOutcome, before end: StatementEnd) {
+    if let keys = outcome.uncheckedKeys { end.add(keys) }
     session.skippedRows = outcome.offered - outcome.affected
-  }
-
-  /// Runs a write that the compute node itself has written, on the newest rows. Returns the number of changed rows.
-  @discardableResult
-  func write(own sql: String, _ values: [StoredValue], types: [UInt32] = [], _ scope: StatementScope)
-    async throws(SQLError) -> Int
-  {
-    try await session.transactions.onNewestRows { () throws(SQLError) in
-      try await session.withReplanning(scope) { () throws(AttemptFailure) in
-        let analyzed = try await failingAsync { () throws(SQLError) in
-          try await session.plans.own(sql, declaredTypes: types)
-        }
-        guard case .write(let plan) = analyzed.plan else { return 0 }
-        return try await write(analyzed, plan, values, scope, mayCommit: false).affected
-      }
-    }
   }
 
   private func write(
@@ -98,26 +75,24 @@ package struct WriteExecution {
     try await shards(scope).send(fragments, &outcome, mayCommit: mayCommit && plan.checks == nil)
   }
 
-  /// The rows of all tables are found before any is changed, and foreign keys are checked when all are written.
-  private func write(_ plan: RowwisePlan, _ parameters: [StoredValue], _ columnCount: Int, _ scope: StatementScope)
+  /// The rows of all tables are found before any is changed.
+  private func write(_ plan: RowwisePlan, _ parameters: [StoredValue], _ columnCount: Int, _ end: StatementEnd)
     async throws(AttemptFailure) -> WriteOutcome
   {
     let writes = ([plan] + plan.companions).map {
-      RowwiseWrite($0, parameters, columnCount: columnCount, session, scope)
+      RowwiseWrite($0, parameters, columnCount: columnCount, session, end)
     }
     do {
-      for other in plan.companions { try session.checkIsNoMaterializedView(other.table.id) }
       for write in writes { try await write.begin() }
       for write in writes { try await write.run() }
-      for write in writes { try await write.end() }
     } catch {
       throw AttemptFailure(error)
     }
+    for write in writes { write.finish() }
     var outcome = writes[0].outcome
     for other in writes.dropFirst() {
       try await failingAsync { () throws(SQLError) in try await outcome.add(other.outcome) }
     }
-    session.skippedRows = outcome.offered - outcome.affected
     return outcome
   }
 
@@ -160,7 +135,7 @@ package struct WriteExecution {
   func lock(
     _ locks: TabletLocks, _ parameters: [StoredValue], _ scope: StatementScope
   ) async throws(AttemptFailure) {
-    try failing { () throws(SQLError) in try session.transactions.checkWritable("SELECT \(locks.clause)") }
+    try failing { () throws(SQLError) in try session.admission.check(locks) }
     let tablets = Set(locks.relations.flatMap { $0.remaining(parameters) }).sorted { $0.tabletID < $1.tabletID }
     guard !tablets.isEmpty else { return }
     do {
@@ -179,26 +154,4 @@ package struct WriteExecution {
 
 extension ComputeSession {
   package var writes: WriteExecution { WriteExecution(session: self) }
-}
-
-extension ComputeSession {
-  /// Throws 55000 for an update or delete that subscribers could not apply.
-  fileprivate func checkReplicaIdentity(of table: ObjectID, deletes: Bool) throws(SQLError) {
-    guard !isAltering else { return }
-    let index = services.metadata.catalogIndex
-    if identified.index != index { identified = (index, [], []) }
-    guard hasOwnCatalog || !(deletes ? identified.deleted : identified.updated).contains(table) else { return }
-    try Publications(of: databaseID, image).checkIdentity(of: table, for: deletes ? .delete : .update)
-    guard !hasOwnCatalog else { return }
-    if deletes { identified.deleted.insert(table) } else { identified.updated.insert(table) }
-  }
-
-  /// Throws 42809 for a write to a materialized view, except by REFRESH.
-  func checkIsNoMaterializedView(_ table: ObjectID?) throws(SQLError) {
-    let image = self.image
-    guard !image.materializedViews.isEmpty, let table, image.materializedViews[table] != nil, filledView != table else {
-      return
-    }
-    throw SQLError(.wrongObjectType, "cannot change materialized view \"\(image.tables[table]?.name ?? "")\"")
-  }
 }

@@ -63,7 +63,7 @@ package struct WriteOutcome {
 
   /// Keeps `rows` short. Their order must be final.
   mutating func storeRows() async throws(SQLError) {
-    guard let store, let batch = rows, batch.rowCount >= WriteExecution.sliceRows else { return }
+    guard let store, let batch = rows, batch.rowCount >= store.sliceRows else { return }
     rows = RowBatch(columnCount: batch.columnCount)
     try await store.append(batch)
   }

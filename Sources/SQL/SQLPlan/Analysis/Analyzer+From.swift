@@ -120,6 +120,10 @@ extension Analyzer {
     _ name: RelationName, _ alias: TableAlias?, _ scope: Scope
   ) throws(SQLError) -> (Int, Scope.Item) {
     if name.schema == nil, name.catalog == nil, let common = scope.commonTable(name.name) {
+      guard !commonTables[common].columns.isEmpty || !planner.writesWithoutRows.contains(name.name) else {
+        throw failure(
+          .featureNotSupported, "WITH query \"\(name.name)\" does not have a RETURNING clause", at: name.location)
+      }
       let id = rangeTable.add(
         RangeTable.Entry(
           name: name.name, columns: commonTables[common].columns, source: .commonTable(common)))
@@ -139,6 +143,7 @@ extension Analyzer {
         throw unsupported("ONLY on a partitioned table", at: name.location)
       }
       use(table)
+      dependencies.isPopulated[table.id] = planner.image.materializedViews[table.id]?.isPopulated
       id = try addReadTable(table, with: descendants(of: table, name), name: name.name)
     case .relation(.view(let view)): id = try addView(view, name: name.name, at: name.location)
     case .relation(.sequence(let sequence)): id = addSequence(sequence)

@@ -112,3 +112,10 @@ package struct RoleStanding: Sendable, Hashable {
     !bypasses && (!roles.contains(table.ownerID) || image.option(OptionName.forcedRowSecurity, of: table.id) != nil)
   }
 }
+
+extension TableDefinition {
+  /// Whether policies decide which of its rows the role sees.
+  package func hasRowSecurity(for role: ObjectID, in image: Image) -> Bool {
+    image.option(OptionName.rowSecurity, of: id) != nil && RoleStanding(role, image).isBound(by: self, image)
+  }
+}

@@ -69,6 +69,12 @@ final class Analyzer: AnalyzerPart {
   var unions: Set<Int> = []
   /// See `AnalyzedStatement.warnings`.
   var warnings: [SQLError] = []
+  /// Whether a write must be done with each row before it computes the next one.
+  var isStepwise = false
+  /// Set if a default reads a sequence that the statement's query advances.
+  var needsSteps = false
+  /// By table: the columns with ON UPDATE CURRENT_TIMESTAMP that the statement does not assign, and their new value.
+  var updateTimes: [ObjectID: [(column: Int, value: TypedExpression)]] = [:]
   /// The casts that users have defined.
   lazy var casts: [FunctionDefinition] = {
     let all = planner.image.functions(named: FunctionDefinition.castName)

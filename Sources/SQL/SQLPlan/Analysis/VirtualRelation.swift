@@ -45,6 +45,8 @@ package struct SessionInfo: Sendable, Hashable {
   package var variables: RoutineVariables?
   /// For what the compute node itself asks, for foreign keys and the like.
   package var ignoresPolicies = false
+  /// For the checks of keys, which compare by the types' own operators.
+  package var ignoresUserOperators = false
   /// Where the names of time zones are looked up.
   package var timeZones = TimeZoneSource { _ in nil }
   /// What `'now'` means in a definition, in microseconds since 2000-01-01 UTC. Plans do not depend on it.

@@ -101,7 +101,7 @@ extension Planner {
   /// the compute node evaluates it.
   package func scalar(
     _ expression: Expression, as type: SQLType, text: String
-  ) throws(SQLError) -> PlanParameter {
+  ) throws(SQLError) -> (value: PlanParameter, dependencies: PlanDependencies) {
     let analyzer = Analyzer(planner: self, text: text)
     analyzer.clause = .values
     let typed = try analyzer.expressions.analyze(expression, Scope(parent: nil))
@@ -116,7 +116,7 @@ extension Planner {
     guard let parameter = try analyzer.writes.rowParameter(value) else {
       throw analyzer.unsupported("a subquery over tables in this place", at: place)
     }
-    return parameter
+    return (parameter, analyzer.dependencies)
   }
 
   /// What CREATE VIEW stores: the columns, and the objects that the query reads.

@@ -123,6 +123,17 @@ private struct Builder {
   let findings: Explanation.Findings
 
   func node(_ statement: AnalyzedStatement) -> Explanation.Node {
+    var node = plan(of: statement)
+    let parts = statement.parts.map {
+      Explanation.Node(
+        title: "\($0.title)  (\($0.name), runs first)", type: "Statement Part",
+        properties: [("Subplan Name", .text($0.title))], children: [plan(of: $0.statement)])
+    }
+    node.children = parts + node.children
+    return node
+  }
+
+  private func plan(of statement: AnalyzedStatement) -> Explanation.Node {
     switch statement.plan {
     case .query(let plan):
       var node = query(plan)
@@ -213,6 +224,10 @@ private struct Builder {
       (work.rows, work.sizeBytes) = (parts.map(\.rows).reduce(0, +), parts.map(\.sizeBytes).reduce(0, +))
       node.actual = work
       return node
+    case (.virtual(let relation, _, _), _) where relation.content == .given:
+      return Explanation.Node(
+        title: "CTE Scan on \(relation.name) as \(input.table)", type: "CTE Scan",
+        properties: [("CTE Name", .text(relation.name)), ("Alias", .text(input.table))])
     case (.virtual(let relation, _, _), _):
       return Explanation.Node(
         title: "Catalog Scan on \(relation.schema).\(relation.name) as \(input.table)", type: "Catalog Scan",

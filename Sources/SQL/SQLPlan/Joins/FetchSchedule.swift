@@ -16,6 +16,10 @@ package struct FetchSchedule {
     package var input: Int
     package var count: Int
     package var values: [UInt8]
+
+    package init(input: Int, count: Int, values: [UInt8]) {
+      (self.input, self.count, self.values) = (input, count, values)
+    }
   }
 
   /// An input with more rows than these is no good start.
@@ -71,7 +75,17 @@ package struct FetchSchedule {
   }
 
   /// Whether there may be more than one round.
-  package var hasRounds: Bool { prefixRows != nil || inputs.contains { !$0.narrowing.links.isEmpty } }
+  package var hasRounds: Bool {
+    prefixRows != nil || inputs.contains { $0.narrowing.links.contains { inputs[$0.source].fragments != nil } }
+  }
+
+  /// Before the first round: all rows of this input are about to be passed to `noteKeys`, so they can narrow the others.
+  package mutating func expectRows(of input: Int) {
+    states[input].isSelective = true
+    for link in inputs.flatMap(\.narrowing.links) where link.source == input {
+      states[input].keys[link.sourceColumn] = KeySet()
+    }
+  }
 
   /// If only the first rows of an input were fetched: how many rows the query must return. Else call `widen`.
   package var requiredRows: Int? { isPrefixCut ? limit : nil }
@@ -299,7 +313,7 @@ package struct FetchSchedule {
       input: input, count: count, values: rows.sorted(by: order.isOrderedBefore).prefix(count).flatMap(RowCodec.encode))
   }
 
-  private mutating func noteKeys(of rows: Rows) throws(SQLError) {
+  package mutating func noteKeys(of rows: Rows) throws(SQLError) {
     for column in states[rows.input].keys.keys.sorted() {
       guard var keys = states[rows.input].keys.removeValue(forKey: column) else { continue }
       let isUsable: Bool? = rows.values.withUnsafeBytes { [width = inputs[rows.input].columnCount] bytes in

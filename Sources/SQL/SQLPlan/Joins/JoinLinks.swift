@@ -5,7 +5,7 @@ import SQLTypes
 /// Each link holds whatever rows the tables have. So tables can be narrowed one after another, in any order, each by what is
 /// left of the others.
 struct JoinLinks {
-  /// A column of a table in the range table; as a source also one of an island.
+  /// A column of a table in the range table; as a source also one of an island or of a given relation.
   struct Column: Hashable {
     var relation: Int
     var index: Int
@@ -47,6 +47,11 @@ struct JoinLinks {
       for (side, other) in zip(call.arguments, call.arguments.reversed()) {
         add(narrowed(side, among: relations), source(of: other))
       }
+    case .quantified(let signature, isAll: false, let test, array: .subquery(let subquery)):
+      guard signature.isNativeEquality, case .array = subquery.kind,
+        test.type.comparesLike(subquery.query.columns[0].type), !subquery.query.columns[0].type.isArray
+      else { return }
+      add(narrowed(test, among: relations), source(ofColumn: 0, of: subquery.query))
     case .subquery(let subquery):
       switch subquery.kind {
       case .compare(let tests, let operators, isAll: false) where operators.allSatisfy(\.isNativeEquality):
@@ -94,6 +99,7 @@ struct JoinLinks {
     switch rangeTable[column.relation].source {
     case .subquery where rangeTable[column.relation].isIsland: return column
     case .table: return column
+    case .virtual(let relation) where relation.content == .given: return column
     case .subquery(let query): return source(ofColumn: column.index, of: query)
     case .commonTable(let id): return commonTables[id].flatMap { source(ofColumn: column.index, of: $0.query) }
     default: return nil

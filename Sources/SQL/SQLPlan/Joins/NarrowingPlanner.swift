@@ -15,6 +15,8 @@ struct NarrowingPlanner {
   let query: Query
   let links: [JoinLinks.Link]
   var inputs: [Input] = []
+  /// The inputs behind those, which are not fetched. Given rows can narrow the others.
+  var virtuals: [Input] = []
   private var rangeTable: RangeTable { shards.rangeTable }
 
   func plan(fetchesPrefix: Bool) throws(SQLError) -> [Narrowing] {
@@ -82,7 +84,7 @@ struct NarrowingPlanner {
   }
 
   private func plan(_ link: JoinLinks.Link) throws(SQLError) -> Narrowing.Link? {
-    let (id, index) = (link.column.relation, link.column.index)
+    let (id, index, inputs) = (link.column.relation, link.column.index, inputs + virtuals)
     guard case .table(let table) = rangeTable[id].source, let estimates = estimates(id),
       let source = inputs.firstIndex(where: { $0.relation == link.source.relation }),
       let sourceColumn = inputs[source].columns.firstIndex(of: link.source.index)

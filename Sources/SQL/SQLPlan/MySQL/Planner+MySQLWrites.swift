@@ -7,11 +7,10 @@ extension InsertStatement {
   /// REPLACE and ON DUPLICATE KEY UPDATE as ON CONFLICT, as far as that can say it.
   ///
   /// - Returns: whether `id = LAST_INSERT_ID(id)` asks for the key of a row that is there.
-  mutating func resolveDuplicates(in table: TableDefinition, _ image: Image) -> Bool {
+  mutating func resolveDuplicates(in table: TableDefinition, _ image: Image, isRowwise: Bool) -> Bool {
     let unique = image.indexes(of: table.id).filter(\.isAlwaysUnique)
-    // A row that others refer to is updated, so that they keep it.
     if replaces,
-      unique.count <= 1 || !image.references(to: table.id).isEmpty
+      unique.count <= 1 || isRowwise
         || image.indexes(of: table.id).contains(where: { !$0.options.isOrdered })
     {
       let items = table.columns.filter { !$0.isGenerated }.map {
@@ -37,6 +36,16 @@ extension InsertStatement {
       return true
     }
     return false
+  }
+}
+
+extension WriteAnalyzer {
+  /// Whether REPLACE may delete a row that others refer to.
+  func replacesReferenced(_ insert: InsertStatement) throws(SQLError) -> Bool {
+    guard insert.replaces, case .relation(.table(let table))? = try analyzer.findRelation(insert.table) else {
+      return false
+    }
+    return !planner.image.references(to: table.id).isEmpty
   }
 }
 

@@ -134,8 +134,10 @@ extension WriteAnalyzer {
         : typing.call(
           "differs", [value, column(index, of: relation)], .bool, .inline("(($1 COLLATE BINARY) IS NOT $2)"))
     }
+    analyzer.updateTimes[table.id] = []
     for index in following {
       let now = try typing.converted(typing.builtIn("statement_timestamp"), to: table.columns[index].type)
+      analyzer.updateTimes[table.id]?.append((index, now))
       values[index] = .caseWhen(
         [.init(condition: .or(changes), result: now)], otherwise: column(index, of: relation), now.type)
     }

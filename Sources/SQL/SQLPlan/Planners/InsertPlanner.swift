@@ -32,7 +32,8 @@ struct InsertPlanner {
       select.body = .values(rows.map { $0.flatMap(analyzer.expressions.spread) })
       statement.source = .query(select)
     }
-    remembersExisting = statement.mysql != nil && statement.resolveDuplicates(in: table, analyzer.planner.image)
+    remembersExisting =
+      statement.mysql != nil && statement.resolveDuplicates(in: table, analyzer.planner.image, isRowwise: known != nil)
     self.statement = statement
     var given: [Int] = []
     for target in statement.columns {
@@ -292,6 +293,7 @@ struct InsertPlanner {
       try checkIdentity(column, at: -1)
       slots.append(.source(source))
     }
+    if slots.contains(where: \.mayUseSequence), query.usesSequence(analyzer.rangeTable) { analyzer.needsSteps = true }
     return .query(
       try LockPlanner(analyzer: analyzer).plan(query, locking: plain.locking.isEmpty ? select.locking : []),
       slots: slots)
@@ -308,16 +310,21 @@ struct InsertPlanner {
   private func wrap(
     _ query: Query, _ targets: [ColumnDefinition], _ locations: [SourceLocation]
   ) throws(SQLError) -> Query {
-    let id = analyzer.rangeTable.add(query, name: "*SELECT*")
+    // Only the outermost query loses the entries of WITH that nothing reads.
+    var inner = query
+    inner.commonTables = []
+    let id = analyzer.rangeTable.add(inner, name: "*SELECT*")
     var values: [TypedExpression] = []
     for index in targets.indices {
       let source = TypedExpression.column(relation: id, index: index, query.columns[index].type)
       values.append(
         try analyzer.writes.assigned(source, to: given[index], of: table, at: locations[index]).warningOfFits)
     }
-    return Query(
+    var outer = Query(
       body: .select(Select(targets: values, from: [.relation(id)])),
       columns: targets.map { Query.Column(name: $0.name, type: $0.type) }, outputRelation: -1)
+    outer.commonTables = query.commonTables
+    return outer
   }
 
   // MARK: - The tablet's SQL
@@ -393,6 +400,8 @@ struct InsertPlanner {
       columnTypes: table.columns.map(\.type), arbiter: arbiter)
     (plan.checks, plan.numbersRows) = (checks, numbersRows)
     plan.isPlain = statement.onConflict == nil && !statement.replaces
+    if case .update? = statement.onConflict?.action { plan.events.insert(.update) }
+    if replaces { plan.events.insert(.delete) }
     (plan.autoIncrement, plan.guardedKeys) = (autoIncrement, try guardedKeys(scope))
     plan.template.counting = statement.counting
     return (plan, columns)
@@ -538,5 +547,21 @@ struct InsertPlanner {
     guard TypedExpression.sharedSites(values).isEmpty else {
       throw analyzer.unsupported("a volatile value for several columns in ON CONFLICT DO UPDATE")
     }
+  }
+}
+
+extension InsertSlot {
+  fileprivate var mayUseSequence: Bool {
+    if case .value(.expression(let expression)) = self { expression.mayUseSequence } else { false }
+  }
+}
+
+extension Query {
+  fileprivate func usesSequence(_ rangeTable: RangeTable) -> Bool {
+    var found = false
+    var walker = QueryWalker(rangeTable: rangeTable)
+    walker.onExpression = { if $0.usesSequence { found = true } }
+    walker.walk(self)
+    return found
   }
 }

@@ -14,7 +14,10 @@ struct LocalPlanner {
 
   init(_ cut: Query, _ rewriter: Rewriter, shards: ShardQueries, catalogLinks: [PredicateCollector.Link]) {
     (self.rewriter, self.catalogLinks) = (rewriter, catalogLinks)
-    if shards.planned.count > 1, rewriter.rules.contains(.fetchByKeys) {
+    let hasGiven = QueryParts(of: cut, rewriter.rangeTable).virtuals.contains {
+      rewriter.rangeTable[$0].givenName != nil
+    }
+    if shards.planned.count > (hasGiven ? 0 : 1), rewriter.rules.contains(.fetchByKeys) {
       let filters = PredicateCollector(rangeTable: rewriter.rangeTable, query: cut, rules: []).filters
       links = JoinLinks(rangeTable: rewriter.rangeTable, query: cut, filters: filters).links
     } else {
@@ -52,9 +55,10 @@ struct LocalPlanner {
         relation: id, columns: narrowed.columns)
       narrowing.inputs.append(narrowed)
     }
+    let keys = CatalogKeys(rangeTable, parts.virtuals, shards.predicates, catalogLinks)
+    narrowing.virtuals = keys.order.map { NarrowingPlanner.Input(relation: $0, columns: usedColumns($0), tables: []) }
     let narrowings = try narrowing.plan(fetchesPrefix: isRepeatable && rewriter.rules.contains(.fetchFirstRows))
     for place in inputs.indices { inputs[place].narrowing = narrowings[place] }
-    let keys = CatalogKeys(rangeTable, parts.virtuals, shards.predicates, catalogLinks)
     let order = fetched + keys.order
     for id in keys.order {
       guard case .virtual(let relation) = rangeTable[id].source else { continue }

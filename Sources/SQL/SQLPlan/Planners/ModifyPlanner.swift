@@ -121,6 +121,7 @@ struct ModifyPlanner {
     let returned = rows.returning.values + (checks?.written ?? []).map { analyzer.writes.column($0, of: target) }
     text += try writer.returning(returned)
     var plan = ModifyPlan(
+      event: action.event,
       relation: RelationAccess(table: table, image: image, relation: target, conditions: condition?.conjuncts ?? []),
       template: writer.template(text, columnCount: returned.count), isKeyed: givesKey, checks: checks)
     plan.template.counting = analyzer.writes.updateCounting
@@ -136,9 +137,14 @@ struct ModifyPlanner {
     rows.reinsertsRows = !rows.target.isView && shiftsKeys
     rows.counting = analyzer.writes.updateCounting
     rows.isOneOfSeveral = isOneOfSeveral
-    if !isWatched, !movesRows, !rows.reinsertsRows, !analyzer.dependencies.runsRoutines { try rows.narrow(to: action) }
+    if !isWatched, !movesRows, !rows.reinsertsRows, !analyzer.dependencies.runsRoutines, !rows.tracksRows {
+      try rows.narrow(to: action)
+    }
     let commands = [action.event == .delete ? "delete" : "update"] + (rows.reads ? ["select"] : [])
-    var test = try rows.visible(condition ?? .constant(.boolean(true), .bool), for: commands)
+    var (action, own) = (action, condition ?? .constant(.boolean(true), .bool))
+    // LIMIT counts only the rows that meet the whole condition.
+    if limit == nil { own = rows.postpone(own, to: &action) }
+    var test = try rows.visible(own, for: commands)
     var items = [.relation(target)] + from
     if !rows.joined.isEmpty {
       // An outer join may find no row of the table.
@@ -147,9 +153,13 @@ struct ModifyPlanner {
     // Two statements that each share a row which they are about to change would deadlock.
     let strength: RowLockStrength = isOneOfSeveral ? .noKeyUpdate : .share
     let locked = analyzer.mysql == nil ? [] : joined.sorted().map { (relation: $0, strength: strength) }
-    var action = action
     action.values = action.values.mapValues(\.warningOfFits)
+    // With triggers, keys are checked row by row. MySQL shifts them in the order of the primary key.
+    let isInKeyOrder = analyzer.mysql != nil && isWatched && rows.reinsertsRows && orderBy.isEmpty
+    let order =
+      isInKeyOrder
+      ? rows.identity.dropFirst().map { SortKey(expression: $0, isDescending: false, nullsFirst: true) } : orderBy
     return try rows.complete(
-      .search(rows.search([action], from: items, where: test, order: orderBy, limit: limit, locking: locked)))
+      .search(rows.search([action], from: items, where: test, order: order, limit: limit, locking: locked)))
   }
 }

@@ -18,7 +18,12 @@ package struct Planner: Sendable {
   /// For plans that route rows by expressions.
   package var evaluate: Evaluate?
   /// Relations in the schema `VirtualRelation.given`, whose rows the executor has.
-  package var givenRelations: [String: [OutputColumn]] = [:]
+  var givenRelations: [String: [OutputColumn]] = [:]
+  /// Set for the parts of a statement and for its main plan: see `PartsPlanner`.
+  var earlierRows: EarlierRows?
+  var trackedTables: Set<ObjectID> = []
+  /// The names of the writes in WITH that have no RETURNING.
+  var writesWithoutRows: Set<ExactText> = []
   package init(
     image: Image, session: SessionInfo, functions: FunctionCatalog = .planning, parse: @escaping Parse
   ) {
@@ -38,16 +43,46 @@ package struct Planner: Sendable {
   package func analyze(
     _ statement: Statement, text: String, parameterTypes: [SQLType] = []
   ) throws(SQLError) -> AnalyzedStatement {
-    func analyzer() -> Analyzer { Analyzer(planner: self, text: text, parameterTypes: parameterTypes) }
-    do { return try analyze(statement, analyzer(), byRow: false) } catch {
+    if let moved = LockingSubqueries.movedToWith(statement) {
+      do { return try PartsPlanner.plan(moved, by: self, text: text, parameterTypes: parameterTypes) } catch {
+        // A subquery that names columns of the outer query must stay where it is.
+        guard error.sqlState.rawValue.hasPrefix("42") || error.sqlState == .featureNotSupported else { throw error }
+      }
+    }
+    return statement.hasParts
+      ? try PartsPlanner.plan(statement, by: self, text: text, parameterTypes: parameterTypes)
+      : try analyzePlan(statement, text: text, parameterTypes: parameterTypes)
+  }
+
+  /// The same for a statement without parts.
+  func analyzePlan(_ statement: Statement, text: String, parameterTypes: [SQLType]) throws(SQLError)
+    -> AnalyzedStatement
+  {
+    var needsSteps = false
+    func attempt(byRow: Bool, isStepwise: Bool = false) throws(SQLError) -> AnalyzedStatement {
+      earlierRows?.beginAnalysis()
+      let analyzer = Analyzer(planner: self, text: text, parameterTypes: parameterTypes)
+      analyzer.isStepwise = isStepwise
+      defer { needsSteps = analyzer.needsSteps }
+      return try analyze(statement, analyzer, byRow: byRow)
+    }
+    guard statement.writtenRelation != nil, image.featureLevel >= FeatureLevel.rowLocks else {
+      return try attempt(byRow: false)
+    }
+    var analyzed: AnalyzedStatement
+    do { analyzed = try attempt(byRow: false) } catch {
       // The compute node can do much of what tablets cannot, such as a subquery in RETURNING or ON CONFLICT.
       guard error.sqlState == .featureNotSupported || error.sqlState == .undefinedTable,
-        statement.writtenRelation != nil,
-        image.featureLevel >= FeatureLevel.rowLocks,
-        let plan = try? analyze(statement, analyzer(), byRow: true)
+        let plan = try? attempt(byRow: true)
       else { throw error }
-      return plan
+      analyzed = plan
     }
+    if needsSteps { return try attempt(byRow: true, isStepwise: true) }
+    if analyzed.writes.contains(where: { trackedTables.contains($0.table) }) { analyzed = try attempt(byRow: true) }
+    guard !analyzed.dependencies.volatileRoutines.isEmpty, !analyzed.plan.insertsOneRow else { return analyzed }
+    earlierRows?.keepAnalysis()
+    guard case .write(let stepwise) = try attempt(byRow: true, isStepwise: true).plan else { return analyzed }
+    return analyzed.with(stepwise: stepwise)
   }
 
   func analyze(_ statement: Statement, _ analyzer: Analyzer, byRow: Bool) throws(SQLError) -> AnalyzedStatement {
@@ -63,6 +98,7 @@ package struct Planner: Sendable {
       }
     var isVolatile = false
     analyzer.mysql = statement.mysqlMode
+    analyzer.dependencies.isMySQL = analyzer.mysql != nil
     let plan: Plan
     let columns: [Query.Column]
     switch statement {
@@ -80,7 +116,8 @@ package struct Planner: Sendable {
       columns = query.columns
     case .insert(let insert):
       let events: Trigger.Kind = insert.onConflict == nil && !insert.replaces ? .insert : [.insert, .update, .delete]
-      if try analyzer.writes.isRowwise(insert.table, events) || byRow {
+      let isReferenced = try analyzer.writes.replacesReferenced(insert)
+      if try analyzer.writes.isRowwise(insert.table, events) || byRow || isReferenced {
         let planner = try RowwisePlanner(insert.table, alias: insert.alias, insert.with, .insert, analyzer)
         plan = .write(.rowwise(try planner.plan(insert)))
         columns = planner.returning.columns
@@ -116,15 +153,26 @@ package struct Planner: Sendable {
   /// returned.
   package func planCopyFrom(
     _ table: RelationName, columns: [String], text: String
-  ) throws(SQLError) -> (plan: WritePlan, columns: [OutputColumn], dependencies: PlanDependencies) {
+  ) throws(SQLError) -> (analyzed: AnalyzedStatement, columns: [OutputColumn]) {
+    let (analyzed, outputs) = try planCopyFrom(table, columns: columns, text: text, isStepwise: false)
+    guard !analyzed.dependencies.volatileRoutines.isEmpty, image.featureLevel >= FeatureLevel.rowLocks,
+      case .write(let stepwise) = try planCopyFrom(table, columns: columns, text: text, isStepwise: true).0.plan
+    else { return (analyzed, outputs) }
+    return (analyzed.with(stepwise: stepwise), outputs)
+  }
+
+  private func planCopyFrom(_ table: RelationName, columns: [String], text: String, isStepwise: Bool) throws(SQLError)
+    -> (AnalyzedStatement, [OutputColumn])
+  {
     let analyzer = Analyzer(planner: self, text: text)
+    analyzer.isStepwise = isStepwise
     // COPY may set identity columns.
     var statement = InsertStatement(
       table: table, columns: columns.map { AssignmentTarget(column: $0) }, source: .defaultValues)
     statement.overriding = .systemValue
     analyzer.appliesPolicies = true
     let (plan, named): (WritePlan, TableDefinition)
-    if try analyzer.writes.isRowwise(table, .insert) {
+    if try analyzer.writes.isRowwise(table, .insert) || isStepwise {
       let planner = try RowwisePlanner(table, alias: nil, nil, .insert, analyzer)
       (plan, named) = (.rowwise(try planner.plan(statement, isCopy: true)), planner.target.named)
     } else {
@@ -144,13 +192,37 @@ package struct Planner: Sendable {
           name: name, type: definitions[number - 1].type, tableOID: named.id.rawValue, columnNumber: number)
       }
     }
-    return (plan, outputs, analyzer.dependencies)
+    let analyzed = AnalyzedStatement(
+      command: .insert, parameterTypes: [], columns: [], plan: .write(plan), plannedAtIndex: image.index,
+      dependencies: analyzer.dependencies)
+    return (analyzed, outputs)
+  }
+}
+
+extension Plan {
+  fileprivate var insertsOneRow: Bool {
+    let source: InsertPlan.Source? =
+      switch self {
+      case .write(.insert(let plan)): plan.source
+      case .write(.rowwise(let plan)): if case .rows(let source, _) = plan.source { source } else { nil }
+      default: nil
+      }
+    return if case .values(let rows)? = source { rows.count == 1 } else { false }
+  }
+}
+
+extension AnalyzedStatement {
+  fileprivate func with(stepwise: WritePlan) -> AnalyzedStatement {
+    AnalyzedStatement(
+      command: command, parameterTypes: parameterTypes, columns: columns, plan: plan, stepwise: stepwise,
+      plannedAtIndex: plannedAtIndex, dependencies: dependencies, subqueryLocks: subqueryLocks, isVolatile: isVolatile,
+      warnings: warnings)
   }
 }
 
 extension Query {
   /// The same with one column if it has none, because rows are counted by their values.
-  fileprivate var withColumn: Query {
+  var withColumn: Query {
     guard columns.isEmpty, case .select(var select) = body else { return self }
     select.targets = [.constant(.null, .int4)]
     var query = with(select)
@@ -160,8 +232,9 @@ extension Query {
 }
 
 extension Analyzer {
-  /// 42P18 if a parameter's type could not be inferred.
+  /// 42P18 if a parameter's type could not be inferred. For a part, a later one may still do that.
   func checkParameters() throws(SQLError) {
+    guard planner.earlierRows == nil else { return }
     for (index, type) in parameterTypes.enumerated() where type.oid == SQLType.unknown.oid {
       throw .untypedParameter(at: index)
     }

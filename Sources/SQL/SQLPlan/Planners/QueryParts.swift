@@ -37,9 +37,9 @@ struct QueryParts {
   }
 
   /// Whether it asks for the tablets of rows, to lock or to change them.
-  func identifiesRows(_ rangeTable: RangeTable) -> Bool {
-    tables.contains { id in
-      usedColumns[id]?.contains { rangeTable[id].columns[$0].name == RangeTable.tabletColumn } == true
-    }
+  func identifiesRows(_ rangeTable: RangeTable) -> Bool { tables.contains { identifiesRows(of: $0, rangeTable) } }
+
+  func identifiesRows(of id: Int, _ rangeTable: RangeTable) -> Bool {
+    usedColumns[id]?.contains { rangeTable[id].columns[$0].name == RangeTable.tabletColumn } == true
   }
 }

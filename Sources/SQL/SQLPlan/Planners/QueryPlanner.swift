@@ -13,8 +13,9 @@ struct QueryPlanner {
 
   init(rangeTable written: RangeTable, planner: Planner, query given: Query) {
     (image, rules) = (planner.image, planner.session.rules)
+    var written = written
+    var query = planner.earlierRows?.rewrite(given, &written, rules: rules) ?? given.withoutUnusedTables(written)
     let rewriter = Rewriter(rangeTable: written, image: image, rules: rules)
-    var query = given.withoutUnusedTables(written)
     if rules.contains(.trimColumns) { query = TrimColumns(rewriter: rewriter).apply(to: query) }
     if rules.contains(.factorOr) { query = rewriter.rewrite(query) { query, _ in FactorOr.apply(to: query) } }
     if rules.contains(.compareDates) {

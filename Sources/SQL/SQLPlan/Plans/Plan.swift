@@ -15,6 +15,12 @@ package final class AnalyzedStatement: Sendable {
   /// Columns of the result; empty for writes without RETURNING.
   package let columns: [OutputColumn]
   package let plan: Plan
+  /// What runs before `plan`, in this order.
+  package let parts: [StatementPart]
+  /// What the parts and the plan change.
+  package let writes: [PlannedWrite]
+  /// What to run in place of `plan` if one of `PlanDependencies.volatileRoutines` can see the rows that it writes.
+  package let stepwise: WritePlan?
   /// The metadata index that the plan was made at; 0 if it was made for a former image, and so is never current.
   package let plannedAtIndex: UInt64
   /// The objects that the plan depends on; see `isCurrent(in:)`.
@@ -26,11 +32,13 @@ package final class AnalyzedStatement: Sendable {
   /// Of MySQL's dialect: what each execution warns of.
   package let warnings: [SQLError]
 
-  package init(
-    command: Command, parameterTypes: [SQLType], columns: [OutputColumn], plan: Plan, plannedAtIndex: UInt64,
-    dependencies: PlanDependencies, subqueryLocks: [TabletLocks], isVolatile: Bool, warnings: [SQLError]
+  init(
+    command: Command, parameterTypes: [SQLType], columns: [OutputColumn], plan: Plan, parts: [StatementPart] = [],
+    stepwise: WritePlan? = nil, plannedAtIndex: UInt64, dependencies: PlanDependencies,
+    subqueryLocks: [TabletLocks] = [], isVolatile: Bool = false, warnings: [SQLError] = []
   ) {
     (self.command, self.parameterTypes, self.columns, self.plan) = (command, parameterTypes, columns, plan)
+    (self.parts, self.stepwise, writes) = (parts, stepwise, parts.flatMap(\.statement.writes) + plan.writes)
     (self.plannedAtIndex, self.dependencies, self.subqueryLocks) = (plannedAtIndex, dependencies, subqueryLocks)
     (self.isVolatile, self.warnings) = (isVolatile, warnings)
   }
@@ -38,8 +46,20 @@ package final class AnalyzedStatement: Sendable {
   /// The same plan, with another `plannedAtIndex`.
   package func planned(at index: UInt64) -> AnalyzedStatement {
     AnalyzedStatement(
-      command: command, parameterTypes: parameterTypes, columns: columns, plan: plan, plannedAtIndex: index,
-      dependencies: dependencies, subqueryLocks: subqueryLocks, isVolatile: isVolatile, warnings: warnings)
+      command: command, parameterTypes: parameterTypes, columns: columns, plan: plan, parts: parts, stepwise: stepwise,
+      plannedAtIndex: index, dependencies: dependencies, subqueryLocks: subqueryLocks, isVolatile: isVolatile,
+      warnings: warnings)
+  }
+
+  /// The same plan after these parts, with the parameters and dependencies of all.
+  func following(_ parts: [StatementPart], parameterTypes: [SQLType], dependencies: PlanDependencies)
+    -> AnalyzedStatement
+  {
+    AnalyzedStatement(
+      command: command, parameterTypes: parameterTypes, columns: columns, plan: plan, parts: parts, stepwise: stepwise,
+      plannedAtIndex: plannedAtIndex, dependencies: dependencies, subqueryLocks: subqueryLocks,
+      isVolatile: isVolatile || parts.contains(where: \.statement.isVolatile),
+      warnings: parts.flatMap(\.statement.warnings) + warnings)
   }
 
   /// Whether the plan is still valid in this image. If so, requests may carry the image's index.
@@ -368,6 +388,8 @@ package struct InsertPlan: Sendable {
   package var checks: ReferenceChecks?
   /// Whether all rows are inserted, or none: there is no ON CONFLICT.
   package var isPlain = true
+  /// With those of ON CONFLICT and REPLACE.
+  var events = Trigger.Kind.insert
   /// The keys to which ON CONFLICT or REPLACE apply although the row in the way may be in another piece.
   package var guardedKeys: [UniqueKey] = []
   package var autoIncrement: AutoIncrement?
@@ -425,6 +447,7 @@ package struct RoutedRows: Sendable {
 
 /// UPDATE or DELETE pushed down: the same SQL on each tablet that remains after pruning.
 package struct ModifyPlan: Sendable {
+  var event: Trigger.Kind
   package var relation: RelationAccess
   package var template: SQLTemplate
   /// The condition fixes the whole primary key, so it matches at most one row.

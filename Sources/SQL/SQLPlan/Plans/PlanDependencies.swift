@@ -13,6 +13,8 @@ package struct PlanDependencies: Sendable, Hashable {
   /// Routes.
   package var tablets: [TabletID: TabletDefinition] = [:]
   package var views: [ObjectID: ViewDefinition] = [:]
+  /// Whether the materialized views that it reads have been filled.
+  package var isPopulated: [ObjectID: Bool] = [:]
   package var sequences: Set<ObjectID> = []
   /// Those of them from which it takes values.
   package var advancedSequences: Set<ObjectID> = []
@@ -26,6 +28,8 @@ package struct PlanDependencies: Sendable, Hashable {
   package var registered: [ObjectID: String] = [:]
   /// What roles must be allowed for the plan to run.
   package var access: [RequiredAccess] = []
+  /// Whether the statement is of MySQL's dialect.
+  var isMySQL = false
   /// Whether it reads `mysql.user`, which not every role may.
   package var readsMySQLUsers = false
 
@@ -38,6 +42,8 @@ package struct PlanDependencies: Sendable, Hashable {
   package var runsRoutines = false
   /// Whether one of those is STABLE.
   package var runsStableRoutines = false
+  /// Those that are VOLATILE.
+  package var volatileRoutines: Set<ObjectID> = []
   /// The schemas of those that the statement names itself.
   package var routineSchemas: Set<ObjectID> = []
   package var grants: [ObjectID: [PrivilegeGrant]] = [:]
@@ -61,6 +67,44 @@ package struct PlanDependencies: Sendable, Hashable {
     return all
   }
 
+  /// Adds those of another plan for the same image.
+  mutating func formUnion(_ other: PlanDependencies) {
+    func merge<Key, Value>(_ path: WritableKeyPath<PlanDependencies, [Key: Value]>) {
+      self[keyPath: path].merge(other[keyPath: path]) { own, _ in own }
+    }
+    merge(\.tables)
+    merge(\.tableIndexes)
+    merge(\.tableOptions)
+    merge(\.partitions)
+    merge(\.tablets)
+    merge(\.views)
+    merge(\.isPopulated)
+    merge(\.indexes)
+    merge(\.types)
+    merge(\.names)
+    merge(\.registered)
+    merge(\.attachments)
+    merge(\.functions)
+    merge(\.grants)
+    merge(\.roles)
+    for path in [\Self.sequences, \.advancedSequences, \.called, \.volatileRoutines, \.routineSchemas] {
+      self[keyPath: path].formUnion(other[keyPath: path])
+    }
+    for path in [\Self.isMySQL, \.readsMySQLUsers, \.runsRoutines, \.runsStableRoutines] where other[keyPath: path] {
+      self[keyPath: path] = true
+    }
+    access += other.access
+    variables.formUnion(other.variables)
+    (user, securedTable) = (user ?? other.user, securedTable ?? other.securedTable)
+  }
+
+  /// Notes a call that is not inlined.
+  mutating func runs(_ function: FunctionDefinition) {
+    runsRoutines = true
+    if function.volatility == .stable { runsStableRoutines = true }
+    if function.volatility == .volatile { volatileRoutines.insert(function.id) }
+  }
+
   /// Whether all of these are unchanged in the image.
   package func hold(in image: Image) -> Bool {
     guard attachments.allSatisfy({ image.attachments[$0.key] ?? [] == $0.value }),
@@ -74,6 +118,7 @@ package struct PlanDependencies: Sendable, Hashable {
       && partitions.allSatisfy { (image.partitionsOfTable[$0.key] ?? []) == $0.value }
       && tablets.allSatisfy { image.tablets[$0.key] == $0.value }
       && views.allSatisfy { image.views[$0.key] == $0.value }
+      && isPopulated.allSatisfy { image.materializedViews[$0.key]?.isPopulated == $0.value }
       && sequences.allSatisfy { image.sequences[$0] != nil }
       && types.allSatisfy { image.versions[$0.key] == $0.value }
       && indexes.allSatisfy { image.indexes[$0.key] == $0.value }

@@ -275,8 +275,7 @@ extension ExpressionAnalyzer {
         "function \(call.function.name) in \(analyzer.clause.name)",
         hint: "Shards can only run functions that consist of one expression.")
     }
-    analyzer.dependencies.runsRoutines = true
-    if call.function.volatility == .stable { analyzer.dependencies.runsStableRoutines = true }
+    analyzer.dependencies.runs(call.function)
     return call.expression(asSet: false)
   }
 
@@ -317,8 +316,7 @@ extension ExpressionAnalyzer {
     -> RangeTable.SetFunction
   {
     var call = call
-    analyzer.dependencies.runsRoutines = true
-    if call.function.volatility == .stable { analyzer.dependencies.runsStableRoutines = true }
+    analyzer.dependencies.runs(call.function)
     guard (call.result.oid == SQLType.record.oid && call.result.composite == nil) != columns.isEmpty else {
       throw failure(
         .syntaxError,

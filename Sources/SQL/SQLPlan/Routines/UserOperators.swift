@@ -93,9 +93,9 @@ extension ExpressionAnalyzer {
   {
     // The catalog's texts name them with their schemas.
     let isOfColumn = analyzer.text == nil && [.defaultValue, .generation, .check].contains(analyzer.clause)
-    guard mysql == nil, name.count > 1 || analyzer.viewDepth == analyzer.variableDepth && !isOfColumn else {
-      return nil
-    }
+    let isSearched =
+      analyzer.viewDepth == analyzer.variableDepth && !isOfColumn && !planner.session.ignoresUserOperators
+    guard mysql == nil, name.count > 1 || isSearched else { return nil }
     let symbol = name.last == "!=" ? "<>" : name.last ?? ""
     let known = routines(named: name.dropLast() + [symbol]).filter {
       $0.kind == "operator" && $0.arguments.count == operands.count

@@ -5,7 +5,7 @@ import SQLTypes
 /// policies, and changes them by key.
 package struct RowwisePlan: Sendable {
   /// A query for the rows to change. Its columns: tablet, key, number of the action, `oldColumns`, `newColumns`, what RETURNING
-  /// needs of other tables, and what their locks need. If a join finds a row several times, these come one after another.
+  /// and `LateValues` need besides the row, and what their locks need. If a join finds a row several times, these come one after another.
   package struct Search: Sendable {
     package var query: QueryPlan
     /// nil for a view.
@@ -17,11 +17,19 @@ package struct RowwisePlan: Sendable {
     package var newColumns: [Int]
     package var otherCount: Int
     /// With the names of the columns that it assigns.
-    package var actions: [(event: Trigger.Kind, columns: Set<ExactText>)]
+    package var actions: [(event: Trigger.Kind, columns: Set<ExactText>, late: LateValues?)]
     /// A row that is found twice is an error then.
     package var isMerge = false
     /// The rows to lock; nil: whole tablets are locked before.
     package var rowLocks: RowLocks?
+  }
+
+  /// New values that the search leaves NULL. The query computes them from a given row.
+  package struct LateValues: Sendable {
+    package var columns: [Int]
+    package var query: QueryPlan
+    /// Whether the query also has a part of the statement's condition, and so may return no row.
+    package var isFilter: Bool
   }
 
   /// UPDATE or DELETE of one row. Its parameters: the key, old values, new values, and a number.
@@ -79,8 +87,12 @@ package struct RowwisePlan: Sendable {
   package var returning: Returning?
   /// How updated rows count; nil: once.
   package var counting: RowCounting?
-  /// MySQL's REPLACE, which updates the row that is in the way.
-  package var replaces = false
+  /// The columns with ON UPDATE CURRENT_TIMESTAMP that the statement does not assign, and their value if the row changes.
+  package var updateTimes: [(column: Int, value: PlanParameter)] = []
+  /// Each row is written before the next one is computed.
+  package var isStepwise = false
+  /// Several parts of the statement write the table. As in PostgreSQL, each leaves the rows alone that earlier ones have written.
+  package var tracksRows = false
   /// The statement names a table from which this one inherits, so its rules and statement triggers do not run.
   package var isHeir = false
   /// The other tables of MySQL's UPDATE or DELETE, or those that inherit from this one.

@@ -19,9 +19,11 @@ extension RowwisePlanner {
 
   /// - Parameter others: joined tables whose rows are locked too.
   func search(
-    _ actions: [Action], from: [FromNode], where condition: TypedExpression?, order: [SortKey] = [],
+    _ given: [Action], from: [FromNode], where condition: TypedExpression?, order: [SortKey] = [],
     limit: TypedExpression? = nil, locking others: [(relation: Int, strength: RowLockStrength)] = []
   ) throws(SQLError) -> RowwisePlan.Search {
+    var (actions, late) = (given, [RowwisePlan.LateValues?]())
+    for place in actions.indices { late.append(try postponeValues(of: &actions[place])) }
     func chosen(_ value: (Int) -> TypedExpression) -> TypedExpression {
       guard actions[0].condition != nil else { return value(0) }
       return .caseWhen(
@@ -69,7 +71,8 @@ extension RowwisePlanner {
         ? nil
         : RelationAccess(table: table, image: image, relation: target.relation, conditions: condition?.conjuncts ?? []),
       keyCount: identity.count - 1, oldColumns: oldColumns, newColumns: newColumns, otherCount: self.others.count,
-      actions: actions.map { ($0.event, Set(texts: $0.values.keys.map { table.columns[$0].name })) }, rowLocks: rowLocks
+      actions: zip(actions, late).map { ($0.event, Set(texts: $0.values.keys.map { table.columns[$0].name }), $1) },
+      rowLocks: rowLocks
     )
   }
 
@@ -94,7 +97,10 @@ extension RowwisePlanner {
     var plan = RowwisePlan(
       table: table, isView: target.isView, source: source, hiddenCount: width - table.columns.count, conflict: conflict)
     (plan.reinsertsRows, plan.isOneOfSeveral, plan.counting) = (reinsertsRows, isOneOfSeveral, counting)
-    (plan.replaces, plan.isHeir) = (replaces, isHeir)
+    (plan.isHeir, plan.isStepwise, plan.tracksRows) = (isHeir, analyzer.isStepwise, tracksRows)
+    for (column, time) in analyzer.updateTimes[table.id] ?? [] {
+      if let value = try analyzer.writes.rowParameter(time) { plan.updateTimes.append((column, value)) }
+    }
     let mayMove = reinsertsRows || neededColumns == nil && (image.isDivided(table) || table.partition != nil)
     let events = plan.events + (mayMove && plan.events.contains(.update) ? [.insert, .delete] : [])
     if events.contains(.insert), !target.isView { plan.insertion = try insertion() }
@@ -157,10 +163,11 @@ extension RowwisePlanner {
     )
   }
 
-  private func overGivenRows(_ values: [TypedExpression], where condition: TypedExpression? = nil) throws(SQLError)
+  func overGivenRows(_ values: [TypedExpression], where condition: TypedExpression? = nil, _ entries: RangeTable? = nil)
+    throws(SQLError)
     -> QueryPlan
   {
-    var rangeTable = analyzer.rangeTable
+    var rangeTable = entries ?? analyzer.rangeTable
     rangeTable.extend(
       target.relation, with: others.enumerated().map { .init(name: "_kunlog_other_\($0)", type: $1.type) })
     rangeTable.replace(

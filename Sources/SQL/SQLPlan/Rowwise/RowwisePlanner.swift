@@ -9,6 +9,8 @@ final class RowwisePlanner {
     var event: Trigger.Kind
     var condition: TypedExpression?
     var values: [Int: TypedExpression] = [:]
+    /// See `postpone`.
+    var lateCondition: TypedExpression?
   }
 
   let analyzer: Analyzer
@@ -19,7 +21,7 @@ final class RowwisePlanner {
   /// The tablet and the key of a row.
   private(set) var identity = [TypedExpression.constant(.null, .int8)]
   var returning: (values: [TypedExpression], columns: [Query.Column]) = ([], [])
-  /// What RETURNING reads of other tables.
+  /// What RETURNING reads of other tables, and the operands of `LateValues`.
   var others: [TypedExpression] = []
   private(set) var conflictClause: OnConflict?
   /// For MySQL's statements over several tables: FROM, which has the table among its entries.
@@ -29,10 +31,12 @@ final class RowwisePlanner {
   /// See `RowwisePlan`.
   var (reinsertsRows, isOneOfSeveral) = (false, false)
   var counting: RowCounting?
-  var replaces = false
+  /// Whether the row that is in the way of REPLACE is deleted. It is updated if nobody can tell.
+  private var deletesReplaced = false
   let isHeir: Bool
 
   var table: TableDefinition { target.table }
+  var tracksRows: Bool { analyzer.planner.trackedTables.contains(table.id) }
   var row: [TypedExpression] { table.columns.indices.map { analyzer.writes.column($0, of: target.relation) } }
 
   init(
@@ -104,7 +108,12 @@ final class RowwisePlanner {
 
   func plan(_ insert: InsertStatement, isCopy: Bool = false) throws(SQLError) -> RowwisePlan {
     var statement = insert
-    (counting, replaces) = (insert.counting, insert.replaces)
+    let image = analyzer.planner.image
+    counting = insert.counting
+    deletesReplaced =
+      insert.replaces
+      && (!image.triggers(of: table.id).isEmpty || !image.references(to: table.id).isEmpty
+        || MySQLTable(table, image).uniqueKeys.count > 1)
     if target.named.id != table.id {
       var width = isCopy ? target.columns.count : 0
       if insert.columns.isEmpty, case .query(let select) = insert.source {
@@ -127,7 +136,7 @@ final class RowwisePlanner {
     let inserter = try InsertPlanner(statement, analyzer, isCopy: isCopy, into: table)
     require(.insert, inserter.given)
     let conflict = inserter.statement.onConflict
-    guard !insert.replaces || conflict != nil, !target.isView || conflict == nil else {
+    guard !target.isView || conflict == nil else {
       throw analyzer.unsupported("REPLACE or ON CONFLICT with these triggers")
     }
     if conflict != nil { try refuseRules([.insert, .update], in: "ON CONFLICT") }
@@ -144,35 +153,48 @@ final class RowwisePlanner {
       throw analyzer.failure(.syntaxError, "ON CONFLICT DO UPDATE requires inference specification or constraint name")
     }
     let indexes = arbiter.map { [$0] } ?? MySQLTable(table, analyzer.planner.image).uniqueKeys
-    // The first time finds the statement's last parameters.
-    _ = try self.conflict(assignments, condition, indexes)
+    // This finds the statement's last parameters.
+    _ = try conflictAction(assignments, condition)
     return try complete(rows, conflict: self.conflict(assignments, condition, indexes), checksOldRows: true)
   }
 
-  private func conflict(_ assignments: [Assignment], _ condition: Expression?, _ indexes: [IndexDefinition])
-    throws(SQLError) -> (RowwisePlan.Search, Int)
-  {
-    let count = analyzer.variables?.places.count ?? analyzer.parameterTypes.count
+  private var parameterCount: Int { analyzer.variables?.places.count ?? analyzer.parameterTypes.count }
+
+  /// Also returns the proposed row, whose values follow the statement's parameters.
+  private func conflictAction(_ assignments: [Assignment], _ condition: Expression?) throws(SQLError) -> (
+    Action, proposed: [Int: TypedExpression]
+  ) {
+    let count = parameterCount
     var proposed = Dictionary(
       uniqueKeysWithValues: row.enumerated().map { ($0, TypedExpression.parameter(count + $0 + 1, $1.type)) })
     // The proposed row has no values for generated columns yet.
     for (column, value) in try analyzer.writes.generatedValues(table, of: target.relation) {
       proposed[column] = value.replacingColumns(of: target.relation, proposed)
     }
-    let (seen, own) = (Scope(parent: outer), Scope(parent: nil))
+    let seen = Scope(parent: outer)
     let excluded = target.columns.map {
       Scope.Column(
         name: $0.name, expression: $0.expression.replacingColumns(of: target.relation, proposed),
         access: analyzer.mysql == nil ? $0.access : nil)
     }
     seen.items = scope.items + [Scope.Item(name: "excluded", columns: excluded, visibleColumns: [])]
+    var action = deletesReplaced ? delete() : try update(assignments, seen)
+    action.condition = try test(condition, seen)
+    return (action, proposed)
+  }
+
+  private func conflict(_ assignments: [Assignment], _ condition: Expression?, _ indexes: [IndexDefinition])
+    throws(SQLError) -> (RowwisePlan.Search, Int)
+  {
+    let (count, own) = (parameterCount, Scope(parent: nil))
+    let (given, proposed) = try conflictAction(assignments, condition)
+    var action = given
     own.items = [
       Scope.Item(
         name: table.name, columns: analyzer.scopeColumns(target.relation),
         visibleColumns: analyzer.scopeColumns(target.relation))
     ]
-    var action = try update(assignments, seen)
-    action.condition = try test(condition, seen)
+    analyzer.planner.earlierRows?.parameterCount = count
     let matches = try analyzer.expressions.inStoredText { () throws(SQLError) in
       try indexes.map { (index) throws(SQLError) in
         var tests = try index.parts.map { (part) throws(SQLError) -> TypedExpression in

@@ -1,6 +1,6 @@
 import SQLTypes
 
-// Functions that change or read a sequence or a variable must run in the order of the returned rows: after ORDER BY, and with LIMIT
+// Volatile routines, and functions that change or read a sequence or a variable, must run in the order of the returned rows: after ORDER BY, and with LIMIT
 // only as often as needed. SQLite computes all columns before it sorts, so the sorted part becomes a subquery.
 extension SQLWriter {
   /// The query with such columns computed last; nil if not needed.
@@ -8,7 +8,11 @@ extension SQLWriter {
     guard place == .compute, !query.orderBy.isEmpty || query.offset != nil, select.distinct == .no else { return nil }
     let sorted = query.orderBy.map(\.expression)
     let late = Set(
-      select.targets.indices.filter { select.targets[$0].usesSequence && !sorted.contains(select.targets[$0]) })
+      select.targets.indices.filter { index in
+        let target = select.targets[index]
+        return !sorted.contains(target)
+          && (target.usesSequence || target.contains(\.isVolatileRoutine) && !target.hasSubquery)
+      })
     guard !late.isEmpty, late.allSatisfy({ !select.targets[$0].hasSubquery }) else { return nil }
     var inner = select
     inner.targets = []

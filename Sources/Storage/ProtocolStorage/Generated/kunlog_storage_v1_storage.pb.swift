@@ -622,6 +622,13 @@ package nonisolated struct Kunlog_Storage_V1_ExecuteRequest: @unchecked Sendable
     set {_uniqueStorage()._sequence = newValue}
   }
 
+  /// For a request that only reads: the place in `savepoints`, from 1, of a savepoint whose later changes the fragments do
+  /// not see. 0: they see all changes of the transaction, as they always do on older nodes.
+  package var beforeSavepoint: UInt32 {
+    get {_storage._beforeSavepoint}
+    set {_uniqueStorage()._beforeSavepoint = newValue}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -2370,7 +2377,7 @@ nonisolated extension Kunlog_Storage_V1_AdvisoryLock: SwiftProtobuf.Message, Swi
 
 nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ExecuteRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}shard_id\0\u{3}metadata_index\0\u{3}transaction_id\0\u{1}fragments\0\u{1}commit\0\u{3}read_only\0\u{3}repeatable_read\0\u{1}session\0\u{3}lock_timeout_milliseconds\0\u{1}continues\0\u{1}savepoints\0\u{3}rollback_to_savepoint\0\u{1}snapshot\0\u{1}serializable\0\u{3}read_at\0\u{3}is_unasked\0\u{3}reads_newest\0\u{3}clock_question\0\u{1}clock\0\u{3}asked_term\0\u{3}replica_point\0\u{1}prepare\0\u{1}slot\0\u{1}sequence\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}shard_id\0\u{3}metadata_index\0\u{3}transaction_id\0\u{1}fragments\0\u{1}commit\0\u{3}read_only\0\u{3}repeatable_read\0\u{1}session\0\u{3}lock_timeout_milliseconds\0\u{1}continues\0\u{1}savepoints\0\u{3}rollback_to_savepoint\0\u{1}snapshot\0\u{1}serializable\0\u{3}read_at\0\u{3}is_unasked\0\u{3}reads_newest\0\u{3}clock_question\0\u{1}clock\0\u{3}asked_term\0\u{3}replica_point\0\u{1}prepare\0\u{1}slot\0\u{1}sequence\0\u{3}before_savepoint\0")
 
   fileprivate class _StorageClass {
     var _clusterID: Data = Data()
@@ -2398,6 +2405,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, S
     var _prepare: Kunlog_Storage_V1_PrepareRequest? = nil
     var _slot: UInt32 = 0
     var _sequence: UInt64 = 0
+    var _beforeSavepoint: UInt32 = 0
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -2433,6 +2441,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, S
       _prepare = source._prepare
       _slot = source._slot
       _sequence = source._sequence
+      _beforeSavepoint = source._beforeSavepoint
     }
   }
 
@@ -2476,6 +2485,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, S
         case 23: try { try decoder.decodeSingularMessageField(value: &_storage._prepare) }()
         case 24: try { try decoder.decodeSingularUInt32Field(value: &_storage._slot) }()
         case 25: try { try decoder.decodeSingularUInt64Field(value: &_storage._sequence) }()
+        case 26: try { try decoder.decodeSingularUInt32Field(value: &_storage._beforeSavepoint) }()
         default: break
         }
       }
@@ -2563,6 +2573,9 @@ nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, S
       if _storage._sequence != 0 {
         try visitor.visitSingularUInt64Field(value: _storage._sequence, fieldNumber: 25)
       }
+      if _storage._beforeSavepoint != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._beforeSavepoint, fieldNumber: 26)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -2597,6 +2610,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, S
         if _storage._prepare != rhs_storage._prepare {return false}
         if _storage._slot != rhs_storage._slot {return false}
         if _storage._sequence != rhs_storage._sequence {return false}
+        if _storage._beforeSavepoint != rhs_storage._beforeSavepoint {return false}
         return true
       }
       if !storagesAreEqual {return false}

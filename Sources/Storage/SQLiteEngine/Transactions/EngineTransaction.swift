@@ -35,6 +35,8 @@ final class EngineTransaction {
   var replicaPoint: ReplicaPoint?
   /// See `StorageEngine.setSnapshot`.
   var readsNewest = false
+  /// See `StorageEngine.hideChanges`.
+  var hiddenSince: UInt32?
   /// The tablets of the running fragment that have moved away.
   var formerTablets: [TabletID: ShardHistory.Departure] = [:]
   /// Empty unless it is SERIALIZABLE.
@@ -67,6 +69,9 @@ final class EngineTransaction {
 
   /// Whether it has changed the tablet, not only locked it.
   func hasWritten(_ tablet: TabletID) -> Bool { views[tablet]?.own.mark ?? 0 > 0 }
+
+  /// How much of its changes in the tablet its next read sees.
+  func visibleMark(of tablet: TabletID) -> Int { views[tablet]?.own.mark(before: hiddenSince) ?? 0 }
 
   /// Whether its next statement would read the tablet's newest version as it is.
   func seesOnlyCommits(of tablet: TabletID) -> Bool {

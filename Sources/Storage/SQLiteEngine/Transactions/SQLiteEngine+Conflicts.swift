@@ -105,7 +105,7 @@ extension SQLiteEngine {
     let view = transaction.view(of: history.tablet)
     if view.later?.snapshot != snapshot { view.later = nil }
     let known = view.later.map { Moment(timestamp: .never, sequence: $0.sequence) }
-    guard let commits = history.commits(after: known ?? snapshot) else { throw tooOld(history) }
+    guard let commits = history.commits(after: known ?? snapshot) else { throw self.history.tooOld(history) }
     let sequence = history.last.sequence
     let changed = try await changedRows(by: commits.filter { !snapshot.covers($0.moment) }, history)
     if view.later == nil { view.later = (snapshot, sequence, ChangedRows()) }

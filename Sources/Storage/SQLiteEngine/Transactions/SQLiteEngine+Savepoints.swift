@@ -15,6 +15,10 @@ extension SQLiteEngine {
     transaction.isInterrupted = false
   }
 
+  package func hideChanges(since savepoint: UInt32?, in id: TransactionName) {
+    transactions[id]?.hiddenSince = savepoint
+  }
+
   package func setLockTimeout(_ milliseconds: Int, of id: TransactionName) {
     transactions[id]?.options.lockTimeoutMilliseconds = milliseconds
   }
@@ -50,6 +54,9 @@ struct SavepointMarks {
     marks.removeLast(marks.count - kept)
     for number in numbers[kept...] { marks.append((number, mark)) }
   }
+
+  /// nil: it was never set, so nothing came after it.
+  func mark(of number: UInt32) -> Int? { marks.first { $0.number >= number }?.mark }
 
   /// Releases the savepoints after this one, and returns its mark. nil: it was never set, so nothing came after it.
   mutating func returnTo(_ number: UInt32) -> Int? {

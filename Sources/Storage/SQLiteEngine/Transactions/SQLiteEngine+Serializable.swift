@@ -99,7 +99,7 @@ extension SQLiteEngine {
   func noting(
     _ fragment: ShardFragment, _ transaction: EngineTransaction, _ session: ShardSession, _ rows: RowSink
   ) async throws(EngineFailure) -> UInt64 {
-    let marks = Dictionary(fragment.tabletIDs.map { ($0, transaction.views[$0]?.own.mark ?? 0) }) { first, _ in first }
+    let marks = Dictionary(fragment.tabletIDs.map { ($0, transaction.visibleMark(of: $0)) }) { first, _ in first }
     var statement = TransactionReads.Statement(fragment: fragment, session: session, marks: marks)
     let affected: UInt64
     do throws(EngineFailure) {

@@ -17,6 +17,14 @@ struct OwnChanges {
 
   var mark: Int { ends.count }
 
+  /// The mark of a savepoint. The last one without a savepoint, and if rows were changed under a former definition since.
+  func mark(before savepoint: UInt32?) -> Int {
+    guard var earlier = savepoint.flatMap(savepoints.mark) else { return mark }
+    // A tablet gets an earlier statement's definition only when a request needs it.
+    for redefinition in redefinitions where redefinition.mark == earlier { earlier += 1 }
+    return redefines(after: earlier) ? mark : earlier
+  }
+
   func sizeBytes(before mark: Int) -> Int { mark == 0 ? 0 : ends[mark - 1] }
 
   /// The changes between two marks, as one changeset.

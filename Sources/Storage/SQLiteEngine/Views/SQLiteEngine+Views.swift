@@ -162,26 +162,18 @@ extension SQLiteEngine {
         error: .concurrentChange(detail: "The table's shard did not answer when the transaction took its snapshot."),
         tabletID: tablet)
     }
-    guard snapshot != nil || isWritten || transaction.hasWritten(tablet) || !history.ahead.isEmpty else { return nil }
+    guard snapshot != nil || isWritten || transaction.visibleMark(of: tablet) > 0 || !history.ahead.isEmpty else {
+      return nil
+    }
     let view = transaction.view(of: tablet)
     if let snapshot, transaction.lastSnapshot?.moment != snapshot { transaction.lastSnapshot = (snapshot, Loop.now) }
     guard
       let update = view.update(
         to: snapshot, history,
         definitionIndex: (transaction.formerTablets[tablet]?.definitionIndex ?? tablets[tablet]?.definitionIndex) ?? 0,
-        isWritten: isWritten)
-    else { throw tooOld(history) }
+        isWritten: isWritten, hidingSince: transaction.hiddenSince)
+    else { throw self.history.tooOld(history) }
     return (view, update)
-  }
-
-  /// The error for a snapshot that a tablet's history no longer reaches.
-  func tooOld(_ tabletHistory: TabletHistory) -> EngineFailure {
-    let error: SQLError =
-      tabletHistory.indexedSince.covers(tabletHistory.horizon)
-      ? .concurrentChange(
-        detail: "A table was changed and then rewritten or truncated since the transaction's first statement.")
-      : .snapshotTooOld("A shard keeps \(history.maximumBytes >> 20) MiB of changes for older snapshots.")
-    return EngineFailure(error: error, tabletID: tabletHistory.tablet)
   }
 
   func apply(
@@ -216,6 +208,18 @@ extension SQLiteEngine {
       && steps.allSatisfy { $0.changes.inMemory != nil }
     if isSmall, briefly(on: connection, { try? work() }) != nil { return }
     try await job(transaction, connection, work)
+  }
+}
+
+extension ShardHistory {
+  /// The error for a snapshot that a tablet's history no longer reaches.
+  func tooOld(_ tabletHistory: TabletHistory) -> EngineFailure {
+    let error: SQLError =
+      tabletHistory.indexedSince.covers(tabletHistory.horizon)
+      ? .concurrentChange(
+        detail: "A table was changed and then rewritten or truncated since the transaction's first statement.")
+      : .snapshotTooOld("A shard keeps \(maximumBytes >> 20) MiB of changes for older snapshots.")
+    return EngineFailure(error: error, tabletID: tabletHistory.tablet)
   }
 }
 

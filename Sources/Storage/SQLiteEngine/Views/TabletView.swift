@@ -22,6 +22,16 @@ final class TabletView {
     fileprivate var surplus: [LargeBytes] = []
   }
 
+  /// Each kind has a fork of its own, so that statements of different kinds can take turns without undoing anything.
+  fileprivate enum Kind: Equatable {
+    /// With all commits.
+    case newest
+    /// With the commits of a snapshot.
+    case past
+    /// Either, without the last own changes.
+    case earlier(isPast: Bool)
+  }
+
   /// What is to be applied to a fork.
   struct Update {
     struct Step: Sendable {
@@ -38,7 +48,7 @@ final class TabletView {
     /// The rows that it brings back may violate the table's present constraints.
     fileprivate(set) var dropsConstraints = false
     fileprivate var redefines = false
-    fileprivate let isPast: Bool
+    fileprivate let kind: Kind
   }
 
   private(set) var own = OwnChanges()
@@ -57,17 +67,29 @@ final class TabletView {
   var movedRows: Set<Int> = []
   /// What was changed after a snapshot, by the commits up to a sequence number.
   var later: (snapshot: Moment, sequence: UInt64, rows: ChangedRows)?
-  /// The forks with all commits and with those of a snapshot.
   private var newest: Cache?
   private var past: Cache?
-  private var isPastInUse = false
+  private var earlier: (kind: Kind, cache: Cache)?
+  private var kindInUse = Kind.newest
 
   init(_ own: OwnChanges = OwnChanges()) { self.own = own }
 
   /// The fork of the last update.
   private var current: Cache? {
-    get { isPastInUse ? past : newest }
-    set { if isPastInUse { past = newValue } else { newest = newValue } }
+    get {
+      switch kindInUse {
+      case .newest: newest
+      case .past: past
+      case .earlier: earlier?.kind == kindInUse ? earlier?.cache : nil
+      }
+    }
+    set {
+      switch kindInUse {
+      case .newest: newest = newValue
+      case .past: past = newValue
+      case .earlier: earlier = newValue.map { (kindInUse, $0) }
+      }
+    }
   }
 
   /// Whether it has a fork of this snapshot, which can be read whatever has happened since.
@@ -81,15 +103,21 @@ final class TabletView {
   ///   - snapshot: nil: all commits.
   ///   - history: with a newest version.
   ///   - isWritten: a statement will write to the fork, and needs the present unique indexes.
-  func update(to snapshot: Moment?, _ history: TabletHistory, definitionIndex: UInt64, isWritten: Bool) -> Update? {
-    isPastInUse = snapshot != nil
+  ///   - savepoint: the own changes after it are left out.
+  func update(
+    to snapshot: Moment?, _ history: TabletHistory, definitionIndex: UInt64, isWritten: Bool,
+    hidingSince savepoint: UInt32? = nil
+  ) -> Update? {
+    let shown = limit ?? own.mark(before: savepoint)
+    kindInUse =
+      savepoint != nil && shown < own.mark ? .earlier(isPast: snapshot != nil) : snapshot == nil ? .newest : .past
     let former = current
     current = nil
     var found = former.flatMap { cache -> Update? in
       let fits =
         snapshot == nil || isWritten
         ? cache.origin.schema == history.schema : cache.origin.definitionIndex == definitionIndex
-      return fits && !cache.fork.file.isDamaged ? catchUp(cache, to: snapshot, history) : nil
+      return fits && cache.mark <= shown && !cache.fork.file.isDamaged ? catchUp(cache, to: snapshot, history) : nil
     }
     if found == nil, let version = history.newest, let later = history.commits(after: snapshot ?? .never) {
       let fork = Fork(tablet: history.tablet, schema: history.schema, file: PageFile(version))
@@ -99,10 +127,10 @@ final class TabletView {
         cache: Cache(fork: fork, moment: snapshot ?? history.applied, origin: origin),
         steps: history.ahead.map { Update.Step(changes: $0.changes) }
           + later.reversed().map { Update.Step(changes: $0.changes, isUndone: true, isForeign: true) }, isNew: true,
-        dropsConstraints: dropsConstraints, isPast: isPastInUse)
+        dropsConstraints: dropsConstraints, kind: kindInUse)
     }
     guard var update = found else { return nil }
-    let lacking = update.cache.mark..<(limit ?? own.mark)
+    let lacking = update.cache.mark..<shown
     if !lacking.isEmpty { update.steps.append(Update.Step(changes: own[lacking])) }
     update.redefines = !lacking.isEmpty && own.redefines(after: lacking.lowerBound)
     update.cache.mark = lacking.upperBound
@@ -111,7 +139,7 @@ final class TabletView {
 
   /// nil: a new fork is needed, or is less work.
   private func catchUp(_ cache: Cache, to snapshot: Moment?, _ history: TabletHistory) -> Update? {
-    var update = Update(cache: cache, isPast: isPastInUse)
+    var update = Update(cache: cache, kind: kindInUse)
     update.steps = cache.surplus.reversed().map { Update.Step(changes: $0, isUndone: true) }
     update.cache.surplus = []
     guard snapshot == nil else { return cache.moment == snapshot ? update : nil }
@@ -127,7 +155,7 @@ final class TabletView {
   func finish(_ update: Update) -> Fork {
     var cache = update.cache
     if update.redefines || update.dropsConstraints { cache.fork.schema = PageFile.newStamp() }
-    isPastInUse = update.isPast
+    kindInUse = update.kind
     current = cache
     return cache.fork
   }
@@ -158,7 +186,7 @@ final class TabletView {
   /// Adds to `overtaken`, for all own changes.
   func overtake(_ rows: Set<Int>, of snapshot: Moment) {
     let known = overtaken?.snapshot == snapshot ? overtaken!.rows : []
-    if !rows.isSubset(of: known) { past = nil }
+    if !rows.isSubset(of: known) { (past, earlier) = (nil, nil) }
     overtaken = (snapshot, own.mark, known.union(rows))
   }
 
@@ -182,12 +210,12 @@ final class TabletView {
       if !known.rows.isEmpty { past = nil }
       overtaken = nil
     }
-    (newest, past) = (undone(newest), undone(past))
+    (newest, past, earlier) = (undone(newest), undone(past), nil)
     own.truncate(to: mark)
   }
 
   /// Frees the changes, once the log has a copy. Their definitions are no longer needed either.
-  func dropChanges() { (own, newest, past) = (OwnChanges(), nil, nil) }
+  func dropChanges() { (own, newest, past, earlier) = (OwnChanges(), nil, nil, nil) }
 }
 
 extension TabletHistory {

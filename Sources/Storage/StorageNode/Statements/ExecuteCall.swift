@@ -189,6 +189,11 @@ final class ExecuteCall {
       throw protocolViolation("a commit needs a valid ticket")
     }
     guard request.savepoints.count <= 1 << 12 else { throw protocolViolation("too many savepoints are open") }
+    guard
+      request.beforeSavepoint == 0
+        || request.beforeSavepoint <= request.savepoints.count
+          && fragments.allSatisfy({ !$0.isWrite && $0.rowLocks.isEmpty })
+    else { throw protocolViolation("before_savepoint needs that savepoint, and fragments that only read") }
     for fragment in fragments {
       guard !fragment.tablets.isEmpty || fragment.advisoryLock != nil else {
         throw protocolViolation("a fragment must name its tablets")
@@ -423,6 +428,9 @@ final class ExecuteCall {
     try await setSnapshot(of: id)
     // A statement's snapshot must not keep the history while its transaction is idle.
     defer { service.engine.setSnapshot(nil, readsNewest: false, of: id) }
+    let hidden = request.beforeSavepoint == 0 ? nil : request.savepoints[Int(request.beforeSavepoint) - 1]
+    if hidden != nil { service.engine.hideChanges(since: hidden, in: id) }
+    defer { if hidden != nil { service.engine.hideChanges(since: nil, in: id) } }
     if epoch == 0, fragments.contains(where: { $0.advisoryLock?.reclaims == false }) { await service.awaitReclaims() }
     if context.isCancelled { throw .gone }
     if !request.hasReplicaPoint {

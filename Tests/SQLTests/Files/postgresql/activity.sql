@@ -7,6 +7,7 @@ SET application_name = 'holder';
 --> SET
 BEGIN;
 --> BEGIN
+-- unwrapped: another session reads its text
 UPDATE job SET state = 'taken' WHERE id = 1;
 --> UPDATE 1
 -- session: waiter

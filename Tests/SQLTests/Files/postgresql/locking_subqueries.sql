@@ -80,3 +80,22 @@ SELECT id FROM done d WHERE EXISTS (SELECT 1 FROM jobs WHERE jobs.id = d.id AND 
 --> 10
 SELECT id FROM done WHERE id = (SELECT missing FROM jobs FOR UPDATE);
 --> ERROR 42703: column "missing" does not exist
+-- SKIP LOCKED within the arguments of a call.
+-- session: main
+CREATE TABLE chore (id int PRIMARY KEY);
+--> CREATE TABLE
+INSERT INTO chore VALUES (1), (2);
+--> INSERT 0 2
+-- session: chores
+BEGIN;
+--> BEGIN
+SELECT id FROM chore WHERE id = 1 FOR UPDATE;
+--> [id int4]
+--> 1
+-- session: main
+SELECT abs(coalesce((SELECT id FROM chore ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED), 0));
+--> [abs int4]
+--> 2
+-- session: chores
+ROLLBACK;
+--> ROLLBACK

@@ -15,8 +15,6 @@ SELECT * FROM totals;
 --> b | 7
 SELECT * FROM later;
 --> ERROR 55000: materialized view "later" has not been populated
--- differs: a view without data reads as empty
---< [count int8]
 REFRESH MATERIALIZED VIEW CONCURRENTLY totals;
 --> ERROR 55000: cannot refresh materialized view "public.totals" concurrently
 -- differs: CONCURRENTLY needs no unique index

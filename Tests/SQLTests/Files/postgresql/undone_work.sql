@@ -36,5 +36,3 @@ SELECT pg_advisory_unlock(4);
 --> t
 EXPLAIN ANALYZE CREATE TABLE explained AS SELECT 1 / 0;
 --> ERROR 22012: division by zero
--- differs: it is refused
---< ERROR 0A000: EXPLAIN ANALYZE of this statement is not supported

@@ -6,12 +6,20 @@ package enum AttemptFailure: Error {
   case failed(SQLError)
   /// A tablet has moved. Plan again once the image has reached the index. Nothing was done.
   case replan(atLeast: UInt64)
+  /// The same after other requests of the statement have had their effect. Only a new transaction can try again.
+  case movedMidway(atLeast: UInt64)
   /// A shard no longer has the snapshot to read. Nothing was done.
   case snapshotLost
 
   init(_ error: any Error) {
     self = error as? AttemptFailure ?? .failed(error as? SQLError ?? SQLError(.internalError, "\(error)"))
   }
+}
+
+extension SQLError {
+  static let movedMidway = SQLError(
+    .serializationFailure, "a table moved while the statement ran", hint: "Repeat the transaction."
+  ).caused(by: .tableMoved)
 }
 
 /// Converts errors of the body to `AttemptFailure.failed`.
@@ -47,23 +55,30 @@ extension ComputeSession {
     // The shard knows no newer route, but has not yet made its tablet ready.
     case .replan(let index) where index <= known && number > 1: try? await loopSleep(milliseconds: number * number)
     case .replan(let index): try await waitForMetadata(index)
+    case .movedMidway: throw .movedMidway
     case .failed, .snapshotLost: break
     }
   }
 
   /// Repeats an attempt as long as it fails because tablets have moved.
+  ///
+  /// - Parameter restartsTransaction: the attempt is all that the transaction has done, so that may be rolled back.
   package func withReplanning<Result>(
-    _ scope: StatementScope, _ attempt: () async throws(AttemptFailure) -> Result
+    _ scope: StatementScope, restartsTransaction: Bool = false, _ attempt: () async throws(AttemptFailure) -> Result
   ) async throws(SQLError) -> Result {
     for number in 1...Self.maximumAttempts {
-      do {
-        try scope.check()
-      }
+      try scope.check()
       let (start, effects, known) = (AttemptStart(self), routines.effects, image.index)
       do {
         return try await attempt()
       } catch {
-        try await prepareAttempt(after: error, number: number, known: known)
+        var failure = error
+        if restartsTransaction, case .movedMidway(let index) = error, let transaction {
+          transactions.rollback(transaction)
+          transaction.restart(id: transactionName())
+          failure = .replan(atLeast: index)
+        }
+        try await prepareAttempt(after: failure, number: number, known: known)
         // A second attempt would repeat what routines or a rowwise write have done.
         guard routines.effects == effects else { throw .heldMovingTable }
         try await start.restore()

@@ -1,7 +1,6 @@
-import SQLPlan
 import SQLTree
 
-/// Moves subqueries with FOR UPDATE or a similar clause into WITH, where they run first (`WritesInWith`). This is how job
+/// Moves subqueries with FOR UPDATE or a similar clause into WITH, where they run first (`PartsPlanner`). This is how job
 /// queues take work: `UPDATE jobs … WHERE id = (SELECT id FROM jobs … LIMIT 1 FOR UPDATE SKIP LOCKED)`.
 struct LockingSubqueries {
   private let mysql: MySQLMode?
@@ -94,6 +93,10 @@ struct LockingSubqueries {
     case .or(let items, let location): return .or(items.map { replaced($0) }, location: location)
     case .not(let inner, let location): return .not(replaced(inner), location: location)
     case .cast(let inner, let type, let location): return .cast(replaced(inner), type, location: location)
+    case .coalesce(let items, let location): return .coalesce(items.map { replaced($0) }, location: location)
+    case .function(var call):
+      call.arguments = call.arguments.map { replaced($0) }
+      return .function(call)
     case .binary(let name, let left, let right, let location):
       return .binary(name, left: left.map { replaced($0) }, right: replaced(right), location: location)
     case .quantified(let name, let isAll, let left, let right, let location):
@@ -117,6 +120,6 @@ struct LockingSubqueries {
     let name = "locked rows \(tables.count + 1)"
     tables.append(
       CommonTable(name: name, columnNames: [], materialization: .always, statement: .select(query), location: -1))
-    return .all(from: name)
+    return .all(from: name, in: nil)
   }
 }

@@ -7,24 +7,23 @@ import SessionModel
 import StorageModel
 
 /// Runs a statement that is one request to one shard, in a block or by itself. Nothing has to be waited for but the answer, so it
-/// needs no task. It makes the request as `QueryExecution` and `WriteExecution` do. If the answer is not the usual one, they take
+/// needs no task. It passes the same `Admission`. If the answer is not the usual one, the `StatementRunner` takes
 /// the request over (`StatementScope.rest`), so errors, redirects and new plans have no code here.
 @LoopActor
 private struct ShortPath {
   let session: ComputeSession
   let command: PreparedCommand
   let analyzed: AnalyzedStatement
+  let permit: Admission.Permit
   let parameters: [StoredValue]
   let then: @LoopActor (ShortAnswer) -> Void
 
   private var values: [StoredValue] { command.literals ?? parameters }
 
   private func begin() -> StatementScope {
-    if session.transaction != nil {
-      session.transactions.beginStatement(canRestart: true, isLast: true)
-      session.lockCommands.hold(analyzed.dependencies)
-    }
+    if session.transaction != nil { session.transactions.beginStatement(isLast: true) }
     let scope = session.newScope()
+    session.admission.enter(permit, scope)
     session.began(command, parameters, scope)
     session.scope = scope
     return scope
@@ -124,7 +123,9 @@ private struct ShortPath {
     // The values may name the transaction's time.
     session.transactions.beginImplicitly()
     guard let transaction = session.transaction, session.temporary.onCommit.isEmpty,
-      !isAlone || session.usedAdvisoryLocks == nil, (try? writes.admit(analyzed)) != nil,
+      !isAlone || session.usedAdvisoryLocks == nil,
+      // The permit may be older than the transaction, which can be read-only.
+      !transaction.isReadOnly,
       let write = writes.singleRequest(of: plan, values, commits: isAlone, returnsRows: columnCount > 0)
     else {
       if isAlone { session.transaction = nil }
@@ -141,8 +142,11 @@ private struct ShortPath {
       (outcome.offered, outcome.lookups) = (write.offered, write.lookups)
       try await shards.finish(reader, write.chunk, isFirst: true, &outcome)
       transaction.used(write.chunk.fragments)
-      try await writes.conclude(&outcome, scope)
-      return try await session.result(of: outcome, analyzed, scope)
+      let end = StatementEnd(session, scope)
+      writes.finish(outcome, before: end)
+      try await failingAsync(end.run)
+      let rows = try await failingAsync(outcome.result)
+      return session.runner.result(of: .init(analyzed: analyzed, rows: rows, affected: outcome.affected), scope)
     } usual: { answers in
       var outcome = WriteOutcome(columnCount: columnCount, checks: write.checks)
       outcome.lookups = write.lookups
@@ -255,15 +259,12 @@ extension ComputeSession {
     guard
       transaction?.needsOnlyRequests
         ?? (endsTransaction && !settings.belongToTransaction && statementSettings.isolation != "serializable"),
-      let analyzed = plans.valid(command), analyzed.subqueryLocks.isEmpty, !analyzed.dependencies.runsRoutines
+      let analyzed = plans.valid(command), analyzed.isSimple,
+      let permit = try? admission.check(analyzed)
     else { return .unfinished }
-    do throws(SQLError) {
-      try admitStatement()
-      guard (try? catalog.checkAccess(analyzed.dependencies)) != nil else { return .unfinished }
-    } catch {
-      return .failed(error)
-    }
-    let path = ShortPath(session: self, command: command, analyzed: analyzed, parameters: parameters, then: then)
+    do { try admitStatement() } catch { return .failed(error) }
+    let path = ShortPath(
+      session: self, command: command, analyzed: analyzed, permit: permit, parameters: parameters, then: then)
     switch analyzed.plan {
     case .query(let plan): return analyzed.command == .select ? path.read(plan) : .unfinished
     case .write(let plan): return path.write(plan)

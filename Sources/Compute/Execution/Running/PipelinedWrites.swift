@@ -18,8 +18,7 @@ struct PipelinedWrites {
     guard let command = statement as? PreparedCommand, command.kind != .select, command.literals == nil,
       session.statementSettings.replicaReading == nil, !session.hasOwnCatalog, session.transaction?.hasFailed != true,
       let analyzed = session.plans.valid(command), case .write(let plan) = analyzed.plan,
-      analyzed.subqueryLocks.isEmpty,
-      !analyzed.dependencies.runsRoutines, session.temporary.onCommit.isEmpty
+      analyzed.isSimple
     else { return nil }
     switch plan {
     case .rowwise: return nil
@@ -56,7 +55,7 @@ struct PipelinedWrites {
 
   /// nil: they have been undone.
   func run(_ runs: [[StoredValue]], _ scope: StatementScope) async throws(SQLError) -> WriteOutcome? {
-    session.transactions.beginStatement(canRestart: false, isLast: false)
+    session.transactions.beginStatement(isLast: false)
     guard let transaction = session.transaction else { return nil }
     let (start, savepoint) = (AttemptStart(session), session.transactions.setHiddenSavepoint(in: transaction))
     var outcome: WriteOutcome?
@@ -79,8 +78,7 @@ struct PipelinedWrites {
   private func write(_ runs: [[StoredValue]], _ scope: StatementScope) async throws(AttemptFailure) -> WriteOutcome {
     try await session.transactions.takeSnapshot(scope)
     let fragments = try await failingAsync { () throws(SQLError) in
-      try session.admit(analyzed.dependencies)
-      try session.writes.admit(analyzed)
+      try session.admission.admit(analyzed, scope)
       var merged: [WriteFragment] = []
       for parameters in runs {
         for new in try await self.fragments(parameters) {
@@ -97,7 +95,9 @@ struct PipelinedWrites {
     var outcome = WriteOutcome(columnCount: analyzed.columns.count, checks: plan.checks)
     try await session.writes.shards(scope).send(fragments, &outcome)
     outcome.offered = outcome.affected
-    try await session.writes.conclude(&outcome, scope)
+    let end = StatementEnd(session, scope)
+    session.writes.finish(outcome, before: end)
+    try await failingAsync(end.run)
     return outcome
   }
 
@@ -139,7 +139,7 @@ extension ComputeSession {
       let outcome = writes.analyzed.outcome(rows: 1, firstID: nil)
       return runs.indices.map { run in .done(outcome, written.rows.map { (command.columns ?? [], $0.slice(run, 1)) }) }
     } catch {
-      throw shown(error, scope)
+      throw scope.reason(for: error)
     }
   }
 }

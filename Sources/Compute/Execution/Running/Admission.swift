@@ -1,0 +1,91 @@
+import EventLoop
+import Metadata
+import SQLPlan
+import SQLTypes
+
+/// What every plan passes before it runs. All of it follows from the plan's lists of what it reads and writes.
+@LoopActor
+struct Admission {
+  /// The result of `check`, without which no plan can `enter`.
+  struct Permit {
+    fileprivate let analyzed: AnalyzedStatement
+    fileprivate let hidesRows: Bool
+  }
+
+  let session: ComputeSession
+
+  func admit(_ analyzed: AnalyzedStatement, _ scope: StatementScope) throws(SQLError) {
+    enter(try check(analyzed), scope)
+  }
+
+  /// The same without privileges, for a step of the running statement.
+  func admit(internal analyzed: AnalyzedStatement, _ scope: StatementScope) throws(SQLError) {
+    try checkWrites(of: analyzed)
+    hold(analyzed, scope)
+  }
+
+  /// Throws if the plan may not run now. Has no effects.
+  func check(_ analyzed: AnalyzedStatement) throws(SQLError) -> Permit {
+    let hidesRows = try session.catalog.checkAccess(analyzed.dependencies)
+    if let view = analyzed.dependencies.isPopulated.first(where: { !$0.value && $0.key != session.filledView })?.key {
+      throw SQLError(
+        .objectNotInPrerequisiteState, "materialized view \"\(session.catalog.name(of: view))\" has not been populated",
+        hint: "Use the REFRESH MATERIALIZED VIEW command.")
+    }
+    try checkWrites(of: analyzed)
+    return Permit(analyzed: analyzed, hidesRows: hidesRows)
+  }
+
+  /// Locking rows counts as writing them.
+  func check(_ locks: TabletLocks) throws(SQLError) {
+    for relation in locks.relations {
+      try session.transactions.checkWritable("SELECT \(locks.clause)", on: relation.tableID)
+    }
+  }
+
+  /// Tells the statement and its transaction what the plan will do, before its first read.
+  func enter(_ permit: Permit, _ scope: StatementScope) {
+    if permit.hidesRows { scope.hidesRows = true }
+    // A single request outside of a transaction holds nothing.
+    guard let transaction = session.transaction else { return }
+    if permit.analyzed.isCompound { transaction.isCompound = true }
+    hold(permit.analyzed, scope)
+  }
+
+  private func hold(_ analyzed: AnalyzedStatement, _ scope: StatementScope) {
+    session.lockCommands.hold(analyzed.dependencies)
+    guard !analyzed.writes.isEmpty else { return }
+    if scope.isNested { scope.noteRoutineWrites(analyzed.writes) }
+    if !session.temporary.onCommit.isEmpty { session.temporary.writes(analyzed.dependencies.tables.keys) }
+  }
+
+  private func checkWrites(of analyzed: AnalyzedStatement) throws(SQLError) {
+    for write in analyzed.writes {
+      try session.transactions.checkWritable(analyzed.commandName, on: write.table)
+      try checkIsNoMaterializedView(write.table)
+      if write.events.contains(.update) { try checkReplicaIdentity(of: write.table, deletes: false) }
+      if write.events.contains(.delete) { try checkReplicaIdentity(of: write.table, deletes: true) }
+    }
+  }
+
+  /// Throws 55000 for an update or delete that subscribers could not apply.
+  private func checkReplicaIdentity(of table: ObjectID, deletes: Bool) throws(SQLError) {
+    guard !session.isAltering else { return }
+    let (index, isShared) = (session.services.metadata.catalogIndex, !session.hasOwnCatalog)
+    if session.identified.index != index { session.identified = (index, [], []) }
+    if isShared, (deletes ? session.identified.deleted : session.identified.updated).contains(table) { return }
+    try Publications(of: session.databaseID, session.image).checkIdentity(of: table, for: deletes ? .delete : .update)
+    guard isShared else { return }
+    if deletes { session.identified.deleted.insert(table) } else { session.identified.updated.insert(table) }
+  }
+
+  /// Throws 42809 for a write to a materialized view, except by REFRESH.
+  private func checkIsNoMaterializedView(_ table: ObjectID) throws(SQLError) {
+    guard session.filledView != table, session.image.materializedViews[table] != nil else { return }
+    throw SQLError(.wrongObjectType, "cannot change materialized view \"\(session.catalog.name(of: table))\"")
+  }
+}
+
+extension ComputeSession {
+  var admission: Admission { Admission(session: self) }
+}

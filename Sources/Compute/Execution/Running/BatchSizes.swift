@@ -1,0 +1,16 @@
+/// How many rows or keys a statement handles at a time. No answer may depend on these, so tests also run with `smallest`.
+package struct BatchSizes: Sendable {
+  /// Rows for one turn of the loop.
+  var sliceRows = 2000
+  /// Rows of COPY FROM for one request to each shard.
+  var copiedRows = 4000
+  /// Keys in one statement of a check or a cascade.
+  var keys = 100
+  /// Keys that an INSERT collects before it checks them.
+  var uncheckedKeys = 10_000
+  /// What a `RowStore` keeps in memory.
+  var storedBytes = 16 << 20
+
+  package static let standard = BatchSizes()
+  package static let smallest = BatchSizes(sliceRows: 2, copiedRows: 2, keys: 2, uncheckedKeys: 2, storedBytes: 64)
+}

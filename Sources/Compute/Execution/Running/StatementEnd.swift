@@ -1,0 +1,72 @@
+import EventLoop
+import Metadata
+import SQLPlan
+import SQLTypes
+
+/// What waits until all parts of a statement have written their rows: first the actions of foreign keys, then the checks of keys
+/// and the AFTER triggers, in the order of the writes. The writes of actions join the same queue.
+@LoopActor
+final class StatementEnd {
+  /// Statement triggers fire once for each of these, however many writes a statement has.
+  struct TableEvent: Hashable {
+    var table: ObjectID
+    var event: Trigger.Kind
+  }
+
+  typealias Transition = (old: [[StoredValue]], new: [[StoredValue]])
+
+  private enum Work {
+    case keys(CheckedKeys)
+    case triggers(RowwiseWrite)
+  }
+
+  private let session: ComputeSession
+  let scope: StatementScope
+  private var queue: [Work] = []
+  /// The last write with triggers for each.
+  private var lastWrites: [TableEvent: ObjectIdentifier] = [:]
+  /// The rows for transition tables.
+  var transitions: [TableEvent: Transition] = [:]
+  var tracked = TrackedRows()
+
+  init(_ session: ComputeSession, _ scope: StatementScope) { (self.session, self.scope) = (session, scope) }
+
+  func add(_ keys: CheckedKeys) { queue.append(.keys(keys)) }
+
+  func hasBegun(_ event: TableEvent) -> Bool { lastWrites[event] != nil }
+
+  func addTriggers(of write: RowwiseWrite) {
+    for event in write.tableEvents { lastWrites[event] = ObjectIdentifier(write) }
+    queue.append(.triggers(write))
+  }
+
+  func run() async throws(SQLError) {
+    guard !queue.isEmpty else { return }
+    try await carryOutActions(from: 0)
+    for work in exchange(&queue, with: []) {
+      switch work {
+      case .keys(let keys):
+        try await UniqueKeyChecks(session: session).check(keys, scope)
+        try await session.foreignKeyChecks.check(keys, scope)
+      case .triggers(let write):
+        try await write.fireRowTriggers()
+        let events = write.tableEvents.filter { lastWrites[$0] == ObjectIdentifier(write) }
+        try await write.fireStatementTriggers(events.map(\.event))
+      }
+    }
+  }
+
+  /// Runs the write of a foreign key's action, and the actions that follow from it. Depth first, because two ways can lead to the
+  /// same rows: see `CascadeOrder`.
+  func cascade(_ statement: InternalStatement) async throws(SQLError) {
+    let first = queue.count
+    try await session.runner.write(statement, before: self)
+    try await carryOutActions(from: first)
+  }
+
+  private func carryOutActions(from first: Int) async throws(SQLError) {
+    for place in first..<queue.count {
+      if case .keys(let keys) = queue[place] { try await KeyActions(session: session, end: self).run(keys) }
+    }
+  }
+}

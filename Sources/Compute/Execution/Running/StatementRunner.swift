@@ -1,0 +1,161 @@
+import EventLoop
+import Metadata
+import SQLPlan
+import SQLTree
+import SQLTypes
+import SessionModel
+
+/// Runs SELECT, INSERT, UPDATE, DELETE, MERGE and CALL: plans, admits, runs the parts and the main plan, ends the statement, and
+/// does it all again if a tablet has moved. COPY, EXPLAIN, EXECUTE, cursors and definitions only say what becomes of the rows.
+@LoopActor
+package struct StatementRunner {
+  /// What the caller does around the statement.
+  package struct Options {
+    /// Outside of a block, the transaction ends with the statement.
+    var isLast = false
+    /// Nothing that the caller does afterwards can fail, so a write may commit with its only request.
+    var mayCommit = false
+    /// The session runs nothing else until the rows have been read.
+    var isReadAtOnce = false
+
+    package init(isLast: Bool = false, mayCommit: Bool = false, isReadAtOnce: Bool = false) {
+      (self.isLast, self.mayCommit, self.isReadAtOnce) = (isLast, mayCommit, isReadAtOnce)
+    }
+  }
+
+  /// What a statement has done.
+  package struct Outcome {
+    let analyzed: AnalyzedStatement
+    /// nil for a write without RETURNING.
+    let rows: (any BatchSource)?
+    /// The rows that the main plan has changed.
+    package let affected: Int
+  }
+
+  let session: ComputeSession
+
+  /// Runs a statement of a client or a routine.
+  @discardableResult
+  package func run(
+    _ command: PreparedCommand, _ parameters: [StoredValue], _ scope: StatementScope, _ options: Options = Options()
+  ) async throws(SQLError) -> Outcome {
+    guard let tree = command.tree else { throw SQLError(.internalError, "the statement is empty") }
+    let isFirst = session.transactions.beginStatement(isLast: options.isLast)
+    return try await attempt(command, tree, parameters, scope, options, restartsTransaction: isFirst && !scope.isNested)
+  }
+
+  /// The same, with the result for the client. It takes over a statement that the short path has begun.
+  func result(
+    of command: PreparedCommand, _ parameters: [StoredValue], _ scope: StatementScope, endsTransaction: Bool
+  ) async throws(SQLError) -> StatementResult {
+    let options = Options(
+      isLast: endsTransaction, mayCommit: endsTransaction, isReadAtOnce: session.dialect.sendsWholeResults)
+    guard let rest = scope.rest.take(), let tree = command.tree else {
+      return result(of: try await run(command, parameters, scope, options), scope)
+    }
+    // A query by itself has begun without a transaction.
+    if session.transaction == nil { session.transactions.beginStatement(isLast: endsTransaction) }
+    // Even a stopped statement must learn what has become of its request.
+    do { return try await rest() } catch { try await session.prepareAttempt(after: error, number: 1, known: 0) }
+    let isAlone = session.transaction?.isBlock == false
+    return result(of: try await attempt(command, tree, parameters, scope, options, restartsTransaction: isAlone), scope)
+  }
+
+  func result(of outcome: Outcome, _ scope: StatementScope) -> StatementResult {
+    let analyzed = outcome.analyzed
+    let done = analyzed.outcome(rows: outcome.affected, firstID: session.sequences.firstOfStatement)
+    guard let source = outcome.rows, let columns = analyzed.resultColumns else { return .done(done) }
+    let isQuery = analyzed.command == .select
+    return .rows(session.rows(columns, source, scope) { isQuery ? .selected(rows: $0) : done })
+  }
+
+  private func attempt(
+    _ command: PreparedCommand, _ tree: Statement, _ parameters: [StoredValue], _ scope: StatementScope,
+    _ options: Options, restartsTransaction: Bool
+  ) async throws(SQLError) -> Outcome {
+    try await session.withReplanning(scope, restartsTransaction: restartsTransaction) { () throws(AttemptFailure) in
+      // The plan may depend on the snapshot, and the need for a snapshot on the plan.
+      try await session.transactions.takeSnapshot(scope)
+      let (analyzed, parameters) = try await failingAsync { () throws(SQLError) in
+        let current = try await session.plans.current(command, tree, parameters)
+        try session.admission.admit(current.analyzed, scope)
+        return current
+      }
+      if analyzed.isCompound { try await session.transactions.takeSnapshot(scope) }
+      var options = options
+      options.mayCommit =
+        options.mayCommit && session.transaction?.isBlock != true && !session.hasOwnCatalog && analyzed.parts.isEmpty
+        && !analyzed.dependencies.runsRoutines
+      return try await run(analyzed, parameters, scope, options)
+    }
+  }
+
+  private func run(
+    _ analyzed: AnalyzedStatement, _ parameters: [StoredValue], _ scope: StatementScope, _ options: Options
+  ) async throws(AttemptFailure) -> Outcome {
+    let end = StatementEnd(session, scope)
+    let (rows, affected) = try await hidingOwnWrites(of: analyzed, scope) { () throws(AttemptFailure) in
+      if !analyzed.parts.isEmpty { try await runParts(of: analyzed, parameters, end) }
+      let (source, affected) = try await runPlan(of: analyzed, parameters, end, options)
+      guard case .query = analyzed.plan, !analyzed.writes.isEmpty, let source else { return (source, affected) }
+      // The query must not see what triggers and the actions of foreign keys do.
+      return (try await session.queries.store(source, analyzed.columns.count, scope).source(), affected)
+    }
+    try await failingAsync(end.run)
+    return Outcome(analyzed: analyzed, rows: rows, affected: affected)
+  }
+
+  private func hidingOwnWrites<Value>(
+    of analyzed: AnalyzedStatement, _ scope: StatementScope, _ body: () async throws(AttemptFailure) -> Value
+  ) async throws(AttemptFailure) -> Value {
+    guard analyzed.readsAfterWriting else { return try await body() }
+    let depth = session.transactions.markStart(of: scope)
+    defer { session.transactions.forgetStart(of: scope, depth: depth) }
+    return try await body()
+  }
+
+  private func runParts(of analyzed: AnalyzedStatement, _ parameters: [StoredValue], _ end: StatementEnd)
+    async throws(AttemptFailure)
+  {
+    let scope = end.scope
+    _ = scope.sharedSnapshot(isNeeded: analyzed.readsInParts)
+    (scope.hasParts, scope.changedByRoutines) = (true, [])
+    for part in analyzed.parts {
+      try failing { () throws(SQLError) in try refuseChangedTables(of: part.statement, scope) }
+      let source = try await runPlan(of: part.statement, parameters, end, Options()).rows
+      if !part.statement.writes.isEmpty { session.routines.effects += 1 }
+      guard let source else { continue }
+      scope.parts[part.name] = try await session.queries.store(source, part.statement.columns.count, scope)
+    }
+    try failing { () throws(SQLError) in try refuseChangedTables(of: analyzed, scope) }
+  }
+
+  /// A search for rows to change sees the statement's own writes. The planner knows those of the parts, but not those of their
+  /// BEFORE triggers and functions.
+  private func refuseChangedTables(of analyzed: AnalyzedStatement, _ scope: StatementScope) throws(SQLError) {
+    let changed = Set(scope.changedByRoutines.flatMap { $0.affectedTables(in: session.image) })
+    guard let table = analyzed.searchedTables.first(where: changed.contains) else { return }
+    throw SQLError(
+      .featureNotSupported,
+      "searching table \"\(session.catalog.name(of: table))\", which a trigger or function in WITH has changed, is not supported",
+      hint: "Use two statements.")
+  }
+
+  private func runPlan(
+    of analyzed: AnalyzedStatement, _ parameters: [StoredValue], _ end: StatementEnd, _ options: Options
+  ) async throws(AttemptFailure) -> (rows: (any BatchSource)?, affected: Int) {
+    switch analyzed.plan {
+    case .query(let plan):
+      return (
+        try await session.queries.open(plan, of: analyzed, parameters, end.scope, isReadAtOnce: options.isReadAtOnce), 0
+      )
+    case .write(let plan):
+      let written = try await session.writes.write(analyzed, plan, parameters, end, mayCommit: options.mayCommit)
+      return (try await failingAsync(written.result), written.affected)
+    }
+  }
+}
+
+extension ComputeSession {
+  package var runner: StatementRunner { StatementRunner(session: self) }
+}

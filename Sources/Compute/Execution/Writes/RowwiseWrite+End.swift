@@ -1,0 +1,56 @@
+import Metadata
+import SQLRoutines
+import SQLTypes
+
+// What follows the rows of a rowwise write: the work of foreign keys, and AFTER triggers.
+extension RowwiseWrite {
+  /// Leaves that to the end of the statement.
+  func finish() {
+    passKeys(to: end)
+    for (event, rows) in transitions.take() ?? [:] {
+      let key = StatementEnd.TableEvent(table: plan.table.id, event: event)
+      end.transitions[key, default: ([], [])].old += rows.old
+      end.transitions[key, default: ([], [])].new += rows.new
+    }
+    if plan.tracksRows { end.tracked.endWrite() }
+    if hasTriggers { end.addTriggers(of: self) }
+  }
+
+  /// With MySQL's triggers, a row is finished before the next one begins.
+  func finishRowForMySQL() async throws {
+    if hasMySQLTriggers { try await finishRows(withKeys: !keepsKeysForEnd) }
+  }
+
+  /// Does at once what the rows so far have left for the end.
+  func finishRows(withKeys: Bool) async throws {
+    let now = StatementEnd(session, scope)
+    if withKeys { passKeys(to: now) }
+    try await now.run()
+    try await fireRowTriggers()
+  }
+
+  private func passKeys(to end: StatementEnd) {
+    for event in [Trigger.Kind.delete, .update, .insert] {
+      if let keys = keys.removeValue(forKey: event) { end.add(keys) }
+    }
+  }
+
+  func fireRowTriggers() async throws(SQLError) {
+    try await after.take()?.forEachBatch { (rows) throws(SQLError) in try await fireAfter(.row, rows) }
+  }
+
+  func fireStatementTriggers(_ events: [Trigger.Kind]) async throws(SQLError) {
+    try await fireAfter([], events.reversed().map { AfterRows.Row(event: $0, tableID: plan.table.id) })
+  }
+
+  private func fireAfter(_ level: Trigger.Kind, _ rows: [AfterRows.Row]) async throws(SQLError) {
+    try await session.triggers.fireOrDefer(
+      rows.map { row in
+        var firing = Firing(triggers(level, row.event, on: row.tableID), old: row.old, new: row.new)
+        if let all = end.transitions[.init(table: plan.table.id, event: row.event)] {
+          (firing.oldRows, firing.newRows) = all
+        }
+        return firing
+      })
+  }
+}

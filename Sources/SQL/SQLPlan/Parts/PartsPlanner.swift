@@ -1,0 +1,219 @@
+import Metadata
+import SQLTree
+import SQLTypes
+
+/// A query or write that runs before the rest of its statement. Later plans read its rows as a given relation.
+package struct StatementPart: Sendable {
+  /// The name of that relation.
+  package var name: String
+  /// For EXPLAIN.
+  var title: String
+  package var statement: AnalyzedStatement
+}
+
+/// Plans a statement that has INSERT, UPDATE, DELETE or a locking query in WITH, as parts and a main plan.
+///
+/// All parts must see the rows from before the statement. So queries that need no rows of a write come first, and `EarlierRows`
+/// adds parts for what the later ones read of changed tables.
+struct PartsPlanner {
+  private var planner: Planner
+  private let text: String
+  private var parameterTypes: [SQLType]
+  /// The tables that one write changes, and another one then searches: see `RowwisePlan.tracksRows`.
+  private let tracked: Set<ObjectID>
+  private var (early, late) = ([StatementPart](), [StatementPart]())
+  /// The parts whose rows each part reads.
+  private var inputs: [String: Set<String>] = [:]
+  private var dependencies = PlanDependencies()
+
+  static func plan(_ statement: Statement, by planner: Planner, text: String, parameterTypes: [SQLType])
+    throws(SQLError) -> AnalyzedStatement
+  {
+    var first = PartsPlanner(planner: planner, text: text, parameterTypes: parameterTypes, tracked: [])
+    let analyzed = try first.plan(statement)
+    let tracked = searchedAfterChange(analyzed.writes, planner.image)
+    guard !tracked.isEmpty else { return analyzed }
+    var second = PartsPlanner(planner: planner, text: text, parameterTypes: parameterTypes, tracked: tracked)
+    return try second.plan(statement)
+  }
+
+  private init(planner: Planner, text: String, parameterTypes: [SQLType], tracked: Set<ObjectID>) {
+    (self.planner, self.text, self.parameterTypes, self.tracked) = (planner, text, parameterTypes, tracked)
+  }
+
+  private static func searchedAfterChange(_ writes: [PlannedWrite], _ image: Image) -> Set<ObjectID> {
+    var tables: Set<ObjectID> = []
+    for (place, write) in writes.enumerated() where write.events != .insert {
+      let shared = write.affectedTables(in: image)
+      for earlier in writes[..<place] where earlier.events != .delete && shared.contains(earlier.table) {
+        tables.formUnion([earlier.table, write.table])
+      }
+    }
+    return tables
+  }
+
+  private mutating func plan(_ statement: Statement) throws(SQLError) -> AnalyzedStatement {
+    var main = statement
+    if let with = statement.with { main.with = try replacingParts(of: with) }
+    let (analyzed, read) = try add(main)
+    if let index = parameterTypes.firstIndex(where: { $0.oid == SQLType.unknown.oid }) {
+      throw .untypedParameter(at: index)
+    }
+    // As in PostgreSQL, a query runs only if its rows are read.
+    var (needed, parts) = (read, [StatementPart]())
+    for part in (early + late).reversed() where needed.contains(part.name) || !part.statement.writes.isEmpty {
+      needed.formUnion(inputs[part.name] ?? [])
+      parts.insert(part, at: 0)
+    }
+    return analyzed.following(parts, parameterTypes: parameterTypes, dependencies: dependencies)
+  }
+
+  /// Plans the entries that are parts, and makes each a query of its rows.
+  private mutating func replacingParts(of given: WithClause) throws(SQLError) -> WithClause {
+    var with = given
+    with.tables = with.ordered
+    for (index, table) in with.tables.enumerated() {
+      var statement = table.statement
+      let own = statement.with
+      statement.with = WithClause(
+        isRecursive: with.isRecursive || own?.isRecursive == true,
+        tables: Array(with.tables[..<index]) + (own?.tables ?? []), location: with.location)
+      guard let part = try part(for: table, statement) else { continue }
+      guard !part.statement.columns.isEmpty || part.statement.writes.isEmpty else {
+        planner.writesWithoutRows.insert(table.name)
+        with.tables[index].statement = .select(SelectStatement(body: .select(SelectCore(targets: []))))
+        continue
+      }
+      planner.givenRelations[part.name] = part.statement.columns
+      with.tables[index].columnNames += part.statement.columns.dropFirst(table.columnNames.count).map(\.name)
+      with.tables[index].statement = .select(.all(from: part.name))
+      with.tables[index].materialization = .unspecified
+    }
+    return with
+  }
+
+  /// nil for a query that each of its readers may compute anew.
+  private mutating func part(for table: CommonTable, _ statement: Statement) throws(SQLError) -> StatementPart? {
+    var isLate = true
+    if case .select = statement {
+      // A recursive query cannot be planned by itself. Other errors come again with the main plan.
+      let trial = EarlierRows(changed: [], early: [], prefix: "")
+      guard let query = try? analyze(statement, trial).analyzed,
+        table.isPart || query.isVolatile || table.materialization == .always
+      else {
+        if table.isPart { _ = try analyze(statement, trial) }
+        return nil
+      }
+      isLate = late.contains { trial.givenNames.contains($0.name) }
+    }
+    let (analyzed, read) = try add(statement, isLate: isLate)
+    let part = StatementPart(name: "part \(inputs.count + 1)", title: "CTE \(table.name)", statement: analyzed)
+    inputs[part.name] = read
+    if isLate { late.append(part) } else { early.append(part) }
+    return part
+  }
+
+  /// Plans a part or the main statement, and adds the parts that it needs. Also returns the parts whose rows it reads.
+  private mutating func add(_ statement: Statement, isLate: Bool = true) throws(SQLError) -> (
+    AnalyzedStatement, Set<String>
+  ) {
+    let writes = isLate ? late.flatMap(\.statement.writes) : []
+    let changed = Set(writes.flatMap { $0.affectedTables(in: planner.image) })
+    let rows = EarlierRows(changed: changed, early: Set(early.map(\.name)), prefix: "part \(inputs.count + 1).")
+    let (analyzed, types) = try analyze(statement, rows)
+    try refuseLocks(of: analyzed, on: changed)
+    parameterTypes = types
+    dependencies.formUnion(analyzed.dependencies)
+    for read in rows.reads {
+      let plan = try QueryPlanner(rangeTable: read.rangeTable, planner: planner, query: read.query).plan()
+      let query = AnalyzedStatement(
+        command: .select, parameterTypes: types,
+        columns: read.query.columns.map { OutputColumn(name: $0.name, type: $0.type) }, plan: .query(plan),
+        plannedAtIndex: analyzed.plannedAtIndex, dependencies: analyzed.dependencies)
+      early.append(StatementPart(name: read.name, title: "Rows before the writes", statement: query))
+      inputs[read.name] = read.givenNames
+    }
+    return (analyzed, rows.givenNames)
+  }
+
+  private func analyze(_ statement: Statement, _ rows: EarlierRows) throws(SQLError) -> (
+    analyzed: AnalyzedStatement, parameterTypes: [SQLType]
+  ) {
+    var planner = planner
+    (planner.earlierRows, planner.trackedTables) = (rows, tracked)
+    let analyzed = try planner.analyzePlan(statement, text: text, parameterTypes: parameterTypes)
+    return (analyzed, analyzed.parameterTypes)
+  }
+
+  /// Locks and MERGE need the rows themselves, which may no longer be as they were.
+  private func refuseLocks(of analyzed: AnalyzedStatement, on changed: Set<ObjectID>) throws(SQLError) {
+    let locks = analyzed.subqueryLocks + [analyzed.plan.source?.locks].compactMap(\.self)
+    let isMerge = analyzed.command == .merge
+    let tables = locks.flatMap(\.relations).map(\.tableID) + (isMerge ? analyzed.writes.map(\.table) : [])
+    guard let name = tables.first(where: changed.contains).flatMap({ planner.image.tables[$0]?.name }) else { return }
+    throw SQLError(
+      .featureNotSupported,
+      "\(isMerge ? "MERGE into" : "locking rows of") table \"\(name)\", which WITH changes, is not supported",
+      hint: isMerge ? "Use two statements." : "Lock them in a WITH query that does not read the rows of a write.")
+  }
+}
+
+extension Statement {
+  /// Whether WITH contains an INSERT, UPDATE, DELETE or a query that locks rows.
+  var hasParts: Bool { with?.tables.contains(where: \.isPart) == true }
+
+  /// Whether WITH contains an INSERT, UPDATE or DELETE.
+  package var writesInWith: Bool { with?.tables.contains { $0.statement.writtenRelation != nil } == true }
+
+  var with: WithClause? {
+    get {
+      switch self {
+      case .select(let statement): statement.with
+      case .insert(let statement): statement.with
+      case .update(let statement): statement.with
+      case .delete(let statement): statement.with
+      case .merge(let statement): statement.with
+      default: nil
+      }
+    }
+    set {
+      switch self {
+      case .select(var statement):
+        statement.with = newValue
+        self = .select(statement)
+      case .insert(var statement):
+        statement.with = newValue
+        self = .insert(statement)
+      case .update(var statement):
+        statement.with = newValue
+        self = .update(statement)
+      case .delete(var statement):
+        statement.with = newValue
+        self = .delete(statement)
+      case .merge(var statement):
+        statement.with = newValue
+        self = .merge(statement)
+      default: break
+      }
+    }
+  }
+}
+
+extension SelectStatement {
+  /// `SELECT * FROM name`.
+  static func all(from name: String, in schema: String? = VirtualRelation.given) -> SelectStatement {
+    var core = SelectCore(targets: [SelectTarget(expression: .column([], isStar: true, location: -1))])
+    core.from = [.table(RelationName(schema: schema, name: name, location: -1), alias: nil)]
+    return SelectStatement(body: .select(core))
+  }
+}
+
+extension CommonTable {
+  fileprivate var isPart: Bool {
+    switch statement {
+    case .insert, .update, .delete: true
+    case .select(let query): !query.locking.isEmpty
+    default: false
+    }
+  }
+}

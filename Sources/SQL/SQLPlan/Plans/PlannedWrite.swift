@@ -1,0 +1,77 @@
+import Metadata
+
+/// A table that a plan changes. Guards read these, whatever command has led to the plan.
+package struct PlannedWrite: Sendable, Hashable {
+  package var table: ObjectID
+  /// Some of `insert`, `update` and `delete`.
+  package var events: Trigger.Kind
+
+  /// The table, its partitions, and the tables of which it is a partition.
+  package func affectedTables(in image: Image) -> Set<ObjectID> {
+    Set(image.family(of: table).map(\.id)).union(sequence(first: table) { image.tables[$0]?.partition?.parentID })
+  }
+}
+
+extension WritePlan {
+  package var writes: [PlannedWrite] {
+    switch self {
+    case .insert(let plan): [PlannedWrite(table: plan.tableID, events: plan.events)]
+    case .modify(let plan): [PlannedWrite(table: plan.relation.tableID, events: plan.event)]
+    case .rowwise(let plan):
+      ([plan] + plan.companions).map { PlannedWrite(table: $0.table.id, events: Trigger.Kind($0.events)) }
+    }
+  }
+}
+
+extension Plan {
+  var writes: [PlannedWrite] { if case .write(let plan) = self { plan.writes } else { [] } }
+
+  /// The query that it returns or inserts.
+  var source: QueryPlan? {
+    switch self {
+    case .query(let plan): plan
+    case .write(.insert(let plan)): if case .query(let query, _) = plan.source { query } else { nil }
+    case .write(.rowwise(let plan)): if case .rows(.query(let query, _), _) = plan.source { query } else { nil }
+    case .write(.modify): nil
+    }
+  }
+}
+
+extension AnalyzedStatement {
+  /// Whether it is one plan that the tablets run without help, so that it may be a single request.
+  package var isSimple: Bool {
+    if case .write(.rowwise) = plan { return false }
+    return parts.isEmpty && subqueryLocks.isEmpty && !dependencies.runsRoutines
+  }
+
+  /// Whether it reads in one step, and may write in another.
+  package var isCompound: Bool {
+    if case .write(.insert(let insert)) = plan, case .query = insert.source { return true }
+    return !isSimple
+  }
+
+  /// Whether several of its plans read tables without locking them. They need one snapshot.
+  package var readsInParts: Bool {
+    (parts.map(\.statement) + [self]).count { $0.plan.source.map { !$0.relations.isEmpty && $0.locks == nil } == true }
+      > 1
+  }
+
+  /// Whether a query or a STABLE function may run after one of its writes, or after one that its triggers or functions make.
+  /// In MySQL's dialect such a read sees those writes.
+  package var readsAfterWriting: Bool {
+    guard !writes.isEmpty, !isSimple, !dependencies.isMySQL else { return false }
+    guard parts.isEmpty, !dependencies.runsRoutines, case .write(.rowwise(let plan)) = plan else { return true }
+    if case .query(let returning)? = plan.returning, !returning.relations.isEmpty { return true }
+    return self.plan.source != nil || plan.checks.contains { !$0.query.relations.isEmpty }
+      || plan.search?.actions.contains { $0.late != nil } == true
+  }
+
+  /// The tables that its own plan reads while it locks rows.
+  package var searchedTables: [ObjectID] {
+    if case .write(.modify(let plan)) = plan { return [plan.relation.tableID] }
+    if case .write(.rowwise(let plan)) = plan, case .search(let search) = plan.source {
+      return search.query.relations.map(\.tableID)
+    }
+    return plan.source.flatMap { $0.locks == nil ? nil : $0.relations.map(\.tableID) } ?? []
+  }
+}

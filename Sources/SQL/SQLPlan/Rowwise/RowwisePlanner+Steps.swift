@@ -1,0 +1,73 @@
+import Metadata
+import SQLTypes
+
+// A volatile routine must see the rows that its statement has changed so far. So in a stepwise plan the search does not call it:
+// it only returns the operands. Conditions and new values that call it are computed right before their row is changed.
+extension RowwisePlanner {
+  /// Moves the conjuncts that call such a routine to the action, and returns the others.
+  func postpone(_ condition: TypedExpression, to action: inout Action) -> TypedExpression {
+    guard analyzer.isStepwise, callsVolatileRoutine(condition) else { return condition }
+    action.lateCondition = .all(condition.conjuncts.filter(callsVolatileRoutine))
+    return .all(condition.conjuncts.filter { !callsVolatileRoutine($0) }) ?? .constant(.boolean(true), .bool)
+  }
+
+  /// Replaces the values that call such a routine by NULL, and returns the query that computes them from the row as it was found.
+  func postponeValues(of action: inout Action) throws(SQLError) -> RowwisePlan.LateValues? {
+    let late = action.values.filter { isLate($1) }.sorted { $0.key < $1.key }
+    guard !late.isEmpty || action.lateCondition != nil else { return nil }
+    for (column, value) in late { action.values[column] = .constant(.null, value.type) }
+    // The search may still use the entries of their subqueries.
+    var rangeTable = analyzer.rangeTable
+    let values = late.map { overOperands($1, &rangeTable) }
+    let condition = action.lateCondition.map { overOperands($0, &rangeTable) }
+    let query = try overGivenRows(values + [.constant(.null, .int4)], where: condition, rangeTable)
+    return RowwisePlan.LateValues(columns: late.map(\.key), query: query, isFilter: condition != nil)
+  }
+
+  /// The search of ON CONFLICT runs for each row, and sees the earlier ones. Its subqueries must not.
+  private func isLate(_ value: TypedExpression) -> Bool {
+    guard conflictClause != nil else { return analyzer.isStepwise && callsVolatileRoutine(value) }
+    var found = false
+    var walker = QueryWalker(rangeTable: analyzer.rangeTable)
+    walker.onRelation = { if case .table = self.analyzer.rangeTable[$0].source { found = true } }
+    walker.walk(value)
+    return found && analyzer.mysql == nil
+  }
+
+  /// The value with columns of the given row in place of what only the search has: the columns of other tables, hidden columns,
+  /// and subqueries that must run only once.
+  private func overOperands(_ value: TypedExpression, _ rangeTable: inout RangeTable) -> TypedExpression {
+    let (written, width) = (analyzer.rangeTable, analyzer.rangeTable[target.relation].columns.count)
+    let searched = QueryWalker.outerRelations(of: value, written)
+    return rangeTable.replace(in: value) { part in
+      switch part {
+      case .column(target.relation, let index, _) where index < table.columns.count: return nil
+      case .column(let relation, _, _) where searched.contains(relation): break
+      case .subquery where conflictClause == nil && part.isVolatile && !callsVolatileRoutine(part):
+        guard QueryWalker.outerRelations(of: part, written).isSubset(of: searched) else { return nil }
+      default: return nil
+      }
+      if !others.contains(part) || part.isVolatile { others.append(part) }
+      return others.lastIndex(of: part).map { .column(relation: target.relation, index: width + $0, part.type) }
+    }
+  }
+
+  /// Whether it does so for each row. A subquery that names no outer column runs once.
+  private func callsVolatileRoutine(_ value: TypedExpression) -> Bool {
+    value.contains(intoQueries: false) { part in
+      guard case .subquery(let subquery) = part else { return part.isVolatileRoutine }
+      guard !QueryWalker.outerRelations(of: subquery.query, analyzer.rangeTable).isEmpty else { return false }
+      var found = false
+      var walker = QueryWalker(rangeTable: analyzer.rangeTable)
+      walker.onExpression = { if $0.contains(intoQueries: false, \.isVolatileRoutine) { found = true } }
+      walker.walk(subquery.query)
+      return found
+    }
+  }
+}
+
+extension TypedExpression {
+  var isVolatileRoutine: Bool {
+    if case .call(let call) = self { call.isRoutine && call.signature.volatility == .volatile } else { false }
+  }
+}

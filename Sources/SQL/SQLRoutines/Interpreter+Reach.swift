@@ -1,0 +1,75 @@
+import Metadata
+import SQLPlan
+import SQLTree
+import SQLTypes
+
+// What routines can see, judged by the names in their bodies. In doubt, everything.
+extension Interpreter {
+  private static let writingWords: Set = ["insert", "update", "delete", "replace", "merge"]
+  private static let tableWords = writingWords.union([
+    "select", "execute", "perform", "call", "table", "open", "do", "for", "from",
+  ])
+
+  /// Whether these triggers can run for many rows before the first is written, as none of them looks at a table.
+  package func seeOnlyTheirRow(_ triggers: [ArmedTrigger]) throws(SQLError) -> Bool {
+    for armed in triggers {
+      if try reachesTables(routine(of: armed).program) { return false }
+      if let condition = try condition(of: armed), callsRoutines(condition.program) { return false }
+    }
+    return true
+  }
+
+  func reachesTables(_ program: Program) -> Bool {
+    !program.words.isDisjoint(with: Self.tableWords) || callsRoutines(program)
+  }
+
+  private func callsRoutines(_ program: Program) -> Bool {
+    program.words.contains { !planner.image.functions(named: $0).isEmpty }
+  }
+
+  /// Whether one of the functions can tell which rows a statement has written so far.
+  package func maySee(_ writes: [PlannedWrite], from functions: Set<ObjectID>) throws(SQLError) -> Bool {
+    let written = Set(writes.flatMap { $0.affectedTables(in: planner.image) })
+    var pending = functions.map { Use(id: $0, writes: false) }
+    var seen = Set(pending)
+    while let use = pending.popLast() {
+      guard !written.contains(use.id), let next = try uses(following: use) else { return true }
+      pending += next.filter { seen.insert($0).inserted }
+    }
+    return false
+  }
+
+  /// A function that may be called, or a relation that may be read or written.
+  private struct Use: Hashable {
+    var id: ObjectID
+    var writes: Bool
+  }
+
+  /// nil if it cannot be known.
+  private func uses(following use: Use) throws(SQLError) -> [Use]? {
+    let image = planner.image
+    if let function = image.functions[use.id] { return function.body.isEmpty ? [] : try uses(of: function) }
+    let attachments = image.attachments[use.id] ?? []
+    let related = image.partitions(of: use.id) + image.inheritance.descendants(of: use.id)
+    let read = (image.views[use.id]?.dependencies ?? []) + related.map(\.id)
+    var uses =
+      read.map { Use(id: $0, writes: use.writes) }
+      + attachments.filter { $0.policy != nil }.flatMap(\.dependencies).map { Use(id: $0, writes: false) }
+    guard use.writes else { return uses }
+    guard !attachments.contains(where: { $0.rule != nil }) else { return nil }
+    uses += image.triggers(of: use.id).compactMap(\.trigger).map { Use(id: $0.functionID, writes: false) }
+    uses += image.references(to: use.id).map { Use(id: $0.table.id, writes: true) }
+    return uses + image.foreignKeys(of: use.id).map { Use(id: $0.key.referencedTableID, writes: false) }
+  }
+
+  private func uses(of function: FunctionDefinition) throws(SQLError) -> [Use]? {
+    let (image, words) = (planner.image, try routine(function.id).program.words)
+    guard words.isDisjoint(with: ["execute", "currval", "lastval"]) else { return nil }
+    let called = words.flatMap { image.functions(named: $0) }.map { Use(id: $0.id, writes: false) }
+    guard !words.isDisjoint(with: Self.tableWords) else { return called }
+    // The words of MySQL's dialect have lost their letter case.
+    guard !function.isMySQL else { return nil }
+    let named = image.schemas.keys.flatMap { schema in words.compactMap { image.relation(named: $0, in: schema) } }
+    return called + named.map { Use(id: $0.id, writes: !words.isDisjoint(with: Self.writingWords)) }
+  }
+}

@@ -1,0 +1,223 @@
+-- A statement's subqueries and STABLE functions do not see what the statement, its triggers or its functions have written.
+CREATE TABLE t (id int PRIMARY KEY, v int, w int);
+--> CREATE TABLE
+CREATE FUNCTION peek(x int) RETURNS int LANGUAGE plpgsql AS $$ BEGIN PERFORM FROM t; RETURN x; END $$;
+--> CREATE FUNCTION
+CREATE FUNCTION pure(x int) RETURNS int LANGUAGE plpgsql AS $$ BEGIN RETURN x; END $$;
+--> CREATE FUNCTION
+CREATE FUNCTION total() RETURNS int STABLE LANGUAGE plpgsql AS $$ BEGIN RETURN (SELECT coalesce(sum(v), 0) FROM t); END $$;
+--> CREATE FUNCTION
+INSERT INTO t VALUES (1, peek(1), total()), (2, peek(2), total()), (3, peek(3), total()) RETURNING *;
+--> [id int4 | v int4 | w int4]
+--> 1 | 1 | 0
+--> 2 | 2 | 0
+--> 3 | 3 | 0
+--> INSERT 0 3
+UPDATE t SET v = peek(v) + 1 WHERE id = 1 RETURNING v;
+--> [v int4]
+--> 2
+--> UPDATE 1
+UPDATE t SET (v, w) = (SELECT pure(t.id), 2) RETURNING *;
+--> [id int4 | v int4 | w int4]
+--> 1 | 1 | 2
+--> 2 | 2 | 2
+--> 3 | 3 | 2
+--> UPDATE 3
+UPDATE t SET (v, w) = (SELECT peek(t.id), 3) RETURNING *;
+--> [id int4 | v int4 | w int4]
+--> 1 | 1 | 3
+--> 2 | 2 | 3
+--> 3 | 3 | 3
+--> UPDATE 3
+UPDATE t SET v = (SELECT peek(o.v) FROM t o WHERE o.id = 4 - t.id) RETURNING *;
+--> [id int4 | v int4 | w int4]
+--> 1 | 3 | 3
+--> 2 | 2 | 3
+--> 3 | 1 | 3
+--> UPDATE 3
+UPDATE t SET v = peek(v), w = CASE WHEN peek(id) > 5 THEN (SELECT id FROM t) ELSE total() END RETURNING *;
+--> [id int4 | v int4 | w int4]
+--> 1 | 3 | 6
+--> 2 | 2 | 6
+--> 3 | 1 | 6
+--> UPDATE 3
+UPDATE t SET v = v + 10 RETURNING id, v, (SELECT v FROM t o WHERE o.id = t.id) AS before, total();
+--> [id int4 | v int4 | before int4 | total int4]
+--> 1 | 13 | 3 | 6
+--> 2 | 12 | 2 | 6
+--> 3 | 11 | 1 | 6
+--> UPDATE 3
+INSERT INTO t VALUES (4, 1, 0) RETURNING (SELECT count(*) FROM t);
+--> [count int8]
+--> 3
+--> INSERT 0 1
+DELETE FROM t WHERE id = 4 RETURNING (SELECT count(*) FROM t), total();
+--> [count int8 | total int4]
+--> 4 | 37
+--> DELETE 1
+INSERT INTO t VALUES (1, 0, 0), (2, 0, 0) ON CONFLICT (id) DO UPDATE SET v = (SELECT sum(v) FROM t) + excluded.id + t.v RETURNING *;
+--> [id int4 | v int4 | w int4]
+--> 1 | 50 | 6
+--> 2 | 50 | 6
+--> INSERT 0 2
+WITH u AS (UPDATE t SET v = id RETURNING id) SELECT id, total() FROM u;
+--> [id int4 | total int4]
+--> 1 | 111
+--> 2 | 111
+--> 3 | 111
+ALTER TABLE t ALTER v SET DEFAULT peek(1), ALTER w SET DEFAULT total();
+--> ALTER TABLE
+COPY t (id) FROM STDIN;
+5
+6
+\.
+--> COPY 2
+SELECT * FROM t;
+--> [id int4 | v int4 | w int4]
+--> 1 | 1 | 6
+--> 2 | 2 | 6
+--> 3 | 3 | 6
+--> 5 | 1 | 6
+--> 6 | 1 | 6
+-- They do see the transaction's earlier statements, under each isolation level.
+BEGIN;
+--> BEGIN
+UPDATE t SET v = 100 WHERE id = 1;
+--> UPDATE 1
+UPDATE t SET v = peek(v + 1), w = total() + peek(0) RETURNING *, (SELECT sum(v) FROM t);
+--> [id int4 | v int4 | w int4 | sum int8]
+--> 1 | 101 | 107 | 107
+--> 2 | 3 | 107 | 107
+--> 3 | 4 | 107 | 107
+--> 5 | 2 | 107 | 107
+--> 6 | 2 | 107 | 107
+--> UPDATE 5
+SAVEPOINT s;
+--> SAVEPOINT
+DELETE FROM t WHERE id > 3 RETURNING id, total();
+--> [id int4 | total int4]
+--> 5 | 112
+--> 6 | 112
+--> DELETE 2
+ROLLBACK TO s;
+--> ROLLBACK
+UPDATE t SET v = 0 WHERE id = 5 RETURNING total();
+--> [total int4]
+--> 112
+--> UPDATE 1
+SELECT total();
+--> [total int4]
+--> 110
+COMMIT;
+--> COMMIT
+BEGIN ISOLATION LEVEL SERIALIZABLE;
+--> BEGIN
+UPDATE t SET v = 7 WHERE id = 1;
+--> UPDATE 1
+UPDATE t SET v = 8 WHERE id = 1 RETURNING (SELECT v FROM t WHERE id = 1);
+--> [v int4]
+--> 7
+--> UPDATE 1
+-- session: other
+INSERT INTO t VALUES (9, 9, 9);
+--> INSERT 0 1
+-- session: main
+COMMIT;
+--> COMMIT
+-- A shard gets the definition of an earlier ALTER only with the statement.
+BEGIN;
+--> BEGIN
+ALTER TABLE t ADD z int;
+--> ALTER TABLE
+UPDATE t SET v = total() + peek(0) RETURNING id, v;
+--> [id int4 | v int4]
+--> 1 | 26
+--> 2 | 26
+--> 3 | 26
+--> 5 | 26
+--> 6 | 26
+--> 9 | 26
+--> UPDATE 6
+ROLLBACK;
+--> ROLLBACK
+-- One snapshot for all subqueries, although the statement waits and searches again.
+CREATE TABLE other (id int PRIMARY KEY, v int);
+--> CREATE TABLE
+INSERT INTO other VALUES (2, 2);
+--> INSERT 0 1
+-- session: other
+BEGIN;
+--> BEGIN
+UPDATE t SET v = 100 WHERE id = 2;
+--> UPDATE 1
+UPDATE other SET v = v + 100;
+--> UPDATE 1
+-- session: main
+INSERT INTO t VALUES (1, 0, 0), (2, 0, 0), (3, 0, 0) ON CONFLICT (id) DO UPDATE SET v = (SELECT sum(v) FROM other) RETURNING id, v;
+--> waits
+-- session: other
+COMMIT;
+--> COMMIT
+-- session: main
+\answer
+--> [id int4 | v int4]
+--> 1 | 2
+--> 2 | 2
+--> 3 | 2
+--> INSERT 0 3
+-- session: other
+BEGIN;
+--> BEGIN
+UPDATE t SET v = 100 WHERE id = 2;
+--> UPDATE 1
+UPDATE other SET v = v + 100;
+--> UPDATE 1
+-- session: main
+WITH a AS MATERIALIZED (SELECT sum(v) AS first FROM other),
+  w AS (UPDATE t SET v = t.v + 1 FROM other, a WHERE other.id = t.id RETURNING t.v)
+  SELECT first, (SELECT sum(v) FROM other) AS second, w.v FROM a, w;
+--> waits
+-- session: other
+COMMIT;
+--> COMMIT
+-- session: main
+\answer
+--> [first int8 | second int8 | v int4]
+--> 102 | 102 | 101
+-- More rows than one slice.
+CREATE TABLE many (id int PRIMARY KEY, v int);
+--> CREATE TABLE
+INSERT INTO many SELECT n, 1 FROM generate_series(1, 4500) n;
+--> INSERT 0 4500
+WITH u AS (UPDATE many SET v = 2 RETURNING (SELECT sum(v) FROM many) AS seen) SELECT DISTINCT seen FROM u;
+--> [seen int8]
+--> 4500
+-- What a BEFORE trigger writes.
+CREATE TABLE source (n int PRIMARY KEY);
+--> CREATE TABLE
+CREATE TABLE target (n int PRIMARY KEY);
+--> CREATE TABLE
+INSERT INTO source VALUES (1);
+--> INSERT 0 1
+CREATE FUNCTION feed() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN INSERT INTO source VALUES (99); RETURN NULL; END $$;
+--> CREATE FUNCTION
+CREATE TRIGGER feed BEFORE INSERT ON target FOR EACH STATEMENT EXECUTE FUNCTION feed();
+--> CREATE TRIGGER
+INSERT INTO target SELECT * FROM source RETURNING *;
+--> [n int4]
+--> 1
+--> INSERT 0 1
+-- WHEN of a BEFORE trigger sees the earlier rows.
+CREATE TABLE seat (n int PRIMARY KEY, is_first boolean);
+--> CREATE TABLE
+CREATE FUNCTION taken() RETURNS bigint LANGUAGE plpgsql AS $$ BEGIN RETURN (SELECT count(*) FROM seat); END $$;
+--> CREATE FUNCTION
+CREATE FUNCTION mark() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN new.is_first = true; RETURN new; END $$;
+--> CREATE FUNCTION
+CREATE TRIGGER mark BEFORE INSERT ON seat FOR EACH ROW WHEN (taken() = 0) EXECUTE FUNCTION mark();
+--> CREATE TRIGGER
+INSERT INTO seat VALUES (1), (2) RETURNING *;
+--> [n int4 | is_first bool]
+--> 1 | t
+--> 2 | NULL
+--> INSERT 0 2
