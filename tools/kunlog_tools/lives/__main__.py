@@ -109,8 +109,6 @@ class Check:
             self.lives += 1
             if run.finding:
                 self.report(run.finding, [seed], [run])
-            elif run.has_diverged:
-                self.pair.drop(run.schema)
             else:
                 self.batch[seed] = run
             if len(self.batch) >= given.batch:
@@ -152,7 +150,7 @@ class Check:
 
     def attempt(self, steps: list[Step], stage: str) -> Finding | None:
         run = self.pair.live(steps)
-        if stage and not run.finding and not run.has_diverged and (outcome := self.stages.check(stage, [run])):
+        if stage and not run.finding and (outcome := self.stages.check(stage, [run])):
             run.finding = outcome[1]
         self.clean_up([run])
         return run.finding

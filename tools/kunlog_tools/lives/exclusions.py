@@ -1,4 +1,8 @@
-"""Everything that the check does not hold against Kunlog, each with its reason. Add only what the docs list."""
+"""Everything that the check does not hold against Kunlog, each with its reason. Add only what the docs list.
+
+No exclusion leaves the servers with different rows: each covers a step that at least one server refuses, and that takes effect on
+neither. The life goes on, so later steps compare the rows.
+"""
 
 import re
 from collections.abc import Iterable
@@ -55,7 +59,7 @@ FLOAT_TO_BIGINT = " /* float to bigint */"
 TRIGGER_SETTINGS = "SET TimeZone = 'Asia/Tokyo' SET DateStyle = 'ISO, DMY' SET IntervalStyle = 'postgres' "
 FIRST_EXTENSION_TYPE = 14000
 SUCCESS = r"^(?!\w+: )"
-POSTGRESQL_BAD_ROW = r"^(2[123]...): "
+POSTGRESQL_BAD_ROW = r"^(2[123]...: |42501: new row violates)"
 MYSQL_BAD_ROW = r"^(1048|1054|1062|1138|1263|1264|1265|1292|1364|1366|1406|1451|1452|1690|1916|3140|4025): "
 POSTGRESQL_BAD_DEFINITION = r"^(2[23B]...|42...|0A000): "
 # Not a syntax error, an unknown error, a lock's timeout or a deadlock.
@@ -73,33 +77,48 @@ REFUSALS = [
         "sql.md, Foreign keys: between types that are stored differently",
         kunlog="^(0A000|42804|1105): foreign key .* (be implemented|different types)"),
     Exclusion("mysql.md, refused: a change of a partition key", kunlog="^1105: cannot (alter|drop) column .* of the partition key"),
-    Exclusion("sql.md and mysql.md, refused: some moves between partitions", kunlog="^(0A000|1235): this statement cannot move"),
+    Exclusion(
+        "sql.md and mysql.md, refused: an upsert that moves a row to another partition",
+        kunlog="^(0A000|1235): ON CONFLICT DO UPDATE cannot move a row to another partition"),
     Exclusion("mysql.md, refused: dropping a referenced key", " DROP (INDEX|PRIMARY)", kunlog="^1451: cannot drop .* depends on"),
     Exclusion("placement.md: a mirror table has a primary key", kunlog="^0A000: mirror tables without a primary key"),
     Exclusion(
         "sql.md, Types: keys of types with several texts for one value; arrays as partition keys",
         kunlog="^0A000: .*(keys of|unique indexes over) type"),
+    Exclusion(
+        "sql.md: shifted keys must be unique row by row with MERGE or a BEFORE trigger that uses tables",
+        rf"(?=^MERGE |.*{re.escape(HAS_TRIGGER)})^.*SET (.*, )?(\S+) = [^,]*\2", kunlog="^23505: "),
+    Exclusion("the same if a trigger computes them", re.escape(TRIGGER_COMPUTES), kunlog="^23505: "),
+    Exclusion("MariaDB wants no value for a column that ON DUPLICATE KEY UPDATE assigns", "ON DUPLICATE KEY", kunlog="^1364: "),
+    Exclusion("mysql.md, refused: a new NOT NULL date without a default", r"ADD COLUMN .* date\S* NOT NULL", kunlog="^1048: "),
+    Exclusion("mysql.md: NULL for a NOT NULL timestamp", "^ALTER .* timestamp", kunlog="^(1048|1138): "),
+    Exclusion("MariaDB does not test the check of a new column on existing rows", "ADD COLUMN .* CHECK", kunlog="^4025: "),
+    Exclusion("sql.md: a row that refers to an older one may fail by that one's NOT VALID check", kunlog='^23514: .*"unchecked'),
+    Exclusion("MariaDB makes the largest bigint of a larger float", re.escape(FLOAT_TO_BIGINT), kunlog="^1264: "),
+    Exclusion("mysql.md, json: it is a type, so even a value that is not stored must be valid", kunlog="^4025: Invalid JSON"),
+    Exclusion("mysql.md, IGNORE: foreign keys and checks still fail", "^INSERT IGNORE", kunlog="^(1452|4025): "),
 ]
 
-# If both servers have failed, the life goes on. If only one has, their rows differ, and the life ends without a finding.
-DIFFERENCES = [
+# Both servers fail, with different errors. Neither changes a row.
+OTHER_ERRORS = [
     Exclusion(
         "sql.md: rows come in any order, so a statement with several bad rows or values may report another one",
         reference=POSTGRESQL_BAD_ROW, kunlog=POSTGRESQL_BAD_ROW),
-    Exclusion("the same in MySQL's dialect", reference=MYSQL_BAD_ROW, kunlog=MYSQL_BAD_ROW),
+    Exclusion("the same for rows in MySQL's dialect", reference=MYSQL_BAD_ROW, kunlog=MYSQL_BAD_ROW),
     Exclusion(
         "sql.md: a definition with several faults may report another one",
         "^(CREATE|ALTER) ", POSTGRESQL_BAD_DEFINITION, POSTGRESQL_BAD_DEFINITION),
     Exclusion("the same for a literal that cannot be read and a missing operator", "", "^42(883|804): ", "^22...: "),
-    Exclusion("the same in MySQL's dialect", "^(CREATE|ALTER) ", MYSQL_BAD_DEFINITION, MYSQL_BAD_DEFINITION),
+    Exclusion("the same for definitions in MySQL's dialect", "^(CREATE|ALTER) ", MYSQL_BAD_DEFINITION, MYSQL_BAD_DEFINITION),
+]
+
+# The reference server refuses these. If Kunlog has accepted the step, the check undoes it there, and the life goes on.
+REFERENCE_REFUSALS = [
     Exclusion(
-        "sql.md: keys must be unique only at the end of an UPDATE that computes them from their old values",
-        r"^(UPDATE|MERGE) .*SET (.*, )?(\S+) = [^,]*\3", "^(23505|1062): ", SUCCESS),
-    Exclusion(
-        "sql.md: but row by row, in Kunlog's order, with MERGE or a BEFORE trigger that uses tables",
-        rf"(?=^MERGE |.*{re.escape(HAS_TRIGGER)})^.*SET (.*, )?(\S+) = [^,]*\2", SUCCESS, "^23505: "),
-    Exclusion("the same if a trigger computes them", re.escape(TRIGGER_COMPUTES), "^23505: ", SUCCESS),
-    Exclusion("the same, in Kunlog's order of rows", re.escape(TRIGGER_COMPUTES), SUCCESS, "^23505: "),
+        "sql.md: keys must be unique only at the end. `shifts.py` compares shifts; for a swap, no order of rows succeeds",
+        r"^UPDATE .*SET (.*, )?(\S+) = (?!\2 [+-] \d|\2(,| WHERE| RETURNING| /\*|$))[^,]*\2", "^(23505|1062): ", SUCCESS),
+    Exclusion("the same in MERGE", r"^MERGE .*SET (.*, )?(\S+) = [^,]*\2", "^23505: ", SUCCESS),
+    Exclusion("the same if a trigger computes the keys", re.escape(TRIGGER_COMPUTES), "^23505: ", SUCCESS),
     Exclusion(
         "sql.md: an UPDATE tests a NOT VALID check only if it assigns one of its columns",
         r"\b(UPDATE|DELETE) ", '^23514: .*"unchecked', SUCCESS),
@@ -110,9 +129,6 @@ DIFFERENCES = [
         "PostgreSQL cannot check a foreign key over arrays of some types",
         reference='^(42883: .* (anyarray pg_catalog.=|pg_catalog.= anyarray)|42804: .* of "anyarray" argument)'),
     Exclusion("mysql.md, foreign keys: checked at the end of the statement", r"\), \(.* ON DUPLICATE KEY", "^1451: ", SUCCESS),
-    Exclusion(
-        "MariaDB wants no value for a column that ON DUPLICATE KEY UPDATE assigns", "ON DUPLICATE KEY", SUCCESS, "^1364: "),
-    Exclusion("MariaDB has no result for DELETE … RETURNING if no row can match", "^DELETE .* RETURNING", "^0 rows", r"\[\]$"),
     Exclusion("sql.md: a constant that does not fit, and that no row gets", "^MERGE ", "^(22...: |23514: .* domain )", SUCCESS),
     Exclusion("the same in an upsert", r" DO UPDATE SET .* = ['\d]", "^(22001: |22003: |23514: .* domain )", SUCCESS),
     Exclusion("the same in an UPDATE", "^UPDATE ", "^(22...|23514): ", "^UPDATE 0"),
@@ -123,27 +139,17 @@ DIFFERENCES = [
         "mysql.md, accepted: dropping the index of a foreign key, and MODIFY of its column",
         " (DROP INDEX|DROP PRIMARY|MODIFY|CHANGE) ", "^1553: ", SUCCESS),
     Exclusion("mysql.md, accepted: dropping a generated column with its check", " DROP COLUMN ", "^1054: .*'CHECK'", SUCCESS),
-    Exclusion("mysql.md, refused: a new NOT NULL date without a default", r"ADD COLUMN .* date\S* NOT NULL", SUCCESS, "^1048: "),
-    Exclusion("mysql.md: NULL for a NOT NULL timestamp", "^ALTER .* timestamp", SUCCESS, "^(1048|1138): "),
-    Exclusion(
-        "MariaDB does not test the check of a new column on the rows that are there", "ADD COLUMN .* CHECK", SUCCESS, "^4025: "),
-    Exclusion(
-        "sql.md: a row that refers to an older one may fail by that one's NOT VALID check",
-        "", SUCCESS, '^23514: .*"unchecked'),
     Exclusion("sql.md: with another hash function, other upserts would move a row", reference="^0A000: invalid ON UPDATE spec"),
     Exclusion("sql.md: a BEFORE trigger may choose another partition", reference="^0A000: moving row .* during a BEFORE"),
     Exclusion("sql.md: ALTER TABLE while checks of foreign keys wait", reference="^55006: .*pending trigger events"),
     Exclusion("sql.md: another type for an array column with a check", "^ALTER .* TYPE ", r"^42883: operator .*\[\]", SUCCESS),
     Exclusion("mysql.md, unsigned: arithmetic on a parameter that is sent as unsigned", "", "^1690: BIGINT UNSIGNED", SUCCESS),
     Exclusion("mysql.md, accepted: SET c = DEFAULT without a default", " = DEFAULT", "^1364: ", SUCCESS),
-    Exclusion("MariaDB makes the largest bigint of a larger float", re.escape(FLOAT_TO_BIGINT), SUCCESS, "^1264: "),
     Exclusion("mysql.md, checks: MariaDB's ALTER refuses stored zero dates", "^ALTER ", "^1292: .* '0000-00-00", SUCCESS),
     Exclusion("an internal error of PostgreSQL is no answer", reference="^(XX000: |42804: attribute .* wrong type)"),
     Exclusion(
         "mysql.md, accepted: what only MariaDB refuses",
         "^(CREATE|ALTER) ", "^(1071|1075|1170|1830|1832|1833|1846|1901|1903): ", SUCCESS),
-    Exclusion("mysql.md, json: it is a type, so even a value that is not stored must be valid", kunlog="^4025: Invalid JSON"),
-    Exclusion("mysql.md, IGNORE: foreign keys and checks still fail", "^INSERT IGNORE", kunlog="^(1452|4025): "),
 ]
 
 
@@ -165,11 +171,6 @@ def as_default(value: str) -> str:
 def converts_differently(old: Type, new: Type) -> bool:
     """mysql.md, bit: MODIFY to `text` gives digits. Lives leave that out."""
     return old.family == "bit" and new.name == "text"
-
-
-def replaces_differently(table: str, parents: set[str | None]) -> bool:
-    """mysql.md, REPLACE: it updates a row to which foreign keys refer, so nothing cascades. Lives leave that out."""
-    return table in parents
 
 
 def is_beyond_timestamps(value: str) -> bool:
@@ -251,6 +252,9 @@ def comparable(step: Step, answer: Answer) -> Answer:
     may_count_more = step.sql.endswith((ASSIGNS_KEY, MAY_KEEP_NULL))
     if may_count_more and answer.tag.endswith(" rows"):
         answer = replace(answer, tag="some rows")
+    # MariaDB has no result for DELETE … RETURNING if no row can match.
+    if step.verb == "DELETE" and answer.rows == [] and not answer.tag:
+        answer = Answer("0 rows")
     # mysql.md, AUTO_INCREMENT: values have gaps, as those of sequences have. So only their presence counts.
     if answer.rows is None or COUNTER not in answer.names:
         return answer

@@ -151,10 +151,9 @@ class MySQLLife(Life):
         yield self.marked(table, sql, changes) + exclusions.MAY_KEEP_NULL * has_null
 
     def replace(self, table: Table) -> Iterator[str]:
-        if not exclusions.replaces_differently(table.name, {row[3] for row in self.ask(KEYS)}):
-            has_long_key = any(
-                column.type.name in ("text", "blob") and column.name in key for key in table.keys for column in table.columns)
-            yield f"REPLACE INTO {table.name} {self.new_rows(table, stored=0.5)[1]}{exclusions.ASSIGNS_KEY * has_long_key}"
+        has_long_key = any(
+            column.type.name in ("text", "blob") and column.name in key for key in table.keys for column in table.columns)
+        yield f"REPLACE INTO {table.name} {self.new_rows(table, stored=0.5)[1]}{exclusions.ASSIGNS_KEY * has_long_key}"
 
     def insert_ignore(self, table: Table) -> Iterator[str]:
         yield f"INSERT IGNORE INTO {table.name} {self.new_rows(table, stored=0.4)[1]}"

@@ -10,9 +10,13 @@ from kunlog_tools.bench.common import Failure
 from kunlog_tools.compat.comparison import Difference, compare, compare_one
 from kunlog_tools.compat.connection import TIMEOUT, Answer
 
-from .exclusions import DIFFERENCES, REFUSALS, comparable, for_reference
+from .exclusions import OTHER_ERRORS, REFERENCE_REFUSALS, REFUSALS, Exclusion, comparable, for_reference
 from .servers import LOST, Server
+from .shifts import run_in_any_order
 from .steps import PLACEMENT, Step, visible
+
+# Puts a transaction block into the failed state, as the other server's error has done.
+FAILURE = "SELECT 1 / 0"
 
 
 @dataclass
@@ -59,8 +63,10 @@ class Run:
     schema: str
     steps: list[Step] = field(default_factory=list)
     finding: Finding | None = None
-    # Whether a listed difference has left the servers with different rows.
-    has_diverged: bool = False
+    # Whether it only repeats writes of a life, in blocks that are rolled back.
+    is_probe: bool = False
+    # For each step that was undone on Kunlog, by its place: what Kunlog gets instead.
+    undone: dict[int, list[Step]] = field(default_factory=dict)
 
 
 class Pair:
@@ -80,7 +86,7 @@ class Pair:
             server.create(run.schema)
             server.enter(run.schema)
         self.follow(run, steps)
-        if not run.finding and not run.has_diverged:
+        if not run.finding:
             self.follow(run, self.reads(run.schema))
         return run
 
@@ -95,32 +101,57 @@ class Pair:
             server.drop(schema)
 
     def ask_reference(self, step: Step) -> Answer:
-        answer = self.reference.run(replace(step, sql=for_reference(step.sql)))
+        answer = run_in_any_order(self.reference, replace(step, sql=for_reference(step.sql)))
         if answer.sqlstate in (LOST, TIMEOUT):
             raise Failure(f"{self.reference.name} does not answer ({answer.message}): {step.line()}")
         return comparable(step, answer)
+
+    def ask_kunlog(self, step: Step) -> Answer:
+        return comparable(step, self.kunlog.run(replace(step, sql=PLACEMENT.sub(r"\1", step.sql))))
 
     def follow(self, run: Run, steps: Iterable[Step]) -> None:
         for step in steps:
             run.steps.append(step)
             self.counts["steps"] += 1
-            found = comparable(step, self.kunlog.run(replace(step, sql=PLACEMENT.sub(r"\1", step.sql))))
-            if found.sqlstate and any(refusal.covers(step, Answer(), found) for refusal in REFUSALS):
-                self.counts["listed"] += 1
+            found = self.ask_kunlog(step)
+            if found.sqlstate and self.is_listed(REFUSALS, step, Answer(), found):
                 if self.kunlog.has_failed_block(step.session):
-                    self.reference.run(Step("SELECT 1 / 0", step.session))
+                    self.reference.run(Step(FAILURE, step.session))
                 continue
             expected = self.ask_reference(step)
             self.counts["errors"] += bool(expected.sqlstate)
             if not (difference := differ(step, expected, found)):
                 continue
-            if not any(exclusion.covers(step, expected, found) for exclusion in DIFFERENCES):
+            is_refused = expected.sqlstate and difference.kind not in ("crash", "hang")
+            if not is_refused or not self.is_listed(OTHER_ERRORS + REFERENCE_REFUSALS, step, expected, found):
                 run.finding = Finding(run.steps, difference, expected, found)
                 return
-            self.counts["listed"] += 1
-            if not (expected.sqlstate and found.sqlstate):
-                run.has_diverged = True
-                return
+            if not found.sqlstate:
+                self.undo(run)
+
+    def is_listed(self, exclusions: list[Exclusion], step: Step, expected: Answer, found: Answer) -> bool:
+        is_covered = any(exclusion.covers(step, expected, found) for exclusion in exclusions)
+        self.counts["listed"] += is_covered
+        return is_covered
+
+    def undo(self, run: Run) -> None:
+        """Undoes the last step on Kunlog, because the reference server has refused it."""
+        last, place = run.steps[-1], len(run.steps) - 1
+        if self.reference.has_failed_block(last.session):
+            run.undone[place] = [Step(FAILURE, last.session)]
+            self.kunlog.run(*run.undone[place])
+        elif run.is_probe:
+            for server in (self.reference, self.kunlog):
+                server.run(Step("ROLLBACK", last.session))
+        else:
+            # The step may have committed, so the life starts again without it.
+            run.undone[place] = [Step("ROLLBACK", last.session)] if last.sql == "COMMIT" else []
+            self.kunlog.drop(run.schema)
+            self.kunlog.create(run.schema)
+            self.kunlog.enter(run.schema)
+            for number, original in enumerate(run.steps):
+                for step in run.undone.get(number, [original]):
+                    self.ask_kunlog(step)
 
     def rehearse(self, steps: list[Step]) -> list[Answer]:
         """The reference server's answers alone, which cost little."""

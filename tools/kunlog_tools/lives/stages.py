@@ -69,10 +69,10 @@ class Stages:
 
     def compare(self, life: Run) -> Finding | None:
         """Reads all rows. Then repeats some writes and takes them back, which shows constraints, defaults and triggers."""
-        again, reads = Run(life.schema), self.pair.reads(life.schema)
+        again, reads = Run(life.schema, is_probe=True), self.pair.reads(life.schema)
         self.pair.follow(again, reads)
         for write in [step for step in life.steps if step.is_write][-PROBES:]:
-            if not again.finding and not again.has_diverged:
+            if not again.finding:
                 self.pair.follow(again, [Step("BEGIN"), Step(write.sql), *reads, Step("ROLLBACK")])
         self.pair.kunlog.enter(life.schema)
         if finding := again.finding:
