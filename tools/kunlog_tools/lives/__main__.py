@@ -21,6 +21,7 @@ from kunlog_tools.bench.sharded import quick_start
 from kunlog_tools.compat.connection import Lost
 from kunlog_tools.compat.mysql import scratch_mariadb
 
+from .graph_life import GraphLife
 from .mysql_life import MySQLLife
 from .pair import Finding, Pair, Run
 from .postgresql_life import PostgreSQLLife
@@ -31,6 +32,8 @@ from .steps import Step, parse_script, script_text
 
 ROOT = Path(__file__).parents[3]
 PROGRESS_SECONDS = 10
+# Each seed that is a multiple of this gives the life of a graph.
+GRAPH_EVERY = 3
 
 
 def parse() -> argparse.Namespace:
@@ -40,6 +43,7 @@ def parse() -> argparse.Namespace:
     parser.add_argument("--seed", type=int, default=1, help="of the first life; each further one has the next (%(default)s)")
     parser.add_argument("--seconds", type=float, help="no new life after so long (60, unless --lives is given)")
     parser.add_argument("--lives", type=int, metavar="N", help="so many lives")
+    parser.add_argument("--graphs", action="store_true", help="only the seeds that give graphs of foreign keys")
     parser.add_argument("--script", type=Path, metavar="FILE", help="runs a script that was printed, instead of new lives")
     parser.add_argument("--batch", type=int, default=20, metavar="N", help="lives that share the stages (%(default)s)")
     parser.add_argument("--stages", metavar="NAME,…", help=f"after each batch: {', '.join(STAGES)} (all); or none")
@@ -69,7 +73,7 @@ def servers(given: argparse.Namespace) -> Iterator[tuple[Pair, Cluster | None]]:
         if not reference_port and given.mysql:
             reference_port = stack.enter_context(scratch_mariadb(given.scratch))
         elif not reference_port:
-            scratch = scratch_postgresql(newest_postgresql(None), given.scratch, ["-c", "fsync=off"])
+            scratch = scratch_postgresql(newest_postgresql(None), given.scratch, ["-c", "fsync=off", "-c", "wal_level=logical"])
             reference_port = stack.enter_context(scratch).port
         loops = 1 if given.mysql else 2
         if not port:
@@ -101,10 +105,12 @@ class Check:
 
     def run(self) -> None:
         given = self.given
-        for seed in itertools.islice(itertools.count(given.seed), 1 if given.script else given.lives):
+        seeds = (seed for seed in itertools.count(given.seed) if not given.graphs or seed % GRAPH_EVERY == 0)
+        for seed in itertools.islice(seeds, 1 if given.script else given.lives):
             if self.findings >= given.findings or time.monotonic() - self.began > given.seconds:
                 break
-            life = (MySQLLife if given.mysql else PostgreSQLLife)(str(seed), self.pair.reference)
+            kind = GraphLife if seed % GRAPH_EVERY == 0 else MySQLLife if given.mysql else PostgreSQLLife
+            life = kind(str(seed), self.pair.reference)
             run = self.pair.live(parse_script(given.script.read_text(encoding="utf-8")) if given.script else life.steps())
             self.lives += 1
             if run.finding:

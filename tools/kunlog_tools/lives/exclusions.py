@@ -57,10 +57,13 @@ TRIGGERS = "SELECT 1 FROM pg_trigger WHERE tgrelid = '{table}'::regclass AND NOT
 FLOAT_TO_BIGINT = " /* float to bigint */"
 # sql.md: PostgreSQL reads the literals of a function once in a session. So triggers with literals have their own settings.
 TRIGGER_SETTINGS = "SET TimeZone = 'Asia/Tokyo' SET DateStyle = 'ISO, DMY' SET IntervalStyle = 'postgres' "
+# Begins the name of a foreign key that RESTRICTs a row which another path of the same statement may remove first.
+CONTESTED = "contested"
+CONTESTED_ERROR = rf"^(23503: update or delete|1451: ).*{CONTESTED}"
 FIRST_EXTENSION_TYPE = 14000
 SUCCESS = r"^(?!\w+: )"
 POSTGRESQL_BAD_ROW = r"^(2[123]...: |42501: new row violates)"
-MYSQL_BAD_ROW = r"^(1048|1054|1062|1138|1263|1264|1265|1292|1364|1366|1406|1451|1452|1690|1916|3140|4025): "
+MYSQL_BAD_ROW = r"^(1048|1054|1062|1138|1263|1264|1265|1292|1364|1366|1406|1451|1452|1690|1761|1916|3140|4025): "
 POSTGRESQL_BAD_DEFINITION = r"^(2[23B]...|42...|0A000): "
 # Not a syntax error, an unknown error, a lock's timeout or a deadlock.
 MYSQL_BAD_DEFINITION = r"^(?!1064|1105|1205|1213)\d{4}: "
@@ -97,6 +100,7 @@ REFUSALS = [
     Exclusion("MariaDB makes the largest bigint of a larger float", re.escape(FLOAT_TO_BIGINT), kunlog="^1264: "),
     Exclusion("mysql.md, json: it is a type, so even a value that is not stored must be valid", kunlog="^4025: Invalid JSON"),
     Exclusion("mysql.md, IGNORE: foreign keys and checks still fail", "^INSERT IGNORE", kunlog="^(1452|4025): "),
+    Exclusion("sql.md: rows come in any order, so RESTRICT may come before the cascade on another path", kunlog=CONTESTED_ERROR),
 ]
 
 # Both servers fail, with different errors. Neither changes a row.
@@ -109,14 +113,15 @@ OTHER_ERRORS = [
         "sql.md: a definition with several faults may report another one",
         "^(CREATE|ALTER) ", POSTGRESQL_BAD_DEFINITION, POSTGRESQL_BAD_DEFINITION),
     Exclusion("the same for a literal that cannot be read and a missing operator", "", "^42(883|804): ", "^22...: "),
+    Exclusion("the same for a publication's column list or filter and a missing replica identity", "", "^42P10: ", "^55000: "),
     Exclusion("the same for definitions in MySQL's dialect", "^(CREATE|ALTER) ", MYSQL_BAD_DEFINITION, MYSQL_BAD_DEFINITION),
 ]
 
 # The reference server refuses these. If Kunlog has accepted the step, the check undoes it there, and the life goes on.
 REFERENCE_REFUSALS = [
     Exclusion(
-        "sql.md: keys must be unique only at the end. `shifts.py` compares shifts; for a swap, no order of rows succeeds",
-        r"^UPDATE .*SET (.*, )?(\S+) = (?!\2 [+-] \d|\2(,| WHERE| RETURNING| /\*|$))[^,]*\2", "^(23505|1062): ", SUCCESS),
+        "sql.md: keys must be unique only at the end. `statement_end.py` compares shifts, but no order of rows fits a swap",
+        r"^UPDATE .*SET (.*, )?(\S+) = (?!\2 [+-] \d|\2(,| WHERE| RETURNING| /\*|$))[^,]*\2", "^(23505|1062|1761): ", SUCCESS),
     Exclusion("the same in MERGE", r"^MERGE .*SET (.*, )?(\S+) = [^,]*\2", "^23505: ", SUCCESS),
     Exclusion("the same if a trigger computes the keys", re.escape(TRIGGER_COMPUTES), "^23505: ", SUCCESS),
     Exclusion(
@@ -129,6 +134,10 @@ REFERENCE_REFUSALS = [
         "PostgreSQL cannot check a foreign key over arrays of some types",
         reference='^(42883: .* (anyarray pg_catalog.=|pg_catalog.= anyarray)|42804: .* of "anyarray" argument)'),
     Exclusion("mysql.md, foreign keys: checked at the end of the statement", r"\), \(.* ON DUPLICATE KEY", "^1451: ", SUCCESS),
+    Exclusion("sql.md: rows come in any order, so RESTRICT may come before the cascade on another path", "", CONTESTED_ERROR),
+    Exclusion(
+        "mysql.md, stored programs: a table can cascade to itself. InnoDB refuses an update that returns to its table",
+        "^UPDATE | ON DUPLICATE KEY ", "^1451: .* ON UPDATE (CASCADE|SET NULL)", SUCCESS),
     Exclusion("sql.md: a constant that does not fit, and that no row gets", "^MERGE ", "^(22...: |23514: .* domain )", SUCCESS),
     Exclusion("the same in an upsert", r" DO UPDATE SET .* = ['\d]", "^(22001: |22003: |23514: .* domain )", SUCCESS),
     Exclusion("the same in an UPDATE", "^UPDATE ", "^(22...|23514): ", "^UPDATE 0"),

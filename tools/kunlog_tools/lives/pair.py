@@ -12,7 +12,7 @@ from kunlog_tools.compat.connection import TIMEOUT, Answer
 
 from .exclusions import OTHER_ERRORS, REFERENCE_REFUSALS, REFUSALS, Exclusion, comparable, for_reference
 from .servers import LOST, Server
-from .shifts import run_in_any_order
+from .statement_end import run_with_late_checks
 from .steps import PLACEMENT, Step, visible
 
 # Puts a transaction block into the failed state, as the other server's error has done.
@@ -101,7 +101,7 @@ class Pair:
             server.drop(schema)
 
     def ask_reference(self, step: Step) -> Answer:
-        answer = run_in_any_order(self.reference, replace(step, sql=for_reference(step.sql)))
+        answer = run_with_late_checks(self.reference, replace(step, sql=for_reference(step.sql)))
         if answer.sqlstate in (LOST, TIMEOUT):
             raise Failure(f"{self.reference.name} does not answer ({answer.message}): {step.line()}")
         return comparable(step, answer)

@@ -3,7 +3,9 @@
 import contextlib
 import re
 import subprocess
+import time
 from abc import ABC, abstractmethod
+from dataclasses import replace
 from decimal import Decimal
 from typing import Any
 
@@ -13,7 +15,8 @@ from kunlog_tools.bench.common import Failure
 from kunlog_tools.compat.connection import TIMEOUT, Answer, Connection, Lost
 from kunlog_tools.compat.mysql import SQL_MODE, connect, login, plain
 
-from .steps import STRING, Sending, Step, tokens
+from .steps import RECEIVE, SCHEMA, STRING, SUBSCRIBE, Sending, Step, tokens
+from .subscriber import Subscriber
 
 # The name of the column that a sequence or AUTO_INCREMENT fills.
 COUNTER = "counter"
@@ -22,6 +25,8 @@ LOST = "lost"
 SESSIONS = (1, 2)
 TIMEOUT_SECONDS = 40
 DATABASE = "lives"
+# The role to which policies apply.
+ROLE = "lives_user"
 
 
 class Server(ABC):
@@ -85,6 +90,7 @@ class PostgreSQLServer(Server):
     def __init__(self, name: str, ports: list[int]) -> None:
         super().__init__(name, ports)
         self.connections: dict[int, Connection] = {}
+        self.schema = ""
 
     def address(self, session: int = 1, database: str = DATABASE) -> str:
         return f"host=127.0.0.1 port={self.port(session)} user=abc password=abc dbname={database} sslmode=disable"
@@ -93,14 +99,20 @@ class PostgreSQLServer(Server):
         if not self.connections:
             with contextlib.closing(Connection(self.name, self.address(database="postgres"), [])) as first:
                 first.run(f"CREATE DATABASE {DATABASE}")
+                first.run(f"CREATE ROLE {ROLE}")
         if session not in self.connections:
             extensions = [f"CREATE EXTENSION IF NOT EXISTS {name}" for name in ("citext", "hstore")]
             self.connections[session] = Connection(self.name, self.address(session), extensions, TIMEOUT_SECONDS)
         return self.connections[session]
 
     def run(self, step: Step) -> Answer:
+        step = replace(step, sql=step.sql.replace(SCHEMA, self.schema))
         try:
             connection = self.connection(step.session)
+            if step.sql == SUBSCRIBE:
+                return connection.run(f"SELECT 1 AS n FROM pg_create_logical_replication_slot('{self.schema}', 'pgoutput')")[-1]
+            if step.sql == RECEIVE:
+                return self.receive()
             match step.sending:
                 case Sending.LITERALS:
                     return connection.run(step.sql)[-1]
@@ -112,6 +124,18 @@ class PostgreSQLServer(Server):
         except Lost as error:
             self.close()
             return Answer(sqlstate=LOST, message=str(error))
+
+    def receive(self) -> Answer:
+        with contextlib.closing(Connection(self.name, f"{self.address()} replication=database", [], TIMEOUT_SECONDS)) as stream:
+            answer = Subscriber().receive(stream, self.schema)
+        self.drop_slot(self.schema)
+        return answer
+
+    def drop_slot(self, name: str) -> None:
+        """A slot stays in use (55006) for a moment after its connection has closed."""
+        deadline = time.monotonic() + TIMEOUT_SECONDS
+        while self.run(Step(f"SELECT pg_drop_replication_slot('{name}')")).sqlstate == "55006" and time.monotonic() < deadline:
+            time.sleep(0.05)
 
     @staticmethod
     def with_parameters(sql: str) -> tuple[str, list[str]]:
@@ -152,6 +176,7 @@ class PostgreSQLServer(Server):
         for connection in self.connections.values():
             if connection.in_transaction:
                 connection.run("ROLLBACK")
+            connection.run("RESET ROLE")
 
     def create(self, schema: str) -> None:
         self.end_blocks()
@@ -159,10 +184,13 @@ class PostgreSQLServer(Server):
 
     def drop(self, schema: str) -> None:
         self.end_blocks()
+        self.drop_slot(schema)
+        self.rows(f"DROP PUBLICATION IF EXISTS {schema}")
         self.rows(f"DROP SCHEMA IF EXISTS {schema} CASCADE")
 
     def enter(self, schema: str) -> None:
         self.end_blocks()
+        self.schema = schema
         for session in SESSIONS:
             self.rows(
                 f"SET search_path = {schema}, public; SET TimeZone = 'UTC'; SET DateStyle = 'ISO, MDY';"

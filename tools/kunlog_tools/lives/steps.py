@@ -9,6 +9,10 @@ STRING = r"'(?:[^']|'')*'"
 TOKEN = re.compile(rf"""x?{STRING}|"(?:[^"]|"")*"|`(?:[^`]|``)*`|\$\$.*?\$\$|/\*.*?\*/|\d+\.\d+(?:e-?\d+)?|\w+|\s+|.""", re.DOTALL)
 # A comment for the reference server, and a part of the statement for Kunlog.
 PLACEMENT = re.compile(r"/\*kunlog (.*?) \*/")
+# Stands for the name of the life's schema, which also names its publication and its replication slot.
+SCHEMA = "this_life"
+# Steps that are no SQL. One creates the slot. The other drops it, and answers with the rows that a subscriber has received.
+SUBSCRIBE, RECEIVE = "SUBSCRIBE", "RECEIVE"
 LINE = re.compile(r"(?:/\* session (\d)(?:, (\w+))? \*/ )?(.*);")
 
 
@@ -35,7 +39,7 @@ class Step:
 
     @property
     def is_write(self) -> bool:
-        return self.verb in ("INSERT", "UPDATE", "DELETE", "REPLACE", "MERGE")
+        return self.verb in ("INSERT", "UPDATE", "DELETE", "REPLACE", "MERGE", "WITH")
 
     def line(self) -> str:
         how = "" if self.sending is Sending.LITERALS else f", {self.sending}"

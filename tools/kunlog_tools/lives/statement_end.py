@@ -1,20 +1,44 @@
-"""The reference server's answer to an UPDATE that shifts unique keys, such as `SET id = id + 1`.
+"""What the reference server answers if keys are checked at the end of the statement, as in standard SQL and in Kunlog.
 
-Kunlog checks keys at the end of the statement. The reference servers check each row, so they succeed only if they first change
-the row whose new key is free. With the rows in that order, their answer is the right one, including all foreign key actions.
+The reference servers' own answers depend on the order of rows:
+
+- They check a unique key row by row, so `SET id = id + 1` succeeds only if the row whose new key is free comes first. The check
+  looks for such an order.
+- PostgreSQL may check a foreign key before a later cascade has removed the row. So the foreign keys of a graph are deferred there.
 """
 
 import itertools
+import re
 from collections.abc import Iterator
+from dataclasses import replace
 
 from kunlog_tools.compat.connection import Answer
 
-from .servers import MySQLServer, Server
+from .servers import MySQLServer, PostgreSQLServer, Server
 from .steps import Step, tokens
 
-DUPLICATE_KEY = ("23505", "1062")
+DUPLICATE_KEY = ("23505", "1062", "1761")
 # Leaves PostgreSQL one cheap plan: it reads the sorted rows, and finds each by its ctid.
 PLAN = "SET LOCAL enable_seqscan = off; SET LOCAL jit = off; "
+IMMEDIATE_LINK = re.compile(r"ALTER TABLE g\d ADD CONSTRAINT \w+_immediate FOREIGN KEY .*")
+# Outside of a block, the commit makes these checks.
+CHECK_LINKS = """
+  DO $$ DECLARE names text := (
+    SELECT string_agg(conname, ', ') FROM pg_constraint
+    WHERE connamespace = current_schema()::regnamespace AND conname ~ '_immediate$');
+  BEGIN
+    IF names IS NOT NULL THEN EXECUTE format('SET CONSTRAINTS %s IMMEDIATE; SET CONSTRAINTS %1$s DEFERRED', names); END IF;
+  END $$"""
+
+
+def run_with_late_checks(reference: Server, step: Step) -> Answer:
+    if not isinstance(reference, PostgreSQLServer):
+        return run_in_any_order(reference, step)
+    answer = run_in_any_order(reference, replace(step, sql=IMMEDIATE_LINK.sub(r"\g<0> INITIALLY DEFERRED", step.sql)))
+    if step.is_write and reference.connection(step.session).status == "INTRANS":
+        checked = reference.run(Step(CHECK_LINKS, step.session))
+        return checked if checked.sqlstate else answer
+    return answer
 
 
 def run_in_any_order(reference: Server, step: Step) -> Answer:
