@@ -50,13 +50,12 @@ MAY_KEEP_NULL = " /* may keep NULL */"
 LAX_LIVES = 0.4
 # Ends a write of a table whose trigger computes a column from its former value.
 TRIGGER_COMPUTES = " /* a trigger computes a column */"
-# Ends an UPDATE of a table with another trigger.
-HAS_TRIGGER = " /* has a trigger */"
-TRIGGERS = "SELECT 1 FROM pg_trigger WHERE tgrelid = '{table}'::regclass AND NOT tgisinternal"
 # Ends a MODIFY from a float or double to a bigint.
 FLOAT_TO_BIGINT = " /* float to bigint */"
 # sql.md: PostgreSQL reads the literals of a function once in a session. So triggers with literals have their own settings.
 TRIGGER_SETTINGS = "SET TimeZone = 'Asia/Tokyo' SET DateStyle = 'ISO, DMY' SET IntervalStyle = 'postgres' "
+# Ends a DELETE whose cascade may return to its table.
+CASCADES_TO_ITSELF = " /* may cascade to itself */"
 # Begins the name of a foreign key that RESTRICTs a row which another path of the same statement may remove first.
 CONTESTED = "contested"
 CONTESTED_ERROR = rf"^(23503: update or delete|1451: ).*{CONTESTED}"
@@ -88,9 +87,7 @@ REFUSALS = [
     Exclusion(
         "sql.md, Types: keys of types with several texts for one value; arrays as partition keys",
         kunlog="^0A000: .*(keys of|unique indexes over) type"),
-    Exclusion(
-        "sql.md: shifted keys must be unique row by row with MERGE or a BEFORE trigger that uses tables",
-        rf"(?=^MERGE |.*{re.escape(HAS_TRIGGER)})^.*SET (.*, )?(\S+) = [^,]*\2", kunlog="^23505: "),
+    Exclusion("sql.md: MERGE checks shifted keys row by row", r"^MERGE .*SET (.*, )?(\S+) = [^,]*\2", kunlog="^23505: "),
     Exclusion("the same if a trigger computes them", re.escape(TRIGGER_COMPUTES), kunlog="^23505: "),
     Exclusion("MariaDB wants no value for a column that ON DUPLICATE KEY UPDATE assigns", "ON DUPLICATE KEY", kunlog="^1364: "),
     Exclusion("mysql.md, refused: a new NOT NULL date without a default", r"ADD COLUMN .* date\S* NOT NULL", kunlog="^1048: "),
@@ -258,7 +255,8 @@ def comparable(step: Step, answer: Answer) -> Answer:
     answer = replace(answer, types=[FIRST_USER_TYPE if type_ >= FIRST_EXTENSION_TYPE else type_ for type_ in answer.types])
     # mysql.md, affected rows: a row that gets its own key again may count as changed.
     # MariaDB may also count a row to which an upsert gives NULL again.
-    may_count_more = step.sql.endswith((ASSIGNS_KEY, MAY_KEEP_NULL))
+    # mysql.md, stored programs: a DELETE also counts the rows that MariaDB's cascade has deleted first.
+    may_count_more = step.sql.endswith((ASSIGNS_KEY, MAY_KEEP_NULL, CASCADES_TO_ITSELF))
     if may_count_more and answer.tag.endswith(" rows"):
         answer = replace(answer, tag="some rows")
     # MariaDB has no result for DELETE … RETURNING if no row can match.

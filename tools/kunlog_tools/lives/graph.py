@@ -4,7 +4,7 @@ import random
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from .exclusions import CONTESTED
+from .exclusions import CASCADES_TO_ITSELF, CONTESTED
 from .servers import MySQLServer, Server
 
 # Pairs of a child and its parent, by the tables' numbers.
@@ -78,11 +78,13 @@ class Graph:
         on_delete, on_update = self.chance.choices(list(weights), list(weights.values()), k=2)
         return Link(child, column, parent, self.chance.choice(["id", *self.keys(parent)]), on_delete, on_update)
 
+    def is_in_cycle(self, table: str) -> bool:
+        return any(link.child <= table <= link.parent for link in self.links)
+
     def is_contested(self, link: Link) -> bool:
         """Whether the link can refuse a change at once, while the statement reaches the child's rows on another path too."""
         refusing = {"RESTRICT", "SET DEFAULT", *(["NO ACTION"] if self.is_mysql else [])}
-        has_other_path = any(
-            other.child <= link.child <= other.parent or other.child == link.child and other is not link for other in self.links)
+        has_other_path = self.is_in_cycle(link.child) or sum(other.child == link.child for other in self.links) > 1
         return has_other_path and bool(refusing & {link.on_delete, link.on_update})
 
     def placement(self, *others: str) -> str:
@@ -171,7 +173,7 @@ class Graph:
         return f"UPDATE {table} SET {key} = {key} {self.chance.choice(['+ 1', '+ 1', '- 1', '+ 2', '+ 20'])}{where}"
 
     def delete(self, table: str) -> str:
-        return f"DELETE FROM {table}{self.where(table)}"
+        return f"DELETE FROM {table}{self.where(table)}" + CASCADES_TO_ITSELF * (self.is_mysql and self.is_in_cycle(table))
 
     def upsert(self, table: str) -> str:
         (row,), column = self.rows(table, 1), self.chance.choice(COLUMNS[1:])

@@ -101,9 +101,7 @@ class PostgreSQLLife(Life):
     # Writes.
 
     def mark(self, table: Table) -> str:
-        if any(column.name in self.pinned for column in table.columns):
-            return exclusions.TRIGGER_COMPUTES
-        return exclusions.HAS_TRIGGER if self.ask(exclusions.TRIGGERS.format(table=table.name)) else ""
+        return exclusions.TRIGGER_COMPUTES * any(column.name in self.pinned for column in table.columns)
 
     def update(self, table: Table) -> Iterator[str]:
         yield f"UPDATE {table.name} SET {self.assignments(table)}{self.where(table)}{self.returning()}{self.mark(table)}"
