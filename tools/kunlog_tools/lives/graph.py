@@ -76,7 +76,10 @@ class Graph:
         # MariaDB treats SET DEFAULT as RESTRICT, and refuses to define SET NULL for a NOT NULL column.
         weights = ACTIONS | ({"SET DEFAULT": 0.1, "SET NULL": 0 if column == "id" else 2} if self.is_mysql else {})
         on_delete, on_update = self.chance.choices(list(weights), list(weights.values()), k=2)
-        return Link(child, column, parent, self.chance.choice(["id", *self.keys(parent)]), on_delete, on_update)
+        key = self.chance.choice(["id", *self.keys(parent)])
+        # MariaDB also refuses a definition that could cascade a NULL into a NOT NULL column.
+        needs_id = self.is_mysql and column == "id" and on_update == "CASCADE"
+        return Link(child, column, parent, "id" if needs_id else key, on_delete, on_update)
 
     def is_in_cycle(self, table: str) -> bool:
         return any(link.child <= table <= link.parent for link in self.links)

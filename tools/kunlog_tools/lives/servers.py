@@ -285,7 +285,8 @@ class MySQLServer(Server):
         return sorted(str(name) for (name,) in self.rows("SHOW TABLES"))
 
     def dump(self, schemas: list[str]) -> bytes:
-        return run_client(["mysqldump", *login(self.port(1)), "--default-character-set=utf8mb4", "--databases", *schemas])
+        options = ["--default-character-set=utf8mb4", "--routines"]
+        return run_client(["mysqldump", *login(self.port(1)), *options, "--databases", *schemas])
 
     def load(self, dump: bytes) -> None:
         run_client(["mariadb", *login(self.port(1)), "--binary-mode"], dump)
