@@ -27,7 +27,10 @@ class Publication:
         """Before the first row, so that the subscriber needs no initial copy."""
         for table in self.graph.tables:
             if self.graph.happens(0.15):
-                yield f"ALTER TABLE {table} REPLICA IDENTITY {self.chance.choice(['FULL', 'FULL', 'FULL', 'NOTHING'])}"
+                identity = self.chance.choice(["FULL", "FULL", "FULL", "NOTHING"])
+                # PostgreSQL announces the parent's identity, but sends the old row by the partition's. So they must agree.
+                for suffix in ("", "_1", "_2") if table in self.graph.partitioned else ("",):
+                    yield f"ALTER TABLE {table}{suffix} REPLICA IDENTITY {identity}"
         options = f"publish_via_partition_root = {self.graph.happens(0.8)}" + ", publish = 'insert'" * self.graph.happens(0.1)
         yield f"CREATE PUBLICATION {SCHEMA} FOR {self.members()} WITH ({options})"
         if self.graph.reference.rows(f"SELECT 1 FROM pg_publication WHERE pubname = '{SCHEMA}'"):
