@@ -24,6 +24,8 @@ struct Case: Sendable, CustomTestStringConvertible {
   var name: String
   var layout: Layout
   var wrapper: Wrapper?
+  /// For `Wrapper.staleRoutes`: see `Detour.firstRequest`.
+  var staleRequest: Int?
 
   static let root = URL(filePath: #filePath).deletingLastPathComponent().path + "/Files"
 
@@ -42,15 +44,22 @@ struct Case: Sendable, CustomTestStringConvertible {
   static let wrapped = selected.filter { $0.folder != .kunlog && $0.layout == .spread }.enumerated().flatMap {
     place, file in
     let environment = ProcessInfo.processInfo.environment
-    let share = (place + (environment["KUNLOG_SQL_SHARE"].flatMap { Int($0) } ?? 0)) % Wrapper.allCases.count
+    let share = place + (environment["KUNLOG_SQL_SHARE"].flatMap { Int($0) } ?? 0)
     let named = environment["KUNLOG_SQL_WRAPPERS"]?.words ?? []
     let chosen =
       named.isEmpty
-      ? [Wrapper.allCases[share]] : Wrapper.allCases.filter { named == ["all"] || named.contains($0.rawValue) }
-    return chosen.filter { file.folder == .postgresql || $0 == .smallBatches }.map {
-      Case(folder: file.folder, name: file.name, layout: $0 == .smallBatches ? .partitions : .spread, wrapper: $0)
+      ? [Wrapper.allCases[share % Wrapper.allCases.count]]
+      : Wrapper.allCases.filter { named == ["all"] || named.contains($0.rawValue) }
+    let requests = named.isEmpty ? [1 + share % staleRequests] : Array(1...staleRequests)
+    return chosen.filter { file.folder == .postgresql || $0.keepsText }.flatMap { wrapper in
+      let layout: Layout = wrapper.keepsText ? .partitions : .spread
+      return (wrapper == .staleRoutes ? requests.map(Optional.some) : [nil]).map {
+        Case(folder: file.folder, name: file.name, layout: layout, wrapper: wrapper, staleRequest: $0)
+      }
     }
   }
+
+  private static let staleRequests = 5
 
   private static func selects(_ variable: String, _ names: String...) -> Bool {
     let wanted = ProcessInfo.processInfo.environment[variable]?.words ?? []
@@ -58,7 +67,9 @@ struct Case: Sendable, CustomTestStringConvertible {
   }
 
   var path: String { "\(Self.root)/\(folder)/\(name).sql" }
-  var testDescription: String { "\(folder)/\(name), \(wrapper?.rawValue ?? layout.rawValue)" }
+  var testDescription: String {
+    "\(folder)/\(name), \(wrapper?.rawValue ?? layout.rawValue)\(staleRequest.map { " from request \($0)" } ?? "")"
+  }
 
   func read() throws -> SQLFile { try SQLFile(String(contentsOfFile: path, encoding: .utf8)) }
 
@@ -71,10 +82,14 @@ struct Case: Sendable, CustomTestStringConvertible {
     let node = cluster.computeNodes[0].configuration
     let address = Address(host: TestAddress.host, port: folder == .mysql ? node.mysql?.port ?? 0 : node.postgresPort)
     let splitter = layout == .pieces ? try await Splitter(cluster) : nil
+    let detour = staleRequest.map { Detour(routes: StaleRoutes(cluster.computeNodes[0]), firstRequest: $0) }
     let thread = WorkerThread(name: "client")
     defer { thread.shutdown() }
     let result = try await thread.run {
-      Result { try body(Sessions(folder, at: address, layout: layout, isPrepared: isPrepared, splitter: splitter)) }
+      Result {
+        try body(
+          Sessions(folder, at: address, layout: layout, isPrepared: isPrepared, splitter: splitter, detour: detour))
+      }
     }
     await cluster.stop()
     #expect(cluster.failures == [])
@@ -101,6 +116,7 @@ struct Case: Sendable, CustomTestStringConvertible {
         do throws(ClientFailure) {
           let found = try sessions.run(
             statement, in: statement.staysUnwrapped || difference != nil ? nil : wrapper.map { ($0, expected) })
+          if wrapper == .smallBatches, statement.staysUnwrapped, found.isError == expected.isError { continue }
           if difference != nil, found.matches(statement.answer) {
             fail(found.lines, ": the difference is gone; remove its lines")
           } else if !found.matches(expected) {

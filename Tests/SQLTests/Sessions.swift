@@ -5,13 +5,16 @@ final class Sessions {
   private let layout: Layout
   private let isPrepared: Bool
   private let splitter: Splitter?
+  private let detour: Detour?
   private var waiting = 0
   private var clients: [String: any SQLClient] = [:]
 
   init(
-    _ folder: Folder, at address: Address, layout: Layout = .spread, isPrepared: Bool = false, splitter: Splitter? = nil
+    _ folder: Folder, at address: Address, layout: Layout = .spread, isPrepared: Bool = false,
+    splitter: Splitter? = nil,
+    detour: Detour? = nil
   ) {
-    self.splitter = splitter
+    (self.splitter, self.detour) = (splitter, detour)
     (self.folder, self.address, self.layout, self.isPrepared) = (folder, address, layout, isPrepared)
   }
 
@@ -37,8 +40,9 @@ final class Sessions {
     if layout == .partitions, !statement.staysUnpartitioned, let answer = try partition(statement.text, client) {
       return answer
     }
-    if let (wrapper, expected) = wrapper, let answer = try wrapper.run(statement, expected: expected, on: client) {
-      return answer
+    if let (wrapper, expected) = wrapper {
+      if let answer = try wrapper.run(statement, expected: expected, on: client) { return answer }
+      if waiting == 0, let answer = try detour?.run(statement, expected: expected, on: client) { return answer }
     }
     return try client.run(
       statement.text, copyLines: statement.copyLines, isPrepared: isPrepared && !statement.isJoined,

@@ -1,4 +1,3 @@
-import Dispatch
 import EventLoop
 import Metadata
 import MetadataClient
@@ -17,14 +16,7 @@ final class Splitter {
   }
 
   /// Splits each new table into three pieces, of which one goes to the other shard. Blocks; not for the loop.
-  nonisolated func splitNewTables() {
-    let done = DispatchSemaphore(value: 0)
-    Task { @LoopActor in
-      try? await split()
-      done.signal()
-    }
-    done.wait()
-  }
+  nonisolated func splitNewTables() { onLoop { _ = try? await self.split() } }
 
   private func split() async throws {
     try await client.catchUp()

@@ -10,11 +10,11 @@ enum Wrapper: String, CaseIterable {
   case message
   /// As it is, but the compute node handles two rows or keys at a time, and spills them at once.
   case smallBatches = "small-batches"
+  /// As it is, but a shard says that one of its routes is stale: see `Detour`.
+  case staleRoutes = "stale-routes"
 
-  /// These show the text or the number of statements, or whether one runs by itself.
-  private static let observers = [
-    "pg_stat", "pg_prepared_statements", "pg_cursors", "pg_locks", "current_query", "kunlog.", "current of",
-  ]
+  /// Whether it leaves the statement's text as it is, and so suits both dialects.
+  var keepsText: Bool { self == .smallBatches || self == .staleRoutes }
 
   /// Runs the statement, and gives its answer as far as the wrapper shows it: the rest is taken from `expected`. nil if
   /// PostgreSQL does not allow the statement there.
@@ -26,7 +26,7 @@ enum Wrapper: String, CaseIterable {
     let isQuery = ["select", "values", "table", "with"].contains(verb) && !outline.contains("into") && writes.isEmpty
     guard isQuery || ["select", "with", "insert", "update", "delete", "merge"].contains(verb),
       verb != "select" || !outline.contains("into"), !statement.isJoined, !statement.isExpectedToWait,
-      !Self.observers.contains(where: statement.text.lowercased().contains), !expected.isErrorOfText
+      !statement.isObserver, !expected.isErrorOfText
     else { return nil }
     let name = "wrapped_\(statement.line)"
     switch self {
@@ -57,12 +57,20 @@ enum Wrapper: String, CaseIterable {
       return rows.isError ? rows : Answer(lines: rows.lines.dropLast())
     case .function:
       return try client.run("DO $wrapper$ BEGIN EXECUTE $wrapped$\(sql)$wrapped$; END $wrapper$").error(or: expected)
-    case .smallBatches: return nil
+    case .smallBatches, .staleRoutes: return nil
     case .message:
       let all = try client.run("SELECT; \(sql); SELECT", like: sql)
       let inner = Answer(lines: Array(all.lines.dropFirst(2).dropLast(all.isError ? 0 : 2)))
       return all.isError ? all.error(or: expected) : inner
     }
+  }
+}
+
+extension SQLFile.Statement {
+  /// Whether it shows the text or the number of statements, or whether one runs by itself.
+  var isObserver: Bool {
+    ["pg_stat", "pg_prepared_statements", "pg_cursors", "pg_locks", "current_query", "kunlog.", "current of"]
+      .contains(where: text.lowercased().contains)
   }
 }
 

@@ -74,11 +74,11 @@ package final class ComputeNode {
   /// Called once when the node cannot go on; the process should then exit.
   package var onFailure: (@LoopActor (String) -> Void)?
   package let metadata: MetadataClient
-  let storage: StorageClient
+  package let storage: StorageClient
   let local: SQLiteLocalEngine
   package let server: RPCServer
   private let factory: SessionFactory
-  let services: ExecutionServices
+  package let services: ExecutionServices
   private let slots: ReplicationSlots
   /// nil if the node has only one.
   let loops: NodeLoops?

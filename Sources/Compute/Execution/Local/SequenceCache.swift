@@ -76,6 +76,9 @@ package final class SequenceCache {
     return value > last ? value - last : nil
   }
 
+  /// How many values of all sequences it has handed out.
+  package private(set) var givenCount = 0
+
   /// The next reserved value; nil if the log must be asked.
   func cached(_ id: ObjectID) -> Int64? {
     guard available(id) > 0, var range = ranges[id] else { return nil }
@@ -83,6 +86,7 @@ package final class SequenceCache {
     range.remaining -= 1
     if range.remaining > 0 { range.next += range.increment }
     ranges[id] = range
+    givenCount &+= 1
     return value
   }
 

@@ -152,6 +152,9 @@ final class StorageCall: ShardCall {
     if case .created = state { _ = send() }
   }
 
+  /// Instead of `start`.
+  func refuse(_ failure: ShardFailure) { finish(.failure(failure)) }
+
   private func send() -> Bool {
     // A transaction goes on at the node where it began: any other would say that it is lost.
     let keeper = request.isContinuation ? client.node(of: request.transactionID, on: request.shardID) : nil

@@ -46,6 +46,8 @@ package final class StorageClient: ShardAccess {
   var lastSequence: UInt64 = 0
   /// Called when a shard says that an epoch of this loop has ended.
   var onFenced: @LoopActor (UInt64) -> Void = { _ in }
+  /// Lets a test answer a request in the shard's place.
+  package var refusal: (@LoopActor (ShardRequest) -> ShardFailure?)?
   private(set) var isClosed = false
   package let commitClock = SessionClock()
   var replicaChoice = ReplicaChoice()
@@ -76,7 +78,7 @@ package final class StorageClient: ShardAccess {
 
   package func execute(_ request: ShardRequest) -> any ShardCall {
     let call = StorageCall(client: self, request: request)
-    call.start()
+    if let failure = refusal?(request) { call.refuse(failure) } else { call.start() }
     return call
   }
 

@@ -5,7 +5,7 @@ import SQLTypes
 import SessionModel
 
 // Updated rows that are removed and inserted again: in another partition or piece, or because unique keys shift. Foreign keys see an
-// UPDATE. For a row that changes its partition, triggers see a DELETE and an INSERT too.
+// UPDATE. For a row that changes its partition, PostgreSQL's triggers see a DELETE and an INSERT too.
 extension RowwiseWrite {
   /// Returns the changes that are complete. `reinsert` completes the others.
   func move(_ changes: [Change]) async throws -> [Change] {
@@ -42,8 +42,10 @@ extension RowwiseWrite {
   }
 
   private func meetsTriggers(_ change: Change) -> Bool {
-    change.leavesPartition && [change.departure, change.arrival].contains { !firing(rowMoment, $0).triggers.isEmpty }
+    showsMove(change) && [change.departure, change.arrival].contains { !firing(rowMoment, $0).triggers.isEmpty }
   }
+
+  private func showsMove(_ change: Change) -> Bool { change.leavesPartition && !hasMySQLTriggers }
 
   private func moveThroughTriggers(_ given: Change) async throws -> [Change] {
     guard given.leavesTablet else { return try await write([given]) }
@@ -68,7 +70,7 @@ extension RowwiseWrite {
       var change = given
       (change.new, change.destination) = (written.new, written.leaf)
       noteKeys(of: change)
-      for part in change.leavesPartition ? [change.departure, change.arrival] : [change] { try noteTriggers(of: part) }
+      for part in showsMove(change) ? [change.departure, change.arrival] : [change] { try noteTriggers(of: part) }
       change.leaf = change.destination
       return change
     }

@@ -104,7 +104,7 @@ extension ModifyPlanner {
 }
 
 extension FromItem {
-  fileprivate var tables: [(name: RelationName, alias: String)] {
+  var tables: [(name: RelationName, alias: String)] {
     switch self {
     case .table(let name, let alias): [(name, alias?.name ?? name.name)]
     case .join(let join): join.left.tables + join.right.tables

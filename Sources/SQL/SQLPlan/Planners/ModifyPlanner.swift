@@ -142,8 +142,8 @@ struct ModifyPlanner {
     }
     let commands = [action.event == .delete ? "delete" : "update"] + (rows.reads ? ["select"] : [])
     var (action, own) = (action, condition ?? .constant(.boolean(true), .bool))
-    // LIMIT counts only the rows that meet the whole condition.
-    if limit == nil { own = rows.postpone(own, to: &action) }
+    // MySQL's ORDER BY and LIMIT take the rows that meet the whole condition.
+    if limit == nil, orderBy.isEmpty { own = rows.postpone(own, to: &action) }
     var test = try rows.visible(own, for: commands)
     var items = [.relation(target)] + from
     if !rows.joined.isEmpty {

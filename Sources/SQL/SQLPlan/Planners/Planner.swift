@@ -79,7 +79,9 @@ package struct Planner: Sendable {
     }
     if needsSteps { return try attempt(byRow: true, isStepwise: true) }
     if analyzed.writes.contains(where: { trackedTables.contains($0.table) }) { analyzed = try attempt(byRow: true) }
-    guard !analyzed.dependencies.volatileRoutines.isEmpty, !analyzed.plan.insertsOneRow else { return analyzed }
+    guard !analyzed.dependencies.volatileRoutines.isEmpty, !analyzed.plan.insertsOneRow,
+      !analyzed.readsAllFirstInMySQL(statement)
+    else { return analyzed }
     earlierRows?.keepAnalysis()
     guard case .write(let stepwise) = try attempt(byRow: true, isStepwise: true).plan else { return analyzed }
     return analyzed.with(stepwise: stepwise)
@@ -200,18 +202,29 @@ package struct Planner: Sendable {
 }
 
 extension Plan {
-  fileprivate var insertsOneRow: Bool {
-    let source: InsertPlan.Source? =
-      switch self {
-      case .write(.insert(let plan)): plan.source
-      case .write(.rowwise(let plan)): if case .rows(let source, _) = plan.source { source } else { nil }
-      default: nil
-      }
-    return if case .values(let rows)? = source { rows.count == 1 } else { false }
+  fileprivate var insertedRows: InsertPlan.Source? {
+    switch self {
+    case .write(.insert(let plan)): plan.source
+    case .write(.rowwise(let plan)): if case .rows(let source, _) = plan.source { source } else { nil }
+    default: nil
+    }
   }
+
+  fileprivate var insertsOneRow: Bool { if case .values(let rows)? = insertedRows { rows.count == 1 } else { false } }
 }
 
 extension AnalyzedStatement {
+  /// MySQL computes all rows before it writes one, if a change joins tables or an INSERT reads its own table.
+  fileprivate func readsAllFirstInMySQL(_ statement: Statement) -> Bool {
+    switch statement {
+    case .update(let update): return update.mysql?.targets.isEmpty == false && update.from.flatMap(\.tables).count > 1
+    case .delete(let delete): return delete.mysql?.targets.isEmpty == false && delete.using.flatMap(\.tables).count > 1
+    default:
+      guard statement.mysqlMode != nil, case .query(let query, _)? = plan.insertedRows else { return false }
+      return query.relations.contains { read in writes.contains { $0.table == read.tableID } }
+    }
+  }
+
   fileprivate func with(stepwise: WritePlan) -> AnalyzedStatement {
     AnalyzedStatement(
       command: command, parameterTypes: parameterTypes, columns: columns, plan: plan, stepwise: stepwise,

@@ -1,23 +1,23 @@
 import SQLTypes
 
-// Volatile routines, and functions that change or read a sequence or a variable, must run in the order of the returned rows: after ORDER BY, and with LIMIT
-// only as often as needed. SQLite computes all columns before it sorts, so the sorted part becomes a subquery.
+// Volatile routines, and functions that change or read a sequence or a variable, must run in the order of the returned rows:
+// after ORDER BY, and with LIMIT only as often as needed. SQLite computes all columns before it sorts, so the sorted part
+// becomes a subquery.
 extension SQLWriter {
   /// The query with such columns computed last; nil if not needed.
   mutating func selectWithLateTargets(_ select: Select, _ query: Query) throws(SQLError) -> SQLText? {
     guard place == .compute, !query.orderBy.isEmpty || query.offset != nil, select.distinct == .no else { return nil }
     let sorted = query.orderBy.map(\.expression)
-    let late = Set(
-      select.targets.indices.filter { index in
-        let target = select.targets[index]
-        return !sorted.contains(target)
-          && (target.usesSequence || target.contains(\.isVolatileRoutine) && !target.hasSubquery)
-      })
-    guard !late.isEmpty, late.allSatisfy({ !select.targets[$0].hasSubquery }) else { return nil }
+    let late = select.targets.filter { !sorted.contains($0) && !$0.hasSubquery && $0.computes(\.dependsOnOrder) }
+    guard !late.isEmpty, !select.targets.contains(where: { $0.hasSubquery && $0.usesSequence && !sorted.contains($0) })
+    else { return nil }
     var inner = select
     inner.targets = []
-    for (index, target) in select.targets.enumerated() {
-      for part in late.contains(index) ? target.steadyParts : [target] where !inner.targets.contains(part) {
+    for target in select.targets {
+      // Two calls of random() are equal expressions, so they must not become one column of the subquery.
+      let isLate =
+        late.contains(target) || !sorted.contains(target) && !target.hasSubquery && !target.volatileSites.isEmpty
+      for part in isLate ? inputs(of: target, select) : [target] where !inner.targets.contains(part) {
         inner.targets.append(part)
       }
     }
@@ -38,6 +38,16 @@ extension SQLWriter {
     guard query.offset != nil else { return result + (try limits(query)) }
     return "SELECT \(outputList(query.columns)) FROM (\(result) LIMIT -1)" + (try limits(query))
   }
+
+  /// What a late column takes from the sorted rows. Nothing else is computed early, because CASE may guard it.
+  private func inputs(of value: TypedExpression, _ select: Select) -> [TypedExpression] {
+    if value.isRowIndependent { return [] }
+    switch value {
+    case .column, .aggregate, .window: return [value]
+    case _ where replacements[value] != nil || select.groupBy.contains(value): return [value]
+    default: return value.children.flatMap { inputs(of: $0, select) }
+    }
+  }
 }
 
 extension TypedExpression {
@@ -46,19 +56,20 @@ extension TypedExpression {
   ]
 
   /// Whether its value depends on how often a sequence was advanced.
-  var usesSequence: Bool {
-    contains(intoQueries: false) { part in
-      switch part {
-      case .nextValue: true
-      case .call(let call): Self.sequenceFunctions.contains(call.signature.name)
-      default: false
-      }
+  var usesSequence: Bool { contains(intoQueries: false, \.isSequenceCall) }
+
+  private var isSequenceCall: Bool {
+    switch self {
+    case .nextValue: true
+    case .call(let call): Self.sequenceFunctions.contains(call.signature.name)
+    default: false
     }
   }
 
-  /// Its largest parts whose value does not depend on when they are computed.
-  fileprivate var steadyParts: [TypedExpression] {
-    if isRowIndependent { return [] }
-    return isVolatile ? children.flatMap(\.steadyParts) : [self]
+  fileprivate var dependsOnOrder: Bool { isSequenceCall || isVolatileRoutine }
+
+  /// Whether it has such a part outside of aggregates and windows.
+  fileprivate func computes(_ isWanted: (TypedExpression) -> Bool) -> Bool {
+    isWanted(self) || ownOperands.contains { $0.computes(isWanted) }
   }
 }

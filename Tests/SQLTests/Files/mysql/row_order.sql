@@ -152,3 +152,30 @@ SELECT total FROM trail WHERE total >= 100 ORDER BY id;
 --> [total int]
 --> 100
 --> 200
+-- All rows are computed first if the statement sorts them, joins tables, or reads the table that it inserts into.
+CREATE TABLE pile (id int PRIMARY KEY, n int);
+--> OK
+CREATE FUNCTION pile_size() RETURNS int READS SQL DATA RETURN (SELECT count(*) FROM pile);
+--> OK
+INSERT INTO pile VALUES (1, 0), (2, 0), (3, 0);
+--> OK, 3 affected
+INSERT INTO pile SELECT id + 10, pile_size() FROM pile;
+--> OK, 3 affected
+SELECT * FROM pile;
+--> [id int | n int]
+--> 1 | 0
+--> 11 | 3
+--> 12 | 3
+--> 13 | 3
+--> 2 | 0
+--> 3 | 0
+DELETE FROM pile WHERE pile_size() > 4 AND id > 1 ORDER BY n, id;
+--> OK, 5 affected
+INSERT INTO pile VALUES (2, 0), (3, 0);
+--> OK, 2 affected
+DELETE pile FROM pile JOIN login ON login.id = pile.id WHERE pile_size() > 2;
+--> OK, 1 affected
+SELECT * FROM pile;
+--> [id int | n int]
+--> 2 | 0
+--> 3 | 0

@@ -177,3 +177,36 @@ INSERT INTO invoice VALUES (40, counted()), (41, counted()) RETURNING id, number
 --> 40 | 11
 --> 41 | 12
 --> INSERT 0 2
+-- A volatile function runs after the sort, unless it is the operand of an aggregate or a window.
+CREATE FUNCTION same(n int) RETURNS int LANGUAGE plpgsql AS 'BEGIN RETURN n; END';
+--> CREATE FUNCTION
+CREATE TABLE score (id int PRIMARY KEY, team int, points int);
+--> CREATE TABLE
+INSERT INTO score VALUES (1, 1, 0), (2, 1, 5), (3, 2, 2), (4, 2, 3);
+--> INSERT 0 4
+SELECT team, sum(same(points)), array_agg(same(id) ORDER BY id) FROM score GROUP BY team ORDER BY team;
+--> [team int4 | sum int8 | array_agg int4[]]
+--> 1 | 5 | {1,2}
+--> 2 | 5 | {3,4}
+SELECT team + 1 AS next, same(team + 1), same(count(*)::int) FROM score GROUP BY team + 1 ORDER BY 1;
+--> [next int4 | same int4 | same int4]
+--> 2 | 2 | 2
+--> 3 | 3 | 2
+SELECT id, sum(same(points)) OVER (ORDER BY id), same(id) FROM score ORDER BY id DESC LIMIT 1;
+--> [id int4 | sum int8 | same int4]
+--> 4 | 10 | 4
+SELECT id, CASE WHEN points <> 0 THEN same(10 / points) END AS guarded, coalesce(same(id), 10 / points) FROM score ORDER BY id;
+--> [id int4 | guarded int4 | coalesce int4]
+--> 1 | NULL | 1
+--> 2 | 2 | 2
+--> 3 | 5 | 3
+--> 4 | 3 | 4
+SELECT count(*) FILTER (WHERE a = b) FROM (SELECT random() AS a, random() AS b, same(id) FROM score ORDER BY id) AS drawn;
+--> [count int8]
+--> 0
+CREATE SEQUENCE turn;
+--> CREATE SEQUENCE
+SELECT team, count(nextval('turn')) FROM score GROUP BY team ORDER BY team;
+--> [team int4 | count int8]
+--> 1 | 2
+--> 2 | 2

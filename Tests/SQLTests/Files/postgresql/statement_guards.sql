@@ -148,3 +148,18 @@ DROP OWNED BY clerk;
 --> DROP OWNED
 DROP ROLE clerk;
 --> DROP ROLE
+-- A statement that is planned again keeps the earlier ones of its message.
+CREATE TABLE receipt (id int PRIMARY KEY);
+--> CREATE TABLE
+CREATE TABLE shelf (id int PRIMARY KEY, n int);
+--> CREATE TABLE
+INSERT INTO shelf SELECT g, 0 FROM generate_series(1, 8) g;
+--> INSERT 0 8
+PREPARE restock AS UPDATE shelf SET n = n + 1;
+--> PREPARE
+INSERT INTO receipt VALUES (1)\; EXECUTE restock;
+--> INSERT 0 1
+--> UPDATE 8
+SELECT (SELECT count(*) FROM receipt) AS receipts, sum(n) FROM shelf;
+--> [receipts int8 | sum int8]
+--> 1 | 8
