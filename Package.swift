@@ -285,7 +285,7 @@ let package = Package(
           "StorageWire",
           ["Coordination", "EventLoop", "Metadata", "ProtocolStorage", "RPC", "SQLTypes", "StorageModel", protobuf]),
         target("ProtocolStorage", [protobuf]),
-        tests("SQLiteEngineTests", ["Coordination", "SQLiteEngine", "SQLite", "CSQLite"]),
+        tests("SQLiteEngineTests", ["Coordination", "SQLiteEngine", "SQLite", "CSQLite", "StorageWire"]),
         tests(
           "StorageNodeTests",
           ["StorageNode", "SQLiteEngine", "SQLite", "Execution", "ReplicationGroup", "RPC", "TestAddresses"]),

@@ -112,6 +112,7 @@ package final class ComputeNode {
     metadata = MetadataClient(following)
     let metadata = self.metadata
     storage = StorageClient(clusterID: configuration.clusterID, tls: configuration.nodeTLS) { metadata.image }
+    storage.imageIndex = { metadata.image.index }
     storage.commitClock.loops = loops
     // One thread per client, so that a sleeping statement blocks nobody.
     local = SQLiteLocalEngine(threads: configuration.maximumSessions)

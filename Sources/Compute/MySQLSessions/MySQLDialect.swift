@@ -11,6 +11,7 @@ struct MySQLDialect: Dialect {
   var generatedKeys: GeneratedKeys? { backend?.generatedKeys }
   var programHost: (any ProgramHost)? { backend }
   var upsertsRowTwice: Bool { true }
+  var letsKeysChangeRows: Bool { false }
   var writesNewestRows: Bool { true }
   var sendsWholeResults: Bool { true }
   var mergesEqualKeys: Bool { false }

@@ -23,8 +23,8 @@ extension PostgresSession {
   /// Handles messages and effects until one has to wait.
   func proceed() -> Halt {
     while !isGone {
-      guard let step = nextStep else {
-        endIfDrained()
+      guard let step = nextStep.take() else {
+        if isBetweenTransactions { endIfDrained() }
         if isGone { break }
         do {
           guard let message = try decoder.nextMessage() else { return .waiting }
@@ -38,7 +38,6 @@ extension PostgresSession {
         }
         continue
       }
-      nextStep = nil
       for id in step.dropped { drop(id) }
       for reply in step.replies { output.append(reply) }
       if case .readyForQuery(let status)? = step.replies.last {

@@ -45,6 +45,7 @@ extension MessageWriter {
         $0.append(processID)
         $0.append(secretKey)
       }
+    case .encoded(let bytes): append(bytes)
     case .readyForQuery(let status): appendMessage("Z") { $0.append(status.code) }
     default: appendCommandMessage(message)
     }

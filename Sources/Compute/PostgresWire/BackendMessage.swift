@@ -53,4 +53,6 @@ package enum BackendMessage: Sendable, Equatable {
   case errorResponse(Severity, SQLError)
   /// `N`
   case noticeResponse(SQLNotice)
+  /// One of the others, as a `MessageWriter` has written it before.
+  case encoded([UInt8])
 }

@@ -11,7 +11,7 @@ package struct DataRowEncoder: Sendable {
   package init(columns: [ResultColumn], formats: [FormatCode], context: ConversionContext) {
     self.context = context
     self.columns = columns
-    self.formats = columns.indices.map { formats.code(at: $0) }
+    self.formats = formats
   }
 
   /// Writes one row.
@@ -24,7 +24,7 @@ package struct DataRowEncoder: Sendable {
       output.append(Int16(truncatingIfNeeded: columns.count))
       var index = 0
       for value in row {
-        try WireValue.appendField(value, columns[index].type, formats[index], context, to: &output)
+        try WireValue.appendField(value, columns[index].type, formats.code(at: index), context, to: &output)
         index += 1
       }
       output.endMessage(place)

@@ -65,7 +65,7 @@ extension SessionMachine {
       portals[message.portal] = Portal(
         id: takeID(), statement: statement, parameters: parameters, resultFormats: message.resultFormats)
       return Step(
-        replies: [.bindComplete], effect: .awaitMessage, dropped: replaced)
+        replies: Self.bindComplete, effect: .awaitMessage, dropped: replaced)
     } catch {
       return failPipeline(error)
     }
@@ -84,10 +84,7 @@ extension SessionMachine {
         guard let cursorColumns else { return failPipeline(Self.unknownPortal(name)) }
         return Step(replies: [.rowDescription(cursorColumns, formats: [])], effect: .awaitMessage)
       }
-      let rows = portal.statement.columns.map {
-        BackendMessage.rowDescription($0, formats: portal.resultFormats)
-      }
-      return Step(replies: [rows ?? .noData], effect: .awaitMessage)
+      return Step(replies: portal.statement.description(portal.resultFormats, clientEncoding), effect: .awaitMessage)
     }
   }
 
@@ -107,7 +104,7 @@ extension SessionMachine {
     case .suspended:
       state = .executing(portal: name)
       return Step(effect: .resume(portal: portal.id, rowLimit: rowLimit))
-    case .exhausted(let tag): return Step(replies: [.commandComplete(tag: tag)], effect: .awaitMessage)
+    case .exhausted: return Step(replies: [.commandComplete(tag: "SELECT 0")], effect: .awaitMessage)
     case .done:
       return failPipeline(SQLError(.objectNotInPrerequisiteState, "portal \"\(name)\" cannot be run"))
     }
@@ -119,7 +116,7 @@ extension SessionMachine {
     guard let portal = portals[name], portal.statement.columns != nil, status == .inTransaction else { return nil }
     switch portal.progress {
     case .new:
-      portals[name]?.progress = .suspended
+      portals.set(.suspended, of: name)
       return .execute(portal.request(rowLimit: 0))
     case .suspended: return .resume(portal: portal.id, rowLimit: 0)
     case .exhausted, .done: return nil
@@ -127,7 +124,7 @@ extension SessionMachine {
   }
 
   /// The work of `suspendPortal` has reached the portal's last row.
-  package mutating func portalEnded(_ name: String) { portals[name]?.progress = .exhausted(tag: "SELECT 0") }
+  package mutating func portalEnded(_ name: String) { portals.set(.exhausted, of: name) }
 
   mutating func receiveClose(_ object: PreparedObject) -> Step {
     // Closing something that does not exist is not an error.

@@ -47,7 +47,7 @@ extension SessionMachine {
     case .executing(let name):
       let described = portals[name]?.statement.columns
       guard let described, described.count == columns.count,
-        zip(described, columns).allSatisfy({ $0.type.oid == $1.type.oid })
+        columns.indices.allSatisfy({ described[$0].type.oid == columns[$0].type.oid })
       else { throw SQLError.cachedPlanChanged }
       return []
     default: preconditionFailure("nothing runs that could return rows: \(state)")
@@ -63,7 +63,7 @@ extension SessionMachine {
     case .executing(let portal):
       // Running a finished SELECT portal again returns no rows.
       var again = Portal.Progress.done
-      if case .selected = outcome { again = .exhausted(tag: "SELECT 0") }
+      if case .selected = outcome { again = .exhausted }
       return finishExecution(portal, again, [.commandComplete(tag: outcome.commandTag)])
     default: preconditionFailure("nothing runs that could return rows: \(state)")
     }
@@ -109,7 +109,7 @@ extension SessionMachine {
       return Step(replies: [reply], effect: .abort)
     case .parsing: return failPipeline(error)
     case .executing(let name), .handlingCopy(.extended(let name)):
-      portals[name]?.progress = .done
+      portals.set(.done, of: name)
       return failPipeline(error)
     case .syncing:
       // The commit of Sync itself failed: this Sync is answered and no messages are skipped.
@@ -143,7 +143,7 @@ extension SessionMachine {
   private mutating func finishExecution(
     _ portal: String, _ progress: Portal.Progress, _ replies: [BackendMessage]
   ) -> Step {
-    portals[portal]?.progress = progress
+    portals.set(progress, of: portal)
     state = .ready
     return Step(replies: replies, effect: .awaitMessage)
   }

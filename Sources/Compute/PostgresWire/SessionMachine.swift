@@ -11,7 +11,7 @@ import SessionModel
 /// - Every Query and every Sync is answered by exactly one ReadyForQuery.
 /// - After an error of the extended protocol, messages are ignored until Sync.
 /// - No portal outlives its transaction.
-package struct SessionMachine: Sendable {
+package struct SessionMachine {
   /// The state of the session.
   enum State: Sendable, Equatable {
     /// Waiting for a message.
@@ -44,38 +44,6 @@ package struct SessionMachine: Sendable {
   enum CopyOrigin: Sendable, Equatable {
     case simple(index: Int, count: Int)
     case extended(portal: String)
-  }
-
-  /// A prepared statement as the protocol knows it.
-  struct Statement: Sendable, Equatable {
-    let id: Int
-    let parameterTypes: [SQLType]
-    let columns: [ResultColumn]?
-  }
-
-  /// A portal.
-  struct Portal: Sendable, Equatable {
-    let id: Int
-    let statement: Statement
-    let parameters: [StoredValue]
-    let resultFormats: [FormatCode]
-    var progress = Progress.new
-
-    func request(rowLimit: Int) -> ExecuteRequest {
-      ExecuteRequest(
-        portal: id, statement: statement.id, parameters: parameters, resultFormats: resultFormats, rowLimit: rowLimit)
-    }
-
-    enum Progress: Sendable, Equatable {
-      /// Has not run.
-      case new
-      /// Stopped at a row limit.
-      case suspended
-      /// All rows were sent. Running it again returns none, with this tag.
-      case exhausted(tag: String)
-      /// Returned no rows or failed; cannot run again.
-      case done
-    }
   }
 
   /// What the caller does after it has written the replies.
@@ -136,7 +104,7 @@ package struct SessionMachine: Sendable {
     package var replies: [BackendMessage]
     /// The effect to carry out after sending them.
     package var effect: Effect
-    /// Statements and portals to drop before the effect.
+    /// Statements and suspended portals to drop before the effect.
     package var dropped: [Int] = []
 
     /// A step.
@@ -160,7 +128,7 @@ package struct SessionMachine: Sendable {
 
   var state = State.ready
   var statements: [ExactText: Statement] = [:]
-  var portals: [ExactText: Portal] = [:]
+  var portals = Portals()
   var nextID = 1
   let limits: Limits
   /// The status reported by the last input.
@@ -268,12 +236,15 @@ package struct SessionMachine: Sendable {
   /// Sends ReadyForQuery. Outside of a block, this closes all portals.
   mutating func becomeReady() -> Step {
     state = .ready
-    var dropped: [Int] = []
-    if status == .idle, !portals.isEmpty {
-      dropped = portals.keys.sorted().flatMap { releasePortal($0.text) }
-    }
-    return Step(replies: [.readyForQuery(status)], effect: .flush, dropped: dropped)
+    guard status == .idle else { return Step(replies: [.readyForQuery(status)], effect: .flush) }
+    var dropped = releasePortal("")
+    if !portals.named.isEmpty { dropped += portals.named.keys.sorted().flatMap { releasePortal($0.text) } }
+    return Step(replies: Self.readyAndIdle, effect: .flush, dropped: dropped)
   }
+
+  /// The most frequent replies need no array of their own.
+  private static let readyAndIdle = [BackendMessage.readyForQuery(.idle)]
+  static let bindComplete = [BackendMessage.bindComplete]
 
   /// An error of the extended protocol: ignores messages until Sync.
   mutating func failPipeline(_ error: SQLError) -> Step {
@@ -283,17 +254,15 @@ package struct SessionMachine: Sendable {
 
   /// Closes a portal, and its statement if nothing else uses it. Returns the numbers to drop.
   mutating func releasePortal(_ name: String) -> [Int] {
-    guard let portal = portals.removeValue(forKey: name) else { return [] }
-    let isKept =
-      statements.values.contains { $0.id == portal.statement.id }
-      || portals.values.contains { $0.statement.id == portal.statement.id }
-    return isKept ? [portal.id] : [portal.id, portal.statement.id]
+    guard let portal = portals.remove(name) else { return [] }
+    let (statement, own) = (portal.statement, portal.progress == .suspended ? [portal.id] : [])
+    return portals.use(statement) || statements.values.contains { $0 === statement } ? own : own + [statement.id]
   }
 
   /// Closes a statement by name. Portals made from it keep it alive.
   mutating func releaseStatement(_ name: String) -> [Int] {
     guard let statement = statements.removeValue(forKey: name) else { return [] }
-    return portals.values.contains { $0.statement.id == statement.id } ? [] : [statement.id]
+    return portals.use(statement) ? [] : [statement.id]
   }
 
   /// A new number for a statement or portal, unique within the session.

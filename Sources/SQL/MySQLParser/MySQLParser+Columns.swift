@@ -55,7 +55,8 @@ extension MySQLParser {
     while take("on", "delete") || take("on", "update") {
       let isDelete = peek(-1).key == "delete"
       let action: ForeignKeyDeclaration.Action = take("cascade") ? .cascade : take("set", "null") ? .setNull : .noAction
-      if action == .noAction, !take("restrict") { try expect("no", "action") }
+      // InnoDB treats all three alike.
+      if action == .noAction, !take("restrict"), !take("set", "default") { try expect("no", "action") }
       if isDelete { key.onDelete = action } else { key.onUpdate = action }
     }
     return key

@@ -22,16 +22,46 @@ package struct ShardFragment: Sendable, Equatable {
     }
   }
 
+  /// What a fragment does.
+  package enum Kind: Sendable {
+    case query
+    /// UPDATE, DELETE or REPLACE.
+    case change
+    /// Inserts each of its rows, or fails.
+    case insert
+    /// ON CONFLICT DO NOTHING.
+    case insertOrSkip
+    /// ON CONFLICT DO UPDATE.
+    case upsert
+    /// A write that changes nothing, and so only locks its rows.
+    case rowLocks
+    /// Runs nothing, and locks each of its parameters in the first tablet as if it were a row.
+    case valueLocks
+    /// Runs nothing, and locks the first tablet like a write.
+    case tabletLock
+    /// The same, but others may still lock rows.
+    case lockAgainstWrites
+    /// Takes or releases its `advisoryLock`. It names no tablets.
+    case advisoryLock
+
+    /// Whether it is a write that only locks.
+    package var changesNothing: Bool { self == .rowLocks || self == .valueLocks || self == .lockAgainstWrites }
+    package var locksTablet: Bool { self == .tabletLock || self == .lockAgainstWrites }
+    package var inserts: Bool { self == .insert || self == .insertOrSkip || self == .upsert }
+  }
+
+  package let kind: Kind
   /// A write changes only the first tablet.
   package var tablets: [Tablet]
-  /// Empty if `isLockOnly`.
+  /// Empty if its kind runs nothing.
   package var sql: String
   /// Rows of values for ?1, ?2 …, encoded by `RowCodec`. The text runs once per row.
   package var parameters: [UInt8]
   package var parameterColumns: Int
   /// With 0 and with 1 the text runs once.
   package var parameterRows: Int
-  package var isWrite: Bool
+  /// Follows from `kind`.
+  package let isWrite: Bool
   package var locking: WriteLocking
   /// The lock on rows that a write updates to what they are already. For a query with SKIP LOCKED and no `rowLocks`: the
   /// lock that rows must admit.
@@ -45,32 +75,26 @@ package struct ShardFragment: Sendable, Equatable {
   /// Set if its statement uses several partitions, one after another. It fails with 40001 if a row that it would have found
   /// at this moment has gone to another partition since.
   package var beganAt: Timestamp?
-  /// A write that only locks rows. With `isLockOnly`: others may still do that.
-  package var changesNothing = false
   /// The rows that it deletes go to another partition.
   package var movesRows = false
   /// Until the transaction ends, inserts wait if they would change what it finds.
   package var locksGaps = false
-  /// Locks the first tablet like a write and runs nothing.
-  package var isLockOnly = false
-  /// Takes or releases an advisory lock and runs nothing. Then it names no tablets.
-  package var advisoryLock: AdvisoryLock?
-  /// Runs nothing, and locks each of its parameters in the first tablet as if it were a row.
-  package var locksValues = false
+  package private(set) var advisoryLock: AdvisoryLock?
   /// How a write counts updated rows; nil: once each.
   package var counting: RowCounting?
   /// Number of columns that it returns; 0: no rows.
   package var resultColumns: Int
   package init(
-    tablets: [Tablet], sql: String, parameters: [UInt8] = [], parameterColumns: Int = 0, parameterRows: Int = 0,
-    isWrite: Bool = false, locking: WriteLocking = .tablet, resultColumns: Int = 0
+    _ kind: Kind, tablets: [Tablet], sql: String, parameters: [UInt8] = [], parameterColumns: Int = 0,
+    parameterRows: Int = 0,
+    locking: WriteLocking = .tablet, resultColumns: Int = 0
   ) {
     self.tablets = tablets
     self.sql = sql
     self.parameters = parameters
     self.parameterColumns = parameterColumns
     self.parameterRows = parameterRows
-    self.isWrite = isWrite
+    (self.kind, isWrite) = (kind, kind != .query && kind != .advisoryLock)
     self.locking = locking
     self.resultColumns = resultColumns
   }
@@ -79,11 +103,11 @@ package struct ShardFragment: Sendable, Equatable {
 
   package var namesFormerTablet: Bool { tablets.contains(where: \.isFormer) }
 
-  /// Locks a whole tablet until the end of the transaction.
-  package static func lock(_ tablet: Tablet) -> ShardFragment {
-    var fragment = ShardFragment(tablets: [tablet], sql: "", isWrite: true)
-    fragment.isLockOnly = true
-    return fragment
+  /// Whether the two differ at most in the values of their parameters.
+  package func isLike(_ other: ShardFragment) -> Bool {
+    var same = self
+    same.parameters = other.parameters
+    return same == other
   }
 }
 
@@ -126,7 +150,7 @@ package struct AdvisoryLock: Sendable, Hashable {
 extension ShardFragment {
   /// A fragment that takes or releases an advisory lock.
   package init(_ lock: AdvisoryLock, _ wait: LockWait) {
-    self.init(tablets: [], sql: "")
+    self.init(.advisoryLock, tablets: [], sql: "")
     (advisoryLock, lockWait) = (lock, wait)
   }
 }

@@ -9,15 +9,17 @@ import StorageModel
 
 extension ShardFragment {
   package init(wire: Kunlog_Storage_V1_Fragment) {
+    guard !wire.hasAdvisoryLock else {
+      self.init(AdvisoryLock(wire: wire.advisoryLock), LockWait(wire: wire.lockWait))
+      return
+    }
     self.init(
-      tablets: wire.tablets.map { Tablet(wire: $0) }, sql: wire.sql, parameters: Array(wire.parameters),
-      parameterColumns: Int(wire.parameterColumns), parameterRows: Int(wire.parameterRows), isWrite: wire.isWrite,
-      locking: WriteLocking(wire: wire.locking), resultColumns: Int(wire.resultColumns))
-    isLockOnly = wire.lockOnly
+      Kind(wire: wire.kind) ?? Kind(beforeKinds: wire), tablets: wire.tablets.map { Tablet(wire: $0) }, sql: wire.sql,
+      parameters: Array(wire.parameters), parameterColumns: Int(wire.parameterColumns),
+      parameterRows: Int(wire.parameterRows), locking: WriteLocking(wire: wire.locking),
+      resultColumns: Int(wire.resultColumns))
     movesRows = wire.movesRows
     locksGaps = wire.locksGaps
-    locksValues = wire.locksValues
-    changesNothing = wire.changesNothing
     if wire.hasBeganAt { beganAt = Timestamp(wire: wire.beganAt) }
     if wire.hasCounting {
       counting = RowCounting(
@@ -29,7 +31,6 @@ extension ShardFragment {
         keyColumns: $0.keyColumns.map(Int.init))
     }
     lockWait = LockWait(wire: wire.lockWait)
-    if wire.hasAdvisoryLock { advisoryLock = AdvisoryLock(wire: wire.advisoryLock) }
     if let strength = RowLockStrength(wire: wire.unchangedStrength) { unchangedStrength = strength }
   }
 
@@ -40,11 +41,9 @@ extension ShardFragment {
       $0.parameters = Data(parameters)
       $0.parameterColumns = UInt32(clamping: parameterColumns)
       $0.parameterRows = UInt32(clamping: parameterRows)
-      $0.isWrite = isWrite
+      $0.kind = kind.wire
       $0.movesRows = movesRows
       $0.locksGaps = locksGaps
-      $0.locksValues = locksValues
-      $0.changesNothing = changesNothing
       if let beganAt { $0.beganAt = beganAt.wire }
       $0.locking = locking.wire
       $0.resultColumns = UInt32(clamping: resultColumns)
@@ -63,10 +62,40 @@ extension ShardFragment {
       if let advisoryLock { $0.advisoryLock = advisoryLock.wire }
       if lockWait != .block { $0.lockWait = lockWait.wire }
       if unchangedStrength != .noKeyUpdate { $0.unchangedStrength = unchangedStrength.wire }
-      guard isLockOnly else { return }
-      $0.lockOnly = true
-      // Older storage nodes do not know `lock_only` and run this text, which takes the same lock.
-      $0.sql = tablets.first.map { "DELETE FROM \"t\($0.id)\" WHERE 0" } ?? ""
+      $0.setFlagsBeforeKinds(of: self)
+    }
+  }
+}
+
+extension ShardFragment.Kind {
+  /// nil: not given, or unknown here.
+  fileprivate init?(wire: Kunlog_Storage_V1_FragmentKind) {
+    switch wire {
+    case .unspecified, .UNRECOGNIZED: return nil
+    case .query: self = .query
+    case .change: self = .change
+    case .insert: self = .insert
+    case .insertOrSkip: self = .insertOrSkip
+    case .upsert: self = .upsert
+    case .rowLocks: self = .rowLocks
+    case .valueLocks: self = .valueLocks
+    case .tabletLock: self = .tabletLock
+    case .lockAgainstWrites: self = .lockAgainstWrites
+    }
+  }
+
+  fileprivate var wire: Kunlog_Storage_V1_FragmentKind {
+    switch self {
+    case .advisoryLock: .unspecified
+    case .query: .query
+    case .change: .change
+    case .insert: .insert
+    case .insertOrSkip: .insertOrSkip
+    case .upsert: .upsert
+    case .rowLocks: .rowLocks
+    case .valueLocks: .valueLocks
+    case .tabletLock: .tabletLock
+    case .lockAgainstWrites: .lockAgainstWrites
     }
   }
 }

@@ -102,9 +102,10 @@ struct ExtendedQueryTests {
     #expect(
       machine.receive(.bind(BindMessage(statement: "s", parameters: ParameterBytes([[0x78]]), resultFormats: [.text])))
         == Step(replies: [.bindComplete], effect: .awaitMessage))
+    var description = MessageWriter()
+    description.append(.rowDescription(columns, formats: [.text]))
     #expect(
-      machine.receive(.describe(.portal("")))
-        == Step(replies: [.rowDescription(columns, formats: [.text])], effect: .awaitMessage))
+      machine.receive(.describe(.portal(""))) == Step(replies: [.encoded(description.bytes)], effect: .awaitMessage))
     #expect(
       machine.receive(.execute(portal: "", rowLimit: 0))
         == Step(
@@ -119,7 +120,8 @@ struct ExtendedQueryTests {
     // The portal ends with the transaction; the statement is named and stays.
     #expect(
       machine.transactionEnded(status: .idle)
-        == Step(replies: [.readyForQuery(.idle)], effect: .flush, dropped: [2]))
+        == Step(replies: [.readyForQuery(.idle)], effect: .flush))
+    #expect(machine.receive(.execute(portal: "", rowLimit: 0)).effect == .abort)
   }
 
   @Test("After an error everything is dropped until Sync")
@@ -153,7 +155,7 @@ struct ExtendedQueryTests {
     // In a block the portal survives Sync.
     _ = machine.receive(.sync)
     #expect(machine.transactionEnded(status: .inTransaction).dropped.isEmpty)
-    #expect(machine.receive(.close(.portal("c"))).dropped == [2])
+    #expect(machine.receive(.execute(portal: "c", rowLimit: 2)).effect == .awaitMessage)
   }
 
   @Test("A portal that returned no rows cannot run twice")
@@ -233,6 +235,8 @@ struct ExtendedQueryTests {
     // The unnamed statement is replaced: number 1 must stay.
     #expect(machine.receive(.parse(ParseMessage(name: "", sql: "SELECT 2"))).dropped.isEmpty)
     _ = machine.parsed(parameterTypes: [], columns: nil)
+    _ = machine.receive(.execute(portal: "c", rowLimit: 1))
+    _ = machine.rowsSuspended(status: .inTransaction)
     #expect(machine.receive(.close(.portal("c"))).dropped == [2, 1])
   }
 

@@ -4,6 +4,7 @@ import SQLTypes
 import SQLiteEngine
 import StorageEngine
 import StorageModel
+import StorageWire
 import Testing
 
 /// Tablets know the definition of their table, and fragments name the one they were planned for.
@@ -36,7 +37,8 @@ struct DefinitionTests {
       result = .success(
         try await fixture.engine.execute(
           ShardFragment(
-            tablets: [.init(id: Self.tablet, epoch: 1, definitionIndex: definitionIndex)], sql: sql, isWrite: true,
+            .init(ofWrite: sql), tablets: [.init(id: Self.tablet, epoch: 1, definitionIndex: definitionIndex)],
+            sql: sql,
             locking: locking), in: id, session: EngineFixture.session, rows: { _ in true }))
     } catch {
       result = .failure(error)

@@ -6,6 +6,7 @@ import SQLTypes
 import SQLiteEngine
 import StorageEngine
 import StorageModel
+import StorageWire
 import Testing
 
 /// An engine in its own directory, with helpers for tests. Only `make` names the engine: the suite is meant for every
@@ -101,9 +102,9 @@ final class EngineFixture {
   ) async throws(EngineFailure) -> UInt64 {
     try await engine.execute(
       ShardFragment(
-        tablets: [.init(id: TabletID(rawValue: tablet), epoch: 1)], sql: sql,
+        .init(ofWrite: sql), tablets: [.init(id: TabletID(rawValue: tablet), epoch: 1)], sql: sql,
         parameters: rows.flatMap { RowCodec.encode($0) },
-        parameterColumns: rows.first?.count ?? 0, parameterRows: rows.count, isWrite: true,
+        parameterColumns: rows.first?.count ?? 0, parameterRows: rows.count,
         locking: locksRows ? .rows : .tablet, resultColumns: 0),
       in: id, session: Self.session, rows: { _ in true })
   }
@@ -114,8 +115,8 @@ final class EngineFixture {
     let gathered = Gathered()
     _ = try await engine.execute(
       ShardFragment(
-        tablets: tablets.map { .init(id: TabletID(rawValue: $0), epoch: 1, definitionIndex: definitionIndex) },
-        sql: sql, isWrite: false,
+        .query, tablets: tablets.map { .init(id: TabletID(rawValue: $0), epoch: 1, definitionIndex: definitionIndex) },
+        sql: sql,
         resultColumns: columns),
       in: id, session: Self.session,
       rows: {

@@ -4,6 +4,7 @@ import SQLTypes
 import SQLiteEngine
 import StorageEngine
 import StorageModel
+import StorageWire
 import Testing
 
 /// The key tables of GIN indexes follow the rows.
@@ -34,7 +35,7 @@ struct KeyTableTests {
     let id = try fixture.begin()
     _ = try await fixture.engine.execute(
       ShardFragment(
-        tablets: [.init(id: tablet, epoch: 1, definitionIndex: definitionIndex)], sql: sql, isWrite: true,
+        .init(ofWrite: sql), tablets: [.init(id: tablet, epoch: 1, definitionIndex: definitionIndex)], sql: sql,
         resultColumns: 0), in: id, session: EngineFixture.session, rows: { _ in true })
     try await fixture.commit(id)
   }

@@ -31,8 +31,8 @@ struct OwnChangesTests {
   ) async throws(EngineFailure) -> UInt64 {
     try await fixture.engine.execute(
       ShardFragment(
-        tablets: [.init(id: TabletID(rawValue: 2), epoch: 1), .init(id: TabletID(rawValue: 1), epoch: 1)],
-        sql: "INSERT INTO t2 (id, name) SELECT id + 10, name FROM t1 WHERE \(condition)", isWrite: true,
+        .insert, tablets: [.init(id: TabletID(rawValue: 2), epoch: 1), .init(id: TabletID(rawValue: 1), epoch: 1)],
+        sql: "INSERT INTO t2 (id, name) SELECT id + 10, name FROM t1 WHERE \(condition)",
         resultColumns: 0), in: id, session: EngineFixture.session, rows: { _ in true })
   }
 

@@ -340,8 +340,8 @@ struct RowLockTests {
     let ids = [try fixture.begin(), try fixture.begin(), try fixture.begin()]
     func refer(_ id: TransactionName) async throws(EngineFailure) -> UInt64 {
       var lookup = ShardFragment(
-        tablets: [.init(id: TabletID(rawValue: 1), epoch: 1)], sql: "UPDATE t1 SET amount = amount WHERE id = 1",
-        isWrite: true, locking: .keyedRows)
+        .change, tablets: [.init(id: TabletID(rawValue: 1), epoch: 1)],
+        sql: "UPDATE t1 SET amount = amount WHERE id = 1", locking: .keyedRows)
       lookup.unchangedStrength = .keyShare
       return try await fixture.engine.execute(lookup, in: id, session: EngineFixture.session) { _ in true }
     }
@@ -365,7 +365,7 @@ struct RowLockTests {
   ) async throws(EngineFailure) -> [String] {
     let isFree = wait == .skipLocked ? "pg_row_is_free(1, id) AND " : ""
     var fragment = ShardFragment(
-      tablets: [.init(id: TabletID(rawValue: 1), epoch: 1)],
+      .query, tablets: [.init(id: TabletID(rawValue: 1), epoch: 1)],
       sql: "SELECT name, id FROM t1 WHERE \(isFree)\(rest)", resultColumns: 2)
     fragment.rowLocks = [RowLock(tablet: 0, strength: strength, keyColumns: [1])]
     fragment.lockWait = wait

@@ -4,6 +4,7 @@ import Metadata
 import SQLTypes
 import StorageEngine
 import StorageModel
+import StorageWire
 import Testing
 
 /// Transactions, as every engine must handle them.
@@ -270,9 +271,9 @@ struct TransactionTests {
     let id = try fixture.begin()
     let count = try await fixture.engine.execute(
       ShardFragment(
-        tablets: [.init(id: TabletID(rawValue: 2), epoch: 1), .init(id: TabletID(rawValue: 1), epoch: 1)],
-        sql: "INSERT INTO t2 (id, name) SELECT id, name FROM t1",
-        isWrite: true, resultColumns: 0), in: id, session: EngineFixture.session, rows: { _ in true })
+        .insert, tablets: [.init(id: TabletID(rawValue: 2), epoch: 1), .init(id: TabletID(rawValue: 1), epoch: 1)],
+        sql: "INSERT INTO t2 (id, name) SELECT id, name FROM t1", resultColumns: 0), in: id,
+      session: EngineFixture.session, rows: { _ in true })
     #expect(count == 2)
     let changes = try await fixture.commit(id)
     #expect(changes.map(\.tabletID) == [TabletID(rawValue: 2)])
@@ -319,9 +320,9 @@ struct TransactionTests {
     let damaged = await #expect(throws: EngineFailure.self) {
       try await fixture.engine.execute(
         ShardFragment(
-          tablets: [.init(id: TabletID(rawValue: 1), epoch: 1)], sql: "SELECT ?1",
+          .query, tablets: [.init(id: TabletID(rawValue: 1), epoch: 1)], sql: "SELECT ?1",
           parameters: [3, 255, 255, 255, 255, 1],
-          parameterColumns: 1, parameterRows: 1, isWrite: false, resultColumns: 1), in: id,
+          parameterColumns: 1, parameterRows: 1, resultColumns: 1), in: id,
         session: EngineFixture.session, rows: { _ in true })
     }
     #expect(damaged?.error.sqlState == .protocolViolation)
@@ -342,7 +343,7 @@ struct TransactionTests {
     let failure = await #expect(throws: EngineFailure.self) {
       try await fixture.engine.execute(
         ShardFragment(
-          tablets: [.init(id: TabletID(rawValue: 1), epoch: 1)], sql: "SELECT * FROM t1", isWrite: false,
+          .query, tablets: [.init(id: TabletID(rawValue: 1), epoch: 1)], sql: "SELECT * FROM t1",
           resultColumns: 3),
         in: id, session: EngineFixture.session, rows: { _ in false })
     }
@@ -359,7 +360,8 @@ struct TransactionTests {
     func statement(_ sql: String, resultColumns: Int = 0) -> EngineStatement {
       EngineStatement(
         fragment: ShardFragment(
-          tablets: [.init(id: TabletID(rawValue: 1), epoch: 1)], sql: sql, isWrite: true, resultColumns: resultColumns),
+          .init(ofWrite: sql), tablets: [.init(id: TabletID(rawValue: 1), epoch: 1)], sql: sql,
+          resultColumns: resultColumns),
         session: EngineFixture.session)
     }
     let id = fixture.newID()

@@ -8,6 +8,7 @@ import SQLTypes
 import SQLiteEngine
 import StorageModel
 import StorageNode
+import StorageWire
 import TestAddresses
 import Testing
 
@@ -194,9 +195,10 @@ final class ShardFixture {
       shardID: Self.shard, metadataIndex: metadata.image.index, transactionID: id, isContinuation: continues,
       fragments: [
         ShardFragment(
+          write ? .init(ofWrite: sql) : .query,
           tablets: [ShardFragment.Tablet(id: TabletID(rawValue: tablet), epoch: 1)], sql: sql,
           parameters: rows.flatMap { RowCodec.encode($0) }, parameterColumns: rows.first?.count ?? 0,
-          parameterRows: rows.count, isWrite: write, locking: locking, resultColumns: columns)
+          parameterRows: rows.count, locking: locking, resultColumns: columns)
       ], commits: commits,
       session: ShardSession(
         transactionTimeMicroseconds: 0, statementTimeMicroseconds: 0,

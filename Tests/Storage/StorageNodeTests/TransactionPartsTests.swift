@@ -59,7 +59,7 @@ struct TransactionPartsTests {
       let gathered = Rows()
       _ = try await engine.execute(
         ShardFragment(
-          tablets: [.init(id: tablet, epoch: 1)], sql: "SELECT a FROM t1 ORDER BY a", isWrite: false, resultColumns: 1),
+          .query, tablets: [.init(id: tablet, epoch: 1)], sql: "SELECT a FROM t1 ORDER BY a", resultColumns: 1),
         in: id,
         session: ShardSession(
           transactionTimeMicroseconds: 0, statementTimeMicroseconds: 0, .init(timeZone: "UTC", user: "a", database: "d")

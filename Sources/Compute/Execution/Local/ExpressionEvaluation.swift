@@ -66,14 +66,16 @@ package struct ExpressionEvaluation {
   /// The same for constants and brief expressions of them, which have no effects but MySQL's warnings; nil for others.
   ///
   /// - Parameter nextValue: what a sequence will give, if that is known.
-  func evaluateAtOnce(_ parameters: [PlanParameter], nextValue: (ObjectID) -> Int64? = { _ in nil }) -> [StoredValue]? {
+  func evaluateAtOnce(
+    _ parameters: [PlanParameter], with given: [StoredValue] = [], nextValue: (ObjectID) -> Int64? = { _ in nil }
+  ) -> [StoredValue]? {
     var values: [StoredValue] = []
     values.reserveCapacity(parameters.count)
     for parameter in parameters {
       switch parameter {
       case .constant(let value): values.append(value)
       case .expression(let expression):
-        guard let inner = evaluateAtOnce(expression.parameters, nextValue: nextValue),
+        guard let inner = evaluateAtOnce(expression.parameters, with: given, nextValue: nextValue),
           let value = session.services.briefExpressions.evaluate(
             [LocalScalar(sql: expression.sql, values: inner)], session)
         else { return nil }
@@ -82,11 +84,16 @@ package struct ExpressionEvaluation {
         guard let value = nextValue(id) else { return nil }
         values.append(.integer(value))
       case .mysqlCall(let name, let arguments):
-        guard let inner = evaluateAtOnce(arguments, nextValue: nextValue),
+        guard let inner = evaluateAtOnce(arguments, with: given, nextValue: nextValue),
           let value = try? MySQLFunction.call(name, inner, session.conversionContext)
         else { return nil }
         values.append(value)
-      case .parameter, .patternBound: return nil
+      case .parameter(let number):
+        guard given.indices.contains(number - 1) else { return nil }
+        values.append(given[number - 1])
+      case .patternBound:
+        guard case .constant(let value) = parameter.bound(given) else { return nil }
+        values.append(value)
       }
     }
     return values

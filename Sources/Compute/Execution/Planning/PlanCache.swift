@@ -33,6 +33,7 @@ package final class PlanCache {
     fileprivate var lastUse: UInt64 = 0
     /// Shared by the statements that differ only in literals.
     var tally: StatementTallies.Tally?
+    private(set) lazy var routes = PreparedRoutes(analyzed)
 
     init(tree: Statement, analyzed: AnalyzedStatement, context: Context) {
       (self.tree, self.analyzed, self.context, columns) = (tree, analyzed, context, analyzed.resultColumns)

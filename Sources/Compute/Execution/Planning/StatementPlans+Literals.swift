@@ -26,7 +26,7 @@ extension StatementPlans {
     let command = PreparedCommand(
       text: sql, tree: entry.tree, columns: entry.columns, analyzed: entry.analyzed,
       searchPath: session.info.searchPath, literals: values)
-    (command.sharedText, command.sharedPlan) = (literals.text, entry)
+    (command.sharedText, command.cacheEntry) = (literals.text, entry)
     return command
   }
 

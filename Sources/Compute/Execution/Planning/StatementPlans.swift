@@ -110,7 +110,10 @@ package struct StatementPlans {
   }
 
   package func cachedCommand(_ text: String, declaredTypes: [UInt32]) -> PreparedCommand? {
-    cached(text, declaredTypes).map { command(text, $0.tree, declaredTypes, $0.analyzed) }
+    guard let entry = cached(text, declaredTypes) else { return nil }
+    let command = command(text, entry.tree, declaredTypes, entry.analyzed)
+    command.cacheEntry = entry
+    return command
   }
 
   /// Parses a text of at most one statement; nil if it is empty.
@@ -238,7 +241,7 @@ package struct StatementPlans {
   /// The command's own plan if it is still valid, and its table locks are free.
   package func valid(_ command: PreparedCommand) -> AnalyzedStatement? {
     guard let analyzed = command.replanned?.analyzed ?? command.analyzed,
-      command.replanned?.searchPath ?? command.searchPath == session.info.searchPath,
+      command.replanned?.searchPath ?? command.searchPath == session.plannedSearchPath,
       analyzed.dependencies.user ?? session.user == session.user, session.lockCommands.admits(analyzed.dependencies),
       session.transactions.imageBeforeSplits(for: analyzed) == nil
     else { return nil }

@@ -268,7 +268,7 @@ extension QueryExecution {
     return plan.relations[target.relation].tablets.compactMap { tablet in
       keys[Int64(bitPattern: tablet.tabletID.rawValue)].map {
         WriteFragment(
-          fragment: target.lookup(in: tablet), rows: $0, isLookup: true, strength: target.strength, lockWait: wait)
+          fragment: target.lookup(in: tablet), rows: $0, kind: .rowLocks, strength: target.strength, lockWait: wait)
       }
     }
   }

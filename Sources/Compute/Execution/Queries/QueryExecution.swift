@@ -225,8 +225,7 @@ package struct QueryExecution {
     } else {
       (request.readAt, request.askedTerm) = (snapshot?.timestamp, snapshot?.terms[shard])
     }
-    return ShardReader(
-      request, shards: session.services.shards, scope: scope, errors: ConstraintErrors(image: session.image))
+    return ShardReader(request, shards: session.services.shards, scope: scope)
   }
 
   /// Fails if a tablet has moved since a REPEATABLE READ transaction used it: its new shard has no snapshot of that
@@ -289,9 +288,9 @@ package struct QueryExecution {
   /// The fragment as it is sent, with the values of its parameters.
   func encoded(_ fragment: Fragment, _ values: [StoredValue]) -> ShardFragment {
     var encoded = ShardFragment(
-      tablets: fragment.tablets.map(\.reference), sql: fragment.sql,
+      .query, tablets: fragment.tablets.map(\.reference), sql: fragment.sql,
       parameters: RowCodec.encode(values), parameterColumns: values.count, parameterRows: values.isEmpty ? 0 : 1,
-      isWrite: fragment.isWrite, resultColumns: fragment.columnCount)
+      resultColumns: fragment.columnCount)
     encoded.rowLocks = fragment.rowLocks
     (encoded.lockWait, encoded.beganAt) = (fragment.lockWait, beginning?.timestamp)
     if let skipsUnless { (encoded.lockWait, encoded.unchangedStrength) = (.skipLocked, skipsUnless) }

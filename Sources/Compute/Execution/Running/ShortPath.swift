@@ -42,40 +42,33 @@ private struct ShortPath {
       !locks || plan.rowLocks?.wait == .block && transaction?.isReadOnly == false
     else { return .unfinished }
     guard !plan.relations.isEmpty else { return compute(plan, columns) }
-    guard plan.pushdown != nil, let queries = queries(locking: locks) else { return .unfinished }
-    let copies: CopyChoice =
-      locks
-      ? .first
-      : transaction == nil ? .nearest(Int(truncatingIfNeeded: session.statementMicroseconds)) : queries.copyChoice
-    guard
-      case .pushdown(let fragment) = plan.bind(values, reading: copies, route: locks ? nil : queries.formerRoutes),
-      let bound = session.expressions.evaluateAtOnce(fragment.parameters)
+    let routes = command.routes(of: analyzed)
+    guard plan.pushdown != nil, let queries = queries(locking: locks),
+      let fragment = fragment(of: plan, routes, queries, locks: locks),
+      let bound = session.expressions.evaluateAtOnce(routes.parameters, with: values)
     else { return .unfinished }
-    let (scope, columnCount) = (begin(), plan.columnCount)
-    let reader: ShardReader
+    let scope = begin()
     do {
-      reader = try queries.start([queries.encoded(fragment, bound)], on: fragment.shardID, at: queries.shared, scope)
+      let reader = try queries.start(
+        [queries.encoded(fragment, bound)], on: fragment.shardID, at: queries.shared, scope)
+      return ShortRead(reader, of: analyzed, columns, columnCount: plan.columnCount, queries)
+        .wait(forLocks: locks, then: then)
     } catch {
       return leave(error, scope)
     }
-    return reader.answerShortly(in: session, mayWaitForLocks: locks, then: then) { () throws(AttemptFailure) in
-      // By itself it has had no transaction to keep its table locks.
-      if session.lockCommands.admits(analyzed.dependencies) { session.lockCommands.hold(analyzed.dependencies) }
-      let source = try await queries.resume(reader, columnCount: columnCount, visibleColumns: columns.count)
-      return .rows(session.rows(columns, source, scope) { .selected(rows: $0) })
-    } usual: { answers in
-      if let reason = scope.failure {
-        reader.close()
-        return .failed(reason)
-      }
-      if case .failure(.statement(let error, let violation))? = answers, reader.request.transactionID.isEmpty {
-        return .failed(reader.sqlError(.statement(error, violation)))
-      }
-      guard case .success(let answers)? = answers, let rows = Self.rows(answers, columnCount, visible: columns.count)
-      else { return nil }
-      transaction?.used(reader.request.fragments)
-      return .done(.selected(rows: rows.rowCount), (columns, rows))
+  }
+
+  /// nil if the query needs more than one.
+  private func fragment(of plan: QueryPlan, _ routes: PreparedRoutes, _ queries: QueryExecution, locks: Bool)
+    -> Fragment?
+  {
+    let formerRoutes = locks ? nil : queries.formerRoutes
+    func bind() -> Fragment? {
+      let spread = CopyChoice.nearest(Int(truncatingIfNeeded: session.statementMicroseconds))
+      let copies = locks ? .first : session.transaction == nil ? spread : queries.copyChoice
+      return if case .pushdown(let only) = plan.bind(values, reading: copies, route: formerRoutes) { only } else { nil }
     }
+    return formerRoutes == nil ? routes.fragment(for: values, bind: bind) : bind()
   }
 
   /// nil: under InnoDB's REPEATABLE READ, the first plain query has to take the snapshot.
@@ -102,20 +95,6 @@ private struct ShortPath {
     return .done(outcome, (columns, batch))
   }
 
-  private static func rows(_ answers: [ShardAnswer], _ columnCount: Int, visible: Int) -> RowBatch? {
-    var all = RowBatch(columnCount: visible)
-    for case .rows(let fragment, let rowCount, let values) in answers {
-      let encoded = ShardReader.Rows(fragment: fragment, rowCount: rowCount, values: values)
-      guard let batch = try? encoded.batch(columnCount: columnCount) else { return nil }
-      if all.rowCount == 0, visible == columnCount {
-        all = batch
-      } else {
-        for row in 0..<batch.rowCount { all.append(batch[row].prefix(visible)) }
-      }
-    }
-    return all
-  }
-
   // MARK: Writes
 
   func write(_ plan: WritePlan) -> ShortAnswer? {
@@ -126,114 +105,20 @@ private struct ShortPath {
       !isAlone || session.usedAdvisoryLocks == nil,
       // The permit may be older than the transaction, which can be read-only.
       !transaction.isReadOnly,
-      let write = writes.singleRequest(of: plan, values, commits: isAlone, returnsRows: columnCount > 0)
+      let write = writes.singleRequest(
+        of: plan, values, command.routes(of: analyzed), commits: isAlone, returnsRows: columnCount > 0)
     else {
       if isAlone { session.transaction = nil }
       return .unfinished
     }
     let scope = begin()
-    let shards = writes.shards(scope)
-    let reader: ShardReader
-    do { reader = try shards.startAtOnce(write.chunk, transaction, commits: isAlone) } catch {
+    do {
+      let reader = try writes.shards(scope).startAtOnce(write.chunk, transaction, commits: isAlone)
+      return ShortWrite(reader, write, of: analyzed, command.columns ?? [], in: transaction, session)
+        .wait(forLocks: !isAlone, then: then)
+    } catch {
       return leave(error, scope)
     }
-    return reader.answerShortly(in: session, mayWaitForLocks: !isAlone, then: then) { () throws(AttemptFailure) in
-      var outcome = WriteOutcome(returning: columnCount, checks: write.checks, session)
-      (outcome.offered, outcome.lookups) = (write.offered, write.lookups)
-      try await shards.finish(reader, write.chunk, isFirst: true, &outcome)
-      transaction.used(write.chunk.fragments)
-      let end = StatementEnd(session, scope)
-      writes.finish(outcome, before: end)
-      try await failingAsync(end.run)
-      let rows = try await failingAsync(outcome.result)
-      return session.runner.result(of: .init(analyzed: analyzed, rows: rows, affected: outcome.affected), scope)
-    } usual: { answers in
-      var outcome = WriteOutcome(columnCount: columnCount, checks: write.checks)
-      outcome.lookups = write.lookups
-      guard case .success(let answers)? = answers, isAlone ? answers.last == .committed : scope.failure == nil,
-        (try? answers.forEach { try outcome.add($0, to: write.chunk) }) != nil, outcome.uncheckedKeys == nil
-      else { return nil }
-      transaction.used(write.chunk.fragments)
-      if isAlone { session.commitProgress = .confirmed }
-      session.skippedRows = write.offered - outcome.affected
-      return .done(
-        analyzed.outcome(rows: outcome.affected, firstID: session.sequences.firstOfStatement),
-        outcome.rows.map { (command.columns ?? [], $0) })
-    }
-  }
-}
-
-/// The COMMIT of a block that has written one shard at most. If the answer is not the usual one, the general path asks that shard again.
-@LoopActor
-private struct ShortCommit {
-  let session: ComputeSession
-  let command: PreparedCommand
-  let statement: TransactionStatement
-  let block: SessionTransaction
-
-  var isPossible: Bool {
-    statement.kind == .commit && !statement.isChained && block.isBlock && !block.hasFailed && !block.isSerializable
-      && block.written.count <= 1 && session.transactions.hasOnlyRows(block)
-      && block.written.allSatisfy { session.image.shards[$0]?.fullsync.level == 0 }
-  }
-
-  func end() -> String {
-    session.transactions.endCommitted(block)
-    return "COMMIT"
-  }
-
-  func send(to shard: ShardID, then: @escaping @LoopActor (ShortAnswer) -> Void) -> ShortAnswer? {
-    let scope = session.newScope()
-    session.began(command, [], scope)
-    session.scope = scope
-    session.commitProgress = .sent
-    var request = ShardRequest(
-      shardID: shard, metadataIndex: 0, transactionID: block.id, isContinuation: true, fragments: [], commits: true,
-      session: session.shardSession)
-    request.sender = session.epoch
-    let reader = ShardReader(
-      request, shards: session.services.shards, scope: scope, errors: ConstraintErrors(image: session.image))
-    var refusal: SQLError?
-    return reader.answerShortly(in: session, mayWaitForLocks: false, then: then) { () throws(AttemptFailure) in
-      block.commitRequest = reader
-      do throws(SQLError) { return .done(.command(try await session.transactions.run(statement))) } catch {
-        // A shard that has refused no longer knows the transaction.
-        throw .failed(error.sqlState == .serializationFailure ? refusal ?? error : error)
-      }
-    } usual: { answers in
-      if case .failure(.statement(let error, _))? = answers { refusal = error }
-      guard case .success([.committed])? = answers else { return nil }
-      return .done(.command(end()), nil)
-    }
-  }
-}
-
-extension ShardReader {
-  fileprivate typealias Rest = @LoopActor () async throws(AttemptFailure) -> StatementResult
-
-  /// - Parameter usual: the result; nil if `rest` must find it.
-  fileprivate func answerShortly(
-    in session: ComputeSession, mayWaitForLocks: Bool, then: @escaping @LoopActor (ShortAnswer) -> Void,
-    rest: @escaping Rest, usual: @escaping @LoopActor (Result<[ShardAnswer], ShardFailure>?) -> ShortAnswer?
-  ) -> ShortAnswer? {
-    let deadlocks = session.services.deadlocks
-    let watched = mayWaitForLocks ? deadlocks.begin(request.transactionID, scope, of: session) : nil
-    let isSent = whenAnswered { [self] answers in
-      if let watched { deadlocks.end(watched) }
-      guard !session.isClosed else { return session.finish(scope) }
-      guard let answer = usual(answers) else {
-        scope.rest = rest
-        return then(.unfinished)
-      }
-      takeAnswers()
-      if case .done(let outcome, _) = answer { scope.run?.outcome = outcome }
-      session.finish(scope)
-      then(answer)
-    }
-    guard !isSent else { return nil }
-    if let watched { deadlocks.end(watched) }
-    scope.rest = rest
-    return .unfinished
   }
 }
 
@@ -249,12 +134,7 @@ extension ComputeSession {
       return runAtOnce(command) { () throws(SQLError) in try transactions.begin(begin) }
     }
     if case .transaction(let end)? = command.tree, let transaction {
-      let commit = ShortCommit(session: self, command: command, statement: end, block: transaction)
-      guard commit.isPossible else { return .unfinished }
-      guard let shard = transaction.written.first else { return runAtOnce(command, commit.end) }
-      // Older shards take no commit in a series of requests.
-      guard image.featureLevel >= FeatureLevel.loops, (try? admitStatement()) != nil else { return .unfinished }
-      return commit.send(to: shard, then: then)
+      return commitShortly(transaction, by: end, command, then: then)
     }
     guard
       transaction?.needsOnlyRequests
@@ -269,6 +149,28 @@ extension ComputeSession {
     case .query(let plan): return analyzed.command == .select ? path.read(plan) : .unfinished
     case .write(let plan): return path.write(plan)
     }
+  }
+
+  private func commitShortly(
+    _ block: SessionTransaction, by statement: TransactionStatement, _ command: PreparedCommand,
+    then: @escaping ShortRequest.Then
+  ) -> ShortAnswer? {
+    guard statement.kind == .commit, !statement.isChained, block.isBlock, !block.hasFailed, !block.isSerializable,
+      block.written.count <= 1, transactions.hasOnlyRows(block),
+      block.written.allSatisfy({ image.shards[$0]?.fullsync.level == 0 })
+    else { return .unfinished }
+    guard let shard = block.written.first else {
+      return runAtOnce(command) {
+        transactions.endCommitted(block)
+        return "COMMIT"
+      }
+    }
+    // Older shards take no commit in a series of requests.
+    guard image.featureLevel >= FeatureLevel.loops, (try? admitStatement()) != nil else { return .unfinished }
+    let scope = newScope()
+    began(command, [], scope)
+    self.scope = scope
+    return ShortCommit(statement, of: block, on: shard, scope, self).wait(forLocks: false, then: then)
   }
 
   private func runAtOnce(_ command: PreparedCommand, _ body: () throws(SQLError) -> String) -> ShortAnswer {

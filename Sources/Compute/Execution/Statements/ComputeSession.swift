@@ -425,6 +425,9 @@ extension ComputeSession {
     return info
   }
 
+  /// That of `info`, without a copy of the rest.
+  var plannedSearchPath: [String] { cachedInfo?.searchPath ?? info.searchPath }
+
   /// The settings that affect how values are printed.
   var formats: ValueFormats {
     if let cachedFormats { return cachedFormats }
@@ -435,8 +438,7 @@ extension ComputeSession {
 
   package var conversionContext: ConversionContext {
     let index = services.metadata.catalogIndex
-    if let cachedConversion, cachedConversion.index == index, !hasOwnCatalog {
-      var context = cachedConversion.context
+    if cachedConversion?.index == index, !hasOwnCatalog, var context = cachedConversion?.context {
       context.transactionTimestamp = transactionMicroseconds
       return context
     }

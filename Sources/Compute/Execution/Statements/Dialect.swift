@@ -13,6 +13,8 @@ package protocol Dialect {
   var generatedKeys: GeneratedKeys? { get }
   /// Whether an upsert may change the same row twice.
   var upsertsRowTwice: Bool { get }
+  /// Whether NO ACTION lets a referenced key go if another row of the statement takes it.
+  var letsKeysChangeRows: Bool { get }
   /// Whether REPEATABLE READ is InnoDB's: see `SessionTransaction.writesNewest`.
   var writesNewestRows: Bool { get }
   /// Whether a result is sent to its end before the next statement begins.

@@ -27,11 +27,22 @@ package final class PreparedCommand: ParsedStatement {
   @LoopActor var validAtIndex: UInt64?
   /// `text` with parameters in place of `literals`.
   @LoopActor var sharedText: String?
-  @LoopActor var sharedPlan: PlanCache.Entry?
+  /// Where its plan came from, if the cache had it.
+  @LoopActor var cacheEntry: PlanCache.Entry?
+  @LoopActor private var ownRoutes: PreparedRoutes?
   @LoopActor private var ownTally: StatementTallies.Tally?
   @LoopActor var tally: StatementTallies.Tally? {
-    get { sharedPlan?.tally ?? ownTally }
-    set { if let sharedPlan { sharedPlan.tally = newValue } else { ownTally = newValue } }
+    get { cacheEntry?.tally ?? ownTally }
+    set { if let cacheEntry { cacheEntry.tally = newValue } else { ownTally = newValue } }
+  }
+
+  /// Statements that have the same plan from the cache share them.
+  @LoopActor func routes(of analyzed: AnalyzedStatement) -> PreparedRoutes {
+    if analyzed === self.analyzed, let cacheEntry { return cacheEntry.routes }
+    if let ownRoutes, ownRoutes.analyzed === analyzed { return ownRoutes }
+    let routes = PreparedRoutes(analyzed)
+    ownRoutes = routes
+    return routes
   }
 
   package init(

@@ -34,7 +34,7 @@ extension ParsedStatement {
 }
 
 /// Kinds of statements in the statistics.
-package enum StatementKind: String, Sendable, CaseIterable {
+package enum StatementKind: Int, Sendable, CaseIterable {
   case select, insert, update, delete, copy
   /// CREATE, ALTER, DROP, TRUNCATE.
   case definition

@@ -15,8 +15,6 @@ package final class StatementStatistics {
   private var succeeded = [UInt64](repeating: 0, count: StatementKind.allCases.count)
   private var failed: [Key: UInt64] = [:]
   private var latency = [Histogram](repeating: Histogram(), count: StatementKind.allCases.count)
-  private static let places = Dictionary(
-    uniqueKeysWithValues: StatementKind.allCases.enumerated().map { ($1, $0) })
 
   package nonisolated init() {}
 
@@ -28,7 +26,7 @@ package final class StatementStatistics {
 
   /// Counts a statement once all of its rows have been passed to the connection.
   package func ended(_ kind: StatementKind, _ error: SQLError?, startedAt: UInt64) {
-    let place = Self.places[kind] ?? 0
+    let place = kind.rawValue
     if let error {
       failed[Key(kind: kind, stateClass: String(error.sqlState.rawValue.prefix(2))), default: 0] &+= 1
     } else {
@@ -43,18 +41,18 @@ package final class StatementStatistics {
     let statements = "Statements of clients, by kind and by class of SQLSTATE (00: success)."
     for (place, kind) in StatementKind.allCases.enumerated() {
       set.counter(
-        "kunlog_sql_statements_total", statements, succeeded[place], ("kind", kind.rawValue), ("sqlstate_class", "00"))
+        "kunlog_sql_statements_total", statements, succeeded[place], ("kind", "\(kind)"), ("sqlstate_class", "00"))
     }
     for (key, count) in failed.sorted(by: {
       ($0.key.kind.rawValue, $0.key.stateClass) < ($1.key.kind.rawValue, $1.key.stateClass)
     }) {
       set.counter(
-        "kunlog_sql_statements_total", statements, count, ("kind", key.kind.rawValue),
+        "kunlog_sql_statements_total", statements, count, ("kind", "\(key.kind)"),
         ("sqlstate_class", key.stateClass))
     }
     let seconds = "Time from a statement's start until its rows were passed to the connection, or it failed."
     for (place, kind) in StatementKind.allCases.enumerated() where latency[place].count > 0 {
-      set.histogram("kunlog_sql_statement_seconds", seconds, latency[place], ("kind", kind.rawValue))
+      set.histogram("kunlog_sql_statement_seconds", seconds, latency[place], ("kind", "\(kind)"))
     }
   }
 }

@@ -213,7 +213,7 @@ package enum ShardAnswer: Sendable, Equatable {
 }
 
 /// Why a request to a shard failed.
-package enum ShardFailure: Error, Sendable, Equatable {
+package indirect enum ShardFailure: Error, Sendable, Equatable {
   /// A statement failed. The transaction is rolled back on this shard.
   case statement(SQLError, ConstraintViolation?)
   /// A tablet has moved: plan again at this metadata index or later. Nothing was done.

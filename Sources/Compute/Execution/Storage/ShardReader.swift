@@ -29,21 +29,25 @@ final class ShardReader: StatementResource {
   let request: ShardRequest
   private let call: any ShardCall
   let scope: StatementScope
-  private let errors: ConstraintErrors
+  private let errors: ConstraintErrors?
   private var pending: [ShardAnswer] = []
   private var pendingFailure: ShardFailure?
   private var isOver = false
-  private let start = Loop.now
+  /// Only for EXPLAIN ANALYZE.
+  private let start: UInt64
   private var rowCount = 0
   /// Number of changed rows so far, by fragment.
   private(set) var affected: [Int: Int] = [:]
   private(set) var isCommitted = false
 
-  init(_ request: ShardRequest, shards: any ShardAccess, scope: StatementScope, errors: ConstraintErrors) {
-    self.request = request
-    self.scope = scope
-    self.errors = errors
+  /// - Parameter errors: only a write needs them.
+  init(
+    _ request: consuming ShardRequest, shards: any ShardAccess, scope: StatementScope,
+    errors: ConstraintErrors? = nil
+  ) {
+    (self.scope, self.errors, start) = (scope, errors, scope.shardWork == nil ? 0 : Loop.now)
     call = shards.execute(request)
+    self.request = request
     scope.take(self, .shardRequest)
   }
 
@@ -138,6 +142,22 @@ final class ShardReader: StatementResource {
   /// The error that the client sees.
   func sqlError(_ failure: ShardFailure) -> SQLError {
     if let reason = scope.failure { return reason }
-    return errors.sqlError(failure, request: request)
+    let shard = request.shardID
+    switch failure {
+    case .statement(let error, nil): return error
+    case .statement(let error, let violation?): return errors?.worded(error, violation, request) ?? error
+    case .staleRoute: return .movedMidway
+    case .unavailable(let reason):
+      return SQLError(
+        .connectionFailure, "shard \(shard) cannot be reached", detail: reason,
+        hint: "The statement was not executed there. Repeat it once the shard has a leader again.")
+    case .interrupted(let reason):
+      return SQLError(.connectionFailure, "the connection to shard \(shard) was lost", detail: reason)
+    case .transactionLost:
+      return SQLError(
+        .serializationFailure, "the transaction was rolled back because the leader of shard \(shard) changed",
+        hint: "Repeat the transaction.")
+    case .cancelled: return SQLError(.queryCanceled, "canceling statement due to user request")
+    }
   }
 }

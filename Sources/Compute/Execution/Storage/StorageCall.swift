@@ -16,7 +16,7 @@ final class StorageCall: ShardCall {
   }
 
   /// Most bytes of rows that `whenAnswered` takes without waiting for the client to read them.
-  private static let gatheredBytes = 1 << 20
+  private static let maximumGatheredBytes = 1 << 20
 
   private let client: StorageClient
   private var request: ShardRequest
@@ -26,6 +26,8 @@ final class StorageCall: ShardCall {
   /// Received answers that have not been taken.
   private var pending: [ShardAnswer] = []
   private var first = 0
+  private var onAnswers: (@LoopActor (Result<[ShardAnswer], ShardFailure>?) -> Void)?
+  private var gatheredBytes = 0
   /// A message that `whenAnswered` has left for `next`.
   private var unread: (response: Kunlog_Storage_V1_ExecuteResponse, node: NodeID)?
   /// The result of the call, reported after `pending` is empty.
@@ -44,12 +46,12 @@ final class StorageCall: ShardCall {
   /// Whether an earlier try may have reached a leader.
   private var mayHaveRun = false
 
-  init(client: StorageClient, request: ShardRequest) {
-    self.client = client
-    self.request = request
-    if self.request.commits { self.request.clock = client.clockForCommit }
-    if let sender = self.request.sender.take(), sender.number > 0 {
-      sentCommit = SentCommit(request.transactionID, on: request.shardID, by: sender, at: startedAt, client)
+  init(client: StorageClient, request: consuming ShardRequest) {
+    if request.commits { request.clock = client.clockForCommit }
+    let sender = request.sender.take()
+    (self.client, self.request) = (client, request)
+    if let sender, sender.number > 0 {
+      sentCommit = SentCommit(self.request.transactionID, on: self.request.shardID, by: sender, at: startedAt, client)
     }
   }
 
@@ -69,39 +71,43 @@ final class StorageCall: ShardCall {
   }
 
   func whenAnswered(_ then: @escaping @LoopActor (Result<[ShardAnswer], ShardFailure>?) -> Void) -> Bool {
-    guard case .open(let answers, let node) = state, request.replicaPoint == nil else { return false }
-    let tell: @LoopActor () -> Void = { [self] in
-      if let outcome { ended(isGood: (try? outcome.get()) != nil) }
-      then(isCancelled ? nil : outcome?.map { pending })
-    }
-    var bytes = 0
-    answers.reader.onMessage = { [self] response in
-      for rows in response.rows { bytes += rows.values.count }
-      let goesOn = !response.isLast && !response.hasNotLeader && !response.hasFailure && !response.hasStaleRoute
-      if goesOn, bytes <= Self.gatheredBytes { return accept(response, refusal: nil, from: node) }
-      (answers.reader.onEnd, answers.reader.onMessage) = (nil, nil)
-      endSeries(at: response, answers)
-      let refusal = StorageMessages.refusal(response)
-      if response.hasNotLeader || refusal == .transactionLost {
-        unread = (response, node)
-      } else {
-        accept(response, refusal: refusal, from: node)
-      }
-      tell()
-    }
+    guard case .open(let answers, _) = state, request.replicaPoint == nil else { return false }
+    onAnswers = then
+    answers.reader.onMessage = gather
     answers.reader.onEnd = { [self] error in
       if error == nil { finish(.success(())) }
       // A call can end while it is being made.
-      LoopActor.post(tell)
+      LoopActor.post { [self] in tellAnswers(at: Loop.now) }
     }
     return true
   }
 
+  private func gather(_ response: Kunlog_Storage_V1_ExecuteResponse) {
+    guard case .open(let answers, let node) = state else { return }
+    for rows in response.rows { gatheredBytes += rows.values.count }
+    let goesOn = !response.isLast && !response.hasNotLeader && !response.hasFailure && !response.hasStaleRoute
+    if goesOn, gatheredBytes <= Self.maximumGatheredBytes { return accept(response, refusal: nil, from: node) }
+    (answers.reader.onEnd, answers.reader.onMessage) = (nil, nil)
+    let (refusal, now) = (StorageMessages.refusal(response), answers.reader.receivedAt)
+    endSeries(at: response, answers)
+    if response.hasNotLeader || refusal == .transactionLost {
+      unread = (response, node)
+    } else {
+      accept(response, refusal: refusal, from: node)
+    }
+    tellAnswers(at: now)
+  }
+
+  private func tellAnswers(at now: UInt64) {
+    if let outcome { ended(isGood: (try? outcome.get()) != nil, at: now) }
+    onAnswers.take()?(isCancelled ? nil : outcome?.map { pending })
+  }
+
   /// Counts the call once.
-  private func ended(isGood: Bool) {
+  private func ended(isGood: Bool, at now: UInt64 = Loop.now) {
     guard !isCounted else { return }
     isCounted = true
-    client.statistics.ended(request.shardID, isGood: isGood, startedAt: startedAt)
+    client.statistics.ended(request.shardID, isGood: isGood, nanoseconds: max(startedAt, now) - startedAt)
   }
 
   private func nextAnswer() async throws(ShardFailure) -> ShardAnswer? {

@@ -31,6 +31,8 @@ package final class StorageClient: ShardAccess {
   let clusterID: ClusterID
   private let tls: TLSConfiguration?
   let image: @LoopActor () -> Image
+  /// That of `image`, if it is quicker to get.
+  package var imageIndex: (@LoopActor () -> UInt64)?
   private var links: [NodeID: StorageLink] = [:]
   /// The last known leader of each shard.
   private var leaders: [ShardID: NodeID] = [:]
@@ -415,11 +417,14 @@ package final class StorageClient: ShardAccess {
 
   /// The connection to a node; nil if the metadata do not know it.
   func link(to node: NodeID) -> StorageLink? {
+    let index = imageIndex?()
+    if let index, let open = links[node], open.checkedIndex == index { return open }
     guard let definition = image().nodes[node] else {
       leaders = leaders.filter { $0.value != node }
       return links[node]
     }
     if let open = links[node] {
+      open.checkedIndex = index
       if open.host == definition.host, open.port == definition.port { return open }
       open.channel.close()
     }
@@ -472,8 +477,7 @@ package final class StorageCallStatistics {
 
   nonisolated init() {}
 
-  func ended(_ shard: ShardID, isGood: Bool, startedAt: UInt64) {
-    let nanoseconds = max(startedAt, Loop.now) - startedAt
+  func ended(_ shard: ShardID, isGood: Bool, nanoseconds: UInt64) {
     if isGood {
       shards[shard, default: Shard()].latency.record(nanoseconds)
     } else {

@@ -29,6 +29,8 @@ final class StorageLink {
   let channel: RPCChannel
   /// Whether `StorageClient.watch` runs for it.
   var isWatched = false
+  /// The index of the last image in which the node had this address.
+  var checkedIndex: UInt64?
   private let clusterID: ClusterID
   private let image: @LoopActor () -> Image
   /// The one that was used last is at the end.
@@ -85,7 +87,7 @@ final class StorageLink {
     series.reader.onEnd = nil
     series.reader.onMessage = nil
     guard idle.count < Self.maximumIdle else { return series.reader.cancel() }
-    series.idleSince = Loop.now
+    series.idleSince = series.reader.receivedAt
     idle.append(series)
   }
 }

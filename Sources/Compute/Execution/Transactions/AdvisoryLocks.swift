@@ -221,7 +221,7 @@ package final class AdvisoryLocks {
     guard !session.epoch.hasEnded, !session.isClosed else { throw .fenced }
     let (services, request) = (session.services, try request(locks, wait, sequence: sequence))
     let reader = ShardReader(
-      request, shards: services.shards, scope: scope, errors: ConstraintErrors(image: session.image))
+      request, shards: services.shards, scope: scope)
     let watched = services.deadlocks.begin(owner, scope, of: session)
     defer { services.deadlocks.end(watched) }
     do throws(ShardFailure) {

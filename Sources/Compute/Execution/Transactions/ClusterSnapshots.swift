@@ -136,8 +136,7 @@ final class ClusterSnapshots {
     defer { counter.gaveBack(.clusterSnapshot) }
     let readers = tablets.sorted { $0.key < $1.key }.map { shard, tablets in
       ShardReader(
-        request(ClockQuestion(tablets: tablets), shard), shards: shards, scope: scope,
-        errors: ConstraintErrors(image: metadata.image))
+        request(ClockQuestion(tablets: tablets), shard), shards: shards, scope: scope)
     }
     defer { for reader in readers { reader.close() } }
     for reader in readers { _ = try await failingAsync { () throws(SQLError) in try await reader.next() } }

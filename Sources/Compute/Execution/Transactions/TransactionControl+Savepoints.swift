@@ -102,7 +102,7 @@ extension TransactionControl {
     request.savepoints = block.savepoints.map(\.number).filter { $0 <= savepoint.number }
     try await session.inScope { (scope) throws(SQLError) in
       let reader = ShardReader(
-        request, shards: session.services.shards, scope: scope, errors: ConstraintErrors(image: session.image))
+        request, shards: session.services.shards, scope: scope)
       do throws(ShardFailure) {
         while try await reader.nextAnswer() != nil {}
       } catch {

@@ -163,10 +163,11 @@ extension TransactionControl {
         transaction.formerRoutes ?? { $0 }))
     for (shard, tablets) in Dictionary(grouping: kept, by: \.shardID).sorted(by: { $0.key < $1.key }) {
       var request = session.queries.request(
-        shard, tablets.map { ShardFragment(tablets: [$0.reference], sql: "SELECT 1 WHERE 0", resultColumns: 1) })
+        shard, tablets.map { ShardFragment(.query, tablets: [$0.reference], sql: "SELECT 1 WHERE 0", resultColumns: 1) }
+      )
       try transaction.setSnapshot(of: &request)
       let reader = ShardReader(
-        request, shards: session.services.shards, scope: scope, errors: ConstraintErrors(image: image))
+        request, shards: session.services.shards, scope: scope)
       try await session.queries.prime(reader)
       _ = try await failingAsync { () throws(SQLError) in try await reader.next() }
       transaction.used(request.fragments)

@@ -2,32 +2,12 @@ import EventLoop
 import Metadata
 import SQLTypes
 
-/// Translates failures of shards into PostgreSQL's errors, with the names of tables and constraints from the catalog.
+/// Words a shard's report of a violated constraint as PostgreSQL does, with the names from the catalog.
 @LoopActor
 struct ConstraintErrors {
   let image: Image
 
-  func sqlError(_ failure: ShardFailure, request: ShardRequest) -> SQLError {
-    let shard = request.shardID
-    switch failure {
-    case .statement(let error, nil): return error
-    case .statement(let error, let violation?): return worded(error, violation, request)
-    case .staleRoute: return .movedMidway
-    case .unavailable(let reason):
-      return SQLError(
-        .connectionFailure, "shard \(shard) cannot be reached", detail: reason,
-        hint: "The statement was not executed there. Repeat it once the shard has a leader again.")
-    case .interrupted(let reason):
-      return SQLError(.connectionFailure, "the connection to shard \(shard) was lost", detail: reason)
-    case .transactionLost:
-      return SQLError(
-        .serializationFailure, "the transaction was rolled back because the leader of shard \(shard) changed",
-        hint: "Repeat the transaction.")
-    case .cancelled: return SQLError(.queryCanceled, "canceling statement due to user request")
-    }
-  }
-
-  private func worded(_ error: SQLError, _ violation: ConstraintViolation, _ request: ShardRequest) -> SQLError {
+  func worded(_ error: SQLError, _ violation: ConstraintViolation, _ request: ShardRequest) -> SQLError {
     guard let tablet = image.tablets[violation.tabletID], let table = image.tables[tablet.tableID] else { return error }
     let schema = image.schemas[table.schemaID]?.name
     switch violation.kind {

@@ -23,8 +23,10 @@ struct ForeignKeyChecks {
     for (reference, changes) in groups(of: keys) where reference.action(for: changes) == .noAction {
       if transaction.references.defers(reference.key) {
         transaction.references.addGone(changes.map(\.old), for: reference.key)
-      } else {
+      } else if session.dialect.letsKeysChangeRows || session.isAltering {
         try await checkGone(changes.map(\.old), reference, scope)
+      } else {
+        try await refuse(used(changes.map(\.old), reference, scope), reference, scope)
       }
     }
     for (check, needed) in zip(keys.checks.referencing, keys.needed) where !needed.keys.isEmpty {
@@ -145,7 +147,7 @@ struct ForeignKeyChecks {
     let found = try await session.withReplanning(scope) { () throws(AttemptFailure) in
       guard let lookup = session.services.keyLookups.lookup(key, .find, session) else { return Set<[StoredValue]>() }
       let fragments = lookup.fragments(keys, near: session.transaction?.joined ?? []).map { part in
-        WriteFragment(fragment: part.fragment, rows: part.rows.map { keys[$0] }, isLookup: true)
+        WriteFragment(fragment: part.fragment, rows: part.rows.map { keys[$0] }, kind: .rowLocks)
       }
       var outcome = WriteOutcome(columnCount: key.columns.count)
       try await session.writes.shards(scope).send(fragments, &outcome)

@@ -16,7 +16,7 @@ extension ShardWrites {
   {
     let fragments = queues.flatMap(\.fragments)
     guard transaction.joined.isEmpty, !transaction.isRepeatableRead, fragments.rowCount <= Self.maximumRows,
-      fragments.allSatisfy({ $0.isPlainInsert && !$0.fragment.isCopy }),
+      fragments.allSatisfy({ $0.kind == .insert && !$0.fragment.isCopy }),
       session.image.featureLevel >= FeatureLevel.coordination
     else { return false }
     let attempt = Attempt(session, scope)

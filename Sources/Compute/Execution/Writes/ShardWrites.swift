@@ -73,7 +73,7 @@ struct ShardWrites {
     // Answers wait in memory. And a shard frees only some thousand locks at a savepoint, but all when it starts from scratch.
     return lockTimeoutMilliseconds == nil
       && fragments.allSatisfy {
-        !$0.isLockOnly
+        !$0.kind.locksTablet
           && ($0.isPerRow
             || outcome.rows == nil && !transaction.isRepeatableRead && !transaction.knows($0.fragment.shardID))
       }
@@ -161,7 +161,7 @@ struct ShardWrites {
       let redefines = transaction.redefines(chunk.fragments)
       transaction.wrote(
         chunk.shardID,
-        onlyLocks: !redefines && chunk.sources.allSatisfy { $0.fragment.isLookup && !$0.fragment.isLockOnly })
+        onlyLocks: !redefines && chunk.sources.allSatisfy { $0.fragment.isLookup && !$0.fragment.kind.locksTablet })
       if chunk.sources.contains(where: \.fragment.isLookup) { transaction.locked.insert(chunk.shardID) }
     }
     return ShardReader(

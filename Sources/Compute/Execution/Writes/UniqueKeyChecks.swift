@@ -165,12 +165,11 @@ struct UniqueKeyChecks {
     let image = session.image
     return PartitionTree(table.id, image: image).leaves.map { leaf in
       let piece = image.tablets[leaf.tabletID]?.piece
-      var home = WriteFragment(
+      return WriteFragment(
         fragment: Fragment(
           shardID: leaf.shardID, tablets: [leaf], sql: "", parameters: [], columnCount: 0, isWrite: true),
-        rows: names.filter { piece?.holds(hash: $0) ?? true }.map { [.integer(Int64(bitPattern: $0))] }, isLookup: true)
-      home.locksValues = true
-      return home
+        rows: names.filter { piece?.holds(hash: $0) ?? true }.map { [.integer(Int64(bitPattern: $0))] },
+        kind: .valueLocks)
     }.filter { !$0.rows.isEmpty }
   }
 

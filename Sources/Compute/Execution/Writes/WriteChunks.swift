@@ -9,24 +9,17 @@ struct WriteFragment {
   var fragment: Fragment
   /// Values of ?1, ?2 … for each run. One empty row means one run without values.
   var rows: [[StoredValue]]
-  /// Whether the fragment inserts `rows`, one per run.
+  var kind = ShardFragment.Kind.change
+  /// Whether it inserts or replaces `rows`, one per run.
   var isInsert = false
-  /// See `InsertPlan.isPlain`.
-  var isPlainInsert = false
   /// See `InsertPlan.numbersRows`.
   var isNumbered = false
-  /// Locks the tablet and runs nothing.
-  var isLockOnly = false
   /// The rows that it deletes go to another partition.
   var movesRows = false
   /// See `ShardFragment.locksGaps`.
   var locksGaps = false
-  /// See `ShardFragment.locksValues`.
-  var locksValues = false
   /// See `ShardFragment.beganAt`.
   var beganAt: Timestamp?
-  /// Locks rows and changes nothing. With `isLockOnly`: others may still lock rows.
-  var isLookup = false
   /// The lock of a lookup. Rows that others refer to must only keep their keys.
   var strength = RowLockStrength.keyShare
   var lockWait = LockWait.block
@@ -34,9 +27,21 @@ struct WriteFragment {
   /// Each run changes one row, which it finds by its key.
   var isByKey = false
 
+  var isLookup: Bool { kind.changesNothing }
   /// Whether each run writes or locks at most one row.
   var isPerRow: Bool { isInsert || isLookup || isByKey || fragment.isKeyed }
-  var locking: WriteLocking { isLockOnly ? .tablet : fragment.isKeyed ? .keyedRows : .rows }
+  var locking: WriteLocking { kind.locksTablet ? .tablet : fragment.isKeyed ? .keyedRows : .rows }
+}
+
+extension InsertPlan {
+  var fragmentKind: ShardFragment.Kind {
+    switch onConflict {
+    case .fail: .insert
+    case .skip: .insertOrSkip
+    case .update: .upsert
+    case .replace: .change
+    }
+  }
 }
 
 extension [WriteFragment] {
@@ -79,13 +84,11 @@ struct WriteChunks {
       }
       bytes += parameters.count
       var fragment = ShardFragment(
-        tablets: source.fragment.tablets.map(\.reference), sql: source.fragment.sql, parameters: parameters,
-        parameterColumns: source.rows[first].count, parameterRows: row - first, isWrite: true, locking: source.locking,
+        source.kind, tablets: source.fragment.tablets.map(\.reference), sql: source.fragment.sql,
+        parameters: parameters,
+        parameterColumns: source.rows[first].count, parameterRows: row - first, locking: source.locking,
         resultColumns: source.fragment.columnCount)
-      fragment.isLockOnly = source.isLockOnly
-      fragment.movesRows = source.movesRows
-      (fragment.locksGaps, fragment.locksValues) = (source.locksGaps, source.locksValues)
-      (fragment.beganAt, fragment.changesNothing) = (source.beganAt, source.isLookup)
+      (fragment.movesRows, fragment.locksGaps, fragment.beganAt) = (source.movesRows, source.locksGaps, source.beganAt)
       fragment.counting = source.fragment.counting
       if source.isLookup { (fragment.unchangedStrength, fragment.lockWait) = (source.strength, source.lockWait) }
       chunk.fragments.append(fragment)

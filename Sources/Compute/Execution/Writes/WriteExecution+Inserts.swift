@@ -188,7 +188,7 @@ extension WriteExecution {
       }
       fragments.append(
         WriteFragment(
-          fragment: group.fragment, rows: values, isInsert: true, isPlainInsert: plan.isPlain,
+          fragment: group.fragment, rows: values, kind: plan.fragmentKind, isInsert: true,
           isNumbered: plan.numbersRows))
     }
     return fragments

@@ -75,7 +75,7 @@ extension WriteExecution {
           parts.reduce(0, { $0 + $1.rows.count }) == needed.keys.count
         else { return nil }
         lookups += parts.map { part in
-          WriteFragment(fragment: part.fragment, rows: part.rows.map { needed.keys[$0] }, isLookup: true)
+          WriteFragment(fragment: part.fragment, rows: part.rows.map { needed.keys[$0] }, kind: .rowLocks)
         }
       }
     }

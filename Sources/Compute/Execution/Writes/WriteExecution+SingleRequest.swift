@@ -18,17 +18,19 @@ extension WriteExecution {
   /// nil: `write` has to do it, and nothing was done.
   ///
   /// - Parameter commits: the statement is a transaction of its own.
-  func singleRequest(of plan: WritePlan, _ parameters: [StoredValue], commits: Bool, returnsRows: Bool)
+  func singleRequest(
+    of plan: WritePlan, _ parameters: [StoredValue], _ routes: PreparedRoutes, commits: Bool, returnsRows: Bool
+  )
     -> SingleRequest?
   {
     switch plan {
     case .modify(let modify):
       // Any number of rows could come, which must be safe before a commit.
       guard modify.checks == nil, modify.reinsertion == nil, !(commits && returnsRows),
-        case let bound = modify.bind(parameters), bound.count == 1,
-        let values = session.expressions.evaluateAtOnce(bound[0].parameters)
+        let fragment = routes.fragment(for: parameters, bind: { modify.bind(parameters).only }),
+        let values = session.expressions.evaluateAtOnce(routes.parameters, with: parameters)
       else { return nil }
-      let write = WriteFragment(fragment: bound[0], rows: [values], locksGaps: session.transaction?.locksGaps == true)
+      let write = WriteFragment(fragment: fragment, rows: [values], locksGaps: session.transaction?.locksGaps == true)
       return chunk([write]).map { SingleRequest(chunk: $0) }
     case .insert(let insert): return commits && insert.checks != nil ? nil : singleRequest(of: insert, parameters)
     case .rowwise: return nil
@@ -43,7 +45,7 @@ extension WriteExecution {
     var sequence: ObjectID?
     var rows: [[StoredValue]] = []
     for row in given {
-      let values = session.expressions.evaluateAtOnce(row.map { $0.bound(parameters) }) { id in
+      let values = session.expressions.evaluateAtOnce(row, with: parameters) { id in
         guard exchange(&sequence, with: id) == nil, (try? session.catalog.checkNextValue(id)) != nil else { return nil }
         return session.services.sequences.upcoming(id)
       }
@@ -61,7 +63,8 @@ extension WriteExecution {
     else { return nil }
     let inserts = [
       WriteFragment(
-        fragment: groups[0].fragment, rows: common.isEmpty ? rows : rows.map { $0 + common }, isInsert: true)
+        fragment: groups[0].fragment, rows: common.isEmpty ? rows : rows.map { $0 + common }, kind: .insert,
+        isInsert: true)
     ]
     let lookups = plan.checks == nil ? [] : referenceLocks(inserts, rows, plan)
     guard let lookups, let chunk = chunk(inserts + lookups) else { return nil }
@@ -77,4 +80,8 @@ extension WriteExecution {
     let chunk = chunks.next()
     return chunks.isAtEnd ? chunk : nil
   }
+}
+
+extension [Fragment] {
+  fileprivate var only: Fragment? { count == 1 ? first : nil }
 }

@@ -113,7 +113,7 @@ package struct WriteExecution {
       WriteFragment(
         fragment: Fragment(
           shardID: tablet.shardID, tablets: [tablet], sql: "", parameters: [], columnCount: 0, isWrite: true),
-        rows: [[]], isLockOnly: true, isLookup: admitsRowLocks)
+        rows: [[]], kind: admitsRowLocks ? .lockAgainstWrites : .tabletLock)
     }
     var outcome = WriteOutcome(columnCount: 0)
     try await ShardWrites(

@@ -399,9 +399,12 @@ struct InsertPlanner {
         text, columnCount: returning.count + (checks?.columnCount ?? 0) + (numbersRows ? 1 : 0)),
       columnTypes: table.columns.map(\.type), arbiter: arbiter)
     (plan.checks, plan.numbersRows) = (checks, numbersRows)
-    plan.isPlain = statement.onConflict == nil && !statement.replaces
-    if case .update? = statement.onConflict?.action { plan.events.insert(.update) }
-    if replaces { plan.events.insert(.delete) }
+    plan.onConflict =
+      switch statement.onConflict?.action {
+      case nil: replaces ? .replace : .fail
+      case .update?: .update
+      default: .skip
+      }
     (plan.autoIncrement, plan.guardedKeys) = (autoIncrement, try guardedKeys(scope))
     plan.template.counting = statement.counting
     return (plan, columns)

@@ -386,10 +386,15 @@ package struct InsertPlan: Sendable {
   /// Whether a number follows each row's values. The tablet returns it as the last column if it writes the row.
   package var numbersRows = false
   package var checks: ReferenceChecks?
-  /// Whether all rows are inserted, or none: there is no ON CONFLICT.
-  package var isPlain = true
+  /// What a tablet does about a row that is in the way.
+  package enum OnConflict: Sendable { case fail, skip, update, replace }
+  package var onConflict = OnConflict.fail
+  /// Whether all rows are inserted, or none.
+  package var isPlain: Bool { onConflict == .fail }
   /// With those of ON CONFLICT and REPLACE.
-  var events = Trigger.Kind.insert
+  var events: Trigger.Kind {
+    onConflict == .update ? [.insert, .update] : onConflict == .replace ? [.insert, .delete] : .insert
+  }
   /// The keys to which ON CONFLICT or REPLACE apply although the row in the way may be in another piece.
   package var guardedKeys: [UniqueKey] = []
   package var autoIncrement: AutoIncrement?

@@ -25,6 +25,90 @@ fileprivate nonisolated struct _GeneratedWithProtocGenSwiftVersion: SwiftProtobu
   typealias Version = _2
 }
 
+package nonisolated enum Kunlog_Storage_V1_FragmentKind: SwiftProtobuf.Enum, Swift.CaseIterable {
+  package typealias RawValue = Int
+
+  /// The flags and the text tell.
+  case unspecified // = 0
+  case query // = 1
+
+  /// UPDATE, DELETE or REPLACE.
+  case change // = 2
+
+  /// Inserts each of its rows, or fails.
+  case insert // = 3
+
+  /// ON CONFLICT DO NOTHING.
+  case insertOrSkip // = 4
+
+  /// ON CONFLICT DO UPDATE.
+  case upsert // = 5
+
+  /// As `changes_nothing`.
+  case rowLocks // = 6
+
+  /// As `locks_values`.
+  case valueLocks // = 7
+
+  /// As `lock_only`.
+  case tabletLock // = 8
+
+  /// As `lock_only` with `changes_nothing`.
+  case lockAgainstWrites // = 9
+  case UNRECOGNIZED(Int)
+
+  package init() {
+    self = .unspecified
+  }
+
+  package init?(rawValue: Int) {
+    switch rawValue {
+    case 0: self = .unspecified
+    case 1: self = .query
+    case 2: self = .change
+    case 3: self = .insert
+    case 4: self = .insertOrSkip
+    case 5: self = .upsert
+    case 6: self = .rowLocks
+    case 7: self = .valueLocks
+    case 8: self = .tabletLock
+    case 9: self = .lockAgainstWrites
+    default: self = .UNRECOGNIZED(rawValue)
+    }
+  }
+
+  package var rawValue: Int {
+    switch self {
+    case .unspecified: return 0
+    case .query: return 1
+    case .change: return 2
+    case .insert: return 3
+    case .insertOrSkip: return 4
+    case .upsert: return 5
+    case .rowLocks: return 6
+    case .valueLocks: return 7
+    case .tabletLock: return 8
+    case .lockAgainstWrites: return 9
+    case .UNRECOGNIZED(let i): return i
+    }
+  }
+
+  // The compiler won't synthesize support with the UNRECOGNIZED case.
+  package static let allCases: [Kunlog_Storage_V1_FragmentKind] = [
+    .unspecified,
+    .query,
+    .change,
+    .insert,
+    .insertOrSkip,
+    .upsert,
+    .rowLocks,
+    .valueLocks,
+    .tabletLock,
+    .lockAgainstWrites,
+  ]
+
+}
+
 /// PostgreSQL's row locks, see its manual, section 13.3.2.
 package nonisolated enum Kunlog_Storage_V1_RowLockStrength: SwiftProtobuf.Enum, Swift.CaseIterable {
   package typealias RawValue = Int
@@ -314,6 +398,12 @@ package nonisolated struct Kunlog_Storage_V1_Fragment: @unchecked Sendable {
   package var changesNothing: Bool {
     get {_storage._changesNothing}
     set {_uniqueStorage()._changesNothing = newValue}
+  }
+
+  /// What it does, unless it has an `advisory_lock`. The flags above say the same to older nodes.
+  package var kind: Kunlog_Storage_V1_FragmentKind {
+    get {_storage._kind}
+    set {_uniqueStorage()._kind = newValue}
   }
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -1923,6 +2013,10 @@ package nonisolated struct Kunlog_Storage_V1_VacuumResponse: Sendable {
 
 fileprivate nonisolated let _protobuf_package = "kunlog.storage.v1"
 
+nonisolated extension Kunlog_Storage_V1_FragmentKind: SwiftProtobuf._ProtoNameProviding {
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{2}\0FRAGMENT_KIND_UNSPECIFIED\0\u{1}FRAGMENT_KIND_QUERY\0\u{1}FRAGMENT_KIND_CHANGE\0\u{1}FRAGMENT_KIND_INSERT\0\u{1}FRAGMENT_KIND_INSERT_OR_SKIP\0\u{1}FRAGMENT_KIND_UPSERT\0\u{1}FRAGMENT_KIND_ROW_LOCKS\0\u{1}FRAGMENT_KIND_VALUE_LOCKS\0\u{1}FRAGMENT_KIND_TABLET_LOCK\0\u{1}FRAGMENT_KIND_LOCK_AGAINST_WRITES\0")
+}
+
 nonisolated extension Kunlog_Storage_V1_RowLockStrength: SwiftProtobuf._ProtoNameProviding {
   package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{2}\0ROW_LOCK_STRENGTH_UNSPECIFIED\0\u{1}ROW_LOCK_STRENGTH_KEY_SHARE\0\u{1}ROW_LOCK_STRENGTH_SHARE\0\u{1}ROW_LOCK_STRENGTH_NO_KEY_UPDATE\0\u{1}ROW_LOCK_STRENGTH_UPDATE\0")
 }
@@ -1982,7 +2076,7 @@ nonisolated extension Kunlog_Storage_V1_TabletReference: SwiftProtobuf.Message, 
 
 nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Fragment"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}tablets\0\u{1}sql\0\u{1}parameters\0\u{3}parameter_columns\0\u{3}parameter_rows\0\u{3}is_write\0\u{3}result_columns\0\u{1}locking\0\u{3}lock_only\0\u{3}unchanged_strength\0\u{3}row_locks\0\u{3}lock_wait\0\u{3}advisory_lock\0\u{1}counting\0\u{3}moves_rows\0\u{3}locks_gaps\0\u{3}began_at\0\u{3}changes_nothing\0\u{3}locks_values\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}tablets\0\u{1}sql\0\u{1}parameters\0\u{3}parameter_columns\0\u{3}parameter_rows\0\u{3}is_write\0\u{3}result_columns\0\u{1}locking\0\u{3}lock_only\0\u{3}unchanged_strength\0\u{3}row_locks\0\u{3}lock_wait\0\u{3}advisory_lock\0\u{1}counting\0\u{3}moves_rows\0\u{3}locks_gaps\0\u{3}began_at\0\u{3}changes_nothing\0\u{3}locks_values\0\u{1}kind\0")
 
   fileprivate class _StorageClass {
     var _tablets: [Kunlog_Storage_V1_TabletReference] = []
@@ -2004,6 +2098,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
     var _locksGaps: Bool = false
     var _beganAt: Kunlog_Storage_V1_Timestamp? = nil
     var _changesNothing: Bool = false
+    var _kind: Kunlog_Storage_V1_FragmentKind = .unspecified
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -2033,6 +2128,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
       _locksGaps = source._locksGaps
       _beganAt = source._beganAt
       _changesNothing = source._changesNothing
+      _kind = source._kind
     }
   }
 
@@ -2070,6 +2166,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
         case 17: try { try decoder.decodeSingularMessageField(value: &_storage._beganAt) }()
         case 18: try { try decoder.decodeSingularBoolField(value: &_storage._changesNothing) }()
         case 19: try { try decoder.decodeSingularBoolField(value: &_storage._locksValues) }()
+        case 20: try { try decoder.decodeSingularEnumField(value: &_storage._kind) }()
         default: break
         }
       }
@@ -2139,6 +2236,9 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
       if _storage._locksValues != false {
         try visitor.visitSingularBoolField(value: _storage._locksValues, fieldNumber: 19)
       }
+      if _storage._kind != .unspecified {
+        try visitor.visitSingularEnumField(value: _storage._kind, fieldNumber: 20)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -2167,6 +2267,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
         if _storage._locksGaps != rhs_storage._locksGaps {return false}
         if _storage._beganAt != rhs_storage._beganAt {return false}
         if _storage._changesNothing != rhs_storage._changesNothing {return false}
+        if _storage._kind != rhs_storage._kind {return false}
         return true
       }
       if !storagesAreEqual {return false}

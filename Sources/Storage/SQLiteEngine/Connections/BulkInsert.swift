@@ -11,7 +11,7 @@ struct BulkInsert {
 
   /// nil unless the statement ends with one row of its parameters, in their order.
   init?(_ single: String, columnCount: Int) {
-    guard (1...Self.maximumColumns).contains(columnCount), single.utf8.starts(with: "INSERT INTO ".utf8),
+    guard (1...Self.maximumColumns).contains(columnCount),
       single.utf8.reversed().starts(
         with: (") VALUES (" + (1...columnCount).map { "?\($0)" }.joined(separator: ", ") + ")").utf8.reversed())
     else { return nil }

@@ -84,7 +84,8 @@ final class FragmentCursor: @unchecked Sendable {
 
   /// Leaves at least one row to the single runs, which end the cursor.
   private func insertInBulk() throws(EngineFailure) {
-    guard runsLeft > 2 * BulkInsert.rowCount, fragment.isWrite, fragment.resultColumns == 0, fragment.counting == nil,
+    guard runsLeft > 2 * BulkInsert.rowCount, fragment.kind == .insert, fragment.resultColumns == 0,
+      fragment.counting == nil,
       let bulk = BulkInsert(fragment.sql, columnCount: fragment.parameterColumns)
     else { return }
     while runsLeft > BulkInsert.rowCount {

@@ -41,7 +41,7 @@ struct ForkWrite: Sendable {
     maximumRowBytes: Int
   ) -> Result<ForkWrite, Failure> {
     connection.recorder?.notesUnchangedRows = locksRows
-    if locksRows, fragment.isUpsert {
+    if locksRows, fragment.kind == .upsert || fragment.kind == .insertOrSkip {
       connection.recorder?.noteProposedRows()
     }
     do throws(EngineFailure) {
@@ -68,7 +68,7 @@ struct ForkWrite: Sendable {
       obstacles = try connection.locks(of: LargeBytes(proposed)).rows
       for place in obstacles.indices { obstacles[place].strength = .keyShare }
       // DO UPDATE also locks the rows that its WHERE leaves alone.
-      if fragment.counting == nil, strstr(fragment.sql, "DO UPDATE") != nil {
+      if fragment.counting == nil, fragment.kind == .upsert {
         otherLocks = try locking.rows(inTheWayOf: proposed, on: connection).map { TabletLocks.Row($0, .noKeyUpdate) }
         locks = otherLocks
       }
@@ -142,7 +142,7 @@ extension EngineStatement {
     connection.recorder?.logsWholeRows = session.logsWholeRows
     // InnoDB does not write such rows either. Older compute nodes mark the locks of foreign keys only by their strength.
     connection.recorder?.logsUnchangedRows =
-      !fragment.changesNothing && fragment.counting == nil && fragment.unchangedStrength == .noKeyUpdate
+      !fragment.kind.changesNothing && fragment.counting == nil && fragment.unchangedStrength == .noKeyUpdate
     let cursor = FragmentCursor(fragment, on: connection)
     var batches: [EncodedRows] = []
     var size = 0

@@ -41,7 +41,7 @@ extension SQLiteEngine {
     }
     if !transaction.hasGivenRows, let failure = redefinition(of: fragment, transaction) {
       // It may have read an altered table, and its writes can no longer be undone alone.
-      if fragment.isWrite, !fragment.changesNothing { transaction.doom = .alteredSinceFirstRead }
+      if fragment.isWrite, !fragment.kind.changesNothing { transaction.doom = .alteredSinceFirstRead }
       throw failure
     }
     return affected

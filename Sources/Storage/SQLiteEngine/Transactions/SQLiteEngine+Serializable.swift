@@ -118,7 +118,7 @@ extension SQLiteEngine {
     }
     // A write that finds and changes each row that it names has their locks instead.
     let hasLockedAll = fragment.locking == .keyedRows && affected == max(1, fragment.parameterRows)
-    guard !fragment.isLockOnly, !hasLockedAll || fragment.tablets.count > 1 else { return affected }
+    guard !fragment.kind.locksTablet, !hasLockedAll || fragment.tablets.count > 1 else { return affected }
     let own = transaction.view(of: tablet).own
     let changes = own[(marks[tablet] ?? 0)..<own.mark]
     statement.add(changes)

@@ -20,22 +20,22 @@ extension SQLiteEngine {
     defer { unlockIfUnused(tablet, transaction) }
     // Who has altered the tablet may name its rows in another way than others do.
     let hasAltered = tabletLocks.table.mode(of: .transaction(transaction.id), on: tablet) == .againstWrites
-    if fragment.isLockOnly, fragment.changesNothing {
+    if fragment.kind == .lockAgainstWrites {
       try await lockWhole(tablet, .againstWrites, transaction)
-    } else if fragment.locking == .tablet || fragment.isLockOnly || hasAltered {
+    } else if fragment.locking == .tablet || fragment.kind == .tabletLock || hasAltered {
       try await lockWhole(tablet, .exclusive, transaction)
     } else {
-      try await lock(tablet, fragment.changesNothing ? .locksRows : .shared, transaction)
+      try await lock(tablet, fragment.kind.changesNothing ? .locksRows : .shared, transaction)
     }
     // No schema change comes while it may change rows.
     try checkDefinitions(fragment, transaction)
-    guard !fragment.isLockOnly else { return 0 }
+    guard !fragment.kind.locksTablet else { return 0 }
     try await spillChanges(of: transaction)
     let (view, history) = (transaction.view(of: tablet), try history(of: tablet))
     view.setSavepoints(transaction.savepoints)
     history.watchers += 1
     defer { history.watchers -= 1 }
-    guard !fragment.locksValues else {
+    guard fragment.kind != .valueLocks else {
       view.holdsLocks = true
       let names = ((try? RowCodec.decode(fragment.parameters)) ?? []).map {
         UniqueIndex.noValue + RowCodec.encode([$0])
@@ -118,7 +118,7 @@ extension SQLiteEngine {
         throw EngineFailure(error: .rowNotFree, tabletID: history.tablet)
       }
       let stands = try await claim(
-        rows, history, seen: seen, transaction, waitsForAll: isRepeated, mindsMoves: !fragment.isInsert)
+        rows, history, seen: seen, transaction, waitsForAll: isRepeated, mindsMoves: !fragment.kind.inserts)
       if stands, fragment.movesRows { transaction.view(of: history.tablet).movedRows.formUnion(rows.map(\.name)) }
       return stands
     }

@@ -492,7 +492,7 @@ final class ExecuteCall {
 
   /// Whether it cannot miss some of its rows: it writes at most one, given by its key, or only adds new ones.
   private static func isKeyed(_ fragment: ShardFragment) -> Bool {
-    fragment.isWrite && fragment.locking == .keyedRows && (fragment.parameterRows <= 1 || fragment.isPlainInsert)
+    fragment.isWrite && fragment.locking == .keyedRows && (fragment.parameterRows <= 1 || fragment.kind == .insert)
   }
 
   private static func written(_ fragment: ShardFragment) -> [TabletID] { Array(fragment.tabletIDs.prefix(1)) }

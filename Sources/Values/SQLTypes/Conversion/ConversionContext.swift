@@ -21,17 +21,57 @@ package struct ConversionContext: Sendable {
   package var extraFloatDigits = 1
   /// The start of the transaction, in microseconds since 2000-01-01 UTC: the meaning of `now` and `today`.
   package var transactionTimestamp: Int64
+  /// What seldom changes. A class, because each statement copies its context several times.
+  private final class Lookups: Sendable {
+    struct Fields {
+      var findTimeZone: @Sendable (String) -> TimeZoneRule? = { _ in nil }
+      var findObject: @Sendable (SQLType, String) throws(SQLError) -> UInt32 = ConversionContext.noObject
+      var nameObject: @Sendable (SQLType, UInt32) -> String? = ConversionContext.typeName
+      var findType: @Sendable (UInt32) -> SQLType? = { _ in nil }
+      var warn: (@Sendable (SQLError) -> Void)?
+      var search = SearchSettings("")
+    }
+
+    static let standard = Lookups(Fields())
+    let fields: Fields
+
+    init(_ fields: Fields) { self.fields = fields }
+  }
+
+  private var lookups = Lookups.standard
+
+  private mutating func change(_ body: (inout Lookups.Fields) -> Void) {
+    var fields = lookups.fields
+    body(&fields)
+    lookups = Lookups(fields)
+  }
+
   /// Finds a time zone by its full name in any letter case; nil for an unknown one.
-  package var findTimeZone: @Sendable (String) -> TimeZoneRule?
+  package var findTimeZone: @Sendable (String) -> TimeZoneRule? {
+    get { lookups.fields.findTimeZone }
+    set { change { $0.findTimeZone = newValue } }
+  }
   /// Finds the oid of a name in `regclass` and similar types.
   /// - Throws: 42P01, 42704… if there is none.
-  package var findObject: @Sendable (SQLType, String) throws(SQLError) -> UInt32
+  package var findObject: @Sendable (SQLType, String) throws(SQLError) -> UInt32 {
+    get { lookups.fields.findObject }
+    set { change { $0.findObject = newValue } }
+  }
   /// The name printed for an oid in `regclass` and similar types; nil if there is none (then the number is printed).
-  package var nameObject: @Sendable (SQLType, UInt32) -> String?
+  package var nameObject: @Sendable (SQLType, UInt32) -> String? {
+    get { lookups.fields.nameObject }
+    set { change { $0.nameObject = newValue } }
+  }
   /// A user's type as the catalog defines it now; nil if there is none.
-  package var findType: @Sendable (UInt32) -> SQLType?
+  package var findType: @Sendable (UInt32) -> SQLType? {
+    get { lookups.fields.findType }
+    set { change { $0.findType = newValue } }
+  }
   /// Takes note of a value that was made to fit; nil if nobody asks.
-  package var warn: (@Sendable (SQLError) -> Void)?
+  package var warn: (@Sendable (SQLError) -> Void)? {
+    get { lookups.fields.warn }
+    set { change { $0.warn = newValue } }
+  }
   /// A type as the catalog defines it now: a prepared statement may know an older definition.
   func current(_ type: SQLType) -> SQLType {
     type.oid < SQLType.firstUserOID ? type : findType(type.oid)?.with(modifier: type.modifier) ?? type
@@ -51,14 +91,10 @@ package struct ConversionContext: Sendable {
     self.timeZone = timeZone
     self.dateOrder = dateOrder
     self.transactionTimestamp = transactionTimestamp
-    findTimeZone = { _ in nil }
-    findObject = ConversionContext.noObject
-    nameObject = ConversionContext.typeName
-    findType = { _ in nil }
   }
 
   /// The configuration of text search and the thresholds of `pg_trgm`.
-  package private(set) var search = SearchSettings("")
+  package var search: SearchSettings { lookups.fields.search }
 
   /// Takes a session's settings.
   package mutating func setFormats(_ formats: ValueFormats) {
@@ -68,7 +104,7 @@ package struct ConversionContext: Sendable {
     intervalStyle = IntervalStyle(rawValue: formats.intervalStyle) ?? .postgres
     byteaOutput = ByteaOutput(rawValue: formats.byteaOutput) ?? .hexadecimal
     extraFloatDigits = Int(formats.extraFloatDigits) ?? 1
-    search = SearchSettings(formats.search)
+    change { $0.search = SearchSettings(formats.search) }
   }
 
   /// The settings for storing array elements: UTC and the default styles, so that all sessions read them alike.

@@ -29,7 +29,8 @@ import Testing
       id: [1], isBlock: true, isReadOnly: false, startMicroseconds: 0, number: 1)
     func fragment(_ tablet: UInt64, epoch: UInt64, isWrite: Bool = false) -> ShardFragment {
       ShardFragment(
-        tablets: [ShardFragment.Tablet(id: TabletID(rawValue: tablet), epoch: epoch)], sql: "", isWrite: isWrite)
+        isWrite ? .change : .query, tablets: [ShardFragment.Tablet(id: TabletID(rawValue: tablet), epoch: epoch)],
+        sql: "")
     }
     transaction.used([fragment(1, epoch: 3, isWrite: true), fragment(2, epoch: 3)])
     #expect(!transaction.hasMoved([fragment(1, epoch: 3)]))

@@ -42,7 +42,7 @@ import Testing
   @Test func `Views with LIMIT lock whole tablets; a join over shards locks the rows it has found`() async throws {
     let cluster = try await cluster()
     #expect(try await cluster.query("select * from v order by 1 for update") == [["1"], ["2"]])
-    #expect(cluster.shards.requests[0].fragments.map(\.isLockOnly) == [true])
+    #expect(cluster.shards.requests[0].fragments.map(\.kind.locksTablet) == [true])
     cluster.shards.forgetRequests()
     #expect(try await cluster.query("select a from l join m using (a) for update of m") == [["1"]])
     let locking = cluster.shards.requests.filter { $0.fragments.first?.isWrite == true }

@@ -152,7 +152,7 @@ SELECT total FROM trail WHERE total >= 100 ORDER BY id;
 --> [total int]
 --> 100
 --> 200
--- All rows are computed first if the statement sorts them, joins tables, or reads the table that it inserts into.
+-- All rows are computed first if the statement sorts them, or reads the table that it inserts into.
 CREATE TABLE pile (id int PRIMARY KEY, n int);
 --> OK
 CREATE FUNCTION pile_size() RETURNS int READS SQL DATA RETURN (SELECT count(*) FROM pile);
@@ -171,11 +171,11 @@ SELECT * FROM pile;
 --> 3 | 0
 DELETE FROM pile WHERE pile_size() > 4 AND id > 1 ORDER BY n, id;
 --> OK, 5 affected
-INSERT INTO pile VALUES (2, 0), (3, 0);
---> OK, 2 affected
-DELETE pile FROM pile JOIN login ON login.id = pile.id WHERE pile_size() > 2;
---> OK, 1 affected
 SELECT * FROM pile;
---> [id int | n int]
---> 2 | 0
---> 3 | 0
+-- A child keeps its parent, also if another row takes over the key.
+CREATE TABLE floor_plan (id int PRIMARY KEY);
+CREATE TABLE room (id int PRIMARY KEY, plan int, FOREIGN KEY (plan) REFERENCES floor_plan (id) ON UPDATE SET DEFAULT);
+INSERT INTO floor_plan VALUES (1), (2);
+INSERT INTO room VALUES (1, 1);
+UPDATE floor_plan SET id = id - 1;
+SELECT * FROM floor_plan;

@@ -1,0 +1,182 @@
+import EventLoop
+import Metadata
+import SQLPlan
+import SQLTree
+import SQLTypes
+import SessionModel
+
+/// The only request of a statement on the `ShortPath`, while its answers are awaited.
+@LoopActor
+protocol ShortRequest: AnyObject, Sendable {
+  typealias Then = @LoopActor (ShortAnswer) -> Void
+
+  var session: ComputeSession { get }
+  var reader: ShardReader { get }
+
+  /// The result; nil if `rest` must find it.
+  func usual(_ answers: Result<[ShardAnswer], ShardFailure>?) -> ShortAnswer?
+  func rest() async throws(AttemptFailure) -> StatementResult
+}
+
+extension ShortRequest {
+  /// nil: `then` gets the answer later.
+  @inline(__always) func wait(forLocks: Bool, then: @escaping Then) -> ShortAnswer? {
+    let watched =
+      forLocks ? session.services.deadlocks.begin(reader.request.transactionID, reader.scope, of: session) : nil
+    let isSent = reader.whenAnswered { [self] answers in
+      let scope = reader.scope
+      if let watched { session.services.deadlocks.end(watched) }
+      guard !session.isClosed else { return session.finish(scope) }
+      guard let answer = usual(answers) else {
+        scope.rest = rest
+        return then(.unfinished)
+      }
+      reader.takeAnswers()
+      if case .done(let outcome, _) = answer { scope.run?.outcome = outcome }
+      session.finish(scope)
+      then(answer)
+    }
+    guard !isSent else { return nil }
+    if let watched { session.services.deadlocks.end(watched) }
+    reader.scope.rest = rest
+    return .unfinished
+  }
+}
+
+@LoopActor
+final class ShortRead: ShortRequest {
+  let queries: QueryExecution
+  let reader: ShardReader
+  private let analyzed: AnalyzedStatement
+  private let columns: [ResultColumn]
+  /// With those that the client does not see.
+  private let columnCount: Int
+  var session: ComputeSession { queries.session }
+
+  init(
+    _ reader: ShardReader, of analyzed: AnalyzedStatement, _ columns: [ResultColumn], columnCount: Int,
+    _ queries: QueryExecution
+  ) {
+    (self.reader, self.analyzed, self.columns) = (reader, analyzed, columns)
+    (self.columnCount, self.queries) = (columnCount, queries)
+  }
+
+  func usual(_ answers: Result<[ShardAnswer], ShardFailure>?) -> ShortAnswer? {
+    if let reason = reader.scope.failure {
+      reader.close()
+      return .failed(reason)
+    }
+    if case .failure(.statement(let error, let violation))? = answers, reader.request.transactionID.isEmpty {
+      return .failed(reader.sqlError(.statement(error, violation)))
+    }
+    guard case .success(let answers)? = answers, let rows = rows(of: answers) else { return nil }
+    session.transaction?.used(reader.request.fragments)
+    return .done(.selected(rows: rows.rowCount), (columns, rows))
+  }
+
+  func rest() async throws(AttemptFailure) -> StatementResult {
+    // By itself it has had no transaction to keep its table locks.
+    if session.lockCommands.admits(analyzed.dependencies) { session.lockCommands.hold(analyzed.dependencies) }
+    let source = try await queries.resume(reader, columnCount: columnCount, visibleColumns: columns.count)
+    return .rows(session.rows(columns, source, reader.scope) { .selected(rows: $0) })
+  }
+
+  private func rows(of answers: [ShardAnswer]) -> RowBatch? {
+    var all = RowBatch(columnCount: columns.count)
+    for case .rows(let fragment, let rowCount, let values) in answers {
+      let encoded = ShardReader.Rows(fragment: fragment, rowCount: rowCount, values: values)
+      guard let batch = try? encoded.batch(columnCount: columnCount) else { return nil }
+      if all.rowCount == 0, columns.count == columnCount {
+        all = batch
+      } else {
+        for row in 0..<batch.rowCount { all.append(batch[row].prefix(columns.count)) }
+      }
+    }
+    return all
+  }
+}
+
+@LoopActor
+final class ShortWrite: ShortRequest {
+  let session: ComputeSession
+  let reader: ShardReader
+  private let write: SingleRequest
+  private let analyzed: AnalyzedStatement
+  private let columns: [ResultColumn]
+  private let transaction: SessionTransaction
+
+  init(
+    _ reader: ShardReader, _ write: SingleRequest, of analyzed: AnalyzedStatement, _ columns: [ResultColumn],
+    in transaction: SessionTransaction, _ session: ComputeSession
+  ) {
+    (self.reader, self.write, self.analyzed) = (reader, write, analyzed)
+    (self.columns, self.transaction, self.session) = (columns, transaction, session)
+  }
+
+  func usual(_ answers: Result<[ShardAnswer], ShardFailure>?) -> ShortAnswer? {
+    let commits = reader.request.commits
+    var outcome = WriteOutcome(columnCount: analyzed.columns.count, checks: write.checks)
+    outcome.lookups = write.lookups
+    guard case .success(let answers)? = answers, commits ? answers.last == .committed : reader.scope.failure == nil,
+      (try? answers.forEach { try outcome.add($0, to: write.chunk) }) != nil, outcome.uncheckedKeys == nil
+    else { return nil }
+    transaction.used(write.chunk.fragments)
+    if commits { session.commitProgress = .confirmed }
+    session.skippedRows = write.offered - outcome.affected
+    return .done(
+      analyzed.outcome(rows: outcome.affected, firstID: session.sequences.firstOfStatement),
+      outcome.rows.map { (columns, $0) })
+  }
+
+  func rest() async throws(AttemptFailure) -> StatementResult {
+    let scope = reader.scope
+    var outcome = WriteOutcome(returning: analyzed.columns.count, checks: write.checks, session)
+    (outcome.offered, outcome.lookups) = (write.offered, write.lookups)
+    try await session.writes.shards(scope).finish(reader, write.chunk, isFirst: true, &outcome)
+    transaction.used(write.chunk.fragments)
+    let end = StatementEnd(session, scope)
+    session.writes.finish(outcome, before: end)
+    try await failingAsync(end.run)
+    let rows = try await failingAsync(outcome.result)
+    return session.runner.result(of: .init(analyzed: analyzed, rows: rows, affected: outcome.affected), scope)
+  }
+}
+
+/// The COMMIT of a block that has written one shard. If the answer is not the usual one, the general path asks that shard again.
+@LoopActor
+final class ShortCommit: ShortRequest {
+  let session: ComputeSession
+  let reader: ShardReader
+  private let statement: TransactionStatement
+  private let block: SessionTransaction
+  private var refusal: SQLError?
+
+  init(
+    _ statement: TransactionStatement, of block: SessionTransaction, on shard: ShardID, _ scope: StatementScope,
+    _ session: ComputeSession
+  ) {
+    (self.statement, self.block, self.session) = (statement, block, session)
+    session.commitProgress = .sent
+    var request = ShardRequest(
+      shardID: shard, metadataIndex: 0, transactionID: block.id, isContinuation: true, fragments: [], commits: true,
+      session: session.shardSession)
+    request.sender = session.epoch
+    reader = ShardReader(
+      request, shards: session.services.shards, scope: scope, errors: ConstraintErrors(image: session.image))
+  }
+
+  func usual(_ answers: Result<[ShardAnswer], ShardFailure>?) -> ShortAnswer? {
+    if case .failure(.statement(let error, _))? = answers { refusal = error }
+    guard case .success([.committed])? = answers else { return nil }
+    session.transactions.endCommitted(block)
+    return .done(.command("COMMIT"), nil)
+  }
+
+  func rest() async throws(AttemptFailure) -> StatementResult {
+    block.commitRequest = reader
+    do throws(SQLError) { return .done(.command(try await session.transactions.run(statement))) } catch {
+      // A shard that has refused no longer knows the transaction.
+      throw .failed(error.sqlState == .serializationFailure ? refusal ?? error : error)
+    }
+  }
+}
