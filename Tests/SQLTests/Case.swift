@@ -52,9 +52,8 @@ struct Case: Sendable, CustomTestStringConvertible {
       : Wrapper.allCases.filter { named == ["all"] || named.contains($0.rawValue) }
     let requests = named.isEmpty ? [1 + share % staleRequests] : Array(1...staleRequests)
     return chosen.filter { file.folder == .postgresql || $0.keepsText }.flatMap { wrapper in
-      let layout: Layout = wrapper.keepsText ? .partitions : .spread
-      return (wrapper == .staleRoutes ? requests.map(Optional.some) : [nil]).map {
-        Case(folder: file.folder, name: file.name, layout: layout, wrapper: wrapper, staleRequest: $0)
+      (wrapper == .staleRoutes ? requests.map(Optional.some) : [nil]).map {
+        Case(folder: file.folder, name: file.name, layout: wrapper.layout, wrapper: wrapper, staleRequest: $0)
       }
     }
   }

@@ -19,6 +19,8 @@ struct Detour {
       !statement.isObserver
     else { return nil }
     let isInBlock = client.isInBlock
+    // In MySQL's dialect, 40001 ends the whole block.
+    if isInBlock, client is MySQLClient { return nil }
     if isInBlock, try client.run("SAVEPOINT detour").isError { return nil }
     var request = firstRequest
     while true {

@@ -12,9 +12,19 @@ enum Wrapper: String, CaseIterable {
   case smallBatches = "small-batches"
   /// As it is, but a shard says that one of its routes is stale: see `Detour`.
   case staleRoutes = "stale-routes"
+  /// As it is, in the layout of this name.
+  case pieces
 
   /// Whether it leaves the statement's text as it is, and so suits both dialects.
-  var keepsText: Bool { self == .smallBatches || self == .staleRoutes }
+  var keepsText: Bool { layout != .spread }
+
+  var layout: Layout {
+    switch self {
+    case .smallBatches, .staleRoutes: .partitions
+    case .pieces: .pieces
+    default: .spread
+    }
+  }
 
   /// Runs the statement, and gives its answer as far as the wrapper shows it: the rest is taken from `expected`. nil if
   /// PostgreSQL does not allow the statement there.
@@ -57,7 +67,7 @@ enum Wrapper: String, CaseIterable {
       return rows.isError ? rows : Answer(lines: rows.lines.dropLast())
     case .function:
       return try client.run("DO $wrapper$ BEGIN EXECUTE $wrapped$\(sql)$wrapped$; END $wrapper$").error(or: expected)
-    case .smallBatches, .staleRoutes: return nil
+    case .smallBatches, .staleRoutes, .pieces: return nil
     case .message:
       let all = try client.run("SELECT; \(sql); SELECT", like: sql)
       let inner = Answer(lines: Array(all.lines.dropFirst(2).dropLast(all.isError ? 0 : 2)))

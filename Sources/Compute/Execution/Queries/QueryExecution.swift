@@ -191,22 +191,34 @@ package struct QueryExecution {
   func readers(
     _ groups: [[Fragment]], at snapshot: ClusterSnapshot?, _ scope: StatementScope
   ) async throws(AttemptFailure) -> [ShardReader] {
+    // A parameter may call a function that reads, so all are computed before the first request is sent.
+    var requests: [[ShardFragment]] = []
+    for group in groups {
+      requests.append([])
+      for fragment in group {
+        let values = try await failingAsync { () throws(SQLError) in
+          try await session.expressions.evaluate(fragment.parameters)
+        }
+        requests[requests.count - 1].append(encoded(fragment, values))
+      }
+    }
     var readers: [ShardReader] = []
     do throws(AttemptFailure) {
-      for group in groups {
-        let fragments = try await failingAsync { () throws(SQLError) in
-          var encoded: [ShardFragment] = []
-          for fragment in group {
-            encoded.append(self.encoded(fragment, try await session.expressions.evaluate(fragment.parameters)))
-          }
-          return encoded
-        }
+      for (group, fragments) in zip(groups, requests) {
         readers.append(try start(fragments, on: group[0].shardID, at: snapshot, scope))
       }
+      var staleIndex: UInt64?
       for reader in readers {
-        try await prime(reader)
-        session.transaction?.used(reader.request.fragments)
+        do {
+          try await prime(reader)
+          session.transaction?.used(reader.request.fragments)
+        } catch {
+          // The next attempt must know which of the other shards have the transaction.
+          guard case .replan(let index) = error, !reader.request.transactionID.isEmpty else { throw error }
+          staleIndex = max(index, staleIndex ?? 0)
+        }
       }
+      if let staleIndex { throw .replan(atLeast: staleIndex) }
       return readers
     } catch {
       for reader in readers { reader.close() }

@@ -8,12 +8,14 @@ package struct AttemptStart {
   private let session: ComputeSession
   private let notifications: Int
   private let advisoryLocks: Int
+  private let warnings: Int
   private let restoreVariables: @LoopActor () -> Void
 
   package init(_ session: ComputeSession) {
     self.session = session
     notifications = session.transaction?.pending.notifications.count ?? 0
     advisoryLocks = session.usedAdvisoryLocks?.mark ?? 0
+    warnings = session.valueWarnings?.mark ?? 0
     restoreVariables = session.dialect.saveVariables()
   }
 
@@ -23,6 +25,7 @@ package struct AttemptStart {
     if let transaction = session.transaction, transaction.pending.notifications.count > notifications {
       transaction.pending.notifications.removeSubrange(notifications...)
     }
+    session.valueWarnings?.forget(after: warnings)
     restoreVariables()
   }
 }

@@ -16,6 +16,12 @@ package final class ValueWarnings: Sendable {
     }
   }
 
+  /// How many there are.
+  var mark: Int { state.withLock { $0.count } }
+
+  /// Forgets those after a mark, of an attempt that is repeated.
+  func forget(after mark: Int) { state.withLock { $0 = (Array($0.kept.prefix(mark)), min($0.count, mark)) } }
+
   /// The first ones and the number of all, which are forgotten then.
   package func take() -> (kept: [SQLError], count: Int) { state.withLock { exchange(&$0, with: ([], 0)) } }
 }

@@ -68,6 +68,9 @@ final class RowwiseWrite {
   lazy var keepsKeysForEnd =
     plan.isOneOfSeveral || session.image.references(to: plan.table.id).contains { $0.table.id == plan.table.id }
 
+  /// If not, keys that shift must be unique after each row.
+  private lazy var mayReinsert = !Publications(of: session.databaseID, session.image).tellsUpdates(of: plan.table.id)
+
   var tableEvents: [StatementEnd.TableEvent] { plan.events.map { .init(table: plan.table.id, event: $0) } }
   var rowMoment: Trigger.Kind { [.row, plan.isView ? .instead : .before] }
 
@@ -170,7 +173,7 @@ final class RowwiseWrite {
       var (staying, moving) = ([Change](), [Change]())
       for var change in try await admit(Array(changes[start...].prefix(batchRows))) {
         if event == .update, let leaf = try change.new.flatMap(leaf),
-          !mayStay(change, ratherThanIn: leaf) || plan.reinsertsRows && batchRows > 1
+          !mayStay(change, ratherThanIn: leaf) || plan.reinsertsRows && batchRows > 1 && mayReinsert
         {
           change.destination = leaf
           moving.append(change)

@@ -207,10 +207,9 @@ struct ShardWrites {
     _ failure: ShardFailure, _ request: ShardRequest, _ chunk: WriteChunk, _ reader: ShardReader, isFirst: Bool
   ) async throws(AttemptFailure) {
     switch failure {
-    case .staleRoute(let index) where isFirst:
+    case .staleRoute(let index):
       if !request.commits, !request.isContinuation { session.transaction?.leave(request.shardID) }
-      throw .replan(atLeast: index)
-    case .staleRoute(let index): throw .movedMidway(atLeast: index)
+      throw isFirst ? .replan(atLeast: index) : .movedMidway(atLeast: index)
     case .interrupted where request.commits, .cancelled where request.commits:
       do throws(ShardFailure) {
         try await session.transactions.confirmCommit(

@@ -112,6 +112,16 @@ package struct Publications: Sendable {
     }
   }
 
+  /// Whether a subscriber can tell an update of a row from its deletion and insertion, because it gets only some of these.
+  package func tellsUpdates(of id: ObjectID) -> Bool {
+    all.contains { publication in
+      let sent = [Publication.Action.insert, .update, .delete].count {
+        publication.publication?.actions.contains($0) == true
+      }
+      return (1...2).contains(sent) && image.leaves(of: id).contains { target(of: $0, in: publication) != nil }
+    }
+  }
+
   /// Throws if subscribers could not find the rows that an update or delete changes.
   package func checkIdentity(of id: ObjectID, for action: Publication.Action) throws(SQLError) {
     for publication in all where publication.publication?.actions.contains(action) == true {

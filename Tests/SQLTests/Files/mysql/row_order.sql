@@ -172,10 +172,20 @@ SELECT * FROM pile;
 DELETE FROM pile WHERE pile_size() > 4 AND id > 1 ORDER BY n, id;
 --> OK, 5 affected
 SELECT * FROM pile;
+--> [id int | n int]
+--> 1 | 0
 -- A child keeps its parent, also if another row takes over the key.
 CREATE TABLE floor_plan (id int PRIMARY KEY);
+--> OK
 CREATE TABLE room (id int PRIMARY KEY, plan int, FOREIGN KEY (plan) REFERENCES floor_plan (id) ON UPDATE SET DEFAULT);
+--> OK
 INSERT INTO floor_plan VALUES (1), (2);
+--> OK, 2 affected
 INSERT INTO room VALUES (1, 1);
+--> OK, 1 affected
 UPDATE floor_plan SET id = id - 1;
+--> ERROR 1451 23000: Cannot delete or update a parent row: a foreign key constraint fails (`compat`.`room`, CONSTRAINT `room_ibfk_1` FOREIGN 
 SELECT * FROM floor_plan;
+--> [id int]
+--> 1
+--> 2

@@ -283,6 +283,7 @@ savepoint s;
 --> SAVEPOINT
 set local statement_timeout = 1;
 --> SET
+-- unwrapped: a savepoint of the wrapper would keep the timeout
 select count(*) from generate_series(1, 100000) a, generate_series(1, 100000) b;
 --> ERROR 57014: canceling statement due to statement timeout
 rollback to s;

@@ -221,3 +221,26 @@ INSERT INTO seat VALUES (1), (2) RETURNING *;
 --> 1 | t
 --> 2 | NULL
 --> INSERT 0 2
+-- A function that is computed once reads a shard to which the query sends a request too.
+CREATE TABLE drawn (v int);
+--> CREATE TABLE
+CREATE TABLE urn (id int PRIMARY KEY);
+--> CREATE TABLE
+CREATE FUNCTION drawn_count() RETURNS int STABLE LANGUAGE plpgsql AS 'BEGIN RETURN (SELECT count(*) FROM drawn); END';
+--> CREATE FUNCTION
+INSERT INTO urn SELECT generate_series(1, 8);
+--> INSERT 0 8
+BEGIN;
+--> BEGIN
+INSERT INTO drawn SELECT generate_series(1, 8);
+--> INSERT 0 8
+UPDATE urn SET id = id;
+--> UPDATE 8
+INSERT INTO drawn SELECT drawn_count() + id FROM urn ORDER BY id DESC;
+--> INSERT 0 8
+SELECT drawn_count() + id AS v FROM urn ORDER BY id DESC LIMIT 2;
+--> [v int4]
+--> 24
+--> 23
+COMMIT;
+--> COMMIT
