@@ -90,8 +90,8 @@ final class SimulatedTransaction {
   var snapshot: TransactionWorld.TimedSnapshot?
   let rollsBack: Bool
   var steps: ArraySlice<Step>
-  var joined: Set<Int> = []
-  var written: Set<Int> = []
+  var shards = TransactionShards()
+  var written: [Int] { shards.written.sorted().map(Cells.shard) }
   var hasSnapshot = false
   /// What the session does immediately after the commit.
   var followUp: [[Step]] = []

@@ -6,14 +6,20 @@ extension TransactionWorld {
   func commit(_ transaction: SimulatedTransaction) {
     transaction.waitingSince = nil
     history.committing(transaction.name, at: world.now)
-    for shard in transaction.joined.subtracting(transaction.written).sorted() {
-      rollback(transaction, on: shard, tries: 3)
+    let commit = transaction.shards.commit()
+    for shard in transaction.shards.joined.subtracting(commit.shards).sorted() {
+      rollback(transaction, on: Cells.shard(shard), tries: 3)
     }
-    guard transaction.written.count <= 1 else { return commitInTwoPhases(transaction) }
-    guard let shard = transaction.written.first else {
+    switch commit {
+    case .nothing:
       judge(history.acknowledged(transaction.name, at: world.now))
-      return ended(transaction)
+      ended(transaction)
+    case .onePhase(let shard): self.commit(transaction, on: Cells.shard(shard))
+    case .twoPhases(let shards): commitInTwoPhases(transaction, on: shards.sorted())
     }
+  }
+
+  private func commit(_ transaction: SimulatedTransaction, on shard: Int) {
     askLeader(transaction.compute, shard, .commit(transaction.name), patience: 15_000_000) { answer in
       switch answer {
       case .committed(let index):
@@ -63,10 +69,9 @@ extension TransactionWorld {
     }
   }
 
-  private func commitInTwoPhases(_ transaction: SimulatedTransaction) {
+  private func commitInTwoPhases(_ transaction: SimulatedTransaction, on participants: [ShardID]) {
     let compute = transaction.compute
     let id = compute.ledger.next(compute.process.image.transactions)
-    let participants = transaction.written.sorted().map { shards[$0].id }
     let (machine, effects) = CommitCoordinator.begin(id, shards: participants, mutants: mutants)
     let run = Run(machine, transaction, participants)
     history.named(transaction.name, id)

@@ -211,7 +211,7 @@ extension TransactionWorld {
       replan: { self.write(transaction, cell, change) }
     ) { _ in
       transaction.waitingSince = nil
-      transaction.written.insert(shard)
+      transaction.shards.use(self.shards[shard].id, .writes)
       self.history.wrote(transaction.name, on: shard)
       self.proceed(transaction)
     }
@@ -313,8 +313,8 @@ extension TransactionWorld {
         return fail(transaction)
       }
     }
-    let continues = transaction.joined.contains(shard)
-    transaction.joined.insert(shard)
+    let continues = transaction.shards.knows(shards[shard].id)
+    transaction.shards.use(shards[shard].id, .reads)
     var statement = ShardStatement(
       name: transaction.name, continues: continues, isRepeatableRead: transaction.isRepeatableRead,
       reads: reads.map(placed),
@@ -337,7 +337,7 @@ extension TransactionWorld {
         case .staleRoute(let index) where transaction.replans < 20:
           transaction.replans += 1
           self.moves.result.replanned += 1
-          if !continues { transaction.joined.remove(shard) }
+          if !continues { transaction.shards.leave(self.shards[shard].id) }
           self.learnRoutes(compute, index, deadline: self.world.now + 3_000_000) { knows in
             guard !transaction.isOver else { return }
             guard knows else { return self.fail(transaction) }
@@ -429,7 +429,7 @@ extension TransactionWorld {
   func fail(_ transaction: SimulatedTransaction) {
     guard !transaction.isOver else { return }
     judge(history.refused(transaction.name))
-    for shard in transaction.joined.sorted() { rollback(transaction, on: shard, tries: 3) }
+    for shard in transaction.shards.joined.sorted() { rollback(transaction, on: Cells.shard(shard), tries: 3) }
     ended(transaction)
   }
 

@@ -254,7 +254,7 @@ package struct QueryExecution {
       switch error {
       case .staleRoute(let index):
         if !reader.request.transactionID.isEmpty, !reader.request.isContinuation {
-          session.transaction?.leave(reader.request.shardID)
+          session.transaction?.shards.leave(reader.request.shardID)
         }
         throw .replan(atLeast: index)
       case .statement(let error, _)
@@ -273,26 +273,21 @@ package struct QueryExecution {
     let locks = fragments.contains { !$0.rowLocks.isEmpty || $0.locksGaps }
     if let transaction = session.transaction, locks || mustJoin(shard) {
       request.transactionID = transaction.id
-      (request.isContinuation, request.isResumable) = (transaction.knows(shard), !transaction.written.contains(shard))
+      (request.isContinuation, request.isResumable) = (
+        transaction.shards.knows(shard), !transaction.shards.written.contains(shard)
+      )
       request.isRepeatableRead = transaction.isRepeatableRead
       request.isSerializable = transaction.isSerializable
       // It may still write temporary tables.
       request.isReadOnly = transaction.isReadOnly && session.temporary.schemaID == nil
       request.savepoints = transaction.savepoints.map(\.number)
-      if locks {
-        transaction.locked.insert(shard)
-      } else if let place = hiddenSince.flatMap(request.savepoints.firstIndex) {
+      if !locks, let place = hiddenSince.flatMap(request.savepoints.firstIndex) {
         request.beforeSavepoint = UInt32(place + 1)
       }
       // A shard alters tablets for the transaction, which a rollback undoes like a write.
-      if transaction.redefines(fragments) {
-        transaction.wrote(shard)
-      } else if locks || transaction.isSerializable && !transaction.cannotWrite {
-        // At the end, the shard is asked whether what was read is still true.
-        transaction.wrote(shard, onlyLocks: true)
-      } else {
-        transaction.join(shard)
-      }
+      let holds = locks || transaction.isSerializable && !transaction.cannotWrite
+      transaction.shards.use(
+        shard, transaction.redefines(fragments) ? .writes : holds ? .holds : .reads, locksRows: locks)
     }
     return request
   }

@@ -4,6 +4,8 @@ package struct BatchSizes: Sendable {
   var sliceRows = 2000
   /// Rows of COPY FROM for one request to each shard.
   var copiedRows = 4000
+  /// From so many rows on, an upsert that goes row by row first tries to insert them together.
+  var triedRows = 8
   /// Keys in one statement of a check or a cascade.
   var keys = 100
   /// Keys that an INSERT collects before it checks them.
@@ -12,5 +14,6 @@ package struct BatchSizes: Sendable {
   var storedBytes = 16 << 20
 
   package static let standard = BatchSizes()
-  package static let smallest = BatchSizes(sliceRows: 2, copiedRows: 2, keys: 2, uncheckedKeys: 2, storedBytes: 64)
+  package static let smallest = BatchSizes(
+    sliceRows: 2, copiedRows: 2, triedRows: 2, keys: 2, uncheckedKeys: 2, storedBytes: 64)
 }

@@ -156,17 +156,19 @@ extension ComputeSession {
     then: @escaping ShortRequest.Then
   ) -> ShortAnswer? {
     guard statement.kind == .commit, !statement.isChained, block.isBlock, !block.hasFailed, !block.isSerializable,
-      block.written.count <= 1, transactions.hasOnlyRows(block),
-      block.written.allSatisfy({ image.shards[$0]?.fullsync.level == 0 })
+      transactions.hasOnlyRows(block)
     else { return .unfinished }
-    guard let shard = block.written.first else {
+    let commit = block.shards.commit()
+    guard commit != .nothing else {
       return runAtOnce(command) {
         transactions.endCommitted(block)
         return "COMMIT"
       }
     }
     // Older shards take no commit in a series of requests.
-    guard image.featureLevel >= FeatureLevel.loops, (try? admitStatement()) != nil else { return .unfinished }
+    guard case .onePhase(let shard) = commit, image.featureLevel >= FeatureLevel.loops,
+      image.shards[shard]?.fullsync.level == 0, (try? admitStatement()) != nil
+    else { return .unfinished }
     let scope = newScope()
     began(command, [], scope)
     self.scope = scope

@@ -285,7 +285,8 @@ package final class ComputeSession: SessionBackend {
   /// Commits an implicit transaction after its last statement, before the client is told that the statement succeeded.
   /// If rows are still to be read, `ResultRows` commits after the last one, because reading can still fail.
   private func commit(with result: StatementResult) async throws(SQLError) {
-    guard let transaction, !transaction.isBlock, !transaction.written.isEmpty || commitProgress == .confirmed else {
+    guard let transaction, !transaction.isBlock, !transaction.shards.written.isEmpty || commitProgress == .confirmed
+    else {
       return
     }
     switch result {
@@ -346,7 +347,7 @@ package final class ComputeSession: SessionBackend {
       return .done(.command("ANALYZE"))
     case .vacuum(let names, let isFull, let analyzes):
       // Earlier statements of a pipeline may hold locks, for which the copy would wait.
-      guard !isInBlock, transaction?.written.isEmpty != false else {
+      guard !isInBlock, transaction?.shards.written.isEmpty != false else {
         throw SQLError(.activeSQLTransaction, "VACUUM cannot run inside a transaction block")
       }
       let tables = try catalog.maintainedTables(names, "vacuum", text: command.text)

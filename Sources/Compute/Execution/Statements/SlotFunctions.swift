@@ -13,7 +13,7 @@ package protocol SlotFunctions: AnyObject {
 }
 
 extension SessionTransaction {
-  package var hasWritten: Bool { !written.isEmpty }
+  package var hasWritten: Bool { !shards.written.isEmpty }
 }
 
 /// A snapshot of the cluster, which shards keep as long as this value exists.

@@ -53,7 +53,9 @@ extension ComputeSession {
       if !events.isEmpty { definitions.isRecorded = true }
       if !transaction.altersTables { transaction.altersTables = altersTables(events) }
     } else {
-      if let transaction, transaction.isBlock, !definesInBlock, !transaction.written.isEmpty { throw afterRows() }
+      if let transaction, transaction.isBlock, !definesInBlock, !transaction.shards.written.isEmpty {
+        throw afterRows()
+      }
       // A later BEGIN of the same query may make a block of it.
       transaction?.hasDefined = true
       // They take effect at once, so others are kept out only for this moment.

@@ -77,7 +77,7 @@ extension ComputeSession {
       guard timeout == 0 || waited < timeout else {
         throw SQLError(.lockNotAvailable, "canceling statement due to lock timeout")
       }
-      let holdsNothing = own == nil && transaction?.written.isEmpty != false
+      let holdsNothing = own == nil && transaction?.shards.written.isEmpty != false
       guard holdsNothing || waited < DefinitionWaits.patienceMilliseconds else { throw deadlock() }
       try? await loopSleep(milliseconds: DefinitionWaits.intervalMilliseconds)
     } while holder.map({ services.metadata.image.transactions.definitions[$0] != nil }) ?? false

@@ -26,7 +26,7 @@ package final class SessionTransaction {
   private(set) var isSerializable = false
   package var isReadOnly: Bool
   /// It is read-only, and has been or will be nothing else.
-  var cannotWrite: Bool { isReadOnly && written.isEmpty && savepoints.allSatisfy(\.isReadOnly) }
+  var cannotWrite: Bool { isReadOnly && shards.written.isEmpty && savepoints.allSatisfy(\.isReadOnly) }
   /// READ UNCOMMITTED: the same as READ COMMITTED, but shown.
   private(set) var isReadUncommitted = false
   /// DEFERRABLE has no effect but can be shown.
@@ -35,14 +35,7 @@ package final class SessionTransaction {
   let startMicroseconds: Int64
   /// The result of txid_current().
   let number: Int64
-  /// Shards that know the transaction and must be told its end.
-  private(set) var joined: Set<ShardID> = []
-  /// The joined shards where it has written or taken write locks.
-  private(set) var written: Set<ShardID> = []
-  /// The written shards where it only keeps rows from being changed, for foreign keys.
-  private(set) var onlyLocked: Set<ShardID> = []
-  /// The shards where it has locked rows or values without changing them.
-  var locked: Set<ShardID> = []
+  var shards = TransactionShards()
   /// What foreign keys have to check before its end.
   var references = DeferredReferences()
   var pending = PendingWork()
@@ -146,8 +139,7 @@ package final class SessionTransaction {
   /// Whether a read of the shard must be part of the transaction.
   func mustJoin(_ shard: ShardID) -> Bool {
     guard replicaReading == nil else { return false }
-    return keepsSnapshot || written.contains(shard) && !onlyLocked.contains(shard)
-      || altersTables
+    return keepsSnapshot || shards.hasChanges(on: shard) || altersTables
   }
 
   /// Where tablets were at its snapshot; nil: they must be read where they are. Under SERIALIZABLE, only a transaction that
@@ -192,44 +184,20 @@ package final class SessionTransaction {
     (isReadOnly, isDeferrable, writesNewest) = (other.isReadOnly, other.isDeferrable, other.writesNewest)
   }
 
-  func knows(_ shard: ShardID) -> Bool { joined.contains(shard) }
-
-  func join(_ shard: ShardID) { joined.insert(shard) }
-
-  func wrote(_ shard: ShardID, onlyLocks: Bool = false) {
-    joined.insert(shard)
-    let isNew = written.insert(shard).inserted
-    if !onlyLocks { onlyLocked.remove(shard) } else if isNew { onlyLocked.insert(shard) }
-  }
-
   /// Sets a savepoint. It hides an older one of the same name until it is released.
   func setSavepoint(_ name: String, settings: SessionSettings, metadataIndex: UInt64, tableLocks: Int) {
     lastSavepoint += 1
     savepoints.append(
       Savepoint(
-        name: name, number: lastSavepoint, settings: settings, isReadOnly: isReadOnly, joined: joined, written: written,
-        onlyLocked: onlyLocked, references: references, pending: pending, hasDefined: hasDefined,
+        name: name, number: lastSavepoint, settings: settings, isReadOnly: isReadOnly, shards: shards,
+        references: references, pending: pending, hasDefined: hasDefined,
         metadataIndex: metadataIndex, tableLocks: tableLocks))
-  }
-
-  /// The writes on the shard are undone; the shard still knows the transaction.
-  func forgetWrites(on shard: ShardID) {
-    written.remove(shard)
-    onlyLocked.remove(shard)
   }
 
   /// The changes since a savepoint are undone.
   func returned(to savepoint: Savepoint) {
     lockedTablets = []
     (references, pending) = (savepoint.references, savepoint.pending)
-    onlyLocked.formUnion(savepoint.onlyLocked.intersection(written))
-  }
-
-  /// The first request to the shard was refused, so the shard does not know the transaction.
-  func leave(_ shard: ShardID) {
-    joined.remove(shard)
-    written.remove(shard)
-    onlyLocked.remove(shard)
   }
 
   /// Continues the transaction under a new ID, after its shards were told that the old one has ended.
@@ -242,10 +210,7 @@ package final class SessionTransaction {
   /// Called when the shards were told that the transaction has ended.
   func forgetShards() {
     lockedTablets = []
-    joined = []
-    written = []
-    onlyLocked = []
-    locked = []
+    shards = TransactionShards()
     epochs = [:]
   }
 
@@ -290,12 +255,7 @@ struct Savepoint {
   var settings: SessionSettings
   /// Whether the transaction was read-only.
   var isReadOnly: Bool
-  /// Shards that already knew the transaction.
-  var joined: Set<ShardID>
-  /// Shards that had already been written.
-  var written: Set<ShardID>
-  /// Shards where rows had only been locked.
-  var onlyLocked: Set<ShardID>
+  var shards: TransactionShards
   /// What foreign keys had to check.
   var references: DeferredReferences
   var pending: PendingWork

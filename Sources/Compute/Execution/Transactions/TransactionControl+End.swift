@@ -54,7 +54,7 @@ extension TransactionControl {
 
   /// Rolls back on all shards but those that commit.
   func leaveShards(of transaction: SessionTransaction, except committing: Set<ShardID> = []) {
-    for shard in transaction.joined.subtracting(committing).sorted() {
+    for shard in transaction.shards.joined.subtracting(committing).sorted() {
       session.services.shards.rollback(transaction.id, on: shard)
     }
     transaction.forgetShards()

@@ -39,7 +39,7 @@ extension TransactionControl {
 
   /// Whether the statement of an implicit transaction has committed by itself, so that it is too late to refuse the commit.
   private func hasTakenEffect(_ transaction: SessionTransaction) -> Bool {
-    !transaction.isBlock && transaction.written.isEmpty && transaction.definitions == nil
+    !transaction.isBlock && transaction.shards.written.isEmpty && transaction.definitions == nil
       && (session.commitProgress == .confirmed || transaction.hasDefined)
   }
 

@@ -9,7 +9,8 @@ extension TransactionControl {
     let wanted = session.statementSettings.replicaReading
     guard let transaction = session.transaction, transaction.replicaReading != wanted else { return }
     let keepsSnapshot = transaction.isBlock && transaction.isRepeatableRead && transaction.snapshot != nil
-    guard transaction.written.isEmpty, transaction.definitions == nil, !keepsSnapshot, session.scope?.isNested != true,
+    guard transaction.shards.written.isEmpty, transaction.definitions == nil, !keepsSnapshot,
+      session.scope?.isNested != true,
       session.cursors.isEmpty || transaction.snapshot == nil && transaction.statements <= 1
     else {
       throw SQLError(

@@ -53,14 +53,14 @@ extension TransactionControl {
     let savepoint = block.savepoints[place]
     block.savepoints.removeSubrange((place + 1)...)
     block.unfinishedRollback = min(block.unfinishedRollback ?? .max, savepoint.number)
-    if !block.isRepeatableRead, !block.written.isEmpty, savepoint.written.isEmpty, block.joined == block.written {
-      // Nothing on the shards is needed any more, not even locks.
+    switch block.shards.undo(to: savepoint.shards, keepsSnapshot: block.isRepeatableRead) {
+    case .restart:
       leaveShards(of: block)
       block.restart(id: session.transactionName())
-    } else {
-      for shard in block.written.sorted() {
+    case .on(let shards):
+      for shard in shards {
         try await undo(since: savepoint, in: block, on: shard)
-        if !savepoint.written.contains(shard) { block.forgetWrites(on: shard) }
+        block.shards.undone(on: shard, to: savepoint.shards)
       }
     }
     if let definitions = block.definitions {
@@ -86,12 +86,11 @@ extension TransactionControl {
     return "ROLLBACK"
   }
 
-  /// Undoes writes on a shard. If the transaction joined it after the savepoint, it starts there from scratch, because
-  /// a stopped statement may never have reached the shard. Under REPEATABLE READ it must go on: the shard has its snapshot.
+  /// Undoes writes on a shard.
   func undo(
     since savepoint: Savepoint, in block: SessionTransaction, on shard: ShardID
   ) async throws(SQLError) {
-    let isContinuation = block.isRepeatableRead || savepoint.joined.contains(shard)
+    let isContinuation = savepoint.shards.continuesUndo(on: shard, keepsSnapshot: block.isRepeatableRead)
     var request = ShardRequest(
       shardID: shard, metadataIndex: session.services.metadata.schemaIndex, transactionID: block.id,
       isContinuation: isContinuation, fragments: [], session: session.shardSession)

@@ -25,7 +25,7 @@ package struct TransactionControl {
     guard let transaction = session.transaction else { return false }
     transaction.statements += 1
     if !isLast { transaction.isCompound = true }
-    return !exchange(&transaction.hasRun, with: true) && !transaction.isBlock && transaction.joined.isEmpty
+    return !exchange(&transaction.hasRun, with: true) && !transaction.isBlock && transaction.shards.joined.isEmpty
   }
 
   private func makeTransaction(isBlock: Bool) -> SessionTransaction {
@@ -195,7 +195,7 @@ package struct TransactionControl {
   /// The same for one that has left nothing anywhere but weak table locks. false: nothing was done.
   func commitsAtOnce() -> Bool {
     guard let implicit = session.transaction, !implicit.isBlock else { return true }
-    guard implicit.joined.isEmpty, hasOnlyRows(implicit) else { return false }
+    guard implicit.shards.joined.isEmpty, hasOnlyRows(implicit) else { return false }
     endCommitted(implicit)
     return true
   }
@@ -209,7 +209,7 @@ package struct TransactionControl {
 
   /// Ends one that `hasOnlyRows`, once the shards that it has written have committed.
   func endCommitted(_ transaction: SessionTransaction) {
-    if !transaction.joined.isEmpty { leaveShards(of: transaction, except: transaction.written) }
+    if !transaction.shards.joined.isEmpty { leaveShards(of: transaction, except: transaction.shards.written) }
     forget(transaction, isCommitted: true)
     session.tableLocks.releaseSoon()
   }
@@ -250,27 +250,24 @@ package struct TransactionControl {
 
   /// Commits on the written shards and tells the others that the transaction has ended.
   private func commit(_ transaction: SessionTransaction) async throws(SQLError) {
-    let (definitions, locked, onlyLocked) = (
-      lastingDefinitions(of: transaction), transaction.locked, transaction.onlyLocked
-    )
-    // What only reads has its place among the others at its snapshot, and needs no check.
-    let isReader = transaction.isSerializable && definitions == nil && transaction.written == onlyLocked
-    let written = isReader ? [] : transaction.written
-    leaveShards(of: transaction, except: written)
-    guard !written.isEmpty || definitions != nil else { return }
+    let (definitions, shards) = (lastingDefinitions(of: transaction), transaction.shards)
+    let commit = shards.commit(isSerializable: transaction.isSerializable, hasDefinitions: definitions != nil)
+    leaveShards(of: transaction, except: commit.shards)
+    guard commit != .nothing else { return }
     let (id, epoch) = (transaction.id, session.epoch.number)
     session.commitProgress = .sent
     try await session.inScope { (scope) throws(SQLError) in
-      if let shard = written.first, written.count == 1, definitions == nil {
+      if case .onePhase(let shard) = commit {
         do throws(ShardFailure) {
           return try await confirmCommit(id, on: shard, sent: transaction.commitRequest, scope)
         } catch {
           throw commitError(error, shard: shard)
         }
       }
-      try await awaitCommit(on: written.subtracting(onlyLocked), scope) { () throws(SQLError) in
+      try await awaitCommit(on: commit.shards.subtracting(shards.onlyLocked), scope) { () throws(SQLError) in
         try await session.services.coordinator.commit(
-          id, on: written, epoch: epoch, locked: locked, onlyLocked: onlyLocked, definitions: definitions,
+          id, on: commit.shards, epoch: epoch, locked: shards.locked, onlyLocked: shards.onlyLocked,
+          definitions: definitions,
           failure: self.commitError)
       }
     }

@@ -146,7 +146,7 @@ struct ForeignKeyChecks {
     try await session.lockCommands.take([TableLock(key.referencedTableID, .rowShare)])
     let found = try await session.withReplanning(scope) { () throws(AttemptFailure) in
       guard let lookup = session.services.keyLookups.lookup(key, .find, session) else { return Set<[StoredValue]>() }
-      let fragments = lookup.fragments(keys, near: session.transaction?.joined ?? []).map { part in
+      let fragments = lookup.fragments(keys, near: session.transaction?.shards.joined ?? []).map { part in
         WriteFragment(fragment: part.fragment, rows: part.rows.map { keys[$0] }, kind: .rowLocks)
       }
       var outcome = WriteOutcome(columnCount: key.columns.count)

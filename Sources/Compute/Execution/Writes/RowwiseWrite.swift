@@ -115,8 +115,21 @@ final class RowwiseWrite {
     if session.image.triggers(of: id).compactMap(\.trigger).contains(where: { !($0.oldTable + $0.newTable).isEmpty }) {
       transitions = [:]
     }
-    try await session.triggers.fire(
-      tableEvents.filter { !end.hasBegun($0) }.map { Firing(triggers(.before, $0.event, on: id)) })
+    let firings = tableEvents.filter { !end.hasBegun($0) }.map { Firing(triggers(.before, $0.event, on: id)) }
+    // Otherwise the triggers come first, as they may take a lock that is meant to precede those of the rows.
+    let searchesFirst = try await mayChangeSearchedTables(firings.flatMap(\.triggers))
+    if !searchesFirst { try await session.triggers.fire(firings) }
+    try await findRows()
+    if searchesFirst { try await session.triggers.fire(firings) }
+  }
+
+  /// The search must not see what BEFORE STATEMENT triggers write.
+  private func mayChangeSearchedTables(_ triggers: [ArmedTrigger]) async throws -> Bool {
+    guard !triggers.isEmpty, case .search(let search) = plan.source else { return false }
+    return try await session.interpreting { try $0.mayChange(search.query.relations.map(\.tableID), by: triggers) }
+  }
+
+  private func findRows() async throws {
     if let insertion = plan.insertion { try await session.writes.lockMirror(insertion, scope) }
     guard case .search(let search) = plan.source else { return }
     var isWritten = false
@@ -152,10 +165,32 @@ final class RowwiseWrite {
     }
     let changes = try rows.map { Change(event: .insert, leaf: hasMySQLTriggers ? nil : try leaf(for: $0), new: $0) }
     guard plan.conflict != nil else { return try await apply(changes) }
+    if changes.count >= session.services.batches.triedRows, !hasTriggers, !plan.isStepwise,
+      try await insertIfAllAreNew(changes)
+    {
+      return
+    }
     for change in changes {
       for proposed in try await admit([change]) { try await upsert(proposed) }
       try await finishRowForMySQL()
     }
+  }
+
+  /// If no row meets a conflict, nobody can tell that they were inserted together. false: nothing was done.
+  private func insertIfAllAreNew(_ changes: [Change]) async throws -> Bool {
+    guard let transaction = session.transaction else { return false }
+    let before = (keys: keys, offered: outcome.offered, unsent: session.dialect.generatedKeys?.unsent ?? [])
+    let savepoint = session.transactions.setHiddenSavepoint(in: transaction)
+    let inserted = try await write(admit(changes))
+    let areNew = inserted.count == changes.count
+    if !areNew {
+      _ = try await session.transactions.rollBack(toSavepoint: savepoint)
+      (keys, outcome.offered) = (before.keys, before.offered)
+      session.dialect.generatedKeys?.unsent = before.unsent
+    }
+    _ = try session.transactions.releaseSavepoint(savepoint)
+    if areNew { try await record(inserted) }
+    return areNew
   }
 
   // MARK: The way of a row

@@ -39,7 +39,7 @@ struct ShardWrites {
     var mayCommit = mayCommit && transaction.pending.isSilent
     if mayCommit, isFirst, isSideBySide, try await commitWithRequests(queues, transaction, &outcome) { return }
     mayCommit =
-      mayCommit && queues.count == 1 && transaction.joined.isEmpty
+      mayCommit && queues.count == 1 && transaction.shards.joined.isEmpty
       && (outcome.rows == nil
         || fragments.allSatisfy { $0.isInsert || $0.isLookup }
           && fragments.rowCount <= Self.returningRowsWithCommit)
@@ -75,7 +75,7 @@ struct ShardWrites {
       && fragments.allSatisfy {
         !$0.kind.locksTablet
           && ($0.isPerRow
-            || outcome.rows == nil && !transaction.isRepeatableRead && !transaction.knows($0.fragment.shardID))
+            || outcome.rows == nil && !transaction.isRepeatableRead && !transaction.shards.knows($0.fragment.shardID))
       }
   }
 
@@ -101,7 +101,7 @@ struct ShardWrites {
     }
     for (request, failure) in zip(requests, failures).dropFirst(kept) {
       if case .staleRoute? = failure, !request.isContinuation {
-        transaction.leave(request.shardID)
+        transaction.shards.leave(request.shardID)
         continue
       }
       try await failingAsync { () throws(SQLError) in
@@ -142,11 +142,11 @@ struct ShardWrites {
     var request = ShardRequest(
       shardID: chunk.shardID, metadataIndex: session.services.metadata.schemaIndex,
       transactionID: commits ? session.transactionName() : transaction.id,
-      isContinuation: transaction.knows(chunk.shardID), fragments: chunk.fragments, commits: commits,
+      isContinuation: transaction.shards.knows(chunk.shardID), fragments: chunk.fragments, commits: commits,
       session: session.shardSession,
       lockTimeoutMilliseconds: lockTimeoutMilliseconds ?? session.statementSettings.lockTimeoutMilliseconds)
     if commits { request.sender = session.epoch }
-    request.isResumable = !transaction.written.contains(chunk.shardID)
+    request.isResumable = !transaction.shards.written.contains(chunk.shardID)
     request.isRepeatableRead = transaction.isRepeatableRead
     request.isSerializable = transaction.isSerializable
     request.savepoints = transaction.savepoints.map(\.number)
@@ -158,11 +158,11 @@ struct ShardWrites {
     if request.commits {
       session.commitProgress = .sent
     } else {
-      let redefines = transaction.redefines(chunk.fragments)
-      transaction.wrote(
-        chunk.shardID,
-        onlyLocks: !redefines && chunk.sources.allSatisfy { $0.fragment.isLookup && !$0.fragment.kind.locksTablet })
-      if chunk.sources.contains(where: \.fragment.isLookup) { transaction.locked.insert(chunk.shardID) }
+      let holds =
+        !transaction.redefines(chunk.fragments)
+        && chunk.fragments.allSatisfy { $0.kind.changesNothing && !$0.kind.locksTablet }
+      transaction.shards.use(
+        chunk.shardID, holds ? .holds : .writes, locksRows: chunk.fragments.contains(where: \.kind.changesNothing))
     }
     return ShardReader(
       request, shards: session.services.shards, scope: scope, errors: ConstraintErrors(image: session.image))
@@ -208,7 +208,7 @@ struct ShardWrites {
   ) async throws(AttemptFailure) {
     switch failure {
     case .staleRoute(let index):
-      if !request.commits, !request.isContinuation { session.transaction?.leave(request.shardID) }
+      if !request.commits, !request.isContinuation { session.transaction?.shards.leave(request.shardID) }
       throw isFirst ? .replan(atLeast: index) : .movedMidway(atLeast: index)
     case .interrupted where request.commits, .cancelled where request.commits:
       do throws(ShardFailure) {

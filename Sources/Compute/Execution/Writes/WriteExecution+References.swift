@@ -16,7 +16,7 @@ extension WriteExecution {
     _ fragments: [WriteFragment], _ rows: [[StoredValue]], _ plan: InsertPlan, _ outcome: inout WriteOutcome,
     _ scope: StatementScope
   ) async throws(AttemptFailure) -> Bool {
-    guard plan.checks != nil, session.checksForeignKeys, session.transaction?.joined.isEmpty == true,
+    guard plan.checks != nil, session.checksForeignKeys, session.transaction?.shards.joined.isEmpty == true,
       let lookups = lookups(fragments, rows, plan, for: [.lock, .require])
     else { return false }
     var tried = outcome

@@ -56,7 +56,7 @@ extension PostgresCatalog {
           "pubname": .name(publication.name), "schemaname": .name(image.schemas[table.schemaID]?.name ?? ""),
           "tablename": .name(table.name),
           "attnames": .text(ArrayText.text((listed.isEmpty ? table.columns : listed).map(\.name))),
-          "rowfilter": CatalogRow.condition(membership.filter),
+          "rowfilter": CatalogRow.optional(membership.filter) { DefinitionText(objects).condition($0, of: table) },
         ]
       }
     }

@@ -189,3 +189,19 @@ SELECT * FROM floor_plan;
 --> [id int]
 --> 1
 --> 2
+-- REPLACE of rows that are all new, of which two are the same, and of which the last is there.
+REPLACE INTO login VALUES (11, 'a'), (12, 'b'), (13, 'c');
+--> OK, 3 affected
+REPLACE INTO login VALUES (14, 'a'), (15, 'b'), (14, 'c');
+--> OK, 4 affected
+REPLACE INTO login VALUES (16, 'a'), (17, 'b'), (11, 'c');
+--> OK, 4 affected
+SELECT * FROM login WHERE id > 10;
+--> [id int | name text]
+--> 11 | c
+--> 12 | b
+--> 13 | c
+--> 14 | c
+--> 15 | b
+--> 16 | a
+--> 17 | b

@@ -244,3 +244,28 @@ SELECT drawn_count() + id AS v FROM urn ORDER BY id DESC LIMIT 2;
 --> 23
 COMMIT;
 --> COMMIT
+-- A statement does not see what its BEFORE STATEMENT triggers write.
+CREATE TABLE chore (id int PRIMARY KEY, done bool);
+--> CREATE TABLE
+CREATE TABLE wanted (id int PRIMARY KEY);
+--> CREATE TABLE
+CREATE FUNCTION add_chore() RETURNS trigger LANGUAGE plpgsql AS
+  'BEGIN INSERT INTO chore SELECT max(id) + 1, false FROM chore; INSERT INTO wanted SELECT max(id) + 1 FROM wanted; RETURN NULL; END';
+--> CREATE FUNCTION
+INSERT INTO chore VALUES (1, false), (2, false);
+--> INSERT 0 2
+INSERT INTO wanted VALUES (1);
+--> INSERT 0 1
+CREATE TRIGGER more BEFORE UPDATE OR DELETE ON chore EXECUTE FUNCTION add_chore();
+--> CREATE TRIGGER
+UPDATE chore SET done = true;
+--> UPDATE 2
+DELETE FROM chore WHERE id IN (SELECT id FROM wanted);
+--> DELETE 2
+MERGE INTO chore USING wanted ON chore.id = wanted.id WHEN MATCHED THEN UPDATE SET done = NULL;
+--> MERGE 1
+SELECT * FROM chore;
+--> [id int4 | done bool]
+--> 3 | NULL
+--> 4 | f
+--> 5 | f

@@ -93,3 +93,9 @@ CREATE VIEW public.glad AS SELECT 'glad'::public.mood::text AS mood;
 SELECT * FROM public.glad;
 --> [mood text]
 --> glad
+CREATE TABLE numbered (id int PRIMARY KEY);
+--> ERROR 3F000: no schema has been selected to create in
+CREATE PUBLICATION even FOR TABLE numbered WHERE (id % 2 = 0);
+--> ERROR 42P01: relation "numbered" does not exist
+SELECT rowfilter FROM pg_publication_tables WHERE pubname = 'even';
+--> [rowfilter text]

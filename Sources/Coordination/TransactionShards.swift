@@ -1,0 +1,105 @@
+import Metadata
+
+/// What a session's transaction has on the shards. That decides which requests continue it, what ROLLBACK TO must undo, and how it
+/// commits. A savepoint keeps a copy.
+package struct TransactionShards: Sendable, Equatable {
+  /// What a request leaves on its shard.
+  package enum Use: Sendable {
+    /// At most a snapshot.
+    case reads
+    /// Locks on rows or values, or reads that SERIALIZABLE checks at the end.
+    case holds
+    case writes
+  }
+
+  package enum Undo: Sendable, Equatable {
+    /// Nothing on the shards is needed any more. They are rolled back, and the transaction goes on under a new name.
+    case restart
+    /// Each of these returns to the savepoint.
+    case on([ShardID])
+  }
+
+  package enum Commit: Sendable, Equatable {
+    case nothing
+    case onePhase(ShardID)
+    case twoPhases(Set<ShardID>)
+
+    package var shards: Set<ShardID> {
+      switch self {
+      case .nothing: []
+      case .onePhase(let shard): [shard]
+      case .twoPhases(let shards): shards
+      }
+    }
+  }
+
+  /// Shards that know the transaction and must be told its end.
+  package private(set) var joined: Set<ShardID> = []
+  /// The joined shards where it holds or writes.
+  package private(set) var written: Set<ShardID> = []
+  /// The written shards where it only holds.
+  package private(set) var onlyLocked: Set<ShardID> = []
+  /// The shards where it has locked rows or values without changing them.
+  package private(set) var locked: Set<ShardID> = []
+
+  package init() {}
+
+  /// Whether the next request to the shard continues the transaction there.
+  package func knows(_ shard: ShardID) -> Bool { joined.contains(shard) }
+
+  /// Whether a read of the shard must see changes of the transaction.
+  package func hasChanges(on shard: ShardID) -> Bool { written.contains(shard) && !onlyLocked.contains(shard) }
+
+  /// Notes a request before it is sent, as it may take effect without an answer.
+  package mutating func use(_ shard: ShardID, _ use: Use, locksRows: Bool = false) {
+    joined.insert(shard)
+    if locksRows { locked.insert(shard) }
+    guard use != .reads else { return }
+    let isNew = written.insert(shard).inserted
+    if use == .writes { onlyLocked.remove(shard) } else if isNew { onlyLocked.insert(shard) }
+  }
+
+  /// The first request to the shard was refused, so the shard does not know the transaction.
+  package mutating func leave(_ shard: ShardID) {
+    joined.remove(shard)
+    forgetWrites(on: shard)
+  }
+
+  // MARK: Savepoints
+
+  /// - Parameter keepsSnapshot: the shards keep the transaction's snapshot, as under REPEATABLE READ.
+  package func undo(to savepoint: Self, keepsSnapshot: Bool) -> Undo {
+    !keepsSnapshot && !written.isEmpty && savepoint.written.isEmpty && joined == written
+      ? .restart : .on(written.sorted())
+  }
+
+  /// For a savepoint: whether its undoing continues the transaction on the shard. If not, it starts there from scratch, because a
+  /// stopped statement may never have reached the shard.
+  package func continuesUndo(on shard: ShardID, keepsSnapshot: Bool) -> Bool { keepsSnapshot || knows(shard) }
+
+  /// The shard has returned to the savepoint. It still knows the transaction.
+  package mutating func undone(on shard: ShardID, to savepoint: Self) {
+    if !savepoint.written.contains(shard) {
+      forgetWrites(on: shard)
+    } else if savepoint.onlyLocked.contains(shard) {
+      onlyLocked.insert(shard)
+    }
+  }
+
+  private mutating func forgetWrites(on shard: ShardID) {
+    written.remove(shard)
+    onlyLocked.remove(shard)
+  }
+
+  // MARK: The end
+
+  /// The other joined shards are rolled back.
+  ///
+  /// - Parameter hasDefinitions: the metadata log must decide, even if no shard takes part.
+  package func commit(isSerializable: Bool = false, hasDefinitions: Bool = false) -> Commit {
+    guard !hasDefinitions else { return .twoPhases(written) }
+    // What only reads has its place among the others at its snapshot, and needs no check.
+    guard let first = written.first, !isSerializable || written != onlyLocked else { return .nothing }
+    return written.count == 1 ? .onePhase(first) : .twoPhases(written)
+  }
+}
