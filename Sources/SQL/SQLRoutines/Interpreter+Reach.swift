@@ -30,20 +30,10 @@ extension Interpreter {
   /// Whether one of the functions can tell which rows a statement has written so far.
   package func maySee(_ writes: [PlannedWrite], from functions: Set<ObjectID>) throws(SQLError) -> Bool {
     let written = Set(writes.flatMap { $0.affectedTables(in: planner.image) })
-    return try reaches(from: functions) { written.contains($0.id) }
-  }
-
-  /// Whether one of the triggers can change one of the tables.
-  package func mayChange(_ tables: [ObjectID], by triggers: [ArmedTrigger]) throws(SQLError) -> Bool {
-    let all = Set(tables.flatMap(planner.image.family).map(\.id))
-    return try reaches(from: Set(triggers.map(\.trigger.functionID))) { $0.writes && all.contains($0.id) }
-  }
-
-  private func reaches(from functions: Set<ObjectID>, _ isWanted: (Use) -> Bool) throws(SQLError) -> Bool {
     var pending = functions.map { Use(id: $0, writes: false) }
     var seen = Set(pending)
     while let use = pending.popLast() {
-      guard !isWanted(use), let next = try uses(following: use) else { return true }
+      guard !written.contains(use.id), let next = try uses(following: use) else { return true }
       pending += next.filter { seen.insert($0).inserted }
     }
     return false

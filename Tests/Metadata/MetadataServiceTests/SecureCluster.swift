@@ -5,6 +5,7 @@ import MetadataService
 import MetadataWire
 import ProtocolMetadata
 import RPC
+import TestAddresses
 import Testing
 
 /// One meta node behind TLS, and an authority that can make a caller of any kind.
@@ -45,7 +46,9 @@ final class SecureCluster {
   }
 
   func tls(_ file: String, _ subject: PeerCertificate) throws -> TLSConfiguration {
-    try authority.issue(subject, certificateFile: "\(directory)/\(file).pem", keyFile: "\(directory)/\(file).key")
+    try authority.issue(
+      subject, hosts: [TestAddress.host], certificateFile: "\(directory)/\(file).pem",
+      keyFile: "\(directory)/\(file).key")
     return TLSConfiguration(
       certificateFile: "\(directory)/\(file).pem", keyFile: "\(directory)/\(file).key",
       authorityFile: "\(directory)/ca.pem", requirePeerCertificate: true, alpn: ["h2"])
