@@ -41,7 +41,7 @@ package final class StatementScope {
   /// The rows of its parts that have run, by their names.
   var parts: [String: RowStore] = [:]
   var hasParts = false
-  /// With parts: what its triggers and functions have written.
+  /// What its triggers and functions have written.
   var changedByRoutines: Set<PlannedWrite> = []
   /// What each shard has done, if EXPLAIN ANALYZE asks.
   var shardWork: [ShardID: (requests: Int, rows: Int, nanoseconds: UInt64)]?
@@ -90,7 +90,7 @@ package final class StatementScope {
   /// Tells the statements that run this one what it writes.
   func noteRoutineWrites(_ writes: [PlannedWrite]) {
     guard let caller = parent?.scope else { return }
-    if caller.hasParts { caller.changedByRoutines.formUnion(writes) }
+    caller.changedByRoutines.formUnion(writes)
     caller.noteRoutineWrites(writes)
   }
 

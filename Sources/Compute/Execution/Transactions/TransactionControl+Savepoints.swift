@@ -23,6 +23,14 @@ extension TransactionControl {
     return name
   }
 
+  /// Releases a hidden savepoint. Unlike RELEASE, that keeps a read-only mode that was set since.
+  func forgetSavepoint(_ name: String) {
+    guard let transaction = session.transaction,
+      let place = transaction.savepoints.lastIndex(where: { $0.name == name })
+    else { return }
+    transaction.savepoints.removeSubrange(place...)
+  }
+
   /// Sets `StatementScope.startSavepoint`. Returns the number of savepoints before it.
   func markStart(of scope: StatementScope) -> Int {
     guard let transaction = session.transaction else { return 0 }

@@ -59,8 +59,11 @@ struct KeyActions {
     let owner = table.ownerID == session.roleID ? nil : session.image.roles[table.ownerID]?.name
     if let owner { try session.settings.enter(as: owner) }
     let outer = exchange(&session.routines.isKeyAction, with: true)
+    // PostgreSQL's actions are triggers, which all run at one depth.
+    let depth = session.routines.triggerDepth
+    if !outer { session.routines.triggerDepth += 1 }
     defer {
-      session.routines.isKeyAction = outer
+      (session.routines.isKeyAction, session.routines.triggerDepth) = (outer, depth)
       if owner != nil { session.settings.leave() }
     }
     for statement in statements(for: changes, reference, table) { try await end.cascade(statement) }

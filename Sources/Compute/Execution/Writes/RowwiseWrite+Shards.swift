@@ -12,10 +12,16 @@ extension RowwiseWrite {
     if let locks = search.rowLocks {
       return try await queries.lockedRows(search.query, locks, values, scope, write: write)
     }
+    return try await rowsOfLockedTablets(search.query, of: search, values, queries)
+  }
+
+  func rowsOfLockedTablets(
+    _ query: QueryPlan, of search: RowwisePlan.Search, _ values: [StoredValue], _ queries: QueryExecution
+  ) async throws -> RowStore {
     try await session.writes.lock(search.relation?.remaining(values) ?? [], scope)
     let isMirror = search.relation?.tablets.first?.copies.isEmpty == false
-    let source = try await queries.open(search.query, values, scope, copies: isMirror ? .first : nil)
-    return try await queries.store(source, search.query.columnCount, scope)
+    let source = try await queries.open(query, values, scope, copies: isMirror ? .first : nil)
+    return try await queries.store(source, query.columnCount, scope)
   }
 
   /// The tablets that the search can find, by their ids.

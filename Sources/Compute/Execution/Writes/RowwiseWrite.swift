@@ -116,22 +116,15 @@ final class RowwiseWrite {
       transitions = [:]
     }
     let firings = tableEvents.filter { !end.hasBegun($0) }.map { Firing(triggers(.before, $0.event, on: id)) }
-    // Otherwise the triggers come first, as they may take a lock that is meant to precede those of the rows.
-    let searchesFirst = try await mayChangeSearchedTables(firings.flatMap(\.triggers))
-    if !searchesFirst { try await session.triggers.fire(firings) }
-    try await findRows()
-    if searchesFirst { try await session.triggers.fire(firings) }
-  }
-
-  /// The search must not see what BEFORE STATEMENT triggers write.
-  private func mayChangeSearchedTables(_ triggers: [ArmedTrigger]) async throws -> Bool {
-    guard !triggers.isEmpty, case .search(let search) = plan.source else { return false }
-    return try await session.interpreting { try $0.mayChange(search.query.relations.map(\.tableID), by: triggers) }
-  }
-
-  private func findRows() async throws {
+    guard case .search(let search) = plan.source else {
+      try await session.triggers.fire(firings)
+      if let insertion = plan.insertion { try await session.writes.lockMirror(insertion, scope) }
+      return
+    }
+    if firings.contains(where: { !$0.triggers.isEmpty }), let rows = try await fire(firings, before: search) {
+      return found = rows
+    }
     if let insertion = plan.insertion { try await session.writes.lockMirror(insertion, scope) }
-    guard case .search(let search) = plan.source else { return }
     var isWritten = false
     let write: QueryExecution.Claim = { [self] (rows) throws(AttemptFailure) in
       isWritten = try await tryWriting(rows)
@@ -139,6 +132,25 @@ final class RowwiseWrite {
     }
     let rows = try await lockedRows(search, parameters, write: plan.isRepeatable ? write : nil)
     found = isWritten ? nil : rows
+  }
+
+  /// Fires BEFORE STATEMENT triggers. If they write a table that the search reads, returns what it finds without their writes. A
+  /// search that locks rows would see those, so the tablets are locked instead.
+  private func fire(_ firings: [Firing], before search: RowwisePlan.Search) async throws -> RowStore? {
+    guard let transaction = session.transaction else { return nil }
+    let (savepoint, earlier) = (
+      session.transactions.setHiddenSavepoint(in: transaction), exchange(&scope.changedByRoutines, with: [])
+    )
+    var (queries, query) = (session.queries, search.query)
+    (queries.hiddenSince, query.rowLocks) = (transaction.savepoints.last?.number, nil)
+    try await session.triggers.fire(firings)
+    let changed = Set(scope.changedByRoutines.flatMap { $0.affectedTables(in: session.image) })
+    scope.changedByRoutines.formUnion(earlier)
+    let rows =
+      query.relations.contains { changed.contains($0.tableID) }
+      ? try await rowsOfLockedTablets(query, of: search, parameters, queries) : nil
+    session.transactions.forgetSavepoint(savepoint)
+    return rows
   }
 
   /// Changes rows that are not locked yet. false: one is gone, or its former values may be the cause of an error.
@@ -181,14 +193,20 @@ final class RowwiseWrite {
     guard let transaction = session.transaction else { return false }
     let before = (keys: keys, offered: outcome.offered, unsent: session.dialect.generatedKeys?.unsent ?? [])
     let savepoint = session.transactions.setHiddenSavepoint(in: transaction)
-    let inserted = try await write(admit(changes))
+    var inserted: [Change] = []
+    do { inserted = try await write(admit(changes)) } catch {
+      // The update of an earlier row may take away what this one has met.
+      guard case .failed(let cause) = AttemptFailure(error), cause.sqlState.rawValue.hasPrefix("23") else {
+        throw error
+      }
+    }
     let areNew = inserted.count == changes.count
     if !areNew {
       _ = try await session.transactions.rollBack(toSavepoint: savepoint)
       (keys, outcome.offered) = (before.keys, before.offered)
       session.dialect.generatedKeys?.unsent = before.unsent
     }
-    _ = try session.transactions.releaseSavepoint(savepoint)
+    session.transactions.forgetSavepoint(savepoint)
     if areNew { try await record(inserted) }
     return areNew
   }

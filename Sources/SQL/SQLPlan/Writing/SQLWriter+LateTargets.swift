@@ -8,15 +8,15 @@ extension SQLWriter {
   mutating func selectWithLateTargets(_ select: Select, _ query: Query) throws(SQLError) -> SQLText? {
     guard place == .compute, !query.orderBy.isEmpty || query.offset != nil, select.distinct == .no else { return nil }
     let sorted = query.orderBy.map(\.expression)
-    let late = select.targets.filter { !sorted.contains($0) && !$0.hasSubquery && $0.computes(\.dependsOnOrder) }
-    guard !late.isEmpty, !select.targets.contains(where: { $0.hasSubquery && $0.usesSequence && !sorted.contains($0) })
-    else { return nil }
+    let unsorted = select.targets.filter { !sorted.contains($0) }
+    let late = unsorted.filter { $0.canBeLate && $0.computes(\.dependsOnOrder) }
+    guard !late.isEmpty, !unsorted.contains(where: { !$0.canBeLate && $0.usesSequence }) else { return nil }
     var inner = select
     inner.targets = []
     for target in select.targets {
       // Two calls of random() are equal expressions, so they must not become one column of the subquery.
       let isLate =
-        late.contains(target) || !sorted.contains(target) && !target.hasSubquery && !target.volatileSites.isEmpty
+        late.contains(target) || unsorted.contains(target) && target.canBeLate && !target.volatileSites.isEmpty
       for part in isLate ? inputs(of: target, select) : [target] where !inner.targets.contains(part) {
         inner.targets.append(part)
       }
@@ -43,7 +43,7 @@ extension SQLWriter {
   private func inputs(of value: TypedExpression, _ select: Select) -> [TypedExpression] {
     if value.isRowIndependent { return [] }
     switch value {
-    case .column, .aggregate, .window: return [value]
+    case .column, .aggregate, .window, .subquery: return [value]
     case _ where replacements[value] != nil || select.groupBy.contains(value): return [value]
     default: return value.children.flatMap { inputs(of: $0, select) }
     }
@@ -63,6 +63,17 @@ extension TypedExpression {
     case .nextValue: true
     case .call(let call): Self.sequenceFunctions.contains(call.signature.name)
     default: false
+    }
+  }
+
+  /// Subqueries are computed before the sort. So none may be volatile, or stand where a condition could skip it.
+  fileprivate var canBeLate: Bool {
+    !computes { part in
+      switch part {
+      case .subquery: part.isVolatile
+      case .caseWhen, .coalesce, .and, .or: part.hasSubquery
+      default: false
+      }
     }
   }
 

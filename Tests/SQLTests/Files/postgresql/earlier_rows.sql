@@ -210,3 +210,7 @@ SELECT team, count(nextval('turn')) FROM score GROUP BY team ORDER BY team;
 --> [team int4 | count int8]
 --> 1 | 2
 --> 2 | 2
+SELECT id, nextval('turn') + (SELECT points FROM score s WHERE s.id = score.id) AS n FROM score ORDER BY id DESC LIMIT 2;
+--> [id int4 | n int8]
+--> 4 | 8
+--> 3 | 8

@@ -120,3 +120,27 @@ UPDATE queue_place SET id = id + 1;
 --> ERROR 23505: duplicate key value violates unique constraint "queue_place_pkey"
 DROP PUBLICATION arrivals;
 --> DROP PUBLICATION
+-- A cascade counts as a trigger for BEFORE triggers, however deep it is.
+CREATE TABLE shelf_tree (id int PRIMARY KEY, parent int REFERENCES shelf_tree ON DELETE CASCADE);
+--> CREATE TABLE
+CREATE TABLE seen_depth (id int, moment text, depth int);
+--> CREATE TABLE
+CREATE FUNCTION note_depth() RETURNS trigger LANGUAGE plpgsql AS
+  'BEGIN INSERT INTO seen_depth VALUES (OLD.id, TG_WHEN, pg_trigger_depth()); RETURN OLD; END';
+--> CREATE FUNCTION
+CREATE TRIGGER early BEFORE DELETE ON shelf_tree FOR EACH ROW EXECUTE FUNCTION note_depth();
+--> CREATE TRIGGER
+CREATE TRIGGER late AFTER DELETE ON shelf_tree FOR EACH ROW EXECUTE FUNCTION note_depth();
+--> CREATE TRIGGER
+INSERT INTO shelf_tree VALUES (1, NULL), (2, 1), (3, 2);
+--> INSERT 0 3
+DELETE FROM shelf_tree WHERE id = 1;
+--> DELETE 1
+SELECT * FROM seen_depth;
+--> [id int4 | moment text | depth int4]
+--> 1 | AFTER | 1
+--> 1 | BEFORE | 1
+--> 2 | AFTER | 1
+--> 2 | BEFORE | 2
+--> 3 | AFTER | 1
+--> 3 | BEFORE | 2

@@ -269,3 +269,39 @@ SELECT * FROM chore;
 --> 3 | NULL
 --> 4 | f
 --> 5 | f
+-- It does see the settings and sequences as they leave them.
+SET app.chore = 0;
+--> SET
+CREATE SEQUENCE round;
+--> CREATE SEQUENCE
+CREATE FUNCTION next_round() RETURNS trigger LANGUAGE plpgsql AS
+  $$BEGIN PERFORM nextval('round'); EXECUTE 'SET LOCAL app.chore = 4'; RETURN NULL; END$$;
+--> CREATE FUNCTION
+CREATE TRIGGER round BEFORE UPDATE ON chore EXECUTE FUNCTION next_round();
+--> CREATE TRIGGER
+UPDATE chore SET id = id + 100 * currval('round') WHERE id >= current_setting('app.chore')::int;
+--> UPDATE 2
+SELECT * FROM chore;
+--> [id int4 | done bool]
+--> 104 | f
+--> 105 | f
+--> 3 | NULL
+--> 6 | f
+-- An upsert's first row frees the value that its last row takes.
+CREATE TABLE badge (id int PRIMARY KEY, number int UNIQUE);
+--> CREATE TABLE
+INSERT INTO badge VALUES (1, 1);
+--> INSERT 0 1
+INSERT INTO badge VALUES (1, 0), (2, 2), (3, 3), (4, 4), (5, 5), (6, 6), (7, 7), (10, 1)
+  ON CONFLICT (id) DO UPDATE SET number = (SELECT min(id) + 100 FROM wanted);
+--> INSERT 0 8
+SELECT * FROM badge;
+--> [id int4 | number int4]
+--> 1 | 101
+--> 10 | 1
+--> 2 | 2
+--> 3 | 3
+--> 4 | 4
+--> 5 | 5
+--> 6 | 6
+--> 7 | 7
