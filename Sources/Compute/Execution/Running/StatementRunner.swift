@@ -118,6 +118,10 @@ package struct StatementRunner {
     async throws(AttemptFailure)
   {
     let scope = end.scope
+    // An earlier part may read rows for a later one, which counts on its lock.
+    for locks in analyzed.parts.dropFirst().flatMap(\.statement.subqueryLocks) + analyzed.subqueryLocks {
+      try await session.writes.lock(locks, parameters, scope)
+    }
     _ = scope.sharedSnapshot(isNeeded: analyzed.readsInParts)
     (scope.hasParts, scope.changedByRoutines) = (true, [])
     for part in analyzed.parts {

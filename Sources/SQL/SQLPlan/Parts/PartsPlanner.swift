@@ -99,7 +99,7 @@ struct PartsPlanner {
       // A recursive query cannot be planned by itself. Other errors come again with the main plan.
       let trial = EarlierRows(changed: [], early: [], prefix: "")
       guard let query = try? analyze(statement, trial).analyzed,
-        table.isPart || query.isVolatile || table.materialization == .always
+        table.isPart || query.isVolatile || !query.subqueryLocks.isEmpty || table.materialization == .always
       else {
         if table.isPart { _ = try analyze(statement, trial) }
         return nil

@@ -263,3 +263,23 @@ ROLLBACK;
 \answer
 --> [sum int4]
 --> 100
+-- A queue takes one job of each kind, with a lock in a lateral subquery, and logs them.
+CREATE TABLE errand (id int PRIMARY KEY, kind text, state text);
+--> CREATE TABLE
+CREATE TABLE errand_log (id int);
+--> CREATE TABLE
+INSERT INTO errand VALUES (1, 'a', 'new'), (2, 'a', 'new'), (3, 'b', 'new');
+--> INSERT 0 3
+WITH picked AS (SELECT job.id FROM (VALUES ('a'), ('b')) kinds (kind) CROSS JOIN LATERAL
+    (SELECT id FROM errand WHERE kind = kinds.kind AND state = 'new' ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED) job),
+  taken AS (UPDATE errand SET state = 'taken' WHERE id IN (SELECT id FROM picked) RETURNING id),
+  logged AS (INSERT INTO errand_log SELECT id FROM taken)
+  SELECT * FROM taken;
+--> [id int4]
+--> 1
+--> 3
+SELECT * FROM errand LEFT JOIN errand_log USING (id);
+--> [id int4 | kind text | state text]
+--> 1 | a | taken
+--> 2 | a | new
+--> 3 | b | taken
