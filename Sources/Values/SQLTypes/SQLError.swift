@@ -1,14 +1,39 @@
 /// An error as sent to a PostgreSQL client: SQLSTATE, message and the optional fields of an ErrorResponse
 /// (PostgreSQL 15 manual, 55.8).
 package struct SQLError: Error, Sendable, Hashable {
-  /// Identifies errors that the server reacts to and that share their SQLSTATE with others. Shards send the raw values.
-  package enum Cause: String, Sendable {
+  /// Tells apart errors that share their SQLSTATE. Other targets add the causes that concern only them. Shards send the raw values.
+  package struct Cause: Sendable, Hashable {
+    package let rawValue: String
+
+    package init(_ name: String) { rawValue = name }
+
+    /// nil for an empty text.
+    package init?(rawValue: String) {
+      guard !rawValue.isEmpty else { return nil }
+      self.rawValue = rawValue
+    }
+
     /// The transaction was rolled back because one of its tables moves. A retry can succeed.
-    case tableMoved = "table_moved"
+    package static let tableMoved = Cause("table_moved")
     /// Definitions of another open transaction are in the way. A retry can succeed once it has ended.
-    case openDefinitions = "open_definitions"
+    package static let openDefinitions = Cause("open_definitions")
     /// Bytes are not a value in a type's binary format.
-    case malformedBinary = "malformed_binary"
+    package static let malformedBinary = Cause("malformed_binary")
+
+    // MySQL has an error number of its own for each of these.
+    package static let notInFromClause = Cause("not_in_from_clause")
+    package static let missingView = Cause("missing_view")
+    package static let noSchemaSelected = Cause("no_schema_selected")
+    package static let stillReferenced = Cause("still_referenced")
+    package static let columnRange = Cause("column_range")
+    package static let routinePrivilege = Cause("routine_privilege")
+    package static let noPartition = Cause("no_partition")
+    package static let keyLacksPartitionColumns = Cause("key_lacks_partition_columns")
+    package static let statementTimeout = Cause("statement_timeout")
+    package static let ungroupedColumn = Cause("ungrouped_column")
+    package static let subqueryColumnCount = Cause("subquery_column_count")
+    package static let setOperationColumnCount = Cause("set_operation_column_count")
+    package static let roleName = Cause("role_name")
   }
 
   private struct Fields: Hashable {
@@ -22,10 +47,11 @@ package struct SQLError: Error, Sendable, Hashable {
   private final class Box: Sendable {
     let fields: Fields
     let cause: Cause?
+    let subject: String?
     let parameterIndex: Int?
 
-    init(_ fields: Fields, cause: Cause? = nil, parameterIndex: Int? = nil) {
-      (self.fields, self.cause, self.parameterIndex) = (fields, cause, parameterIndex)
+    init(_ fields: Fields, cause: Cause? = nil, subject: String? = nil, parameterIndex: Int? = nil) {
+      (self.fields, self.cause, self.subject, self.parameterIndex) = (fields, cause, subject, parameterIndex)
     }
   }
 
@@ -34,7 +60,7 @@ package struct SQLError: Error, Sendable, Hashable {
   private mutating func change(_ body: (inout Fields) -> Void) {
     var fields = box.fields
     body(&fields)
-    box = Box(fields, cause: cause, parameterIndex: parameterIndex)
+    box = Box(fields, cause: cause, subject: subject, parameterIndex: parameterIndex)
   }
 
   /// Errors are equal if clients see the same.
@@ -103,6 +129,8 @@ package struct SQLError: Error, Sendable, Hashable {
   }
   /// What the server decides by, instead of the message. Clients do not see it.
   package var cause: Cause? { box.cause }
+  /// The name that is missing or taken, or the values of a duplicate key. MySQL's wording of the error shows it.
+  package var subject: String? { box.subject }
   /// The index of the parameter whose type could not be inferred, from 0. Clients do not see it.
   package var parameterIndex: Int? { box.parameterIndex }
 
@@ -138,7 +166,14 @@ package struct SQLError: Error, Sendable, Hashable {
   /// The same error with this cause.
   package func caused(by cause: Cause?) -> SQLError {
     var copy = self
-    copy.box = Box(box.fields, cause: cause, parameterIndex: parameterIndex)
+    copy.box = Box(box.fields, cause: cause, subject: subject, parameterIndex: parameterIndex)
+    return copy
+  }
+
+  /// The same error with this `subject`.
+  package func about(_ subject: String?) -> SQLError {
+    var copy = self
+    copy.box = Box(box.fields, cause: cause, subject: subject, parameterIndex: parameterIndex)
     return copy
   }
 

@@ -5,9 +5,10 @@ package struct Rejection: Error, Sendable, Hashable {
   package let sqlError: SQLError
 
   package init(
-    _ sqlState: SQLState, _ message: String, detail: String? = nil, hint: String? = nil, cause: SQLError.Cause? = nil
+    _ sqlState: SQLState, _ message: String, detail: String? = nil, hint: String? = nil, cause: SQLError.Cause? = nil,
+    subject: String? = nil
   ) {
-    sqlError = SQLError(sqlState, message, detail: detail, hint: hint).caused(by: cause)
+    sqlError = SQLError(sqlState, message, detail: detail, hint: hint).caused(by: cause).about(subject)
   }
 
   package var sqlState: SQLState { sqlError.sqlState }
