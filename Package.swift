@@ -353,6 +353,7 @@ let package = Package(
         target("MySQLWire", ["BinaryCoding", "MySQLValues", "SQLTypes", "SessionModel"]),
         target("SessionModel", ["SQLTypes"]),
         target("TableLocking", ["Coordination", "Metadata"]),
+        target("TransactionModel", ["Metadata", "SQLTypes"]),
         tests(
           "ComputeNodeTests",
           [
@@ -369,6 +370,7 @@ let package = Package(
           ]),
         tests("PostgresWireTests", ["PostgresWire", "SessionModel"]),
         tests("TableLockingTests", ["Metadata", "TableLocking"]),
+        tests("TransactionModelTests", ["Metadata", "SQLTypes", "TestChance", "TransactionModel"]),
       ]),
     area(
       "Cluster",
@@ -453,7 +455,7 @@ let package = Package(
         "Simulator",
         [
           "Coordination", "Metadata", "MetadataLog", "Raft", "ReplicaCore", "SegmentedLog", "SQLTypes",
-          "MetadataDecisions", "TableLocking", hashTrees,
+          "MetadataDecisions", "TableLocking", "TransactionModel", hashTrees,
         ],
         optimizedForSize),
       .executableTarget(

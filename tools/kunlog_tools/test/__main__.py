@@ -32,7 +32,7 @@ BACKGROUND = [
     {"SQLTests"},
     {"CoordinationTests", "MetadataAuditTests", "MetadataLogTests", "MetadataTests", "MySQLTests", "PostgresWireTests",
      "RaftTests", "ReplicaCoreTests", "SQLParserTests", "SQLPlanTests", "SQLTypesTests", "SegmentedLogTests", "SimulatorTests",
-     "StreamFormatsTests", "TableLockingTests", "sessions-checker", "joins", "mutants"}]
+     "StreamFormatsTests", "TableLockingTests", "TransactionModelTests", "sessions-checker", "joins", "mutants"}]
 # These need both cores, so they run when all others have ended.
 ALONE = {"ClusterTests", "long"}
 # The part `assertions` leaves these out, because they take too long with unoptimized nodes. check-sessions runs such nodes.
