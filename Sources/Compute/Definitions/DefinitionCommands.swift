@@ -27,7 +27,7 @@ struct DefinitionCommands {
         .programLimitExceeded, "\(name) is longer than \(Self.maximumTextBytes) bytes")
     }
     let isFirst = session.transaction?.isUnused != false
-    session.transaction?.hasRun = true
+    session.transaction?.machine.beginStatement(isLast: true)
     if !session.isInBlock, !command.isInner, joinsPipeline(tree, isFirst: isFirst) {
       session.transaction?.definesInPipeline = true
     }
@@ -57,7 +57,7 @@ struct DefinitionCommands {
     case .createDatabase, .reorganize, .createRole, .alterRole, .dropRole, .storeSetting: false
     case .drop(let statement) where statement.kind == .database: false
     case .createIndex(let statement) where statement.isConcurrent: false
-    default: !isFirst || takesSeveralSteps(tree) && session.transaction?.isCompound == true
+    default: !isFirst || takesSeveralSteps(tree) && session.transaction?.machine.state == .compound
     }
   }
 

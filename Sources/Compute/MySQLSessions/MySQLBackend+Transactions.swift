@@ -254,14 +254,14 @@ extension MySQLBackend {
       try await end(statement.kind)
       guard statement.isChained else { break }
       try begin([])
-      if let former { session.transaction?.takeModes(of: former) }
+      if let former { session.transaction?.machine.chain(after: former.machine.modes) }
     case .savepoint where session.transaction == nil && variables.isAutocommit: break
     default:
       if case .savepoint = statement.kind, session.transaction == nil { try begin([]) }
       // Variables are no part of transactions.
       let settings = session.settings
       do { _ = try await session.transactions.run(statement) } catch {
-        guard session.transaction?.unfinishedRollback != nil else { throw error }
+        guard let block = session.transaction, block.machine.commit() == nil else { throw error }
         try await end(.rollback)
         throw SQLError(.serializationFailure, error.message)
       }

@@ -251,6 +251,9 @@ package struct StatementPlans {
     return analyzed
   }
 
+  /// The same, unless the transaction has a catalog of its own.
+  func shared(_ command: PreparedCommand) -> AnalyzedStatement? { session.hasOwnCatalog ? nil : valid(command) }
+
   private func cached(_ text: String, _ declaredTypes: [UInt32]) -> PlanCache.Entry? {
     cached(text, in: context(declaredTypes))
   }

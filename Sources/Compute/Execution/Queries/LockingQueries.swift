@@ -172,15 +172,14 @@ extension QueryExecution {
     _ scope: StatementScope
   ) async throws(AttemptFailure) -> RowStore? {
     guard let transaction = session.transaction else { return try await allRows(of: query, plan, scope) }
-    let (effects, depth) = (session.routines.effects, transaction.savepoints.count)
-    let savepoint = session.transactions.setHiddenSavepoint(in: transaction)
-    defer { transaction.savepoints.removeLast(max(0, transaction.savepoints.count - depth)) }
+    let (effects, savepoint) = (session.routines.effects, session.transactions.setSavepoint(in: transaction))
+    defer { transaction.machine.release(savepoint) }
     var reading = self
     reading.note = SharedSnapshot()
     let rows = try await reading.allRows(of: query, plan, scope)
     if !held.isEmpty, try await identities(of: rows, locks, scope)?.isSubset(of: held) == true { return rows }
     let hasEffects = session.routines.effects != effects || write != nil
-    if !hasEffects { transaction.savepoints.removeLast() }
+    if !hasEffects { transaction.machine.release(savepoint) }
     let lock: Claim = { (rows) throws(AttemptFailure) in try await self.lock(rows, plan, locks, scope) }
     do throws(AttemptFailure) {
       if try await claim(rows, readAt: reading.note?.snapshot, by: write ?? lock, transaction) { return rows }
@@ -191,9 +190,7 @@ extension QueryExecution {
       else { throw error }
     }
     if hasEffects {
-      _ = try await failingAsync { () throws(SQLError) in
-        try await session.transactions.rollBack(toSavepoint: savepoint)
-      }
+      try await failingAsync { () throws(SQLError) in try await session.transactions.rollBack(transaction, to: savepoint) }
     }
     if locks.wait != .skipLocked, try await lock(rows) {
       held.formUnion(try await identities(of: rows, locks, scope) ?? [])

@@ -253,9 +253,7 @@ package struct QueryExecution {
     } catch {
       switch error {
       case .staleRoute(let index):
-        if !reader.request.transactionID.isEmpty, !reader.request.isContinuation {
-          session.transaction?.shards.leave(reader.request.shardID)
-        }
+        session.transaction?.refused(reader.request)
         throw .replan(atLeast: index)
       case .statement(let error, _)
       where reader.request.readAt != nil && session.transaction?.snapshot == nil && shared == nil && error.losesSnapshot:
@@ -272,22 +270,14 @@ package struct QueryExecution {
       session: session.shardSession, lockTimeoutMilliseconds: session.statementSettings.lockTimeoutMilliseconds)
     let locks = fragments.contains { !$0.rowLocks.isEmpty || $0.locksGaps }
     if let transaction = session.transaction, locks || mustJoin(shard) {
-      request.transactionID = transaction.id
-      (request.isContinuation, request.isResumable) = (
-        transaction.shards.knows(shard), !transaction.shards.written.contains(shard)
-      )
-      request.isRepeatableRead = transaction.isRepeatableRead
-      request.isSerializable = transaction.isSerializable
+      transaction.address(&request, transaction.machine.header(for: shard))
       // It may still write temporary tables.
       request.isReadOnly = transaction.isReadOnly && session.temporary.schemaID == nil
-      request.savepoints = transaction.savepoints.map(\.number)
       if !locks, let place = hiddenSince.flatMap(request.savepoints.firstIndex) {
         request.beforeSavepoint = UInt32(place + 1)
       }
       // A shard alters tablets for the transaction, which a rollback undoes like a write.
-      let holds = locks || transaction.isSerializable && !transaction.cannotWrite
-      transaction.shards.use(
-        shard, transaction.redefines(fragments) ? .writes : holds ? .holds : .reads, locksRows: locks)
+      transaction.machine.send(transaction.redefines(fragments) ? .writes : locks ? .holds : .reads, to: shard, locksRows: locks)
     }
     return request
   }

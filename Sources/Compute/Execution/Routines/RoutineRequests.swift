@@ -33,8 +33,6 @@ struct RoutineRequests {
   let session: ComputeSession
   /// Each level holds a thread.
   private static let maximumDepth = 100
-  /// No client can name such a savepoint.
-  static let savepointPrefix = "\0"
 
   func answer(_ request: RoutineRequest) async throws(SQLError) -> RoutineAnswer {
     guard let scope = session.scope else { throw Self.noDatabase }
@@ -52,11 +50,14 @@ struct RoutineRequests {
         try await run(statement, together: runs, within: scope)
       }
     case .setSavepoint:
-      session.transactions.setHiddenSavepoint(in: transaction)
-      return RoutineAnswer(count: transaction.savepoints.count)
+      return RoutineAnswer(count: Int(session.transactions.setSavepoint(in: transaction).number))
     case .endSavepoint(let number, let keeps):
-      if !keeps { _ = try await session.transactions.rollBack(toSavepoint: "\(Self.savepointPrefix)\(number)") }
-      transaction.savepoints.removeLast(max(0, transaction.savepoints.count - number + 1))
+      guard let savepoint = transaction.savepoints.last(where: { $0.number == number }) else {
+        if keeps { break }
+        throw TransactionControl.cannotCommit
+      }
+      if !keeps { try await session.transactions.rollBack(transaction, to: savepoint) }
+      transaction.machine.release(savepoint)
     case .enter(let function):
       try session.settings.enter(
         as: function.isSecurityDefiner ? session.image.roles[function.ownerID]?.name ?? "" : nil, function.settings)
@@ -134,7 +135,7 @@ struct RoutineRequests {
     session.routines.hasCommitted = true
     if commits { try await session.commitImplicitTransaction() } else { await session.transactionFailed() }
     session.transactions.beginImplicitly()
-    if isChained { session.transaction?.takeModes(of: transaction) }
+    if isChained { session.transaction?.machine.chain(after: transaction.machine.modes) }
   }
 
   private func run(_ statement: NestedStatement, together runs: [[StoredValue]]? = nil, within parent: StatementScope)
@@ -151,7 +152,7 @@ struct RoutineRequests {
     )
     (session.scope, session.routines.statement, session.routines.depth) = (scope, statement, outer.depth + 1)
     session.routines.mayCommit = outer.mayCommit && statement.mayCommit && statement.tree.runsProcedure
-    session.transaction?.isCompound = true
+    session.transaction?.machine.expectSeveralSteps()
     (session.routines.isKeyAction, session.sequences.firstOfStatement) = (false, nil)
     let given = session.sequences.givenInStatement
     defer {

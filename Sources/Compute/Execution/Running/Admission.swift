@@ -33,6 +33,7 @@ struct Admission {
         hint: "Use the REFRESH MATERIALIZED VIEW command.")
     }
     try checkWrites(of: analyzed)
+    if case .query(let plan) = analyzed.plan, let locks = plan.locks { try check(locks) }
     return Permit(analyzed: analyzed, hidesRows: hidesRows)
   }
 
@@ -48,7 +49,7 @@ struct Admission {
     if permit.hidesRows { scope.hidesRows = true }
     // A single request outside of a transaction holds nothing.
     guard let transaction = session.transaction else { return }
-    if permit.analyzed.isCompound { transaction.isCompound = true }
+    if permit.analyzed.isCompound { transaction.machine.expectSeveralSteps() }
     hold(permit.analyzed, scope)
   }
 

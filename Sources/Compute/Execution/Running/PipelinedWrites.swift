@@ -13,37 +13,13 @@ struct PipelinedWrites {
   let analyzed: AnalyzedStatement
   let plan: WritePlan
 
-  /// nil if the order of the runs could matter, apart from that within a tablet.
+  /// nil if the runs must go one by one.
   init?(_ statement: any ParsedStatement, _ session: ComputeSession) {
     guard let command = statement as? PreparedCommand, command.kind != .select, command.literals == nil,
-      session.statementSettings.replicaReading == nil, !session.hasOwnCatalog, session.transaction?.hasFailed != true,
-      let analyzed = session.plans.valid(command), case .write(let plan) = analyzed.plan,
-      analyzed.isSimple
+      session.transaction?.hasFailed != true, let analyzed = session.plans.shared(command), case .write(let plan) = analyzed.plan,
+      analyzed.canBeBatched(in: session.image)
     else { return nil }
-    switch plan {
-    case .rowwise: return nil
-    case .modify(let modify):
-      // On several shards, rows would be locked in another order than the client has chosen.
-      guard modify.isKeyed, modify.checks == nil, modify.reinsertion == nil, modify.relation.tablets.count == 1,
-        modify.relation.tablets[0].copies.isEmpty
-      else { return nil }
-    case .insert(let insert):
-      let tablets = insert.router.tree.leaves
-      guard case .values(let rows) = insert.source, rows.count == 1, insert.autoIncrement == nil,
-        insert.guardedKeys.isEmpty,
-        tablets.allSatisfy(\.copies.isEmpty), tablets.count == 1 || insert.isPlain && analyzed.columns.isEmpty,
-        insert.checks.map({ insert.isPlain && !Self.refersToItself($0, session.image) }) ?? true
-      else { return nil }
-    }
     (self.session, self.analyzed, self.plan) = (session, analyzed, plan)
-  }
-
-  /// Then a row could refer to a later one.
-  private static func refersToItself(_ checks: ReferenceChecks, _ image: Image) -> Bool {
-    let own = Set(image.family(of: checks.tableID).map(\.id))
-    return checks.referencing.contains {
-      !own.isDisjoint(with: image.family(of: $0.reference.key.referencedTableID).map(\.id))
-    }
   }
 
   /// Whether it returns no rows, and takes values of sequences a second time only after an error.
@@ -57,7 +33,7 @@ struct PipelinedWrites {
   func run(_ runs: [[StoredValue]], _ scope: StatementScope) async throws(SQLError) -> WriteOutcome? {
     session.transactions.beginStatement(isLast: false)
     guard let transaction = session.transaction else { return nil }
-    let (start, savepoint) = (AttemptStart(session), session.transactions.setHiddenSavepoint(in: transaction))
+    let (start, savepoint) = (AttemptStart(session), session.transactions.setSavepoint(in: transaction))
     var outcome: WriteOutcome?
     do { outcome = try await write(runs, scope) } catch {
       try scope.check()
@@ -68,10 +44,10 @@ struct PipelinedWrites {
     }
     if outcome?.affected != runs.count {
       outcome = nil
-      _ = try await session.transactions.rollBack(toSavepoint: savepoint)
+      try await session.transactions.rollBack(transaction, to: savepoint)
       try await start.restore()
     }
-    _ = try session.transactions.releaseSavepoint(savepoint)
+    transaction.machine.release(savepoint)
     return outcome
   }
 
@@ -107,9 +83,7 @@ struct PipelinedWrites {
       guard case .values(let rows) = insert.source else { return [] }
       let values = try await session.expressions.evaluate(rows[0].map { $0.bound(parameters) })
       return try await session.writes.routed(insert, [values], parameters)
-    case .modify(let modify):
-      guard let fragment = modify.bind(parameters).first else { return [] }
-      return [WriteFragment(fragment: fragment, rows: [try await session.expressions.evaluate(fragment.parameters)])]
+    case .modify(let modify): return try await session.writes.fragments(modify.bind(parameters))
     case .rowwise: return []
     }
   }

@@ -37,13 +37,12 @@ private struct ShortPath {
   // MARK: Queries
 
   func read(_ plan: QueryPlan) -> ShortAnswer? {
-    let (transaction, locks) = (session.transaction, plan.locks != nil)
-    guard let columns = command.columns, !columns.isEmpty, plan.rowCounts.isEmpty,
-      !locks || plan.rowLocks?.wait == .block && transaction?.isReadOnly == false
-    else { return .unfinished }
+    let locks = plan.locks != nil
+    // Locks need a transaction that outlasts the request.
+    guard let columns = command.columns, !locks || session.transaction != nil else { return .unfinished }
     guard !plan.relations.isEmpty else { return compute(plan, columns) }
     let routes = command.routes(of: analyzed)
-    guard plan.pushdown != nil, let queries = queries(locking: locks),
+    guard let queries = queries(locking: locks),
       let fragment = fragment(of: plan, routes, queries, locks: locks),
       let bound = session.expressions.evaluateAtOnce(routes.parameters, with: values)
     else { return .unfinished }
@@ -75,8 +74,8 @@ private struct ShortPath {
   private func queries(locking: Bool) -> QueryExecution? {
     var queries = session.queries
     queries.isReadAtOnce = session.dialect.sendsWholeResults
-    guard let block = session.transaction, block.writesNewest else { return queries }
-    (queries.locksGaps, queries.shared) = locking ? (block.locksGaps, nil) : (false, block.querySnapshot.snapshot)
+    guard let block = session.transaction, let shared = block.snapshotOfQueries else { return queries }
+    (queries.locksGaps, queries.shared) = locking ? (block.mayLockGaps, nil) : (false, shared.snapshot)
     return locking || queries.shared != nil ? queries : nil
   }
 
@@ -101,10 +100,7 @@ private struct ShortPath {
     let (isAlone, writes, columnCount) = (session.transaction == nil, session.writes, analyzed.columns.count)
     // The values may name the transaction's time.
     session.transactions.beginImplicitly()
-    guard let transaction = session.transaction, session.temporary.onCommit.isEmpty,
-      !isAlone || session.usedAdvisoryLocks == nil,
-      // The permit may be older than the transaction, which can be read-only.
-      !transaction.isReadOnly,
+    guard let transaction = session.transaction, !isAlone || session.transactions.directCommit(of: transaction) != nil,
       let write = writes.singleRequest(
         of: plan, values, command.routes(of: analyzed), commits: isAlone, returnsRows: columnCount > 0)
     else {
@@ -127,7 +123,7 @@ extension ComputeSession {
     _ statement: any ParsedStatement, parameters: [StoredValue], endsTransaction: Bool,
     then: @escaping @LoopActor (ShortAnswer) -> Void
   ) -> ShortAnswer? {
-    guard let command = statement as? PreparedCommand, statementsLeft == 0, statementSettings.replicaReading == nil,
+    guard let command = statement as? PreparedCommand, statementsLeft == 0, 
       !temporary.isOverdue, isServed
     else { return .unfinished }
     if case .transaction(let begin)? = command.tree, begin.kind == .begin, transaction == nil {
@@ -136,17 +132,16 @@ extension ComputeSession {
     if case .transaction(let end)? = command.tree, let transaction {
       return commitShortly(transaction, by: end, command, then: then)
     }
-    guard
-      transaction?.needsOnlyRequests
-        ?? (endsTransaction && !settings.belongToTransaction && statementSettings.isolation != "serializable"),
-      let analyzed = plans.valid(command), analyzed.isSimple,
+    // By itself, a query runs without a transaction, whose end would reset the settings.
+    guard transaction.map({ $0.machine.state == .block }) ?? (endsTransaction && !settings.belongToTransaction),
+      transactions.needsNoSnapshot, let analyzed = plans.shared(command), analyzed.fitsOneRequest,
       let permit = try? admission.check(analyzed)
     else { return .unfinished }
     do { try admitStatement() } catch { return .failed(error) }
     let path = ShortPath(
       session: self, command: command, analyzed: analyzed, permit: permit, parameters: parameters, then: then)
     switch analyzed.plan {
-    case .query(let plan): return analyzed.command == .select ? path.read(plan) : .unfinished
+    case .query(let plan): return path.read(plan)
     case .write(let plan): return path.write(plan)
     }
   }
@@ -155,18 +150,16 @@ extension ComputeSession {
     _ block: SessionTransaction, by statement: TransactionStatement, _ command: PreparedCommand,
     then: @escaping ShortRequest.Then
   ) -> ShortAnswer? {
-    guard statement.kind == .commit, !statement.isChained, block.isBlock, !block.hasFailed, !block.isSerializable,
-      transactions.hasOnlyRows(block)
+    guard statement.kind == .commit, !statement.isChained, block.isBlock, let commit = transactions.directCommit(of: block)
     else { return .unfinished }
-    let commit = block.shards.commit()
     guard commit != .nothing else {
       return runAtOnce(command) {
-        transactions.endCommitted(block)
+        transactions.release(block, after: commit)
         return "COMMIT"
       }
     }
     // Older shards take no commit in a series of requests.
-    guard case .onePhase(let shard) = commit, image.featureLevel >= FeatureLevel.loops,
+    guard case .onePhase(let shard) = commit, !block.isSerializable, image.featureLevel >= FeatureLevel.loops,
       image.shards[shard]?.fullsync.level == 0, (try? admitStatement()) != nil
     else { return .unfinished }
     let scope = newScope()

@@ -168,7 +168,7 @@ final class ShortCommit: ShortRequest {
   func usual(_ answers: Result<[ShardAnswer], ShardFailure>?) -> ShortAnswer? {
     if case .failure(.statement(let error, _))? = answers { refusal = error }
     guard case .success([.committed])? = answers else { return nil }
-    session.transactions.endCommitted(block)
+    session.transactions.release(block, after: .onePhase(reader.request.shardID))
     return .done(.command("COMMIT"), nil)
   }
 

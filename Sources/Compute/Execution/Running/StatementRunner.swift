@@ -109,8 +109,8 @@ package struct StatementRunner {
     of analyzed: AnalyzedStatement, _ scope: StatementScope, _ body: () async throws(AttemptFailure) -> Value
   ) async throws(AttemptFailure) -> Value {
     guard analyzed.readsAfterWriting else { return try await body() }
-    let depth = session.transactions.markStart(of: scope)
-    defer { session.transactions.forgetStart(of: scope, depth: depth) }
+    let start = session.transactions.markStart(of: scope)
+    defer { session.transactions.forgetStart(start, of: scope) }
     return try await body()
   }
 

@@ -205,9 +205,7 @@ struct StatementSettings {
   /// From how long on statements are logged, and logged with their plans.
   let slowMilliseconds: Double
   let explainMilliseconds: Double
-  let isolation: String
-  let isReadOnly: Bool
-  let isDeferrable: Bool
+  let transactionModes: TransactionModes
   let isReplica: Bool
   let workMemoryBytes: Int
   let disabledRules: [Rule]
@@ -227,9 +225,9 @@ struct StatementSettings {
     }
     explainMilliseconds = limit("auto_explain.log_min_duration")
     slowMilliseconds = min(explainMilliseconds, limit("log_min_duration_statement"))
-    isolation = settings.known("default_transaction_isolation")
-    isReadOnly = settings.flag("default_transaction_read_only")
-    isDeferrable = settings.flag("default_transaction_deferrable")
+    transactionModes = TransactionModes(
+      Isolation(name: settings.known("default_transaction_isolation")) ?? .readCommitted,
+      isReadOnly: settings.flag("default_transaction_read_only"), isDeferrable: settings.flag("default_transaction_deferrable"))
     isReplica = settings.known("session_replication_role") == "replica"
   }
 }

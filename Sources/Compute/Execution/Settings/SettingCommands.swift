@@ -18,7 +18,7 @@ package struct SettingCommands {
     case .setTransaction(let options, let isSession):
       let result = try setTransaction(options, isSession: isSession)
       if !isSession, let option = options.first, option.name == "snapshot", case .string(let name) = option.value {
-        try await session.transactions.importSnapshot(name, isolation: shownValue("transaction_isolation"))
+        try await session.transactions.importSnapshot(name)
       }
       return result
     case .resetAll:
@@ -52,7 +52,7 @@ package struct SettingCommands {
       try change(name, to: Self.timeZone(ofInterval: text), isLocal: isLocal)
       return .done(.command("SET"))
     case "default_transaction_isolation" where !values.isEmpty:
-      try TransactionControl.checkIsolation(text(values, name))
+      try TransactionControl.isolation(text(values, name))
     default: break
     }
     try change(name, to: values.isEmpty ? nil : text(values, name), isLocal: isLocal)
@@ -158,7 +158,7 @@ package struct SettingCommands {
       for option in options {
         switch (option.name, option.value) {
         case ("transaction_isolation", .string(let level)):
-          try TransactionControl.checkIsolation(level)
+          try TransactionControl.isolation(level)
           try change("default_transaction_isolation", to: level, isLocal: false)
         case ("transaction_read_only", .integer(let flag)):
           try change("default_transaction_read_only", to: flag != 0 ? "on" : "off", isLocal: false)
@@ -213,7 +213,7 @@ package struct SettingCommands {
   func shownValue(_ name: String) -> String? {
     switch name.lowercased() {
     case "transaction_isolation":
-      return session.transaction?.isolation ?? session.settings.known("default_transaction_isolation")
+      return session.transactions.modes.isolation.name
     case "transaction_read_only":
       guard let transaction = session.transaction else {
         return session.settings.known("default_transaction_read_only")
@@ -223,7 +223,7 @@ package struct SettingCommands {
       guard let transaction = session.transaction else {
         return session.settings.known("default_transaction_deferrable")
       }
-      return transaction.isDeferrable ? "on" : "off"
+      return transaction.machine.modes.isDeferrable ? "on" : "off"
     case "role": return session.settings.role ?? "none"
     default: return session.settings.value(name)
     }

@@ -271,8 +271,7 @@ package final class ComputeSession: SessionBackend {
     dropRest()
     scope = nil
     // Does not wait for the shards.
-    if let transaction { transactions.rollback(transaction) }
-    transaction = nil
+    if let transaction { transactions.release(transaction, after: nil) }
     cursorCommands.closeAll()
     knownAdvisoryLocks?.end()
     tableLocks.end()
@@ -333,7 +332,7 @@ package final class ComputeSession: SessionBackend {
       return try await preparedStatements.run(tree, command, scope, endsTransaction: endsTransaction)
     case .cursor(let statement):
       transactions.beginImplicitly()
-      transaction?.hasRun = true
+      transaction?.machine.beginStatement(isLast: true)
       return try await cursorCommands.run(statement, command, parameters, scope)
     case .set, .reset, .setTransaction, .resetAll, .show, .discard: return try await settingCommands.run(tree, scope)
     case .lockTables(let names, let mode, let isNoWait):
@@ -359,7 +358,7 @@ package final class ComputeSession: SessionBackend {
         .featureNotSupported, "\(name) is not supported", position: command.text.characterPosition(of: location))
     default:
       transactions.beginImplicitly()
-      if !endsTransaction { transaction?.isCompound = true }
+      if !endsTransaction { transaction?.machine.expectSeveralSteps() }
       return .done(.command(try await services.definitions.run(tree, command, scope, in: self)))
     }
   }

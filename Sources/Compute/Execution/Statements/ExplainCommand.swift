@@ -50,8 +50,7 @@ struct ExplainCommand {
     }
     let start = Loop.now
     session.transactions.beginImplicitly()
-    session.transaction?.hasRun = true
-    if !endsTransaction { session.transaction?.isCompound = true }
+    session.transaction?.machine.beginStatement(isLast: endsTransaction)
     guard let (explained, values) = try await explained(inner, command, parameters), let tree = explained.tree else {
       return .rows(explanation([format.utilityStatement], format, scope))
     }

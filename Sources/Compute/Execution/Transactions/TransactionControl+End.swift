@@ -3,7 +3,7 @@ import Metadata
 import SQLTypes
 import SessionModel
 
-// Releases what a transaction holds, however it has ended.
+// The end of a transaction. All that it can owe or hold is in two lists. The short path applies where neither has anything to do.
 extension TransactionControl {
   enum Ending {
     case committed
@@ -14,50 +14,126 @@ extension TransactionControl {
     case commitFailed(SQLError)
   }
 
-  /// Ends a transaction. Returns false if other compute nodes may not know yet what it has defined.
+  /// What comes before a commit, in this order.
+  private enum Duty: CaseIterable {
+    case deferredTriggers, deferredKeys, alteredTablets, announcement
+  }
+
+  /// What can be released only by waiting for other nodes, in this order.
+  private enum Holding: CaseIterable {
+    case definitions, tableLocks, notifications, advisoryLocks, temporaryObjects
+  }
+
+  private func owes(_ duty: Duty, _ transaction: SessionTransaction) -> Bool {
+    switch duty {
+    case .deferredTriggers: !transaction.pending.triggers.isEmpty
+    case .deferredKeys: !transaction.references.isEmpty
+    case .alteredTablets: transaction.definitions != nil
+    case .announcement: !transaction.pending.isSilent
+    }
+  }
+
+  private func has(_ holding: Holding, _ transaction: SessionTransaction) -> Bool {
+    switch holding {
+    case .definitions: transaction.abandoning != nil
+    case .tableLocks: transaction.definitionCount > 0 || !session.tableLocks.areAllHere
+    case .notifications: !transaction.pending.isSilent
+    case .advisoryLocks: session.usedAdvisoryLocks != nil
+    case .temporaryObjects: !session.temporary.onCommit.isEmpty
+    }
+  }
+
+  /// Whether `complete` has nothing to do, so that a write may commit with its own requests.
+  func owesNothing(_ transaction: SessionTransaction) -> Bool { !Duty.allCases.contains { owes($0, transaction) } }
+
+  /// Its commit, if that and `release` are all that its end needs.
+  func directCommit(of transaction: SessionTransaction) -> TransactionShards.Commit? {
+    owesNothing(transaction) && !Holding.allCases.contains { has($0, transaction) } ? transaction.machine.commit() : nil
+  }
+
+  static let cannotCommit = SQLError(
+    .serializationFailure, "the transaction was rolled back because a ROLLBACK TO has failed", hint: "Repeat the transaction.")
+
+  /// Does what the transaction owes before its commit. If that fails, the transaction is rolled back and has ended.
+  func complete(_ transaction: SessionTransaction) async throws(SQLError) {
+    // The short path has found nothing to do here, and has sent the commit.
+    guard transaction.commitRequest == nil else { return }
+    do throws(SQLError) {
+      guard transaction.machine.commit() != nil else { throw Self.cannotCommit }
+      if !hasTakenEffect(transaction) {
+        if session.epoch.hasEnded { throw .fenced }
+        try session.tableLocks.checkNotExpired()
+      }
+      for duty in Duty.allCases where owes(duty, transaction) {
+        switch duty {
+        case .deferredTriggers:
+          while owes(duty, transaction) { try await session.triggers.fire(exchange(&transaction.pending.triggers, with: [])) }
+        case .deferredKeys: try await session.foreignKeyChecks.checkDeferred()
+        case .alteredTablets: try await session.defineTablets(transaction)
+        case .announcement: try await session.notifications.announce(transaction)
+        }
+      }
+    } catch {
+      let failure = hasTakenEffect(transaction) && !transaction.pending.isSilent ? error.asUnknownCommit : error
+      await end(transaction, .commitFailed(failure))
+      throw failure
+    }
+  }
+
+  /// Whether the statement of an implicit transaction has committed by itself, so that it is too late to refuse the commit.
+  private func hasTakenEffect(_ transaction: SessionTransaction) -> Bool {
+    !transaction.isBlock && transaction.shards.written.isEmpty && transaction.definitions == nil
+      && (session.commitProgress == .confirmed || transaction.hasDefined)
+  }
+
+  /// Ends a transaction, however it has ended. Returns false if other compute nodes may not know yet what it has defined.
   @discardableResult
   func end(_ transaction: SessionTransaction, _ ending: Ending) async -> Bool {
-    let isCommitted = if case .committed = ending { true } else { false }
-    forget(transaction, isCommitted: isCommitted)
-    if case .commitFailed(let error) = ending {
-      session.notifications.abandon(transaction, error)
-    } else if let abandoning = transaction.abandoning {
-      // The names of what it has defined are free for the next statement.
-      try? await session.waiting { () throws(SQLError) in await abandoning.value }
-    }
-    let isConfirmed = await releaseTableLocks(of: transaction)
-    if isCommitted, !transaction.pending.isSilent { await session.notifications.committed(transaction) }
-    switch ending {
-    case .committed, .rolledBack: await cleanUp()
-    // The error may be that a shard or the log is silent, so this must not wait beyond the statement's time.
-    case .statementFailed, .commitFailed: try? await session.usedAdvisoryLocks?.transactionEnded()
+    if case .committed = ending { release(transaction, after: .nothing) } else { release(transaction, after: nil) }
+    if case .commitFailed(let error) = ending { session.notifications.abandon(transaction, error) }
+    var isConfirmed = true
+    for holding in Holding.allCases where has(holding, transaction) {
+      switch (holding, ending) {
+      case (.definitions, .rolledBack), (.definitions, .statementFailed):
+        // The names of what it has defined are free for the next statement.
+        try? await session.waiting { () throws(SQLError) in _ = await transaction.abandoning?.value }
+      case (.tableLocks, _): isConfirmed = await releaseTableLocks(of: transaction)
+      case (.notifications, .committed): await session.notifications.committed(transaction)
+      case (.advisoryLocks, .committed), (.advisoryLocks, .rolledBack):
+        await warning("could not release the transaction's advisory locks", ifFails: session.advisoryLocks.transactionEnded)
+      // The error may be that a shard or the log is silent, so this must not wait beyond the statement's time.
+      case (.advisoryLocks, _): try? await session.advisoryLocks.transactionEnded()
+      case (.temporaryObjects, .committed), (.temporaryObjects, .rolledBack):
+        await warning("ON COMMIT actions are put off until the next statement", ifFails: session.temporaryObjects.transactionEnded)
+      case (.definitions, _), (.notifications, _), (.temporaryObjects, _): break
+      }
     }
     return isConfirmed
   }
 
   /// The part of `end` that needs no waiting.
-  func forget(_ transaction: SessionTransaction, isCommitted: Bool) {
-    if !isCommitted { rollback(transaction) }
+  ///
+  /// - Parameter commit: what the shards have committed; nil after a rollback.
+  func release(_ transaction: SessionTransaction, after commit: TransactionShards.Commit?) {
+    if commit == nil { rollback(transaction) }
+    rollback(transaction, on: transaction.machine.end(with: commit ?? .nothing))
     session.transaction = nil
-    session.cursorCommands.transactionEnded(isCommitted: isCommitted)
+    session.cursorCommands.transactionEnded(isCommitted: commit != nil)
+    if !has(.tableLocks, transaction) { session.tableLocks.releaseSoon() }
     // Assigning settings discards cached session state, so this is skipped if nothing can change.
-    guard session.settings.belongToTransaction else { return }
-    if session.settings.transactionEnded(isCommitted: isCommitted) { session.settingCommands.reportAllSettings() }
+    guard session.settings.belongToTransaction, !session.isClosed else { return }
+    if session.settings.transactionEnded(isCommitted: commit != nil) { session.settingCommands.reportAllSettings() }
   }
 
   /// Rolls back rows and definitions, without waiting.
   package func rollback(_ transaction: SessionTransaction) {
-    leaveShards(of: transaction)
+    rollback(transaction, on: transaction.abort())
     guard let definitions = transaction.definitions.take() else { return }
     transaction.abandoning = session.services.coordinator.abandon(definitions.id)
   }
 
-  /// Rolls back on all shards but those that commit.
-  func leaveShards(of transaction: SessionTransaction, except committing: Set<ShardID> = []) {
-    for shard in transaction.shards.joined.subtracting(committing).sorted() {
-      session.services.shards.rollback(transaction.id, on: shard)
-    }
-    transaction.forgetShards()
+  func rollback(_ transaction: SessionTransaction, on shards: [ShardID]) {
+    for shard in shards { session.services.shards.rollback(transaction.id, on: shard) }
   }
 
   /// Before the client hears of the end, every compute node knows what the transaction has defined, or is fenced. False if
@@ -68,16 +144,9 @@ extension TransactionControl {
   }
 
   /// The outcome is final, so a failure is only a warning: an error would say that nothing was committed.
-  private func cleanUp() async {
-    guard session.usedAdvisoryLocks != nil || !session.temporary.onCommit.isEmpty else { return }
+  private func warning(_ message: String, ifFails step: @LoopActor () async throws(SQLError) -> Void) async {
     await session.uninterrupted {
-      do throws(SQLError) { try await session.usedAdvisoryLocks?.transactionEnded() } catch {
-        session.report(.warning(.warning, "could not release the transaction's advisory locks", detail: error.message))
-      }
-      do throws(SQLError) { try await session.temporaryObjects.transactionEnded() } catch {
-        session.report(
-          .warning(.warning, "ON COMMIT actions are put off until the next statement", detail: error.message))
-      }
+      do throws(SQLError) { try await step() } catch { session.report(.warning(.warning, message, detail: error.message)) }
     }
   }
 }

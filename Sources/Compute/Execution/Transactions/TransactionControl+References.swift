@@ -5,43 +5,11 @@ import SQLTree
 import SQLTypes
 import SessionModel
 
-// What is left to do at the end of a transaction, and SET CONSTRAINTS.
+// Deferred constraints before the end of the transaction: SET CONSTRAINTS, and ALTER TABLE.
 extension TransactionControl {
-  /// Carries out pending checks before a commit, and tells shards of altered tables. If that fails, the transaction is
-  /// rolled back and has ended.
-  func complete(_ transaction: SessionTransaction) async throws(SQLError) {
-    // The short path has found nothing to do here, and has sent the commit.
-    guard transaction.commitRequest == nil else { return }
-    do throws(SQLError) {
-      guard transaction.unfinishedRollback == nil else {
-        throw SQLError(
-          .serializationFailure, "the transaction was rolled back because a ROLLBACK TO has failed",
-          hint: "Repeat the transaction.")
-      }
-      if !hasTakenEffect(transaction) {
-        if session.epoch.hasEnded { throw .fenced }
-        try session.tableLocks.checkNotExpired()
-      }
-      if !transaction.references.isEmpty || transaction.definitions != nil || !transaction.pending.triggers.isEmpty {
-        while !transaction.pending.triggers.isEmpty {
-          try await session.triggers.fire(exchange(&transaction.pending.triggers, with: []))
-        }
-        try await session.foreignKeyChecks.checkDeferred()
-        try await session.defineTablets(transaction)
-      }
-      if !transaction.pending.isSilent { try await session.notifications.announce(transaction) }
-    } catch {
-      let failure = hasTakenEffect(transaction) && !transaction.pending.isSilent ? error.asUnknownCommit : error
-      await end(transaction, .commitFailed(failure))
-      throw failure
-    }
-  }
+  
 
-  /// Whether the statement of an implicit transaction has committed by itself, so that it is too late to refuse the commit.
-  private func hasTakenEffect(_ transaction: SessionTransaction) -> Bool {
-    !transaction.isBlock && transaction.shards.written.isEmpty && transaction.definitions == nil
-      && (session.commitProgress == .confirmed || transaction.hasDefined)
-  }
+  
 
   /// Runs the pending checks of a table's unique constraints, before its values get another type.
   package func checkDeferredKeys(of table: TableDefinition) async throws(SQLError) {

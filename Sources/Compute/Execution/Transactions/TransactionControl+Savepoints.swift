@@ -7,106 +7,77 @@ import SessionModel
 // of its own.
 extension TransactionControl {
   package func setSavepoint(_ name: String) throws(SQLError) -> String {
-    try block("SAVEPOINT").setSavepoint(
-      name, settings: session.settings, metadataIndex: session.services.metadata.imageIndex,
-      tableLocks: session.tableLocks.mark)
+    setSavepoint(named: name, in: try block("SAVEPOINT"))
     return "SAVEPOINT"
   }
 
-  /// Sets a savepoint that no client can name, and returns its name.
+  /// - Parameter name: nil for a savepoint that no client can name.
   @discardableResult
-  func setHiddenSavepoint(in transaction: SessionTransaction) -> String {
-    let name = "\(RoutineRequests.savepointPrefix)\(transaction.savepoints.count + 1)"
+  func setSavepoint(named name: String? = nil, in transaction: SessionTransaction) -> Savepoint {
     transaction.setSavepoint(
-      name, settings: session.settings, metadataIndex: session.services.metadata.imageIndex,
+      named: name, settings: session.settings, metadataIndex: session.services.metadata.imageIndex,
       tableLocks: session.tableLocks.mark)
-    return name
   }
 
-  /// Releases a hidden savepoint. Unlike RELEASE, that keeps a read-only mode that was set since.
-  func forgetSavepoint(_ name: String) {
-    guard let transaction = session.transaction,
-      let place = transaction.savepoints.lastIndex(where: { $0.name == name })
-    else { return }
-    transaction.savepoints.removeSubrange(place...)
+  /// Sets `StatementScope.startSavepoint`.
+  func markStart(of scope: StatementScope) -> Savepoint? {
+    let savepoint = session.transaction.map { setSavepoint(in: $0) }
+    scope.startSavepoint = savepoint?.number
+    return savepoint
   }
 
-  /// Sets `StatementScope.startSavepoint`. Returns the number of savepoints before it.
-  func markStart(of scope: StatementScope) -> Int {
-    guard let transaction = session.transaction else { return 0 }
-    setHiddenSavepoint(in: transaction)
-    scope.startSavepoint = transaction.savepoints.last?.number
-    return transaction.savepoints.count - 1
-  }
-
-  func forgetStart(of scope: StatementScope, depth: Int) {
+  func forgetStart(_ savepoint: Savepoint?, of scope: StatementScope) {
+    guard let savepoint else { return }
     scope.startSavepoint = nil
-    if let transaction = session.transaction, transaction.savepoints.count > depth {
-      transaction.savepoints.removeSubrange(depth...)
-    }
+    session.transaction?.machine.release(savepoint)
   }
 
   package func releaseSavepoint(_ name: String) throws(SQLError) -> String {
     let block = try block("RELEASE SAVEPOINT")
-    let place = try place(of: name, in: block)
-    block.isReadOnly = block.savepoints[place].isReadOnly
-    block.savepoints.removeSubrange(place...)
+    block.machine.release(try block.machine.savepoint(named: name))
     return "RELEASE"
   }
 
-  /// Undoes everything since the savepoint, which stays open. A failed block can continue.
   package func rollBack(toSavepoint name: String) async throws(SQLError) -> String {
     let block = try block("ROLLBACK TO SAVEPOINT")
-    let place = try place(of: name, in: block)
-    let savepoint = block.savepoints[place]
-    block.savepoints.removeSubrange((place + 1)...)
-    block.unfinishedRollback = min(block.unfinishedRollback ?? .max, savepoint.number)
-    switch block.shards.undo(to: savepoint.shards, keepsSnapshot: block.isRepeatableRead) {
+    try await rollBack(block, to: block.machine.savepoint(named: name))
+    return "ROLLBACK"
+  }
+
+  /// Undoes everything since the savepoint, which stays open. A failed block can continue.
+  func rollBack(_ transaction: SessionTransaction, to savepoint: Savepoint) async throws(SQLError) {
+    let undo = try transaction.machine.beginRollback(to: savepoint)
+    let saved = transaction.saved[savepoint.depth]
+    switch undo {
     case .restart:
-      leaveShards(of: block)
-      block.restart(id: session.transactionName())
+      rollback(transaction, on: transaction.abort())
+      transaction.restart(id: session.transactionName())
     case .on(let shards):
       for shard in shards {
-        try await undo(since: savepoint, in: block, on: shard)
-        block.shards.undone(on: shard, to: savepoint.shards)
+        try await self.undo(since: savepoint, in: transaction, on: shard, saved.settings)
+        transaction.machine.undone(on: shard, to: savepoint)
       }
     }
-    if let definitions = block.definitions {
-      try await session.appendAtOnce([
-        .transaction(.undoDefinitions(definitions.id, after: savepoint.metadataIndex))
-      ])
+    if let definitions = transaction.definitions {
+      try await session.appendAtOnce([.transaction(.undoDefinitions(definitions.id, after: saved.metadataIndex))])
     }
-    await session.tableLocks.release(to: savepoint.tableLocks)
+    await session.tableLocks.release(to: saved.tableLocks)
     try? await session.usedAdvisoryLocks?.rolledBack(toSavepoint: savepoint.number)
     session.cursorCommands.rolledBack(toSavepoint: savepoint.number)
-    block.returned(to: savepoint)
-    if block.unfinishedRollback == savepoint.number { block.unfinishedRollback = nil }
-    block.hasFailed = false
-    block.isReadOnly = savepoint.isReadOnly
-    session.settings = savepoint.settings
+    transaction.returned(to: savepoint, saved)
+    session.settings = saved.settings
     session.settingCommands.reportAllSettings()
-    if block.hasDefined, !savepoint.hasDefined {
-      session.report(
-        .warning(
-          .warning, "definitions are not undone by ROLLBACK",
-          detail: "Some DDL, such as that on roles and databases, takes effect at once."))
-    }
-    return "ROLLBACK"
+    if transaction.hasDefined, !saved.hasDefined { session.report(.definitionsStay) }
   }
 
   /// Undoes writes on a shard.
   func undo(
-    since savepoint: Savepoint, in block: SessionTransaction, on shard: ShardID
+    since savepoint: Savepoint, in transaction: SessionTransaction, on shard: ShardID, _ settings: SessionSettings
   ) async throws(SQLError) {
-    let isContinuation = savepoint.shards.continuesUndo(on: shard, keepsSnapshot: block.isRepeatableRead)
     var request = ShardRequest(
-      shardID: shard, metadataIndex: session.services.metadata.schemaIndex, transactionID: block.id,
-      isContinuation: isContinuation, fragments: [], session: session.shardSession)
-    request.isRepeatableRead = block.isRepeatableRead
-    request.isSerializable = block.isSerializable
-    request.lockTimeoutMilliseconds = savepoint.settings.milliseconds("lock_timeout")
-    if isContinuation { request.rollbackToSavepoint = savepoint.number }
-    request.savepoints = block.savepoints.map(\.number).filter { $0 <= savepoint.number }
+      shardID: shard, metadataIndex: session.services.metadata.schemaIndex, fragments: [], session: session.shardSession,
+      lockTimeoutMilliseconds: settings.milliseconds("lock_timeout"))
+    transaction.address(&request, transaction.machine.header(forUndoOn: shard, to: savepoint))
     try await session.inScope { (scope) throws(SQLError) in
       let reader = ShardReader(
         request, shards: session.services.shards, scope: scope)
@@ -136,10 +107,4 @@ extension TransactionControl {
     return transaction
   }
 
-  private func place(of name: String, in block: SessionTransaction) throws(SQLError) -> Int {
-    guard let place = block.savepoints.lastIndex(where: { $0.name == name }) else {
-      throw SQLError(.invalidSavepointSpecification, "savepoint \"\(name)\" does not exist")
-    }
-    return place
-  }
 }

@@ -12,13 +12,18 @@ extension TransactionControl {
   /// - Parameter joins: the transaction is about to join a shard.
   func takeSnapshot(_ scope: StatementScope, joins: Bool = false) async throws(AttemptFailure) {
     try failing { () throws(SQLError) in try followSettings() }
-    guard let transaction = session.transaction, transaction.isRepeatableRead, transaction.snapshot == nil,
-      transaction.replicaReading == nil,
-      joins || transaction.keepsSnapshot
+    guard let transaction = session.transaction, transaction.machine.lacksSnapshot(joins: joins), transaction.replicaReading == nil
     else { return }
     transaction.snapshot = try await failingAsync { () throws(SQLError) in
       try await session.services.snapshots.take(scope)
     }
+  }
+
+  /// Whether the next statement can send its request without `takeSnapshot` and `snapshot(for:)`.
+  var needsNoSnapshot: Bool {
+    guard session.statementSettings.replicaReading == nil else { return false }
+    guard let transaction = session.transaction else { return true }
+    return transaction.replicaReading == nil && !transaction.machine.lacksSnapshot() && !transaction.hasTablesToKeep
   }
 
   /// The snapshot that a plain query shares with others although the transaction has none for all statements: under InnoDB's
@@ -28,8 +33,7 @@ extension TransactionControl {
   ) async throws(SQLError) -> ClusterSnapshot? {
     guard let transaction = session.transaction, !analyzed.dependencies.tables.isEmpty else { return nil }
     let shared =
-      transaction.writesNewest && transaction.isBlock
-      ? transaction.querySnapshot : session.scope?.sharedSnapshot(isNeeded: analyzed.dependencies.runsStableRoutines)
+      transaction.snapshotOfQueries ?? session.scope?.sharedSnapshot(isNeeded: analyzed.dependencies.runsStableRoutines)
     return try await snapshot(of: shared, scope)
   }
 
@@ -118,11 +122,11 @@ extension TransactionControl {
   }
 
   /// SET TRANSACTION SNAPSHOT, with PostgreSQL's checks in their order.
-  func importSnapshot(_ name: String, isolation: String?) async throws(SQLError) {
-    if let transaction = session.transaction, transaction.hasRun || !transaction.savepoints.isEmpty {
+  func importSnapshot(_ name: String) async throws(SQLError) {
+    if let transaction = session.transaction, transaction.machine.hasRun || !transaction.savepoints.isEmpty {
       throw SQLError(.activeSQLTransaction, "SET TRANSACTION SNAPSHOT must be called before any query")
     }
-    guard isolation == "repeatable read" || isolation == "serializable" else {
+    guard modes.isolation.hasOneSnapshot else {
       throw SQLError(
         .featureNotSupported,
         "a snapshot-importing transaction must have isolation level SERIALIZABLE or REPEATABLE READ")
@@ -132,7 +136,7 @@ extension TransactionControl {
     guard session.isInBlock else { return }
     beginImplicitly()
     session.transaction?.snapshot = snapshot
-    session.transaction?.hasRun = true
+    session.transaction?.machine.beginStatement(isLast: false)
   }
 
   /// A new snapshot that belongs to no transaction.
@@ -151,11 +155,7 @@ extension TransactionControl {
   private func keepAnnouncedTables(_ transaction: SessionTransaction, _ scope: StatementScope)
     async throws(AttemptFailure)
   {
-    guard transaction.snapshot != nil, transaction.isRepeatableRead, !transaction.announcedTables.isEmpty,
-      transaction.replicaReading == nil
-    else {
-      return
-    }
+    guard transaction.hasTablesToKeep else { return }
     let tables = transaction.announcedTables.flatMap { session.image.leaves(of: $0) }.map(\.id)
     let image = imageBeforeSplits(of: tables) ?? session.image
     let kept = Set(

@@ -13,7 +13,7 @@ package struct TransactionControl {
   /// Opens an implicit transaction if there is none.
   package func beginImplicitly() {
     guard session.transaction == nil else { return }
-    session.transaction = makeTransaction(isBlock: false)
+    session.transaction = makeTransaction()
   }
 
   /// Called before each statement that reads or writes rows. Returns whether a rollback would undo nothing but that statement.
@@ -24,19 +24,29 @@ package struct TransactionControl {
     beginImplicitly()
     guard let transaction = session.transaction else { return false }
     transaction.statements += 1
-    if !isLast { transaction.isCompound = true }
-    return !exchange(&transaction.hasRun, with: true) && !transaction.isBlock && transaction.shards.joined.isEmpty
+    return transaction.machine.beginStatement(isLast: isLast)
   }
 
-  private func makeTransaction(isBlock: Bool) -> SessionTransaction {
+  /// Those of the running transaction, or else of the next one.
+  var modes: TransactionModes { session.transaction?.machine.modes ?? defaultModes }
+
+  private var defaultModes: TransactionModes {
+    var modes = session.statementSettings.transactionModes
+    modes.isolation = inDialect(modes.isolation)
+    return modes
+  }
+
+  private func inDialect(_ level: Isolation) -> Isolation {
+    level == .repeatableRead && session.dialect.writesNewestRows ? .innoDBRepeatableRead : level
+  }
+
+  private func makeTransaction() -> SessionTransaction {
     session.renewEpoch()
+    let now = session.services.now
     let transaction = SessionTransaction(
-      id: session.transactionName(), isBlock: isBlock, isReadOnly: session.statementSettings.isReadOnly,
-      startMicroseconds: session.services.now,
-      number: session.services.names.nextNumber(atMicroseconds: session.services.now))
-    transaction.setIsolation(session.statementSettings.isolation, session.dialect)
+      id: session.transactionName(), defaultModes, startMicroseconds: now,
+      number: session.services.names.nextNumber(atMicroseconds: now))
     transaction.replicaReading = session.statementSettings.replicaReading
-    transaction.isDeferrable = session.statementSettings.isDeferrable
     return transaction
   }
 
@@ -62,14 +72,8 @@ package struct TransactionControl {
       try apply(statement.options, to: transaction)
       return name
     }
-    // Earlier statements of the same query text become part of the block.
-    let block: SessionTransaction
-    if let transaction = session.transaction {
-      block = transaction
-      block.isBlock = true
-    } else {
-      block = makeTransaction(isBlock: true)
-    }
+    let block = session.transaction ?? makeTransaction()
+    block.machine.beginBlock()
     try apply(statement.options, to: block)
     session.transaction = block
     return name
@@ -79,43 +83,20 @@ package struct TransactionControl {
   func apply(_ options: [DefinitionOption], to transaction: SessionTransaction) throws(SQLError) {
     for option in options {
       switch (option.name, option.value) {
-      case ("transaction_isolation", .string(let level)):
-        try Self.checkIsolation(level)
-        let levels = [level.lowercased(), transaction.isolation]
-        if levels[0] != levels[1], !levels.allSatisfy({ $0.hasPrefix("read ") }) {
-          try checkUnused(transaction, "SET TRANSACTION ISOLATION LEVEL", "must not be called in a subtransaction")
-        }
-        transaction.setIsolation(levels[0], session.dialect)
-      case ("transaction_read_only", .integer(let flag)):
-        if transaction.isReadOnly, flag == 0 {
-          guard transaction.savepoints.isEmpty else {
-            throw SQLError(
-              .activeSQLTransaction, "cannot set transaction read-write mode inside a read-only transaction")
-          }
-          guard !transaction.hasRun else {
-            throw SQLError(.activeSQLTransaction, "transaction read-write mode must be set before any query")
-          }
-        }
-        transaction.isReadOnly = flag != 0
-      case ("transaction_deferrable", .integer(let flag)):
-        try checkUnused(transaction, "SET TRANSACTION [NOT] DEFERRABLE", "cannot be called within a subtransaction")
-        transaction.isDeferrable = flag != 0
+      case ("transaction_isolation", .string(let level)): try transaction.machine.setIsolation(inDialect(Self.isolation(level)))
+      case ("transaction_read_only", .integer(let flag)): try transaction.machine.setReadOnly(flag != 0)
+      case ("transaction_deferrable", .integer(let flag)): try transaction.machine.setDeferrable(flag != 0)
       default: break
       }
     }
   }
 
-  private func checkUnused(
-    _ transaction: SessionTransaction, _ command: String, _ subtransaction: String
-  ) throws(SQLError) {
-    if transaction.hasRun { throw SQLError(.activeSQLTransaction, "\(command) must be called before any query") }
-    if !transaction.savepoints.isEmpty { throw SQLError(.activeSQLTransaction, "\(command) \(subtransaction)") }
-  }
-
-  static func checkIsolation(_ level: String) throws(SQLError) {
-    guard SettingTable.isolationLevels.contains(level.lowercased()) else {
-      throw SQLError(.invalidParameterValue, "invalid value for parameter \"transaction_isolation\": \"\(level)\"")
+  @discardableResult
+  static func isolation(_ name: String) throws(SQLError) -> Isolation {
+    guard let level = Isolation(name: name.lowercased()) else {
+      throw SQLError(.invalidParameterValue, "invalid value for parameter \"transaction_isolation\": \"\(name)\"")
     }
+    return level
   }
 
   static let failedBlock = SQLError(
@@ -141,7 +122,7 @@ package struct TransactionControl {
         hint: "To write, first: SET \(name) = \(name == ReplicaReading.momentName ? "''" : "0")")
     }
     try followSettings()
-    guard session.transaction?.isReadOnly == true else { return }
+    guard modes.isReadOnly else { return }
     if let schema = relation.flatMap(session.image.relation)?.schemaID, schema == session.temporary.schemaID { return }
     throw SQLError(.readOnlySQLTransaction, "cannot execute \(command) in a read-only transaction")
   }
@@ -164,8 +145,9 @@ package struct TransactionControl {
     defer {
       if statement.isChained {
         session.renewEpoch(isChaining: session.routines.depth == 0)
-        let next = makeTransaction(isBlock: true)
-        next.takeModes(of: block)
+        let next = makeTransaction()
+        next.machine.beginBlock()
+        next.machine.chain(after: block.machine.modes)
         session.transaction = next
       }
     }
@@ -174,12 +156,7 @@ package struct TransactionControl {
       return "COMMIT"
     }
     await end(block, .rolledBack)
-    if block.hasDefined {
-      session.report(
-        .warning(
-          .warning, "definitions are not undone by ROLLBACK",
-          detail: "Some DDL, such as that on roles and databases, takes effect at once."))
-    }
+    if block.hasDefined { session.report(.definitionsStay) }
     return "ROLLBACK"
   }
 
@@ -192,26 +169,12 @@ package struct TransactionControl {
     } catch { throw implicit.followsEarlyCommit ? error.afterEarlyCommit : error }
   }
 
-  /// The same for one that has left nothing anywhere but weak table locks. false: nothing was done.
+  /// The same if nothing has to be waited for. false: nothing was done.
   func commitsAtOnce() -> Bool {
     guard let implicit = session.transaction, !implicit.isBlock else { return true }
-    guard implicit.shards.joined.isEmpty, hasOnlyRows(implicit) else { return false }
-    endCommitted(implicit)
+    guard directCommit(of: implicit) == .nothing else { return false }
+    release(implicit, after: .nothing)
     return true
-  }
-
-  /// Whether its commit has nothing to do but on the shards, and to release weak table locks.
-  func hasOnlyRows(_ transaction: SessionTransaction) -> Bool {
-    transaction.references.isEmpty && transaction.definitions == nil && transaction.definitionCount == 0
-      && transaction.pending.triggers.isEmpty && transaction.pending.isSilent && session.usedAdvisoryLocks == nil
-      && session.temporary.onCommit.isEmpty && session.tableLocks.areAllHere && transaction.unfinishedRollback == nil
-  }
-
-  /// Ends one that `hasOnlyRows`, once the shards that it has written have committed.
-  func endCommitted(_ transaction: SessionTransaction) {
-    if !transaction.shards.joined.isEmpty { leaveShards(of: transaction, except: transaction.shards.written) }
-    forget(transaction, isCommitted: true)
-    session.tableLocks.releaseSoon()
   }
 
   private func commitAndEnd(_ transaction: SessionTransaction) async throws(SQLError) {
@@ -235,24 +198,21 @@ package struct TransactionControl {
   func failed() async {
     session.statementsLeft = 0
     guard let failed = session.transaction else { return }
-    failed.savepoints.removeAll { $0.name.hasPrefix(RoutineRequests.savepointPrefix) }
-    guard failed.isBlock else {
-      await end(failed, .statementFailed)
-      return
+    switch failed.machine.statementFailed() {
+    case .end: await end(failed, .statementFailed)
+    // As in PostgreSQL, what was set since the savepoint ends now: its timeout must not stop ROLLBACK TO.
+    case .keep(let savepoint): session.settings = failed.saved[savepoint.depth].settings
+    case .abort:
+      rollback(failed)
+      await releaseTableLocks(of: failed)
     }
-    failed.hasFailed = true
-    // The client may still roll back to a savepoint and keep what was written before it. As in PostgreSQL, what was set since
-    // then ends now: its timeout must not stop ROLLBACK TO.
-    if let savepoint = failed.savepoints.last { return session.settings = savepoint.settings }
-    rollback(failed)
-    await releaseTableLocks(of: failed)
   }
 
   /// Commits on the written shards and tells the others that the transaction has ended.
   private func commit(_ transaction: SessionTransaction) async throws(SQLError) {
     let (definitions, shards) = (lastingDefinitions(of: transaction), transaction.shards)
-    let commit = shards.commit(isSerializable: transaction.isSerializable, hasDefinitions: definitions != nil)
-    leaveShards(of: transaction, except: commit.shards)
+    guard let commit = transaction.machine.commit(hasDefinitions: definitions != nil) else { throw Self.cannotCommit }
+    rollback(transaction, on: transaction.machine.end(with: commit))
     guard commit != .nothing else { return }
     let (id, epoch) = (transaction.id, session.epoch.number)
     session.commitProgress = .sent
@@ -353,6 +313,12 @@ package struct TransactionControl {
     session.services.coordinator.abandon(definitions.id)
     return nil
   }
+}
+
+extension SQLNotice {
+  static let definitionsStay = SQLNotice.warning(
+    .warning, "definitions are not undone by ROLLBACK",
+    detail: "Some DDL, such as that on roles and databases, takes effect at once.")
 }
 
 extension ComputeSession {

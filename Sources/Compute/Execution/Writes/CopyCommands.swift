@@ -128,13 +128,13 @@ struct CopyCommands {
       try session.planner().copyCondition(condition, of: name, text: text)
     }
     // If it fails, the savepoint goes with the other hidden ones.
-    let depth = analyzed.readsAfterWriting ? session.transactions.markStart(of: scope) : nil
+    let start = analyzed.readsAfterWriting ? session.transactions.markStart(of: scope) : nil
     return .copyIn(
       TableCopySink(
         session: session, scope: scope, plan: plan, slots: slots, condition: condition, options: options,
         tableName: name.name,
         columns: columns.map { CopyColumn(name: $0.name, type: $0.type) }, endsTransaction: endsTransaction,
-        refusal: refusal, startDepth: depth))
+        refusal: refusal, start: start))
   }
 
   /// PostgreSQL's dumps fill each hash partition by its name, but its hash function is not ours. Returns the partitioned

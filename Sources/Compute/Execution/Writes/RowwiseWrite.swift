@@ -139,17 +139,17 @@ final class RowwiseWrite {
   private func fire(_ firings: [Firing], before search: RowwisePlan.Search) async throws -> RowStore? {
     guard let transaction = session.transaction else { return nil }
     let (savepoint, earlier) = (
-      session.transactions.setHiddenSavepoint(in: transaction), exchange(&scope.changedByRoutines, with: [])
+      session.transactions.setSavepoint(in: transaction), exchange(&scope.changedByRoutines, with: [])
     )
     var (queries, query) = (session.queries, search.query)
-    (queries.hiddenSince, query.rowLocks) = (transaction.savepoints.last?.number, nil)
+    (queries.hiddenSince, query.rowLocks) = (savepoint.number, nil)
     try await session.triggers.fire(firings)
     let changed = Set(scope.changedByRoutines.flatMap { $0.affectedTables(in: session.image) })
     scope.changedByRoutines.formUnion(earlier)
     let rows =
       query.relations.contains { changed.contains($0.tableID) }
       ? try await rowsOfLockedTablets(query, of: search, parameters, queries) : nil
-    session.transactions.forgetSavepoint(savepoint)
+    transaction.machine.release(savepoint)
     return rows
   }
 
@@ -192,7 +192,7 @@ final class RowwiseWrite {
   private func insertIfAllAreNew(_ changes: [Change]) async throws -> Bool {
     guard let transaction = session.transaction else { return false }
     let before = (keys: keys, offered: outcome.offered, unsent: session.dialect.generatedKeys?.unsent ?? [])
-    let savepoint = session.transactions.setHiddenSavepoint(in: transaction)
+    let savepoint = session.transactions.setSavepoint(in: transaction)
     var inserted: [Change] = []
     do { inserted = try await write(admit(changes)) } catch {
       // The update of an earlier row may take away what this one has met.
@@ -202,11 +202,11 @@ final class RowwiseWrite {
     }
     let areNew = inserted.count == changes.count
     if !areNew {
-      _ = try await session.transactions.rollBack(toSavepoint: savepoint)
+      try await session.transactions.rollBack(transaction, to: savepoint)
       (keys, outcome.offered) = (before.keys, before.offered)
       session.dialect.generatedKeys?.unsent = before.unsent
     }
-    session.transactions.forgetSavepoint(savepoint)
+    transaction.machine.release(savepoint)
     if areNew { try await record(inserted) }
     return areNew
   }

@@ -15,7 +15,7 @@ extension ShardWrites {
     async throws(AttemptFailure) -> Bool
   {
     let fragments = queues.flatMap(\.fragments)
-    guard transaction.shards.joined.isEmpty, !transaction.isRepeatableRead, fragments.rowCount <= Self.maximumRows,
+    guard  fragments.rowCount <= Self.maximumRows,
       fragments.allSatisfy({ $0.kind == .insert && !$0.fragment.isCopy }),
       session.image.featureLevel >= FeatureLevel.coordination
     else { return false }

@@ -35,11 +35,12 @@ struct ShardWrites {
     let place = { (shard: ShardID) in (byShard[shard]![0].fragment.isCopy ? 1 : 0, shard) }
     var queues = byShard.keys.sorted { place($0) < place($1) }.map { WriteChunks(byShard[$0]!, to: $0) }
     let isSideBySide = queues.count > 1 && canGoSideBySide(fragments, outcome, transaction)
-    // Notifications are announced before the commit.
-    var mayCommit = mayCommit && transaction.pending.isSilent
-    if mayCommit, isFirst, isSideBySide, try await commitWithRequests(queues, transaction, &outcome) { return }
-    mayCommit =
-      mayCommit && queues.count == 1 && transaction.shards.joined.isEmpty
+    let early =
+      mayCommit && isFirst && session.transactions.owesNothing(transaction)
+      ? transaction.machine.earlyCommit(shardCount: queues.count) : nil
+    if early == .twoPhases, isSideBySide, try await commitWithRequests(queues, transaction, &outcome) { return }
+    let mayCommit =
+      early == .onePhase
       && (outcome.rows == nil
         || fragments.allSatisfy { $0.isInsert || $0.isLookup }
           && fragments.rowCount <= Self.returningRowsWithCommit)
@@ -84,11 +85,8 @@ struct ShardWrites {
     -> [ShardReader]
   {
     try await session.transactions.takeSnapshot(scope, joins: true)
-    session.transactions.setHiddenSavepoint(in: transaction)
-    let (savepoint, depth) = (
-      transaction.savepoints[transaction.savepoints.count - 1], transaction.savepoints.count - 1
-    )
-    defer { transaction.savepoints.removeLast(max(0, transaction.savepoints.count - depth)) }
+    let savepoint = session.transactions.setSavepoint(in: transaction)
+    defer { transaction.machine.release(savepoint) }
     let requests = try round.map { (chunk) throws(AttemptFailure) in try impatientRequest(chunk, transaction) }
     let readers = zip(requests, round).map { start($0, $1, transaction) }
     var failures: [ShardFailure?] = []
@@ -101,14 +99,14 @@ struct ShardWrites {
     }
     for (request, failure) in zip(requests, failures).dropFirst(kept) {
       if case .staleRoute? = failure, !request.isContinuation {
-        transaction.shards.leave(request.shardID)
+        transaction.refused(request)
         continue
       }
       try await failingAsync { () throws(SQLError) in
-        try await session.transactions.undo(since: savepoint, in: transaction, on: request.shardID)
-      }
-    }
-    return Array(readers.prefix(kept))
+        try await session.transactions.undo(since: savepoint, in: transaction, on: request.shardID, session.settings)
+ }
+ }
+ return Array(readers.prefix(kept))
   }
 
   /// A request that fails if another transaction has one of its rows.
@@ -141,15 +139,11 @@ struct ShardWrites {
     try session.queries.checkNotMoved(chunk.fragments)
     var request = ShardRequest(
       shardID: chunk.shardID, metadataIndex: session.services.metadata.schemaIndex,
-      transactionID: commits ? session.transactionName() : transaction.id,
-      isContinuation: transaction.shards.knows(chunk.shardID), fragments: chunk.fragments, commits: commits,
+       fragments: chunk.fragments, commits: commits,
       session: session.shardSession,
       lockTimeoutMilliseconds: lockTimeoutMilliseconds ?? session.statementSettings.lockTimeoutMilliseconds)
-    if commits { request.sender = session.epoch }
-    request.isResumable = !transaction.shards.written.contains(chunk.shardID)
-    request.isRepeatableRead = transaction.isRepeatableRead
-    request.isSerializable = transaction.isSerializable
-    request.savepoints = transaction.savepoints.map(\.number)
+    transaction.address(&request, transaction.machine.header(for: chunk.shardID))
+    if commits { (request.transactionID, request.sender) = (session.transactionName(), session.epoch) }
     try transaction.setSnapshot(of: &request)
     return request
   }
@@ -161,8 +155,8 @@ struct ShardWrites {
       let holds =
         !transaction.redefines(chunk.fragments)
         && chunk.fragments.allSatisfy { $0.kind.changesNothing && !$0.kind.locksTablet }
-      transaction.shards.use(
-        chunk.shardID, holds ? .holds : .writes, locksRows: chunk.fragments.contains(where: \.kind.changesNothing))
+      transaction.machine.send(
+ holds ? .holds : .writes, to: chunk.shardID, locksRows: chunk.fragments.contains(where: \.kind.changesNothing))
     }
     return ShardReader(
       request, shards: session.services.shards, scope: scope, errors: ConstraintErrors(image: session.image))
@@ -208,7 +202,7 @@ struct ShardWrites {
   ) async throws(AttemptFailure) {
     switch failure {
     case .staleRoute(let index):
-      if !request.commits, !request.isContinuation { session.transaction?.shards.leave(request.shardID) }
+      session.transaction?.refused(request)
       throw isFirst ? .replan(atLeast: index) : .movedMidway(atLeast: index)
     case .interrupted where request.commits, .cancelled where request.commits:
       do throws(ShardFailure) {

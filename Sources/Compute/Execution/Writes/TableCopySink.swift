@@ -28,7 +28,7 @@ final class TableCopySink: CopySink {
   /// The error with which the first rows are answered, or the end.
   private let refusal: SQLError?
   /// From `TransactionControl.markStart`.
-  private let startDepth: Int?
+  private let start: Savepoint?
   private var pending: [[StoredValue]] = []
   /// Sends the last batch while the next one is read.
   private var sending: Task<AttemptFailure?, Never>?
@@ -44,9 +44,9 @@ final class TableCopySink: CopySink {
   init(
     session: ComputeSession, scope: StatementScope, plan: WritePlan, slots: [InsertSlot], condition: PlanParameter?,
     options: CopyOptions,
-    tableName: String, columns: [CopyColumn], endsTransaction: Bool, refusal: SQLError?, startDepth: Int?
+    tableName: String, columns: [CopyColumn], endsTransaction: Bool, refusal: SQLError?, start: Savepoint?
   ) {
-    (self.refusal, self.startDepth) = (refusal, startDepth)
+    (self.refusal, self.start) = (refusal, start)
     self.session = session
     self.scope = scope
     self.plan = plan
@@ -76,7 +76,7 @@ final class TableCopySink: CopySink {
       try await awaitSending()
       try await begunRowwise()?.finish()
       if let keys = outcome.keys { end.add(keys) }
-      if let startDepth { session.transactions.forgetStart(of: scope, depth: startDepth) }
+      session.transactions.forgetStart(start, of: scope)
       try await end.run()
     }
     // Commits before the client is told that the rows are stored.

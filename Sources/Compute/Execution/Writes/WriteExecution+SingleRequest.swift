@@ -26,12 +26,11 @@ extension WriteExecution {
     switch plan {
     case .modify(let modify):
       // Any number of rows could come, which must be safe before a commit.
-      guard modify.checks == nil, modify.reinsertion == nil, !(commits && returnsRows),
+      guard  !(commits && returnsRows),
         let fragment = routes.fragment(for: parameters, bind: { modify.bind(parameters).only }),
         let values = session.expressions.evaluateAtOnce(routes.parameters, with: parameters)
       else { return nil }
-      let write = WriteFragment(fragment: fragment, rows: [values], locksGaps: session.transaction?.locksGaps == true)
-      return chunk([write]).map { SingleRequest(chunk: $0) }
+      return chunk([change(fragment, values)]).map { SingleRequest(chunk: $0) }
     case .insert(let insert): return commits && insert.checks != nil ? nil : singleRequest(of: insert, parameters)
     case .rowwise: return nil
     }
@@ -39,7 +38,7 @@ extension WriteExecution {
 
   private func singleRequest(of plan: InsertPlan, _ parameters: [StoredValue]) -> SingleRequest? {
     guard case .values(let given) = plan.source, given.count <= Self.maximumRows, plan.isPlain, !plan.numbersRows,
-      plan.autoIncrement == nil || given.count == 1, plan.arbiter == nil, plan.guardedKeys.isEmpty
+      plan.autoIncrement == nil || given.count == 1, plan.arbiter == nil
     else { return nil }
     // A serial column's value is only looked at, until it is certain that it is used.
     var sequence: ObjectID?

@@ -62,17 +62,20 @@ package struct WriteExecution {
     let bound = plan.bind(parameters)
     let beginning = try await session.transactions.beginning(of: bound, scope)
     defer { extendLifetime(beginning) }
-    let fragments = try await failingAsync { () throws(SQLError) in
-      var list: [WriteFragment] = []
-      for fragment in bound {
-        list.append(
-          WriteFragment(
-            fragment: fragment, rows: [try await session.expressions.evaluate(fragment.parameters)],
-            locksGaps: session.transaction?.locksGaps == true, beganAt: beginning?.timestamp))
-      }
-      return list
-    }
+    let fragments = try await failingAsync { () throws(SQLError) in try await self.fragments(bound, beginning) }
     try await shards(scope).send(fragments, &outcome, mayCommit: mayCommit && plan.checks == nil)
+  }
+
+  /// The fragments of an UPDATE or DELETE, with the values of their parameters.
+  func fragments(_ bound: [Fragment], _ beginning: ClusterSnapshot? = nil) async throws(SQLError) -> [WriteFragment] {
+    var list: [WriteFragment] = []
+    for fragment in bound { list.append(change(fragment, try await session.expressions.evaluate(fragment.parameters), beginning)) }
+    return list
+  }
+
+  func change(_ fragment: Fragment, _ values: [StoredValue], _ beginning: ClusterSnapshot? = nil) -> WriteFragment {
+    WriteFragment(
+      fragment: fragment, rows: [values], locksGaps: session.transaction?.locksGaps == true, beganAt: beginning?.timestamp)
   }
 
   /// The rows of all tables are found before any is changed.

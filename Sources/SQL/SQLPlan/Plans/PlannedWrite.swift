@@ -38,11 +38,12 @@ extension Plan {
 }
 
 extension AnalyzedStatement {
-  /// Whether it is one plan that the tablets run without help, so that it may be a single request.
-  package var isSimple: Bool {
+  /// Whether it is one plan that the tablets run without help.
+  var isSimple: Bool {
     if case .write(.rowwise) = plan { return false }
     return parts.isEmpty && subqueryLocks.isEmpty && !dependencies.runsRoutines
   }
+  
 
   /// Whether it reads in one step, and may write in another.
   package var isCompound: Bool {

@@ -26,7 +26,7 @@ import Testing
 
   @Test func `What a transaction has written is not looked for where its table has moved`() {
     let transaction = SessionTransaction(
-      id: [1], isBlock: true, isReadOnly: false, startMicroseconds: 0, number: 1)
+      id: [1], TransactionModes(), startMicroseconds: 0, number: 1)
     func fragment(_ tablet: UInt64, epoch: UInt64, isWrite: Bool = false) -> ShardFragment {
       ShardFragment(
         isWrite ? .change : .query, tablets: [ShardFragment.Tablet(id: TabletID(rawValue: tablet), epoch: epoch)],
