@@ -219,13 +219,16 @@ extension MetadataClient.Change {
   }
 }
 
-extension SQLError {
-  static let lostChangesMessage = "the replication slot has lost changes"
+extension SQLError.Cause {
+  static let lostChanges = Self("lost_changes")
+}
 
+extension SQLError {
   /// The error after which a slot is invalid.
   static func lostChanges(_ reason: String) -> SQLError {
     SQLError(
-      .objectNotInPrerequisiteState, lostChangesMessage, detail: reason,
-      hint: "Drop the slot, create a new one, and copy the tables again.")
+      .objectNotInPrerequisiteState, "the replication slot has lost changes", detail: reason,
+      hint: "Drop the slot, create a new one, and copy the tables again."
+    ).caused(by: .lostChanges)
   }
 }

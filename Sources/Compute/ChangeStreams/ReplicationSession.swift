@@ -102,7 +102,7 @@ package final class ReplicationSession {
     } catch {
       failure = error
     }
-    if let failure, failure.message == SQLError.lostChangesMessage {
+    if let failure, failure.cause == .lostChanges {
       _ = try? await slots.append(.invalidateSlot(name, reason: failure.detail ?? failure.message))
     }
     if !slot.isTemporary { _ = try? await slots.append(.holdSlot(name, nil, former: session.reference), by: session) }

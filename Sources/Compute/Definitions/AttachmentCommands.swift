@@ -89,7 +89,7 @@ struct AttachmentCommands {
     case .viewOptions(let options, _): return try self.options(options, ofView: table.id, keepsOthers: true)
     case .viewDefault(let column, let value):
       guard let number = table.columnNumber(column) else {
-        throw SQLError(.undefinedColumn, "column \"\(column)\" of relation \"\(table.name)\" does not exist")
+        throw SQLError.missingColumn(column, of: table.name)
       }
       let stored = try value.map { (value) throws(SQLError) in
         try planner.normalizedDefault(value, column: column, type: table.columns[number - 1].type, text: text)

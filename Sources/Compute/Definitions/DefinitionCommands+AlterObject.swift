@@ -18,14 +18,14 @@ extension DefinitionCommands {
     guard let relation = try session.catalog.optionalRelation(name) else {
       if let schema = name.schema, session.image.schema(named: schema) == nil {
         guard statement.ifExists else {
-          throw SQLError(.invalidSchemaName, "schema \"\(schema)\" does not exist")
+          throw SQLError.missingSchema(schema)
         }
       }
-      let message = "relation \"\((name.schema.map { $0 + "." } ?? "") + name.name)\" does not exist"
+      let error = SQLError.missingRelation((name.schema.map { $0 + "." } ?? "") + name.name)
       guard statement.ifExists else {
-        throw SQLError(.undefinedTable, message, position: text.characterPosition(of: name.location))
+        throw error.at(text.characterPosition(of: name.location))
       }
-      return session.report(.skipped(.undefinedTable, message + ", skipping"))
+      return session.report(.skipped(error))
     }
     try checkKind(relation, statement)
     switch statement.change {

@@ -14,7 +14,7 @@ extension DefinitionCommands {
     _ statement: AlterTableStatement, text: String, _ scope: StatementScope
   ) async throws(SQLError) {
     guard try session.catalog.optionalRelation(statement.name) != nil || !statement.ifExists else {
-      session.report(.skipped(.undefinedTable, "relation \"\(statement.name.name)\" does not exist, skipping"))
+      session.report(.skipped(.missingRelation(statement.name.name)))
       return
     }
     if case .attachIndex(let part)? = statement.actions.first { return try await attachIndex(part, to: statement.name) }

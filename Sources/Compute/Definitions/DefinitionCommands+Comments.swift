@@ -1,6 +1,7 @@
 import EventLoop
 import Execution
 import Metadata
+import SQLPlan
 import SQLTree
 import SQLTypes
 
@@ -55,7 +56,7 @@ extension DefinitionCommands {
       return (database.id, .object)
     case .role(let name):
       guard let role = session.image.role(named: name) else {
-        throw SQLError(.undefinedObject, "role \"\(name)\" does not exist")
+        throw SQLError.missingRole(name)
       }
       return (role.id, .object)
     case .type(let name): return (try TypeCommands(session: session).owned(name).id, .object)
@@ -85,7 +86,6 @@ extension DefinitionCommands {
         .wrongObjectType, "cannot set comment on relation \"\(relation.name)\"",
         detail: "This operation is not supported for \(relation.kindWords == "index" ? "indexes" : "sequences").")
     }
-    throw SQLError(
-      .undefinedColumn, "column \"\(column)\" of relation \"\(relation.name)\" does not exist")
+    throw SQLError.missingColumn(column, of: relation.name)
   }
 }

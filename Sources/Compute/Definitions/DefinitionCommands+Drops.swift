@@ -46,16 +46,18 @@ extension DefinitionCommands {
     let kind = statement.kind.words
     let name = RelationName(words: words)
     if let schemaName = name.schema, session.image.schema(named: schemaName) == nil {
-      let message = "schema \"\(schemaName)\" does not exist"
-      guard statement.ifExists else { throw SQLError(.invalidSchemaName, message) }
-      session.report(.skipped(.invalidSchemaName, message + ", skipping"))
+      let error = SQLError.missingSchema(schemaName)
+      guard statement.ifExists else { throw error }
+      session.report(.skipped(error))
       return nil
     }
     guard let relation = try session.catalog.optionalRelation(name) else {
       let message = "\(kind) \"\(words.joined(separator: "."))\" does not exist"
       let state: SQLState = statement.kind == .index ? .undefinedObject : .undefinedTable
-      guard statement.ifExists else { throw SQLError(state, message) }
-      session.report(.skipped(state, message + ", skipping"))
+      let error = SQLError(state, message).about(words.joined(separator: "."))
+        .caused(by: statement.kind == .view ? .missingView : nil)
+      guard statement.ifExists else { throw error }
+      session.report(.skipped(error))
       return nil
     }
     let isMaterialized = session.image.materializedViews[relation.id] != nil
@@ -109,9 +111,9 @@ extension DefinitionCommands {
     for words in statement.names {
       let name = words.last ?? ""
       guard let schema = session.image.schema(named: name) else {
-        let message = "schema \"\(name)\" does not exist"
-        guard statement.ifExists else { throw SQLError(.invalidSchemaName, message) }
-        session.report(.skipped(.invalidSchemaName, message + ", skipping"))
+        let error = SQLError.missingSchema(name)
+        guard statement.ifExists else { throw error }
+        session.report(.skipped(error))
         continue
       }
       try session.catalog.checkOwner(schema.ownerID, "schema", name)

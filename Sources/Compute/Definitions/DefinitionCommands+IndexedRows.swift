@@ -66,11 +66,16 @@ struct IndexTrial {
 
   func error(_ key: [StoredValue], index: String, _ image: Image, _ context: ConversionContext) -> SQLError {
     let detail = ViolationDetail(table: table, image: image, context: context)
+    let values = zip(parts, key).map { part, value in
+      TypeOutput.text(value, as: part.expression?.type ?? table.columns[part.column - 1].type, context: context)
+        ?? "null"
+    }
     return SQLError(
       options.isExclusion ? .exclusionViolation : .uniqueViolation,
       "could not create \(options.isExclusion ? "exclusion constraint" : "unique index") \"\(index)\"",
       detail: options.isExclusion
         ? detail.conflict(parts, key, with: "key") : "\(detail.key(parts, key)) is duplicated.",
-      schema: image.schemas[table.schemaID]?.name, table: table.name, constraint: index)
+      schema: image.schemas[table.schemaID]?.name, table: table.name, constraint: index
+    ).about(values.joined(separator: "-"))
   }
 }

@@ -35,9 +35,9 @@ extension DefinitionCommands {
       if case .index(let index) = known, index.tableID == table.id, index.parentID != nil, !statement.ifNotExists {
         return
       }
-      let message = "relation \"\(name)\" already exists"
-      guard statement.ifNotExists else { throw SQLError(.duplicateTable, message) }
-      session.report(.skipped(.duplicateTable, message + ", skipping"))
+      let error = SQLError.existingRelation(name)
+      guard statement.ifNotExists else { throw error }
+      session.report(.skipped(error))
       return
     }
     let draft = try draft(statement, on: table, session.alterationPlanner(session.image), text: text)
@@ -138,7 +138,7 @@ extension DefinitionCommands {
 
   private func columnNumber(_ name: String, of table: TableDefinition) throws(SQLError) -> Int {
     guard let number = table.columnNumber(name) else {
-      throw SQLError(.undefinedColumn, "column \"\(name)\" does not exist")
+      throw SQLError.missingColumn(name)
     }
     return number
   }

@@ -12,9 +12,9 @@ extension DefinitionCommands {
     let schema = try await session.temporaryObjects.creationSchema(
       statement.name, isTemporary: statement.isTemporary)
     if session.image.relation(named: statement.name.name, in: schema.id) != nil {
-      let message = "relation \"\(statement.name.name)\" already exists"
-      guard statement.ifNotExists else { throw SQLError(.duplicateTable, message) }
-      session.report(.skipped(.duplicateTable, message + ", skipping"))
+      let error = SQLError.existingRelation(statement.name.name)
+      guard statement.ifNotExists else { throw error }
+      session.report(.skipped(error))
       return
     }
     let options = try sequenceOptions(statement.options, text: text)
@@ -28,9 +28,9 @@ extension DefinitionCommands {
     _ name: RelationName, ifExists: Bool, _ options: [DefinitionOption], text: String
   ) async throws(SQLError) {
     guard let found = try session.catalog.optionalRelation(name) else {
-      let message = "relation \"\(name.name)\" does not exist"
-      guard ifExists else { throw SQLError(.undefinedTable, message) }
-      session.report(.skipped(.undefinedTable, message + ", skipping"))
+      let error = SQLError.missingRelation(name.name)
+      guard ifExists else { throw error }
+      session.report(.skipped(error))
       return
     }
     guard case .sequence(let sequence) = found else {
@@ -99,7 +99,7 @@ extension DefinitionCommands {
     let name = RelationName(schema: words.count > 2 ? words[words.count - 3] : nil, name: words[words.count - 2])
     let table = try session.catalog.table(name)
     guard let number = table.columnNumber(column) else {
-      throw SQLError(.undefinedColumn, "column \"\(column)\" of relation \"\(table.name)\" does not exist")
+      throw SQLError.missingColumn(column, of: table.name)
     }
     return .column(table.id, number: number)
   }
@@ -117,7 +117,7 @@ extension DefinitionCommands {
     if let existing = session.image.relation(named: statement.name.name, in: schema.id) {
       guard statement.orReplace, case .view(let view) = existing else {
         if statement.orReplace { throw SQLError(.wrongObjectType, "\"\(statement.name.name)\" is not a view") }
-        throw SQLError(.duplicateTable, "relation \"\(statement.name.name)\" already exists")
+        throw SQLError.existingRelation(statement.name.name)
       }
       try session.catalog.checkOwner(of: .view(view))
     }

@@ -18,7 +18,7 @@ extension DefinitionCommands {
         detail: "The prefix \"pg_\" is reserved for system schemas.")
     }
     if statement.ifNotExists, session.image.schema(named: name) != nil {
-      session.report(.skipped(.duplicateSchema, "schema \"\(name)\" already exists, skipping"))
+      session.report(.skipped(SQLError(.duplicateSchema, "schema \"\(name)\" already exists").about(name)))
       return
     }
     try session.catalog.check(.create, on: session.databaseID)

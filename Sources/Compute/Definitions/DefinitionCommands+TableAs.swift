@@ -18,9 +18,9 @@ extension DefinitionCommands {
     let schema = try await session.temporaryObjects.creationSchema(
       statement.name, isTemporary: statement.isTemporary)
     if session.image.relation(named: name, in: schema.id) != nil {
-      let message = "relation \"\(name)\" already exists"
-      guard statement.ifNotExists else { throw SQLError(.duplicateTable, message) }
-      session.report(.skipped(.duplicateTable, message + ", skipping"))
+      let error = SQLError.existingRelation(name)
+      guard statement.ifNotExists else { throw error }
+      session.report(.skipped(error))
       return tag
     }
     let query: PreparedCommand
@@ -81,7 +81,7 @@ extension DefinitionCommands {
           .featureNotSupported, "columns of type \(type.displayName) are not supported", column: name)
       }
       guard !drafts.contains(where: { $0.name == name }) else {
-        throw SQLError(.duplicateColumn, "column \"\(name)\" specified more than once")
+        throw SQLError(.duplicateColumn, "column \"\(name)\" specified more than once").about(name)
       }
       drafts.append(ColumnDraft(name: name, type: type))
     }

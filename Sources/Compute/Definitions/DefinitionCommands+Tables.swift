@@ -23,9 +23,9 @@ extension DefinitionCommands {
     let schema = try await session.temporaryObjects.creationSchema(
       statement.name, isTemporary: statement.isTemporary)
     if session.image.relation(named: statement.name.name, in: schema.id) != nil {
-      let message = "relation \"\(statement.name.name)\" already exists"
-      guard statement.ifNotExists else { throw SQLError(.duplicateTable, message) }
-      session.report(.skipped(.duplicateTable, message + ", skipping"))
+      let error = SQLError.existingRelation(statement.name.name)
+      guard statement.ifNotExists else { throw error }
+      session.report(.skipped(error))
       return
     }
     var draft = TableDraft(schemaID: schema.id, name: statement.name.name, ownerID: session.roleID, columns: [])

@@ -218,4 +218,11 @@ extension SQLNotice {
   static func skipped(_ state: SQLState, _ message: String) -> SQLNotice {
     SQLNotice(severity: .notice, fields: SQLError(state, message))
   }
+
+  /// The same for the error that the statement would have had, with its cause and subject.
+  static func skipped(_ error: SQLError) -> SQLNotice {
+    var fields = error
+    fields.message += ", skipping"
+    return SQLNotice(severity: .notice, fields: fields)
+  }
 }

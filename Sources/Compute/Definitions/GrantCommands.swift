@@ -1,6 +1,7 @@
 import EventLoop
 import Execution
 import Metadata
+import SQLPlan
 import SQLTree
 import SQLTypes
 import SessionModel
@@ -106,8 +107,7 @@ struct GrantCommands {
     for item in statement.privileges.isEmpty ? [.init(name: "")] : statement.privileges {
       let columns = try item.columns.map { name throws(SQLError) in
         guard let scope = session.image.scope(ofColumn: name, of: id) else {
-          throw SQLError(
-            .undefinedColumn, "column \"\(name)\" of relation \"\(session.catalog.name(of: id))\" does not exist")
+          throw SQLError.missingColumn(name, of: session.catalog.name(of: id))
         }
         return scope
       }

@@ -118,7 +118,7 @@ struct InheritanceCommands {
   }
 
   private static func repeated(_ parent: TableDefinition) -> SQLError {
-    SQLError(.duplicateTable, "relation \"\(parent.name)\" would be inherited from more than once")
+    SQLError(.duplicateTable, "relation \"\(parent.name)\" would be inherited from more than once").about(parent.name)
   }
 
   /// Adds these to the columns that are only inherited, and removes those that no parent has.
@@ -280,7 +280,8 @@ struct InheritanceCommands {
     guard isOn != image.inheritance.parents(of: table.id).contains(where: { $0.id == named.id }) else {
       throw isOn
         ? Self.repeated(named)
-        : SQLError(.undefinedTable, "relation \"\(named.name)\" is not a parent of relation \"\(table.name)\"")
+        : SQLError(.undefinedTable, "relation \"\(named.name)\" is not a parent of relation \"\(table.name)\"").about(
+          named.name)
     }
     try await session.lockForDefinition([table.id, named.id])
     if isOn, let schema = image.schemas[table.schemaID] {

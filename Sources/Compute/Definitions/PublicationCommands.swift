@@ -180,7 +180,7 @@ struct PublicationCommands {
     }
     let attributes = try columns.map { (name) throws(SQLError) in
       guard let number = table.columnNumber(name) else {
-        throw SQLError(.undefinedColumn, "column \"\(name)\" of relation \"\(table.name)\" does not exist")
+        throw SQLError.missingColumn(name, of: table.name)
       }
       guard !table.columns[number - 1].isGenerated else {
         throw SQLError(.invalidColumnReference, "cannot use generated column \"\(name)\" in publication column list")

@@ -2,6 +2,7 @@ import EventLoop
 import Execution
 import Metadata
 import Passwords
+import SQLPlan
 import SQLTree
 import SQLTypes
 import SessionModel
@@ -122,9 +123,9 @@ struct RoleCommands {
     var commands: [Command] = []
     for name in names {
       guard let role = session.image.role(named: name) else {
-        let message = "role \"\(name)\" does not exist"
-        guard ifExists else { throw SQLError(.undefinedObject, message) }
-        session.report(.skipped(.undefinedObject, message + ", skipping"))
+        let error = SQLError.missingRole(name)
+        guard ifExists else { throw error }
+        session.report(.skipped(error))
         continue
       }
       guard role.id != session.roleID, role.id != session.login.id else {
@@ -156,7 +157,7 @@ struct RoleCommands {
 
   private func role(_ name: String) throws(SQLError) -> RoleDefinition {
     guard let role = session.image.role(named: name) else {
-      throw SQLError(.undefinedObject, "role \"\(name)\" does not exist")
+      throw SQLError.missingRole(name)
     }
     return role
   }

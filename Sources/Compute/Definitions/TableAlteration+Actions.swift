@@ -92,7 +92,7 @@ extension TableAlteration {
 
   func column(_ name: String) throws(SQLError) -> ColumnDefinition {
     if let number = table.columnNumber(name) { return table.columns[number - 1] }
-    throw SQLError(.undefinedColumn, "column \"\(name)\" of relation \"\(table.name)\" does not exist")
+    throw SQLError.missingColumn(name, of: table.name)
   }
 
   private func hasConstraint(_ name: String) -> Bool {
@@ -105,8 +105,8 @@ extension TableAlteration {
   private func addColumn(_ declaration: ColumnDeclaration, ifNotExists: Bool) async throws(SQLError) {
     let name = declaration.name
     if ifNotExists, table.columnNumber(name) != nil {
-      let message = "column \"\(name)\" of relation \"\(table.name)\" already exists, skipping"
-      return notices.append(.skipped(.duplicateColumn, message))
+      let message = "column \"\(name)\" of relation \"\(table.name)\" already exists"
+      return notices.append(.skipped(SQLError(.duplicateColumn, message).about(name)))
     }
     var draft = TableDraft(schemaID: table.schemaID, name: table.name, ownerID: table.ownerID, columns: [])
     var column = try definitions.column(declaration, &draft, parent: nil, text: text)

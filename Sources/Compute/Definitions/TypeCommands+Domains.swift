@@ -97,7 +97,7 @@ extension TypeCommands {
       case .notNull(let isNotNull):
         if isNotNull, !domain.isNotNull {
           try await check(type, NullTest.isNull("{}")) { column, table in
-            SQLError(.notNullViolation, "column \"\(column)\" of table \"\(table)\" contains null values")
+            SQLError(.notNullViolation, "column \"\(column)\" of table \"\(table)\" contains null values").about(column)
           }
         }
         domain.isNotNull = isNotNull
@@ -168,8 +168,7 @@ extension TypeCommands {
       }
       func place(_ attribute: String) throws(SQLError) -> Int {
         guard let place = attributes.firstIndex(where: { $0.name == attribute }) else {
-          throw SQLError(
-            .undefinedColumn, "column \"\(attribute)\" of relation \"\(type.name)\" does not exist")
+          throw SQLError.missingColumn(attribute, of: type.name)
         }
         return place
       }
@@ -183,8 +182,7 @@ extension TypeCommands {
           try checkIsNotNamed(old, of: type)
         case .drop(let attribute, let ifExists):
           if ifExists, !attributes.contains(where: { $0.name == attribute }) {
-            let message = "column \"\(attribute)\" of relation \"\(type.name)\" does not exist, skipping"
-            session.report(.skipped(.undefinedColumn, message))
+            session.report(.skipped(.missingColumn(attribute, of: type.name)))
             continue
           }
           try checkIsUnused(type)

@@ -60,7 +60,7 @@ struct TypeCommands {
     let image = session.image
     if let schema = name.schema {
       guard let schemaID = image.schema(named: schema)?.id else {
-        throw SQLError(.invalidSchemaName, "schema \"\(schema)\" does not exist")
+        throw SQLError.missingSchema(schema)
       }
       return image.type(named: name.name, in: schemaID)
     }
@@ -179,7 +179,7 @@ struct TypeCommands {
     for words in statement.names {
       let name = RelationName(schema: words.count > 1 ? words[words.count - 2] : nil, name: words.last ?? "")
       if let schema = name.schema, session.image.schema(named: schema) == nil, statement.ifExists {
-        session.report(.skipped(.invalidSchemaName, "schema \"\(schema)\" does not exist, skipping"))
+        session.report(.skipped(.missingSchema(schema)))
         continue
       }
       guard let type = try found(name) else {

@@ -73,7 +73,7 @@ final class Decision {
         detail: "System catalog modifications are currently disallowed.")
     }
     if image.relationNames[RelationKey(schemaID: schemaID, name: name)] != nil {
-      throw Rejection(.duplicateTable, "relation \"\(name)\" already exists")
+      throw Rejection(.duplicateTable, "relation \"\(name)\" already exists", subject: name)
     }
   }
 
@@ -84,7 +84,7 @@ final class Decision {
         detail: "Predefined roles cannot be changed, and own nothing.")
     }
     guard image.roles[id] != nil else {
-      throw Rejection(.undefinedObject, "role with OID \(id) does not exist")
+      throw Rejection(.undefinedObject, "role with OID \(id) does not exist", cause: .roleName)
     }
   }
 

@@ -171,7 +171,7 @@ final class Call {
     let record = "record \"\(routine.program.variables[target.slot].name)\""
     throw attributes.isEmpty
       ? SQLError(.objectNotInPrerequisiteState, "\(record) is not assigned yet")
-      : SQLError(.undefinedColumn, "\(record) has no field \"\(name)\"")
+      : SQLError(.undefinedColumn, "\(record) has no field \"\(name)\"").about(name)
   }
 
   func assign(_ given: Value, to target: Program.Target) throws(SQLError) {

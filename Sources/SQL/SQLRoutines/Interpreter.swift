@@ -81,7 +81,8 @@ package final class Interpreter {
     guard planner.image.privileges(of: role, on: function.id).contains(.execute) else {
       throw SQLError(
         .insufficientPrivilege,
-        "permission denied for \(function.isProcedure ? "procedure" : "function") \(function.name)")
+        "permission denied for \(function.isProcedure ? "procedure" : "function") \(function.name)"
+      ).caused(by: .routinePrivilege)
     }
   }
 

@@ -81,11 +81,13 @@ package struct ColumnFit: Sendable {
   }
 
   private func refuse(_ context: ConversionContext, _ state: SQLState, _ message: String) throws(SQLError) {
-    if isStrict { throw SQLError(state, "\(message) for column '\(column)'") }
+    let cause: SQLError.Cause? = state == .numericValueOutOfRange ? .columnRange : nil
+    if isStrict { throw SQLError(state, "\(message) for column '\(column)'").caused(by: cause) }
     if isProbing { throw SQLError(.valueNeedsWarning, "\(message) for column '\(column)'") }
     let isCut = [.stringDataRightTruncation, .invalidDatetimeFormat].contains(state)
     context.warn?(
-      SQLError(isCut ? .dataException : state, "\(isCut ? "Data truncated" : message) for column '\(column)'"))
+      SQLError(isCut ? .dataException : state, "\(isCut ? "Data truncated" : message) for column '\(column)'").caused(
+        by: cause))
   }
 
   private func number(_ source: MySQLValue, _ context: ConversionContext) throws(SQLError) -> NumericValue {

@@ -16,58 +16,50 @@ package struct MySQLError: Sendable, Equatable {
   }
 
   private static func worded(_ error: SQLError, _ database: String?) -> (Int, String?) {
-    let text = error.message
-    // The first name in quotes, or the second word.
-    let name = String(
-      text.split(separator: text.contains("\"") ? "\"" : " ", omittingEmptySubsequences: false).dropFirst().first ?? "")
+    let name = error.subject
     switch error.sqlState {
-    case .undefinedTable where text.contains("FROM-clause"):
-      return (1054, "Unknown column of table '\(name)', which is not in FROM under this name")
-    case .undefinedTable where text.hasPrefix("view"): return (4092, "Unknown VIEW: '\(name)'")
+    case .undefinedTable where error.cause == .notInFromClause:
+      return (1054, name.map { "Unknown column of table '\($0)', which is not in FROM under this name" })
+    case .undefinedTable where error.cause == .missingView: return (4092, name.map { "Unknown VIEW: '\($0)'" })
     case .undefinedTable:
+      guard let name else { return (1146, nil) }
       guard let path = name.contains(".") ? name : database.map({ "\($0).\(name)" }) else {
         return (1046, "No database selected")
       }
       return (1146, "Table '\(path)' doesn't exist")
-    case .invalidSchemaName:
-      return text.hasPrefix("no schema") ? (1046, "No database selected") : (1049, "Unknown database '\(name)'")
-    case .duplicateSchema: return (1007, "Can't create database '\(name)'; database exists")
-    case .duplicateTable: return (1050, "Table '\(name)' already exists")
-    case .undefinedColumn: return (1054, "Unknown column '\(name)' in 'field list'")
-    case .duplicateColumn: return (1060, "Duplicate column name '\(name)'")
-    case .notNullViolation: return (1048, "Column '\(error.column ?? name)' cannot be null")
+    case .invalidSchemaName where error.cause == .noSchemaSelected: return (1046, "No database selected")
+    case .invalidSchemaName: return (1049, name.map { "Unknown database '\($0)'" })
+    case .duplicateSchema: return (1007, name.map { "Can't create database '\($0)'; database exists" })
+    case .duplicateTable: return (1050, name.map { "Table '\($0)' already exists" })
+    case .undefinedColumn: return (1054, name.map { "Unknown column '\($0)' in 'field list'" })
+    case .duplicateColumn: return (1060, name.map { "Duplicate column name '\($0)'" })
+    case .notNullViolation: return (1048, (error.column ?? name).map { "Column '\($0)' cannot be null" })
     case .uniqueViolation:
-      let values = error.detail?.split(separator: ")=(", maxSplits: 1).last ?? ""
-      return (
-        1062,
-        "Duplicate entry '\(values[..<(values.lastIndex(of: ")") ?? values.endIndex)].replacing(", ", with: "-"))' for key '\(error.constraint ?? "")'"
-      )
+      // The values are as secret as the detail. Applications read the key's name even without them.
+      let values = error.detail == nil ? nil : name
+      guard values != nil || error.constraint != nil else { return (1062, nil) }
+      return (1062, "Duplicate entry '\(values ?? "")' for key '\(error.constraint ?? "")'")
     case .foreignKeyViolation:
-      let isParent = text.hasPrefix("update or delete")
+      let isParent = error.cause == .stillReferenced
       let place =
         "(`\(error.schema ?? "")`.`\(error.table ?? "")`, CONSTRAINT `\(error.constraint ?? "")`). \(error.detail ?? "")"
       return (
         isParent ? 1451 : 1452,
         "Cannot \(isParent ? "delete or update a parent" : "add or update a child") row: a foreign key constraint fails \(place)"
       )
-    case .numericValueOutOfRange: return (text.contains("for column") ? 1264 : 1690, nil)
-    case .insufficientPrivilege where text.contains("for function") || text.contains("for procedure"):
-      return (1370, nil)
-    case .checkViolation where text.hasPrefix("no partition"): return (1526, nil)
-    case .featureNotSupported where text.hasPrefix("unique constraint on partitioned"):
+    case .featureNotSupported where error.cause == .keyLacksPartitionColumns:
       return (1503, "Each primary or unique key must include all columns by which the table is partitioned")
-    case .queryCanceled: return (text.contains("timeout") ? 1969 : 1317, nil)
-    case .groupingError: return (text.contains("must appear") ? 1055 : 1111, nil)
-    case .syntaxError where text.hasPrefix("subquery"): return (1241, nil)
-    case .syntaxError where text.hasPrefix("each "): return (1222, nil)
-    case .undefinedObject where text.hasPrefix("role"), .duplicateObject where text.hasPrefix("role"):
-      return (1396, nil)
     case .serializationFailure, .deadlockDetected:
-      return (1213, "Deadlock found when trying to get lock; try restarting transaction (\(text))")
+      return (1213, "Deadlock found when trying to get lock; try restarting transaction (\(error.message))")
     case .lockNotAvailable: return (1205, "Lock wait timeout exceeded; try restarting transaction")
-    default: return (numbers[error.sqlState] ?? 1105, nil)
+    default: return (error.cause.flatMap { numbersOfCauses[$0] } ?? numbers[error.sqlState] ?? 1105, nil)
     }
   }
+
+  private static let numbersOfCauses: [SQLError.Cause: Int] = [
+    .ungroupedColumn: 1055, .setOperationColumnCount: 1222, .subqueryColumnCount: 1241, .columnRange: 1264,
+    .routinePrivilege: 1370, .roleName: 1396, .noPartition: 1526, .statementTimeout: 1969,
+  ]
 
   private static let numbers: [SQLState: Int] = [
     .tooManyConnections: 1040, .invalidAuthorizationSpecification: 1045, .ambiguousColumn: 1052, .adminShutdown: 1053,
@@ -82,7 +74,8 @@ package struct MySQLError: Sendable, Equatable {
     .divisionByZero: 1365, .invalidTextRepresentation: 1366, .stringDataRightTruncation: 1406,
     .statementTooComplex: 1436, .dependentObjectsStillExist: 1451,
     .activeSQLTransaction: 1568, .readOnlySQLTransaction: 1792, .duplicateObject: 1826, .generatedAlways: 1906,
-    .checkViolation: 4025, .invalidJSONText: 4025, .generatedValueTaken: 1467,
+    .checkViolation: 4025, .invalidJSONText: 4025, .generatedValueTaken: 1467, .numericValueOutOfRange: 1690,
+    .queryCanceled: 1317, .groupingError: 1111,
   ]
 
   private static let states: [Int: String] = """

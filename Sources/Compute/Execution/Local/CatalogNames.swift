@@ -48,7 +48,7 @@ struct CatalogNames: Sendable {
       for schema in schemas {
         if let oid = relationOID(name, schema: schema) { return oid }
       }
-      throw SQLError(.undefinedTable, "relation \"\(parts.joined(separator: "."))\" does not exist")
+      throw SQLError.missingRelation(parts.joined(separator: "."))
     case SQLType.regnamespace.oid:
       let name = try RelationNames.parts(text).last ?? ""
       if let schema = image.schema(named: name) { return schema.id.rawValue }
@@ -56,7 +56,7 @@ struct CatalogNames: Sendable {
     case SQLType.regrole.oid:
       let name = try RelationNames.parts(text).last ?? ""
       if let role = image.role(named: name) { return role.id.rawValue }
-      throw SQLError(.undefinedObject, "role \"\(name)\" does not exist")
+      throw SQLError.missingRole(name)
     case SQLType.regtype.oid:
       if let type = names.userType(named: text) { return type.oid }
       return try ConversionContext.noObject(type, text)

@@ -95,7 +95,7 @@ final class SessionFunctions: LocalSessionFunctions {
         return .text("{" + blockers.map(String.init).joined(separator: ",") + "}")
       case "pg_stat_statements_reset":
         guard session.isSuperuser else {
-          throw SQLError(.insufficientPrivilege, "permission denied for function \(name)")
+          throw SQLError(.insufficientPrivilege, "permission denied for function \(name)").caused(by: .routinePrivilege)
         }
         _ = await activity.all(for: session, resets: true)
         return .text("")

@@ -2,6 +2,7 @@ import EventLoop
 import Metadata
 import MetadataAudit
 import MetadataClient
+import MetadataDecisions
 import SQLTypes
 import StorageModel
 
@@ -97,9 +98,22 @@ package final class MetadataClientAccess: MetadataAccess {
       switch error {
       // These also come after the append, while this node waits for the record.
       case .timedOut, .stopped, .outdated: throw MetadataError.outcomeUnknown(error.description).sqlError
+      case .rejected(let rejection): throw await withCause(rejection, of: request).sqlError
       default: throw error.sqlError
       }
     }
+  }
+
+  /// The leader sends neither cause nor subject. Decisions are pure, so the same rejection from this node's image has them.
+  private func withCause(_ rejection: Rejection, of request: AppendRequest) async -> Rejection {
+    func repeated() -> Rejection? {
+      guard case .failure(let own) = MetadataDecisions.decide(request, client.image) else { return nil }
+      return own == rejection ? own : nil
+    }
+    guard rejection.sqlError.cause == nil else { return rejection }
+    if let own = repeated() { return own }
+    _ = try? await client.catchUp()
+    return repeated() ?? rejection
   }
 
   package func decide(

@@ -136,6 +136,7 @@ extension CatalogLookup {
     let image = session.image
     let kind = image.views[id] != nil ? "view" : image.privilegeTarget(id)?.name ?? "relation"
     return SQLError(.insufficientPrivilege, "permission denied for \(kind) \(name(of: id))")
+      .caused(by: image.privilegeTarget(id) == .function ? .routinePrivilege : nil)
   }
 
   package func name(of id: ObjectID) -> String {

@@ -24,7 +24,7 @@ package struct CatalogLookup {
   /// The schema of this name; throws 3F000 if there is none.
   package func schema(_ name: String) throws(SQLError) -> SchemaDefinition {
     guard let schema = session.image.schema(named: name) else {
-      throw SQLError(.invalidSchemaName, "schema \"\(name)\" does not exist")
+      throw SQLError.missingSchema(name)
     }
     return schema
   }
@@ -41,7 +41,7 @@ package struct CatalogLookup {
       return try schema(schemaName)
     }
     guard let schema = searchedSchemas(session.settings.searchPath).first else {
-      throw SQLError(.invalidSchemaName, "no schema has been selected to create in")
+      throw SQLError(.invalidSchemaName, "no schema has been selected to create in").caused(by: .noSchemaSelected)
     }
     return schema
   }
@@ -64,7 +64,8 @@ package struct CatalogLookup {
     let shown = name.schema.map { "\($0).\(name.name)" } ?? name.name
     throw SQLError(
       .undefinedTable, "relation \"\(shown)\" does not exist",
-      position: text.isEmpty ? nil : text.characterPosition(of: name.location))
+      position: text.isEmpty ? nil : text.characterPosition(of: name.location)
+    ).about(shown)
   }
 
   /// The table of this name.

@@ -46,7 +46,7 @@ package final class SessionFactory: SessionBackendFactory {
   /// A session in the first database that no client has logged in to.
   package func backgroundSession(of id: ObjectID, client: any SessionClient) throws(SQLError) -> ComputeSession {
     guard let role = image.roles[id], let database = image.databases[WellKnown.firstDatabase] else {
-      throw SQLError(.undefinedObject, "role with OID \(id) does not exist")
+      throw SQLError(.undefinedObject, "role with OID \(id) does not exist").caused(by: .roleName)
     }
     return ComputeSession(services: services, dialect: dialect, role: role, database: database, client: client)
   }

@@ -10,7 +10,7 @@ struct RoleDecider {
   func createRole(_ draft: RoleDraft) throws(Rejection) {
     try checkRoleName(draft.name)
     guard decision.image.roleNames[draft.name] == nil else {
-      throw Rejection(.duplicateObject, "role \"\(draft.name)\" already exists")
+      throw Rejection(.duplicateObject, "role \"\(draft.name)\" already exists", cause: .roleName)
     }
     try checkConnectionLimit(draft.connectionLimit)
     try checkVerifier(draft.verifier, of: draft.name)

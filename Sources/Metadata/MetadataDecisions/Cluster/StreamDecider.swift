@@ -100,7 +100,7 @@ struct StreamDecider {
     try checkName(plan.name, of: "import", maximumLength: 40)
     try decision.checkName(plan.database)
     guard decision.image.role(named: plan.owner) != nil else {
-      throw Rejection(.undefinedObject, "role \"\(plan.owner)\" does not exist")
+      throw Rejection(.undefinedObject, "role \"\(plan.owner)\" does not exist", cause: .roleName)
     }
     // The log would keep a password for ever.
     guard [plan.source, plan.standby].allSatisfy({ !Self.hasPassword($0) }) else {

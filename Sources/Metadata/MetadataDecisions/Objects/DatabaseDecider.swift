@@ -97,7 +97,7 @@ struct DatabaseDecider {
       throw Rejection(.invalidCatalogName, "database with OID \(database?.rawValue ?? 0) does not exist")
     }
     guard decision.image.schemaNames[SchemaDefinition.key(name, in: database)] == nil else {
-      throw Rejection(.duplicateSchema, "schema \"\(name)\" already exists")
+      throw Rejection(.duplicateSchema, "schema \"\(name)\" already exists", subject: name)
     }
     decision.emit(
       .schemaCreated(SchemaDefinition(id: decision.nextID, name: name, ownerID: owner, databaseID: database)))

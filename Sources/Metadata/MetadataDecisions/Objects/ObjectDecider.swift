@@ -57,7 +57,7 @@ struct ObjectDecider {
           detail: "The prefix \"pg_\" is reserved for system schemas.")
       }
       guard decision.image.schemaNames[SchemaDefinition.key(name, in: schema.databaseID)] == nil else {
-        throw Rejection(.duplicateSchema, "schema \"\(name)\" already exists")
+        throw Rejection(.duplicateSchema, "schema \"\(name)\" already exists", subject: name)
       }
       guard schema.id != WellKnown.catalogSchema, schema.id != WellKnown.informationSchema else {
         throw Rejection(.insufficientPrivilege, "cannot rename schema \"\(schema.name)\": the system needs it")

@@ -88,7 +88,8 @@ struct TypeDecider {
       for attribute in attributes {
         try decision.checkName(attribute.name)
         guard names.insert(attribute.name).inserted else {
-          throw Rejection(.duplicateColumn, "column \"\(attribute.name)\" specified more than once")
+          throw Rejection(
+            .duplicateColumn, "column \"\(attribute.name)\" specified more than once", subject: attribute.name)
         }
       }
     case .domain: break

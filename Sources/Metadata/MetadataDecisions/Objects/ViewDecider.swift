@@ -70,7 +70,7 @@ struct ViewDecider {
     var names: Set<ExactText> = []
     for column in draft.columns {
       guard names.insert(column.name).inserted else {
-        throw Rejection(.duplicateColumn, "column \"\(column.name)\" specified more than once")
+        throw Rejection(.duplicateColumn, "column \"\(column.name)\" specified more than once", subject: column.name)
       }
     }
   }

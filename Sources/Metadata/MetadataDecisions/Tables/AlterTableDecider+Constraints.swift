@@ -219,7 +219,8 @@ extension AlterTableDecider {
     }
     guard table.partition?.parentID == parent.id else {
       throw Rejection(
-        .undefinedTable, "relation \"\(table.name)\" is not a partition of relation \"\(parent.name)\"")
+        .undefinedTable, "relation \"\(table.name)\" is not a partition of relation \"\(parent.name)\"",
+        subject: table.name)
     }
     guard decision.image.tableGroup(of: parent) == nil else {
       throw Rejection(.featureNotSupported, "detaching partitions of a table group is not supported")

@@ -85,7 +85,7 @@ struct AlterTableDecider {
   /// A column's position from 1.
   func column(_ name: String, of table: TableDefinition) throws(Rejection) -> Int {
     if let number = table.columnNumber(name) { return number }
-    throw Rejection(.undefinedColumn, "column \"\(name)\" of relation \"\(table.name)\" does not exist")
+    throw Rejection(.undefinedColumn, "column \"\(name)\" of relation \"\(table.name)\" does not exist", subject: name)
   }
 
   /// Partitions have the columns of their table, no others and no fewer.
@@ -102,7 +102,7 @@ struct AlterTableDecider {
     }
     guard table.columnNumber(draft.name) == nil else {
       throw Rejection(
-        .duplicateColumn, "column \"\(draft.name)\" of relation \"\(table.name)\" already exists")
+        .duplicateColumn, "column \"\(draft.name)\" of relation \"\(table.name)\" already exists", subject: draft.name)
     }
     var column = ColumnDefinition(
       name: draft.name, type: draft.type, isNotNull: draft.isNotNull, defaultExpression: draft.defaultExpression,
@@ -213,7 +213,7 @@ struct AlterTableDecider {
     }
     guard table.columnNumber(newName) == nil else {
       throw Rejection(
-        .duplicateColumn, "column \"\(newName)\" of relation \"\(table.name)\" already exists")
+        .duplicateColumn, "column \"\(newName)\" of relation \"\(table.name)\" already exists", subject: newName)
     }
     var changed = table
     changed.columns[position - 1].name = newName

@@ -111,7 +111,7 @@ struct ForeignKeyDecider {
     for name in names {
       guard let number = table.columnNumber(name) else {
         throw Rejection(
-          .undefinedColumn, "column \"\(name)\" referenced in foreign key constraint does not exist")
+          .undefinedColumn, "column \"\(name)\" referenced in foreign key constraint does not exist", subject: name)
       }
       numbers.append(number)
     }

@@ -16,7 +16,7 @@ extension TableDecider {
     var columns: [Int] = []
     for name in draft.columns {
       guard let number = table.columnNumber(name) else {
-        throw Rejection(.undefinedColumn, "column \"\(name)\" named in partition key does not exist")
+        throw Rejection(.undefinedColumn, "column \"\(name)\" named in partition key does not exist", subject: name)
       }
       columns.append(number)
     }
@@ -39,10 +39,10 @@ extension TableDecider {
     var seen: Set<ExactText> = []
     for column in draft.columns {
       guard let number = parent.columnNumber(column.name) else {
-        throw Rejection(.undefinedColumn, "column \"\(column.name)\" does not exist")
+        throw Rejection(.undefinedColumn, "column \"\(column.name)\" does not exist", subject: column.name)
       }
       guard seen.insert(column.name).inserted else {
-        throw Rejection(.duplicateColumn, "column \"\(column.name)\" specified more than once")
+        throw Rejection(.duplicateColumn, "column \"\(column.name)\" specified more than once", subject: column.name)
       }
       guard column.identity == nil, column.sequence == nil else {
         throw Rejection(.featureNotSupported, "identity columns are not supported on partitions")
@@ -93,7 +93,7 @@ extension TableDecider {
       throw Rejection(
         .featureNotSupported, "unique constraint on partitioned table must include all partitioning columns",
         detail: "\(kind) constraint on table \"\(table.name)\" lacks column \"\(table.columns[column - 1].name)\" "
-          + "which is part of the partition key.")
+          + "which is part of the partition key.", cause: .keyLacksPartitionColumns)
     }
   }
 }

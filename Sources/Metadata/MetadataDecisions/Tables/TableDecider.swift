@@ -111,7 +111,7 @@ struct TableDecider {
           owned.name ?? decision.chosenRelationName(draft.name, column.name, "seq", in: draft.schemaID, taken: taken)
         if owned.name != nil { try decision.checkNewRelation(name, in: draft.schemaID) }
         guard taken.insert(name).inserted else {
-          throw Rejection(.duplicateTable, "relation \"\(name)\" already exists")
+          throw Rejection(.duplicateTable, "relation \"\(name)\" already exists", subject: name)
         }
         var options = owned.options
         options.type = options.type ?? column.type
@@ -143,11 +143,11 @@ struct TableDecider {
     for column in table.columns {
       try decision.checkName(column.name)
       guard names.insert(column.name).inserted else {
-        throw Rejection(.duplicateColumn, "column \"\(column.name)\" specified more than once")
+        throw Rejection(.duplicateColumn, "column \"\(column.name)\" specified more than once", subject: column.name)
       }
       guard !Self.systemColumns.contains(column.name) else {
         throw Rejection(
-          .duplicateColumn, "column name \"\(column.name)\" conflicts with a system column name")
+          .duplicateColumn, "column name \"\(column.name)\" conflicts with a system column name", subject: column.name)
       }
     }
   }
@@ -178,16 +178,16 @@ struct TableDecider {
       var seen: Set<ExactText> = []
       for name in key.columns {
         guard let number = table.columnNumber(name) else {
-          throw Rejection(.undefinedColumn, "column \"\(name)\" named in key does not exist")
+          throw Rejection(.undefinedColumn, "column \"\(name)\" named in key does not exist", subject: name)
         }
         guard seen.insert(name).inserted else {
           let kind = key.kind == .primaryKey ? "primary key" : "unique"
-          throw Rejection(.duplicateColumn, "column \"\(name)\" appears twice in \(kind) constraint")
+          throw Rejection(.duplicateColumn, "column \"\(name)\" appears twice in \(kind) constraint", subject: name)
         }
         if key.kind == .primaryKey { table.columns[number - 1].isNotNull = true }
       }
       for name in key.includedColumns where table.columnNumber(name) == nil {
-        throw Rejection(.undefinedColumn, "column \"\(name)\" named in key does not exist")
+        throw Rejection(.undefinedColumn, "column \"\(name)\" named in key does not exist", subject: name)
       }
     }
   }

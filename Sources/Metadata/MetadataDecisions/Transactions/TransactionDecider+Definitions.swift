@@ -97,7 +97,7 @@ extension TransactionDecider {
         throw Rejection(
           name.schemaID == nil ? .duplicateSchema : .duplicateTable,
           "\(name.schemaID == nil ? "schema" : "relation") \"\(name.name)\" already exists",
-          detail: "A transaction that has not ended yet has created it.")
+          detail: "A transaction that has not ended yet has created it.", subject: name.name)
       }
       guard let object = own.conflict(with: claims) else { continue }
       let name =

@@ -47,7 +47,8 @@ extension Analyzer {
       guard let alias else {
         throw failure(
           .syntaxError, "subquery in FROM must have an alias", at: location,
-          hint: "For example, FROM (SELECT ...) [AS] foo.")
+          hint: "For example, FROM (SELECT ...) [AS] foo."
+        ).caused(by: .subqueryColumnCount)
       }
       let query = try analyzeQuery(select, parent: isLateral ? scope : outer)
       let usesNeighbours =
@@ -512,7 +513,8 @@ extension Analyzer {
       guard let column = found.first else {
         throw failure(
           .undefinedColumn, "column \"\(name)\" specified in USING clause does not exist in \(side) table",
-          at: join.location)
+          at: join.location
+        ).about(name)
       }
       return column
     }

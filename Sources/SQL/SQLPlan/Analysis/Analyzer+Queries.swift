@@ -156,7 +156,8 @@ extension Analyzer {
     let name = operation.name
     guard first.columns.count == second.columns.count else {
       throw failure(
-        .syntaxError, "each \(name) query must have the same number of columns", at: firstLocation(right))
+        .syntaxError, "each \(name) query must have the same number of columns", at: firstLocation(right)
+      ).caused(by: .setOperationColumnCount)
     }
     var types: [SQLType] = []
     for index in first.columns.indices {
@@ -255,7 +256,7 @@ extension Analyzer {
       case .column(let name, false, _) where name.count == 1:
         index = query.columns.firstIndex { isSameName($0.name, name[0]) }
         if index == nil {
-          throw failure(.undefinedColumn, "column \"\(name[0])\" does not exist", at: place)
+          throw failure(.undefinedColumn, "column \"\(name[0])\" does not exist", at: place).about(name[0])
         }
       default: break
       }
@@ -289,13 +290,15 @@ extension Analyzer {
     case .scalar:
       let query = try analyzeQuery(subquery.query, parent: scope)
       guard query.columns.count == 1 else {
-        throw failure(.syntaxError, "subquery must return only one column", at: subquery.location)
+        throw failure(.syntaxError, "subquery must return only one column", at: subquery.location).caused(
+          by: .subqueryColumnCount)
       }
       return .subquery(TypedSubquery(kind: .scalar, query: query, isVolatile: query.isVolatile(rangeTable)))
     case .array:
       let query = try analyzeQuery(subquery.query, parent: scope)
       guard query.columns.count == 1 else {
-        throw failure(.syntaxError, "subquery must return only one column", at: subquery.location)
+        throw failure(.syntaxError, "subquery must return only one column", at: subquery.location).caused(
+          by: .subqueryColumnCount)
       }
       let element = query.columns[0].type.base
       guard let type = element.isArray ? element : element.arrayType else {
@@ -320,7 +323,8 @@ extension Analyzer {
       throw failure(
         .syntaxError,
         query.columns.count < tests.count ? "subquery has too few columns" : "subquery has too many columns",
-        at: subquery.location)
+        at: subquery.location
+      ).caused(by: .subqueryColumnCount)
     }
     let symbol = name.last == "!=" ? "<>" : name.last ?? "="
     guard tests.count == 1 || (symbol == "=" && !isAll) || (symbol == "<>" && isAll) else {

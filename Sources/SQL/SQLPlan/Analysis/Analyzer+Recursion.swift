@@ -20,7 +20,8 @@ extension Analyzer {
         at: table.location)
     }
     guard first.columns.count == second.columns.count else {
-      throw failure(.syntaxError, "each UNION query must have the same number of columns")
+      throw failure(.syntaxError, "each UNION query must have the same number of columns").caused(
+        by: .setOperationColumnCount)
     }
     var types: [SQLType] = []
     for (index, column) in first.columns.enumerated() {

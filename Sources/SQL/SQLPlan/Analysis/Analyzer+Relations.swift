@@ -55,7 +55,7 @@ extension Analyzer {
   }
 
   func noRelation(_ name: RelationName) -> SQLError {
-    failure(.undefinedTable, "relation \"\(nameText(name))\" does not exist", at: name.location)
+    failure(.undefinedTable, "relation \"\(nameText(name))\" does not exist", at: name.location).about(nameText(name))
   }
 
   private func nameText(_ name: RelationName) -> String {

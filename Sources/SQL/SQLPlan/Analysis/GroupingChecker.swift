@@ -54,7 +54,8 @@ struct GroupingChecker {
         inSubquery
         ? "subquery uses ungrouped column \"\(name)\" from outer query"
         : "column \"\(name)\" must appear in the GROUP BY clause or be used in an aggregate function"
-      throw analyzer.failure(.groupingError, message, at: locations[expression] ?? -1)
+      throw analyzer.failure(.groupingError, message, at: locations[expression] ?? -1).caused(
+        by: inSubquery ? nil : .ungroupedColumn)
     }
     for child in expression.children { try check(child, locations, inSubquery: inSubquery) }
     if case .subquery(let subquery) = expression {

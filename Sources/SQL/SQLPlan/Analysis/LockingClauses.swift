@@ -66,7 +66,8 @@ struct LockingClauses {
       else {
         throw analyzer.failure(
           .undefinedTable, "relation \"\(relation.name)\" in \(name) clause not found in FROM clause",
-          at: relation.location)
+          at: relation.location
+        ).about(relation.name)
       }
       guard isLockable(entry.id) else {
         let kind = if case .commonTable = rangeTable[entry.id].source { "a WITH query" } else { "a function" }

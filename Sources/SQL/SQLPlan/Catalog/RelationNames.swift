@@ -11,7 +11,7 @@ package enum RelationNames {
       ? names.visibleRelationOID(parts[0])
       : names.relationOID(schema: parts[parts.count - 2], name: parts[parts.count - 1])
     guard let found else {
-      throw SQLError(.undefinedTable, "relation \"\(parts.joined(separator: "."))\" does not exist")
+      throw SQLError.missingRelation(parts.joined(separator: "."))
     }
     return found
   }

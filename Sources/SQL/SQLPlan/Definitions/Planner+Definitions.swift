@@ -145,7 +145,7 @@ extension Planner {
     for (index, column) in query.columns.enumerated() {
       let name = index < columnNames.count ? columnNames[index] : column.name
       guard !columns.contains(where: { $0.name == name }) else {
-        throw analyzer.failure(.duplicateColumn, "column \"\(name)\" specified more than once")
+        throw analyzer.failure(.duplicateColumn, "column \"\(name)\" specified more than once").about(name)
       }
       columns.append(ViewDefinition.Column(name: name, type: column.type))
     }

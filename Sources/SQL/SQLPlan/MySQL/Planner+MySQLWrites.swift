@@ -68,7 +68,8 @@ extension ModifyPlanner {
       guard owners.count == 1 else {
         throw SQLError(
           owners.isEmpty ? .undefinedColumn : .ambiguousColumn,
-          "column \"\(column)\" is not in exactly one of the tables")
+          "column \"\(column)\" is not in exactly one of the tables"
+        ).about(column)
       }
       byTable[owners[0].alias, default: []].append(item)
     }

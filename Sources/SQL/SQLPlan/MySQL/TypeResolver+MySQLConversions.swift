@@ -271,22 +271,22 @@ extension TypeResolver {
   {
     var source = try value.type == .unknown || value.kind == .other ? converted(value, to: .text) : value
     if MySQLValue.Kind(stored).isNumber { source = try labelNumber(source) ?? source.unrounded }
+    var fit = ColumnFit(
+      type, column: column, isStrict: mode.contains(.strict), refusesZeroDates: mode.contains(.noZeroDate))
+    fit.takesLargeValues = stored == .unsignedBigint
+    let checked = try apply(
+      "_fit",
+      [source] + source.type.literals + fit.arguments.map { .constant($0, $0.textValue == nil ? .int8 : .text) }, stored
+    )
     // Most updates of counters need no call.
     if source.type == .int8, !source.relations.isEmpty, let range = type.range, type.name != .year, type.name != .bit {
       if range.lowerBound == .min { return source }
       if mode.contains(.strict), !source.isVolatile, !source.hasSubquery {
-        let sql =
-          "(CASE WHEN $1 NOT BETWEEN \(range.lowerBound) AND \(range.upperBound) THEN pg_raise('22003', $2) ELSE $1 END)"
-        return call("within", [source, .text("Out of range value for column '\(column)'")], stored, .inline(sql))
+        let sql = "(CASE WHEN $1 NOT BETWEEN \(range.lowerBound) AND \(range.upperBound) THEN $2 ELSE $1 END)"
+        return call("within", [source, checked], stored, .inline(sql))
       }
     }
-    var fit = ColumnFit(
-      type, column: column, isStrict: mode.contains(.strict), refusesZeroDates: mode.contains(.noZeroDate))
-    fit.takesLargeValues = stored == .unsignedBigint
-    return try apply(
-      "_fit",
-      [source] + source.type.literals + fit.arguments.map { .constant($0, $0.textValue == nil ? .int8 : .text) }, stored
-    )
+    return checked
   }
 }
 

@@ -221,6 +221,7 @@ package struct PartitionRouter: Sendable {
     let values = zip(key, node.keyTypes).map { ValueText.text($0, $1, .standard) }.joined(separator: ", ")
     return SQLError(
       .checkViolation, "no partition of relation \"\(node.name)\" found for row",
-      detail: "Partition key of the failing row contains (\(names)) = (\(values)).", table: node.name)
+      detail: "Partition key of the failing row contains (\(names)) = (\(values)).", table: node.name
+    ).caused(by: .noPartition)
   }
 }

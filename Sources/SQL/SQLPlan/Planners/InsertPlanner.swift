@@ -41,7 +41,8 @@ struct InsertPlanner {
       let earlier = zip(given, statement.columns).filter { $0.0 == index }.map(\.1)
       guard earlier.isEmpty || (earlier + [target]).allSatisfy({ !$0.indirection.isEmpty }) else {
         throw analyzer.failure(
-          .duplicateColumn, "column \"\(target.column)\" specified more than once", at: target.location)
+          .duplicateColumn, "column \"\(target.column)\" specified more than once", at: target.location
+        ).about(target.column)
       }
       given.append(index)
     }

@@ -104,8 +104,7 @@ extension Planner {
         modifier: Int32(clamping: found.id.rawValue))
     }
     guard let column = row.composite?.attributes.first(where: { $0.name == name.name.last }) else {
-      throw SQLError(
-        .undefinedColumn, "column \"\(name.name.last ?? "")\" of relation \"\(relation.name)\" does not exist")
+      throw SQLError.missingColumn(name.name.last ?? "", of: relation.name)
     }
     return column.type
   }

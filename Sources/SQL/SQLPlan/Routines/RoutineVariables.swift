@@ -53,7 +53,7 @@ extension ExpressionAnalyzer {
     guard let field = rest.first else { return value(slot) }
     guard let fields = try fields(ofVariable: Array(name.dropLast())) else { return nil }
     guard let place = fields.firstIndex(where: { isSameName($0.name, field) }) else {
-      throw failure(.undefinedColumn, "record \"\(name[name.count - 2])\" has no field \"\(field)\"")
+      throw failure(.undefinedColumn, "record \"\(name[name.count - 2])\" has no field \"\(field)\"").about(field)
     }
     return value(slot, field: place)
   }

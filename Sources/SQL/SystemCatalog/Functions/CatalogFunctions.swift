@@ -135,7 +135,7 @@ package enum CatalogFunctions {
       guard let table = arguments.first?.textValue, let column = arguments.last?.textValue else { return .null }
       let id = ObjectID(rawValue: try RelationNames.oid(table, view.names))
       guard let definition = view.image.tables[id], let number = definition.columnNumber(column) else {
-        throw SQLError(.undefinedColumn, "column \"\(column)\" of relation \"\(table)\" does not exist")
+        throw SQLError.missingColumn(column, of: table)
       }
       return text(
         definition.columns[number - 1].sequenceID.flatMap { view.names.relationName($0.rawValue) }.map {
@@ -204,14 +204,14 @@ package enum CatalogFunctions {
       guard let name = arguments.first?.textValue else { return arguments.first ?? .null }
       if let oid = UInt32(name) { return .oid(oid) }
       let oid = view.names.schemaOID(named: name)
-      guard oid != 0 else { throw SQLError(.invalidSchemaName, "schema \"\(name)\" does not exist") }
+      guard oid != 0 else { throw SQLError.missingSchema(name) }
       return .oid(oid)
     },
     "pg_catalog_regrole_in": { view, arguments throws(SQLError) in
       guard let name = arguments.first?.textValue else { return arguments.first ?? .null }
       if let oid = UInt32(name) { return .oid(oid) }
       guard let role = view.image.role(named: name) else {
-        throw SQLError(.undefinedObject, "role \"\(name)\" does not exist")
+        throw SQLError.missingRole(name)
       }
       return .oid(role.id.rawValue)
     },

@@ -14,9 +14,7 @@ extension PrivilegeQuestion {
         let column = arguments[2].integerValue.map({ .column(attribute: Int($0)) })
           ?? image.scope(ofColumn: arguments[2].textValue ?? "", of: id)
       else {
-        throw SQLError(
-          .undefinedColumn,
-          "column \"\(arguments[2].textValue ?? "")\" of relation \"\(image.relation(id)?.name ?? "")\" does not exist")
+        throw SQLError.missingColumn(arguments[2].textValue ?? "", of: image.relation(id)?.name ?? "")
       }
       scope = column
     }
@@ -72,7 +70,10 @@ extension PrivilegeQuestion {
       return ObjectID(rawValue: try FunctionNames.oid(name, as: .regprocedure, view.names, parse: view.parse))
     default: return ObjectID(rawValue: try RelationNames.oid(name, view.names))
     }
-    guard let id else { throw SQLError(state, "\(rawValue) \"\(name)\" does not exist") }
+    guard let id else {
+      throw SQLError(state, "\(rawValue) \"\(name)\" does not exist").about(name).caused(
+        by: self == .role ? .roleName : nil)
+    }
     return id
   }
 }

@@ -95,12 +95,15 @@ extension ExpressionAnalyzer {
         if case .table(let table) = analyzer.rangeTable[id].source, table.name == relation, item.name != relation {
           return failure(
             .undefinedTable, "invalid reference to FROM-clause entry for table \"\(written)\"", at: location,
-            hint: "Perhaps you meant to reference the table alias \"\(item.name)\".")
+            hint: "Perhaps you meant to reference the table alias \"\(item.name)\"."
+          ).caused(by: .notInFromClause).about(written)
         }
       }
       level = current.parent
     }
-    return failure(.undefinedTable, "missing FROM-clause entry for table \"\(written)\"", at: location)
+    return failure(.undefinedTable, "missing FROM-clause entry for table \"\(written)\"", at: location).caused(
+      by: .notInFromClause
+    ).about(written)
   }
 
   /// 42703, with the most similar names as a hint.
@@ -139,7 +142,7 @@ extension ExpressionAnalyzer {
         + "\"\(nearest[1].0).\(nearest[1].1)\"."
     default: hint = nil
     }
-    return failure(.undefinedColumn, message, at: location, hint: hint)
+    return failure(.undefinedColumn, message, at: location, hint: hint).about(relation.map { "\($0).\(name)" } ?? name)
   }
 
   /// The columns of `*` and `t.*`, in order.

@@ -69,7 +69,8 @@ extension ExpressionAnalyzer {
         throw failure(
           .undefinedColumn,
           "cannot assign to field \"\(name)\" of column \"\(column)\" because there is no such column in data type "
-            + type.displayName, at: location)
+            + type.displayName, at: location
+        ).about(name)
       }
       let attribute = form.attributes[place].type
       let value = try assignment(

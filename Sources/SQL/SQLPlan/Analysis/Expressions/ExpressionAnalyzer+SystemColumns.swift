@@ -10,7 +10,7 @@ extension ExpressionAnalyzer {
   private static let hashedArguments = 100
 
   func systemColumn(_ name: String, _ item: Scope.Item, at location: SourceLocation) throws(SQLError) -> Scope.Column {
-    let missing = failure(.undefinedColumn, "column \"\(name)\" does not exist", at: location)
+    let missing = failure(.undefinedColumn, "column \"\(name)\" does not exist", at: location).about(name)
     guard case .column(let id, _, _)? = item.columns.first?.expression else { throw missing }
     let value: TypedExpression
     switch (analyzer.rangeTable[id].source, name) {

@@ -210,7 +210,7 @@ extension TypeResolver {
     case SQLType.regnamespace.oid:
       let name = try qualifiedName(literal, at: location)[0]
       guard let schema = schemaOID(name) else {
-        throw failure(.invalidSchemaName, "schema \"\(name)\" does not exist", at: location)
+        throw failure(.invalidSchemaName, "schema \"\(name)\" does not exist", at: location).about(name)
       }
       analyzer.dependencies.registered[ObjectID(rawValue: schema)] =
         planner.image.schemas[ObjectID(rawValue: schema)]?.name
@@ -218,7 +218,7 @@ extension TypeResolver {
     case SQLType.regrole.oid:
       let name = try qualifiedName(literal, at: location)[0]
       guard let role = planner.image.role(named: name) else {
-        throw failure(.undefinedObject, "role \"\(name)\" does not exist", at: location)
+        throw failure(.undefinedObject, "role \"\(name)\" does not exist", at: location).caused(by: .roleName)
       }
       analyzer.dependencies.registered[role.id] = planner.image.roles[role.id]?.name
       return oid(role.id.rawValue)

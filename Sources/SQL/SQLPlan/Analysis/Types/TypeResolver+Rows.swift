@@ -54,7 +54,8 @@ extension TypeResolver {
     }
     guard let column = columns.first(where: { $0.name == name }) else {
       throw failure(
-        .undefinedColumn, "column \"\(name)\" not found in data type \(value.type.displayName)", at: location)
+        .undefinedColumn, "column \"\(name)\" not found in data type \(value.type.displayName)", at: location
+      ).about(name)
     }
     return column.expression
   }

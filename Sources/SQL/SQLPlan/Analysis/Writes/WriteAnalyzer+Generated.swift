@@ -87,7 +87,7 @@ extension Planner {
         detail: "A generated column cannot reference another generated column.")
     }
     guard let target = columns.first(where: { $0.name == column }) else {
-      throw SQLError(.undefinedColumn, "column \"\(column)\" does not exist")
+      throw SQLError.missingColumn(column)
     }
     guard analyzer.typing.canCoerce(typed.type, target.type, .assignment) else {
       throw analyzer.failure(

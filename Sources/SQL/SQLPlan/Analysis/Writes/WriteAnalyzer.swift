@@ -11,7 +11,8 @@ struct WriteAnalyzer: AnalyzerPart {
     guard let index = table.columns.firstIndex(where: { isSameName($0.name, target.column) }) else {
       throw failure(
         .undefinedColumn, "column \"\(target.column)\" of relation \"\(table.name)\" does not exist",
-        at: target.location)
+        at: target.location
+      ).about(target.column)
     }
     return index
   }
