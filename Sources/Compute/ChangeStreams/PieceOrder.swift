@@ -1,5 +1,6 @@
 import EventLoop
 import Execution
+import RowStreams
 import SQLTypes
 import StreamFormats
 

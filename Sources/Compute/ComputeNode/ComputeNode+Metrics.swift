@@ -1,3 +1,4 @@
+import Cancellation
 import ClientConnections
 import Execution
 import Metrics
@@ -65,7 +66,7 @@ extension ComputeNode {
     if isStopped { return "the node is stopping" }
     if leavesSince != nil { return "the node takes no new clients, because it is leaving" }
     if listener == nil { return "the catalog has not been read yet" }
-    if let reason = services.membership.unreadiness { return reason }
+    if let reason = services.loop.membership.unreadiness { return reason }
     if storage.reach.isLost { return "it reaches the leader of no shard" }
     let silence = local.silenceMilliseconds
     guard silence >= Self.silenceMilliseconds else { return nil }

@@ -1,10 +1,15 @@
 import AccessControl
+import Cancellation
+import CatalogAccess
 import ChangeStreams
 import ClientConnections
+import ClusterTransactions
 import Definitions
 import EventLoop
 import Execution
+import LocalSQL
 import Logging
+import Maintenance
 import Metadata
 import MetadataClient
 import MySQLDefinitions
@@ -15,6 +20,8 @@ import ProtocolOperations
 import RPC
 import SQLPlan
 import SQLTypes
+import ShardClient
+import SystemViews
 
 /// What a compute node needs to start. It keeps nothing on disk.
 package struct ComputeNodeConfiguration: Sendable {
@@ -79,6 +86,7 @@ package final class ComputeNode {
   package let server: RPCServer
   private let factory: SessionFactory
   package let services: ExecutionServices
+  private let maintenance = NodeMaintenance()
   private let slots: ReplicationSlots
   /// nil if the node has only one.
   let loops: NodeLoops?
@@ -120,7 +128,8 @@ package final class ComputeNode {
     _ = AccessGuard.install(at: server, role: .compute, tls: configuration.nodeTLS) { metadata.image }
     let services = ExecutionServices(
       metadata: MetadataClientAccess(metadata), shards: storage, local: local,
-      definitions: CatalogDefinitions(), nodeID: configuration.nodeID.loop(configuration.loops.number))
+      definitions: CatalogDefinitions(), maintenance: maintenance, systemViews: LiveViews(),
+      nodeID: configuration.nodeID.loop(configuration.loops.number))
     services.batches = configuration.batches
     self.services = services
     slots = ReplicationSlots(services, client: metadata, tls: configuration.nodeTLS)
@@ -151,8 +160,8 @@ package final class ComputeNode {
     server.health.set("", .notServing)
     let gate = try configuration.accessFile.map { try LoginGate(file: $0) { [metadata] in metadata.image } }
     services.activity.serve(on: server, tls: configuration.nodeTLS)
-    services.peers.serve(on: server, tls: configuration.nodeTLS)
-    services.olderPeers.serve(on: server, tls: configuration.nodeTLS)
+    services.loop.peers.serve(on: server, tls: configuration.nodeTLS)
+    services.loop.olderPeers.serve(on: server, tls: configuration.nodeTLS)
     server.handle(OperationMethods.admitImport) { [self] request, _ in try await admit(request) }
     try startServer()
     metadata.observe(withOutcomes: false) { [weak self] _ in
@@ -171,11 +180,11 @@ package final class ComputeNode {
     coordinator.abandonLeftovers(of: services.nodeID)
     // One that was leaving when it stopped may have given its ports to a successor.
     if metadata.image.nodes[configuration.nodeID]?.drainSeconds == nil {
-      services.membership.open(log: metadata, shards: storage)
-      await services.olderPeers.join(host: configuration.host, port: port, loop: configuration.loops.number)
+      services.loop.membership.open(log: metadata, shards: storage)
+      await services.loop.olderPeers.join(host: configuration.host, port: port, loop: configuration.loops.number)
       listener = try await listen(gate)
       if isFirstLoop { try await register() }
-      await services.membership.join()
+      await services.loop.membership.join()
       if isFirstLoop { await startLoops() }
     }
     slots.releaseFormerSlots()
@@ -187,7 +196,7 @@ package final class ComputeNode {
     guard !isStopped else { return }
     server.health.set("", .serving)
     server.health.set(Self.startedService, .serving)
-    services.statistics.dialect = .postgres
+    maintenance.statistics.start(services, dialect: .postgres)
     loops?.setServing(listener != nil)
     keepHouse(everyMilliseconds: Self.housekeepingMilliseconds)
     followLog()
@@ -248,7 +257,7 @@ package final class ComputeNode {
 
   private func followLog() {
     guard housekeeping?.isActive == true else { return }
-    if isFirstLoop { services.adjustViewKeepers(dialect: .postgres) }
+    if isFirstLoop { maintenance.adjustViewKeepers(services, dialect: .postgres) }
     lookForDeparture()
   }
 
@@ -386,18 +395,17 @@ package final class ComputeNode {
     loops?.setServing(false)
     listener?.close()
     await loops?.stopOthers(graceMilliseconds: 3 * graceMilliseconds)
-    for keeper in services.viewKeepers.values { keeper.stop() }
-    services.statistics.stop()
+    maintenance.stop()
     let deadline = Loop.now + UInt64(max(0, graceMilliseconds)) * 1_000_000
     while let listener, listener.connectionCount > 0, Loop.now < deadline {
       try? await loopSleep(milliseconds: 10)
     }
-    await services.membership.leave()
+    await services.loop.membership.leave()
     await server.shutdown(graceMilliseconds: graceMilliseconds)
     services.activity.close()
-    services.tableLocks.close()
-    services.peers.close()
-    services.olderPeers.close()
+    services.loop.tableLocks.close()
+    services.loop.peers.close()
+    services.loop.olderPeers.close()
     slots.close()
     loopChannels.close()
     storage.close()

@@ -5,6 +5,7 @@ import Glibc
 import Logging
 import Metadata
 import SQLite
+import ShardClient
 
 /// How a compute node uses several cores: it is one process for each. The first has the ports, starts the others, and gives each new
 /// client to the one that has the fewest.

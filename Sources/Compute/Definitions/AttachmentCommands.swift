@@ -4,6 +4,7 @@ import Metadata
 import SQLPlan
 import SQLTree
 import SQLTypes
+import Settings
 
 /// Statements about the triggers, policies and options of a table or view.
 @LoopActor

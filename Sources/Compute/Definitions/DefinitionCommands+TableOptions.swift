@@ -5,6 +5,7 @@ import Metadata
 import SQLTree
 import SQLTypes
 import SessionModel
+import Settings
 
 /// ALTER TABLE … SET (…), RESET (…).
 extension DefinitionCommands {

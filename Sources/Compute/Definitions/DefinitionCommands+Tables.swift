@@ -6,6 +6,7 @@ import SQLPlan
 import SQLTree
 import SQLTypes
 import SessionModel
+import Settings
 
 /// CREATE TABLE.
 extension DefinitionCommands {

@@ -4,6 +4,7 @@ import Metadata
 import SQLPlan
 import SQLTree
 import SQLTypes
+import Settings
 
 /// Statements about publications.
 @LoopActor

@@ -1,4 +1,5 @@
 import Execution
+import LocalSQL
 import Metadata
 import MySQLParser
 import SQLPlan

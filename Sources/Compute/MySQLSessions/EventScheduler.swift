@@ -9,6 +9,7 @@ import MySQLValues
 import SQLRoutines
 import SQLTree
 import SessionModel
+import Settings
 
 /// Runs MySQL's events when they are due. Each compute node with that protocol has one; an advisory lock says which acts.
 ///

@@ -5,6 +5,7 @@ import MySQLValues
 import SQLPlan
 import SQLTree
 import SQLTypes
+import SystemViews
 import TableLocking
 
 // LOCK TABLES and GET_LOCK, which outlast transactions.

@@ -5,6 +5,7 @@ import MySQLParser
 import MySQLValues
 import MySQLWire
 import SQLTypes
+import Settings
 
 extension MySQLBackend {
   func use(_ name: String) throws(SQLError) {

@@ -1,7 +1,7 @@
 import ClientConnections
 import EventLoop
-import ClientConnections
 import Execution
+import LocalSQL
 import Metadata
 import MySQLParser
 import MySQLValues
@@ -225,9 +225,9 @@ package final class MySQLBackend {
         try await asStatement(usesTables: false) { () throws(SQLError) in
           if verb == "optimize" {
             let leaves = tables.flatMap { session.image.leaves(of: $0) }.map(\.id)
-            try await VacuumCommand(session: session).vacuum(leaves, isFull: true)
+            try await session.services.maintenance.vacuum(leaves, isFull: true, in: session)
           }
-          try await AnalyzeCommand(session: session).analyze(tables)
+          try await session.services.maintenance.analyze(tables, in: session)
         }
       }
       try await send(["Table", "Op", "Msg_type", "Msg_text"], rows.map { $0.map(StoredValue.text) })

@@ -1,4 +1,5 @@
 import Execution
+import LocalSQL
 import MySQLValues
 import MySQLWire
 import SQLTree

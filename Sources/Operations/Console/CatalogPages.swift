@@ -1,5 +1,6 @@
 import EventLoop
 import Execution
+import LocalSQL
 import Metadata
 import MetadataAudit
 import MetadataClient

@@ -1,6 +1,7 @@
 import EventLoop
 import Execution
 import Metadata
+import ShardClient
 import StorageModel
 import StorageNode
 import Testing

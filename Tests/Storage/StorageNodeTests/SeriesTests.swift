@@ -1,6 +1,7 @@
 import EventLoop
 import Execution
 import SQLTypes
+import ShardClient
 import Testing
 
 @Suite("Requests that follow each other on one call")

@@ -6,6 +6,7 @@ import RPC
 import ReplicationGroup
 import SQLTypes
 import SQLiteEngine
+import ShardClient
 import StorageModel
 import StorageNode
 import StorageWire

@@ -2,6 +2,7 @@ import EventLoop
 import Execution
 import Metadata
 import SQLTypes
+import ShardClient
 import StorageModel
 import StorageNode
 import Testing

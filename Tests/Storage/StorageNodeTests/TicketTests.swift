@@ -5,6 +5,7 @@ import Metadata
 import ProtocolStorage
 import RPC
 import SQLTypes
+import ShardClient
 import StorageModel
 import StorageNode
 import StorageWire

@@ -1,6 +1,7 @@
 import ComputeNode
 import EventLoop
 import Execution
+import ShardClient
 
 /// Refuses one request of a compute node as a shard does when a tablet has moved.
 @LoopActor

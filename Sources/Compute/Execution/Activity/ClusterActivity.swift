@@ -37,13 +37,13 @@ package final class ClusterActivity {
   private func own(_ request: Kunlog_Operations_V1_ActivityRequest) async -> NodeActivity {
     var views: [UInt32: NodeActivity.View] = [:]
     if request.viewsAt > 0, (try? await services.metadata.wait(for: request.viewsAt)) != nil {
-      for (id, keeper) in services.viewKeepers { views[id.rawValue] = await keeper.status() }
+      views = await services.maintenance.viewStatus()
     }
     if request.resets { services.tallies.forget() }
     return .with {
       $0.views = views
       $0.sessions = sessions.values.map(\.report).sorted { $0.pid < $1.pid }
-      $0.lockWaits = services.tableLocks.queue.waits.map { wait in
+      $0.lockWaits = services.loop.tableLocks.queue.waits.map { wait in
         .with {
           ($0.waiter, $0.blocker, $0.isBehindRequest) = (
             wait.waiter.message, wait.blocker.message, wait.isBehindRequest

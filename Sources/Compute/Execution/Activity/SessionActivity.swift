@@ -8,6 +8,7 @@ import SQLPlan
 import SQLTree
 import SQLTypes
 import SessionModel
+import Settings
 import TableLocking
 
 /// What a session does or did last. Times are microseconds since 1970.
@@ -34,7 +35,7 @@ extension ComputeSession {
   private static let slowLog = Logger(label: "statement")
 
   func began(_ command: PreparedCommand, _ parameters: [StoredValue], _ scope: StatementScope) {
-    (activity.command, activity.changed) = (command, statementMicroseconds + ExecutionServices.epochMicroseconds)
+    (activity.command, activity.changed) = (command, statementMicroseconds + postgresEpochMicroseconds)
     scope.run = StatementRun(command: command, parameters: parameters, start: activity.changed)
   }
 
@@ -62,7 +63,7 @@ extension ComputeSession {
       tally.add(milliseconds: milliseconds / Double(run.calls), rows: outcome.rowCount / run.calls)
     }
     guard let id = tally.table, case let table = id.rawValue else { return }
-    services.statistics.count(outcome, in: id)
+    services.maintenance.count(outcome, in: id)
     switch outcome {
     case .updated(let rows), .merged(let rows): tallies.tables[table, default: .init()].updated += UInt64(rows)
     case .deleted(let rows): tallies.tables[table, default: .init()].deleted += UInt64(rows)
@@ -121,8 +122,8 @@ extension ComputeSession {
         ? "active"
         : transaction.map { $0.hasFailed ? "idle in transaction (aborted)" : "idle in transaction" } ?? "idle"
       ($0.sessionStart, $0.stateChange) = (activity.start, max(activity.start, activity.changed))
-      if activity.command != nil { $0.queryStart = statementMicroseconds + ExecutionServices.epochMicroseconds }
-      if let transaction { $0.transactionStart = transaction.startMicroseconds + ExecutionServices.epochMicroseconds }
+      if activity.command != nil { $0.queryStart = statementMicroseconds + postgresEpochMicroseconds }
+      if let transaction { $0.transactionStart = transaction.startMicroseconds + postgresEpochMicroseconds }
       ($0.name, $0.heldLocks) = (reference.message, tableLocks.held.messages)
       if let wait = tableLocks.wait {
         ($0.wantedLocks, $0.waitStart) = (wait.request.locks.messages, wait.startMicroseconds)

@@ -1,4 +1,5 @@
 import EventLoop
+import RowStreams
 import SQLPlan
 import SQLTree
 import SQLTypes

@@ -1,4 +1,5 @@
 import EventLoop
+import RowStreams
 import SQLTree
 import SQLTypes
 import SessionModel

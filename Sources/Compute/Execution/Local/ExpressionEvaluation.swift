@@ -1,6 +1,7 @@
-import MySQLValues
 import EventLoop
+import LocalSQL
 import Metadata
+import MySQLValues
 import SQLPlan
 import SQLTree
 import SQLTypes
@@ -77,7 +78,7 @@ package struct ExpressionEvaluation {
       case .expression(let expression):
         guard let inner = evaluateAtOnce(expression.parameters, with: given, nextValue: nextValue),
           let value = session.services.briefExpressions.evaluate(
-            [LocalScalar(sql: expression.sql, values: inner)], session)
+            [LocalScalar(sql: expression.sql, values: inner)], session.moment)
         else { return nil }
         values += value
       case .nextValue(let id):
@@ -100,7 +101,7 @@ package struct ExpressionEvaluation {
   }
 
   private func values(of scalars: [LocalScalar]) async throws(SQLError) -> [StoredValue] {
-    if let values = session.services.briefExpressions.evaluate(scalars, session) { return values }
+    if let values = session.services.briefExpressions.evaluate(scalars, session.moment) { return values }
     return try await session.inScope { (scope) throws(SQLError) in
       try await session.services.local.evaluate(scalars, context: session.localContext, scope: scope)
     }

@@ -1,7 +1,8 @@
-import SQLRoutines
 import EventLoop
 import Glibc
+import LocalSQL
 import Metadata
+import SQLRoutines
 import SQLTypes
 
 /// Lets SQL functions on a worker thread call the session on the loop and wait for its answer. The loop never waits for
@@ -71,10 +72,6 @@ final class SessionFunctions: LocalSessionFunctions {
   }
 
   /// The names that `call` knows.
-  static let names = [
-    "pg_cancel_backend", "pg_terminate_backend", "pg_blocking_pids", "pg_stat_statements_reset", "pg_trigger_depth",
-    "pg_export_snapshot", "pg_create_logical_replication_slot", "pg_drop_replication_slot", "pg_current_wal_lsn",
-  ]
 
   func call(_ name: String, _ arguments: [StoredValue]) throws(SQLError) -> StoredValue {
     try ask { (session) throws(SQLError) in

@@ -1,3 +1,4 @@
+import LocalSQL
 import Metadata
 import SQLPlan
 

@@ -1,7 +1,11 @@
+import ClusterTransactions
 import EventLoop
+import LocalSQL
+import RowStreams
 import SQLPlan
 import SQLTypes
 import SessionModel
+import ShardClient
 import SystemCatalog
 
 /// Runs a query in the compute node's SQLite, over the rows that a `FetchSchedule` asks of the shards.
@@ -147,8 +151,8 @@ struct LocalQuery {
     into table: String, _ run: any LocalRun
   ) async throws(SQLError) -> [[StoredValue]]? {
     if relation.isHistory {
-      try await HistoryTable(session: session, scope: scope).read(
-        key, columns: columns.map { relation.columns[$0].name }
+      try await session.services.systemViews.readHistory(
+        key, columns: columns.map { relation.columns[$0].name }, for: session, scope
       ) {
         (rows) async throws(SQLError) in
         for piece in Self.pieces(rows) { try await run.load(table, rowCount: piece.rowCount, values: piece.values) }
@@ -157,7 +161,7 @@ struct LocalQuery {
     }
     let pieces: [(rowCount: Int, values: [UInt8])]
     var few: [[StoredValue]]?
-    if let rows = await ClusterTables(session: session).rows(of: relation) {
+    if let rows = await session.services.systemViews.rows(of: relation, for: session) {
       pieces = Self.pieces(rows.map { row in columns.map { row[$0] } })
     } else {
       // A large catalog takes a while, so this runs on the statement's thread.

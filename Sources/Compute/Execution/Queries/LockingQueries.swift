@@ -1,8 +1,11 @@
+import ClusterTransactions
 import EventLoop
 import Metadata
+import RowStreams
 import SQLPlan
 import SQLTypes
 import SessionModel
+import ShardClient
 
 // Queries that lock the rows they return. A query that runs on the shards locks them there. One that the compute node
 // finishes reads a snapshot and locks them afterwards. It is repeated if one of them has changed since.
@@ -76,7 +79,7 @@ extension QueryExecution {
   ) async throws(AttemptFailure) -> any BatchSource {
     // A query that locks its rows locks their gaps with them.
     if plan.rowLocks == nil, let transaction = session.transaction, transaction.mayLockGaps {
-      let watched = session.services.deadlocks.begin(transaction.id, scope, of: session)
+      let watched = session.watchForDeadlocks(transaction.id, scope)
       defer { session.services.deadlocks.end(watched) }
       try await lockGaps(of: plan.bind(parameters, reading: .first, locksGaps: true), scope)
     }
@@ -127,7 +130,7 @@ extension QueryExecution {
     let isOnShards = plan.rowLocks != nil && !query.isLocal
     let watched =
       isOnShards || reading.locksGaps
-      ? session.transaction.map { session.services.deadlocks.begin($0.id, scope, of: session) } : nil
+      ? session.transaction.map { session.watchForDeadlocks($0.id, scope) } : nil
     defer { if let watched { session.services.deadlocks.end(watched) } }
     let skips = locks.wait == .skipLocked
     if isOnShards {
@@ -190,7 +193,9 @@ extension QueryExecution {
       else { throw error }
     }
     if hasEffects {
-      try await failingAsync { () throws(SQLError) in try await session.transactions.rollBack(transaction, to: savepoint) }
+      try await failingAsync { () throws(SQLError) in
+        try await session.transactions.rollBack(transaction, to: savepoint)
+      }
     }
     if locks.wait != .skipLocked, try await lock(rows) {
       held.formUnion(try await identities(of: rows, locks, scope) ?? [])

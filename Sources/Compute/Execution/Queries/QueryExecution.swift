@@ -1,9 +1,12 @@
+import ClusterTransactions
 import EventLoop
 import Metadata
+import RowStreams
 import SQLPlan
 import SQLTree
 import SQLTypes
 import SessionModel
+import ShardClient
 import StorageModel
 
 /// Runs the plans of queries: on shards, or in the compute node's SQLite over rows from shards.
@@ -91,12 +94,12 @@ package struct QueryExecution {
   }
 
   /// Goes on with a query whose only request has been sent.
-  func resume(_ reader: ShardReader, columnCount: Int, visibleColumns: Int) async throws(AttemptFailure)
+  func resume(_ reader: ShardReader, columnCount: Int, visibleColumns: Int, _ scope: StatementScope) async throws(AttemptFailure)
     -> any BatchSource
   {
-    let (request, scope) = (reader.request, reader.scope)
+    let request = reader.request
     let locks = !request.fragments[0].rowLocks.isEmpty
-    let watched = locks ? session.services.deadlocks.begin(request.transactionID, scope, of: session) : nil
+    let watched = locks ? session.watchForDeadlocks(request.transactionID, scope) : nil
     defer { if let watched { session.services.deadlocks.end(watched) } }
     do throws(AttemptFailure) {
       try await prime(reader)
@@ -277,7 +280,8 @@ package struct QueryExecution {
         request.beforeSavepoint = UInt32(place + 1)
       }
       // A shard alters tablets for the transaction, which a rollback undoes like a write.
-      transaction.machine.send(transaction.redefines(fragments) ? .writes : locks ? .holds : .reads, to: shard, locksRows: locks)
+      transaction.machine.send(
+        transaction.redefines(fragments) ? .writes : locks ? .holds : .reads, to: shard, locksRows: locks)
     }
     return request
   }

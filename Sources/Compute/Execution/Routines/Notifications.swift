@@ -1,4 +1,6 @@
+import Cancellation
 import EventLoop
+import LoopPeers
 import Metadata
 import ProtocolOperations
 import SQLTree
@@ -55,10 +57,10 @@ struct Notifications {
     }
     guard !transaction.pending.notifications.isEmpty, session.epoch.number > 0 else { return }
     let channels = Set(transaction.pending.notifications.map { ExactText($0.channel) }).map(\.text)
-    let announcement = services.notifications.begin(channels, in: session.databaseID, epoch: session.epoch.number)
+    let announcement = services.loop.notifications.begin(channels, in: session.databaseID, epoch: session.epoch.number)
     transaction.announcement = announcement
     try await session.waiting { () throws(SQLError) in
-      guard await services.notifications.announce(announcement) else { throw services.fences.unconfirmed }
+      guard await services.loop.notifications.announce(announcement) else { throw services.loop.fences.unconfirmed }
     }
   }
 
@@ -69,7 +71,7 @@ struct Notifications {
     guard let announcement = transaction.announcement.take() else { return }
     // Listeners that were ended before the commit lands would come back in time to miss it.
     session.epoch.afterCommits { [services = session.services] in
-      services.notifications.abandon(announcement, mayHaveCommitted: mayHaveCommitted)
+      services.loop.notifications.abandon(announcement, mayHaveCommitted: mayHaveCommitted)
     }
   }
 
@@ -87,12 +89,12 @@ struct Notifications {
     }
     let services = session.services
     guard let announcement = transaction.announcement.take() else {
-      for batch in batches { await services.olderPeers.notify(batch) }
+      for batch in batches { await services.loop.olderPeers.notify(batch) }
       return
     }
     let delivery = LoopActor.start { [earlier = session.lastDelivery] in
       await earlier?.value
-      await services.notifications.finish(announcement, batches)
+      await services.loop.notifications.finish(announcement, batches)
     }
     session.lastDelivery = delivery
     _ = await firstAnswer(

@@ -1,6 +1,7 @@
 import EventLoop
 import Metadata
 import MySQLValues
+import RowStreams
 import SQLPlan
 import SQLRoutines
 import SQLTree

@@ -3,6 +3,7 @@ import Metadata
 import SQLPlan
 import SQLTypes
 import SessionModel
+import ShardClient
 
 /// Runs a write that a driver or a routine repeats, with one request to each shard. Each run writes at most one row, so
 /// if all together have written as many rows, each has written one. In any other case they are undone, and run one by one: then

@@ -4,6 +4,7 @@ import SQLPlan
 import SQLTree
 import SQLTypes
 import SessionModel
+import ShardClient
 import StorageModel
 
 /// Runs a statement that is one request to one shard, in a block or by itself. Nothing has to be waited for but the answer, so it
@@ -50,7 +51,7 @@ private struct ShortPath {
     do {
       let reader = try queries.start(
         [queries.encoded(fragment, bound)], on: fragment.shardID, at: queries.shared, scope)
-      return ShortRead(reader, of: analyzed, columns, columnCount: plan.columnCount, queries)
+      return ShortRead(reader, of: analyzed, columns, columnCount: plan.columnCount, queries, scope)
         .wait(forLocks: locks, then: then)
     } catch {
       return leave(error, scope)
@@ -84,7 +85,7 @@ private struct ShortPath {
     guard case .local(let inputs, let sql, let unbound) = plan.bind(values, reading: .first, route: nil),
       inputs.isEmpty,
       plan.columnCount == columns.count, let bound = session.expressions.evaluateAtOnce(unbound),
-      let rows = session.services.briefExpressions.rows(of: sql, bound, session)
+      let rows = session.services.briefExpressions.rows(of: sql, bound, session.moment)
     else { return .unfinished }
     var batch = RowBatch(columnCount: columns.count)
     for row in rows { batch.append(row.prefix(columns.count)) }
@@ -110,7 +111,7 @@ private struct ShortPath {
     let scope = begin()
     do {
       let reader = try writes.shards(scope).startAtOnce(write.chunk, transaction, commits: isAlone)
-      return ShortWrite(reader, write, of: analyzed, command.columns ?? [], in: transaction, session)
+      return ShortWrite(reader, write, of: analyzed, command.columns ?? [], in: transaction, scope, session)
         .wait(forLocks: !isAlone, then: then)
     } catch {
       return leave(error, scope)
@@ -123,7 +124,7 @@ extension ComputeSession {
     _ statement: any ParsedStatement, parameters: [StoredValue], endsTransaction: Bool,
     then: @escaping @LoopActor (ShortAnswer) -> Void
   ) -> ShortAnswer? {
-    guard let command = statement as? PreparedCommand, statementsLeft == 0, 
+    guard let command = statement as? PreparedCommand, statementsLeft == 0,
       !temporary.isOverdue, isServed
     else { return .unfinished }
     if case .transaction(let begin)? = command.tree, begin.kind == .begin, transaction == nil {
@@ -150,7 +151,8 @@ extension ComputeSession {
     _ block: SessionTransaction, by statement: TransactionStatement, _ command: PreparedCommand,
     then: @escaping ShortRequest.Then
   ) -> ShortAnswer? {
-    guard statement.kind == .commit, !statement.isChained, block.isBlock, let commit = transactions.directCommit(of: block)
+    guard statement.kind == .commit, !statement.isChained, block.isBlock,
+      let commit = transactions.directCommit(of: block)
     else { return .unfinished }
     guard commit != .nothing else {
       return runAtOnce(command) {

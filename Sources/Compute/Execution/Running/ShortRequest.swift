@@ -4,6 +4,7 @@ import SQLPlan
 import SQLTree
 import SQLTypes
 import SessionModel
+import ShardClient
 
 /// The only request of a statement on the `ShortPath`, while its answers are awaited.
 @LoopActor
@@ -12,6 +13,7 @@ protocol ShortRequest: AnyObject, Sendable {
 
   var session: ComputeSession { get }
   var reader: ShardReader { get }
+  var scope: StatementScope { get }
 
   /// The result; nil if `rest` must find it.
   func usual(_ answers: Result<[ShardAnswer], ShardFailure>?) -> ShortAnswer?
@@ -22,9 +24,8 @@ extension ShortRequest {
   /// nil: `then` gets the answer later.
   @inline(__always) func wait(forLocks: Bool, then: @escaping Then) -> ShortAnswer? {
     let watched =
-      forLocks ? session.services.deadlocks.begin(reader.request.transactionID, reader.scope, of: session) : nil
+      forLocks ? session.watchForDeadlocks(reader.request.transactionID, scope) : nil
     let isSent = reader.whenAnswered { [self] answers in
-      let scope = reader.scope
       if let watched { session.services.deadlocks.end(watched) }
       guard !session.isClosed else { return session.finish(scope) }
       guard let answer = usual(answers) else {
@@ -38,7 +39,7 @@ extension ShortRequest {
     }
     guard !isSent else { return nil }
     if let watched { session.services.deadlocks.end(watched) }
-    reader.scope.rest = rest
+    scope.rest = rest
     return .unfinished
   }
 }
@@ -47,6 +48,7 @@ extension ShortRequest {
 final class ShortRead: ShortRequest {
   let queries: QueryExecution
   let reader: ShardReader
+  let scope: StatementScope
   private let analyzed: AnalyzedStatement
   private let columns: [ResultColumn]
   /// With those that the client does not see.
@@ -55,14 +57,14 @@ final class ShortRead: ShortRequest {
 
   init(
     _ reader: ShardReader, of analyzed: AnalyzedStatement, _ columns: [ResultColumn], columnCount: Int,
-    _ queries: QueryExecution
-  ) {
+    _ queries: QueryExecution, _ scope: StatementScope
+ ) {
     (self.reader, self.analyzed, self.columns) = (reader, analyzed, columns)
-    (self.columnCount, self.queries) = (columnCount, queries)
+    (self.columnCount, self.queries, self.scope) = (columnCount, queries, scope)
   }
 
   func usual(_ answers: Result<[ShardAnswer], ShardFailure>?) -> ShortAnswer? {
-    if let reason = reader.scope.failure {
+    if let reason = scope.failure {
       reader.close()
       return .failed(reason)
     }
@@ -77,8 +79,8 @@ final class ShortRead: ShortRequest {
   func rest() async throws(AttemptFailure) -> StatementResult {
     // By itself it has had no transaction to keep its table locks.
     if session.lockCommands.admits(analyzed.dependencies) { session.lockCommands.hold(analyzed.dependencies) }
-    let source = try await queries.resume(reader, columnCount: columnCount, visibleColumns: columns.count)
-    return .rows(session.rows(columns, source, reader.scope) { .selected(rows: $0) })
+    let source = try await queries.resume(reader, columnCount: columnCount, visibleColumns: columns.count, scope)
+    return .rows(session.rows(columns, source, scope) { .selected(rows: $0) })
   }
 
   private func rows(of answers: [ShardAnswer]) -> RowBatch? {
@@ -100,6 +102,7 @@ final class ShortRead: ShortRequest {
 final class ShortWrite: ShortRequest {
   let session: ComputeSession
   let reader: ShardReader
+  let scope: StatementScope
   private let write: SingleRequest
   private let analyzed: AnalyzedStatement
   private let columns: [ResultColumn]
@@ -107,9 +110,9 @@ final class ShortWrite: ShortRequest {
 
   init(
     _ reader: ShardReader, _ write: SingleRequest, of analyzed: AnalyzedStatement, _ columns: [ResultColumn],
-    in transaction: SessionTransaction, _ session: ComputeSession
+    in transaction: SessionTransaction, _ scope: StatementScope, _ session: ComputeSession
   ) {
-    (self.reader, self.write, self.analyzed) = (reader, write, analyzed)
+    (self.reader, self.write, self.analyzed, self.scope) = (reader, write, analyzed, scope)
     (self.columns, self.transaction, self.session) = (columns, transaction, session)
   }
 
@@ -117,7 +120,7 @@ final class ShortWrite: ShortRequest {
     let commits = reader.request.commits
     var outcome = WriteOutcome(columnCount: analyzed.columns.count, checks: write.checks)
     outcome.lookups = write.lookups
-    guard case .success(let answers)? = answers, commits ? answers.last == .committed : reader.scope.failure == nil,
+    guard case .success(let answers)? = answers, commits ? answers.last == .committed : scope.failure == nil,
       (try? answers.forEach { try outcome.add($0, to: write.chunk) }) != nil, outcome.uncheckedKeys == nil
     else { return nil }
     transaction.used(write.chunk.fragments)
@@ -129,7 +132,6 @@ final class ShortWrite: ShortRequest {
   }
 
   func rest() async throws(AttemptFailure) -> StatementResult {
-    let scope = reader.scope
     var outcome = WriteOutcome(returning: analyzed.columns.count, checks: write.checks, session)
     (outcome.offered, outcome.lookups) = (write.offered, write.lookups)
     try await session.writes.shards(scope).finish(reader, write.chunk, isFirst: true, &outcome)
@@ -147,6 +149,7 @@ final class ShortWrite: ShortRequest {
 final class ShortCommit: ShortRequest {
   let session: ComputeSession
   let reader: ShardReader
+  let scope: StatementScope
   private let statement: TransactionStatement
   private let block: SessionTransaction
   private var refusal: SQLError?
@@ -155,7 +158,7 @@ final class ShortCommit: ShortRequest {
     _ statement: TransactionStatement, of block: SessionTransaction, on shard: ShardID, _ scope: StatementScope,
     _ session: ComputeSession
   ) {
-    (self.statement, self.block, self.session) = (statement, block, session)
+    (self.statement, self.block, self.session, self.scope) = (statement, block, session, scope)
     session.commitProgress = .sent
     var request = ShardRequest(
       shardID: shard, metadataIndex: 0, transactionID: block.id, isContinuation: true, fragments: [], commits: true,

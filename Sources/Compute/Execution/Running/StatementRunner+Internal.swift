@@ -1,7 +1,9 @@
 import EventLoop
+import RowStreams
 import SQLPlan
 import SQLTypes
 import SessionModel
+import ShardClient
 
 /// A statement that the compute node itself has written, in PostgreSQL's SQL. It is a step of the running statement, needs no
 /// privileges and meets no policies.

@@ -1,9 +1,11 @@
 import EventLoop
 import Metadata
+import RowStreams
 import SQLPlan
 import SQLTree
 import SQLTypes
 import SessionModel
+import ShardClient
 
 /// Runs SELECT, INSERT, UPDATE, DELETE, MERGE and CALL: plans, admits, runs the parts and the main plan, ends the statement, and
 /// does it all again if a tablet has moved. COPY, EXPLAIN, EXECUTE, cursors and definitions only say what becomes of the rows.

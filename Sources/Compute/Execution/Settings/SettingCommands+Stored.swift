@@ -1,6 +1,7 @@
 import Metadata
 import SQLTree
 import SQLTypes
+import Settings
 
 // Settings that the catalog keeps for a function, a role, a database or the cluster.
 extension SettingCommands {

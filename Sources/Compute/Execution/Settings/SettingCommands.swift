@@ -1,7 +1,9 @@
 import EventLoop
+import RowStreams
 import SQLTree
 import SQLTypes
 import SessionModel
+import Settings
 import TabletSQL
 
 /// SET, RESET, SHOW, SET TRANSACTION and DISCARD.

@@ -21,8 +21,6 @@ package enum CommitProgress: Sendable {
 }
 
 extension SQLError {
-  /// 08007, with this error as the cause.
-  var asUnknownCommit: SQLError { sqlState == .transactionResolutionUnknown ? self : .unknownCommit(message) }
 
   /// The client's error if DROP ROLE has committed earlier statements of the failed query.
   package var afterEarlyCommit: SQLError {

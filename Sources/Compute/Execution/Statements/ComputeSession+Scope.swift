@@ -84,7 +84,7 @@ extension ComputeSession {
     _ question: @escaping @LoopActor @Sendable () async throws(SQLError) -> Answer
   ) async throws(SQLError) -> Answer {
     try await inScope { (scope) throws(SQLError) in
-      let (reach, start) = (services.membership.links?.shards.reach, Loop.now)
+      let (reach, start) = (services.loop.membership.links?.shards.reach, Loop.now)
       let timer = LoopTimer(everyMilliseconds: 250) {
         reach?.check()
         if reach?.givesUp(since: start) == true { scope.stop(SQLError(.connectionFailure, "no shard can be reached")) }
@@ -92,6 +92,11 @@ extension ComputeSession {
       defer { timer.cancel() }
       return try await waiting(question)
     }
+  }
+
+  /// Lets the deadlock detector watch a request, until `DeadlockDetector.end`.
+  func watchForDeadlocks(_ transaction: [UInt8], _ scope: StatementScope) -> Int {
+    services.deadlocks.begin(transaction, scope, afterNanoseconds: statementSettings.deadlockNanoseconds)
   }
 
   func waitForMetadata(_ index: UInt64) async throws(SQLError) {
@@ -115,7 +120,7 @@ extension ComputeSession {
     let waitsForCommit = commands.allSatisfy { if case .transaction = $0 { true } else { false } }
     let reliesOnLocks = !waitsForCommit && (tableLocks.concernsOthers || usedAdvisoryLocks?.holds.isEmpty == false)
     // An unknown outcome would keep the locks for as long as the log is down.
-    if reliesOnLocks, let log = services.membership.links?.log {
+    if reliesOnLocks, let log = services.loop.membership.links?.log {
       try await waiting { () throws(SQLError) in
         do throws(MetadataError) { _ = try await log.catchUp() } catch { throw error.sqlError }
       }
@@ -128,7 +133,7 @@ extension ComputeSession {
         [services, epoch] () async -> Result<[Event], SQLError> in
         defer { epoch.commitEnded() }
         do throws(SQLError) { return .success(try await metadata.append(request).events) } catch {
-          if reliesOnLocks, error.sqlState == .transactionResolutionUnknown { services.membership.renounce(epoch) }
+          if reliesOnLocks, error.sqlState == .transactionResolutionUnknown { services.loop.membership.renounce(epoch) }
           return .failure(error)
         }
       }

@@ -1,10 +1,15 @@
-import SQLRoutines
 import EventLoop
+import LocalSQL
+import LoopPeers
 import Metadata
+import RowStreams
 import SQLPlan
+import SQLRoutines
 import SQLTree
 import SQLTypes
 import SessionModel
+import Settings
+import ShardClient
 import StorageModel
 import SystemCatalog
 import TableLocking
@@ -155,8 +160,8 @@ package final class ComputeSession: SessionBackend {
     self.database = database.name
     databaseID = database.id
     reference = services.nextSession()
-    epoch = SessionEpoch(services.membership.current)
-    tableLocks = SessionTableLocks(reference, epoch, services)
+    epoch = SessionEpoch(services.loop.membership.current)
+    tableLocks = SessionTableLocks(reference, epoch, services.loop)
     self.client = client
   }
 
@@ -342,7 +347,7 @@ package final class ComputeSession: SessionBackend {
       return .done(.command("LOCK TABLE"))
     case .maintenance(let name): return .done(.command(name))
     case .analyze(let names):
-      try await AnalyzeCommand(session: self).analyze(catalog.maintainedTables(names, "analyze", text: command.text))
+      try await services.maintenance.analyze(catalog.maintainedTables(names, "analyze", text: command.text), in: self)
       return .done(.command("ANALYZE"))
     case .vacuum(let names, let isFull, let analyzes):
       // Earlier statements of a pipeline may hold locks, for which the copy would wait.
@@ -350,8 +355,8 @@ package final class ComputeSession: SessionBackend {
         throw SQLError(.activeSQLTransaction, "VACUUM cannot run inside a transaction block")
       }
       let tables = try catalog.maintainedTables(names, "vacuum", text: command.text)
-      try await VacuumCommand(session: self).vacuum(tables, isFull: isFull)
-      if analyzes { try await AnalyzeCommand(session: self).analyze(tables) }
+      try await services.maintenance.vacuum(tables, isFull: isFull, in: self)
+      if analyzes { try await services.maintenance.analyze(tables, in: self) }
       return .done(.command("VACUUM"))
     case .unsupported(let name, let location):
       throw SQLError(
@@ -448,6 +453,8 @@ extension ComputeSession {
     cachedConversion = hasOwnCatalog ? nil : (index, context)
     return context
   }
+
+  var moment: BriefExpressions.Moment { (conversionContext, statementMicroseconds) }
 
   /// The result of now(): microseconds since 2000-01-01 UTC.
   var transactionMicroseconds: Int64 { transaction?.startMicroseconds ?? statementMicroseconds }

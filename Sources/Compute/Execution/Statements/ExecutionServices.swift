@@ -1,7 +1,14 @@
+import Cancellation
+import CatalogAccess
+import ClusterTransactions
 import EventLoop
+import LocalSQL
+import LoopPeers
 import Metadata
 import SQLPlan
 import SQLTypes
+import Settings
+import ShardClient
 
 /// What all sessions of a compute node share.
 @LoopActor
@@ -10,6 +17,8 @@ package final class ExecutionServices {
   let shards: any ShardAccess
   package let local: any LocalEngine
   let definitions: any DefinitionRunner
+  package let maintenance: any Maintainer
+  let systemViews: any SystemViewReader
   package let sequences: SequenceCache
   package let planCache: PlanCache
   package var batches = BatchSizes.standard
@@ -24,18 +33,12 @@ package final class ExecutionServices {
   var openSessions: [ObjectID: Int] = [:]
   /// Open sessions per database.
   package var databaseSessions: [ObjectID: Int] = [:]
-  package var viewKeepers: [ObjectID: ViewKeeper] = [:]
   let tallies = StatementTallies()
-  package private(set) lazy var statistics = StatisticsKeeper(self)
   private(set) lazy var briefExpressions = BriefExpressions()
   package private(set) lazy var activity = ClusterActivity(self)
-  package private(set) lazy var tableLocks = NodeTableLocks(self)
-  package private(set) lazy var membership = LoopMembership(self)
-  package private(set) lazy var peers = ComputePeers(self)
-  package private(set) lazy var olderPeers = PeersBeforeEpochs(self)
-  private(set) lazy var fences = Fences(self)
+  package private(set) lazy var loop = LoopServices(
+    metadata: metadata, nodeID: nodeID, incarnation: incarnation, clock: clock, sessions: OpenSessions(services: self))
   private(set) lazy var advisoryLocks = NodeAdvisoryLocks(self)
-  private(set) lazy var notifications = NodeNotifications(self)
   /// nil if there is no network, in tests.
   package weak var slots: (any SlotFunctions)?
   package let nodeID: NodeID
@@ -54,21 +57,18 @@ package final class ExecutionServices {
   /// Microseconds since 1970-01-01 UTC.
   package let clock: @LoopActor () -> Int64
 
-  /// PostgreSQL's epoch, 2000-01-01, in microseconds since 1970-01-01.
-  nonisolated static let epochMicroseconds: Int64 = 946_684_800_000_000
-
   package init(
     metadata: any MetadataAccess, shards: any ShardAccess, local: any LocalEngine,
-    definitions: any DefinitionRunner, nodeID: NodeID,
+    definitions: any DefinitionRunner, maintenance: any Maintainer, systemViews: any SystemViewReader, nodeID: NodeID,
     clock: @escaping @LoopActor () -> Int64 = { Loop.wallClockMicroseconds() }
   ) {
     self.metadata = metadata
     self.shards = shards
     self.local = local
-    self.definitions = definitions
+    (self.definitions, self.maintenance, self.systemViews) = (definitions, maintenance, systemViews)
     self.clock = clock
     self.nodeID = nodeID
-    incarnation = UInt64(clamping: clock() - Self.epochMicroseconds)
+    incarnation = UInt64(clamping: clock() - postgresEpochMicroseconds)
     sequences = SequenceCache(metadata: metadata)
     planCache = PlanCache()
     names = TransactionNames(nodeID: nodeID, startMicroseconds: clock())
@@ -109,7 +109,7 @@ package final class ExecutionServices {
   }
 
   /// Microseconds since 2000-01-01 UTC.
-  package var now: Int64 { clock() - Self.epochMicroseconds }
+  package var now: Int64 { clock() - postgresEpochMicroseconds }
 }
 
 extension ExecutionServices {

@@ -2,6 +2,7 @@ import Metadata
 import SQLPlan
 import SQLTypes
 import SessionModel
+import ShardClient
 
 /// EXPLAIN: how the tablets find rows, which only their engine knows.
 extension ExplainCommand {

@@ -1,8 +1,10 @@
 import EventLoop
+import RowStreams
 import SQLPlan
 import SQLTree
 import SQLTypes
 import SessionModel
+import Settings
 
 /// EXPLAIN.
 @LoopActor

@@ -1,4 +1,5 @@
 import EventLoop
+import RowStreams
 import SQLTypes
 import SessionModel
 

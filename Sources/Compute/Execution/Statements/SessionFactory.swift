@@ -34,7 +34,7 @@ package final class SessionFactory: SessionBackendFactory {
     guard image.clusterID != nil else {
       throw SQLError(.cannotConnectNow, "the compute node has not read the catalog yet", hint: "Try again in a moment.")
     }
-    try await services.membership.admitLogin()
+    try await services.loop.membership.admitLogin()
   }
 
   package var image: Image { services.metadata.image }
@@ -70,7 +70,7 @@ package final class SessionFactory: SessionBackendFactory {
   /// Throws 53300 if the role has all its sessions, counted over the node's loops. `session` counts only those of this one.
   package func checkLimitOfNode(user: String) async throws(SQLError) {
     guard let role = image.role(named: user), role.connectionLimit >= 0, !role.isSuperuser,
-      !services.membership.current.hasEnded
+      !services.loop.membership.current.hasEnded
     else { return }
     let others = await services.activity.sessionsOfOtherLoops().count { $0.user == user }
     guard others == 0 || others + services.openSessions[role.id, default: 0] < role.connectionLimit else {

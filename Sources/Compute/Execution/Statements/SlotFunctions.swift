@@ -1,3 +1,4 @@
+import ClusterTransactions
 import EventLoop
 import Metadata
 import SQLTypes

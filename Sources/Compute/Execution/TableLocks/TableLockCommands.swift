@@ -1,4 +1,5 @@
 import EventLoop
+import LoopPeers
 import Metadata
 import SQLPlan
 import SQLTree
@@ -38,7 +39,7 @@ package struct TableLockCommands {
     var seen: Set<TableLock> = []
     let missing = locks.flatMap { $0.withPartitions(in: image) }.filter { !own.holds($0) && seen.insert($0).inserted }
     let isWeak = !missing.contains(where: \.mode.isStrong)
-    if isWeak, session.services.tableLocks.queue.admits(missing, own.owner) {
+    if isWeak, session.services.loop.tableLocks.queue.admits(missing, own.owner) {
       if manner != .passive { for lock in missing { own.hold(lock) } }
       return false
     }
@@ -82,8 +83,8 @@ package struct TableLockCommands {
 
   /// Whether a plan's locks are free.
   func admits(_ dependencies: @autoclosure () -> PlanDependencies) -> Bool {
-    session.services.tableLocks.queue.isQuiet
-      || session.services.tableLocks.queue.admits(dependencies().locks, own.owner)
+    session.services.loop.tableLocks.queue.isQuiet
+      || session.services.loop.tableLocks.queue.admits(dependencies().locks, own.owner)
   }
 
   /// Plans a statement whose locks are free. If it has to wait for them, it keeps them and plans again.
@@ -114,7 +115,7 @@ package struct TableLockCommands {
   /// Takes a weak lock if it is free.
   func takesAtOnce(_ lock: TableLock) -> Bool {
     let missing = lock.withPartitions(in: session.image).filter { !own.holds($0) }
-    guard missing.isEmpty || session.services.tableLocks.queue.admits(missing, own.owner) else { return false }
+    guard missing.isEmpty || session.services.loop.tableLocks.queue.admits(missing, own.owner) else { return false }
     for lock in missing { own.hold(lock) }
     return true
   }

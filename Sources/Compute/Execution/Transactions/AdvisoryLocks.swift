@@ -2,23 +2,13 @@ import Coordination
 import EventLoop
 import Metadata
 import SQLTypes
+import ShardClient
 import StorageModel
 
 /// Runs a session's `AdvisoryHolds`. One shard keeps the advisory locks of all compute nodes. There a session's locks belong to a
 /// transaction of its own (`owner`), which lasts until the session releases them or its epoch is retired.
 @LoopActor
 package final class AdvisoryLocks {
-  /// The SQL functions.
-  nonisolated static let functions: [String] =
-    [
-      "pg_advisory_lock", "pg_advisory_xact_lock", "pg_try_advisory_lock", "pg_try_advisory_xact_lock",
-      "pg_advisory_unlock",
-    ]
-    .flatMap { [$0, $0 + "_shared"] } + ["pg_advisory_unlock_all"]
-
-  nonisolated static func returnsNothing(_ function: String) -> Bool {
-    function == "pg_advisory_unlock_all" || function.hasPrefix("pg_advisory_") && !function.contains("unlock")
-  }
 
   /// `NodeAdvisoryLocks` keeps it alive as long as there is an `owner`.
   unowned let session: ComputeSession
@@ -160,7 +150,7 @@ package final class AdvisoryLocks {
 
   /// What it cannot release now, `tick` releases later.
   private func releaseUnused(_ scope: StatementScope) async throws(SQLError) {
-    guard session.services.membership.links?.shards.reach.isLost != true else { return }
+    guard session.services.loop.membership.links?.shards.reach.isLost != true else { return }
     try await beginAsking(scope)
     defer { isAsking = false }
     guard !session.epoch.mustKeepLocks, !session.epoch.hasEnded, case let names = holds.dropUnused(), !names.isEmpty
@@ -185,7 +175,7 @@ package final class AdvisoryLocks {
     guard !owner.isEmpty, let home else { return }
     let ended = exchange(&owner, with: [])
     if session.epoch.hasEnded {
-      session.services.membership.links?.shards.forget(ended, on: home)
+      session.services.loop.membership.links?.shards.forget(ended, on: home)
     } else {
       session.services.shards.rollback(ended, on: home)
     }
@@ -222,7 +212,7 @@ package final class AdvisoryLocks {
     let (services, request) = (session.services, try request(locks, wait, sequence: sequence))
     let reader = ShardReader(
       request, shards: services.shards, scope: scope)
-    let watched = services.deadlocks.begin(owner, scope, of: session)
+    let watched = session.watchForDeadlocks(owner, scope)
     defer { services.deadlocks.end(watched) }
     do throws(ShardFailure) {
       var grants = 0

@@ -3,6 +3,7 @@ import Metadata
 import SQLPlan
 import SQLTree
 import SQLTypes
+import ShardClient
 import TableLocking
 
 /// What a transaction block has defined. The log keeps it (`TransactionDefinitions`), and only the block's own session

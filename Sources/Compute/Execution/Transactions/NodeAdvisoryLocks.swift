@@ -36,8 +36,8 @@ final class NodeAdvisoryLocks {
   /// Before each request. Other loops fence this one if it falls silent with a lock.
   func willAsk() {
     if timer == nil { timer = LoopTimer(everyMilliseconds: Self.tickMilliseconds) { [self] in tick() } }
-    guard !exchange(&isWatched, with: true), case let epoch = services.membership.number, epoch > 0 else { return }
-    LoopActor.start { [services] in _ = await services.peers.broadcast(from: epoch) { _ in .watchSender(true) } }
+    guard !exchange(&isWatched, with: true), case let epoch = services.loop.membership.number, epoch > 0 else { return }
+    LoopActor.start { [services] in _ = await services.loop.peers.broadcast(from: epoch) { _ in .watchSender(true) } }
   }
 
   func report() -> [Kunlog_Storage_V1_AdvisoryHolder] {
@@ -56,8 +56,8 @@ final class NodeAdvisoryLocks {
   private func tick() {
     (ticks, isWatched) = (ticks + 1, false)
     for session in sessions.values { session.advisoryLocks.tick() }
-    if services.membership.links == nil, sessions.isEmpty { timer.take()?.cancel() }
-    if services.membership.number > 0, !sessions.isEmpty || ticks.isMultiple(of: Self.idleTicks) { check() }
+    if services.loop.membership.links == nil, sessions.isEmpty { timer.take()?.cancel() }
+    if services.loop.membership.number > 0, !sessions.isEmpty || ticks.isMultiple(of: Self.idleTicks) { check() }
   }
 
   @discardableResult
@@ -73,21 +73,21 @@ final class NodeAdvisoryLocks {
   }
 
   private func checkShard() async throws(SQLError) {
-    let epoch = services.membership.number
-    guard let shards = services.membership.links?.shards, let home, epoch > 0 else { throw .fenced }
+    let epoch = services.loop.membership.number
+    guard let shards = services.loop.membership.links?.shards, let home, epoch > 0 else { throw .fenced }
     let index = services.metadata.catalogIndex
     let state = try await shards.advisoryLocks(.with { $0.epoch = epoch }, on: home)
     // The rollback of these owners was lost, or a delayed request has come after it.
     for owner in state.transactionIds.map({ Array($0) })
-    where sessions[TransactionName(owner)] == nil && services.membership.number == epoch {
+    where sessions[TransactionName(owner)] == nil && services.loop.membership.number == epoch {
       shards.rollback(owner, on: home)
     }
     guard !state.isRestored, !sessions.isEmpty else { return }
-    let answers = await services.peers.broadcast(from: epoch, index: index, awaitsRetirement: true) { _ in
+    let answers = await services.loop.peers.broadcast(from: epoch, index: index, awaitsRetirement: true) { _ in
       .listAdvisoryLocks(true)
     }
-    guard services.membership.number == epoch else { throw .fenced }
-    guard let answers else { throw services.fences.unconfirmed }
+    guard services.loop.membership.number == epoch else { throw .fenced }
+    guard let answers else { throw services.loop.fences.unconfirmed }
     var request = Kunlog_Storage_V1_AdvisoryLocksRequest.with {
       ($0.epoch, $0.term, $0.holders) = (epoch, state.term, report())
     }

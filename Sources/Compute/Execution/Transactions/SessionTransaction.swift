@@ -1,9 +1,14 @@
+import ClusterTransactions
 import Coordination
 import EventLoop
+import LoopPeers
 import Metadata
 import SQLPlan
 import SQLTypes
+import Settings
+import ShardClient
 import StorageModel
+import TransactionModel
 
 /// A transaction of a session: a block (BEGIN … COMMIT), or an implicit one around one or more statements. Its `machine` makes the
 /// decisions; the rest is what the transaction holds on this node.

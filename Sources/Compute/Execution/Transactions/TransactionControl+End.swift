@@ -2,6 +2,7 @@ import EventLoop
 import Metadata
 import SQLTypes
 import SessionModel
+import TransactionModel
 
 // The end of a transaction. All that it can owe or hold is in two lists. The short path applies where neither has anything to do.
 extension TransactionControl {

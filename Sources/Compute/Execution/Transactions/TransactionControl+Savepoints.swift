@@ -2,6 +2,8 @@ import EventLoop
 import Metadata
 import SQLTypes
 import SessionModel
+import Settings
+import ShardClient
 
 // SAVEPOINT, RELEASE and ROLLBACK TO. Shards learn of a savepoint with the next write. Only ROLLBACK TO sends requests
 // of its own.

@@ -1,7 +1,9 @@
+import ClusterTransactions
 import EventLoop
 import Metadata
 import SQLPlan
 import SQLTypes
+import ShardClient
 import StorageModel
 
 /// Which snapshot a statement reads.

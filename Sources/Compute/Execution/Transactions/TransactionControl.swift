@@ -4,6 +4,9 @@ import Metadata
 import SQLTree
 import SQLTypes
 import SessionModel
+import Settings
+import ShardClient
+import TransactionModel
 
 /// BEGIN, COMMIT and ROLLBACK, and how transactions end on the shards.
 @LoopActor
@@ -83,7 +86,8 @@ package struct TransactionControl {
   func apply(_ options: [DefinitionOption], to transaction: SessionTransaction) throws(SQLError) {
     for option in options {
       switch (option.name, option.value) {
-      case ("transaction_isolation", .string(let level)): try transaction.machine.setIsolation(inDialect(Self.isolation(level)))
+      case ("transaction_isolation", .string(let level)):
+        try transaction.machine.setIsolation(inDialect(Self.isolation(level)))
       case ("transaction_read_only", .integer(let flag)): try transaction.machine.setReadOnly(flag != 0)
       case ("transaction_deferrable", .integer(let flag)): try transaction.machine.setDeferrable(flag != 0)
       default: break
@@ -190,7 +194,7 @@ package struct TransactionControl {
         .transactionResolutionUnknown,
         "the transaction is committed, but its definitions may not hold on every compute node yet",
         detail: session.epoch.hasEnded
-          ? "Its own compute node was fenced." : session.services.fences.unconfirmed.detail,
+          ? "Its own compute node was fenced." : session.services.loop.fences.unconfirmed.detail,
         hint: "Do not repeat it. The definitions hold once the next one succeeds; see kunlog cluster status.")
     }
   }

@@ -1,5 +1,6 @@
 import EventLoop
 import Metadata
+import RowStreams
 import SQLPlan
 import SQLTree
 import SQLTypes

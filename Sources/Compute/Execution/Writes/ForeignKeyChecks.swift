@@ -3,6 +3,7 @@ import Metadata
 import SQLPlan
 import SQLTypes
 import SessionModel
+import ShardClient
 import TableLocking
 import TabletSQL
 

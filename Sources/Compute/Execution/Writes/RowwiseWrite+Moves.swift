@@ -1,4 +1,5 @@
 import Metadata
+import RowStreams
 import SQLPlan
 import SQLRoutines
 import SQLTypes

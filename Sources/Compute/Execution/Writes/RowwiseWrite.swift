@@ -1,9 +1,11 @@
 import EventLoop
 import Metadata
+import RowStreams
 import SQLPlan
 import SQLRoutines
 import SQLTypes
 import SessionModel
+import ShardClient
 
 /// Runs a `RowwisePlan`. Rows go to the shards in batches, unless a trigger or a function could tell the difference.
 @LoopActor

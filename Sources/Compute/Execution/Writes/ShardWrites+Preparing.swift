@@ -1,6 +1,7 @@
 import EventLoop
 import Metadata
 import SQLTypes
+import ShardClient
 
 // An INSERT that is a transaction of its own is its last statement. So its requests to several shards are also the first phase of
 // its commit.

@@ -4,6 +4,7 @@ import Metadata
 import SQLPlan
 import SQLTypes
 import SessionModel
+import ShardClient
 
 /// Sends writing fragments to their shards. Every change of rows goes this way.
 ///
@@ -104,9 +105,9 @@ struct ShardWrites {
       }
       try await failingAsync { () throws(SQLError) in
         try await session.transactions.undo(since: savepoint, in: transaction, on: request.shardID, session.settings)
- }
- }
- return Array(readers.prefix(kept))
+      }
+    }
+    return Array(readers.prefix(kept))
   }
 
   /// A request that fails if another transaction has one of its rows.
@@ -139,7 +140,7 @@ struct ShardWrites {
     try session.queries.checkNotMoved(chunk.fragments)
     var request = ShardRequest(
       shardID: chunk.shardID, metadataIndex: session.services.metadata.schemaIndex,
-       fragments: chunk.fragments, commits: commits,
+      fragments: chunk.fragments, commits: commits,
       session: session.shardSession,
       lockTimeoutMilliseconds: lockTimeoutMilliseconds ?? session.statementSettings.lockTimeoutMilliseconds)
     transaction.address(&request, transaction.machine.header(for: chunk.shardID))
@@ -156,7 +157,7 @@ struct ShardWrites {
         !transaction.redefines(chunk.fragments)
         && chunk.fragments.allSatisfy { $0.kind.changesNothing && !$0.kind.locksTablet }
       transaction.machine.send(
- holds ? .holds : .writes, to: chunk.shardID, locksRows: chunk.fragments.contains(where: \.kind.changesNothing))
+        holds ? .holds : .writes, to: chunk.shardID, locksRows: chunk.fragments.contains(where: \.kind.changesNothing))
     }
     return ShardReader(
       request, shards: session.services.shards, scope: scope, errors: ConstraintErrors(image: session.image))
@@ -171,7 +172,7 @@ struct ShardWrites {
     // session has advisory locks.
     let watched =
       request.commits && session.usedAdvisoryLocks == nil
-      ? nil : session.services.deadlocks.begin(request.transactionID, scope, of: session)
+      ? nil : session.watchForDeadlocks(request.transactionID, scope)
     defer { if let watched { session.services.deadlocks.end(watched) } }
     var finished = 0
     do {
@@ -189,7 +190,7 @@ struct ShardWrites {
     } catch let failure as ShardFailure {
       try await failed(failure, request, chunk, reader, isFirst: isFirst)
       do { try outcome.addLostAnswers(of: reader, from: finished, to: chunk) } catch { throw .failed(error) }
-      session.settle(reader.scope)
+      session.settle(scope)
     } catch {
       reader.close()
       throw request.commits ? .failed(.unknownCommit("Its answer could not be read: \(error)")) : AttemptFailure(error)
@@ -207,7 +208,7 @@ struct ShardWrites {
     case .interrupted where request.commits, .cancelled where request.commits:
       do throws(ShardFailure) {
         try await session.transactions.confirmCommit(
-          request.transactionID, on: request.shardID, sent: reader, reader.scope)
+          request.transactionID, on: request.shardID, sent: reader, scope)
       } catch {
         switch (failure, error) {
         case (.cancelled, .transactionLost): throw .failed(reader.sqlError(failure))

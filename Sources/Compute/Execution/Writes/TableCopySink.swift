@@ -2,6 +2,7 @@ import EventLoop
 import SQLPlan
 import SQLTypes
 import SessionModel
+import ShardClient
 
 /// Receives the rows of COPY FROM, completes and routes them, and sends them to the shards in batches within the
 /// transaction.

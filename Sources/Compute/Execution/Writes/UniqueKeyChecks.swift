@@ -2,6 +2,7 @@ import EventLoop
 import Metadata
 import SQLPlan
 import SQLTypes
+import ShardClient
 import TabletSQL
 
 /// Enforces what a tablet cannot: deferrable keys, those that span the pieces of a table, NULLS NOT DISTINCT, and exclusion

@@ -1,5 +1,6 @@
 import Metadata
 import SQLTypes
+import ShardClient
 
 /// The DETAIL of a violated constraint for a row that was to be inserted, as PostgreSQL prints it.
 package struct ViolationDetail {

@@ -1,6 +1,8 @@
 import EventLoop
+import RowStreams
 import SQLPlan
 import SQLTypes
+import ShardClient
 
 /// INSERT. Rows are completed, routed and sent in slices, so that the loop is never blocked for long and the result of
 /// a query is never entirely in memory.

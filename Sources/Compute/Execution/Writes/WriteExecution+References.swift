@@ -2,6 +2,7 @@ import EventLoop
 import Metadata
 import SQLPlan
 import SQLTypes
+import ShardClient
 import TableLocking
 
 /// INSERT of a few rows that refer to rows on their own shard: one request inserts them and locks what they refer to.

@@ -1,9 +1,11 @@
+import ClusterTransactions
 import Coordination
 import EventLoop
 import Metadata
 import SQLPlan
 import SQLTypes
 import SessionModel
+import ShardClient
 
 /// Runs the plans of writes. Either the tablets do all the work, or the compute node sees each row (`RowwiseWrite`). Both send
 /// their fragments by `ShardWrites`.

@@ -1,8 +1,10 @@
 import EventLoop
 import Metadata
+import RowStreams
 import SQLPlan
 import SQLTypes
 import SessionModel
+import ShardClient
 
 /// The result of a write.
 @LoopActor

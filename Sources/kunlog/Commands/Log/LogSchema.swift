@@ -2,6 +2,7 @@ import ArgumentParser
 import CommandSupport
 import EventLoop
 import Execution
+import LocalSQL
 import Metadata
 import SystemCatalog
 

@@ -6,6 +6,7 @@ import SQLTypes
 import SessionModel
 import StorageModel
 import Testing
+import TransactionModel
 
 /// The statements of one query are one transaction, whichever of them fails; and a commit that cannot be confirmed is not called
 /// undone.

@@ -8,8 +8,9 @@ import Testing
 @Suite(.stopsClusters) @LoopActor struct StatisticsTests {
   @Test func `A table is analysed by itself after many changes, unless that is switched off`() async throws {
     let cluster = try await SQLCluster()
-    let keeper = cluster.services.statistics
-    (keeper.dialect, keeper.delayMilliseconds) = (.postgres, 10)
+    let keeper = cluster.maintenance.statistics
+    keeper.delayMilliseconds = 10
+    keeper.start(cluster.services, dialect: .postgres)
     defer { keeper.stop() }
     try await cluster.run("create table few (n int); create table off (n int) with (autovacuum_enabled = off)")
     try await cluster.run("create table many (n int)")

@@ -1,3 +1,4 @@
+import CatalogAccess
 import Coordination
 import EventLoop
 import Execution

@@ -4,6 +4,7 @@ import Execution
 import Metadata
 import ProtocolStorage
 import SQLTypes
+import ShardClient
 import StorageModel
 import Testing
 

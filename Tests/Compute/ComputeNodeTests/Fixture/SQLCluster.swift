@@ -1,7 +1,10 @@
+import CatalogAccess
 import ComputeNode
 import Definitions
 import EventLoop
 import Execution
+import LocalSQL
+import Maintenance
 import Metadata
 import MetadataClient
 import PostgresSessions
@@ -9,6 +12,8 @@ import PostgresWire
 import SQLPlan
 import SQLTypes
 import SessionModel
+import ShardClient
+import SystemViews
 import TestCluster
 import Testing
 
@@ -20,6 +25,7 @@ final class SQLCluster {
   let shards: ObservedShards
   let client = ObservedClient()
   let services: ExecutionServices
+  let maintenance = NodeMaintenance()
   let factory: SessionFactory
   private let cluster: TestCluster
   private let log: MetadataClient
@@ -45,13 +51,14 @@ final class SQLCluster {
     shards = ObservedShards(storage)
     services = ExecutionServices(
       metadata: metadata, shards: shards, local: local,
-      definitions: CatalogDefinitions(), nodeID: node.configuration.nodeID)
+      definitions: CatalogDefinitions(), maintenance: maintenance, systemViews: LiveViews(),
+      nodeID: node.configuration.nodeID)
     factory = SessionFactory(services, dialect: .postgres)
     StopsClusters.add(self)
     try await log.wait(for: node.metadata.image.index)
     if hasEpoch {
-      services.membership.open(log: log, shards: storage)
-      await services.membership.join()
+      services.loop.membership.open(log: log, shards: storage)
+      await services.loop.membership.join()
     }
     try await newSession()
   }
@@ -60,12 +67,12 @@ final class SQLCluster {
   func fence() async throws {
     let epoch = try #require(log.image.epochs.liveEpoch(of: services.nodeID))
     _ = try await log.append([.node(.fenceEpoch(epoch.number, reason: "a test"))])
-    await expectEventually { services.membership.unreadiness == nil }
+    await expectEventually { services.loop.membership.unreadiness == nil }
   }
 
   func stop() async {
     for session in sessions { session.close() }
-    await services.membership.leave()
+    await services.loop.membership.leave()
     storage.close()
     local.shutdown()
     await cluster.stop()

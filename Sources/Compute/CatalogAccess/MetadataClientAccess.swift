@@ -1,0 +1,183 @@
+import EventLoop
+import Metadata
+import MetadataAudit
+import MetadataClient
+import MetadataDecisions
+import SQLTypes
+import StorageModel
+
+/// `MetadataAccess` through the node's metadata client.
+@LoopActor
+package final class MetadataClientAccess: MetadataAccess {
+  /// Heartbeats come much more often.
+  private static let silenceMilliseconds: UInt64 = 3000
+
+  private let client: MetadataClient
+  package private(set) var schemaIndex: UInt64 = 0
+  package private(set) var catalogIndex: UInt64 = 0
+  /// The images before the recent changes of routes, with the times of their records in microseconds on the loop's clock.
+  private var beforeMoves: [(time: Int64, image: Image)] = []
+  private var sequenceObservers: [@LoopActor (ObjectID?, UInt64) -> Void] = []
+
+  package init(_ client: MetadataClient) {
+    self.client = client
+    (schemaIndex, catalogIndex) = (client.image.index, client.image.index)
+    client.observe(withOutcomes: false) { [weak self] change in self?.changed(change) }
+  }
+
+  package var image: Image { client.image }
+  package var imageIndex: UInt64 { client.image.index }
+
+  private func changed(_ change: MetadataClient.Change) {
+    catalogIndex = change.after.index
+    if change.record == nil || change.events.contains(where: \.concernsTablets) { schemaIndex = change.after.index }
+    guard let record = change.record else {
+      // Compaction keeps only the result, not which sequences were reset.
+      for observer in sequenceObservers { observer(nil, change.after.index) }
+      return
+    }
+    let now = Int64(Loop.now / 1000)
+    beforeMoves.removeAll { $0.time < now - Int64(Retention.departedSeconds) * 1_000_000 }
+    if record.events.contains(where: { if case .migration(.routed) = $0 { true } else { false } }) {
+      // If in doubt, the move was earlier: the new shard refuses a moment before it, but the old one would lack later commits.
+      let age = Loop.wallClockMicroseconds() - record.timeMicroseconds
+      beforeMoves.append((now - abs(age), change.before))
+    }
+    for event in record.events {
+      guard let sequence = event.resetSequence else { continue }
+      for observer in sequenceObservers { observer(sequence, record.index) }
+    }
+  }
+
+  package func observeSequences(_ body: @escaping @LoopActor (ObjectID?, UInt64) -> Void) {
+    sequenceObservers.append(body)
+  }
+
+  package func wait(for index: UInt64) async throws(SQLError) {
+    do {
+      try await client.wait(for: index)
+    } catch {
+      throw error.sqlError
+    }
+  }
+
+  package func pastImage(at index: UInt64) async throws(SQLError) -> Image? {
+    do {
+      return try await client.image(at: .index(index), timeoutMilliseconds: 10_000)
+    } catch {
+      if case .compacted = error { return nil }
+      throw error.sqlError
+    }
+  }
+
+  package func imageBeforeMoves(after time: Int64) -> Image? {
+    let moment = time - Loop.wallClockMicroseconds() + Int64(Loop.now / 1000)
+    return beforeMoves.first { $0.time > moment }?.image
+  }
+
+  package func searchHistory(_ query: HistoryQuery, take: @LoopActor ([FoundRecord]) async throws(SQLError) -> Void)
+    async throws(SQLError)
+  {
+    do { try await client.search(query) { try await take($0) } } catch {
+      throw error as? SQLError ?? (error as? MetadataError)?.sqlError ?? SQLError(.internalError, "\(error)")
+    }
+  }
+
+  package func checkReachable() async throws(SQLError) {
+    guard client.silenceMilliseconds > Self.silenceMilliseconds else { return }
+    do { try await client.catchUp() } catch { throw error.sqlError }
+  }
+
+  package func append(_ request: AppendRequest) async throws(SQLError) -> (index: UInt64, events: [Event]) {
+    do throws(MetadataError) {
+      let result = try await client.append(request)
+      // Callers would take the missing events to mean that nothing had to change.
+      guard !result.areEventsCompacted else { throw .outcomeUnknown("its record, \(result.index), has been compacted") }
+      return (result.index, result.events)
+    } catch {
+      switch error {
+      // These also come after the append, while this node waits for the record.
+      case .timedOut, .stopped, .outdated: throw MetadataError.outcomeUnknown(error.description).sqlError
+      case .rejected(let rejection): throw await withCause(rejection, of: request).sqlError
+      default: throw error.sqlError
+      }
+    }
+  }
+
+  /// The leader sends neither cause nor subject. Decisions are pure, so the same rejection from this node's image has them.
+  private func withCause(_ rejection: Rejection, of request: AppendRequest) async -> Rejection {
+    func repeated() -> Rejection? {
+      guard case .failure(let own) = MetadataDecisions.decide(request, client.image) else { return nil }
+      return own == rejection ? own : nil
+    }
+    guard rejection.sqlError.cause == nil else { return rejection }
+    if let own = repeated() { return own }
+    _ = try? await client.catchUp()
+    return repeated() ?? rejection
+  }
+
+  package func decide(
+    _ id: GlobalTransactionID, _ outcome: TransactionOutcome, participants: [ShardID], epoch: UInt64
+  ) async throws(MetadataError) -> (outcome: TransactionOutcome, index: UInt64)? {
+    try await client.decide(id, outcome, participants: participants, loopEpoch: epoch)
+  }
+
+  package func appendTransactions(_ commands: [Command]) async throws(MetadataError) {
+    _ = try await client.append(commands)
+  }
+}
+
+extension Event {
+  /// The sequence whose next value this event sets, or which it drops.
+  package var resetSequence: ObjectID? {
+    switch self {
+    case .sequenceValueSet(let id, _, _), .sequenceDropped(let id): id
+    case .sequenceAltered(let sequence): sequence.id
+    default: nil
+    }
+  }
+
+  /// Whether shards must apply the event before they run statements planned after it.
+  fileprivate var concernsTablets: Bool {
+    switch self {
+    case .sequenceCreated, .sequenceAltered, .sequenceDropped, .sequenceReserved, .sequenceValueSet, .viewCreated,
+      .viewReplaced, .viewDropped, .columnDefaultChanged, .tableOptionsChanged, .databaseCreated, .schemaCreated,
+      .schemaDropped:
+      false
+    case .schemaAltered, .indexAltered, .commentChanged, .databaseAltered, .databaseDropped, .type: false
+    case .attachment(.set(let attachment)) where attachment.isStatistics:
+      false
+    case .tableAltered(_, let changesTablets): changesTablets
+    case .migration(.routed), .transaction(.definitionsAdded), .shard(.fullsyncSet): true
+    // A shard refuses the fenced epochs before it serves a loop that has joined without their table locks.
+    case .node(.epochBegun), .node(.epochFenced): true
+    default: family == .catalog || family == .placement
+    }
+  }
+}
+
+extension MetadataError {
+  /// The error that a SQL client sees.
+  package var sqlError: SQLError {
+    switch self {
+    case .rejected(let rejection): rejection.sqlError
+    case .unavailable(let reason), .compacted(let reason), .inFuture(let reason), .refused(let reason),
+      .malformed(let reason):
+      SQLError(
+        .connectionFailure, "the metadata log cannot be reached", detail: reason,
+        hint: "Nothing was changed. Repeat the statement once a majority of the meta nodes runs.")
+    case .outcomeUnknown(let reason):
+      SQLError(
+        SQLState(rawValue: "08007"), "it is unknown whether the change was recorded", detail: reason,
+        hint: "Look whether it is there before you repeat it.")
+    case .overloaded: SQLError(.insufficientResources, "too many changes wait for the metadata log")
+    case .outdated(let reason): SQLError(.adminShutdown, "the compute node is older than its cluster", detail: reason)
+    case .timedOut: SQLError(.cannotConnectNow, description, hint: "Repeat the statement.")
+    case .stopped: SQLError(.adminShutdown, "the compute node is shutting down")
+    }
+  }
+}
+
+extension Attachment {
+  package var isStatistics: Bool { option != nil && name == OptionName.statistics }
+}

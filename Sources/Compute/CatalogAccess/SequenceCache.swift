@@ -1,0 +1,151 @@
+import EventLoop
+import Metadata
+import SQLTypes
+
+/// Sequence values that this node has reserved in the log and not yet handed out, shared by its sessions.
+///
+/// The first reservation of a sequence takes one value, so that a single session sees 1, 2, 3 … Later ones grow with
+/// demand up to `maximumRange`. Values that are still unused when the process ends leave a gap, as in PostgreSQL.
+/// Changing a sequence (ALTER SEQUENCE, setval) discards the reserved values at every node.
+@LoopActor
+package final class SequenceCache {
+  /// Maximum number of values that are reserved ahead of need.
+  private static let maximumRange: Int64 = 1024
+
+  private struct Range {
+    var next: Int64
+    var remaining: Int64
+    var increment: Int64
+    /// Size of the next reservation.
+    var nextCount: Int64
+    /// The sequence's definition without its counters. If it changes, the range is void.
+    var definition: SequenceDefinition
+    /// When the range was reserved, by `Loop.now`. Ranges that are used up quickly are followed by larger ones.
+    var reservedAt: UInt64
+  }
+
+  private let metadata: any MetadataAccess
+  private var ranges: [ObjectID: Range] = [:]
+  /// Sessions that wait for a reservation in progress, by sequence, instead of making another one.
+  private var waiting: [ObjectID: [UnsafeContinuation<Void, Never>]] = [:]
+  /// Indexes of records that reset a sequence while it was being reserved.
+  private var resets: [ObjectID: UInt64] = [:]
+
+  /// Sequences of AUTO_INCREMENT columns that this node has advanced past the highest value in their table.
+  package var caughtUp: Set<ObjectID> = []
+
+  package init(metadata: any MetadataAccess) {
+    self.metadata = metadata
+    metadata.observeSequences { [weak self] sequence, index in self?.reset(sequence, at: index) }
+  }
+
+  /// Discards reserved values. TRUNCATE … RESTART IDENTITY and setval may leave the definition unchanged, so comparing
+  /// definitions is not enough.
+  private func reset(_ sequence: ObjectID?, at index: UInt64) {
+    for id in sequence.map({ [$0] }) ?? Array(waiting.keys) where waiting[id] != nil { resets[id] = index }
+    if let sequence { discard(sequence) } else { (ranges, caughtUp) = ([:], []) }
+  }
+
+  /// Gives up the reserved values, and what is known about the rows.
+  package func discard(_ id: ObjectID) {
+    ranges[id] = nil
+    caughtUp.remove(id)
+  }
+
+  /// How many consecutive values are reserved.
+  package func available(_ id: ObjectID) -> Int64 {
+    guard let range = ranges[id], range.definition == metadata.image.sequenceOfAnyone(id).map(Self.essence) else {
+      return 0
+    }
+    return range.remaining
+  }
+
+  /// Skips the reserved values up to one that a row was given by hand.
+  ///
+  /// - Returns: how many more have to be reserved to get there; nil if none.
+  package func pass(_ value: Int64, _ id: ObjectID) -> Int64? {
+    guard let sequence = metadata.image.sequenceOfAnyone(id), sequence.increment == 1, sequence.minimum > 0,
+      value <= sequence.maximum
+    else { return nil }
+    if let range = ranges[id], value >= range.next {
+      let skipped = min(range.remaining, value &- range.next &+ 1)
+      ranges[id]?.next &+= skipped
+      ranges[id]?.remaining -= skipped
+    }
+    let last = sequence.lastReserved ?? sequence.resumesAt - 1
+    return value > last ? value - last : nil
+  }
+
+  /// How many values of all sequences it has handed out.
+  package private(set) var givenCount = 0
+
+  /// The next reserved value; nil if the log must be asked.
+  package func cached(_ id: ObjectID) -> Int64? {
+    guard available(id) > 0, var range = ranges[id] else { return nil }
+    let value = range.next
+    range.remaining -= 1
+    if range.remaining > 0 { range.next += range.increment }
+    ranges[id] = range
+    givenCount &+= 1
+    return value
+  }
+
+  /// What `cached` would return.
+  package func upcoming(_ id: ObjectID) -> Int64? { available(id) > 0 ? ranges[id]?.next : nil }
+
+  /// The next value.
+  ///
+  /// - Parameter demand: how many values the statement needs; they are reserved together.
+  /// - Throws: 2200H at the end of the sequence.
+  package func next(_ id: ObjectID, principal: String, demand: Int64 = 1) async throws(SQLError) -> Int64 {
+    while true {
+      if let value = cached(id) { return value }
+      try await extend(id, principal: principal, demand: demand)
+    }
+  }
+
+  /// Reserves more values, or waits for another session that does.
+  package func extend(_ id: ObjectID, principal: String, demand: Int64) async throws(SQLError) {
+    guard waiting[id] == nil else { return await withUnsafeContinuation { waiting[id]?.append($0) } }
+    waiting[id] = []
+    defer {
+      resets[id] = nil
+      for continuation in waiting.removeValue(forKey: id) ?? [] { continuation.resume() }
+    }
+    try await reserve(id, principal: principal, demand: demand)
+  }
+
+  private func reserve(_ id: ObjectID, principal: String, demand: Int64) async throws(SQLError) {
+    guard let sequence = metadata.image.sequenceOfAnyone(id) else {
+      throw SQLError(.undefinedTable, "could not open relation with OID \(id)")
+    }
+    let count = max(demand, sequence.cache, nextCount(id))
+    let answer = try await metadata.append(
+      AppendRequest(principal: principal, commands: [.reserveSequence(id, count: count)]))
+    for event in answer.events.flatMap(\.parts) {
+      guard case .sequenceReserved(id, let first, _, let reserved) = event,
+        let current = metadata.image.sequenceOfAnyone(id)
+      else { continue }
+      if let reset = resets[id], reset > answer.index { continue }
+      // What is left stays if the new values follow it.
+      let left = ranges[id].map { $0.next &+ $0.remaining &* $0.increment } == first ? available(id) : 0
+      ranges[id] = Range(
+        next: first &- left &* current.increment, remaining: left + reserved, increment: current.increment,
+        nextCount: min(count, Self.maximumRange / 2) * 2,
+        definition: Self.essence(current), reservedAt: Loop.now)
+    }
+  }
+
+  /// Twice the last range if that was used up within a second, else one, so that idle sequences leave no gaps.
+  private func nextCount(_ id: ObjectID) -> Int64 {
+    guard let range = ranges[id], range.remaining == 0, Loop.now < range.reservedAt + 1_000_000_000 else { return 1 }
+    return range.nextCount
+  }
+
+  /// The part of a definition whose change voids reserved values. `resumesAt` changes with setval and RESTART.
+  private static func essence(_ sequence: SequenceDefinition) -> SequenceDefinition {
+    var essence = sequence
+    essence.lastReserved = nil
+    return essence
+  }
+}

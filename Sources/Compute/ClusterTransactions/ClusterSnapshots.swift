@@ -1,0 +1,340 @@
+import Cancellation
+import CatalogAccess
+import Coordination
+import EventLoop
+import Metadata
+import RPC
+import SQLPlan
+import SQLTypes
+import ShardClient
+import StorageModel
+
+/// A moment as of which shards are read. They keep what it needs as long as it exists.
+@LoopActor
+package final class ClusterSnapshot {
+  package let timestamp: Timestamp
+  /// The shards whose acknowledged commits it is known to cover.
+  package let asked: Set<ShardID>
+  /// The terms of their leaders, as far as they are known.
+  package let terms: [ShardID: UInt64]
+  private let takenAt = Loop.now
+  /// Keeps the snapshot alive from which this one was made.
+  private var original: ClusterSnapshot?
+  /// The metadata as this node knew them, which may be some records before the timestamp.
+  private let image: Image
+  /// The first that it has known of at the timestamp or after it. Routes that both have are those of the timestamp.
+  fileprivate var laterImage: Image?
+  /// Set if any replica may read it. It lacks the shards that did not answer.
+  package fileprivate(set) var points: [ShardID: ReplicaPoint]?
+
+  fileprivate init(_ timestamp: Timestamp, asked: Set<ShardID>, terms: [ShardID: UInt64], _ image: Image) {
+    (self.timestamp, self.asked, self.terms, self.image) = (timestamp, asked, terms, image)
+  }
+
+  /// The same without the commits after a time, in microseconds since 1970.
+  ///
+  /// - Parameter past: the metadata of that time, if tablets have moved since.
+  func limited(to time: Int64, _ past: Image?) -> ClusterSnapshot {
+    let past = past.flatMap { $0.index < image.index ? $0 : nil }
+    let limited = ClusterSnapshot(timestamp, asked: asked, terms: terms, past ?? image)
+    (limited.laterImage, limited.original) = (past ?? laterImage, self)
+    limited.points = points?.mapValues {
+      ReplicaPoint(firstIndex: $0.firstIndex, lastIndex: $0.lastIndex, timeMicroseconds: UInt64(clamping: time))
+    }
+    return limited
+  }
+
+  /// Whether it is the other one, or made from it.
+  func stems(from other: ClusterSnapshot) -> Bool { self === other || original === other }
+
+  package var isTooOld: Bool { Loop.now - takenAt > UInt64(SnapshotAge.maximumMilliseconds) * 1_000_000 }
+
+  /// What pg_export_snapshot() returns: the timestamp, a digest of the routes, whether all shards were asked,
+  /// and pairs of a shard and its term.
+  package var name: String {
+    let isComplete = image.shards.values.allSatisfy { $0.replicas.isEmpty || asked.contains($0.id) }
+    let pairs = terms.sorted { $0.key < $1.key }.flatMap { [UInt64($0.key.rawValue), $0.value] }
+    return ([timestamp.metadataIndex, timestamp.microseconds, image.routesDigest, isComplete ? 1 : 0] + pairs)
+      .map { String($0, radix: 16, uppercase: true) }.joined(separator: "-")
+  }
+
+  /// Gives a tablet the route that it had at the timestamp, if that is known.
+  package var routes: (TabletTarget) -> TabletTarget {
+    { [image, laterImage] present in
+      guard let route = image.tablets[present.tabletID], route.epoch < present.epoch, route.copies.isEmpty,
+        laterImage?.tablets[present.tabletID]?.epoch == route.epoch
+      else { return present }
+      var former = present
+      (former.shardID, former.epoch, former.copies, former.isFormer) = (route.shardID, route.epoch, [], true)
+      return former
+    }
+  }
+
+  /// The image with the tablets that these tables had at the timestamp; nil if none was split or merged since. `routes` finds them.
+  ///
+  /// - Parameter isUsed: whether the transaction has used a tablet. Then it must see what is there.
+  package func beforeSplits(of tables: some Sequence<ObjectID>, in present: Image, isUsed: (TabletID) -> Bool) -> Image? {
+    guard !present.hasCatalog(of: image) else { return nil }
+    var result: Image?
+    for id in tables {
+      guard let former = image.tabletsOfTable[id], former != present.tabletsOfTable[id],
+        laterImage?.tabletsOfTable[id] == former,
+        case let new = present.tablets(of: id).filter({ !former.contains($0.id) }),
+        new.allSatisfy({ $0.epoch > 1 && !isUsed($0.id) })
+      else { continue }
+      result = result ?? present
+      for tablet in new { result?.apply(.tabletDropped(tablet.id), at: present.index) }
+      for var tablet in image.tablets(of: id) where present.tablets[tablet.id] == nil {
+        tablet.epoch += 1
+        result?.apply(.tabletCreated(tablet), at: present.index)
+      }
+    }
+    return result
+  }
+
+  /// Whether one of the tablets has moved since, or comes from a later split.
+  package func predatesRoute(of fragments: [ShardFragment]) -> Bool {
+    fragments.contains {
+      $0.tablets.contains { tablet in image.tablets[tablet.id]?.epoch ?? 1 < tablet.epoch }
+    }
+  }
+}
+
+/// Holds the snapshot that some queries share. The first of them takes it.
+@LoopActor
+package final class SharedSnapshot {
+  package var snapshot: ClusterSnapshot?
+
+  package init() {}
+}
+
+/// Takes snapshots: asks the shards for their clocks, all at once, and takes the highest. That covers every commit that was
+/// acknowledged before, whatever the machines' clocks say.
+@LoopActor
+package final class ClusterSnapshots {
+  /// A transaction does not wait longer for a shard that it may never read. The first question may have to connect to two
+  /// replicas, and the leader may have to ask its followers.
+  private static let patienceMilliseconds = 1000
+  /// Shards keep their history for 3 s after a question.
+  private static let renewalMilliseconds = 1000
+
+  private struct Weak { weak var snapshot: ClusterSnapshot? }
+
+  private let shards: any ShardAccess
+  private let metadata: any MetadataAccess
+  private let counter: HoldingCounter
+  private var lasting: [Weak] = []
+  private var renewal: LoopTimer?
+  /// Shards that have let a question wait too long. Nobody waits for them until they answer.
+  private var silent: Set<ShardID> = []
+
+  package init(shards: any ShardAccess, metadata: any MetadataAccess, counter: HoldingCounter) {
+    self.shards = shards
+    self.metadata = metadata
+    self.counter = counter
+  }
+
+  /// A snapshot for reading these tablets at once.
+  package func take(of tablets: [ShardID: [TabletID]], _ scope: CancellationScope) async throws(AttemptFailure) -> ClusterSnapshot
+  {
+    counter.took(.clusterSnapshot)
+    defer { counter.gaveBack(.clusterSnapshot) }
+    let readers = tablets.sorted { $0.key < $1.key }.map { shard, tablets in
+      ShardReader(
+        request(ClockQuestion(tablets: tablets), shard), shards: shards, scope: scope)
+    }
+    defer { for reader in readers { reader.close() } }
+    for reader in readers { _ = try await failingAsync { () throws(SQLError) in try await reader.next() } }
+    return snapshot(asked: Set(tablets.keys))
+  }
+
+  /// A snapshot of all shards, for a transaction.
+  package func take(_ scope: CancellationScope) async throws(SQLError) -> ClusterSnapshot {
+    counter.took(.clusterSnapshot)
+    defer { counter.gaveBack(.clusterSnapshot) }
+    let snapshot = snapshot(asked: Set(try await ask(Set(all).subtracting(silent), scope).keys))
+    LoopActor.start { [metadata, weak snapshot, index = snapshot.timestamp.metadataIndex] in
+      if (try? await metadata.wait(for: index)) != nil { snapshot?.laterImage = metadata.image }
+    }
+    // A shard whose clock is behind would put into the snapshot what other compute nodes commit after its first statement.
+    let behind = snapshot.asked.filter { shards.askedClock(of: $0) < snapshot.timestamp }
+    if !behind.isEmpty { _ = try await ask(behind, telling: snapshot.timestamp, scope) }
+    return snapshot
+  }
+
+  /// The snapshot at the last record of a later image. Shards keep its commits, because they keep those of the earlier one.
+  package func advance(_ earlier: ClusterSnapshot, to image: Image) -> ClusterSnapshot {
+    let snapshot = ClusterSnapshot(
+      Timestamp(metadataIndex: image.index), asked: earlier.asked, terms: earlier.terms, image)
+    snapshot.laterImage = image
+    shards.observe(snapshot.timestamp)
+    keep(snapshot)
+    return snapshot
+  }
+
+  /// A snapshot that any replica can read. The leaders say where it begins in their logs, then where it ends.
+  func takeForReplicas() async -> ClusterSnapshot {
+    let first = await ask(Set(all).subtracting(silent), ClockQuestion(), catchingUp: metadata.schemaIndex)
+    let snapshot = snapshot(asked: Set(first.keys))
+    let last = await ask(snapshot.asked, ClockQuestion(closes: snapshot.timestamp))
+    snapshot.points = [:]
+    // Followers do not check routes, so those of the timestamp must be known here.
+    guard (try? await metadata.wait(for: snapshot.timestamp.metadataIndex)) != nil else { return snapshot }
+    snapshot.laterImage = metadata.image
+    for (shard, index) in last {
+      snapshot.points?[shard] = first[shard].map { ReplicaPoint(firstIndex: $0, lastIndex: index) }
+    }
+    return snapshot
+  }
+
+  private func ask(_ wanted: Set<ShardID>, telling clock: Timestamp? = nil, _ scope: CancellationScope)
+    async throws(SQLError) -> [ShardID: UInt64]
+  {
+    guard let answers = await scope.answer({ await self.ask(wanted, ClockQuestion(), telling: clock) }) else {
+      throw scope.reason(for: SQLError(.queryCanceled, "canceling statement"))
+    }
+    return answers
+  }
+
+  /// Returns the shards that have answered in time, with the last entries that they had applied.
+  private func ask(
+    _ wanted: Set<ShardID>, _ question: ClockQuestion, telling clock: Timestamp? = nil, catchingUp index: UInt64 = 0
+  )
+    async -> [ShardID: UInt64]
+  {
+    let round = Round(waitingFor: wanted)
+    for shard in wanted {
+      ask(question, shard, telling: clock, catchingUp: index) { round.answered(shard, appliedIndex: $0) }
+    }
+    await round.end(afterMilliseconds: RoundTrip.extend(Self.patienceMilliseconds, trips: 8))
+    for shard in round.waiting where silent.insert(shard).inserted { awaitReturn(of: shard) }
+    return round.asked
+  }
+
+  /// The snapshot that a session of any compute node has exported.
+  ///
+  /// - Parameter present: a new one. A later timestamp would move the shards' clocks beyond the metadata log.
+  package func find(_ name: String, before present: ClusterSnapshot) async throws(SQLError) -> ClusterSnapshot {
+    let numbers = name.split(separator: "-", omittingEmptySubsequences: false).map { UInt64($0, radix: 16) }
+    guard numbers.count >= 4, numbers.count.isMultiple(of: 2), !numbers.contains(nil), let index = numbers[0],
+      let microseconds = numbers[1], let digest = numbers[2],
+      case let timestamp = Timestamp(metadataIndex: index, microseconds: microseconds), timestamp <= present.timestamp
+    else { throw SQLError(.invalidParameterValue, "invalid snapshot identifier: \"\(name)\"") }
+    if let own = lasting.lazy.compactMap(\.snapshot).first(where: { $0.timestamp == timestamp && $0.name == name }) {
+      return own
+    }
+    try await metadata.wait(for: index)
+    var image = metadata.image
+    if image.routesDigest != digest {
+      guard let past = try await metadata.pastImage(at: index) else { throw .movedSinceSnapshot }
+      image = past
+    }
+    var terms: [ShardID: UInt64] = [:]
+    for place in stride(from: 4, to: numbers.count, by: 2) {
+      terms[ShardID(rawValue: UInt32(clamping: numbers[place] ?? 0))] = numbers[place + 1]
+    }
+    let snapshot = ClusterSnapshot(timestamp, asked: numbers[3] == 1 ? Set(all) : [], terms: terms, image)
+    snapshot.laterImage = image
+    keep(snapshot)
+    return snapshot
+  }
+
+  private var all: [ShardID] { metadata.image.shards.values.filter { !$0.replicas.isEmpty }.map(\.id) }
+
+  private func snapshot(asked: Set<ShardID>) -> ClusterSnapshot {
+    let image = metadata.image
+    shards.observe(Timestamp(metadataIndex: image.index))
+    let terms = asked.reduce(into: [ShardID: UInt64]()) { $0[$1] = shards.askedTerm(of: $1) }
+    let snapshot = ClusterSnapshot(shards.clock, asked: asked, terms: terms, image)
+    keep(snapshot)
+    return snapshot
+  }
+
+  private func keep(_ snapshot: ClusterSnapshot) {
+    lasting.append(Weak(snapshot: snapshot))
+    guard renewal == nil else { return }
+    renewal = LoopTimer(afterMilliseconds: Self.renewalMilliseconds, repeatMilliseconds: Self.renewalMilliseconds) {
+      [weak self] in self?.renew()
+    }
+  }
+
+  /// Tells the shards which is the oldest snapshot.
+  private func renew() {
+    lasting.removeAll { $0.snapshot?.isTooOld != false }
+    guard let oldest = lasting.compactMap({ $0.snapshot?.timestamp }).min() else {
+      renewal?.cancel()
+      renewal = nil
+      return
+    }
+    for shard in all where !silent.contains(shard) { ask(ClockQuestion(oldestSnapshot: oldest), shard) { _ in } }
+  }
+
+  private func awaitReturn(of shard: ShardID) {
+    ask(ClockQuestion(), shard) { [weak self] answer in
+      guard let self else { return }
+      guard answer == nil, all.contains(shard) else { return _ = silent.remove(shard) }
+      LoopActor.start { [weak self] in
+        try? await loopSleep(milliseconds: Self.renewalMilliseconds)
+        self?.awaitReturn(of: shard)
+      }
+    }
+  }
+
+  private func ask(
+    _ question: ClockQuestion, _ shard: ShardID, telling clock: Timestamp? = nil, catchingUp index: UInt64 = 0,
+    then: @escaping @LoopActor (_ appliedIndex: UInt64?) -> Void
+  ) {
+    var request = request(question, shard)
+    (request.clock, request.metadataIndex) = (clock, index)
+    let call = shards.execute(request)
+    LoopActor.start {
+      do throws(ShardFailure) {
+        while try await call.next() != nil {}
+        then(call.appliedIndex)
+      } catch {
+        then(nil)
+      }
+    }
+  }
+
+  private func request(_ question: ClockQuestion, _ shard: ShardID) -> ShardRequest {
+    var request = ShardRequest(
+      shardID: shard, metadataIndex: 0, fragments: [], isReadOnly: true,
+      session: ShardSession(
+        transactionTimeMicroseconds: 0, statementTimeMicroseconds: 0, .init(timeZone: "", user: "", database: "")))
+    request.clockQuestion = question
+    return request
+  }
+}
+
+/// The questions for one snapshot.
+@LoopActor
+private final class Round {
+  private(set) var waiting: Set<ShardID>
+  private(set) var asked: [ShardID: UInt64] = [:]
+  private var waiter: UnsafeContinuation<Void, Never>?
+
+  init(waitingFor shards: Set<ShardID>) { waiting = shards }
+
+  func answered(_ shard: ShardID, appliedIndex: UInt64?) {
+    waiting.remove(shard)
+    asked[shard] = appliedIndex
+    if waiting.isEmpty { waiter.take()?.resume() }
+  }
+
+  /// Waits for all answers, but no longer than this.
+  func end(afterMilliseconds milliseconds: Int) async {
+    guard !waiting.isEmpty else { return }
+    let timer = LoopTimer(afterMilliseconds: milliseconds) { [self] in waiter.take()?.resume() }
+    await withUnsafeContinuation { waiter = $0 }
+    timer.cancel()
+  }
+}
+
+extension Image {
+  /// Changes when a tablet moves.
+  fileprivate var routesDigest: UInt64 {
+    tablets.values.reduce(0) { $0 &+ ($1.epoch - 1) &* ($1.id.rawValue &* 0x9E37_79B9_7F4A_7C15 | 1) }
+  }
+}
+

@@ -1,0 +1,55 @@
+import EventLoop
+import LoopPeers
+import Metadata
+import OperationsWire
+import ProtocolOperations
+import ProtocolStorage
+import SQLTypes
+import TableLocking
+
+/// The sessions of this loop, as fencing, table locks and notifications see them.
+@LoopActor
+struct OpenSessions: LoopSessions {
+  let services: ExecutionServices
+  private var all: some Sequence<ComputeSession> { services.activity.sessions.values }
+
+  func epochEnded() { for session in all { session.epochEnded() } }
+
+  func epochBegins() {
+    for session in all {
+      if session.hasStaleLogin { session.terminate(because: "it logged in while its compute node was fenced") }
+      // The manager drops the temporary tables of a node that it has marked as failed.
+      guard let schema = session.temporary.schemaID, services.metadata.image.schemas[schema] == nil else { continue }
+      session.terminate(because: "its compute node was marked as failed")
+    }
+  }
+
+  func cutOff(_ refusal: SQLError) {
+    for session in all {
+      session.scope?.stopWithCallers(refusal)
+      if !session.channels.isEmpty { session.terminate(because: "its compute node is cut off") }
+    }
+  }
+
+  func deliver(_ notifications: Kunlog_Operations_V1_Notifications) {
+    for session in all { session.notifications.receive(notifications) }
+  }
+
+  func endListeners(where isLost: (ObjectID, ExactText) -> Bool) {
+    for session in all where session.channels.contains(where: { isLost(session.databaseID, $0) }) {
+      session.terminate(because: "a notification may have been lost")
+    }
+  }
+
+  func isBusy(_ reference: SessionReference) -> Bool {
+    services.activity.sessions[reference].map { $0.scope != nil || $0.transaction != nil } ?? false
+  }
+
+  func waits() async -> (waits: [TableLockWait<SessionReference>], nodes: [NodeActivity]) {
+    let nodes = await services.activity.all(for: nil).map(\.activity)
+    return (await services.activity.waits(nodes), nodes)
+  }
+
+  var holdAdvisoryLocks: Bool { services.advisoryLocks.areHeld }
+  var advisoryHolders: [Kunlog_Storage_V1_AdvisoryHolder] { services.advisoryLocks.report() }
+}

@@ -1,0 +1,25 @@
+import EventLoop
+import Metadata
+import OperationsWire
+import SQLPlan
+import SQLTypes
+import SessionModel
+
+/// Keeps statistics and continuous views current, and runs ANALYZE and VACUUM. Callers check the role's rights.
+@LoopActor
+package protocol Maintainer: AnyObject {
+  func analyze(_ tables: [ObjectID], in session: ComputeSession) async throws(SQLError)
+  func vacuum(_ tables: [ObjectID], isFull: Bool, in session: ComputeSession) async throws(SQLError)
+  /// Notes a write, after enough of which the table is analyzed.
+  func count(_ outcome: StatementOutcome, in table: ObjectID)
+  /// The continuous views that this loop keeps current, by their ids.
+  func viewStatus() async -> [UInt32: NodeActivity.View]
+}
+
+extension Image {
+  var continuousViews: [ObjectID] {
+    materializedViews.values.filter { $0.isPopulated && tables[$0.tableID]?.options[ContinuousPlan.option] != nil }.map(
+      \.tableID
+    ).sorted()
+  }
+}

@@ -1,0 +1,111 @@
+import Metadata
+import SQLPlan
+import SQLTypes
+import Settings
+import TabletSQL
+
+/// Translates between names and OIDs of `regclass` and similar types.
+package struct CatalogNames: Sendable {
+  let image: Image
+  let session: SessionInfo
+
+  package init(image: Image, session: SessionInfo) {self.image = image
+self.session = session}
+
+  /// The conversion context of a session.
+  ///
+  /// - Parameter formats: the session's formats, if already computed.
+  package func conversion(transactionTimeMicroseconds: Int64, formats: ValueFormats? = nil) -> ConversionContext {
+    var context = ConversionContext(transactionTimestamp: transactionTimeMicroseconds)
+    context.findTimeZone = { TimeZones.found($0) }
+    context.timeZone = context.zone(named: session.timeZone) ?? .utc
+    context.setFormats(formats ?? ValueFormats(session.settings))
+    context.findObject = { (type, name) throws(SQLError) in try find(type, name) }
+    context.nameObject = { type, oid in name(type, oid) }
+    context.findType = { oid in image.describedTypes[ObjectID(rawValue: oid)] }
+    return context
+  }
+
+  private var names: SessionNames { SessionNames(image: image, session: session) }
+
+  private var searchPath: [String] {
+    let path = session.searchPath.map { $0 == "$user" ? session.user : $0 }
+    return path.contains("pg_catalog") ? path : ["pg_catalog"] + path
+  }
+
+  private func relationOID(_ name: String, schema: String) -> UInt32? {
+    if let system = SystemRelations.relation(schema: schema, name: name) { return system.oid }
+    guard let schema = image.schema(named: schema) else { return nil }
+    return image.relationNames[RelationKey(schemaID: schema.id, name: name)]?.rawValue
+  }
+
+  private func find(_ type: SQLType, _ text: String) throws(SQLError) -> UInt32 {
+    if let oid = UInt32(text) { return oid }
+    if text == "-" { return 0 }
+    switch type.oid {
+    case SQLType.regproc.oid, SQLType.regprocedure.oid:
+      return try FunctionNames.oid(text, as: type, names, parse: CatalogText.parse)
+    case SQLType.regclass.oid:
+      let parts = try RelationNames.parts(text)
+      let name = parts[parts.count - 1]
+      let schemas = parts.count > 1 ? [parts[parts.count - 2]] : searchPath
+      for schema in schemas {
+        if let oid = relationOID(name, schema: schema) { return oid }
+      }
+      throw SQLError.missingRelation(parts.joined(separator: "."))
+    case SQLType.regnamespace.oid:
+      let name = try RelationNames.parts(text).last ?? ""
+      if let schema = image.schema(named: name) { return schema.id.rawValue }
+      throw SQLError(.undefinedObject, "schema \"\(name)\" does not exist")
+    case SQLType.regrole.oid:
+      let name = try RelationNames.parts(text).last ?? ""
+      if let role = image.role(named: name) { return role.id.rawValue }
+      throw SQLError.missingRole(name)
+    case SQLType.regtype.oid:
+      if let type = names.userType(named: text) { return type.oid }
+      return try ConversionContext.noObject(type, text)
+    default: return try ConversionContext.noObject(type, text)
+    }
+  }
+
+  private func name(_ type: SQLType, _ oid: UInt32) -> String? {
+    let id = ObjectID(rawValue: oid)
+    switch type.oid {
+    case SQLType.regclass.oid:
+      guard let (schema, name) = relationName(id) else { return nil }
+      let visible = searchPath.lazy.compactMap { relationOID(name, schema: $0) }.first == oid
+      return visible ? Self.quoted(name) : Self.quoted(schema) + "." + Self.quoted(name)
+    case SQLType.regproc.oid, SQLType.regprocedure.oid: return FunctionNames.name(oid, as: type, names)
+    case SQLType.regnamespace.oid: return image.schemas[id].map { Self.quoted($0.name) }
+    case SQLType.regrole.oid: return image.role(id).map { Self.quoted($0.name) }
+    case SQLType.regtype.oid where oid >= SQLType.firstUserOID || SQLType(oid: oid).isOfExtension:
+      return names.userTypeName(oid) ?? name(.regclass, oid)
+    default: return ConversionContext.typeName(type, oid)
+    }
+  }
+
+  private func relationName(_ id: ObjectID) -> (schema: String, name: String)? {
+    let schemaID: ObjectID
+    let name: String
+    switch image.relation(id) {
+    case .table(let table): (schemaID, name) = (table.schemaID, table.name)
+    case .index(let index): (schemaID, name) = (index.schemaID, index.name)
+    case .sequence(let sequence): (schemaID, name) = (sequence.schemaID, sequence.name)
+    case .view(let view): (schemaID, name) = (view.schemaID, view.name)
+    case nil:
+      return SystemRelations.relation(oid: id.rawValue).map { ($0.schema, $0.name) }
+    }
+    return (image.schemas[schemaID]?.name ?? "", name)
+  }
+
+  /// Quotes a name unless it is plain lower case.
+  private static func quoted(_ name: String) -> String {
+    let isPlain =
+      !name.isEmpty
+      && name.utf8.enumerated().allSatisfy { index, byte in
+        (97...122).contains(byte) || byte == 95 || index > 0 && (48...57).contains(byte)
+      }
+    if isPlain { return name }
+    return TabletSchema.quoted(name)
+  }
+}

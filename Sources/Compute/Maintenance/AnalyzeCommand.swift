@@ -1,0 +1,99 @@
+import EventLoop
+import Execution
+import Metadata
+import SQLPlan
+import SQLTree
+import SQLTypes
+import SessionModel
+
+/// ANALYZE: samples the rows of tables and records their statistics in the metadata log. They take effect at once, also in a
+/// transaction block.
+@LoopActor
+struct AnalyzeCommand {
+  private static let sampleRows = 30_000
+  /// A sample has fewer rows if they have many columns.
+  private static let sampleValues = 600_000
+  private static let maximumColumns = 200
+  /// Longer texts count as equal if they begin alike.
+  private static let maximumCharacters = 1000
+  private static let tablesPerRecord = 50
+
+  let session: ComputeSession
+  let keeper: StatisticsKeeper
+
+  /// The caller has checked the role's rights.
+  ///
+  /// - Parameter isAutomatic: statistics that have hardly changed are then not recorded.
+  func analyze(_ tables: [ObjectID], isAutomatic: Bool = false) async throws(SQLError) {
+    guard session.image.featureLevel >= FeatureLevel.routines else { return }
+    session.transactions.beginImplicitly()
+    var commands: [Command] = []
+    for (place, id) in tables.enumerated() {
+      if let statistics = try await sample(id, isAutomatic: isAutomatic),
+        !isAutomatic || session.image.statistics(of: id)?.differMuch(from: statistics) != false
+      {
+        commands += session.image.setting(OptionName.statistics, of: id, to: statistics.text)
+      }
+      guard !commands.isEmpty, commands.count == Self.tablesPerRecord || place == tables.count - 1 else { continue }
+      try await record(exchange(&commands, with: []))
+    }
+  }
+
+  private func record(_ commands: [Command]) async throws(SQLError) {
+    do { try await session.appendAtOnce(commands) } catch {
+      // A table is dropped meanwhile, or an open transaction has created or altered it. It gets its statistics later.
+      guard error.sqlState == .undefinedObject || error.cause == .openDefinitions else { throw error }
+      if commands.count > 1 {
+        for command in commands { try await record([command]) }
+      } else if case .attachment(let change)? = commands.first {
+        keeper.request(change.parentID)
+      }
+    }
+  }
+
+  /// nil if the table is gone, or cannot be read.
+  private func sample(_ id: ObjectID, isAutomatic: Bool) async throws(SQLError) -> TableStatistics? {
+    guard let table = session.image.tables[id], let schema = session.image.schemas[table.schemaID],
+      session.image.materializedViews[id]?.isPopulated != false
+    else { return nil }
+    let name = "\(schema.name.quoted(with: "\"")).\(table.name.quoted(with: "\""))"
+    let columns = table.columns.prefix(Self.maximumColumns)
+    let list = columns.map { column in
+      let name = column.name.quoted(with: "\"")
+      let isLong = column.type.sqliteColumnType == "TEXT" || column.type.oid == SQLType.bytea.oid
+      return isLong ? "pg_catalog.left(\(name)::pg_catalog.text, \(Self.maximumCharacters))" : name
+    }
+    var (rowCount, samples) = (0, columns.map { _ in ColumnSample() })
+    do {
+      try await read("SELECT pg_catalog.count(*) FROM \(name)", []) { rowCount = Int($0[0].first?.integerValue ?? 0) }
+      let share = Double(min(Self.sampleRows, Self.sampleValues / columns.count)) / Double(max(1, rowCount))
+      try await read(
+        "SELECT \(list.joined(separator: ", ")) FROM \(name) WHERE pg_catalog.random() < $1", [.real(share)]
+      ) {
+        for (place, value) in $0.values.enumerated() { samples[place % columns.count].add(value) }
+      }
+    } catch {
+      guard session.image.tables[id]?.version != table.version else { throw error }
+      return nil
+    }
+    keeper.forget(id)
+    return TableStatistics(
+      rowCount: rowCount, timeMicroseconds: Int(session.services.now), isAutomatic: isAutomatic,
+      columns: zip(samples, columns).map { $0.statistics(of: $1, tableRows: rowCount) })
+  }
+
+  private func read(_ sql: String, _ values: [StoredValue], _ take: (RowBatch) -> Void) async throws(SQLError) {
+    try await session.inScope { (scope) throws(SQLError) in
+      // Others need not wait for a table until all tables are analysed.
+      let mark = session.tableLocks.mark
+      let source = try await session.runner.open(InternalStatement(sql, values), scope).source
+      defer { source.close() }
+      while let batch = try await source.next() {
+        try scope.check()
+        take(batch)
+      }
+      if !session.isInBlock { await session.tableLocks.release(to: mark) }
+    }
+  }
+}
+

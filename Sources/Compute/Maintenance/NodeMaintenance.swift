@@ -1,0 +1,43 @@
+import EventLoop
+import Execution
+import Metadata
+import OperationsWire
+import SQLTypes
+import SessionModel
+
+/// The background work of a loop, and the commands that ask for it.
+@LoopActor
+package final class NodeMaintenance: Maintainer {
+  package let statistics = StatisticsKeeper()
+  private var views: [ObjectID: ViewKeeper] = [:]
+
+  package init() {}
+
+  /// Starts and stops the keepers of continuous views as the catalog says.
+  package func adjustViewKeepers(_ services: ExecutionServices, dialect: any Dialect) {
+    let wanted = services.metadata.image.continuousViews
+    for id in views.keys where !wanted.contains(id) { views.removeValue(forKey: id)?.stop() }
+    for id in wanted where views[id] == nil { views[id] = ViewKeeper(id, services, dialect: dialect) }
+  }
+
+  package func stop() {
+    for keeper in views.values { keeper.stop() }
+    statistics.stop()
+  }
+
+  package func analyze(_ tables: [ObjectID], in session: ComputeSession) async throws(SQLError) {
+    try await AnalyzeCommand(session: session, keeper: statistics).analyze(tables)
+  }
+
+  package func vacuum(_ tables: [ObjectID], isFull: Bool, in session: ComputeSession) async throws(SQLError) {
+    try await VacuumCommand(session: session).vacuum(tables, isFull: isFull)
+  }
+
+  package func count(_ outcome: StatementOutcome, in table: ObjectID) { statistics.count(outcome, in: table) }
+
+  package func viewStatus() async -> [UInt32: NodeActivity.View] {
+    var all: [UInt32: NodeActivity.View] = [:]
+    for (id, keeper) in views { all[id.rawValue] = await keeper.status() }
+    return all
+  }
+}

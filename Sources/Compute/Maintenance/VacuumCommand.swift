@@ -1,0 +1,44 @@
+import EventLoop
+import Execution
+import Metadata
+import SQLTypes
+import SessionModel
+
+/// VACUUM: has shards copy tablets into smaller files. It locks no table.
+@LoopActor
+struct VacuumCommand {
+  let session: ComputeSession
+
+
+  /// The caller has checked the role's rights.
+  ///
+  /// - Parameter isFull: also tables that would gain little.
+  func vacuum(_ tables: [ObjectID], isFull: Bool) async throws(SQLError) {
+    let image = session.image
+    guard image.featureLevel >= FeatureLevel.compaction else { return }
+    var tablets: [ShardID: [TabletID]] = [:]
+    for tablet in tables.flatMap(image.tablets(of:)) {
+      for shard in tablet.holders { tablets[shard, default: []].append(tablet.id) }
+    }
+    for (shard, ids) in tablets.sorted(by: { $0.key < $1.key }) {
+      for (tablet, reason) in try await ask(shard, ids, isFull: isFull).sorted(by: { $0.key < $1.key }) {
+        let name = image.tablets[tablet].flatMap { image.tables[$0.tableID] }?.name ?? "\(tablet)"
+        session.report(.warning(.warning, "skipping \"\(name)\" --- \(reason)"))
+      }
+    }
+  }
+
+  private func ask(_ shard: ShardID, _ tablets: [TabletID], isFull: Bool) async throws(SQLError) -> [TabletID: String] {
+    let (shards, index) = (session.services.shards, session.image.index)
+    return try await session.inScope { (scope) throws(SQLError) in
+      let asking = Task { @LoopActor in
+        try await shards.vacuum(tablets, isFull: isFull, on: shard, metadataIndex: index)
+      }
+      let handler = scope.onStop { asking.cancel() }
+      defer { scope.forget(handler) }
+      do { return try await asking.value } catch {
+        throw scope.reason(for: SQLError(.connectionFailure, "shard \(shard) cannot be reached", detail: "\(error)"))
+      }
+    }
+  }
+}

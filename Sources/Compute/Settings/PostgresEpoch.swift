@@ -1,0 +1,2 @@
+/// PostgreSQL's epoch, 2000-01-01, in microseconds since 1970-01-01.
+package var postgresEpochMicroseconds: Int64 { 946_684_800_000_000 }

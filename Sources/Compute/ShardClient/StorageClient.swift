@@ -1,0 +1,498 @@
+import Coordination
+import EventLoop
+import FoundationEssentials
+import Metadata
+import Metrics
+import ProtocolStorage
+import RPC
+import SQLTypes
+import StorageWire
+
+/// Connects a compute node to the shards. It finds each shard's leader among the replicas in the metadata, follows
+/// redirects, and waits for elections.
+///
+/// It repeats requests that no leader has begun, and requests that commit at once if they have had no effect (`SentCommit`).
+/// It does not repeat a request within a transaction whose leader has failed, because that transaction is lost, unless it
+/// has only read a snapshot there.
+@LoopActor
+package final class StorageClient: ShardAccess {
+  /// How long a request waits for a shard without a leader.
+  package static let electionPatienceMilliseconds = 15_000
+  /// Time limit of a commit that the leader works on. Large transactions take long; a failed leader is noticed by its
+  /// connection.
+  static let commitPatienceMilliseconds = 600_000
+  /// Time limit for questions whose answers would soon be stale: who waits for whom, who is still at work.
+  private static var waitsMilliseconds: Int { RoundTrip.extend(200) }
+  /// Time limit for a list of all transactions.
+  private static let transactionsMilliseconds = 2000
+  /// Interval of the messages that keep open transactions alive.
+  private static let keepAliveMilliseconds = 500
+
+  package let clusterID: ClusterID
+  private let tls: TLSConfiguration?
+  let image: @LoopActor () -> Image
+  /// That of `image`, if it is quicker to get.
+  package var imageIndex: (@LoopActor () -> UInt64)?
+  private var links: [NodeID: StorageLink] = [:]
+  /// The last known leader of each shard.
+  private var leaders: [ShardID: NodeID] = [:]
+  /// Open transactions by shard, with the node where they run.
+  private var openTransactions: [ShardID: [TransactionName: NodeID]] = [:]
+  private var keepAliveTimer: LoopTimer?
+  /// Shards whose leader is being looked up in advance.
+  private var meeting: Set<ShardID> = []
+  package let statistics = StorageCallStatistics()
+  package let reach = ShardReach()
+  package var slots = CommitSlots()
+  /// Of the last request within a transaction.
+  var lastSequence: UInt64 = 0
+  /// Called when a shard says that an epoch of this loop has ended.
+  package var onFenced: @LoopActor (UInt64) -> Void = { _ in }
+  /// Lets a test answer a request in the shard's place.
+  package var refusal: (@LoopActor (ShardRequest) -> ShardFailure?)?
+  package private(set) var isClosed = false
+  package let commitClock = SessionClock()
+  var replicaChoice = ReplicaChoice()
+  var askedTerms: [ShardID: UInt64] = [:]
+  var askedClocks: [ShardID: Timestamp] = [:]
+
+  /// - Parameters:
+  ///   - image: returns the newest known metadata.
+  ///   - tls: this node's certificate, if nodes use TLS among themselves.
+  package init(clusterID: ClusterID, tls: TLSConfiguration?, image: @escaping @LoopActor () -> Image) {
+    self.clusterID = clusterID
+    self.tls = tls
+    self.image = image
+    keepAliveTimer = LoopTimer(everyMilliseconds: Self.keepAliveMilliseconds) { [weak self] in
+      guard let self else { return }
+      sendKeepAlive()
+      for link in links.values { link.closeIdle() }
+    }
+  }
+
+  /// Closes all connections; running requests fail.
+  package func close() {
+    isClosed = true
+    keepAliveTimer?.cancel()
+    for link in links.values { link.channel.close() }
+    links = [:]
+  }
+
+  package func execute(_ request: ShardRequest) -> any ShardCall {
+    let call = StorageCall(client: self, request: request)
+    if let failure = refusal?(request) { call.refuse(failure) } else { call.start() }
+    return call
+  }
+
+  package func commit(_ transactionID: [UInt8], on shardID: ShardID) async throws(ShardFailure) {
+    defer { forget(transactionID, on: shardID) }
+    let response = try await askLeader(of: shardID, StorageMethods.commit, commitRequest(transactionID, on: shardID)) {
+      $0.isOutcome ? .answer(.success($0)) : .elsewhere($0.notLeader)
+    }
+    if let refusal = refusal(in: response) { throw refusal }
+  }
+
+  package func commitRequest(_ transactionID: [UInt8], on shardID: ShardID) -> Kunlog_Storage_V1_CommitRequest {
+    .with {
+      $0.clusterID = Data(clusterID.rawValue)
+      $0.shardID = shardID.rawValue
+      $0.transactionID = Data(transactionID)
+      $0.clock = clockForCommit.wire
+    }
+  }
+
+  package func prepare(
+    _ transactionID: [UInt8], as preparation: ShardRequest.Preparation, keepsLocks: Bool, on shardID: ShardID
+  ) async throws(ShardFailure) -> Bool {
+    defer { forget(transactionID, on: shardID) }
+    var request = preparation.wire
+    (request.clusterID, request.shardID) = (Data(clusterID.rawValue), shardID.rawValue)
+    request.keepsLocks = keepsLocks
+    // Another node can only know the name from a delayed first try, which lacks the later statements.
+    let (keeper, hasEpochs) = (node(of: transactionID, on: shardID), image().featureLevel >= FeatureLevel.epochs)
+    return try await askLeader(of: shardID, StorageMethods.prepare) { node in
+      request.transactionID = node == keeper || !hasEpochs ? Data(transactionID) : Data()
+      return request
+    } read: { response in
+      switch response.kind {
+      case .preparedIndex: .answer(.success(true))
+      case .nothingWritten: .answer(.success(false))
+      case .failure(let failure): .answer(.failure(.statement(StorageMessages.error(failure), nil)))
+      case .unknownTransaction: .answer(.failure(.transactionLost))
+      case .notLeader(let redirect): .elsewhere(redirect)
+      case nil: nil
+      }
+    }
+  }
+
+  package func keepPreparing(
+    _ transactionID: [UInt8], as id: GlobalTransactionID, on shardID: ShardID
+  ) async -> Bool {
+    guard let node = leaders[shardID], let channel = channel(to: node) else { return false }
+    let request = Kunlog_Storage_V1_KeepAliveRequest.with {
+      $0.clusterID = Data(clusterID.rawValue)
+      $0.shardID = shardID.rawValue
+      $0.transactionIds = [Data(transactionID)]
+      $0.preparing = [id.storageWire]
+    }
+    let response = try? await channel.unary(
+      StorageMethods.keepAlive, request, timeoutMilliseconds: Self.waitsMilliseconds)
+    return response?.loggingIds.isEmpty == false
+  }
+
+  package func finish(
+    _ transactionID: [UInt8], as id: GlobalTransactionID, _ outcome: TransactionOutcome, decisionIndex: UInt64,
+    on shardID: ShardID
+  ) async throws(ShardFailure) {
+    defer { forget(transactionID, on: shardID) }
+    let request = Kunlog_Storage_V1_FinishRequest.with {
+      $0.clusterID = Data(clusterID.rawValue)
+      $0.shardID = shardID.rawValue
+      $0.globalTransaction = id.storageWire
+      $0.transactionID = Data(transactionID)
+      $0.commit = outcome == .commit
+      $0.decisionIndex = decisionIndex
+    }
+    try await askLeader(of: shardID, StorageMethods.finish, request) { response in
+      switch response.kind {
+      case .finished: .answer(.success(()))
+      case .failure(let failure): .answer(.failure(.statement(StorageMessages.error(failure), nil)))
+      case .notLeader(let redirect): .elsewhere(redirect)
+      case nil: nil
+      }
+    }
+  }
+
+  package func confirm(on shardID: ShardID) async throws(ShardFailure) {
+    let request = Kunlog_Storage_V1_CommitRequest.with {
+      ($0.clusterID, $0.shardID) = (Data(clusterID.rawValue), shardID.rawValue)
+    }
+    try await askLeader(of: shardID, StorageMethods.confirm, request) { response in
+      switch response.kind {
+      case .committedIndex: .answer(.success(()))
+      case .failure(let failure): .answer(.failure(.statement(StorageMessages.error(failure), nil)))
+      case .notLeader(let redirect): .elsewhere(redirect)
+      case .unknownTransaction, nil: nil
+      }
+    }
+  }
+
+  package func vacuum(_ tablets: [TabletID], isFull: Bool, on shardID: ShardID, metadataIndex: UInt64)
+    async throws(ShardFailure) -> [TabletID: String]
+  {
+    let request = Kunlog_Storage_V1_VacuumRequest.with {
+      ($0.clusterID, $0.shardID, $0.metadataIndex) = (Data(clusterID.rawValue), shardID.rawValue, metadataIndex)
+      ($0.tabletIds, $0.isFull) = (tablets.map(\.rawValue), isFull)
+    }
+    return try await askLeader(of: shardID, StorageMethods.vacuum, request, patienceMilliseconds: 86_400_000) {
+      if $0.hasNotLeader { return .elsewhere($0.notLeader) }
+      return .answer(.success(Dictionary(uniqueKeysWithValues: $0.skipped.map { (TabletID(rawValue: $0), $1) })))
+    }
+  }
+
+  package var clock: Timestamp { commitClock.last }
+
+  package func observe(_ timestamp: Timestamp) { commitClock.observe(timestamp) }
+
+  package func nextCommitMicroseconds() -> Int64 { commitClock.nextMicroseconds(metadataIndex: image().index) }
+
+  var clockForCommit: Timestamp { commitClock.forCommit }
+
+  package func askedTerm(of shardID: ShardID) -> UInt64? { askedTerms[shardID] }
+
+  package func askedClock(of shardID: ShardID) -> Timestamp { askedClocks[shardID] ?? .zero }
+
+  /// The result of a request that only a leader answers; nil if the response is malformed.
+  enum LeaderAnswer<Value> {
+    case answer(Result<Value, ShardFailure>)
+    case elsewhere(Kunlog_Storage_V1_NotLeader)
+  }
+
+  /// Sends a request to the shard's leader and repeats it if the leader changes. Only for requests that can be repeated
+  /// safely.
+  func askLeader<Request, Response, Value>(
+    of shardID: ShardID, _ method: RPCMethod<Request, Response>, _ request: Request,
+    patienceMilliseconds: Int = commitPatienceMilliseconds, searchMilliseconds: Int = electionPatienceMilliseconds,
+    read: (Response) -> LeaderAnswer<Value>?
+  ) async throws(ShardFailure) -> Value {
+    try await askLeader(
+      of: shardID, method, patienceMilliseconds: patienceMilliseconds, searchMilliseconds: searchMilliseconds,
+      request: { _ in request }, read: read)
+  }
+
+  /// The same with a request that depends on the node.
+  private func askLeader<Request, Response, Value>(
+    of shardID: ShardID, _ method: RPCMethod<Request, Response>, patienceMilliseconds: Int = commitPatienceMilliseconds,
+    searchMilliseconds: Int = electionPatienceMilliseconds, request: (NodeID) -> Request,
+    read: (Response) -> LeaderAnswer<Value>?
+  ) async throws(ShardFailure) -> Value {
+    let search = LeaderSearch(deadlineMilliseconds: searchMilliseconds, reach)
+    var wasAsked = false
+    while true {
+      guard let node = leader(of: shardID, search), let channel = watchedLink(to: node)?.channel else {
+        throw wasAsked ? .interrupted(search.reason) : .unavailable(search.reason)
+      }
+      let response: Response
+      let askedAt = Loop.now
+      do throws(RPCError) {
+        response = try await channel.unary(method, request(node), timeoutMilliseconds: patienceMilliseconds)
+      } catch {
+        search.extend(byNanoseconds: Loop.now - askedAt)
+        wasAsked = wasAsked || !error.isUnsent
+        search.reason = "node \(node): \(error)"
+        lost(node, shardID)
+        guard !isClosed, await search.pause() else { throw .interrupted(search.reason) }
+        continue
+      }
+      switch read(response) {
+      case .answer(let result):
+        isLeading(node, shardID)
+        return try result.get()
+      case .elsewhere(let redirect):
+        // A leader that is deposed while it logs the request answers this too.
+        wasAsked = true
+        do throws(ShardFailure) {
+          try await follow(redirect, from: node, shardID, search)
+        } catch {
+          guard wasAsked, case .unavailable(let reason) = error else { throw error }
+          throw .interrupted(reason)
+        }
+      case nil: throw .interrupted("node \(node) answered with nothing")
+      }
+    }
+  }
+
+  package func transactions(onlyBlocking: Bool) async -> [ShardID: ShardTransactions] {
+    await transactions(of: image().shards.values.filter { !$0.replicas.isEmpty }, onlyBlocking: onlyBlocking)
+  }
+
+  func transactions(of shards: [ShardDefinition], onlyBlocking: Bool) async -> [ShardID: ShardTransactions] {
+    let timeout = onlyBlocking ? Self.waitsMilliseconds : Self.transactionsMilliseconds
+    let asking = shards.map { shard in
+      Task { @LoopActor in
+        // The known leader first, then the other replicas.
+        let known = leaders[shard.id].map { [$0] } ?? []
+        return await ShardTransactions.ask(
+          shard.id, of: clusterID, replicas: known + shard.replicas.filter { !known.contains($0) },
+          onlyBlocking: onlyBlocking, timeoutMilliseconds: timeout, channel: { channel(to: $0) })
+      }
+    }
+    var all: [ShardID: ShardTransactions] = [:]
+    for (shard, task) in zip(shards, asking) { all[shard.id] = await task.value }
+    return all
+  }
+
+  package func touched(_ request: Kunlog_Storage_V1_TouchedRequest, on shard: ShardID) async
+    -> Kunlog_Storage_V1_TouchedResponse?
+  {
+    var request = request
+    (request.clusterID, request.shardID) = (Data(clusterID.rawValue), shard.rawValue)
+    for node in [leaders[shard]].compactMap({ $0 }) + (image().shards[shard]?.replicas ?? []) {
+      if let answer = try? await channel(to: node)?.unary(StorageMethods.touched, request, timeoutMilliseconds: 3000) {
+        return answer
+      }
+    }
+    return nil
+  }
+
+  package func tabletSizes() async -> [ShardID: [TabletID: UInt64]] {
+    let shards = image().shards.values.filter { !$0.replicas.isEmpty }
+    let asking = shards.map { shard in
+      Task { @LoopActor in
+        await ShardUsage.ask(
+          replicas: shard.replicas, timeoutMilliseconds: Self.transactionsMilliseconds, channel: { channel(to: $0) })
+      }
+    }
+    var sizes: [ShardID: [TabletID: UInt64]] = [:]
+    for (shard, task) in zip(shards, asking) { sizes[shard.id] = await task.value?.tablets.mapValues(\.sizeBytes) }
+    return sizes
+  }
+
+  package func rollback(_ transactionID: [UInt8], on shardID: ShardID) {
+    let node = openTransactions[shardID]?[TransactionName(transactionID)] ?? leaders[shardID]
+    forget(transactionID, on: shardID)
+    // If the leader has changed, the transaction is already lost. If it cannot be reached, it will time the transaction
+    // out.
+    guard let node, let channel = channel(to: node) else { return }
+    let request = Kunlog_Storage_V1_RollbackRequest.with {
+      $0.clusterID = Data(clusterID.rawValue)
+      $0.shardID = shardID.rawValue
+      $0.transactionID = Data(transactionID)
+    }
+    LoopActor.start {
+      for _ in 0..<3 {
+        if (try? await channel.unary(StorageMethods.rollback, request, timeoutMilliseconds: 5000)) != nil { return }
+        try? await loopSleep(milliseconds: 200)
+      }
+    }
+  }
+
+  // MARK: Leaders
+
+  /// Looks up the leaders of shards to which tablets are moving. The first request to a shard takes several times as
+  /// long as others, and statements that wait for the move would notice.
+  package func meetTargets() {
+    for migration in image().migrations.open.values where !migration.isPaused { meet(migration.follower) }
+  }
+
+  private func meet(_ shardID: ShardID) {
+    guard leaders[shardID] == nil, image().shards[shardID] != nil, meeting.insert(shardID).inserted else { return }
+    let request = ShardTransactions.request(shardID, of: clusterID, onlyBlocking: true)
+    Task {
+      // On failure, the first real request looks for the leader.
+      try? await askLeader(of: shardID, StorageMethods.transactions, request) { response in
+        response.hasNotLeader ? .elsewhere(response.notLeader) : .answer(.success(()))
+      }
+      meeting.remove(shardID)
+    }
+  }
+
+  /// The node to ask next: the known leader, else the replicas in turn.
+  func leader(of shardID: ShardID, _ search: LeaderSearch) -> NodeID? {
+    if let known = usableLeader(of: shardID) { return known }
+    guard let shard = image().shards[shardID], !shard.replicas.isEmpty else {
+      search.reason = "shard \(shardID) has no replicas"
+      return nil
+    }
+    return search.next(shard.replicas)
+  }
+
+  /// A new node may be named as leader before the metadata about it have arrived here.
+  func usableLeader(of shardID: ShardID) -> NodeID? {
+    leaders[shardID].flatMap { links[$0] != nil || image().nodes[$0] != nil ? $0 : nil }
+  }
+
+  func knownLeader(of shardID: ShardID) -> NodeID? { leaders[shardID] }
+
+  /// Records that the node leads the shard.
+  func isLeading(_ node: NodeID, _ shardID: ShardID) { (leaders[shardID], reach.hasAnswer) = (node, true) }
+
+  /// Records that the node did not answer.
+  func lost(_ node: NodeID, _ shardID: ShardID) {
+    if leaders[shardID] == node { leaders[shardID] = nil }
+  }
+
+  /// Follows a redirect to the named leader, or waits a little. Throws when the time is over.
+  func follow(
+    _ redirect: Kunlog_Storage_V1_NotLeader, from node: NodeID, _ shardID: ShardID, _ search: LeaderSearch
+  ) async throws(ShardFailure) {
+    let named = NodeID(rawValue: redirect.leaderNodeID)
+    if redirect.leaderNodeID != 0, named != node, search.follows(named) {
+      leaders[shardID] = named
+      return
+    }
+    leaders[shardID] = nil
+    search.reason = "the shard has no leader"
+    guard await search.pause() else { throw .unavailable(search.reason) }
+  }
+
+  private func channel(to node: NodeID) -> RPCChannel? { link(to: node)?.channel }
+
+  /// The connection for a request that waits as long as the node leads.
+  func watchedLink(to node: NodeID) -> StorageLink? {
+    guard let link = link(to: node) else { return nil }
+    if !link.isWatched {
+      link.isWatched = true
+      LoopActor.start { [self] in
+        await watch(link, to: node)
+        link.isWatched = false
+      }
+    }
+    return link
+  }
+
+  /// Ends a connection; its requests fail.
+  package func close(_ link: StorageLink, to node: NodeID) {
+    if links[node] === link { links[node] = nil }
+    link.channel.close()
+  }
+
+  var isAwaitingAnswers: Bool { links.values.contains { $0.isAwaited } }
+
+  func closeSilentLinks(forNanoseconds silence: UInt64) {
+    for (node, link) in links where link.isAwaited && link.channel.lastReceived + silence < Loop.now {
+      close(link, to: node)
+    }
+  }
+
+  /// The connection to a node; nil if the metadata do not know it.
+  func link(to node: NodeID) -> StorageLink? {
+    let index = imageIndex?()
+    if let index, let open = links[node], open.checkedIndex == index { return open }
+    guard let definition = image().nodes[node] else {
+      leaders = leaders.filter { $0.value != node }
+      return links[node]
+    }
+    if let open = links[node] {
+      open.checkedIndex = index
+      if open.host == definition.host, open.port == definition.port { return open }
+      open.channel.close()
+    }
+    links[node] = StorageLink(
+      host: definition.host, port: definition.port, tls: tls, clusterID: clusterID, image: image)
+    return links[node]
+  }
+
+  // MARK: Open transactions
+
+  /// Records that the transaction is open on this node.
+  func remember(_ transactionID: [UInt8], on shardID: ShardID, at node: NodeID) {
+    guard !transactionID.isEmpty else { return }
+    openTransactions[shardID, default: [:]][TransactionName(transactionID)] = node
+  }
+
+  func node(of transactionID: [UInt8], on shardID: ShardID) -> NodeID? {
+    openTransactions[shardID]?[TransactionName(transactionID)]
+  }
+
+  /// Records that the transaction has ended.
+  package func forget(_ transactionID: [UInt8], on shardID: ShardID) {
+    openTransactions[shardID]?[TransactionName(transactionID)] = nil
+  }
+
+  private func sendKeepAlive() {
+    for (shardID, transactions) in openTransactions where !transactions.isEmpty {
+      for (node, entries) in Dictionary(grouping: transactions, by: \.value) {
+        guard let channel = channel(to: node) else { continue }
+        let request = Kunlog_Storage_V1_KeepAliveRequest.with {
+          $0.clusterID = Data(clusterID.rawValue)
+          $0.shardID = shardID.rawValue
+          $0.transactionIds = entries.map { Data($0.key.bytes) }
+        }
+        // Failures are ignored: the next message follows soon.
+        _ = channel.unary(StorageMethods.keepAlive, request, timeoutMilliseconds: Self.keepAliveMilliseconds) { _ in }
+      }
+    }
+  }
+}
+
+/// Duration of requests to shards.
+@LoopActor
+package final class StorageCallStatistics {
+  private struct Shard {
+    var latency = Histogram()
+    var failures: UInt64 = 0
+  }
+  private var shards: [ShardID: Shard] = [:]
+
+  nonisolated init() {}
+
+  func ended(_ shard: ShardID, isGood: Bool, nanoseconds: UInt64) {
+    if isGood {
+      shards[shard, default: Shard()].latency.record(nanoseconds)
+    } else {
+      shards[shard, default: Shard()].failures &+= 1
+    }
+  }
+
+  package func add(to set: inout MetricSet) {
+    for (id, shard) in shards.sorted(by: { $0.key < $1.key }) {
+      set.histogram(
+        "kunlog_storage_call_seconds", "Time from a request to a shard until its answer was read.", shard.latency,
+        ("shard", "\(id)"))
+      set.counter(
+        "kunlog_storage_call_failures_total", "Failed requests to a shard, including errors of statements.",
+        shard.failures, ("shard", "\(id)"))
+    }
+  }
+}

@@ -1,0 +1,93 @@
+import EventLoop
+import Metadata
+import ProtocolStorage
+import RPC
+import StorageWire
+
+/// The connection to one storage node. A request takes an idle `RequestSeries` if there is one. Otherwise it gets a call
+/// of its own, and a series is opened for later requests. Older nodes refuse that, and get only single calls.
+@LoopActor
+package final class StorageLink {
+  /// The answers to one request. They end with `isLast` or with the call.
+  @LoopActor
+  struct Answers {
+    let reader: RPCReader<Kunlog_Storage_V1_ExecuteResponse>
+    fileprivate let series: RequestSeries?
+    fileprivate let link: StorageLink
+
+    /// Call it after the answer with `isLast`. The reader then belongs to another request.
+    func finish() { if let series { link.rest(series) } }
+  }
+
+  private static let maximumIdle = 128
+  private static let idleNanoseconds: UInt64 = 5_000_000_000
+  /// The pause after a series could not be opened.
+  private static let retryNanoseconds: UInt64 = 1_000_000_000
+
+  let host: String
+  let port: Int
+  let channel: RPCChannel
+  /// Whether `StorageClient.watch` runs for it.
+  var isWatched = false
+  /// The index of the last image in which the node had this address.
+  var checkedIndex: UInt64?
+  private let clusterID: ClusterID
+  private let image: @LoopActor () -> Image
+  /// The one that was used last is at the end.
+  private var idle: [RequestSeries] = []
+  /// When the next series may be opened, on the loop's clock; `.max` while one is being opened.
+  private var nextOpening: UInt64 = 0
+  /// Of a request in a series, as the node has said for the last one that was opened.
+  private var maximumFragments = 1
+
+  init(host: String, port: Int, tls: TLSConfiguration?, clusterID: ClusterID, image: @escaping @LoopActor () -> Image) {
+    self.host = host
+    self.port = port
+    self.clusterID = clusterID
+    self.image = image
+    channel = RPCChannel(host: host, port: port, tls: tls)
+  }
+
+  /// Whether a call waits for the node.
+  var isAwaited: Bool { channel.pendingCalls > idle.count }
+
+  func send(_ request: ShardRequest) -> Answers {
+    if RequestSeries.suits(request, maximumFragments: maximumFragments) {
+      while let series = idle.popLast() {
+        if series.send(request, clusterID, image: image) {
+          return Answers(reader: series.reader, series: series, link: self)
+        }
+        series.reader.cancel()
+      }
+      openSeries()
+    }
+    let reader = channel.serverStream(StorageMethods.execute, StorageMessages.execute(request, clusterID))
+    return Answers(reader: reader, series: nil, link: self)
+  }
+
+  /// Ends the series that have not been used for some seconds.
+  func closeIdle() {
+    while let oldest = idle.first, oldest.idleSince + Self.idleNanoseconds < Loop.now {
+      idle.removeFirst().reader.cancel()
+    }
+  }
+
+  private func openSeries() {
+    guard Loop.now >= nextOpening, channel.isConnected else { return }
+    nextOpening = .max
+    let series = RequestSeries(channel)
+    series.reader.onMessage = { [self] greeting in
+      (nextOpening, maximumFragments) = (0, greeting.takesFragments ? StorageMethods.seriesFragments : 1)
+      rest(series)
+    }
+    series.reader.onEnd = { [self] _ in nextOpening = Loop.now + Self.retryNanoseconds }
+  }
+
+  private func rest(_ series: RequestSeries) {
+    series.reader.onEnd = nil
+    series.reader.onMessage = nil
+    guard idle.count < Self.maximumIdle else { return series.reader.cancel() }
+    series.idleSince = series.reader.receivedAt
+    idle.append(series)
+  }
+}

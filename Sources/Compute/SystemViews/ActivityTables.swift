@@ -1,0 +1,144 @@
+import EventLoop
+import Execution
+import Metadata
+import OperationsWire
+import ProtocolOperations
+import SQLPlan
+import SQLTypes
+import Settings
+
+/// `pg_stat_activity`, `pg_stat_statements`, `pg_stat_database` and `pg_stat_user_tables`, over all compute nodes; `pg_stats`.
+@LoopActor
+struct ActivityTables {
+  private typealias Row = [String: StoredValue]
+  private static let hidden = StoredValue.text("<insufficient privilege>")
+  let session: ComputeSession
+
+  /// nil for other relations.
+  func rows(of relation: VirtualRelation) async -> [[StoredValue]]? {
+    let rows: [Row]
+    switch relation.name {
+    case "pg_stat_activity": rows = await sessions()
+    case "pg_stat_statements": rows = await statements()
+    case "pg_stat_user_tables", "pg_stat_all_tables": rows = await tables()
+    case "pg_stats": rows = columns()
+    case "pg_stat_database": rows = await databases()
+    default: return nil
+    }
+    return rows.map { row in relation.columns.map { row[$0.name] ?? .null } }
+  }
+
+  private func oid(_ id: ObjectID?) -> StoredValue { id.map { .integer(Int64($0.rawValue)) } ?? .null }
+
+  private func sessions() async -> [Row] {
+    let nodes = await session.services.activity.all(for: session).map(\.activity)
+    let (waiting, image) = (await session.services.activity.blockers(nodes), session.image)
+    func time(_ value: Int64) -> StoredValue {
+      value == 0 ? .null : .integer(value - postgresEpochMicroseconds)
+    }
+    return nodes.flatMap(\.sessions).map { other in
+      var row: Row = [
+        "datid": oid(image.database(named: other.database)?.id), "datname": .text(other.database),
+        "pid": .integer(Int64(other.pid)),
+        "usesysid": oid(image.role(named: other.user)?.id), "usename": .text(other.user),
+        "application_name": .text(other.application),
+        "query": Self.hidden,
+      ]
+      guard session.sees(other.user) else { return row }
+      (row["query"], row["state"], row["backend_type"]) = (
+        .text(other.query), .text(other.state), .text("client backend")
+      )
+      (row["backend_start"], row["xact_start"]) = (time(other.sessionStart), time(other.transactionStart))
+      (row["query_start"], row["state_change"]) = (time(other.queryStart), time(other.stateChange))
+      row["client_addr"] = NetworkAddress(other.client.hostOfAddress, isNetwork: false)?.stored
+      row["client_port"] = other.client.split(separator: ":").last.flatMap { Int64($0) }.map { .integer($0) }
+      if waiting[other.pid] != nil {
+        (row["wait_event_type"], row["wait_event"]) = (
+          .text("Lock"), .text(other.waitStart == 0 ? "transactionid" : "relation")
+        )
+      }
+      if other.state != "active" {
+        (row["wait_event_type"], row["wait_event"]) = (.text("Client"), .text("ClientRead"))
+      }
+      return row
+    }
+  }
+
+  private func statements() async -> [Row] {
+    let all = await session.services.activity.all(for: session, withStatements: true).map(\.activity)
+    let image = session.image
+    return NodeActivity.statements(of: all).values.map { sum in
+      let mean = sum.total / Double(max(1, sum.calls))
+      let id = sum.query.utf8.fnvHash
+      let isShown = session.sees(sum.user)
+      return [
+        "userid": oid(image.role(named: sum.user)?.id), "dbid": oid(image.database(named: sum.database)?.id),
+        "toplevel": .boolean(true),
+        "queryid": isShown ? .integer(Int64(bitPattern: id)) : .null, "query": isShown ? .text(sum.query) : Self.hidden,
+        "calls": .integer(Int64(sum.calls)), "rows": .integer(Int64(sum.rows)), "total_exec_time": .real(sum.total),
+        "min_exec_time": .real(sum.minimum), "max_exec_time": .real(sum.maximum), "mean_exec_time": .real(mean),
+        "stddev_exec_time": .real(max(0, sum.sumOfSquares / Double(max(1, sum.calls)) - mean * mean).squareRoot()),
+      ]
+    }
+  }
+
+  private func databases() async -> [Row] {
+    let all = await session.services.activity.all(for: session, withStatements: true).map(\.activity)
+    let image = session.services.metadata.image
+    return image.databases.values.sorted { $0.id < $1.id }.map { database in
+      let counts = all.compactMap { $0.databases[database.id.rawValue] }
+      let tables = all.flatMap(\.tables).filter { image.containers(of: ObjectID(rawValue: $0.key)).last == database.id }
+      func sum(_ values: [UInt64]) -> StoredValue { .integer(Int64(values.reduce(0, +))) }
+      return [
+        "datid": oid(database.id), "datname": .text(database.name),
+        "numbackends": .integer(Int64(all.flatMap(\.sessions).count { $0.database == database.name })),
+        "xact_commit": sum(counts.map(\.commits)), "xact_rollback": sum(counts.map(\.rollbacks)),
+        "tup_inserted": sum(tables.map(\.value.inserted)), "tup_updated": sum(tables.map(\.value.updated)),
+        "tup_deleted": sum(tables.map(\.value.deleted)),
+      ]
+    }
+  }
+
+  /// As in PostgreSQL, only for tables whose rows the role may see.
+  private func columns() -> [Row] {
+    let image = session.image
+    return image.tables.values.sorted { $0.id < $1.id }.flatMap { table -> [Row] in
+      guard let schema = image.schemas[table.schemaID], let statistics = image.statistics(of: table.id),
+        statistics.rowCount > 0, (try? session.catalog.check(.select, on: table.id)) != nil,
+        image.option(OptionName.rowSecurity, of: table.id) == nil || image.acts(session.roleID, as: table.ownerID)
+      else { return [] }
+      let rows = Double(statistics.rowCount)
+      return statistics.columns.filter { table.columnNumber($0.name) != nil }.map { column in
+        // A negative number is a share of the rows.
+        let distinct = Double(column.distinctCount)
+        return [
+          "schemaname": .text(schema.name), "tablename": .text(table.name), "attname": .text(column.name),
+          "inherited": .boolean(table.partitioning != nil),
+          "null_frac": .real(Double(Float(Double(column.nullCount) / rows))),
+          "avg_width": .integer(Int64(column.widthBytes)),
+          "n_distinct": .real(Double(Float(distinct > rows / 10 ? -distinct / rows : distinct))),
+        ]
+      }
+    }
+  }
+
+  private func tables() async -> [Row] {
+    let all = await session.services.activity.all(for: session, withStatements: true).map(\.activity.tables)
+    let image = session.image
+    return image.tables.values.compactMap { table in
+      guard let schema = image.schemas[table.schemaID] else { return nil }
+      func sum(_ count: (NodeActivity.Table) -> UInt64) -> StoredValue {
+        .integer(Int64(all.compactMap { $0[table.id.rawValue] }.map(count).reduce(0, +)))
+      }
+      let statistics = image.statistics(of: table.id)
+      return [
+        "n_live_tup": .integer(Int64(statistics?.rowCount ?? 0)),
+        statistics?.isAutomatic == true ? "last_autoanalyze" : "last_analyze":
+          statistics.map { .integer(Int64($0.timeMicroseconds)) } ?? .null,
+        "relid": oid(table.id), "schemaname": .text(schema.name), "relname": .text(table.name),
+        "n_tup_ins": sum(\.inserted),
+        "n_tup_upd": sum(\.updated), "n_tup_del": sum(\.deleted), "n_dead_tup": .integer(0),
+      ]
+    }
+  }
+}
