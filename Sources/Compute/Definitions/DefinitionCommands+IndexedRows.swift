@@ -1,5 +1,6 @@
 import EventLoop
 import Execution
+import KeyConstraints
 import Metadata
 import SQLPlan
 import SQLTypes
@@ -56,21 +57,27 @@ struct IndexTrial {
     let list = names.joined(separator: ", ")
     let tests = (options.nullsAreEqual ? [] : names.map(NullTest.isNotNull)) + ["(\(condition ?? "true"))"]
     guard !options.isExclusion else {
-      let all = "\(rows) WHERE \(tests.joined(separator: " AND "))"
-      return ExclusionQuery(parts: names, operators: options.exclusion).sql(
-        all, all, place: "pg_catalog.row_number() OVER ()")
+      return conflict(names, in: "\(rows) WHERE \(tests.joined(separator: " AND "))")
     }
     return
       "SELECT \(list) FROM \(rows) WHERE \(tests.joined(separator: " AND ")) GROUP BY \(list) HAVING count(*) > 1 LIMIT 1"
   }
 
+  private func conflict(_ operands: [String], in rows: String) -> String {
+    let list = operands.enumerated().map { "\($1) AS k\($0)" } + ["pg_catalog.row_number() OVER () AS place"]
+    let tests = options.exclusion.enumerated().map { "a.k\($0) \($1) b.k\($0)" } + ["a.place <> b.place"]
+    let keys = ["a", "b"].flatMap { side in operands.indices.map { "\(side).k\($0)" } }
+    return "WITH a AS MATERIALIZED (SELECT \(list.joined(separator: ", ")) FROM \(rows)) "
+      + "SELECT \(keys.joined(separator: ", ")) FROM a, a AS b WHERE \(tests.joined(separator: " AND ")) LIMIT 1"
+  }
+
   func error(_ key: [StoredValue], index: String, _ image: Image, _ context: ConversionContext) -> SQLError {
     let detail = ViolationDetail(table: table, image: image, context: context)
-    return SQLError(
+    let error = SQLError(
       options.isExclusion ? .exclusionViolation : .uniqueViolation,
       "could not create \(options.isExclusion ? "exclusion constraint" : "unique index") \"\(index)\"",
-      detail: options.isExclusion
-        ? detail.conflict(parts, key, with: "key") : "\(detail.key(parts, key)) is duplicated.",
+      detail: options.isExclusion ? detail.conflict(parts, key, with: "key") : nil,
       schema: image.schemas[table.schemaID]?.name, table: table.name, constraint: index)
+    return options.isExclusion ? error : detail.explain(error, duplicate: key, of: parts, "is duplicated")
   }
 }

@@ -1,5 +1,6 @@
 import EventLoop
 import Execution
+import KeyConstraints
 import Metadata
 import SQLTree
 import SQLTypes
@@ -37,7 +38,10 @@ extension TableAlteration {
     guard let other = after.tables[key.referencedTableID] else { return }
     let name = key.name
     let detail = ViolationDetail(table: table, image: after, context: session.conversionContext)
-    let columns = key.operands(in: table, referringTo: other)
+    let columns = zip(key.columns, key.collations(in: table, referringTo: other)).map { number, collation in
+      let name = TabletSchema.quoted(table.columns[number - 1].name)
+      return collation.map { "(\(name) COLLATE \(TabletSchema.quoted($0.name)))" } ?? name
+    }
     let places = key.columns.indices
     let list = zip(columns, places).map { "\($0) AS k\($1)" }.joined(separator: ", ")
     let source = "(SELECT \(list) FROM \(rows)) AS referencing"

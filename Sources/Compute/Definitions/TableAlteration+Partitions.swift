@@ -1,5 +1,6 @@
 import EventLoop
 import Execution
+import KeyConstraints
 import Metadata
 import SQLPlan
 import SQLTree

@@ -1,5 +1,6 @@
 import EventLoop
 import Execution
+import KeyConstraints
 import Metadata
 import SQLPlan
 import SQLTree
@@ -197,7 +198,7 @@ extension TableAlteration {
     let detail = ViolationDetail(table: table, image: after, context: session.conversionContext)
     return SQLError(
       .checkViolation, "check constraint \"\(name)\" of relation \"\(table.name)\" is violated by some row",
-      detail: detail.text(.check, constraint: name, row), schema: after.schemas[table.schemaID]?.name,
+      detail: detail.failingRow(row), schema: after.schemas[table.schemaID]?.name,
       table: table.name, constraint: name)
   }
 

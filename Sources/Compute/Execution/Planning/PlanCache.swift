@@ -1,14 +1,20 @@
 import EventLoop
+import KeyConstraints
 import Metadata
 import SQLPlan
 import SQLTree
 import SQLTypes
 import SessionModel
 
-/// Plans by SQL text, declared parameter types and the session state that they depend on. Shared by the sessions of a
+/// Plans by SQL text or `KeyStatement`, declared parameter types and the session state that they depend on. Shared by the sessions of a
 /// node. Each lookup checks the plan against the current image. Evicts the least recently used plans.
 @LoopActor
 package final class PlanCache {
+  private enum Key: Hashable {
+    case text(ExactText)
+    indirect case key(KeyStatement)
+  }
+
   /// What a plan depends on besides its text and the catalog.
   struct Context: Equatable {
     var declaredTypes: [UInt32]
@@ -20,7 +26,6 @@ package final class PlanCache {
     var formats: ValueFormats
     var variables: RoutineVariables?
     var ignoresPolicies = false
-    var ignoresUserOperators = false
     var disabledRules: [Rule] = []
   }
 
@@ -33,6 +38,8 @@ package final class PlanCache {
     fileprivate var lastUse: UInt64 = 0
     /// Shared by the statements that differ only in literals.
     var tally: StatementTallies.Tally?
+    /// For a `KeyStatement`: its declared types, and the last catalog index at which they and `tree` were found to be current.
+    var built: (types: [UInt32], catalogIndex: UInt64)?
     private(set) lazy var routes = PreparedRoutes(analyzed)
 
     init(tree: Statement, analyzed: AnalyzedStatement, context: Context) {
@@ -44,7 +51,7 @@ package final class PlanCache {
   /// Longer texts are rarely repeated.
   private static let maximumTextBytes = 16 << 10
 
-  private var entries: [ExactText: [Entry]] = [:]
+  private var entries: [Key: [Entry]] = [:]
   /// Number of cached plans.
   package private(set) var count = 0
   /// BEGIN, COMMIT and ROLLBACK as clients write them. They have no plan, and only need not be parsed again.
@@ -58,7 +65,15 @@ package final class PlanCache {
 
   /// The cached plan if it is still valid. Most texts with literals are unknown, which needs no context.
   func plan(_ text: String, _ context: @autoclosure () -> Context, image: @autoclosure () -> Image) -> Entry? {
-    guard let known = entries[text], case let context = context(),
+    plan(Key.text(ExactText(text)), context, image)
+  }
+
+  func plan(_ statement: KeyStatement, _ context: Context, image: Image) -> Entry? {
+    plan(Key.key(statement), { context }, { image })
+  }
+
+  private func plan(_ key: Key, _ context: () -> Context, _ image: () -> Image) -> Entry? {
+    guard let known = entries[key], case let context = context(),
       let entry = known.first(where: { $0.context == context })
     else {
       misses &+= 1
@@ -67,7 +82,7 @@ package final class PlanCache {
     let image = image()
     guard entry.analyzed.isCurrent(in: image) else {
       misses &+= 1
-      remove(text) { $0 === entry }
+      remove(key) { $0 === entry }
       return nil
     }
     hits &+= 1
@@ -79,20 +94,25 @@ package final class PlanCache {
   }
 
   func insert(_ text: String, _ entry: Entry) {
-    guard text.utf8.count <= Self.maximumTextBytes else { return }
+    if text.utf8.count <= Self.maximumTextBytes { insert(Key.text(ExactText(text)), entry) }
+  }
+
+  func insert(_ statement: KeyStatement, _ entry: Entry) { insert(Key.key(statement), entry) }
+
+  private func insert(_ key: Key, _ entry: Entry) {
     uses += 1
     entry.lastUse = uses
-    remove(text) { $0.context == entry.context }
-    entries[text, default: []].append(entry)
+    remove(key) { $0.context == entry.context }
+    entries[key, default: []].append(entry)
     count += 1
     if count > Self.maximumEntries { evict() }
   }
 
-  private func remove(_ text: String, where isRemoved: (Entry) -> Bool) {
-    guard let known = entries[text] else { return }
+  private func remove(_ key: Key, where isRemoved: (Entry) -> Bool) {
+    guard let known = entries[key] else { return }
     let kept = known.filter { !isRemoved($0) }
     count -= known.count - kept.count
-    entries[text] = kept.isEmpty ? nil : kept
+    entries[key] = kept.isEmpty ? nil : kept
   }
 
   /// Keeps the statement of a simple query, if it begins or ends a block.
@@ -116,6 +136,6 @@ package final class PlanCache {
   /// Drops the less recently used half. This is rare, so scanning all entries is cheap on average.
   private func evict() {
     let median = entries.values.joined().map(\.lastUse).sorted()[count / 2]
-    for text in Array(entries.keys) { remove(text.text) { $0.lastUse <= median } }
+    for key in Array(entries.keys) { remove(key) { $0.lastUse <= median } }
   }
 }

@@ -9,7 +9,7 @@ extension ComputeSession {
     (info.variables, info.ignoresPolicies) = (
       own == nil ? routines.statement?.variables : nil, own != nil || isAltering
     )
-    info.ignoresUserOperators = own?.comparesKeys == true
+    if case .key? = own?.source { info.ignoresUserOperators = true }
     info.transactionMicroseconds = transactionMicroseconds
     var planner = Planner(image: image, session: info, parse: CatalogText.parse)
     planner.evaluate = KeyExpressions.evaluate

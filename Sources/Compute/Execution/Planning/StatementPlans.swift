@@ -1,4 +1,5 @@
 import EventLoop
+import KeyConstraints
 import SQLParser
 import SQLPlan
 import SQLRoutines
@@ -15,6 +16,8 @@ package struct StatementPlans {
 
   /// Longer texts are parsed and planned away from the loop.
   package static let largeTextBytes = 16 << 10
+  /// A comparison in a `KeyStatement` takes about as long to plan as this much text.
+  private static let comparisonBytes = 20
 
   /// The statements of a simple query.
   func split(_ sql: String) async throws(SQLError) -> [StatementText] {
@@ -149,18 +152,7 @@ package struct StatementPlans {
     -> AnalyzedStatement
   {
     try await session.lockCommands.planning { () throws(SQLError) in
-      var planner = session.planner(for: own)
-      let image = session.image
-      let types = declaredTypes.map { $0 == 0 ? SQLType.unknown : image.described(SQLType(oid: $0)) }
-      func analyze(_ planner: Planner) async throws(SQLError) -> AnalyzedStatement {
-        try await apart(bytes: text.utf8.count) { () throws(SQLError) in
-          try planner.analyze(tree, text: text, parameterTypes: types)
-        }
-      }
-      let analyzed = try await analyze(planner)
-      guard let former = session.transactions.imageBeforeSplits(for: analyzed) else { return analyzed }
-      planner.image = former
-      return try await analyze(planner).planned(at: 0)
+      try await planNow(tree, text: text, bytes: text.utf8.count, declaredTypes, of: own)
     } dependencies: {
       $0.dependencies
     } beforeWaiting: {
@@ -168,7 +160,24 @@ package struct StatementPlans {
     }
   }
 
-  /// The same, and caches the plan.
+  private func planNow(
+    _ tree: Statement, text: String, bytes: Int, _ declaredTypes: [UInt32], of own: InternalStatement?
+  ) async throws(SQLError) -> AnalyzedStatement {
+    var planner = session.planner(for: own)
+    let image = session.image
+    let types = declaredTypes.map { $0 == 0 ? SQLType.unknown : image.described(SQLType(oid: $0)) }
+    func analyze(_ planner: Planner) async throws(SQLError) -> AnalyzedStatement {
+      try await apart(bytes: bytes) { () throws(SQLError) in
+        try planner.analyze(tree, text: text, parameterTypes: types)
+      }
+    }
+    let analyzed = try await analyze(planner)
+    guard let former = session.transactions.imageBeforeSplits(for: analyzed) else { return analyzed }
+    planner.image = former
+    return try await analyze(planner).planned(at: 0)
+  }
+
+  /// Plans a statement and caches the plan.
   func analyze(_ tree: Statement, text: String, declaredTypes: [UInt32]) async throws(SQLError) -> AnalyzedStatement {
     let analyzed = try await plan(tree, text: text, declaredTypes: declaredTypes)
     if !isLarge(text), !session.hasOwnCatalog {
@@ -179,18 +188,41 @@ package struct StatementPlans {
   }
 
   func plan(_ statement: InternalStatement) async throws(SQLError) -> AnalyzedStatement {
-    var context = context(statement.types)
-    (context.variables, context.ignoresPolicies, context.ignoresUserOperators) = (nil, true, statement.comparesKeys)
-    if let entry = cached(statement.sql, in: context) { return entry.analyzed }
-    guard let tree = try SQLParser.parse(statement.sql).first?.statement else {
-      throw SQLError(.internalError, "the statement is empty")
+    var context = context([])
+    (context.variables, context.ignoresPolicies) = (nil, true)
+    switch statement.source {
+    case .key(let key): return try await plan(key, of: statement, in: context)
+    case .text(let sql):
+      if let entry = cached(sql, in: context) { return entry.analyzed }
+      guard let tree = try SQLParser.parse(sql).first?.statement else {
+        throw SQLError(.internalError, "the statement is empty")
+      }
+      let analyzed = try await plan(tree, text: sql, declaredTypes: [], of: statement)
+      if !session.hasOwnCatalog {
+        session.services.planCache.insert(sql, PlanCache.Entry(tree: tree, analyzed: analyzed, context: context))
+      }
+      return analyzed
     }
-    let analyzed = try await plan(tree, text: statement.sql, declaredTypes: statement.types, of: statement)
-    if !session.hasOwnCatalog {
-      session.services.planCache.insert(
-        statement.sql, PlanCache.Entry(tree: tree, analyzed: analyzed, context: context))
+  }
+
+  private func plan(_ key: KeyStatement, of own: InternalStatement, in context: PlanCache.Context)
+    async throws(SQLError) -> AnalyzedStatement
+  {
+    if let entry = try cached(key, in: context) { return entry.analyzed }
+    // The tree is built again after a wait for table locks, because names may have changed.
+    let entry = try await session.lockCommands.planning { () throws(SQLError) in
+      let index = session.services.metadata.catalogIndex
+      let (tree, types) = try key.tree(in: session.image, parse: CatalogText.parse)
+      let analyzed = try await planNow(
+        tree, text: "", bytes: key.comparisonCount * Self.comparisonBytes, types, of: own)
+      let entry = PlanCache.Entry(tree: tree, analyzed: analyzed, context: context)
+      entry.built = (types, index)
+      return entry
+    } dependencies: {
+      $0.analyzed.dependencies
     }
-    return analyzed
+    if !session.hasOwnCatalog { session.services.planCache.insert(key, entry) }
+    return entry.analyzed
   }
 
   /// The plan to run now, with its parameter values. If a shared plan is out of date, the statement is planned again
@@ -255,12 +287,30 @@ package struct StatementPlans {
     cached(text, in: context(declaredTypes))
   }
 
-  /// nil also if the plan has to wait for table locks, after which it may be out of date.
   private func cached(_ text: String, in context: @autoclosure () -> PlanCache.Context) -> PlanCache.Entry? {
     guard !session.hasOwnCatalog, let entry = session.services.planCache.plan(text, context(), image: session.image),
-      session.transactions.imageBeforeSplits(for: entry.analyzed) == nil
+      mayRun(entry)
     else { return nil }
-    return session.lockCommands.admits(entry.analyzed.dependencies) ? entry : nil
+    return entry
+  }
+
+  private func cached(_ key: KeyStatement, in context: PlanCache.Context) throws(SQLError) -> PlanCache.Entry? {
+    guard !session.hasOwnCatalog, let entry = session.services.planCache.plan(key, context, image: session.image),
+      mayRun(entry)
+    else { return nil }
+    let index = session.services.metadata.catalogIndex
+    guard entry.built?.catalogIndex != index else { return entry }
+    // The plan's dependencies cover neither the constraint nor the referenced table.
+    let (tree, types) = try key.tree(in: session.image, parse: CatalogText.parse)
+    guard tree == entry.tree, types == entry.built?.types else { return nil }
+    entry.built = (types, index)
+    return entry
+  }
+
+  /// false if the plan needs the routes before a split, or has to wait for table locks, after which it may be out of date.
+  private func mayRun(_ entry: PlanCache.Entry) -> Bool {
+    session.transactions.imageBeforeSplits(for: entry.analyzed) == nil
+      && session.lockCommands.admits(entry.analyzed.dependencies)
   }
 
   func context(_ declaredTypes: [UInt32]) -> PlanCache.Context {

@@ -1,4 +1,5 @@
 import EventLoop
+import KeyConstraints
 import Metadata
 import SQLPlan
 import SQLTypes
@@ -46,8 +47,8 @@ final class StatementEnd {
     for work in exchange(&queue, with: []) {
       switch work {
       case .keys(let keys):
-        try await UniqueKeyChecks(session: session).check(keys, scope)
-        try await session.foreignKeyChecks.check(keys, scope)
+        try await UniqueKeyChecks(session.keyAccess(scope)).check(keys)
+        try await ForeignKeyChecks(session.keyAccess(scope)).check(keys)
       case .triggers(let write):
         try await write.fireRowTriggers()
         let events = write.tableEvents.filter { lastWrites[$0] == ObjectIdentifier(write) }
@@ -56,17 +57,32 @@ final class StatementEnd {
     }
   }
 
-  /// Runs the write of a foreign key's action, and the actions that follow from it. Depth first, because two ways can lead to the
+  /// Runs the writes of a foreign key's action, and the actions that follow from each. Depth first, because two ways can lead to the
   /// same rows: see `CascadeOrder`.
-  func cascade(_ statement: InternalStatement) async throws(SQLError) {
-    let first = queue.count
-    try await session.runner.write(statement, before: self)
-    try await carryOutActions(from: first)
+  private func cascade(_ statements: [BoundKeyStatement], on table: TableDefinition) async throws(SQLError) {
+    let owner = table.ownerID == session.roleID ? nil : session.image.roles[table.ownerID]?.name
+    if let owner { try session.settings.enter(as: owner) }
+    let outer = exchange(&session.routines.isKeyAction, with: true)
+    // PostgreSQL's actions are triggers, which all run at one depth.
+    let depth = session.routines.triggerDepth
+    if !outer { session.routines.triggerDepth += 1 }
+    defer {
+      (session.routines.isKeyAction, session.routines.triggerDepth) = (outer, depth)
+      if owner != nil { session.settings.leave() }
+    }
+    for statement in statements {
+      let first = queue.count
+      try await session.runner.write(InternalStatement(statement), before: self)
+      try await carryOutActions(from: first)
+    }
   }
 
   private func carryOutActions(from first: Int) async throws(SQLError) {
     for place in first..<queue.count {
-      if case .keys(let keys) = queue[place] { try await KeyActions(session: session, end: self).run(keys) }
+      guard case .keys(let keys) = queue[place] else { continue }
+      try await KeyActions(session.keyAccess(scope)).run(keys) { (statements, table) throws(SQLError) in
+        try await cascade(statements, on: table)
+      }
     }
   }
 }

@@ -1,25 +1,24 @@
 import EventLoop
+import KeyConstraints
 import SQLPlan
 import SQLTypes
 import SessionModel
 
-/// A statement that the compute node itself has written, in PostgreSQL's SQL. It is a step of the running statement, needs no
+/// A statement that the compute node itself has written. It is a step of the running statement, needs no
 /// privileges and meets no policies.
 package struct InternalStatement {
-  var sql: String
-  var values: [StoredValue]
-  /// The oids of the parameters' types; 0 where they follow from the text.
-  var types: [UInt32] = []
-  /// Whether it compares keys, and so must not find the operators that users have defined.
-  var comparesKeys = false
-
-  package init(_ sql: String, _ values: [StoredValue] = []) { (self.sql, self.values) = (sql, values) }
-
-  static func keys(_ sql: String, _ values: [StoredValue], types: [UInt32] = []) -> InternalStatement {
-    var statement = InternalStatement(sql, values)
-    (statement.types, statement.comparesKeys) = (types, true)
-    return statement
+  enum Source {
+    /// In PostgreSQL's SQL.
+    case text(String)
+    case key(KeyStatement)
   }
+
+  let source: Source
+  let values: [StoredValue]
+
+  package init(_ sql: String, _ values: [StoredValue] = []) { (source, self.values) = (.text(sql), values) }
+
+  init(_ bound: BoundKeyStatement) { (source, values) = (.key(bound.statement), bound.values) }
 }
 
 extension StatementRunner {
@@ -53,13 +52,18 @@ extension StatementRunner {
   /// The same, but leaves its AFTER triggers and checks to the end.
   @discardableResult
   func write(_ statement: InternalStatement, before end: StatementEnd) async throws(SQLError) -> Int {
-    try await session.transactions.onNewestRows { () throws(SQLError) in
-      try await attempt(statement, end.scope) { (analyzed) throws(AttemptFailure) in
-        guard case .write(let plan) = analyzed.plan else {
-          throw .failed(SQLError(.internalError, "the statement is no write"))
+    do {
+      return try await session.transactions.onNewestRows { () throws(SQLError) in
+        try await attempt(statement, end.scope) { (analyzed) throws(AttemptFailure) in
+          guard case .write(let plan) = analyzed.plan else {
+            throw .failed(SQLError(.internalError, "the statement is no write"))
+          }
+          return try await session.writes.write(analyzed, plan, statement.values, end, mayCommit: false).affected
         }
-        return try await session.writes.write(analyzed, plan, statement.values, end, mayCommit: false).affected
       }
+    } catch {
+      guard error.cause == .droppedConstraint else { throw error }
+      return 0
     }
   }
 

@@ -130,7 +130,10 @@ package final class StatementScope {
   func reason(for error: SQLError) -> SQLError {
     if [.transactionResolutionUnknown, .statementCompletionUnknown].contains(error.sqlState) { return error }
     var reason = failure ?? error
-    if hidesRows, reason.sqlState.rawValue.hasPrefix("23") { reason.detail = nil }
+    if hidesRows, reason.sqlState.rawValue.hasPrefix("23") {
+      reason = reason.about(nil)
+      reason.detail = nil
+    }
     return reason
   }
 

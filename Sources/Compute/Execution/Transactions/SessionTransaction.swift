@@ -1,5 +1,6 @@
 import Coordination
 import EventLoop
+import KeyConstraints
 import Metadata
 import SQLPlan
 import SQLTypes

@@ -26,7 +26,7 @@ extension TransactionControl {
         while !transaction.pending.triggers.isEmpty {
           try await session.triggers.fire(exchange(&transaction.pending.triggers, with: []))
         }
-        try await session.foreignKeyChecks.checkDeferred()
+        try await session.checkDeferredKeys()
         try await session.defineTablets(transaction)
       }
       if !transaction.pending.isSilent { try await session.notifications.announce(transaction) }
@@ -47,7 +47,7 @@ extension TransactionControl {
   package func checkDeferredKeys(of table: TableDefinition) async throws(SQLError) {
     let image = session.image
     do {
-      try await session.foreignKeyChecks.checkDeferred(
+      try await session.checkDeferredKeys(
         image.indexes(ofFamily: table.id).map(\.id))
     } catch {
       guard error.sqlState == .uniqueViolation else { throw error }
@@ -74,7 +74,7 @@ extension TransactionControl {
     }
     let ids = names.isEmpty ? nil : keys
     transaction.references.set(ids, isDeferred: isDeferred)
-    if !isDeferred { try await session.foreignKeyChecks.checkDeferred(ids) }
+    if !isDeferred { try await session.checkDeferredKeys(ids) }
     try await session.triggers.fireDue()
     return "SET CONSTRAINTS"
   }

@@ -1,3 +1,4 @@
+import KeyConstraints
 import Metadata
 import SQLPlan
 import SQLTypes
@@ -74,7 +75,7 @@ extension RowwiseWrite {
   /// Returns the rows that were inserted. ON CONFLICT also applies to those whose value another piece has.
   func insertUnlessInConflict(_ changes: [Change]) async throws -> [Change] {
     guard let insertion = plan.insertion, !insertion.guardedKeys.isEmpty,
-      try await UniqueKeyChecks(session: session).mayConflict(changes.compactMap(\.new), insertion, scope)
+      try await UniqueKeyChecks(session.keyAccess(scope)).mayConflict(changes.compactMap(\.new), insertion)
     else {
       let written = try await sendInserts(changes)
       outcome.offered += changes.count

@@ -1,4 +1,5 @@
 import EventLoop
+import KeyConstraints
 import Metadata
 import SQLPlan
 import SQLRoutines

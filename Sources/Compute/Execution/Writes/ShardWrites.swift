@@ -1,5 +1,6 @@
 import Coordination
 import EventLoop
+import KeyConstraints
 import Metadata
 import SQLPlan
 import SQLTypes
@@ -250,8 +251,8 @@ struct ShardWrites {
       if source.isInsert, source.rows.indices.contains(index) { row = source.rows[index] }
     }
     let detail = ViolationDetail(table: table, image: session.image, context: session.conversionContext)
-      .text(violation.kind, constraint: worded.constraint, row)
-    if let detail { worded.detail = detail }
+    guard violation.kind != .unique else { return detail.explain(worded, duplicateRow: row) }
+    if let text = detail.failingRow(row) { worded.detail = text }
     return worded
   }
 }

@@ -1,4 +1,5 @@
 import EventLoop
+import KeyConstraints
 import SQLPlan
 import SQLTypes
 
@@ -115,7 +116,7 @@ extension WriteExecution {
   ) async throws(SQLError) -> Slice {
     var slice = Slice(fragments: try await routed(plan, rows, parameters), count: rows.count)
     if !plan.guardedKeys.isEmpty {
-      slice.replaced = try await UniqueKeyChecks(session: session).removeRows(inTheWayOf: rows, plan, scope)
+      slice.replaced = try await UniqueKeyChecks(session.keyAccess(scope)).removeRows(inTheWayOf: rows, plan)
     }
     guard let key = plan.arbiter else { return slice }
     let keys = try await completed(rows.map { row in key.parts.map { $0.bound(row) } })
@@ -150,8 +151,8 @@ extension WriteExecution {
       return
     }
     try await failingAsync { () throws(SQLError) in
-      try await UniqueKeyChecks(session: session).check(keys, end.scope)
-      end.add(try await session.foreignKeyChecks.unresolved(keys, end.scope))
+      try await UniqueKeyChecks(session.keyAccess(end.scope)).check(keys)
+      end.add(try await ForeignKeyChecks(session.keyAccess(end.scope)).unresolved(keys))
     }
     outcome.keys = CheckedKeys(keys.checks)
   }

@@ -1,4 +1,5 @@
 import EventLoop
+import KeyConstraints
 import Metadata
 import SQLPlan
 import SQLTypes
@@ -35,7 +36,7 @@ extension WriteExecution {
   /// The fragments that lock the referenced rows within a transaction; nil if `ForeignKeyChecks` must decide when and whether to.
   func referenceLocks(_ fragments: [WriteFragment], _ rows: [[StoredValue]], _ plan: InsertPlan) -> [WriteFragment]? {
     guard let checks = plan.checks, let transaction = session.transaction,
-      session.foreignKeyChecks.areMade(for: checks),
+      session.checksReferences(of: checks.tableID),
       !checks.referencing.contains(where: { transaction.references.defers($0.reference.key) }),
       let lookups = lookups(fragments, rows, plan, for: [.lock]),
       checks.referencing.allSatisfy({
@@ -69,7 +70,7 @@ extension WriteExecution {
       }
       guard !needed.keys.isEmpty else { continue }
       for purpose in purposes {
-        guard let lookup = session.services.keyLookups.lookup(key, purpose, session) else { return nil }
+        guard let lookup = session.keyLookup(key, purpose) else { return nil }
         let parts = lookup.fragments(needed.keys, near: [shard])
         guard parts.allSatisfy({ $0.fragment.shardID == shard }),
           parts.reduce(0, { $0 + $1.rows.count }) == needed.keys.count

@@ -10,6 +10,9 @@ struct ExpressionAnalyzer: AnalyzerPart {
   /// Resolves an expression in a scope.
   func analyze(_ expression: Expression, _ scope: Scope) throws(SQLError) -> TypedExpression {
     if mysql != nil, let value = try mysqlExpression(expression, scope) { return value }
+    if case .function(let call) = expression, call.name == Expression.storedMarker {
+      return try inStoredText { () throws(SQLError) in try analyze(call.arguments[0], scope) }
+    }
     return try typing.collated(resolve(expression, scope))
   }
 

@@ -2,7 +2,7 @@ import Metadata
 import SQLTypes
 
 /// The foreign keys and unique constraints that a transaction still has to check, and what SET CONSTRAINTS has said.
-struct DeferredReferences {
+package struct DeferredReferences {
   /// SET CONSTRAINTS ALL: whether checks wait for the end of the transaction.
   private var isAllDeferred: Bool?
   private var isDeferred: [ObjectID: Bool] = [:]
@@ -11,17 +11,21 @@ struct DeferredReferences {
   /// Keys that were deleted or changed, to which no row may refer any more.
   private(set) var gone: [ObjectID: Set<[StoredValue]>] = [:]
 
-  var isEmpty: Bool { needed.isEmpty && gone.isEmpty }
+  package init() {}
+
+  package var isEmpty: Bool { needed.isEmpty && gone.isEmpty }
 
   /// The constraints with pending checks.
   var pending: [ObjectID] { Set(needed.keys).union(gone.keys).sorted() }
 
   /// Whether the checks of a foreign key wait for the end of the transaction.
-  func defers(_ key: ForeignKeyDefinition) -> Bool {
+  package func defers(_ key: ForeignKeyDefinition) -> Bool {
     key.options.isDeferrable && defers(key.id, initially: key.options.isInitiallyDeferred)
   }
 
-  func defers(_ constraint: ObjectID, initially: Bool) -> Bool { isDeferred[constraint] ?? isAllDeferred ?? initially }
+  package func defers(_ constraint: ObjectID, initially: Bool) -> Bool {
+    isDeferred[constraint] ?? isAllDeferred ?? initially
+  }
 
   mutating func addNeeded(_ keys: [[StoredValue]], by constraint: ObjectID) {
     if !keys.isEmpty { needed[constraint, default: []].formUnion(keys) }
@@ -34,7 +38,7 @@ struct DeferredReferences {
   /// SET CONSTRAINTS.
   ///
   /// - Parameter keys: nil for ALL.
-  mutating func set(_ keys: [ObjectID]?, isDeferred isLater: Bool) {
+  package mutating func set(_ keys: [ObjectID]?, isDeferred isLater: Bool) {
     guard let keys else {
       isAllDeferred = isLater
       isDeferred = [:]

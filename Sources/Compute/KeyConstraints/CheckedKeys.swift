@@ -2,15 +2,17 @@ import SQLPlan
 import SQLTypes
 
 /// Keys, each once, in the order in which they came.
-struct KeySet {
-  private(set) var keys: [[StoredValue]] = []
+package struct KeySet {
+  package private(set) var keys: [[StoredValue]] = []
   private var seen: Set<[StoredValue]> = []
 
-  mutating func insert(_ key: [StoredValue]) { if seen.insert(key).inserted { keys.append(key) } }
+  package init() {}
+
+  package mutating func insert(_ key: [StoredValue]) { if seen.insert(key).inserted { keys.append(key) } }
 }
 
 /// What a statement's rows mean for foreign keys and `UniqueKey`s, without repetitions.
-struct CheckedKeys {
+package struct CheckedKeys {
   /// A key that was deleted, or changed to `new`.
   struct Change: Hashable {
     var old: [StoredValue]
@@ -19,7 +21,7 @@ struct CheckedKeys {
     var row: Int
   }
 
-  let checks: ReferenceChecks
+  package let checks: ReferenceChecks
   /// Keys that must exist, by the place of their check in `checks.referencing`.
   private(set) var needed: [KeySet]
   /// The columns of values that only one row may have, by the place of their check in `checks.distinct`.
@@ -30,7 +32,7 @@ struct CheckedKeys {
   private(set) var halfNull: Int?
   private var rowCount = 0
 
-  init(_ checks: ReferenceChecks) {
+  package init(_ checks: ReferenceChecks) {
     self.checks = checks
     needed = checks.referencing.map { _ in KeySet() }
     distinct = checks.distinct.map { _ in KeySet() }
@@ -38,7 +40,7 @@ struct CheckedKeys {
   }
 
   /// Adds the values that a tablet returned for one row.
-  mutating func add(_ values: ArraySlice<StoredValue>) {
+  package mutating func add(_ values: ArraySlice<StoredValue>) {
     let first = values.startIndex
     rowCount += 1
     for (place, check) in checks.referencing.enumerated() {
@@ -63,7 +65,7 @@ struct CheckedKeys {
   }
 
   /// The most written keys that one check has.
-  var largestCount: Int { (needed + distinct).map(\.keys.count).max() ?? 0 }
+  package var largestCount: Int { (needed + distinct).map(\.keys.count).max() ?? 0 }
 
   /// Only these of the keys that must exist.
   func needing(_ keys: [[[StoredValue]]]) -> CheckedKeys {

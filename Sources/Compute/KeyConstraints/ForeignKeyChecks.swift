@@ -1,0 +1,225 @@
+import EventLoop
+import Metadata
+import SQLPlan
+import SQLTypes
+
+/// Enforces foreign keys after a statement has changed rows, in its transaction.
+///
+/// A referenced row is locked when a row refers to it. Whoever deletes it, or changes its key, holds the same lock, and
+/// looks for referring rows only then. So one of the two always sees the other.
+@LoopActor
+package struct ForeignKeyChecks {
+  typealias Reference = ReferenceChecks.Reference
+
+  private let access: any KeyAccess
+
+  package init(_ access: any KeyAccess) { self.access = access }
+
+  /// Checks what a statement has done after `KeyActions`, or notes it for the end of the transaction.
+  package func check(_ keys: CheckedKeys) async throws(SQLError) {
+    guard access.deferred != nil, access.checksReferences(of: keys.checks.tableID) else { return }
+    if let place = keys.halfNull { throw halfNull(keys.checks.referencing[place].reference) }
+    for (reference, changes) in groups(of: keys) where reference.action(for: changes) == .noAction {
+      if access.deferred?.defers(reference.key) == true {
+        access.changeDeferred { $0.addGone(changes.map(\.old), for: reference.key) }
+      } else if access.letsKeysChangeRows {
+        try await checkGone(changes.map(\.old), reference)
+      } else {
+        try await refuse(used(changes.map(\.old), reference), reference)
+      }
+    }
+    for (check, needed) in zip(keys.checks.referencing, keys.needed) where !needed.keys.isEmpty {
+      guard let reference = access.image.reference(check.reference.key.id) else { continue }
+      if access.deferred?.defers(reference.key) == true {
+        access.changeDeferred { $0.addNeeded(needed.keys, by: reference.key.id) }
+      } else {
+        try await checkNeeded(needed.keys, reference)
+      }
+    }
+  }
+
+  /// Locks the rows that new ones refer to. Returns the keys that the end of the statement must still check.
+  package func unresolved(_ keys: CheckedKeys) async throws(SQLError) -> CheckedKeys {
+    var rest: [[[StoredValue]]] = []
+    for (check, needed) in zip(keys.checks.referencing, keys.needed)
+    where access.checksReferences(of: keys.checks.tableID) {
+      guard let key = access.image.reference(check.reference.key.id)?.key, access.deferred?.defers(key) == false else {
+        rest.append(needed.keys)
+        continue
+      }
+      rest.append(try await missing(needed.keys, key))
+    }
+    return keys.needing(rest)
+  }
+
+  /// The deleted keys and the changed keys for each foreign key that still exists.
+  func groups(of keys: CheckedKeys) -> [(Reference, [CheckedKeys.Change])] {
+    zip(keys.checks.referenced, keys.changes).flatMap { check, changes -> [(Reference, [CheckedKeys.Change])] in
+      guard !changes.isEmpty, let reference = access.image.reference(check.reference.key.id) else { return [] }
+      return [changes.filter { $0.new == nil }, changes.filter { $0.new != nil }].filter { !$0.isEmpty }
+        .map { (reference, $0) }
+    }
+  }
+
+  /// Carries out the checks that wait for the end of the transaction.
+  ///
+  /// - Parameter keys: only those of these foreign keys; nil for all.
+  package func checkDeferred(_ keys: [ObjectID]? = nil) async throws(SQLError) {
+    for id in access.deferred?.pending ?? [] where keys?.contains(id) != false {
+      var (needed, gone): ([[StoredValue]], [[StoredValue]]) = ([], [])
+      access.changeDeferred { (needed, gone) = $0.take(id) }
+      if let index = access.image.indexes[id] { try await UniqueKeyChecks(access).check(needed, index) }
+      guard let reference = access.image.reference(id) else { continue }
+      try await checkGone(gone, reference)
+      try await checkNeeded(needed, reference)
+    }
+  }
+
+  // MARK: Checks
+
+  /// Throws 23503 if one of the keys does not exist although rows refer to it. Locks the others.
+  private func checkNeeded(
+    _ keys: [[StoredValue]], _ reference: Reference
+  ) async throws(SQLError) {
+    let missing = try await missing(keys, reference.key)
+    // The rows may have been changed since, or deleted.
+    guard !missing.isEmpty, let key = try await used(missing, reference).first,
+      let table = access.image.tables[reference.tableID]
+    else { return }
+    let other = access.image.tables[reference.key.referencedTableID]?.name ?? ""
+    throw violation(
+      "insert or update on table \"\(table.name)\" violates foreign key constraint \"\(reference.key.name)\"",
+      detail: shown(key, reference.key.columns, of: table).map { "\($0) is not present in table \"\(other)\"." },
+      reference)
+  }
+
+  /// Throws 23503 if rows refer to one of these keys, unless it exists again.
+  private func checkGone(
+    _ keys: [[StoredValue]], _ reference: Reference
+  ) async throws(SQLError) {
+    let used = try await used(keys, reference)
+    try await refuse(missing(used, reference.key), reference)
+  }
+
+  /// Throws 23503 for the first key to which a row still refers, after waiting for transactions that are deleting such rows.
+  func refuse(_ keys: [[StoredValue]], _ reference: Reference) async throws(SQLError) {
+    guard !keys.isEmpty, let table = access.image.tables[reference.tableID] else { return }
+    for key in keys {
+      do {
+        if try await access.newestRows(of: reference.key.statement(.lockOne, on: table, keys: [key])).isEmpty {
+          continue
+        }
+      } catch {
+        // A row that is later than the transaction's snapshot cannot be locked, but it counts.
+        guard error.sqlState == .serializationFailure, try await !used([key], reference).isEmpty else {
+          throw error
+        }
+      }
+      throw stillReferenced(key, reference)
+    }
+  }
+
+  /// Those of the keys that the referenced table does not have. The rows of the others are locked.
+  private func missing(
+    _ keys: [[StoredValue]], _ key: ForeignKeyDefinition
+  ) async throws(SQLError) -> [[StoredValue]] {
+    guard !keys.isEmpty else { return [] }
+    let found = try await access.lockReferenced(keys, by: key)
+    return keys.filter { !found.contains($0) }
+  }
+
+  /// Those of the keys to which rows refer.
+  func used(
+    _ keys: [[StoredValue]], _ reference: Reference
+  ) async throws(SQLError) -> [[StoredValue]] {
+    guard !keys.isEmpty, let table = access.image.tables[reference.tableID] else { return [] }
+    var found: [[StoredValue]] = []
+    for part in BoundKeyStatement.batches(keys, of: access.batchSize) {
+      found += try await access.newestRows(of: reference.key.statement(.findKeys, on: table, keys: part))
+    }
+    guard found.count > 1 else { return found }
+    // Errors name the first key, as in PostgreSQL.
+    let places = Dictionary(zip(keys, keys.indices), uniquingKeysWith: { first, _ in first })
+    return found.sorted { (places[$0] ?? .max) < (places[$1] ?? .max) }
+  }
+
+  // MARK: Errors
+
+  private func shown(_ key: [StoredValue], _ columns: [Int], of table: TableDefinition) -> String? {
+    access.detail(for: table)?.key(columns.map { IndexDefinition.Part(column: $0) }, key)
+  }
+
+  private func violation(_ message: String, detail: String?, _ reference: Reference) -> SQLError {
+    let table = access.image.tables[reference.tableID]
+    return SQLError(
+      .foreignKeyViolation, message, detail: detail, schema: table.flatMap { access.image.schemas[$0.schemaID]?.name },
+      table: table?.name, constraint: reference.key.name)
+  }
+
+  private func stillReferenced(_ key: [StoredValue], _ reference: Reference) -> SQLError {
+    let table = access.image.tables[reference.tableID]?.name ?? ""
+    guard let other = access.image.tables[reference.key.referencedTableID] else {
+      return SQLError(.internalError, "a referenced table does not exist")
+    }
+    return violation(
+      "update or delete on table \"\(other.name)\" violates foreign key constraint \"\(reference.key.name)\" "
+        + "on table \"\(table)\"",
+      detail: shown(key, reference.key.referencedColumns, of: other).map {
+        "\($0) is still referenced from table \"\(table)\"."
+      },
+      reference
+    ).caused(by: .stillReferenced)
+  }
+
+  private func halfNull(_ reference: Reference) -> SQLError {
+    let table = access.image.tables[reference.tableID]?.name ?? ""
+    return violation(
+      "insert or update on table \"\(table)\" violates foreign key constraint \"\(reference.key.name)\"",
+      detail: "MATCH FULL does not allow mixing of null and nonnull key values.", reference)
+  }
+}
+
+extension ReferenceChecks.Reference {
+  /// - Parameter changes: all deleted, or all changed.
+  func action(for changes: [CheckedKeys.Change]) -> ForeignKeyDefinition.Action {
+    changes.first?.new == nil ? key.options.onDelete : key.options.onUpdate
+  }
+}
+
+extension ForeignKeyDefinition {
+  /// For each column, the collation that compares it like the referenced column, with or without letter case; nil if its own does.
+  package func collations(in table: TableDefinition, referringTo other: TableDefinition) -> [TextCollation?] {
+    zip(columns, referencedColumns).map { own, referenced in
+      let folding = other.columns[referenced - 1].type.folding
+      guard table.columns[own - 1].type.folding != folding else { return nil }
+      return folding ?? .binary
+    }
+  }
+
+  /// A statement on the table's rows that refer to these keys.
+  func statement(
+    _ purpose: KeyStatement.ReferencePurpose, on table: TableDefinition, keys: [[StoredValue]],
+    newKey: [StoredValue] = []
+  ) -> BoundKeyStatement {
+    let integerTypes = [SQLType.int2.oid, SQLType.int4.oid, SQLType.int8.oid]
+    let isInteger = columns.map { integerTypes.contains(table.columns[$0 - 1].type.oid) }
+    // An integer may refer to a numeric, which is stored as text. Only the integer leads to the right partition.
+    let converted = keys.map { values in
+      zip(values, isInteger).map { value, isInteger -> StoredValue in
+        guard isInteger, case .text(let text) = value else { return value }
+        let fraction = text.drop { $0 != "." }
+        guard fraction.dropFirst().allSatisfy({ $0 == "0" }) else { return value }
+        return Int64(text.dropLast(fraction.count)).map(StoredValue.integer) ?? value
+      }
+    }
+    return BoundKeyStatement(.foreignKey(id, purpose), keys: converted, newKey: newKey)
+  }
+}
+
+extension Image {
+  /// A foreign key as it is now; nil if it was dropped. Plans for the referenced table do not follow its changes.
+  func reference(_ id: ObjectID) -> ReferenceChecks.Reference? {
+    guard let table = tableOfForeignKey[id].flatMap({ tables[$0] }) else { return nil }
+    return table.foreignKeys.first { $0.id == id }.map { ReferenceChecks.Reference(tableID: table.id, key: $0) }
+  }
+}

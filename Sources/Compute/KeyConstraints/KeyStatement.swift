@@ -1,0 +1,68 @@
+import Metadata
+import SQLTypes
+
+/// Describes a statement that checks keys or carries out a foreign key's action. Plans are cached by this value.
+package struct KeyStatement: Sendable, Hashable {
+  /// What to do with the rows that refer to the keys.
+  enum ReferencePurpose: Hashable {
+    /// Return each key to which a row refers.
+    case findKeys
+    case lockOne
+    case delete
+    /// ON DELETE or ON UPDATE with SET NULL or SET DEFAULT.
+    case reset(toNull: Bool, isDelete: Bool)
+    /// Assign a new key, whose values follow those of the only old key.
+    case update
+  }
+
+  /// What to do with the rows that conflict with the keys.
+  enum IndexPurpose: Hashable {
+    /// Return a key that two rows have. For an exclusion constraint, return the keys of both rows.
+    case findViolation
+    case findOne
+    case lock
+    case delete
+  }
+
+  enum Subject: Hashable {
+    case foreignKey(ObjectID, ReferencePurpose)
+    case index(ObjectID, IndexPurpose)
+  }
+
+  let subject: Subject
+  let keyCount: Int
+  /// For each part of the keys, whether it is null in all of them. Such parts have no parameters.
+  let isNull: [Bool]
+
+  /// A measure of the work to plan it.
+  package var comparisonCount: Int { keyCount * isNull.count }
+}
+
+/// A `KeyStatement` with the values of its parameters.
+package struct BoundKeyStatement {
+  package let statement: KeyStatement
+  package let values: [StoredValue]
+
+  /// - Parameter keys: one key, or one of `batches`.
+  init(_ subject: KeyStatement.Subject, keys: [[StoredValue]], newKey: [StoredValue] = []) {
+    statement = KeyStatement(subject: subject, keyCount: keys.count, isNull: keys[0].map(\.isNull))
+    values = keys.joined().filter { !$0.isNull } + newKey
+  }
+
+  /// Splits keys into batches for one statement each. To need few plans, a batch has one key or repeats its last key up to `size`,
+  /// and all its keys have nulls in the same parts.
+  static func batches(_ keys: [[StoredValue]], of size: Int) -> [[[StoredValue]]] {
+    groupedByNulls(keys).flatMap { keys in
+      stride(from: 0, to: keys.count, by: size).map { start in
+        let batch = Array(keys[start..<min(start + size, keys.count)])
+        return batch.count == 1 ? batch : batch + Array(repeating: batch[batch.count - 1], count: size - batch.count)
+      }
+    }
+  }
+
+  private static func groupedByNulls(_ keys: [[StoredValue]]) -> [[[StoredValue]]] {
+    guard keys.joined().contains(.null) else { return [keys] }
+    let places = Dictionary(grouping: keys.indices) { keys[$0].map(\.isNull) }
+    return places.values.sorted { $0[0] < $1[0] }.map { $0.map { keys[$0] } }
+  }
+}

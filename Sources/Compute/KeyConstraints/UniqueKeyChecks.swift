@@ -1,0 +1,160 @@
+import EventLoop
+import Metadata
+import SQLPlan
+import SQLTypes
+
+/// Enforces what a tablet cannot: deferrable keys, those that span the pieces of a table, NULLS NOT DISTINCT, and exclusion
+/// constraints.
+///
+/// Written values are locked: by the tablet that has the row, and for the last three also at the tablet that is the value's home.
+/// So no other transaction can commit a row with one of them, and it is enough to count the newest rows.
+@LoopActor
+package struct UniqueKeyChecks {
+  typealias Value = [StoredValue]
+
+  private let access: any KeyAccess
+
+  package init(_ access: any KeyAccess) { self.access = access }
+
+  /// Checks what a statement has written, or notes it for the end of the transaction.
+  package func check(_ keys: CheckedKeys) async throws(SQLError) {
+    guard access.deferred != nil else { return }
+    for (check, written) in zip(keys.checks.distinct, keys.distinct) where !written.keys.isEmpty {
+      guard let index = access.image.indexes[check.key.indexID] else { continue }
+      let values = try await values(of: check.key, index, written.keys)
+      try await lock(values, index)
+      guard check.isCounted else { continue }
+      if let deferral = index.options.deferral,
+        access.deferred?.defers(index.id, initially: deferral == .initiallyDeferred) == true
+      {
+        access.changeDeferred { $0.addNeeded(values, by: index.id) }
+      } else {
+        try await self.check(values, index)
+      }
+    }
+  }
+
+  /// Throws 23505 or 23P01 if a row with one of the values conflicts with another.
+  func check(_ values: [Value], _ index: IndexDefinition) async throws(SQLError) {
+    guard let table = access.image.tables[index.tableID] else { return }
+    for part in BoundKeyStatement.batches(values, of: access.batchSize) {
+      let query = index.statement(.findViolation, keys: part)
+      var found = try await access.newestRows(of: query).first
+      if found != nil, access.image.isGuarded(index), !access.isRepeatableRead {
+        _ = try await lockRows(part, index)
+        found = try await access.newestRows(of: query).first
+      }
+      if let found { throw violation(found, index, table) }
+    }
+  }
+
+  private func violation(_ found: Value, _ index: IndexDefinition, _ table: TableDefinition) -> SQLError {
+    let (detail, schema) = (access.detail(for: table), access.image.schemas[table.schemaID]?.name)
+    guard !index.options.isExclusion else {
+      return SQLError(
+        .exclusionViolation, "conflicting key value violates exclusion constraint \"\(index.name)\"",
+        detail: detail?.conflict(index.parts, found, with: "existing key"), schema: schema, table: table.name,
+        constraint: index.name)
+    }
+    let error = SQLError(
+      .uniqueViolation, "duplicate key value violates unique constraint \"\(index.name)\"", schema: schema,
+      table: table.name, constraint: index.name)
+    return detail?.explain(error, duplicate: found, of: index.parts) ?? error
+  }
+
+  // MARK: Rows that are about to be inserted
+
+  /// Whether ON CONFLICT applies to one of the rows because of another piece's row, or could because of each other. Nobody else
+  /// can give a row their values afterwards.
+  package func mayConflict(_ rows: [[StoredValue]], _ plan: InsertPlan) async throws(SQLError) -> Bool {
+    for (index, table, values) in try await claim(rows, plan) {
+      guard Set(values.map { name(of: $0, index, table) }).count == values.count else { return true }
+      for part in BoundKeyStatement.batches(values, of: access.batchSize) {
+        guard try await !access.newestRows(of: index.statement(.findOne, keys: part)).isEmpty else { continue }
+        guard rows.count == 1 else { return true }
+        // The row may be about to go, or be younger than the snapshot.
+        if try await lockRows(part, index) { return true }
+        guard !access.isRepeatableRead else {
+          throw SQLError(.serializationFailure, "could not serialize access due to concurrent update")
+        }
+      }
+    }
+    return false
+  }
+
+  /// REPLACE: deletes the rows of all pieces that have a value of one of these rows. Returns their number.
+  package func removeRows(inTheWayOf rows: [[StoredValue]], _ plan: InsertPlan) async throws(SQLError)
+    -> Int
+  {
+    var count = 0
+    for (index, _, values) in try await claim(rows, plan) {
+      for part in BoundKeyStatement.batches(values, of: access.batchSize) {
+        count += try await access.write(index.statement(.delete, keys: part))
+      }
+    }
+    return count
+  }
+
+  /// Locks the values that the rows have in the plan's `guardedKeys`, and returns them.
+  private func claim(_ rows: [[StoredValue]], _ plan: InsertPlan) async throws(SQLError)
+    -> [(IndexDefinition, TableDefinition, [Value])]
+  {
+    let tables = try rows.map { (row) throws(SQLError) in
+      plan.router.tree.leaves[try plan.router.leaf(for: row)].tableID
+    }
+    var claimed: [(IndexDefinition, TableDefinition, [Value])] = []
+    for key in plan.guardedKeys {
+      guard let index = access.image.indexes[key.indexID], let table = access.image.tables[index.tableID] else {
+        continue
+      }
+      let inputs = zip(rows, tables).filter { $1 == table.id }.map { row, _ in key.columns.map { row[$0] } }
+      let values = try await values(of: key, index, inputs)
+      try await lock(values, index)
+      claimed.append((index, table, values))
+    }
+    return claimed
+  }
+
+  // MARK: Values
+
+  /// Those of the rows' values that can conflict without the tablet noticing it.
+  private func values(of key: UniqueKey, _ index: IndexDefinition, _ inputs: [[StoredValue]]) async throws(SQLError)
+    -> [Value]
+  {
+    var values = inputs
+    if let parts = key.parts {
+      values = try await access.evaluate(inputs.map { row in parts.map { $0.bound(row) } })
+    }
+    guard key.nullsAreEqual else { return values.filter { !$0.contains(.null) } }
+    if key.parts != nil { values = values.filter { $0.last != .null }.map { Array($0.dropLast()) } }
+    return index.isAlwaysUnique && !access.image.spansPieces(index) ? values.filter { $0.contains(.null) } : values
+  }
+
+  /// The same number for values that can conflict. Others that share one only wait for each other.
+  private func name(of value: Value, _ index: IndexDefinition, _ table: TableDefinition) -> UInt64 {
+    let types = index.parts.map { ($0.expression?.type ?? table.columns[$0.column - 1].type).withoutDomain }
+    let hashed = types.indices.filter { !index.options.isExclusion || index.options.exclusion[$0] == "=" }.map {
+      (value[$0], types[$0])
+    }
+    .filter { PartitionHash.isReliable(for: $1) && $1.stored.oid != SQLType.timetz.oid }
+    return PartitionHash.hash(
+      hashed.map(\.0) + [.integer(Int64(index.id.rawValue))], types: hashed.map(\.1) + [.int8])
+  }
+
+  /// Locks values at their homes, if the index is guarded.
+  private func lock(_ values: [Value], _ index: IndexDefinition) async throws(SQLError) {
+    guard let table = access.image.tables[index.tableID], access.image.isGuarded(index) else { return }
+    try await access.lockValues(values.map { name(of: $0, index, table) }.sorted(), in: table)
+  }
+
+  /// Waits for those who take rows with these values out of the index, as they lock no value at its home. Returns whether a row stays.
+  private func lockRows(_ values: [Value], _ index: IndexDefinition) async throws(SQLError) -> Bool {
+    try await !access.rows(of: index.statement(.lock, keys: values)).isEmpty
+  }
+}
+
+extension IndexDefinition {
+  fileprivate func statement(_ purpose: KeyStatement.IndexPurpose, keys: [[StoredValue]]) -> BoundKeyStatement {
+    BoundKeyStatement(.index(id, purpose), keys: keys)
+  }
+}
