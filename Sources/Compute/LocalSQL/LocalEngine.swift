@@ -134,4 +134,7 @@ package struct LocalRows: Sendable {
   package var values: [StoredValue] = []
   /// Whether the query has ended. Only the last batch may be empty.
   package var areLast = false
+
+  package init(count: Int = 0, values: [StoredValue] = [], areLast: Bool = false) {
+ (self.count, self.values, self.areLast) = (count, values, areLast) }
 }

@@ -2,6 +2,7 @@ import Cancellation
 import CatalogAccess
 import ClusterTransactions
 import EventLoop
+import KeyConstraints
 import LocalSQL
 import LoopPeers
 import Metadata

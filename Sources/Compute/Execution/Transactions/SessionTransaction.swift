@@ -1,6 +1,7 @@
 import ClusterTransactions
 import Coordination
 import EventLoop
+import KeyConstraints
 import LoopPeers
 import Metadata
 import SQLPlan

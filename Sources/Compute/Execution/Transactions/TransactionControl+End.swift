@@ -69,7 +69,7 @@ extension TransactionControl {
         switch duty {
         case .deferredTriggers:
           while owes(duty, transaction) { try await session.triggers.fire(exchange(&transaction.pending.triggers, with: [])) }
-        case .deferredKeys: try await session.foreignKeyChecks.checkDeferred()
+        case .deferredKeys: try await session.checkDeferredKeys()
         case .alteredTablets: try await session.defineTablets(transaction)
         case .announcement: try await session.notifications.announce(transaction)
         }
