@@ -354,6 +354,18 @@ let package = Package(
         target("SessionModel", ["SQLTypes"]),
         target("TableLocking", ["Coordination", "Metadata"]),
         target("TransactionModel", ["Metadata", "SQLTypes"]),
+target("Cancellation", []),
+target("Settings", [], optimizedForSize),
+target("CatalogAccess", [], optimizedForSize),
+target("ShardClient", []),
+target("ClusterTransactions", [], optimizedForSize),
+target("LoopPeers", [], optimizedForSize),
+target("LocalSQL", [], optimizedForSize),
+target("RowStreams", []),
+target("KeyConstraints", [], optimizedForSize),
+target("SystemViews", [], unspecialized),
+target("Maintenance", [], optimizedForSize),
+
         tests(
           "ComputeNodeTests",
           [

@@ -16,28 +16,27 @@ package protocol StatementResource: AnyObject {
 /// The scope of one running statement. Cancel requests, timeouts and the client's end stop the statement here, whatever
 /// it waits for. At its end, the scope releases everything that the statement still holds.
 @LoopActor
-open class CancellationScope {
+package final class CancellationScope {
   /// Why the statement was stopped; nil if it was not.
-  package private(set) final var failure: SQLError?
+  package private(set) var failure: SQLError?
   private var handlers: [Int: @LoopActor () -> Void] = [:]
   private var nextHandler = 0
   private var held: [(kind: Holdings.Kind?, resource: any StatementResource)] = []
   private var timer: LoopTimer?
   private let timeoutMilliseconds: Int
   package let counter: HoldingCounter
-  package private(set) final var isOver = false
+  package private(set) var isOver = false
   /// The statement whose routine has asked for this one, and the handler that it has there.
   private var parent: (scope: CancellationScope, handler: Int)?
   /// Whether its effect is committed.
   private var isSettled = false
-  /// Whether the statement writes rows that its role may not read, so that errors must not show them.
-  package final var hidesRows = false
+  
 
   /// What each shard has done, if EXPLAIN ANALYZE asks.
-  package final var shardWork: [ShardID: (requests: Int, rows: Int, nanoseconds: UInt64)]?
+  package var shardWork: [ShardID: (requests: Int, rows: Int, nanoseconds: UInt64)]?
 
   /// State of the local engine for this statement; only the engine uses it.
-  package final var localShare: LocalShare {
+  package var localShare: LocalShare {
     get { parent?.scope.localShare ?? ownShare }
     set { if let parent { parent.scope.localShare = newValue } else { ownShare = newValue } }
   }
@@ -79,22 +78,19 @@ open class CancellationScope {
   // MARK: Stopping
 
   /// Throws if the statement was stopped.
-  package final func check() throws(SQLError) {
+  package func check() throws(SQLError) {
     if let failure { throw failure }
   }
 
   /// The error to report to the client. After a stop, other errors are only its consequences, except those that
   /// say that it is, or may be, committed.
-  package final func reason(for error: SQLError) -> SQLError {
+  package func reason(for error: SQLError) -> SQLError {
     if [.transactionResolutionUnknown, .statementCompletionUnknown].contains(error.sqlState) { return error }
-    var reason = failure ?? error
-    guard hidesRows, reason.sqlState.rawValue.hasPrefix("23") else { return reason }
-    reason.detail = nil
-    return reason.about(nil)
+    return failure ?? error
   }
 
   /// Stops the statement with an error and interrupts what it waits for. Only the first call counts.
-  package final func stop(_ reason: SQLError) {
+  package func stop(_ reason: SQLError) {
     guard failure == nil, !isOver, !isSettled else { return }
     failure = reason
     for (_, resource) in held { resource.interrupt() }
@@ -105,36 +101,36 @@ open class CancellationScope {
 
   /// Called when the statement's effect is committed. Nothing stops it any more, and a stop that came too late is forgotten:
   /// the client must not be told that nothing happened.
-  package final func settle() {
+  package func settle() {
     isSettled = true
     failure = nil
     stopTimer()
   }
 
   /// Handles a cancel request.
-  package final func cancel() { stopWithCallers(SQLError(.queryCanceled, "canceling statement due to user request")) }
+  package func cancel() { stopWithCallers(SQLError(.queryCanceled, "canceling statement due to user request")) }
 
   /// Also stops the statements that run this one, so that no routine's handler can go on.
-  package final func stopWithCallers(_ reason: SQLError) {
+  package func stopWithCallers(_ reason: SQLError) {
     parent?.scope.stopWithCallers(reason)
     stop(reason)
   }
 
   /// Calls the handler when the statement is stopped, or at once if it already was. Returns a number for `forget`.
-  package final func onStop(_ handler: @escaping @LoopActor () -> Void) -> Int {
+  package func onStop(_ handler: @escaping @LoopActor () -> Void) -> Int {
     nextHandler += 1
     if failure != nil { handler() } else { handlers[nextHandler] = handler }
     return nextHandler
   }
 
-  package final func forget(_ handler: Int) { handlers[handler] = nil }
+  package func forget(_ handler: Int) { handlers[handler] = nil }
 
   // MARK: What it holds
 
   /// Registers a resource, which the statement's end releases unless `giveBack` is called before.
   ///
   /// - Parameter kind: nil if the resource is counted elsewhere.
-  package final func take(_ resource: any StatementResource, _ kind: Holdings.Kind?) {
+  package func take(_ resource: any StatementResource, _ kind: Holdings.Kind?) {
     guard !isOver else { return resource.release() }
     if let kind { counter.took(kind) }
     held.append((kind, resource))
@@ -142,27 +138,27 @@ open class CancellationScope {
   }
 
   /// Removes a resource. Does nothing if the statement no longer holds it.
-  package final func giveBack(_ resource: any StatementResource) {
+  package func giveBack(_ resource: any StatementResource) {
     guard let place = held.lastIndex(where: { $0.resource === resource }) else { return }
     if let kind = held.remove(at: place).kind { counter.gaveBack(kind) }
   }
 
   /// Counts something that may be held longer than the statement runs.
-  package final func took(_ kind: Holdings.Kind) { counter.took(kind) }
+  package func took(_ kind: Holdings.Kind) { counter.took(kind) }
 
-  package final func gaveBack(_ kind: Holdings.Kind) { counter.gaveBack(kind) }
+  package func gaveBack(_ kind: Holdings.Kind) { counter.gaveBack(kind) }
 
   // MARK: Time
 
   /// Stops the timeout while the client leaves rows unfetched.
-  package final func pause() { stopTimer() }
+  package func pause() { stopTimer() }
 
   /// Starts the timeout again: the client may wait for further rows as long as for the first.
-  package final func resume() { if timer == nil, failure == nil, !isSettled { startTimer() } }
+  package func resume() { if timer == nil, failure == nil, !isSettled { startTimer() } }
 
   /// Waits for an answer that may take longer than the statement may run. Returns nil if the statement is stopped and
   /// there is no answer within `graceMilliseconds` after that. The question is not cancelled.
-  package final func answer<Answer: Sendable>(
+  package func answer<Answer: Sendable>(
     graceMilliseconds: Int = 0, _ question: @escaping @LoopActor @Sendable () async -> Answer
   ) async -> Answer? {
     var handler = 0
@@ -179,7 +175,7 @@ open class CancellationScope {
   package static let graceMilliseconds = 250
 
   /// The error 08007 for a statement that was stopped before its outcome was known.
-  package final func unknownOutcome(_ what: String, of who: String) -> SQLError {
+  package func unknownOutcome(_ what: String, of who: String) -> SQLError {
     SQLError(
       .transactionResolutionUnknown, "it is unknown \(what)",
       detail: "The statement ended (\(failure?.message ?? "canceled")) before \(who) had confirmed it.",
@@ -187,7 +183,7 @@ open class CancellationScope {
   }
 
   /// Ends the statement and releases everything that it holds.
-  open func finish() {
+  package func finish() {
     guard !isOver else { return }
     isOver = true
     if let parent { parent.scope.forget(parent.handler) }

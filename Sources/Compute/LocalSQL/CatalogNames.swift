@@ -7,7 +7,7 @@ import TabletSQL
 /// Translates between names and OIDs of `regclass` and similar types.
 package struct CatalogNames: Sendable {
   let image: Image
-  let session: SessionInfo
+  package let session: SessionInfo
 
   package init(image: Image, session: SessionInfo) {self.image = image
 self.session = session}

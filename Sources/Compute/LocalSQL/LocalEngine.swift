@@ -58,12 +58,12 @@ package struct LocalContext: Sendable {
   package var transactionTimeMicroseconds: Int64
   /// Microseconds since 2000-01-01 UTC.
   package var statementTimeMicroseconds: Int64
-  var warnings: ValueWarnings?
+  package var warnings: ValueWarnings?
   /// The session's `work_mem`.
   package var workMemoryBytes = MemoryBudget.minimumBytes
   /// The result of txid_current().
   package var transactionNumber: Int64
-  var stamp: UInt64 = 0
+  package var stamp: UInt64 = 0
   package init(
     catalog: CatalogView, functions: (any LocalSessionFunctions)? = nil, sessionUser: String,
     currentSchemas: [String], transactionTimeMicroseconds: Int64,

@@ -58,7 +58,7 @@ package final class ComputePeers {
   package func close() { for channel in exchange(&channels, with: [:]).values { channel.close() } }
 
   /// The other epochs that are not retired.
-  var all: [LoopEpoch] { membership.epochs.unretired.filter { $0.number != membership.number } }
+  package var all: [LoopEpoch] { membership.epochs.unretired.filter { $0.number != membership.number } }
 
   private func isLive(_ peer: LoopEpoch) -> Bool { membership.epochs.state(of: peer.number) == .live }
 

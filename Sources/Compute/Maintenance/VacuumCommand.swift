@@ -34,8 +34,8 @@ struct VacuumCommand {
       let asking = Task { @LoopActor in
         try await shards.vacuum(tablets, isFull: isFull, on: shard, metadataIndex: index)
       }
-      let handler = scope.onStop { asking.cancel() }
-      defer { scope.forget(handler) }
+      let handler = scope.cancellation.onStop { asking.cancel() }
+      defer { scope.cancellation.forget(handler) }
       do { return try await asking.value } catch {
         throw scope.reason(for: SQLError(.connectionFailure, "shard \(shard) cannot be reached", detail: "\(error)"))
       }

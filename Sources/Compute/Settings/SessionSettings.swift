@@ -21,7 +21,7 @@ package struct SessionSettings {
 
   package var isInFunction: Bool { !functions.isEmpty }
   /// The role of SECURITY DEFINER.
-  var definer: String? { functions.last?.definer }
+  package var definer: String? { functions.last?.definer }
 
   package mutating func enter(as role: String?, _ settings: [(name: String, value: String)] = []) throws(SQLError) {
     functions.append((role ?? definer, settings.map { ($0.name, local[$0.name]) }))
@@ -34,7 +34,7 @@ package struct SessionSettings {
   static func isCustom(_ name: String) -> Bool { name.contains(".") }
 
   /// The value; nil if there is no such setting.
-  func value(_ name: String) -> String? {
+  package func value(_ name: String) -> String? {
     let key = name.utf8.contains { $0 >= 0x80 || (0x41...0x5a).contains($0) } ? name.lowercased() : name
     return local[key] ?? values[key] ?? defaults[key] ?? SettingTable.definitions[key]?.standard
   }
@@ -51,7 +51,7 @@ package struct SessionSettings {
   }
 
   /// Memory in bytes.
-  func bytes(_ name: String) -> Int { Int((SettingDefinition.scaled(known(name), .kilobytes) ?? 0) * 1024) }
+  package func bytes(_ name: String) -> Int { Int((SettingDefinition.scaled(known(name), .kilobytes) ?? 0) * 1024) }
 
   /// The definition of a setting; throws 42704 if there is none.
   package static func definition(_ name: String) throws(SQLError) -> SettingDefinition {
@@ -77,7 +77,7 @@ package struct SessionSettings {
   }
 
   /// Sets a value that the caller has checked.
-  mutating func store(_ key: String, _ value: String, isLocal: Bool, isInTransaction: Bool) {
+  package mutating func store(_ key: String, _ value: String, isLocal: Bool, isInTransaction: Bool) {
     if isLocal {
       if isInTransaction { local[key] = value }
       return
@@ -91,13 +91,13 @@ package struct SessionSettings {
   package static let identity = ["role", "session_authorization", "is_superuser"]
 
   /// The role that SET ROLE has chosen; nil if there is none.
-  var role: String? { (local["role"] ?? values["role"]).flatMap { $0 == "none" ? nil : $0 } }
+  package var role: String? { (local["role"] ?? values["role"]).flatMap { $0 == "none" ? nil : $0 } }
 
   package var sessionUser: String? { value("session_authorization").flatMap { $0.isEmpty ? nil : $0 } }
 
   /// RESET, SET TO DEFAULT.
   @discardableResult
-  mutating func reset(_ name: String, isInTransaction: Bool) throws(SQLError) -> String {
+  package mutating func reset(_ name: String, isInTransaction: Bool) throws(SQLError) -> String {
     let definition = try Self.definition(name)
     guard !definition.isReadOnly else {
       throw SQLError(.cantChangeRuntimeParameter, "parameter \"\(definition.name)\" cannot be changed")
@@ -155,7 +155,7 @@ package struct SessionSettings {
     uniqueKeysWithValues: SettingTable.definitions.map { (ExactText($0.key), $0.value.standard) })
 
   /// All values by lower-case name, for `pg_settings` and `current_setting`.
-  var all: [ExactText: String] {
+  package var all: [ExactText: String] {
     var result = Self.standards
     result.merge(defaults) { _, new in new }
     result.merge(values) { _, new in new }

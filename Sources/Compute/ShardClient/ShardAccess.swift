@@ -135,7 +135,7 @@ package struct ShardRequest: Sendable, Equatable {
   package var sender: SessionEpoch?
   /// See `ExecuteRequest`.
   var slot: UInt32 = 0
-  var sequence: UInt64 = 0
+  package var sequence: UInt64 = 0
   /// Set to prepare after the last fragment.
   package var preparation: Preparation?
   package var isReadOnly: Bool

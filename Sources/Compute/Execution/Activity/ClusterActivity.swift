@@ -89,7 +89,7 @@ package final class ClusterActivity {
   }
 
   /// This node's first, without a definition. Nodes that do not answer are left out, and the caller is warned.
-  func all(for caller: ComputeSession?, withStatements: Bool = false, resets: Bool = false, viewsAt: UInt64 = 0) async
+  package func all(for caller: ComputeSession?, withStatements: Bool = false, resets: Bool = false, viewsAt: UInt64 = 0) async
     -> [(
       node: NodeDefinition?, activity: NodeActivity
     )]
@@ -134,7 +134,7 @@ package final class ClusterActivity {
   }
 
   /// For each session that waits for a lock, those that are in its way.
-  func blockers(_ nodes: [NodeActivity]) async -> [Int32: [Int32]] {
+  package func blockers(_ nodes: [NodeActivity]) async -> [Int32: [Int32]] {
     let pids = Dictionary(nodes.flatMap(\.sessions).map { (SessionReference($0.name), $0.pid) }) { first, _ in first }
     var blockers: [Int32: Set<Int32>] = [:]
     for wait in await waits(nodes) {
@@ -168,7 +168,7 @@ package final class ClusterActivity {
 }
 
 extension [NodeActivity.Session] {
-  func session(of transaction: TransactionName) -> NodeActivity.Session? {
+  package func session(of transaction: TransactionName) -> NodeActivity.Session? {
     first { $0.transactions.contains { transaction.bytes.starts(with: $0) } }
   }
 }

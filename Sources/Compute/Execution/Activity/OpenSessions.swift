@@ -26,7 +26,7 @@ struct OpenSessions: LoopSessions {
 
   func cutOff(_ refusal: SQLError) {
     for session in all {
-      session.scope?.stopWithCallers(refusal)
+      session.scope?.cancellation.stopWithCallers(refusal)
       if !session.channels.isEmpty { session.terminate(because: "its compute node is cut off") }
     }
   }

@@ -12,7 +12,7 @@ import Settings
 import TableLocking
 
 /// What a session does or did last. Times are microseconds since 1970.
-struct SessionActivity {
+package struct SessionActivity {
   var start: Int64 = 0
   var command: PreparedCommand?
   var changed: Int64 = 0
@@ -153,7 +153,7 @@ extension PreparedCommand {
 }
 
 extension StatementOutcome {
-  var rowCount: Int {
+  package var rowCount: Int {
     switch self {
     case .selected(let rows), .inserted(let rows, _), .updated(let rows), .deleted(let rows), .merged(let rows),
       .copied(let rows):

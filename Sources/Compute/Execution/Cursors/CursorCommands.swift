@@ -59,8 +59,8 @@ struct CursorCommands {
     // Its rows do not depend on the transaction: what it has written is read at once, and shards answer each request
     // with the rows of one moment. So a cursor WITH HOLD goes on after COMMIT.
     let lasting = StatementScope(counter: session.services.counter)
-    let handler = scope.onStop { lasting.stop(scope.failure ?? SQLError(.queryCanceled, "canceling statement")) }
-    defer { scope.forget(handler) }
+    let handler = scope.cancellation.onStop { lasting.cancellation.stop(scope.cancellation.failure ?? SQLError(.queryCanceled, "canceling statement")) }
+    defer { scope.cancellation.forget(handler) }
     do {
       let outcome = try await session.runner.run(query, parameters, lasting, .init(isLast: !session.isInBlock))
       let cursor = SessionCursor(
@@ -122,10 +122,10 @@ private final class FetchSource: BatchSource {
 
   func next() async throws(SQLError) -> RowBatch? {
     guard remaining != 0 else { return nil }
-    let handler = scope.onStop { [cursor, scope] in
-      cursor.stop(scope.failure ?? SQLError(.queryCanceled, "canceling statement"))
+    let handler = scope.cancellation.onStop { [cursor, scope] in
+      cursor.stop(scope.cancellation.failure ?? SQLError(.queryCanceled, "canceling statement"))
     }
-    defer { scope.forget(handler) }
+    defer { scope.cancellation.forget(handler) }
     let batch = try await rows()
     return batch.rowCount == 0 ? nil : batch
   }

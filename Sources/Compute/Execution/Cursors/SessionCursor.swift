@@ -9,13 +9,13 @@ import SessionModel
 /// It reads the query's rows as they are fetched. Those already returned are kept for FETCH BACKWARD: all of them
 /// with SCROLL, otherwise until they exceed `work_mem`.
 @LoopActor
-final class SessionCursor {
-  let declaration: CursorStatement.Declaration
+package final class SessionCursor {
+  package let declaration: CursorStatement.Declaration
   let columns: [ResultColumn]
   /// The text of DECLARE, for `pg_cursors`.
-  let text: String
+  package let text: String
   /// Microseconds since 2000-01-01 UTC.
-  let createdMicroseconds: Int64
+  package let createdMicroseconds: Int64
   /// The savepoint in which it was declared; 0 outside of all. ROLLBACK TO an earlier one closes the cursor.
   let savepoint: UInt32
   /// Whether the transaction that declared it has committed (WITH HOLD).
@@ -62,7 +62,7 @@ final class SessionCursor {
   }
 
   /// Stops the query with the statement that fetches from it.
-  func stop(_ reason: SQLError) { scope.stop(reason) }
+  func stop(_ reason: SQLError) { scope.cancellation.stop(reason) }
 
   // MARK: Places
 

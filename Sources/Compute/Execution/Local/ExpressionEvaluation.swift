@@ -9,11 +9,11 @@ import SQLTypes
 /// Evaluates expressions that read no tables.
 @LoopActor
 package struct ExpressionEvaluation {
-  let session: ComputeSession
+  package let session: ComputeSession
 
   /// Evaluates the parameters of a plan. The local SQLite evaluates all scalar expressions in one call, and equal
   /// stable ones once. Sequences advance in the order of the parameters.
-  func evaluate(_ parameters: [PlanParameter]) async throws(SQLError) -> [StoredValue] {
+  package func evaluate(_ parameters: [PlanParameter]) async throws(SQLError) -> [StoredValue] {
     if let values = Self.constants(parameters) { return values }
     var values = [StoredValue](repeating: .null, count: parameters.count)
     var scalars: [LocalScalar] = []
@@ -103,7 +103,7 @@ package struct ExpressionEvaluation {
   private func values(of scalars: [LocalScalar]) async throws(SQLError) -> [StoredValue] {
     if let values = session.services.briefExpressions.evaluate(scalars, session.moment) { return values }
     return try await session.inScope { (scope) throws(SQLError) in
-      try await session.services.local.evaluate(scalars, context: session.localContext, scope: scope)
+      try await session.services.local.evaluate(scalars, context: session.localContext, scope: scope.cancellation)
     }
   }
 

@@ -1,5 +1,6 @@
 import EventLoop
 import KeyConstraints
+import LocalSQL
 import SQLParser
 import SQLPlan
 import SQLRoutines
@@ -12,7 +13,7 @@ import SQLTypes
 /// sessions.
 @LoopActor
 package struct StatementPlans {
-  let session: ComputeSession
+  package let session: ComputeSession
 
   /// Longer texts are parsed and planned away from the loop.
   package static let largeTextBytes = 16 << 10

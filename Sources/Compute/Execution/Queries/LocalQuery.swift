@@ -22,7 +22,7 @@ struct LocalQuery {
   ) async throws(AttemptFailure) -> any BatchSource {
     var schedule = FetchSchedule(inputs, takesChances: !reading.locksGaps)
     let snapshot = try await snapshot(for: schedule)
-    let run = session.services.local.open(context: session.localContext, scope: scope)
+    let run = session.services.local.open(context: session.localContext, scope: scope.cancellation)
     do throws(AttemptFailure) {
       for input in inputs { run.create(input.table, sql: input.createSQL, columnCount: input.columnCount) }
       try await failingAsync { () throws(SQLError) in try await loadGivenRows(&schedule, into: run) }
@@ -79,7 +79,7 @@ struct LocalQuery {
       let byShard = Dictionary(grouping: fetches.indices) { fetches[$0].fragment.shardID }
       let groups = byShard.keys.sorted().compactMap { byShard[$0] }
       var meter =
-        scope.shardWork == nil ? nil : RoundMeter(fetches.map { $0.fragment.name(in: inputs[$0.input].table) })
+        scope.cancellation.shardWork == nil ? nil : RoundMeter(fetches.map { $0.fragment.name(in: inputs[$0.input].table) })
       defer { meter?.end(in: scope) }
       let readers = try await reading.readers(groups.map { $0.map { fetches[$0].fragment } }, at: snapshot, scope)
       defer { for reader in readers { reader.close() } }

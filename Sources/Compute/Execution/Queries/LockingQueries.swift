@@ -20,7 +20,7 @@ extension QueryExecution {
   /// A query that calls routines runs to its end at once: they must not run while the session does something else.
   ///
   /// - Parameter isReadAtOnce: the session runs nothing else until the source has ended.
-  func open(
+  package func open(
     _ plan: QueryPlan, of analyzed: AnalyzedStatement, _ parameters: [StoredValue], _ scope: StatementScope,
     isReadAtOnce: Bool = false
   ) async throws(AttemptFailure) -> any BatchSource {
@@ -227,7 +227,7 @@ extension QueryExecution {
     let shards = ShardWrites(
       session: session, scope: scope, lockTimeoutMilliseconds: locks.wait == .block ? nil : Self.patienceMilliseconds)
     for target in locks.targets {
-      let slices = rows.slices(scope)
+      let slices = rows.slices(scope.cancellation)
       while let slice = try await failingAsync({ () throws(SQLError) in try await slices.next() }) {
         let fragments = lookups(of: slice, target, plan, locks.wait == .block ? .block : .noWait)
         var outcome = WriteOutcome(columnCount: 0)
@@ -244,7 +244,7 @@ extension QueryExecution {
   {
     guard rows.isInMemory else { return nil }
     var identities: Set<[StoredValue]> = []
-    let slices = rows.slices(scope)
+    let slices = rows.slices(scope.cancellation)
     while let slice = try await failingAsync({ () throws(SQLError) in try await slices.next() }) {
       for (number, target) in locks.targets.enumerated() {
         let columns = [target.tabletColumn] + target.keyColumns

@@ -12,7 +12,7 @@ import StorageModel
 /// Runs the plans of queries: on shards, or in the compute node's SQLite over rows from shards.
 @LoopActor
 package struct QueryExecution {
-  let session: ComputeSession
+  package let session: ComputeSession
   /// Set if the query must read a snapshot, even of one shard. It is left there.
   var note: SharedSnapshot?
   /// Whether its fragments keep out inserts.
@@ -44,7 +44,7 @@ package struct QueryExecution {
   /// Starts a query. The source delivers its rows.
   ///
   /// - Parameter copies: which copies of mirror tables to read; nil chooses the best.
-  func open(
+  package func open(
     _ plan: QueryPlan, _ parameters: [StoredValue], _ scope: StatementScope, copies: CopyChoice? = nil
   ) async throws(AttemptFailure) -> any BatchSource {
     try await failingAsync { () throws(SQLError) in try await self.checkRowCounts(plan.rowCounts, parameters) }
@@ -52,7 +52,7 @@ package struct QueryExecution {
     return try await open(plan.bind(parameters, reading: copies ?? copyChoice, route: route), plan, scope)
   }
 
-  func open(
+  package func open(
     _ query: BoundQuery, _ plan: QueryPlan, _ scope: StatementScope
   ) async throws(AttemptFailure) -> any BatchSource {
     switch query {
@@ -240,7 +240,7 @@ package struct QueryExecution {
     } else {
       (request.readAt, request.askedTerm) = (snapshot?.timestamp, snapshot?.terms[shard])
     }
-    return ShardReader(request, shards: session.services.shards, scope: scope)
+    return ShardReader(request, shards: session.services.shards, scope: scope.cancellation)
   }
 
   /// Fails if a tablet has moved since a REPEATABLE READ transaction used it: its new shard has no snapshot of that
@@ -304,7 +304,7 @@ package struct QueryExecution {
     -> RowStore
   {
     let store = RowStore(columnCount: columnCount, session)
-    try await failingAsync { () throws(SQLError) in try await store.append(all: source, scope) }
+    try await failingAsync { () throws(SQLError) in try await store.append(all: source, scope.cancellation) }
     return store
   }
 

@@ -83,7 +83,7 @@ struct RoutineRequests {
     switch request {
     case .notice(let level, let fields):
       session.report(SQLNotice(severity: Severity(rawValue: level.uppercased()) ?? .notice, fields: fields))
-      if await session.client?.flushAndDrain() == false { scope.cancel() }
+      if await session.client?.flushAndDrain() == false { scope.cancellation.cancel() }
     case .nextRows(let pending):
       guard let pending = pending as? StoredAnswer, let batch = try await pending.source.next() else { break }
       (answer.rows, answer.rest) = (batch.rows, pending)
@@ -98,10 +98,10 @@ struct RoutineRequests {
       if let host { host.setVariable(name, to: value) } else { session.routines.variables[name] = value }
     case .topLevel(let statement):
       guard let host else { throw Self.noDatabase }
-      try? session.services.local.pause(scope)
+      try? session.services.local.pause(scope.cancellation)
       session.scope = nil
       defer {
-        if !scope.isOver { session.scope = scope }
+        if !scope.cancellation.isOver { session.scope = scope }
         session.noteNewContext()
       }
       let kept = if case .planned(let planned) = statement.content { planned.keptRows } else { 0 }
@@ -145,7 +145,7 @@ struct RoutineRequests {
     guard session.routines.depth < Self.maximumDepth else { throw Interpreter.tooDeep }
     try Self.checkIsAllowed(statement.tree)
     // It may wait for a session that needs the slot.
-    try? session.services.local.pause(parent)
+    try? session.services.local.pause(parent.cancellation)
     let (outer, scope) = (session.routines, StatementScope(within: parent, sees: statement.sight))
     let around = (
       session.definitionName, session.definitionStatement.take(), session.filledView.take(),
@@ -158,7 +158,7 @@ struct RoutineRequests {
     let given = session.sequences.givenInStatement
     defer {
       scope.finish()
-      if !parent.isOver { session.scope = parent }
+      if !parent.cancellation.isOver { session.scope = parent }
       (session.routines.isKeyAction, session.sequences.givenInStatement) = (outer.isKeyAction, given)
       (session.routines.statement, session.routines.depth, session.routines.mayCommit) = (
         outer.statement, outer.depth, outer.mayCommit
@@ -252,7 +252,7 @@ extension ComputeSession {
     -> Result
   {
     try await inScope { (scope) throws(SQLError) in
-      try await services.local.interpret(body, context: localContext, scope: scope)
+      try await services.local.interpret(body, context: localContext, scope: scope.cancellation)
     }
   }
 }

@@ -1,7 +1,7 @@
 /// How many rows or keys a statement handles at a time. No answer may depend on these, so tests also run with `smallest`.
 package struct BatchSizes: Sendable {
   /// Rows for one turn of the loop.
-  var sliceRows = 2000
+  package var sliceRows = 2000
   /// Rows of COPY FROM for one request to each shard.
   var copiedRows = 4000
   /// From so many rows on, an upsert that goes row by row first tries to insert them together.

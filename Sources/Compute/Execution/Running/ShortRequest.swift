@@ -64,7 +64,7 @@ final class ShortRead: ShortRequest {
   }
 
   func usual(_ answers: Result<[ShardAnswer], ShardFailure>?) -> ShortAnswer? {
-    if let reason = scope.failure {
+    if let reason = scope.cancellation.failure {
       reader.close()
       return .failed(reason)
     }
@@ -120,7 +120,7 @@ final class ShortWrite: ShortRequest {
     let commits = reader.request.commits
     var outcome = WriteOutcome(columnCount: analyzed.columns.count, checks: write.checks)
     outcome.lookups = write.lookups
-    guard case .success(let answers)? = answers, commits ? answers.last == .committed : scope.failure == nil,
+    guard case .success(let answers)? = answers, commits ? answers.last == .committed : scope.cancellation.failure == nil,
       (try? answers.forEach { try outcome.add($0, to: write.chunk) }) != nil, outcome.uncheckedKeys == nil
     else { return nil }
     transaction.used(write.chunk.fragments)
@@ -165,7 +165,7 @@ final class ShortCommit: ShortRequest {
       session: session.shardSession)
     request.sender = session.epoch
     reader = ShardReader(
-      request, shards: session.services.shards, scope: scope, errors: ConstraintErrors(image: session.image))
+      request, shards: session.services.shards, scope: scope.cancellation, errors: ConstraintErrors(image: session.image))
   }
 
   func usual(_ answers: Result<[ShardAnswer], ShardFailure>?) -> ShortAnswer? {

@@ -31,7 +31,7 @@ extension StatementRunner {
   }
 
   /// Starts a query. It shares no snapshot with the queries of the client.
-  func open(_ statement: InternalStatement, _ scope: StatementScope) async throws(SQLError) -> (
+  package func open(_ statement: InternalStatement, _ scope: StatementScope) async throws(SQLError) -> (
     source: any BatchSource, columnCount: Int
   ) {
     try await attempt(statement, scope) { (analyzed) throws(AttemptFailure) in

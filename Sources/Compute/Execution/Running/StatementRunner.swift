@@ -34,7 +34,7 @@ package struct StatementRunner {
     package let affected: Int
   }
 
-  let session: ComputeSession
+  package let session: ComputeSession
 
   /// Runs a statement of a client or a routine.
   @discardableResult

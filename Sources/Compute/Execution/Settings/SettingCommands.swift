@@ -118,7 +118,7 @@ package struct SettingCommands {
   }
 
   /// The value of SET as text. Several values become a list, with names quoted if necessary.
-  func text(_ values: [Expression], _ name: String) throws(SQLError) -> String {
+  package func text(_ values: [Expression], _ name: String) throws(SQLError) -> String {
     var words: [String] = []
     for value in values {
       switch value {

@@ -7,7 +7,7 @@ import SQLTypes
 /// Finds the objects that statements name.
 @LoopActor
 package struct CatalogLookup {
-  let session: ComputeSession
+  package let session: ComputeSession
 
   /// The schemas of the search path that exist, in order.
   private func searchedSchemas(_ path: [String]) -> [SchemaDefinition] {

@@ -57,7 +57,7 @@ extension ComputeSession {
 
   /// The loop has found itself fenced.
   func epochEnded() {
-    scope?.stopWithCallers(.fenced)
+    scope?.cancellation.stopWithCallers(.fenced)
     guard !hasLastingState else { return terminate(because: "its compute node was fenced") }
     tableLocks.drop()
   }

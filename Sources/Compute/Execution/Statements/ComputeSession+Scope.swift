@@ -1,3 +1,4 @@
+import Cancellation
 import EventLoop
 import Metadata
 import MetadataClient
@@ -32,11 +33,11 @@ extension ComputeSession {
   func uninterrupted<Failure>(_ body: () async throws(Failure) -> Void) async throws(Failure) {
     let outer = scope
     let inner = outer.map { StatementScope(within: $0, sees: .own) } ?? StatementScope(counter: services.counter)
-    inner.settle()
+    inner.cancellation.settle()
     scope = inner
     defer {
       finish(inner)
-      if isClosed { outer?.cancel() } else if outer?.isOver == false { scope = outer }
+      if isClosed { outer?.cancellation.cancel() } else if outer?.cancellation.isOver == false { scope = outer }
     }
     try await body()
   }
@@ -44,7 +45,7 @@ extension ComputeSession {
   /// Notes that the statement's implicit transaction is committed.
   func settle(_ scope: StatementScope) {
     commitProgress = .confirmed
-    scope.settle()
+    scope.cancellation.settle()
   }
 
   func finish(_ scope: StatementScope) {
@@ -55,14 +56,14 @@ extension ComputeSession {
 
   /// The client will fetch the other rows later.
   func pause(_ scope: StatementScope) {
-    scope.pause()
+    scope.cancellation.pause()
     if self.scope === scope { self.scope = nil }
   }
 
   /// The client continues to fetch rows.
   func resume(_ scope: StatementScope) {
     self.scope = scope
-    scope.resume()
+    scope.cancellation.resume()
   }
 
   /// Waits for an answer, at most until the statement is stopped. The question itself is not cancelled then.
@@ -71,7 +72,7 @@ extension ComputeSession {
   ) async throws(SQLError) -> Answer {
     try await inScope { (scope) throws(SQLError) in
       try scope.check()
-      let answer = await scope.answer { () async -> Result<Answer, SQLError> in
+      let answer = await scope.cancellation.answer { () async -> Result<Answer, SQLError> in
         do throws(SQLError) { return .success(try await question()) } catch { return .failure(error) }
       }
       guard let answer else { throw scope.reason(for: SQLError(.queryCanceled, "canceling statement")) }
@@ -87,7 +88,7 @@ extension ComputeSession {
       let (reach, start) = (services.loop.membership.links?.shards.reach, Loop.now)
       let timer = LoopTimer(everyMilliseconds: 250) {
         reach?.check()
-        if reach?.givesUp(since: start) == true { scope.stop(SQLError(.connectionFailure, "no shard can be reached")) }
+        if reach?.givesUp(since: start) == true { scope.cancellation.stop(SQLError(.connectionFailure, "no shard can be reached")) }
       }
       defer { timer.cancel() }
       return try await waiting(question)
@@ -96,7 +97,7 @@ extension ComputeSession {
 
   /// Lets the deadlock detector watch a request, until `DeadlockDetector.end`.
   func watchForDeadlocks(_ transaction: [UInt8], _ scope: StatementScope) -> Int {
-    services.deadlocks.begin(transaction, scope, afterNanoseconds: statementSettings.deadlockNanoseconds)
+    services.deadlocks.begin(transaction, scope.cancellation, afterNanoseconds: statementSettings.deadlockNanoseconds)
   }
 
   func waitForMetadata(_ index: UInt64) async throws(SQLError) {
@@ -129,7 +130,7 @@ extension ComputeSession {
       try scope.check()
       if commitProgress == .notSent, !hasOwnCatalog { commitProgress = .sent }
       epoch.commitSent()
-      let answer = await scope.answer(graceMilliseconds: StatementScope.graceMilliseconds) {
+      let answer = await scope.cancellation.answer(graceMilliseconds: CancellationScope.graceMilliseconds) {
         [services, epoch] () async -> Result<[Event], SQLError> in
         defer { epoch.commitEnded() }
         do throws(SQLError) { return .success(try await metadata.append(request).events) } catch {
@@ -137,7 +138,7 @@ extension ComputeSession {
           return .failure(error)
         }
       }
-      guard let answer else { throw scope.unknownOutcome("whether the change was recorded", of: "the metadata log") }
+      guard let answer else { throw scope.cancellation.unknownOutcome("whether the change was recorded", of: "the metadata log") }
       return try answer.get()
     }
   }
@@ -148,7 +149,7 @@ extension ComputeSession {
     let (reason, failed) = (scope?.reason(for: failure) ?? failure, scope)
     // A scope of its own gives the undoing the full statement_timeout.
     scope = nil
-    defer { if failed?.isOver == false { scope = failed } }
+    defer { if failed?.cancellation.isOver == false { scope = failed } }
     do { try await append(commands) } catch {
       return SQLError(
         .transactionResolutionUnknown, "the statement has failed, and a part of it may remain",

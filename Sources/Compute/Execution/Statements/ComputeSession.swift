@@ -57,7 +57,7 @@ package final class ComputeSession: SessionBackend {
     }
   }
   var seenCatalog = SeenCatalog()
-  weak var client: (any SessionClient)?
+  package weak var client: (any SessionClient)?
   /// MySQL's `foreign_key_checks`.
   package var checksForeignKeys = true
   /// The materialized view that the running statement fills.
@@ -121,9 +121,9 @@ package final class ComputeSession: SessionBackend {
   var holder: GlobalTransactionID?
 
   /// Statements made by PREPARE.
-  var prepared: [ExactText: PreparedCommand] = [:]
+  package var prepared: [ExactText: PreparedCommand] = [:]
   /// Open cursors of SQL, by name.
-  var cursors: [ExactText: SessionCursor] = [:]
+  package var cursors: [ExactText: SessionCursor] = [:]
   package var sequences = SessionSequences()
   var activity = SessionActivity()
   /// The scope of the running statement.
@@ -148,7 +148,7 @@ package final class ComputeSession: SessionBackend {
   /// When the running statement began: microseconds since 2000-01-01 UTC.
   package var statementMicroseconds: Int64 = 0
 
-  init(
+  package init(
     services: ExecutionServices, dialect: any Dialect, role: RoleDefinition, database: DatabaseDefinition,
     client: any SessionClient
   ) {
@@ -266,13 +266,13 @@ package final class ComputeSession: SessionBackend {
 
   package func transactionFailed() async { await transactions.failed() }
 
-  package func cancel() { scope?.cancel() }
+  package func cancel() { scope?.cancellation.cancel() }
 
   package func close() {
     guard !isClosed else { return }
     isClosed = true
     onClose?()
-    scope?.stop(SQLError(.adminShutdown, "the client has gone"))
+    scope?.cancellation.stop(SQLError(.adminShutdown, "the client has gone"))
     dropRest()
     scope = nil
     // Does not wait for the shards.

@@ -15,7 +15,7 @@ import ShardClient
 @LoopActor
 package final class ExecutionServices {
   package let metadata: any MetadataAccess
-  let shards: any ShardAccess
+  package let shards: any ShardAccess
   package let local: any LocalEngine
   let definitions: any DefinitionRunner
   package let maintenance: any Maintainer

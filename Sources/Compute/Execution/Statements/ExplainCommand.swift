@@ -84,7 +84,7 @@ struct ExplainCommand {
     }
     var lines = explanation.lines + (isVerbose ? paths.flatMap(\.lines).map { "Tablet: " + $0.text } : [])
     if let work = findings.work, !summary.isEmpty {
-      lines += (scope.shardWork ?? [:]).sorted { $0.key < $1.key }.map {
+      lines += (scope.cancellation.shardWork ?? [:]).sorted { $0.key < $1.key }.map {
         "Shard \($0): requests=\($1.requests) rows=\($1.rows) time=\(Self.milliseconds(Int($1.nanoseconds / 1000))) ms"
       }
       lines.append("Rows: \(work.rows)")
@@ -143,7 +143,7 @@ struct ExplainCommand {
     async throws(SQLError) -> Explanation.Work
   {
     let start = Loop.now
-    scope.shardWork = [:]
+    scope.cancellation.shardWork = [:]
     var work = Explanation.Work()
     let elapsed = { Int(Loop.now - start) / 1000 }
     let (source, affected) = try await run()

@@ -17,7 +17,7 @@ package protocol Maintainer: AnyObject {
 }
 
 extension Image {
-  var continuousViews: [ObjectID] {
+  package var continuousViews: [ObjectID] {
     materializedViews.values.filter { $0.isPopulated && tables[$0.tableID]?.options[ContinuousPlan.option] != nil }.map(
       \.tableID
     ).sorted()

@@ -10,11 +10,14 @@ import ShardClient
 
 /// What the steps of one running statement share.
 @LoopActor
-package final class StatementScope: CancellationScope {
+package final class StatementScope {
+  package let cancellation: CancellationScope
   /// The statement whose routine has asked for this one.
   private var caller: StatementScope?
   /// Set for a client's statement.
   var run: StatementRun?
+  /// Whether the statement writes rows that its role may not read, so that errors must not show them.
+  var hidesRows = false
   /// Set if the statement has begun without a task: its first attempt goes on with this.
   var rest: (@LoopActor () async throws(AttemptFailure) -> StatementResult)?
   
@@ -32,7 +35,7 @@ package final class StatementScope: CancellationScope {
   private var snapshotOfCall: (number: Int, snapshot: SharedSnapshot)?
 
   init(timeoutMilliseconds: Int = 0, counter: HoldingCounter) {
-    super.init(timeoutMilliseconds: timeoutMilliseconds, counter: counter)
+    cancellation = CancellationScope(timeoutMilliseconds: timeoutMilliseconds, counter: counter)
   }
 
   init(within scope: StatementScope, sees sight: NestedStatement.Sight) {
@@ -44,7 +47,7 @@ package final class StatementScope: CancellationScope {
       if scope.snapshotOfCall?.number != number { scope.snapshotOfCall = (number, SharedSnapshot()) }
       snapshot = scope.snapshotOfCall?.snapshot
     }
-    super.init(counter: scope.counter, within: scope)
+    cancellation = CancellationScope(counter: scope.cancellation.counter, within: scope.cancellation)
   }
 
   /// Whether a routine runs the statement.
@@ -68,9 +71,21 @@ package final class StatementScope: CancellationScope {
 
   
 
-  package override func finish() {
+  /// Throws if the statement was stopped.
+  package func check() throws(SQLError) { try cancellation.check() }
+
+  /// The error to report to the client.
+  package func reason(for error: SQLError) -> SQLError {
+    var reason = cancellation.reason(for: error)
+    guard hidesRows, reason.sqlState.rawValue.hasPrefix("23") else { return reason }
+    reason.detail = nil
+    return reason.about(nil)
+  }
+
+  /// Ends the statement and releases everything that it holds.
+  func finish() {
     (snapshot, snapshotOfCall) = (nil, nil)
     if !parts.isEmpty { parts = [:] }
-    super.finish()
+    cancellation.finish()
   }
 }

@@ -24,7 +24,7 @@ package struct TableLockCommands {
   /// A polite statement's first time in the queue. It doubles whenever it is too short.
   private static let politeNanoseconds: UInt64 = 50_000_000
 
-  let session: ComputeSession
+  package let session: ComputeSession
   private var own: SessionTableLocks { session.tableLocks }
 
   /// Takes locks, with their partitions. Returns whether the catalog has changed meanwhile: names must then be resolved
@@ -47,11 +47,11 @@ package struct TableLockCommands {
     let deadline = manner == .noWait ? 0 : timeout == 0 ? .max : Loop.now + timeout * 1_000_000
     let isGranted = try await session.inScope { (scope) throws(SQLError) in
       guard manner == .polite else {
-        return try await own.take(missing, isPassive: manner == .passive, until: deadline, scope)
+        return try await own.take(missing, isPassive: manner == .passive, until: deadline, scope.cancellation)
       }
       var patience: UInt64 = 0
-      while try await !own.take(missing, until: min(deadline, Loop.now + patience), scope) {
-        guard try await own.take(missing, isPassive: true, until: deadline, scope), Loop.now < deadline else {
+      while try await !own.take(missing, until: min(deadline, Loop.now + patience), scope.cancellation) {
+        guard try await own.take(missing, isPassive: true, until: deadline, scope.cancellation), Loop.now < deadline else {
           return false
         }
         patience = max(Self.politeNanoseconds, patience * 2)

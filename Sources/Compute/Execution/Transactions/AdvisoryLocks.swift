@@ -11,7 +11,7 @@ import StorageModel
 package final class AdvisoryLocks {
 
   /// `NodeAdvisoryLocks` keeps it alive as long as there is an `owner`.
-  unowned let session: ComputeSession
+  package unowned let session: ComputeSession
   private var node: NodeAdvisoryLocks { session.services.advisoryLocks }
   var holds = AdvisoryHolds()
   /// For each lock of the transaction, the innermost savepoint when it was first taken; 0 if there was none.
@@ -21,7 +21,7 @@ package final class AdvisoryLocks {
   /// Empty until the next request.
   private(set) var owner: [UInt8] = []
   /// The shard of the last request.
-  private(set) var home: ShardID?
+  package private(set) var home: ShardID?
   var isAsking = false
   var beforeEpochs = BeforeEpochs()
   /// What the names of the session's transactions begin with since it took its first lock, so that deadlock detection sees
@@ -47,7 +47,7 @@ package final class AdvisoryLocks {
   func statementBegan() { taken = ([], mark) }
 
   /// Keys of one number and of two are different names, in each database.
-  func name(of key: [Int64]) -> [UInt8] {
+  package func name(of key: [Int64]) -> [UInt8] {
     var name = [UInt8(key.count)]
     for part in [Int64(session.databaseID.rawValue)] + key { withUnsafeBytes(of: part.bigEndian) { name += $0 } }
     return name
@@ -65,9 +65,9 @@ package final class AdvisoryLocks {
     return try await session.inScope { (scope) throws(SQLError) -> Bool in
       if try await take(lock, .noWait, isOfTransaction: isOfTransaction, scope) { return true }
       guard !function.hasPrefix("pg_try_") else { return false }
-      try session.services.local.pause(scope)
+      try session.services.local.pause(scope.cancellation)
       let isTaken = try await take(lock, .block, isOfTransaction: isOfTransaction, scope)
-      try await session.services.local.resume(scope)
+      try await session.services.local.resume(scope.cancellation)
       return isTaken
     }
   }
@@ -211,7 +211,7 @@ package final class AdvisoryLocks {
     guard !session.epoch.hasEnded, !session.isClosed else { throw .fenced }
     let (services, request) = (session.services, try request(locks, wait, sequence: sequence))
     let reader = ShardReader(
-      request, shards: services.shards, scope: scope)
+      request, shards: services.shards, scope: scope.cancellation)
     let watched = session.watchForDeadlocks(owner, scope)
     defer { services.deadlocks.end(watched) }
     do throws(ShardFailure) {

@@ -48,7 +48,7 @@ final class NodeAdvisoryLocks {
 
   /// Returns after one try to give the shard's leader the holders.
   func awaitRestore(_ scope: StatementScope) async throws(SQLError) {
-    let failure = await scope.answer { [task = check()] in await task.value }
+    let failure = await scope.cancellation.answer { [task = check()] in await task.value }
     try scope.check()
     if let failure = failure ?? nil { throw failure }
   }

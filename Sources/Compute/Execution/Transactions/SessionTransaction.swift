@@ -101,7 +101,7 @@ package final class SessionTransaction {
   var isRepeatableRead: Bool { machine.modes.isolation.hasOneSnapshot }
   var isSerializable: Bool { machine.modes.isolation == .serializable }
   var writesNewest: Bool { machine.modes.isolation == .innoDBRepeatableRead }
-  var shards: TransactionShards { machine.shards }
+  package var shards: TransactionShards { machine.shards }
   var savepoints: [Savepoint] { machine.savepoints }
 
   /// Runs the body with this value of `readsNewest`.

@@ -43,7 +43,7 @@ extension TransactionControl {
     guard transaction.snapshot == nil else { return false }
     transaction.snapshot = try await failingAsync { () throws(SQLError) in
       try await session.services.replicaSnapshots.snapshot(
-        for: reading, with: shards, reach: session.services.loop.membership.links?.shards.reach, scope)
+        for: reading, with: shards, reach: session.services.loop.membership.links?.shards.reach, scope.cancellation)
     }
     transaction.replicaStatement = transaction.statements
     return true

@@ -82,7 +82,7 @@ extension TransactionControl {
     transaction.address(&request, transaction.machine.header(forUndoOn: shard, to: savepoint))
     try await session.inScope { (scope) throws(SQLError) in
       let reader = ShardReader(
-        request, shards: session.services.shards, scope: scope)
+        request, shards: session.services.shards, scope: scope.cancellation)
       do throws(ShardFailure) {
         while try await reader.nextAnswer() != nil {}
       } catch {

@@ -17,7 +17,7 @@ extension TransactionControl {
     guard let transaction = session.transaction, transaction.machine.lacksSnapshot(joins: joins), transaction.replicaReading == nil
     else { return }
     transaction.snapshot = try await failingAsync { () throws(SQLError) in
-      try await session.services.snapshots.take(scope)
+      try await session.services.snapshots.take(scope.cancellation)
     }
   }
 
@@ -44,7 +44,7 @@ extension TransactionControl {
     guard let shared, let transaction = session.transaction, !transaction.isRepeatableRead,
       transaction.replicaReading == nil
     else { return nil }
-    if shared.snapshot == nil { shared.snapshot = try await session.services.snapshots.take(scope) }
+    if shared.snapshot == nil { shared.snapshot = try await session.services.snapshots.take(scope.cancellation) }
     return shared.snapshot
   }
 
@@ -101,7 +101,7 @@ extension TransactionControl {
     -> ClusterSnapshot
   {
     let tablets = Dictionary(grouping: fragments, by: \.shardID).mapValues { $0.flatMap(\.tablets).map(\.tabletID) }
-    return try await session.services.snapshots.take(of: tablets, scope)
+    return try await session.services.snapshots.take(of: tablets, scope.cancellation)
   }
 
   /// Runs statements that must also see rows which are later than the transaction's snapshot. Changing such a row fails with
@@ -150,7 +150,7 @@ extension TransactionControl {
   }
 
   private func newSnapshot() async throws(SQLError) -> ClusterSnapshot {
-    try await session.inScope { (scope) throws(SQLError) in try await session.services.snapshots.take(scope) }
+    try await session.inScope { (scope) throws(SQLError) in try await session.services.snapshots.take(scope.cancellation) }
   }
 
   /// Reads nothing of each announced table, so that its shard makes the transaction's view of it now.
@@ -169,7 +169,7 @@ extension TransactionControl {
       )
       try transaction.setSnapshot(of: &request)
       let reader = ShardReader(
-        request, shards: session.services.shards, scope: scope)
+        request, shards: session.services.shards, scope: scope.cancellation)
       try await session.queries.prime(reader)
       _ = try await failingAsync { () throws(SQLError) in try await reader.next() }
       transaction.used(request.fragments)

@@ -1,3 +1,4 @@
+import Cancellation
 import Coordination
 import EventLoop
 import Metadata
@@ -11,7 +12,7 @@ import TransactionModel
 /// BEGIN, COMMIT and ROLLBACK, and how transactions end on the shards.
 @LoopActor
 package struct TransactionControl {
-  let session: ComputeSession
+  package let session: ComputeSession
 
   /// Opens an implicit transaction if there is none.
   package func beginImplicitly() {
@@ -242,7 +243,7 @@ package struct TransactionControl {
     on written: Set<ShardID>, _ scope: StatementScope, _ commit: @escaping @LoopActor () async throws(SQLError) -> Void
   ) async throws(SQLError) {
     session.epoch.commitSent()
-    let answer = await scope.answer(graceMilliseconds: StatementScope.graceMilliseconds) {
+    let answer = await scope.cancellation.answer(graceMilliseconds: CancellationScope.graceMilliseconds) {
       () async -> Result<Void, SQLError> in
       defer { session.epoch.commitEnded() }
       do throws(SQLError) {
@@ -252,7 +253,7 @@ package struct TransactionControl {
         return .failure(error)
       }
     }
-    guard let answer else { throw scope.unknownOutcome(Self.whetherCommitted, of: "the cluster") }
+    guard let answer else { throw scope.cancellation.unknownOutcome(Self.whetherCommitted, of: "the cluster") }
     try answer.get()
   }
 
@@ -275,7 +276,7 @@ package struct TransactionControl {
     let (shards, epoch) = (session.services.shards, session.epoch)
     // The question is sent a moment later, and the session may be closed in between.
     epoch.commitSent()
-    let answer = await scope.answer(graceMilliseconds: StatementScope.graceMilliseconds) {
+    let answer = await scope.cancellation.answer(graceMilliseconds: CancellationScope.graceMilliseconds) {
       () async -> Result<Void, ShardFailure> in
       defer { epoch.commitEnded() }
       do throws(ShardFailure) {
@@ -286,7 +287,7 @@ package struct TransactionControl {
         return .failure(error)
       }
     }
-    guard let answer else { throw .statement(scope.unknownOutcome(Self.whetherCommitted, of: "shard \(shard)"), nil) }
+    guard let answer else { throw .statement(scope.cancellation.unknownOutcome(Self.whetherCommitted, of: "shard \(shard)"), nil) }
     try answer.get()
   }
 

@@ -30,7 +30,7 @@ extension RowwiseWrite {
 
   func reinsert() async throws {
     guard let removed = removed.take() else { return }
-    let (slices, leaves, width) = (removed.slices(scope), leaves, plan.table.columns.count)
+    let (slices, leaves, width) = (removed.slices(scope.cancellation), leaves, plan.table.columns.count)
     while let rows = try await slices.next() {
       let changes = rows.map { row in
         var rest = row

@@ -35,7 +35,7 @@ extension RowwiseWrite {
   func forEachSlice(of found: RowStore, _ search: RowwisePlan.Search, _ body: ([Change]) async throws -> Void)
     async throws
   {
-    let (slices, leaves) = (found.slices(scope), leaves)
+    let (slices, leaves) = (found.slices(scope.cancellation), leaves)
     var last: ArraySlice<StoredValue>?
     let isFilteredLate = search.actions[0].late?.isFilter == true
     while let rows = try await slices.next() {

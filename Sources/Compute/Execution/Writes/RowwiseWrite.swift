@@ -105,7 +105,7 @@ final class RowwiseWrite {
       queries.isStepwise = plan.isStepwise
       let source = try await queries.openForInsert(query, parameters, scope)
       defer { source.close() }
-      let slices = RowSlices(source, scope, size: batchRows)
+      let slices = RowSlices(source, scope.cancellation, size: batchRows)
       while let rows = try await slices.next() {
         try await insert(session.writes.completed(rows.map { row in slots.map { $0.parameter(row, parameters) } }))
       }

@@ -4,6 +4,7 @@ import Metadata
 import SQLPlan
 import SQLTypes
 import SessionModel
+import ShardClient
 import TableLocking
 
 /// Runs the checks of keys as steps of a session's statement.

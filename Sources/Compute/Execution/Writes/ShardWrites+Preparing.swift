@@ -83,10 +83,10 @@ extension ShardWrites {
     }
 
     private func write(_ shard: ShardID, _ preparation: ShardRequest.Preparation) async -> Result<Bool, ShardFailure> {
-      guard var request = requests[shard], !scope.isOver, scope.failure == nil else { return .failure(.cancelled) }
+      guard var request = requests[shard], !scope.cancellation.isOver, scope.cancellation.failure == nil else { return .failure(.cancelled) }
       (request.transactionID, request.preparation) = (name, preparation)
       let reader = ShardReader(
-        request, shards: session.services.shards, scope: scope, errors: ConstraintErrors(image: session.image))
+        request, shards: session.services.shards, scope: scope.cancellation, errors: ConstraintErrors(image: session.image))
       readers[shard] = reader
       guard let failure = await reader.readAhead() else { return .success(reader.isPrepared) }
       if case .unavailable = failure { unavailable = shard }

@@ -13,7 +13,7 @@ import ShardClient
 /// first: its locks decide. Shards work side by side as long as nobody has to wait. If one must, it and the later ones undo the
 /// request, and get it again in their order.
 @LoopActor
-struct ShardWrites {
+package struct ShardWrites {
   /// With more RETURNING rows than this, the commit is a request of its own: the rows must be safe before it is final.
   private static let returningRowsWithCommit = 1000
   /// Side by side, a request waits this long for single writes, which hold a tablet for milliseconds.
@@ -21,7 +21,7 @@ struct ShardWrites {
   /// After a conflict, a session sends this many writes in order. Its tries would hold up those who wait for the same rows.
   private static let orderedAfterConflict = 100
 
-  let session: ComputeSession
+  package let session: ComputeSession
   let scope: StatementScope
   /// nil uses the session's setting.
   var lockTimeoutMilliseconds: Int?
@@ -161,7 +161,7 @@ struct ShardWrites {
         holds ? .holds : .writes, to: chunk.shardID, locksRows: chunk.fragments.contains(where: \.kind.changesNothing))
     }
     return ShardReader(
-      request, shards: session.services.shards, scope: scope, errors: ConstraintErrors(image: session.image))
+      request, shards: session.services.shards, scope: scope.cancellation, errors: ConstraintErrors(image: session.image))
   }
 
   /// Adds a request's result to the outcome.

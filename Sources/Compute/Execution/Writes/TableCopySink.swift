@@ -97,7 +97,7 @@ final class TableCopySink: CopySink {
 
   func fail() {
     hasFailed = true
-    scope.cancel()
+    scope.cancellation.cancel()
     pending = []
     session.finish(scope)
   }

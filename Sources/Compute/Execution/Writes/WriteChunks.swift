@@ -45,7 +45,7 @@ extension InsertPlan {
 }
 
 extension [WriteFragment] {
-  var rowCount: Int { reduce(0) { $0 + $1.rows.count } }
+  package var rowCount: Int { reduce(0) { $0 + $1.rows.count } }
 }
 
 /// The fragments of one request, with the rows from which they were made, for errors.

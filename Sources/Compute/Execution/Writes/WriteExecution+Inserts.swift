@@ -81,7 +81,7 @@ extension WriteExecution {
     let scope = end.scope
     let source = try await session.queries.openForInsert(query, parameters, scope)
     defer { source.close() }
-    let slices = RowSlices(source, scope, size: sliceRows)
+    let slices = RowSlices(source, scope.cancellation, size: sliceRows)
     var arbiter = InsertArbiter(plan)
     var isFirst = true
     var present = try await failingAsync { () throws(SQLError) in try await slices.next() }

@@ -11,7 +11,7 @@ import ShardClient
 /// their fragments by `ShardWrites`.
 @LoopActor
 package struct WriteExecution {
-  let session: ComputeSession
+  package let session: ComputeSession
 
   /// Runs an admitted plan. The checks of its keys and its AFTER triggers wait for the end.
   ///
@@ -154,7 +154,7 @@ package struct WriteExecution {
     }
   }
 
-  func shards(_ scope: StatementScope) -> ShardWrites { ShardWrites(session: session, scope: scope) }
+  package func shards(_ scope: StatementScope) -> ShardWrites { ShardWrites(session: session, scope: scope) }
 }
 
 extension ComputeSession {

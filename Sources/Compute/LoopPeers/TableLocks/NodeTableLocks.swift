@@ -8,7 +8,7 @@ import TableLocking
 /// Keeps a compute node's `TableLockQueue`, for its own sessions and for those of other nodes (guests).
 @LoopActor
 package final class NodeTableLocks {
-  typealias Request = TableLockQueue<SessionReference>.Request
+  package typealias Request = TableLockQueue<SessionReference>.Request
 
   private static let tickMilliseconds = 100
 

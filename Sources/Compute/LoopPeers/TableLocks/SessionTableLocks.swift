@@ -16,11 +16,11 @@ import TableLocking
 @LoopActor
 package final class SessionTableLocks {
   /// A request that is not granted everywhere yet.
-  struct Wait {
-    var request: NodeTableLocks.Request
+  package struct Wait {
+    package var request: NodeTableLocks.Request
     /// On `Loop.now`'s clock, and in microseconds since 1970.
     var since: UInt64
-    var startMicroseconds: Int64
+    package var startMicroseconds: Int64
     var asked: Set<LoopEpoch> = []
     var remedy: DeadlockRemedy?
   }
@@ -33,8 +33,8 @@ package final class SessionTableLocks {
   let epoch: SessionEpoch
   let services: LoopServices
   private var node: NodeTableLocks { services.tableLocks }
-  private(set) var held: [TableLock] = []
-  private(set) var wait: Wait?
+  package private(set) var held: [TableLock] = []
+  package private(set) var wait: Wait?
   /// The locks up to this mark outlast transactions: those of MySQL's LOCK TABLES, and of a definition that commits
   /// several times.
   package var kept = 0

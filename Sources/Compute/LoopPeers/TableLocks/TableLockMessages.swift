@@ -22,7 +22,7 @@ extension [TableLock] {
     }
   }
 
-  var messages: [Kunlog_Operations_V1_TableLocks] {
+  package var messages: [Kunlog_Operations_V1_TableLocks] {
     Dictionary(grouping: self, by: \.mode).sorted { $0.key < $1.key }.map { mode, locks in
       .with { ($0.mode, $0.relations) = (UInt32(mode.rawValue), locks.map(\.relation.rawValue)) }
     }
