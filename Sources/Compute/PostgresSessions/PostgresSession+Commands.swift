@@ -85,6 +85,7 @@ extension PostgresSession {
       kind = statement.kind
       // A simple query cannot bind parameters.
       guard statement.parameterTypes.isEmpty else { throw Self.noParameter(in: text.text) }
+      try await openPortals(before: statement, backend)
       let result =
         if let moved = try await movePortal(statement, backend) { moved } else {
           try await backend.execute(statement, parameters: [], endsTransaction: endsTransaction)
@@ -122,7 +123,7 @@ extension PostgresSession {
     var moved = 0
     do {
       while moved < move.rows,
-        let batch = try await cursor.source.nextBatch(maximumRows: min(ClientLimits.batchRows, move.rows - moved))
+        let batch = try await cursor.nextBatch(maximumRows: min(ClientLimits.batchRows, move.rows - moved))
       {
         moved += batch.rowCount
       }
@@ -152,6 +153,7 @@ extension PostgresSession {
     let endsTransaction = request.rowLimit == 0 && decoder.nextIsSync
     let startedAt = Loop.now
     do throws(SQLError) {
+      try await openPortals(before: statement, backend)
       if case let runs = exchange(&pipeline.runs, with: []), !runs.isEmpty {
         if let answers = try await backend.executeTogether(statement, runs: runs) {
           pipeline.answers = answers.dropFirst()
@@ -202,7 +204,7 @@ extension PostgresSession {
     do {
       while rowLimit == 0 || sent < rowLimit {
         let wanted = rowLimit == 0 ? ClientLimits.batchRows : min(ClientLimits.batchRows, rowLimit - sent)
-        guard let batch = try await cursor.source.nextBatch(maximumRows: wanted) else {
+        guard let batch = try await cursor.nextBatch(maximumRows: wanted) else {
           return machine.rowsEnded(cursor.source.outcome(rowCount: sent), status: status)
         }
         for row in 0..<batch.rowCount {
@@ -233,10 +235,22 @@ final class RowCursor {
   let source: any RowSource
   let encoder: DataRowEncoder
   private var isClosed = false
+  private var firstRow: RowBatch?
 
   init(_ source: any RowSource, formats: [FormatCode], context: ConversionContext) {
     self.source = source
     encoder = DataRowEncoder(columns: source.columns, formats: formats, context: context)
+  }
+
+  /// Waits for the first row, so that the query has begun on the shards, and pauses.
+  func begin() async throws(SQLError) {
+    firstRow = try await source.nextBatch(maximumRows: 1)
+    try source.pause()
+  }
+
+  func nextBatch(maximumRows: Int) async throws(SQLError) -> RowBatch? {
+    if let row = firstRow.take() { return row }
+    return try await source.nextBatch(maximumRows: maximumRows)
   }
 
   /// Closes the source before its end.

@@ -102,7 +102,7 @@ extension PostgresSession {
     _ statement: (any ParsedStatement)?, _ parameters: [StoredValue], formats: [FormatCode], endsTransaction: Bool,
     _ effect: SessionMachine.Effect
   ) -> Halt? {
-    guard let statement, let backend, !isOutputFull else { return .effect(effect) }
+    guard let statement, let backend, !isOutputFull, machine.waitingPortals.isEmpty else { return .effect(effect) }
     let startedAt = Loop.now
     let answer = backend.runShort(statement, parameters: parameters, endsTransaction: endsTransaction) {
       [self] answer in

@@ -104,6 +104,12 @@ extension SessionMachine {
     case .suspended:
       state = .executing(portal: name)
       return Step(effect: .resume(portal: portal.id, rowLimit: rowLimit))
+    case .outdated:
+      return failPipeline(
+        SQLError(
+          .featureNotSupported,
+          "a write between Bind and Execute of a query that locks rows or calls volatile functions is not supported",
+          hint: "Bind the portal after the write."))
     case .exhausted: return Step(replies: [.commandComplete(tag: "SELECT 0")], effect: .awaitMessage)
     case .done:
       return failPipeline(SQLError(.objectNotInPrerequisiteState, "portal \"\(name)\" cannot be run"))
@@ -119,9 +125,26 @@ extension SessionMachine {
       portals.set(.suspended, of: name)
       return .execute(portal.request(rowLimit: 0))
     case .suspended: return .resume(portal: portal.id, rowLimit: 0)
-    case .exhausted, .done: return nil
+    case .outdated, .exhausted, .done: return nil
     }
   }
+
+  /// The portals that have not run, except the one that is executed now; in the order of their Bind.
+  package var waitingPortals: [(name: String, request: ExecuteRequest)] {
+    // The unnamed portal waits only while a named one runs.
+    guard !portals.named.isEmpty else { return [] }
+    let running: Int? = if case .executing(let name) = state { portals[name]?.id } else { nil }
+    return (portals.named.keys.map(\.text) + [""]).compactMap { name -> (name: String, request: ExecuteRequest)? in
+      guard let portal = portals[name], portal.progress == .new, portal.id != running else { return nil }
+      return (name, portal.request(rowLimit: 0))
+    }.sorted { $0.request.portal < $1.request.portal }
+  }
+
+  /// The caller has started a waiting portal, so Execute resumes it.
+  package mutating func portalOpened(_ name: String) { portals.set(.suspended, of: name) }
+
+  /// Execute of this waiting portal fails from now on.
+  package mutating func portalOutdated(_ name: String) { portals.set(.outdated, of: name) }
 
   /// The work of `suspendPortal` has reached the portal's last row.
   package mutating func portalEnded(_ name: String) { portals.set(.exhausted, of: name) }

@@ -40,7 +40,9 @@ extension SessionMachine {
     enum Progress {
       /// Has not run.
       case new
-      /// Stopped at a row limit. Only then does the caller keep something for it.
+      /// Has not run, and cannot, because it would see later writes.
+      case outdated
+      /// Opened, or stopped at a row limit. Only then does the caller keep something for it.
       case suspended
       /// All rows were sent. Running it again returns none.
       case exhausted

@@ -158,6 +158,20 @@ struct ExtendedQueryTests {
     #expect(machine.receive(.execute(portal: "c", rowLimit: 2)).effect == .awaitMessage)
   }
 
+  @Test("A portal that waits while another runs is resumed if it was opened, and refused if it is outdated")
+  func settlesWaitingPortals() {
+    var machine = preparedMachine()
+    for name in ["b", "a", ""] { _ = machine.receive(bind(name)) }
+    _ = machine.receive(.execute(portal: "", rowLimit: 0))
+    #expect(machine.waitingPortals.map(\.name) == ["b", "a"])
+    machine.portalOpened("b")
+    machine.portalOutdated("a")
+    _ = machine.completed(.inserted(rows: 1), status: .inTransaction)
+    #expect(machine.receive(.execute(portal: "b", rowLimit: 0)).effect == .resume(portal: 2, rowLimit: 0))
+    _ = machine.rowsEnded(.selected(rows: 1), status: .inTransaction)
+    #expect(machine.receive(.execute(portal: "a", rowLimit: 0)).effect == .abort)
+  }
+
   @Test("A portal that returned no rows cannot run twice")
   func refusesSecondRun() {
     var machine = preparedMachine()

@@ -68,6 +68,23 @@ extension PreparedCommand {
     return (name, Int(rows))
   }
 
+  package var mayWrite: Bool {
+    switch tree {
+    case .select: analyzed.map { !$0.writes.isEmpty || !$0.dependencies.volatileRoutines.isEmpty } ?? true
+    case nil, .transaction, .cursor, .set, .show: false
+    default: true
+    }
+  }
+
+  package var portalStart: PortalStart {
+    guard case .select? = tree, let analyzed, analyzed.writes.isEmpty, case .query(let plan) = analyzed.plan,
+      case let needs = analyzed.dependencies, !needs.tables.isEmpty || needs.runsStableRoutines
+    else { return .atExecute }
+    let locks = plan.locks != nil || !analyzed.subqueryLocks.isEmpty || !analyzed.parts.isEmpty
+    return locks || !needs.volatileRoutines.isEmpty || !needs.advancedSequences.isEmpty
+      ? .refusedAfterWrites : .beforeWrites
+  }
+
   package var kind: StatementKind {
     switch tree {
     case .select: .select

@@ -26,11 +26,25 @@ package protocol ParsedStatement: Sendable {
   var kind: StatementKind { get }
   /// For MOVE FORWARD: the cursor, which may be a portal of the protocol, and the number of rows.
   var forwardMove: (cursor: String, rows: Int)? { get }
+  /// Whether it may change rows, itself or through routines.
+  var mayWrite: Bool { get }
+  var portalStart: PortalStart { get }
+}
+
+/// When a portal starts if its transaction writes between Bind and Execute.
+package enum PortalStart: Sendable {
+  /// It reads no table, or it is a write, which sees the earlier ones.
+  case atExecute
+  case beforeWrites
+  /// It must not see the writes, but its locks or volatile calls must not come before them.
+  case refusedAfterWrites
 }
 
 extension ParsedStatement {
   package var kind: StatementKind { .other }
   package var forwardMove: (cursor: String, rows: Int)? { nil }
+  package var mayWrite: Bool { false }
+  package var portalStart: PortalStart { .atExecute }
 }
 
 /// Kinds of statements in the statistics.
