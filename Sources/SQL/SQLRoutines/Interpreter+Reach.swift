@@ -13,8 +13,9 @@ extension Interpreter {
   /// Whether these triggers can run for many rows before the first is written, as none of them looks at a table.
   package func seeOnlyTheirRow(_ triggers: [ArmedTrigger]) throws(SQLError) -> Bool {
     for armed in triggers {
-      if try reachesTables(routine(of: armed).program) { return false }
-      if let condition = try condition(of: armed), callsRoutines(condition.program) { return false }
+      let routine = try routine(of: armed)
+      if armed.conditionMayRead || reachesTables(routine.program) { return false }
+      if !planner.image.operatorsAndCasts(in: routine.function.body).isEmpty { return false }
     }
     return true
   }
@@ -58,14 +59,30 @@ extension Interpreter {
     guard use.writes else { return uses }
     guard !attachments.contains(where: { $0.rule != nil }) else { return nil }
     uses += image.triggers(of: use.id).compactMap(\.trigger).map { Use(id: $0.functionID, writes: false) }
+    uses += image.triggers(of: use.id).flatMap(\.dependencies).map { Use(id: $0, writes: false) }
+    uses += calls(in: (image.tables[use.id]?.columns ?? []).compactMap(defaultExpression))
     uses += image.references(to: use.id).map { Use(id: $0.table.id, writes: true) }
     return uses + image.foreignKeys(of: use.id).map { Use(id: $0.key.referencedTableID, writes: false) }
+  }
+
+  private func calls(in expressions: [String]) -> [Use] {
+    expressions.flatMap(planner.image.functions(mentionedIn:)).map { Use(id: $0.id, writes: false) }
+  }
+
+  private func defaultExpression(of column: ColumnDefinition) -> String? {
+    var (expression, type) = (column.defaultExpression, column.type)
+    while expression == nil, case .domain(let domain)? = planner.image.types[ObjectID(rawValue: type.oid)]?.kind {
+      (expression, type) = (domain.defaultExpression, domain.base)
+    }
+    return expression
   }
 
   private func uses(of function: FunctionDefinition) throws(SQLError) -> [Use]? {
     let (image, words) = (planner.image, try routine(function.id).program.words)
     guard words.isDisjoint(with: ["execute", "currval", "lastval"]) else { return nil }
-    let called = words.flatMap { image.functions(named: $0) }.map { Use(id: $0.id, writes: false) }
+    let routines = words.flatMap { image.functions(named: $0) } + image.operatorsAndCasts(in: function.body)
+    let called =
+      routines.map { Use(id: $0.id, writes: false) } + calls(in: function.arguments.compactMap(\.defaultExpression))
     guard !words.isDisjoint(with: Self.tableWords) else { return called }
     // The words of MySQL's dialect have lost their letter case.
     guard !function.isMySQL else { return nil }

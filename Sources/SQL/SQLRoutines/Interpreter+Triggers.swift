@@ -12,12 +12,16 @@ package final class ArmedTrigger: Sendable {
   let rowType: SQLType
   /// TG_NAME and the variables after it.
   let facts: [Value]
+  let conditionMayRead: Bool
+
+  /// Whether it is an AFTER trigger whose WHEN could have another result by the time that the trigger runs.
+  package var isDecidedAtWrite: Bool { conditionMayRead && trigger.kind.moment == .row }
 
   package init?(_ attachment: Attachment, on id: ObjectID, _ event: Trigger.Kind, rowType: SQLType, _ image: Image) {
     guard let trigger = attachment.trigger, trigger.kind.contains(event), let relation = image.relation(id)
     else { return nil }
     (self.id, self.trigger, self.relation, self.rowType) = (attachment.id, trigger, id, rowType)
-    name = attachment.name
+    (name, conditionMayRead) = (attachment.name, image.conditionMayRead(attachment))
     let names = [relation.name, relation.name, image.schemas[relation.schemaID]?.name ?? ""].map {
       Value(.text($0), .name)
     }
@@ -54,7 +58,7 @@ extension Interpreter {
     var new = firing.new
     for armed in firing.triggers {
       let (trigger, rows) = (armed.trigger, [Value(row: new, armed.rowType), Value(row: firing.old, armed.rowType)])
-      guard try applies(armed, rows) else { continue }
+      if !armed.isDecidedAtWrite, try !applies(armed, rows) { continue }
       let decides = trigger.kind.contains(.row) && trigger.kind.moment != .row
       let routine = try routine(of: armed)
       let call = Call(
@@ -68,6 +72,17 @@ extension Interpreter {
       if new != nil { new = row }
     }
     return new ?? firing.old
+  }
+
+  /// Of the triggers that are decided when their row is written, those whose WHEN does not hold.
+  package func skippedTriggers(of firing: Firing) throws(SQLError) -> [ObjectID] {
+    var skipped: [ObjectID] = []
+    for armed in firing.triggers where armed.isDecidedAtWrite {
+      if try !applies(armed, [firing.new, firing.old].map { Value(row: $0, armed.rowType) }) {
+        skipped.append(armed.id)
+      }
+    }
+    return skipped
   }
 
   /// Runs a rule's statements for a row. Returns how many rows the last one of the rule's own kind has changed; nil if
@@ -94,14 +109,14 @@ extension Interpreter {
     return try Call(condition, rows, result: .bool, self).run().scalar == .boolean(true)
   }
 
-  /// WHEN, as a function in SQL.
-  func condition(of armed: ArmedTrigger) throws(SQLError) -> Routine? {
+  /// WHEN, as a function in SQL. The STABLE functions that it calls must not see the rows of the statement.
+  private func condition(of armed: ArmedTrigger) throws(SQLError) -> Routine? {
     guard !armed.trigger.condition.isEmpty else { return nil }
     return try routine(armed.id) {
       FunctionDefinition(
         id: armed.id, schemaID: armed.id, name: "WHEN", ownerID: armed.id,
         arguments: ["new", "old"].map { .init(name: $0, type: .record) }, result: .bool,
-        body: "SELECT " + armed.trigger.condition)
+        volatility: armed.conditionMayRead ? .stable : .volatile, body: "SELECT " + armed.trigger.condition)
     }
   }
 }

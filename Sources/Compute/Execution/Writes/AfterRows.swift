@@ -11,22 +11,27 @@ final class AfterRows {
     var tableID: ObjectID
     var old: [StoredValue]?
     var new: [StoredValue]?
+    /// See `Interpreter.skippedTriggers`.
+    var skipped: [ObjectID] = []
   }
 
   /// The table's columns.
   private let width: Int
   private let store: RowStore
-  /// Each row has its event, its table, and the old and the new values, which are NULL if the event has none.
+  /// Each row has its event, its table, its skipped triggers, and the old and the new values, which are NULL if the event has none.
   private var last: RowBatch
 
   init(columnCount: Int, _ session: ComputeSession) {
     width = columnCount
-    (store, last) = (RowStore(columnCount: 2 + 2 * width, session), RowBatch(columnCount: 2 + 2 * width))
+    (store, last) = (RowStore(columnCount: 3 + 2 * width, session), RowBatch(columnCount: 3 + 2 * width))
   }
 
   func append(_ row: Row) {
     let none = [StoredValue](repeating: .null, count: width)
-    let head: [StoredValue] = [.integer(Int64(row.event.rawValue)), .integer(Int64(row.tableID.rawValue))]
+    let skipped = row.skipped.map { String($0.rawValue) }.joined(separator: " ")
+    let head: [StoredValue] = [
+      .integer(Int64(row.event.rawValue)), .integer(Int64(row.tableID.rawValue)), .text(skipped),
+    ]
     last.append(head + (row.old ?? none) + (row.new ?? none))
   }
 
@@ -48,8 +53,11 @@ final class AfterRows {
       let event = Trigger.Kind(rawValue: UInt32(values[0].integerValue ?? 0))
       return Row(
         event: event, tableID: ObjectID(rawValue: UInt32(values[1].integerValue ?? 0)),
-        old: event == .insert ? nil : Array(values[2...].prefix(width)),
-        new: event == .delete ? nil : Array(values.suffix(width)))
+        old: event == .insert ? nil : Array(values[3...].prefix(width)),
+        new: event == .delete ? nil : Array(values.suffix(width)),
+        skipped: (values[2].textValue ?? "").split(separator: " ").compactMap {
+          UInt32($0).map(ObjectID.init(rawValue:))
+        })
     }
   }
 }

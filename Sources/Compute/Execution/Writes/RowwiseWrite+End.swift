@@ -47,6 +47,7 @@ extension RowwiseWrite {
     try await session.triggers.fireOrDefer(
       rows.map { row in
         var firing = Firing(triggers(level, row.event, on: row.tableID), old: row.old, new: row.new)
+        if !row.skipped.isEmpty { firing.triggers.removeAll { row.skipped.contains($0.id) } }
         if let all = end.transitions[.init(table: plan.table.id, event: row.event)] {
           (firing.oldRows, firing.newRows) = all
         }

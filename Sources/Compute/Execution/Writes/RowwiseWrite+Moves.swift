@@ -56,7 +56,7 @@ extension RowwiseWrite {
     change.new = try await session.triggers.fire([firing(rowMoment, change.arrival)])[0]
     guard change.new == nil else { return try await arrive([change]) }
     noteKeys(of: change.departure)
-    try noteTriggers(of: change.departure)
+    try await noteTriggers(of: change.departure)
     return []
   }
 
@@ -66,14 +66,16 @@ extension RowwiseWrite {
     guard inserted.count == changes.count else {
       throw SQLError(.uniqueViolation, "duplicate key value violates a unique constraint of \"\(plan.table.name)\"")
     }
-    return try zip(changes, inserted).map { given, written in
+    var arrived: [Change] = []
+    for (given, written) in zip(changes, inserted) {
       var change = given
       (change.new, change.destination) = (written.new, written.leaf)
       noteKeys(of: change)
-      for part in showsMove(change) ? [change.departure, change.arrival] : [change] { try noteTriggers(of: part) }
+      for part in showsMove(change) ? [change.departure, change.arrival] : [change] { try await noteTriggers(of: part) }
       change.leaf = change.destination
-      return change
+      arrived.append(change)
     }
+    return arrived
   }
 }
 

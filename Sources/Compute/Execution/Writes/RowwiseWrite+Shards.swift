@@ -24,6 +24,20 @@ extension RowwiseWrite {
     return try await queries.store(source, query.columnCount, scope)
   }
 
+  /// MERGE chooses all actions before it writes. If it changes only one row, that row might as well have been the last.
+  func refuseEarlyCalls(of search: RowwisePlan.Search, _ found: RowStore) async throws {
+    var count = 0
+    try await forEachSlice(of: found, search) { count += $0.count { !$0.event.isEmpty } }
+    let writes = WritePlan.rowwise(plan).writes
+    guard count > 1, try await session.interpreting({ try $0.maySee(writes, from: search.earlyRoutines) }) else {
+      return
+    }
+    throw SQLError(
+      .featureNotSupported,
+      "MERGE of several rows is not supported if a condition calls a volatile function that may read \"\(plan.table.name)\"",
+      hint: "Declare the function STABLE, or use UPDATE and INSERT.")
+  }
+
   /// The tablets that the search can find, by their ids.
   var leaves: [StoredValue: TabletTarget] {
     Dictionary((plan.search?.relation?.tablets ?? []).map { ($0.storedID, $0) }) { first, _ in first }

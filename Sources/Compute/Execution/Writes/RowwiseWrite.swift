@@ -88,6 +88,7 @@ final class RowwiseWrite {
     switch plan.source {
     case .search(let search):
       guard let found = found.take() else { return }
+      if !search.earlyRoutines.isEmpty { try await refuseEarlyCalls(of: search, found) }
       for event in [Trigger.Kind.delete, .update, .insert] where plan.events.contains(event) {
         try await forEachSlice(of: found, search) { try await apply($0.filter { $0.event == event }) }
       }
@@ -241,6 +242,7 @@ final class RowwiseWrite {
 
   private func triggersTellBatches(_ changes: [Change]) async throws -> Bool {
     let (tables, event) = (Set(changes.map { $0.leaf?.tableID }), changes[0].event)
+    if tables.contains(where: { triggers(.row, event, on: $0).contains(where: \.isDecidedAtWrite) }) { return true }
     let before = tables.flatMap { triggers(rowMoment, event, on: $0) }
     let after = hasMySQLTriggers ? tables.flatMap { triggers(.row, event, on: $0) } : []
     guard !plan.isView, case let all = before + after, !all.isEmpty else { return false }
@@ -309,7 +311,7 @@ final class RowwiseWrite {
     let written = try await changes[0].event == .insert ? insertUnlessInConflict(changes) : sendChanges(changes)
     for change in written {
       noteKeys(of: change)
-      try noteTriggers(of: change)
+      try await noteTriggers(of: change)
     }
     return written
   }
@@ -320,12 +322,17 @@ final class RowwiseWrite {
     keys[change.event, default: CheckedKeys(checks)].add(checks.values(of: change.new ?? old, old: old)[...])
   }
 
-  func noteTriggers(of change: Change) throws {
+  func noteTriggers(of change: Change) async throws {
     let tableID = change.leaf?.tableID ?? plan.table.id
     let armed = triggers(.row, change.event, on: tableID)
     guard !armed.isEmpty else { return }
     if after == nil { after = AfterRows(columnCount: plan.table.columns.count, session) }
-    after?.append(AfterRows.Row(event: change.event, tableID: tableID, old: change.old, new: change.new))
+    var row = AfterRows.Row(event: change.event, tableID: tableID, old: change.old, new: change.new)
+    if armed.contains(where: \.isDecidedAtWrite) {
+      let firing = Firing(armed, old: change.old, new: change.new)
+      row.skipped = try await session.interpreting { try $0.skippedTriggers(of: firing) }
+    }
+    after?.append(row)
     if armed.contains(where: \.trigger.isDeferrable) { try keep(change) }
   }
 

@@ -12,6 +12,7 @@ struct WithTies: Pass {
     guard let limit = query.limit else { return query }
     var inner = query
     (inner.limit, inner.offset, inner.commonTables) = (nil, nil, [])
+    let late = try removeLateTargets(from: &inner)
     var places: [Int] = []
     for key in query.orderBy { places.append(place(key.expression, in: &inner)) }
     // DISTINCT ON selects rows by its order.
@@ -40,20 +41,39 @@ struct WithTies: Pass {
     var condition: [TypedExpression] = []
     if let offset = query.offset {
       last = apply("pg_int8_add($1, $2)", limit, offset, .int8)
-      condition.append(apply("($1 > $2)", number, offset, .bool))
+      if late == nil { condition.append(apply("($1 > $2)", number, offset, .bool)) }
     }
     condition.append(apply("($1 <= $2)", rank, last, .bool))
     func outside(_ index: Int, _ type: SQLType) -> TypedExpression { .column(relation: ranked, index: index, type) }
+    var outputs = query.columns.enumerated().map { outside($0, $1.type) }
+    if let late, case .select(let select) = query.body {
+      outputs = zip(select.targets, late.places).map { target, place in
+        place.map { outside($0, target.type) }
+          ?? rangeTable.replace(in: target) { part in late.inputs[part].map { outside($0, part.type) } }
+      }
+    }
     var result = Query(
       body: .select(
         Select(
-          targets: query.columns.enumerated().map { outside($0, $1.type) }, from: [.relation(ranked)],
+          targets: outputs, from: [.relation(ranked)],
           condition: .and(condition))), columns: query.columns, outputRelation: -1)
+    // Late targets are also computed for the rows that OFFSET skips.
+    if late != nil { result.offset = query.offset }
     result.commonTables = query.commonTables
     result.orderBy = zip(query.orderBy, places).map { key, place in
       key.by(outside(place, key.expression.type))
     }
     return result
+  }
+
+  private func removeLateTargets(from query: inout Query) throws(SQLError) -> LateTargets? {
+    guard case .select(var select) = query.body, let late = try LateTargets(select, query, rangeTable) else {
+      return nil
+    }
+    select.targets = late.early
+    query.body = .select(select)
+    query.columns = late.early.enumerated().map { Query.Column(name: "c\($0 + 1)", type: $1.type) }
+    return late
   }
 
   /// The output column with a sort key's value; added if there is none.

@@ -145,6 +145,7 @@ struct ModifyPlanner {
     // MySQL's ORDER BY and LIMIT take the rows that meet the whole condition.
     if limit == nil, orderBy.isEmpty { own = rows.postpone(own, to: &action) }
     var test = try rows.visible(own, for: commands)
+    if limit == nil, orderBy.isEmpty { test = rows.postponeVisibility(test, to: &action) }
     var items = [.relation(target)] + from
     if !rows.joined.isEmpty {
       // An outer join may find no row of the table.

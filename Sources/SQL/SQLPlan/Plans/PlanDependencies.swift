@@ -42,7 +42,7 @@ package struct PlanDependencies: Sendable, Hashable {
   package var runsRoutines = false
   /// Whether one of those is STABLE.
   package var runsStableRoutines = false
-  /// Those that are VOLATILE.
+  /// Those that are VOLATILE, and the VOLATILE ones that the others may call.
   package var volatileRoutines: Set<ObjectID> = []
   /// The schemas of those that the statement names itself.
   package var routineSchemas: Set<ObjectID> = []
@@ -99,10 +99,13 @@ package struct PlanDependencies: Sendable, Hashable {
   }
 
   /// Notes a call that is not inlined.
-  mutating func runs(_ function: FunctionDefinition) {
+  mutating func runs(_ function: FunctionDefinition, in image: Image) {
     runsRoutines = true
     if function.volatility == .stable { runsStableRoutines = true }
-    if function.volatility == .volatile { volatileRoutines.insert(function.id) }
+    for reached in image.functions(reachedFrom: function) {
+      functions[reached.name] = image.functions(named: reached.name)
+      if reached.volatility == .volatile { volatileRoutines.insert(reached.id) }
+    }
   }
 
   /// Whether all of these are unchanged in the image.

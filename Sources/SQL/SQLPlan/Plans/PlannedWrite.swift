@@ -63,7 +63,7 @@ extension AnalyzedStatement {
     guard parts.isEmpty, !dependencies.runsRoutines, case .write(.rowwise(let plan)) = plan else { return true }
     if case .query(let returning)? = plan.returning, !returning.relations.isEmpty { return true }
     return self.plan.source != nil || plan.checks.contains { !$0.query.relations.isEmpty }
-      || plan.search?.actions.contains { $0.late != nil } == true
+      || plan.search?.actions.contains { $0.late != nil } == true || plan.hasReadingCondition
   }
 
   /// The tables that its own plan reads while it locks rows.

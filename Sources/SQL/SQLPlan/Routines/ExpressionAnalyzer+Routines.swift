@@ -275,7 +275,7 @@ extension ExpressionAnalyzer {
         "function \(call.function.name) in \(analyzer.clause.name)",
         hint: "Shards can only run functions that consist of one expression.")
     }
-    analyzer.dependencies.runs(call.function)
+    analyzer.dependencies.runs(call.function, in: planner.image)
     return call.expression(asSet: false)
   }
 
@@ -316,7 +316,7 @@ extension ExpressionAnalyzer {
     -> RangeTable.SetFunction
   {
     var call = call
-    analyzer.dependencies.runs(call.function)
+    analyzer.dependencies.runs(call.function, in: planner.image)
     guard (call.result.oid == SQLType.record.oid && call.result.composite == nil) != columns.isEmpty else {
       throw failure(
         .syntaxError,

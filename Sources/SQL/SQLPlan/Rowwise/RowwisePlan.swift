@@ -20,6 +20,8 @@ package struct RowwisePlan: Sendable {
     package var actions: [(event: Trigger.Kind, columns: Set<ExactText>, late: LateValues?)]
     /// A row that is found twice is an error then.
     package var isMerge = false
+    /// The VOLATILE routines that the conditions of a stepwise MERGE call before the first row is written.
+    package var earlyRoutines: Set<ObjectID> = []
     /// The rows to lock; nil: whole tablets are locked before.
     package var rowLocks: RowLocks?
   }
@@ -91,6 +93,8 @@ package struct RowwisePlan: Sendable {
   package var updateTimes: [(column: Int, value: PlanParameter)] = []
   /// Each row is written before the next one is computed.
   package var isStepwise = false
+  /// See `Image.conditionMayRead`.
+  var hasReadingCondition = false
   /// Several parts of the statement write the table. As in PostgreSQL, each leaves the rows alone that earlier ones have written.
   package var tracksRows = false
   /// The statement names a table from which this one inherits, so its rules and statement triggers do not run.

@@ -98,6 +98,9 @@ extension RowwisePlanner {
       table: table, isView: target.isView, source: source, hiddenCount: width - table.columns.count, conflict: conflict)
     (plan.reinsertsRows, plan.isOneOfSeveral, plan.counting) = (reinsertsRows, isOneOfSeveral, counting)
     (plan.isHeir, plan.isStepwise, plan.tracksRows) = (isHeir, analyzer.isStepwise, tracksRows)
+    plan.hasReadingCondition = ([table] + image.leaves(of: table.id)).contains {
+      image.triggers(of: $0.id).contains(where: image.conditionMayRead)
+    }
     for (column, time) in analyzer.updateTimes[table.id] ?? [] {
       if let value = try analyzer.writes.rowParameter(time) { plan.updateTimes.append((column, value)) }
     }

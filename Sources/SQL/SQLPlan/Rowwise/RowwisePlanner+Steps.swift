@@ -11,6 +11,18 @@ extension RowwisePlanner {
     return .all(condition.conjuncts.filter { !callsVolatileRoutine($0) }) ?? .constant(.boolean(true), .bool)
   }
 
+  /// The same for what `visible` has added. Views and policies are asked before the rest of the statement's condition.
+  func postponeVisibility(_ condition: TypedExpression, to action: inout Action) -> TypedExpression {
+    guard analyzer.isStepwise, callsVolatileRoutine(condition) else { return condition }
+    let own = action.lateCondition
+    let rest = postpone(condition, to: &action)
+    if let own, let isVisible = action.lateCondition {
+      action.lateCondition = .caseWhen([.init(condition: isVisible, result: own)], otherwise: nil, .bool)
+    }
+    findsHiddenRows = true
+    return rest
+  }
+
   /// Replaces the values that call such a routine by NULL, and returns the query that computes them from the row as it was found.
   func postponeValues(of action: inout Action) throws(SQLError) -> RowwisePlan.LateValues? {
     let late = action.values.filter { isLate($1) }.sorted { $0.key < $1.key }
@@ -26,6 +38,7 @@ extension RowwisePlanner {
 
   /// The search of ON CONFLICT runs for each row, and sees the earlier ones. Its subqueries must not.
   private func isLate(_ value: TypedExpression) -> Bool {
+    if findsHiddenRows { return true }
     guard conflictClause != nil else { return analyzer.isStepwise && callsVolatileRoutine(value) }
     var found = false
     var walker = QueryWalker(rangeTable: analyzer.rangeTable)
@@ -44,7 +57,9 @@ extension RowwisePlanner {
       case .column(target.relation, let index, _) where index < table.columns.count: return nil
       case .column(let relation, _, _) where searched.contains(relation): break
       case .subquery where conflictClause == nil && part.isVolatile && !callsVolatileRoutine(part):
-        guard QueryWalker.outerRelations(of: part, written).isSubset(of: searched) else { return nil }
+        guard QueryWalker.outerRelations(of: part, written).isSubset(of: findsHiddenRows ? [] : searched) else {
+          return nil
+        }
       default: return nil
       }
       if !others.contains(part) || part.isVolatile { others.append(part) }
@@ -52,17 +67,24 @@ extension RowwisePlanner {
     }
   }
 
-  /// Whether it does so for each row. A subquery that names no outer column runs once.
-  private func callsVolatileRoutine(_ value: TypedExpression) -> Bool {
-    value.contains(intoQueries: false) { part in
-      guard case .subquery(let subquery) = part else { return part.isVolatileRoutine }
-      guard !QueryWalker.outerRelations(of: subquery.query, analyzer.rangeTable).isEmpty else { return false }
-      var found = false
-      var walker = QueryWalker(rangeTable: analyzer.rangeTable)
-      walker.onExpression = { if $0.contains(intoQueries: false, \.isVolatileRoutine) { found = true } }
-      walker.walk(subquery.query)
-      return found
+  private func callsVolatileRoutine(_ value: TypedExpression) -> Bool { !volatileRoutines(in: value).isEmpty }
+
+  /// Those that it may call for each row, also through STABLE ones. A subquery that names no outer column runs once.
+  func volatileRoutines(in value: TypedExpression) -> Set<ObjectID> {
+    let image = analyzer.planner.image
+    var found: Set<ObjectID> = []
+    func note(_ part: TypedExpression) {
+      guard case .call(let call) = part, call.isRoutine else { return }
+      let reached = image.functions(named: call.signature.name).flatMap(image.functions(reachedFrom:))
+      found.formUnion(reached.map(\.id))
     }
+    var walker = QueryWalker(rangeTable: analyzer.rangeTable)
+    walker.onExpression = { $0.visit(intoQueries: false, note) }
+    value.visit(intoQueries: false) { part in
+      guard case .subquery(let subquery) = part else { return note(part) }
+      if !QueryWalker.outerRelations(of: subquery.query, analyzer.rangeTable).isEmpty { walker.walk(subquery.query) }
+    }
+    return found.intersection(analyzer.dependencies.volatileRoutines)
   }
 }
 

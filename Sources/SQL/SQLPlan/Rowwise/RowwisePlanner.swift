@@ -34,6 +34,8 @@ final class RowwisePlanner {
   /// Whether the row that is in the way of REPLACE is deleted. It is updated if nobody can tell.
   private var deletesReplaced = false
   let isHeir: Bool
+  /// Whether the search also returns rows that a view or policy hides. It must compute none of the statement's values for them.
+  var findsHiddenRows = false
 
   var table: TableDefinition { target.table }
   var tracksRows: Bool { analyzer.planner.trackedTables.contains(table.id) }
@@ -103,6 +105,9 @@ final class RowwisePlanner {
       merge.clauses.allSatisfy(\.isMatched) ? .inner : .left, source, .relation(target.relation), condition: match)
     var search = try search(actions, from: [join], where: nil)
     search.isMerge = true
+    if analyzer.isStepwise {
+      search.earlyRoutines = volatileRoutines(in: .and([match] + actions.compactMap(\.condition)))
+    }
     return try complete(.search(search), checksOldRows: true)
   }
 
