@@ -288,7 +288,10 @@ let package = Package(
         tests("SQLiteEngineTests", ["Coordination", "SQLiteEngine", "SQLite", "CSQLite", "StorageWire"]),
         tests(
           "StorageNodeTests",
-          ["StorageNode", "SQLiteEngine", "SQLite", "Execution", "ReplicationGroup", "RPC", "TestAddresses"]),
+          [
+            "Execution", "RPC", "ReplicationGroup", "SQLite", "SQLiteEngine", "ShardClient", "StorageNode",
+            "TestAddresses",
+          ]),
       ]),
     area(
       "Compute",
@@ -296,19 +299,18 @@ let package = Package(
         target(
           "Execution",
           [
-            "Coordination", "EventLoop", "Metadata", "MetadataAudit", "MetadataClient", "MetadataDecisions",
-            "MetadataWire", "Metrics", "MySQLParser",
-            "MySQLValues", "OperationsWire", "ProtocolOperations", "ProtocolStorage", "RPC", "SQLParser", "SQLPlan",
-            "SQLRoutines", "SQLTree", "SQLTypes", "SQLite", "SessionModel", "StorageModel", "StorageWire",
-            "SystemCatalog", "TableLocking", "TabletSQL", logging,
+            "Cancellation", "CatalogAccess", "ClusterTransactions", "Coordination", "EventLoop", "KeyConstraints",
+            "LocalSQL", "LoopPeers", "Metadata", "MetadataClient", "MetadataDecisions", "Metrics", "MySQLValues",
+            "OperationsWire", "ProtocolOperations", "ProtocolStorage", "RPC", "RowStreams", "SQLParser", "SQLPlan",
+            "SQLRoutines", "SQLTree", "SQLTypes", "SessionModel", "Settings", "ShardClient", "StorageModel",
+            "StorageWire", "SystemCatalog", "TableLocking", "TabletSQL", "TransactionModel", logging,
           ]),
         target(
           "Definitions",
           [
-            "Coordination", "EventLoop", "Execution", "Metadata", "MetadataDecisions", "MySQLParser", "Passwords",
-            "SQLParser", "SQLPlan", "SQLRoutines", "SQLTree", "SQLTypes", "SessionModel", "SystemCatalog",
-            "TableLocking",
-            "TabletSQL",
+            "Coordination", "EventLoop", "Execution", "KeyConstraints", "Metadata", "MetadataDecisions", "MySQLParser",
+            "Passwords", "SQLParser", "SQLPlan", "SQLRoutines", "SQLTree", "SQLTypes", "SessionModel", "Settings",
+            "SystemCatalog", "TableLocking", "TabletSQL",
           ], unoptimized),
         target("Passwords", ["COpenSSL", "Metadata", "MySQLWire", "PostgresWire", "SQLTypes"]),
         target("ClientConnections", ["EventLoop", "Execution", "Metadata", "SQLTypes", "SessionModel", logging]),
@@ -316,8 +318,8 @@ let package = Package(
           "ChangeStreams",
           [
             "Coordination", "EventLoop", "Execution", "Metadata", "MetadataClient", "MetadataWire", "OperationsWire",
-            "PostgresWire", "ProtocolStorage", "RPC", "SQLTypes", "SessionModel", "StorageEngine", "StorageWire",
-            "StreamFormats",
+            "PostgresWire", "ProtocolStorage", "RPC", "RowStreams", "SQLTypes", "SessionModel", "StorageEngine",
+            "StorageWire", "StreamFormats",
           ], optimizedForSize),
         target(
           "PostgresSessions",
@@ -329,50 +331,85 @@ let package = Package(
         target(
           "MySQLSessions",
           [
-            "COpenSSL", "CZlib", "ClientConnections", "Coordination", "EventLoop", "Execution", "Metadata",
-            "MySQLParser",
-            "MySQLValues", "MySQLWire", "Passwords", "PostgresWire", "SQLPlan", "SQLRoutines", "SQLTree", "SQLTypes",
-            "SessionModel",
-            "TableLocking", logging,
+            "COpenSSL", "CZlib", "ClientConnections", "Coordination", "EventLoop", "Execution", "LocalSQL", "Metadata",
+            "MySQLParser", "MySQLValues", "MySQLWire", "Passwords", "PostgresWire", "SQLPlan", "SQLRoutines", "SQLTree",
+            "SQLTypes", "SessionModel", "Settings", "SystemViews", "TableLocking", logging,
           ]),
         target(
           "MySQLDefinitions",
           [
-            "ClientConnections", "Definitions", "EventLoop", "Execution", "Metadata", "MySQLParser", "MySQLSessions",
-            "MySQLValues", "MySQLWire", "ProtocolOperations", "SQLParser", "SQLPlan", "SQLTree", "SQLTypes",
-            "SessionModel", "SystemCatalog", "TableLocking", "TabletSQL",
+            "ClientConnections", "Definitions", "EventLoop", "Execution", "LocalSQL", "Metadata", "MySQLParser",
+            "MySQLSessions", "MySQLValues", "MySQLWire", "ProtocolOperations", "SQLParser", "SQLPlan", "SQLTree",
+            "SQLTypes", "SessionModel", "SystemCatalog", "TableLocking", "TabletSQL",
           ], unoptimized),
         target(
           "ComputeNode",
           [
-            "AccessControl", "ClientConnections", "Definitions", "EventLoop", "Execution", "Metadata", "MetadataClient",
-            "Metrics", "MySQLDefinitions", "MySQLSessions", "PostgresSessions", "RPC", "SQLPlan", "SQLTypes",
-            "ChangeStreams", "OperationsWire", "Passwords", "ProtocolOperations", "SQLite", logging,
+            "AccessControl", "Cancellation", "CatalogAccess", "ChangeStreams", "ClientConnections",
+            "ClusterTransactions", "Definitions", "EventLoop", "Execution", "LocalSQL", "Maintenance", "Metadata",
+            "MetadataClient", "Metrics", "MySQLDefinitions", "MySQLSessions", "OperationsWire", "Passwords",
+            "PostgresSessions", "ProtocolOperations", "RPC", "SQLPlan", "SQLTypes", "SQLite", "ShardClient",
+            "SystemViews", logging,
           ], unspecialized),
         target("PostgresWire", ["BinaryCoding", "SQLTypes", "SessionModel"]),
         target("MySQLWire", ["BinaryCoding", "MySQLValues", "SQLTypes", "SessionModel"]),
         target("SessionModel", ["SQLTypes"]),
         target("TableLocking", ["Coordination", "Metadata"]),
         target("TransactionModel", ["Metadata", "SQLTypes"]),
-target("Cancellation", []),
-target("Settings", [], optimizedForSize),
-target("CatalogAccess", [], optimizedForSize),
-target("ShardClient", []),
-target("ClusterTransactions", [], optimizedForSize),
-target("LoopPeers", [], optimizedForSize),
-target("LocalSQL", [], optimizedForSize),
-target("RowStreams", []),
-target("KeyConstraints", [], optimizedForSize),
-target("SystemViews", [], unspecialized),
-target("Maintenance", [], optimizedForSize),
+        target("Cancellation", ["EventLoop", "Metadata", "SQLPlan", "SQLRoutines", "SQLTypes"]),
+        target("Settings", ["SQLPlan", "SQLTypes", "SQLite", "SessionModel", "TransactionModel"], optimizedForSize),
+        target(
+          "CatalogAccess",
+          [
+            "EventLoop", "Metadata", "MetadataAudit", "MetadataClient", "MetadataDecisions", "SQLTypes", "StorageModel",
+          ], optimizedForSize),
+        target(
+          "ShardClient",
+          [
+            "Cancellation", "Coordination", "EventLoop", "Metadata", "Metrics", "ProtocolStorage", "RPC", "SQLPlan",
+            "SQLTypes", "SessionModel", "StorageModel", "StorageWire",
+          ]),
+        target(
+          "ClusterTransactions",
+          [
+            "Cancellation", "CatalogAccess", "Coordination", "EventLoop", "Metadata", "MetadataClient", "Metrics",
+            "RPC", "SQLPlan", "SQLTypes", "SessionModel", "Settings", "ShardClient", "StorageModel", logging,
+          ], optimizedForSize),
+        target(
+          "LoopPeers",
+          [
+            "Cancellation", "CatalogAccess", "Coordination", "EventLoop", "Metadata", "MetadataClient",
+            "OperationsWire", "ProtocolOperations", "ProtocolStorage", "RPC", "SQLTypes", "SessionModel", "ShardClient",
+            "TableLocking", logging,
+          ], optimizedForSize),
+        target(
+          "LocalSQL",
+          [
+            "Cancellation", "EventLoop", "Metadata", "MySQLParser", "SQLParser", "SQLPlan", "SQLRoutines", "SQLTree",
+            "SQLTypes", "SQLite", "Settings", "SystemCatalog", "TabletSQL",
+          ], optimizedForSize),
+        target("RowStreams", ["Cancellation", "EventLoop", "LocalSQL", "SQLTypes", "SessionModel", "ShardClient"]),
+        target("KeyConstraints", ["EventLoop", "Metadata", "SQLPlan", "SQLTree", "SQLTypes"], optimizedForSize),
+        target(
+          "SystemViews",
+          [
+            "Coordination", "EventLoop", "Execution", "Metadata", "MetadataAudit", "MetadataWire", "OperationsWire",
+            "ProtocolOperations", "SQLPlan", "SQLRoutines", "SQLTypes", "SQLite", "Settings", "TableLocking",
+          ], unspecialized),
+        target(
+          "Maintenance",
+          [
+            "EventLoop", "Execution", "LocalSQL", "Metadata", "OperationsWire", "ProtocolOperations", "ProtocolStorage",
+            "SQLPlan", "SQLTree", "SQLTypes", "SessionModel", "TableLocking", logging,
+          ], optimizedForSize),
 
         tests(
           "ComputeNodeTests",
           [
-            "BinaryCoding", "ClientConnections", "ComputeNode", "Coordination", "Definitions", "EventLoop", "Execution",
-            "Metadata", "MetadataAudit", "MetadataClient", "Passwords", "PostgresSessions", "PostgresWire",
-            "ProtocolStorage", "SQLPlan",
-            "SQLTypes", "SessionModel", "StorageModel", "TestCluster",
+            "BinaryCoding", "Cancellation", "CatalogAccess", "ClientConnections", "ComputeNode", "Coordination",
+            "Definitions", "EventLoop", "Execution", "LocalSQL", "Maintenance", "Metadata", "MetadataAudit",
+            "MetadataClient", "Passwords", "PostgresSessions", "PostgresWire", "ProtocolStorage", "SQLPlan", "SQLTypes",
+            "SessionModel", "ShardClient", "StorageModel", "SystemViews", "TestCluster", "TransactionModel",
           ]),
         tests(
           "MySQLTests",
@@ -421,9 +458,9 @@ target("Maintenance", [], optimizedForSize),
         target(
           "Console",
           [
-            "CConsolePages", "CommandSupport", "Coordination", "EventLoop", "Execution", "Metadata", "MetadataAudit",
-            "MetadataClient", "Metrics", "Monitoring", "OperationsWire", "ProtocolOperations", "Reports", "StorageWire",
-            "SystemCatalog", arguments,
+            "CConsolePages", "CommandSupport", "Coordination", "EventLoop", "Execution", "LocalSQL", "Metadata",
+            "MetadataAudit", "MetadataClient", "Metrics", "Monitoring", "OperationsWire", "ProtocolOperations",
+            "Reports", "StorageWire", "SystemCatalog", arguments,
           ], unoptimized),
         target(
           "Deployment",
@@ -447,12 +484,9 @@ target("Maintenance", [], optimizedForSize),
         target(
           "TestCluster",
           [
-            "BinaryCoding", "SegmentedLog", "ClusterManager", "ComputeNode", "Passwords", "EventLoop", "Execution",
-            "Metadata",
-            "MetadataClient",
-            "MetadataService", "SQLiteEngine",
-            "StorageNode", "TestAddresses",
-            logging,
+            "BinaryCoding", "ClusterManager", "ComputeNode", "EventLoop", "Execution", "Metadata", "MetadataClient",
+            "MetadataService", "Passwords", "SQLiteEngine", "SegmentedLog", "ShardClient", "StorageNode",
+            "TestAddresses", logging,
           ], unoptimized)),
       tests(
         "SQLTests",
@@ -473,6 +507,7 @@ target("Maintenance", [], optimizedForSize),
       .executableTarget(
         name: "kunlog",
         dependencies: [
+          "LocalSQL",
           "AccessControl", "BinaryCoding", "ClusterManager", "ComputeNode", "Coordination", "COpenSSL", "Definitions",
           "EventLoop", "Imports", "Passwords",
           "Metadata", "MetadataAudit",

@@ -266,7 +266,7 @@ package final class StorageClient: ShardAccess {
     await transactions(of: image().shards.values.filter { !$0.replicas.isEmpty }, onlyBlocking: onlyBlocking)
   }
 
-  func transactions(of shards: [ShardDefinition], onlyBlocking: Bool) async -> [ShardID: ShardTransactions] {
+  package func transactions(of shards: [ShardDefinition], onlyBlocking: Bool) async -> [ShardID: ShardTransactions] {
     let timeout = onlyBlocking ? Self.waitsMilliseconds : Self.transactionsMilliseconds
     let asking = shards.map { shard in
       Task { @LoopActor in

@@ -74,9 +74,7 @@ enum StorageMessages {
   }
 
   private static func cause(of failure: Kunlog_Storage_V1_SQLFailure) -> SQLError.Cause? {
-    // Older storage nodes send no cause, only this message.
-    if failure.message == "the transaction held a table that moves to another shard" { return .tableMoved }
-    return SQLError.Cause(rawValue: failure.constraintKind)
+    SQLError.Cause(rawValue: failure.constraintKind) ?? failure.causeOnOlderShards
   }
 
   static func failure(_ failure: Kunlog_Storage_V1_SQLFailure) -> ShardFailure {
