@@ -30,7 +30,6 @@ package final class CancellationScope {
   private var parent: (scope: CancellationScope, handler: Int)?
   /// Whether its effect is committed.
   private var isSettled = false
-  
 
   /// What each shard has done, if EXPLAIN ANALYZE asks.
   package var shardWork: [ShardID: (requests: Int, rows: Int, nanoseconds: UInt64)]?

@@ -73,7 +73,8 @@ package final class ClusterSnapshot {
   /// The image with the tablets that these tables had at the timestamp; nil if none was split or merged since. `routes` finds them.
   ///
   /// - Parameter isUsed: whether the transaction has used a tablet. Then it must see what is there.
-  package func beforeSplits(of tables: some Sequence<ObjectID>, in present: Image, isUsed: (TabletID) -> Bool) -> Image? {
+  package func beforeSplits(of tables: some Sequence<ObjectID>, in present: Image, isUsed: (TabletID) -> Bool) -> Image?
+  {
     guard !present.hasCatalog(of: image) else { return nil }
     var result: Image?
     for id in tables {
@@ -135,7 +136,8 @@ package final class ClusterSnapshots {
   }
 
   /// A snapshot for reading these tablets at once.
-  package func take(of tablets: [ShardID: [TabletID]], _ scope: CancellationScope) async throws(AttemptFailure) -> ClusterSnapshot
+  package func take(of tablets: [ShardID: [TabletID]], _ scope: CancellationScope) async throws(AttemptFailure)
+    -> ClusterSnapshot
   {
     counter.took(.clusterSnapshot)
     defer { counter.gaveBack(.clusterSnapshot) }
@@ -337,4 +339,3 @@ extension Image {
     tablets.values.reduce(0) { $0 &+ ($1.epoch - 1) &* ($1.id.rawValue &* 0x9E37_79B9_7F4A_7C15 | 1) }
   }
 }
-

@@ -35,7 +35,9 @@ package final class ReplicaSnapshots {
   }
 
   /// A snapshot with these shards. Waits for their leaders if there is none that is recent enough.
-  package func snapshot(for reading: ReplicaReading, with shards: Set<ShardID>, reach: ShardReach?, _ scope: CancellationScope)
+  package func snapshot(
+    for reading: ReplicaReading, with shards: Set<ShardID>, reach: ShardReach?, _ scope: CancellationScope
+  )
     async throws(SQLError) -> ClusterSnapshot
   {
     let (wallClock, now) = (clock(), Loop.now)

@@ -27,7 +27,7 @@ extension DefinitionCommands {
     for statements in trials(commands) + expressions.map({ ["SELECT \($0)"] }) {
       do {
         try await session.inScope { (scope) throws(SQLError) in
-          try await session.services.local.attempt(statements, context: session.localContext, scope: scope)
+          try await session.services.local.attempt(statements, context: session.localContext, scope: scope.cancellation)
         }
       } catch {
         guard error.sqlState != .queryCanceled, error.sqlState != .outOfMemory else { throw error }

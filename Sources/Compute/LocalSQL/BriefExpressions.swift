@@ -37,7 +37,9 @@ package final class BriefExpressions {
   }
 
   /// The rows of each query. They share the steps.
-  private func run(_ queries: [(sql: String, values: [StoredValue])], _ moment: @autoclosure () -> Moment) -> [[[StoredValue]]]? {
+  private func run(_ queries: [(sql: String, values: [StoredValue])], _ moment: @autoclosure () -> Moment)
+    -> [[[StoredValue]]]?
+  {
     guard queries.allSatisfy({ $0.sql.utf8.count <= Self.maximumTextBytes && !refused.contains($0.sql) }), let database
     else { return nil }
     (context.conversion, context.statementTimestamp) = moment()

@@ -9,8 +9,10 @@ package struct CatalogNames: Sendable {
   let image: Image
   package let session: SessionInfo
 
-  package init(image: Image, session: SessionInfo) {self.image = image
-self.session = session}
+  package init(image: Image, session: SessionInfo) {
+    self.image = image
+    self.session = session
+  }
 
   /// The conversion context of a session.
   ///

@@ -136,5 +136,6 @@ package struct LocalRows: Sendable {
   package var areLast = false
 
   package init(count: Int = 0, values: [StoredValue] = [], areLast: Bool = false) {
- (self.count, self.values, self.areLast) = (count, values, areLast) }
+    (self.count, self.values, self.areLast) = (count, values, areLast)
+  }
 }

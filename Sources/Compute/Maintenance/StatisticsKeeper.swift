@@ -27,7 +27,9 @@ package final class StatisticsKeeper: SessionClient {
   private var dialect: (any Dialect)?
 
   /// - Parameter dialect: that of its sessions.
-  package func start(_ services: ExecutionServices, dialect: any Dialect) { (self.services, self.dialect) = (services, dialect) }
+  package func start(_ services: ExecutionServices, dialect: any Dialect) {
+    (self.services, self.dialect) = (services, dialect)
+  }
 
   func count(_ outcome: StatementOutcome, in table: ObjectID) {
     let weight = if case .updated = outcome { 0.2 } else { 1.0 }
@@ -55,7 +57,9 @@ package final class StatisticsKeeper: SessionClient {
     task = LoopActor.start { [weak self, weak services, delayMilliseconds] in
       guard (try? await loopSleep(milliseconds: delayMilliseconds)) != nil, let self, let services, !isStopped
       else { return }
-      for table in due(in: services.metadata.image) where restsUntil[table] ?? 0 <= Loop.now && !isStopped { await analyze(table, services) }
+      for table in due(in: services.metadata.image) where restsUntil[table] ?? 0 <= Loop.now && !isStopped {
+        await analyze(table, services)
+      }
       task = nil
       if !isStopped, !due(in: services.metadata.image).isEmpty { wake() }
     }

@@ -9,7 +9,6 @@ import SessionModel
 struct VacuumCommand {
   let session: ComputeSession
 
-
   /// The caller has checked the role's rights.
   ///
   /// - Parameter isFull: also tables that would gain little.

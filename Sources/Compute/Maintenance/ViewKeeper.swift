@@ -86,6 +86,3 @@ final class ViewKeeper: SessionClient {
   func reportSetting(name: String, value: String) {}
   func deallocatePreparedStatement(named name: String?) -> Bool { false }
 }
-
-
-

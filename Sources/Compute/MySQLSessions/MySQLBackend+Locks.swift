@@ -98,7 +98,7 @@ extension MySQLBackend {
       while try await !session.advisoryLocks.run("pg_try_advisory_lock", key) {
         guard seconds < 0 || Double(Loop.now - start) < seconds * 1e9 else { return false }
         // Others may need the slot of the local engine.
-        try session.services.local.pause(scope)
+        try session.services.local.pause(scope.cancellation)
         try? await loopSleep(milliseconds: 20)
         try await session.services.local.resume(scope)
         try scope.check()

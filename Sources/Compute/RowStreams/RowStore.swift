@@ -27,8 +27,6 @@ package final class RowStore {
   private let limitBytes: Int
   private var roomBytes: Int
 
-  
-
   package init(columnCount: Int, _ thread: WorkerThread, limitBytes: Int, sliceRows: Int) {
     self.sliceRows = sliceRows
     (self.columnCount, self.thread, self.limitBytes, roomBytes) = (columnCount, thread, limitBytes, limitBytes)

@@ -230,7 +230,8 @@ package struct StatementSettings {
     slowMilliseconds = min(explainMilliseconds, limit("log_min_duration_statement"))
     transactionModes = TransactionModes(
       Isolation(name: settings.known("default_transaction_isolation")) ?? .readCommitted,
-      isReadOnly: settings.flag("default_transaction_read_only"), isDeferrable: settings.flag("default_transaction_deferrable"))
+      isReadOnly: settings.flag("default_transaction_read_only"),
+      isDeferrable: settings.flag("default_transaction_deferrable"))
     isReplica = settings.known("session_replication_role") == "replica"
   }
 }

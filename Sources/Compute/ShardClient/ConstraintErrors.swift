@@ -7,7 +7,7 @@ import SQLTypes
 package struct ConstraintErrors {
   let image: Image
 
-  package init(image: Image) {self.image = image}
+  package init(image: Image) { self.image = image }
 
   func worded(_ error: SQLError, _ violation: ConstraintViolation, _ request: ShardRequest) -> SQLError {
     guard let tablet = image.tablets[violation.tabletID], let table = image.tables[tablet.tableID] else { return error }

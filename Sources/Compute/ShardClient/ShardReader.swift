@@ -15,7 +15,9 @@ package final class ShardReader: StatementResource {
     package var rowCount: Int
     package var values: [UInt8]
 
-    package init(fragment: Int, rowCount: Int, values: [UInt8]) { (self.fragment, self.rowCount, self.values) = (fragment, rowCount, values) }
+    package init(fragment: Int, rowCount: Int, values: [UInt8]) {
+      (self.fragment, self.rowCount, self.values) = (fragment, rowCount, values)
+    }
 
     package func batch(columnCount: Int) throws(SQLError) -> RowBatch {
       guard columnCount > 0 else { return RowBatch(columnCount: 0, rowCount: rowCount, values: []) }

@@ -63,7 +63,8 @@ extension StorageClient {
   }
 
   /// Whether the shard's leader has answered, and has logged the roster if there is one. Calls `onFenced` if the epoch has ended.
-  package func fence(_ roster: EpochRoster?, on shardID: ShardID, from epoch: UInt64, withinMilliseconds patience: Int) async
+  package func fence(_ roster: EpochRoster?, on shardID: ShardID, from epoch: UInt64, withinMilliseconds patience: Int)
+    async
     -> Bool
   {
     let request = Kunlog_Storage_V1_FenceRequest.with {
@@ -77,7 +78,8 @@ extension StorageClient {
     return isFenced != nil
   }
 
-  package func advisoryLocks(_ request: Kunlog_Storage_V1_AdvisoryLocksRequest, on shardID: ShardID) async throws(SQLError)
+  package func advisoryLocks(_ request: Kunlog_Storage_V1_AdvisoryLocksRequest, on shardID: ShardID)
+    async throws(SQLError)
     -> Kunlog_Storage_V1_AdvisoryLocksResponse
   {
     var request = request

@@ -164,7 +164,9 @@ package struct TransactionMachine: Sendable {
   }
 
   /// The shard has refused a request without running it.
-  package mutating func refused(by shard: ShardID, wasContinuation: Bool) { if !wasContinuation { shards.leave(shard) } }
+  package mutating func refused(by shard: ShardID, wasContinuation: Bool) {
+    if !wasContinuation { shards.leave(shard) }
+  }
 
   // MARK: Savepoints
 
@@ -213,7 +215,9 @@ package struct TransactionMachine: Sendable {
       rollbackTo: continues ? savepoint.number : nil)
   }
 
-  package mutating func undone(on shard: ShardID, to savepoint: Savepoint) { shards.undone(on: shard, to: savepoint.shards) }
+  package mutating func undone(on shard: ShardID, to savepoint: Savepoint) {
+    shards.undone(on: shard, to: savepoint.shards)
+  }
 
   package mutating func finishRollback(to savepoint: Savepoint) {
     if unfinishedRollback == savepoint.number { unfinishedRollback = nil }

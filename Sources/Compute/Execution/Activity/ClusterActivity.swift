@@ -89,7 +89,8 @@ package final class ClusterActivity {
   }
 
   /// This node's first, without a definition. Nodes that do not answer are left out, and the caller is warned.
-  package func all(for caller: ComputeSession?, withStatements: Bool = false, resets: Bool = false, viewsAt: UInt64 = 0) async
+  package func all(for caller: ComputeSession?, withStatements: Bool = false, resets: Bool = false, viewsAt: UInt64 = 0)
+    async
     -> [(
       node: NodeDefinition?, activity: NodeActivity
     )]

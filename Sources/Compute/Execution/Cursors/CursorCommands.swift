@@ -59,7 +59,9 @@ struct CursorCommands {
     // Its rows do not depend on the transaction: what it has written is read at once, and shards answer each request
     // with the rows of one moment. So a cursor WITH HOLD goes on after COMMIT.
     let lasting = StatementScope(counter: session.services.counter)
-    let handler = scope.cancellation.onStop { lasting.cancellation.stop(scope.cancellation.failure ?? SQLError(.queryCanceled, "canceling statement")) }
+    let handler = scope.cancellation.onStop {
+      lasting.cancellation.stop(scope.cancellation.failure ?? SQLError(.queryCanceled, "canceling statement"))
+    }
     defer { scope.cancellation.forget(handler) }
     do {
       let outcome = try await session.runner.run(query, parameters, lasting, .init(isLast: !session.isInBlock))

@@ -79,7 +79,8 @@ struct LocalQuery {
       let byShard = Dictionary(grouping: fetches.indices) { fetches[$0].fragment.shardID }
       let groups = byShard.keys.sorted().compactMap { byShard[$0] }
       var meter =
-        scope.cancellation.shardWork == nil ? nil : RoundMeter(fetches.map { $0.fragment.name(in: inputs[$0.input].table) })
+        scope.cancellation.shardWork == nil
+        ? nil : RoundMeter(fetches.map { $0.fragment.name(in: inputs[$0.input].table) })
       defer { meter?.end(in: scope) }
       let readers = try await reading.readers(groups.map { $0.map { fetches[$0].fragment } }, at: snapshot, scope)
       defer { for reader in readers { reader.close() } }

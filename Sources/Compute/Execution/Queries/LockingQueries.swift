@@ -10,10 +10,6 @@ import ShardClient
 // Queries that lock the rows they return. A query that runs on the shards locks them there. One that the compute node
 // finishes reads a snapshot and locks them afterwards. It is repeated if one of them has changed since.
 extension QueryExecution {
-  /// After so many tries, the next ones come with pauses.
-  private static let quickTries = 20
-  /// Only SKIP LOCKED goes on after these.
-  private static let maximumTries = 200
   /// How long NOWAIT and SKIP LOCKED wait for a whole tablet, whose holder may be a single statement.
   private static let patienceMilliseconds = 200
 
@@ -31,7 +27,9 @@ extension QueryExecution {
       throw .snapshotLost
     }
     var query = self
-    (query.isReadAtOnce, query.hiddenSince) = (isReadAtOnce, scope.startSavepoint)
+    (query.isReadAtOnce, query.hiddenSince, query.searchSnapshot) = (
+      isReadAtOnce, scope.startSavepoint, scope.searchSnapshot
+    )
     if plan.locks == nil, analyzed.subqueryLocks.isEmpty {
       query.shared = try await failingAsync { () throws(SQLError) in
         try await session.transactions.sharedSnapshot(for: analyzed, scope)
@@ -84,7 +82,7 @@ extension QueryExecution {
       try await lockGaps(of: plan.bind(parameters, reading: .first, locksGaps: true), scope)
     }
     var query = self
-    query.hiddenSince = scope.startSavepoint
+    (query.hiddenSince, query.searchSnapshot) = (scope.startSavepoint, scope.searchSnapshot)
     if plan.locks == nil, !plan.relations.isEmpty, session.transaction?.writesNewest == false {
       query.shared = try await failingAsync { () throws(SQLError) in
         try await session.transactions.snapshot(of: scope.sharedSnapshot(isNeeded: false), scope)
@@ -133,7 +131,7 @@ extension QueryExecution {
       ? session.transaction.map { session.watchForDeadlocks($0.id, scope) } : nil
     defer { if let watched { session.services.deadlocks.end(watched) } }
     let skips = locks.wait == .skipLocked
-    if isOnShards {
+    if isOnShards, searchSnapshot == nil {
       if case .merge(let fragments, _) = query, !skips {
         reading.beginning = try await session.transactions.beginning(of: fragments, scope)
       }
@@ -141,30 +139,47 @@ extension QueryExecution {
         // A shard keeps the rows that it locks in memory. If they are too many, they are read first and locked in slices.
         guard case .failed(let failure) = error, failure.sqlState == .programLimitExceeded, !skips else { throw error }
       }
+    }
+    if isOnShards {
       var unlocked = plan
       unlocked.rowLocks = nil
       (query, reading.beginning) = (unlocked.bind(parameters, reading: copies), nil)
     }
     try await session.transactions.takeSnapshot(scope, joins: true)
     if skips { reading.skipsUnless = locks.targets.map(\.strength).max() }
-    var (tries, held): (Int, Set<[StoredValue]>) = (0, [])
-    let start = AttemptStart(session)
-    while tries < Self.maximumTries || skips {
-      tries += 1
-      if tries > Self.quickTries { try? await loopSleep(milliseconds: Int.random(in: 1...10)) }
-      try failing { () throws(SQLError) in try scope.check() }
+    reading.searchSnapshot = searchSnapshot
+    return try await reading.readUntilLocked(query, plan, locks, write: write, scope)
+  }
+
+  /// Runs the query until it finds only rows that nobody has changed between the read and the lock.
+  private func readUntilLocked(
+    _ query: BoundQuery, _ plan: QueryPlan, _ locks: RowLocks, write: Claim?, _ scope: StatementScope
+  ) async throws(AttemptFailure) -> RowStore {
+    var (reading, tries) = (self, ConflictTries(isEndless: locks.wait == .skipLocked))
+    var (held, heldAtFirst): (Set<[StoredValue]>, Set<[StoredValue]>) = ([], [])
+    // Until another part has read the statement's snapshot, each try can replace it.
+    let (start, isSnapshotFixed) = (AttemptStart(session), searchSnapshot?.snapshot != nil)
+    while true {
+      try await tries.begin(scope)
+      let leavesSnapshot = isSnapshotFixed && !tries.isFirst
+      if !isSnapshotFixed { searchSnapshot?.snapshot = nil }
+      reading.shared = try await failingAsync { () throws(SQLError) in
+        try await session.transactions.snapshot(of: leavesSnapshot ? nil : searchSnapshot, scope)
+      }
       if let rows = try await reading.readAndLock(
-        query, plan, locks, held: &held, write: tries == 1 ? write : nil, scope)
+        query, plan, locks, held: &held, write: tries.isFirst ? write : nil, scope)
       {
+        guard leavesSnapshot else { return rows }
+        // As in PostgreSQL, it may see later versions of the rows that it has found in the snapshot, and nothing else.
+        guard plan.relations.count == locks.targets.count,
+          try await identities(of: rows, locks, scope)?.isSubset(of: heldAtFirst) == true
+        else { throw .failed(tries.failure.caused(by: .searchLeftSnapshot)) }
         return rows
       }
+      if tries.isFirst { heldAtFirst = held }
       scope.forgetSnapshot()
       try await failingAsync(start.restore)
     }
-    throw .failed(
-      SQLError(
-        .serializationFailure, "could not serialize access due to concurrent update",
-        detail: "Others have changed rows of the statement in each of \(tries) tries.", hint: "Retry the transaction."))
   }
 
   /// nil: the query must run again. What its routines and `write` have done is undone then, and its rows are locked for the next try.

@@ -21,6 +21,8 @@ package struct QueryExecution {
   var skipsUnless: RowLockStrength?
   /// The snapshot that it shares with other queries, if the transaction has none.
   var shared: ClusterSnapshot?
+  /// See `StatementScope.searchSnapshot`.
+  var searchSnapshot: SharedSnapshot?
   /// See `ShardFragment.beganAt`.
   var beginning: ClusterSnapshot?
   /// The session runs nothing else until the rows have been read.
@@ -94,7 +96,8 @@ package struct QueryExecution {
   }
 
   /// Goes on with a query whose only request has been sent.
-  func resume(_ reader: ShardReader, columnCount: Int, visibleColumns: Int, _ scope: StatementScope) async throws(AttemptFailure)
+  func resume(_ reader: ShardReader, columnCount: Int, visibleColumns: Int, _ scope: StatementScope)
+    async throws(AttemptFailure)
     -> any BatchSource
   {
     let request = reader.request

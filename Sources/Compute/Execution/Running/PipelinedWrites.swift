@@ -17,7 +17,8 @@ struct PipelinedWrites {
   /// nil if the runs must go one by one.
   init?(_ statement: any ParsedStatement, _ session: ComputeSession) {
     guard let command = statement as? PreparedCommand, command.kind != .select, command.literals == nil,
-      session.transaction?.hasFailed != true, let analyzed = session.plans.shared(command), case .write(let plan) = analyzed.plan,
+      session.transaction?.hasFailed != true, let analyzed = session.plans.shared(command),
+      case .write(let plan) = analyzed.plan,
       analyzed.canBeBatched(in: session.image)
     else { return nil }
     (self.session, self.analyzed, self.plan) = (session, analyzed, plan)

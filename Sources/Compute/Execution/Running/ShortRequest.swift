@@ -58,7 +58,7 @@ final class ShortRead: ShortRequest {
   init(
     _ reader: ShardReader, of analyzed: AnalyzedStatement, _ columns: [ResultColumn], columnCount: Int,
     _ queries: QueryExecution, _ scope: StatementScope
- ) {
+  ) {
     (self.reader, self.analyzed, self.columns) = (reader, analyzed, columns)
     (self.columnCount, self.queries, self.scope) = (columnCount, queries, scope)
   }
@@ -120,7 +120,8 @@ final class ShortWrite: ShortRequest {
     let commits = reader.request.commits
     var outcome = WriteOutcome(columnCount: analyzed.columns.count, checks: write.checks)
     outcome.lookups = write.lookups
-    guard case .success(let answers)? = answers, commits ? answers.last == .committed : scope.cancellation.failure == nil,
+    guard case .success(let answers)? = answers,
+      commits ? answers.last == .committed : scope.cancellation.failure == nil,
       (try? answers.forEach { try outcome.add($0, to: write.chunk) }) != nil, outcome.uncheckedKeys == nil
     else { return nil }
     transaction.used(write.chunk.fragments)
@@ -165,7 +166,8 @@ final class ShortCommit: ShortRequest {
       session: session.shardSession)
     request.sender = session.epoch
     reader = ShardReader(
-      request, shards: session.services.shards, scope: scope.cancellation, errors: ConstraintErrors(image: session.image))
+      request, shards: session.services.shards, scope: scope.cancellation,
+      errors: ConstraintErrors(image: session.image))
   }
 
   func usual(_ answers: Result<[ShardAnswer], ShardFailure>?) -> ShortAnswer? {

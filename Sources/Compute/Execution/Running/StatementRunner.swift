@@ -88,7 +88,36 @@ package struct StatementRunner {
       options.mayCommit =
         options.mayCommit && session.transaction?.isBlock != true && !session.hasOwnCatalog && analyzed.parts.isEmpty
         && !analyzed.dependencies.runsRoutines
-      return try await run(analyzed, parameters, scope, options)
+      guard !analyzed.parts.isEmpty, analyzed.searchesInParts, let transaction = session.transaction,
+        !transaction.isRepeatableRead, !transaction.writesNewest
+      else { return try await run(analyzed, parameters, scope, options) }
+      return try await onOneSnapshot(transaction, scope) { () throws(AttemptFailure) in
+        try await run(analyzed, parameters, scope, options)
+      }
+    }
+  }
+
+  /// Under READ COMMITTED: undoes and repeats the statement if one of its searches could not keep to the snapshot of the others.
+  private func onOneSnapshot(
+    _ transaction: SessionTransaction, _ scope: StatementScope, _ body: () async throws(AttemptFailure) -> Outcome
+  ) async throws(AttemptFailure) -> Outcome {
+    let (start, savepoint) = (AttemptStart(session), session.transactions.setSavepoint(in: transaction))
+    defer {
+      transaction.machine.release(savepoint)
+      scope.searchSnapshot = nil
+    }
+    var tries = ConflictTries()
+    while true {
+      try await tries.begin(scope)
+      scope.searchSnapshot = scope.sharedSnapshot(isNeeded: true)
+      scope.searchSnapshot?.snapshot = nil
+      do { return try await body() } catch {
+        guard case .failed(let failure) = error, failure.cause == .searchLeftSnapshot else { throw error }
+      }
+      try await failingAsync { () throws(SQLError) in
+        try await session.transactions.rollBack(transaction, to: savepoint)
+        try await start.restore()
+      }
     }
   }
 

@@ -88,7 +88,9 @@ extension ComputeSession {
       let (reach, start) = (services.loop.membership.links?.shards.reach, Loop.now)
       let timer = LoopTimer(everyMilliseconds: 250) {
         reach?.check()
-        if reach?.givesUp(since: start) == true { scope.cancellation.stop(SQLError(.connectionFailure, "no shard can be reached")) }
+        if reach?.givesUp(since: start) == true {
+          scope.cancellation.stop(SQLError(.connectionFailure, "no shard can be reached"))
+        }
       }
       defer { timer.cancel() }
       return try await waiting(question)
@@ -138,7 +140,9 @@ extension ComputeSession {
           return .failure(error)
         }
       }
-      guard let answer else { throw scope.cancellation.unknownOutcome("whether the change was recorded", of: "the metadata log") }
+      guard let answer else {
+        throw scope.cancellation.unknownOutcome("whether the change was recorded", of: "the metadata log")
+      }
       return try answer.get()
     }
   }

@@ -20,12 +20,14 @@ package final class StatementScope {
   var hidesRows = false
   /// Set if the statement has begun without a task: its first attempt goes on with this.
   var rest: (@LoopActor () async throws(AttemptFailure) -> StatementResult)?
-  
+
   /// The savepoint at its start, if its queries must not see its own writes. Its STABLE functions share it.
   var startSavepoint: UInt32?
   /// The rows of its parts that have run, by their names.
   var parts: [String: RowStore] = [:]
   var hasParts = false
+  /// Set if the searches of its parts start from it: see `AnalyzedStatement.searchesInParts`.
+  var searchSnapshot: SharedSnapshot?
   /// What its triggers and functions have written.
   var changedByRoutines: Set<PlannedWrite> = []
   /// With `shardWork`: what each fragment of an input has done, by `Fragment.name`.
@@ -69,8 +71,6 @@ package final class StatementScope {
   /// Before its query runs again. The parts of a statement keep theirs.
   func forgetSnapshot() { if caller == nil, !hasParts { snapshot = nil } }
 
-  
-
   /// Throws if the statement was stopped.
   package func check() throws(SQLError) { try cancellation.check() }
 
@@ -84,7 +84,7 @@ package final class StatementScope {
 
   /// Ends the statement and releases everything that it holds.
   func finish() {
-    (snapshot, snapshotOfCall) = (nil, nil)
+    (snapshot, snapshotOfCall, searchSnapshot) = (nil, nil, nil)
     if !parts.isEmpty { parts = [:] }
     cancellation.finish()
   }

@@ -51,7 +51,8 @@ package struct TableLockCommands {
       }
       var patience: UInt64 = 0
       while try await !own.take(missing, until: min(deadline, Loop.now + patience), scope.cancellation) {
-        guard try await own.take(missing, isPassive: true, until: deadline, scope.cancellation), Loop.now < deadline else {
+        guard try await own.take(missing, isPassive: true, until: deadline, scope.cancellation), Loop.now < deadline
+        else {
           return false
         }
         patience = max(Self.politeNanoseconds, patience * 2)

@@ -48,7 +48,9 @@ extension ComputeSession {
       let command = Command.transaction(.addDefinitions(definitions.id, commands))
       do { events = try await appendUnlessHeld([command]).flatMap(\.parts) } catch {
         // The record may still come, after a ROLLBACK TO that is meant to undo it. So the whole transaction must end.
-        if error.sqlState == .transactionResolutionUnknown, let first = transaction.savepoints.first { transaction.machine.release(first) }
+        if error.sqlState == .transactionResolutionUnknown, let first = transaction.savepoints.first {
+          transaction.machine.release(first)
+        }
         throw error
       }
       if !events.isEmpty { definitions.isRecorded = true }

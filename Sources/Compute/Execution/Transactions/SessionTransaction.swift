@@ -88,7 +88,7 @@ package final class SessionTransaction {
   var definitions: BlockDefinitions?
   /// Ends when the log has dropped the definitions of a failed block.
   var abandoning: Task<Void, Never>?
-  
+
   package init(id: [UInt8], _ modes: TransactionModes, startMicroseconds: Int64, number: Int64) {
     (self.id, machine) = (id, TransactionMachine(modes))
     (self.startMicroseconds, self.number) = (startMicroseconds, number)
@@ -119,7 +119,9 @@ package final class SessionTransaction {
 
   /// Makes a request part of the transaction.
   func address(_ request: inout ShardRequest, _ header: TransactionMachine.Header) {
-    (request.transactionID, request.isContinuation, request.isResumable) = (id, header.isContinuation, header.isResumable)
+    (request.transactionID, request.isContinuation, request.isResumable) = (
+      id, header.isContinuation, header.isResumable
+    )
     (request.savepoints, request.rollbackToSavepoint) = (header.savepoints, header.rollbackTo ?? 0)
     (request.isRepeatableRead, request.isSerializable) = (isRepeatableRead, isSerializable)
   }
@@ -169,11 +171,13 @@ package final class SessionTransaction {
     request.askedTerm = snapshot.terms[request.shardID]
   }
 
-  func setSavepoint(named name: String?, settings: SessionSettings, metadataIndex: UInt64, tableLocks: Int) -> Savepoint {
+  func setSavepoint(named name: String?, settings: SessionSettings, metadataIndex: UInt64, tableLocks: Int) -> Savepoint
+  {
     let savepoint = machine.setSavepoint(named: name)
     saved.append(
       Saved(
-        settings: settings, references: references, pending: pending, hasDefined: hasDefined, metadataIndex: metadataIndex,
+        settings: settings, references: references, pending: pending, hasDefined: hasDefined,
+        metadataIndex: metadataIndex,
         tableLocks: tableLocks))
     return savepoint
   }
@@ -217,7 +221,8 @@ package final class SessionTransaction {
     guard replicaReading == nil else { return }
     for fragment in fragments {
       // A fragment that writes names the written tablet first.
-      let lasting = machine.keepsSnapshot
+      let lasting =
+        machine.keepsSnapshot
         ? fragment.tablets[...] : fragment.tablets.prefix(fragment.isWrite ? 1 : 0)
       for tablet in lasting { epochs[tablet.id] = tablet.epoch }
     }

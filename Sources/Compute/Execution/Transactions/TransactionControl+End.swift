@@ -53,7 +53,8 @@ extension TransactionControl {
   }
 
   static let cannotCommit = SQLError(
-    .serializationFailure, "the transaction was rolled back because a ROLLBACK TO has failed", hint: "Repeat the transaction.")
+    .serializationFailure, "the transaction was rolled back because a ROLLBACK TO has failed",
+    hint: "Repeat the transaction.")
 
   /// Does what the transaction owes before its commit. If that fails, the transaction is rolled back and has ended.
   func complete(_ transaction: SessionTransaction) async throws(SQLError) {
@@ -68,7 +69,9 @@ extension TransactionControl {
       for duty in Duty.allCases where owes(duty, transaction) {
         switch duty {
         case .deferredTriggers:
-          while owes(duty, transaction) { try await session.triggers.fire(exchange(&transaction.pending.triggers, with: [])) }
+          while owes(duty, transaction) {
+            try await session.triggers.fire(exchange(&transaction.pending.triggers, with: []))
+          }
         case .deferredKeys: try await session.checkDeferredKeys()
         case .alteredTablets: try await session.defineTablets(transaction)
         case .announcement: try await session.notifications.announce(transaction)
@@ -101,11 +104,13 @@ extension TransactionControl {
       case (.tableLocks, _): isConfirmed = await releaseTableLocks(of: transaction)
       case (.notifications, .committed): await session.notifications.committed(transaction)
       case (.advisoryLocks, .committed), (.advisoryLocks, .rolledBack):
-        await warning("could not release the transaction's advisory locks", ifFails: session.advisoryLocks.transactionEnded)
+        await warning(
+          "could not release the transaction's advisory locks", ifFails: session.advisoryLocks.transactionEnded)
       // The error may be that a shard or the log is silent, so this must not wait beyond the statement's time.
       case (.advisoryLocks, _): try? await session.advisoryLocks.transactionEnded()
       case (.temporaryObjects, .committed), (.temporaryObjects, .rolledBack):
-        await warning("ON COMMIT actions are put off until the next statement", ifFails: session.temporaryObjects.transactionEnded)
+        await warning(
+          "ON COMMIT actions are put off until the next statement", ifFails: session.temporaryObjects.transactionEnded)
       case (.definitions, _), (.notifications, _), (.temporaryObjects, _): break
       }
     }
@@ -147,7 +152,9 @@ extension TransactionControl {
   /// The outcome is final, so a failure is only a warning: an error would say that nothing was committed.
   private func warning(_ message: String, ifFails step: @LoopActor () async throws(SQLError) -> Void) async {
     await session.uninterrupted {
-      do throws(SQLError) { try await step() } catch { session.report(.warning(.warning, message, detail: error.message)) }
+      do throws(SQLError) { try await step() } catch {
+        session.report(.warning(.warning, message, detail: error.message))
+      }
     }
   }
 }

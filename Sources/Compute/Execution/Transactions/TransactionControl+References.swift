@@ -7,9 +7,6 @@ import SessionModel
 
 // Deferred constraints before the end of the transaction: SET CONSTRAINTS, and ALTER TABLE.
 extension TransactionControl {
-  
-
-  
 
   /// Runs the pending checks of a table's unique constraints, before its values get another type.
   package func checkDeferredKeys(of table: TableDefinition) async throws(SQLError) {

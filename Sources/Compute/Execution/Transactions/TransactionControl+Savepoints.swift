@@ -77,7 +77,8 @@ extension TransactionControl {
     since savepoint: Savepoint, in transaction: SessionTransaction, on shard: ShardID, _ settings: SessionSettings
   ) async throws(SQLError) {
     var request = ShardRequest(
-      shardID: shard, metadataIndex: session.services.metadata.schemaIndex, fragments: [], session: session.shardSession,
+      shardID: shard, metadataIndex: session.services.metadata.schemaIndex, fragments: [],
+      session: session.shardSession,
       lockTimeoutMilliseconds: settings.milliseconds("lock_timeout"))
     transaction.address(&request, transaction.machine.header(forUndoOn: shard, to: savepoint))
     try await session.inScope { (scope) throws(SQLError) in

@@ -14,7 +14,8 @@ extension TransactionControl {
   /// - Parameter joins: the transaction is about to join a shard.
   func takeSnapshot(_ scope: StatementScope, joins: Bool = false) async throws(AttemptFailure) {
     try failing { () throws(SQLError) in try followSettings() }
-    guard let transaction = session.transaction, transaction.machine.lacksSnapshot(joins: joins), transaction.replicaReading == nil
+    guard let transaction = session.transaction, transaction.machine.lacksSnapshot(joins: joins),
+      transaction.replicaReading == nil
     else { return }
     transaction.snapshot = try await failingAsync { () throws(SQLError) in
       try await session.services.snapshots.take(scope.cancellation)
@@ -150,7 +151,9 @@ extension TransactionControl {
   }
 
   private func newSnapshot() async throws(SQLError) -> ClusterSnapshot {
-    try await session.inScope { (scope) throws(SQLError) in try await session.services.snapshots.take(scope.cancellation) }
+    try await session.inScope { (scope) throws(SQLError) in
+      try await session.services.snapshots.take(scope.cancellation)
+    }
   }
 
   /// Reads nothing of each announced table, so that its shard makes the transaction's view of it now.

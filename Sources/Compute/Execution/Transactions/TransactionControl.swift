@@ -287,7 +287,9 @@ package struct TransactionControl {
         return .failure(error)
       }
     }
-    guard let answer else { throw .statement(scope.cancellation.unknownOutcome(Self.whetherCommitted, of: "shard \(shard)"), nil) }
+    guard let answer else {
+      throw .statement(scope.cancellation.unknownOutcome(Self.whetherCommitted, of: "shard \(shard)"), nil)
+    }
     try answer.get()
   }
 

@@ -10,7 +10,10 @@ extension RowwiseWrite {
   func lockedRows(_ search: RowwisePlan.Search, _ values: [StoredValue], write: QueryExecution.Claim? = nil)
     async throws -> RowStore
   {
-    let queries = session.queries
+    var queries = session.queries
+    // ON CONFLICT and the actions of foreign keys must find the newest rows.
+    if plan.conflict == nil, session.transaction?.readsNewest == false { queries.searchSnapshot = scope.searchSnapshot }
+    if plan.isView { queries.shared = try await session.transactions.snapshot(of: queries.searchSnapshot, scope) }
     if let locks = search.rowLocks {
       return try await queries.lockedRows(search.query, locks, values, scope, write: write)
     }

@@ -16,7 +16,7 @@ extension ShardWrites {
     async throws(AttemptFailure) -> Bool
   {
     let fragments = queues.flatMap(\.fragments)
-    guard  fragments.rowCount <= Self.maximumRows,
+    guard fragments.rowCount <= Self.maximumRows,
       fragments.allSatisfy({ $0.kind == .insert && !$0.fragment.isCopy }),
       session.image.featureLevel >= FeatureLevel.coordination
     else { return false }
@@ -83,10 +83,13 @@ extension ShardWrites {
     }
 
     private func write(_ shard: ShardID, _ preparation: ShardRequest.Preparation) async -> Result<Bool, ShardFailure> {
-      guard var request = requests[shard], !scope.cancellation.isOver, scope.cancellation.failure == nil else { return .failure(.cancelled) }
+      guard var request = requests[shard], !scope.cancellation.isOver, scope.cancellation.failure == nil else {
+        return .failure(.cancelled)
+      }
       (request.transactionID, request.preparation) = (name, preparation)
       let reader = ShardReader(
-        request, shards: session.services.shards, scope: scope.cancellation, errors: ConstraintErrors(image: session.image))
+        request, shards: session.services.shards, scope: scope.cancellation,
+        errors: ConstraintErrors(image: session.image))
       readers[shard] = reader
       guard let failure = await reader.readAhead() else { return .success(reader.isPrepared) }
       if case .unavailable = failure { unavailable = shard }

@@ -161,7 +161,8 @@ package struct ShardWrites {
         holds ? .holds : .writes, to: chunk.shardID, locksRows: chunk.fragments.contains(where: \.kind.changesNothing))
     }
     return ShardReader(
-      request, shards: session.services.shards, scope: scope.cancellation, errors: ConstraintErrors(image: session.image))
+      request, shards: session.services.shards, scope: scope.cancellation,
+      errors: ConstraintErrors(image: session.image))
   }
 
   /// Adds a request's result to the outcome.

@@ -26,7 +26,7 @@ extension WriteExecution {
     switch plan {
     case .modify(let modify):
       // Any number of rows could come, which must be safe before a commit.
-      guard  !(commits && returnsRows),
+      guard !(commits && returnsRows),
         let fragment = routes.fragment(for: parameters, bind: { modify.bind(parameters).only }),
         let values = session.expressions.evaluateAtOnce(routes.parameters, with: parameters)
       else { return nil }

@@ -71,13 +71,16 @@ package struct WriteExecution {
   /// The fragments of an UPDATE or DELETE, with the values of their parameters.
   func fragments(_ bound: [Fragment], _ beginning: ClusterSnapshot? = nil) async throws(SQLError) -> [WriteFragment] {
     var list: [WriteFragment] = []
-    for fragment in bound { list.append(change(fragment, try await session.expressions.evaluate(fragment.parameters), beginning)) }
+    for fragment in bound {
+      list.append(change(fragment, try await session.expressions.evaluate(fragment.parameters), beginning))
+    }
     return list
   }
 
   func change(_ fragment: Fragment, _ values: [StoredValue], _ beginning: ClusterSnapshot? = nil) -> WriteFragment {
     WriteFragment(
-      fragment: fragment, rows: [values], locksGaps: session.transaction?.locksGaps == true, beganAt: beginning?.timestamp)
+      fragment: fragment, rows: [values], locksGaps: session.transaction?.locksGaps == true,
+      beganAt: beginning?.timestamp)
   }
 
   /// The rows of all tables are found before any is changed.

@@ -121,7 +121,8 @@ package final class SessionTableLocks {
   }
 
   /// Whether nothing is in the way at a loop.
-  private func ask(_ loop: LoopEpoch, until deadline: UInt64, _ scope: CancellationScope) async throws(SQLError) -> Bool {
+  private func ask(_ loop: LoopEpoch, until deadline: UInt64, _ scope: CancellationScope) async throws(SQLError) -> Bool
+  {
     try scope.check()
     if epoch.hasEnded { throw .fenced }
     let milliseconds = min(Self.pollMilliseconds, Int((deadline - min(deadline, Loop.now)) / 1_000_000))

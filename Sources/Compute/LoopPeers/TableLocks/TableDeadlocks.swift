@@ -46,7 +46,7 @@ final class TableDeadlocks {
   private func look(_ services: LoopServices) async {
     let (found, nodes) = await services.sessions.waits()
     let waits = Set(
- found.map {
+      found.map {
         TableLockWait(
           Session(reference: $0.waiter), for: Session(reference: $0.blocker), isBehindRequest: $0.isBehindRequest)
       })

@@ -32,7 +32,9 @@ struct PartsPlanner {
     var first = PartsPlanner(planner: planner, text: text, parameterTypes: parameterTypes, tracked: [])
     let analyzed = try first.plan(statement)
     let tracked = searchedAfterChange(analyzed.writes, planner.image)
-    guard !tracked.isEmpty else { return analyzed }
+    guard !tracked.isEmpty || analyzed.searchesInParts else { return analyzed }
+    var planner = planner
+    planner.searchesBeforeWriting = analyzed.searchesInParts
     var second = PartsPlanner(planner: planner, text: text, parameterTypes: parameterTypes, tracked: tracked)
     return try second.plan(statement)
   }

@@ -22,6 +22,8 @@ package struct Planner: Sendable {
   /// Set for the parts of a statement and for its main plan: see `PartsPlanner`.
   var earlierRows: EarlierRows?
   var trackedTables: Set<ObjectID> = []
+  /// UPDATE and DELETE find their rows with a query, which can read a snapshot.
+  var searchesBeforeWriting = false
   /// The names of the writes in WITH that have no RETURNING.
   var writesWithoutRows: Set<ExactText> = []
   package init(
@@ -78,7 +80,11 @@ package struct Planner: Sendable {
       analyzed = plan
     }
     if needsSteps { return try attempt(byRow: true, isStepwise: true) }
-    if analyzed.writes.contains(where: { trackedTables.contains($0.table) }) { analyzed = try attempt(byRow: true) }
+    if analyzed.writes.contains(where: { trackedTables.contains($0.table) })
+      || searchesBeforeWriting && !analyzed.searchedTables.isEmpty
+    {
+      analyzed = try attempt(byRow: true)
+    }
     guard !analyzed.dependencies.volatileRoutines.isEmpty, !analyzed.plan.insertsOneRow,
       !analyzed.readsAllFirstInMySQL(statement)
     else { return analyzed }

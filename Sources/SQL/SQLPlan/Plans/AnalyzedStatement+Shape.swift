@@ -7,7 +7,8 @@ extension AnalyzedStatement {
     guard isSimple else { return false }
     switch plan {
     case .query(let plan):
-      return command == .select && !columns.isEmpty && plan.rowCounts.isEmpty && (plan.pushdown != nil || plan.relations.isEmpty)
+      return command == .select && !columns.isEmpty && plan.rowCounts.isEmpty
+        && (plan.pushdown != nil || plan.relations.isEmpty)
         && (plan.locks == nil || plan.rowLocks?.wait == .block)
     case .write(.modify(let plan)): return plan.checks == nil && plan.reinsertion == nil
     case .write(.insert(let plan)): return if case .values = plan.source { plan.guardedKeys.isEmpty } else { false }
@@ -36,6 +37,8 @@ extension ReferenceChecks {
   /// Then a row could refer to a later one.
   fileprivate func refersToItself(_ image: Image) -> Bool {
     let own = Set(image.family(of: tableID).map(\.id))
-    return referencing.contains { !own.isDisjoint(with: image.family(of: $0.reference.key.referencedTableID).map(\.id)) }
+    return referencing.contains {
+      !own.isDisjoint(with: image.family(of: $0.reference.key.referencedTableID).map(\.id))
+    }
   }
 }

@@ -43,7 +43,6 @@ extension AnalyzedStatement {
     if case .write(.rowwise) = plan { return false }
     return parts.isEmpty && subqueryLocks.isEmpty && !dependencies.runsRoutines
   }
-  
 
   /// Whether it reads in one step, and may write in another.
   package var isCompound: Bool {
@@ -55,6 +54,15 @@ extension AnalyzedStatement {
   package var readsInParts: Bool {
     (parts.map(\.statement) + [self]).count { $0.plan.source.map { !$0.relations.isEmpty && $0.locks == nil } == true }
       > 1
+  }
+
+  /// Whether one of its plans searches for rows to lock or change, and another reads tables too. The searches must then start from
+  /// the statement's snapshot. SKIP LOCKED promises no consistent view, so such a statement needs none.
+  package var searchesInParts: Bool {
+    let all = parts.map(\.statement) + [self]
+    return all.contains { !$0.searchedTables.isEmpty }
+      && !all.contains { $0.plan.source?.rowLocks?.wait == .skipLocked }
+      && all.count { !$0.searchedTables.isEmpty || $0.plan.source?.relations.isEmpty == false } > 1
   }
 
   /// Whether a query or a STABLE function may run after one of its writes, or after one that its triggers or functions make.
