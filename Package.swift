@@ -299,48 +299,49 @@ let package = Package(
         target(
           "Execution",
           [
-            "Cancellation", "CatalogAccess", "ClusterTransactions", "Coordination", "EventLoop", "KeyConstraints",
-            "LocalSQL", "LoopPeers", "Metadata", "MetadataClient", "MetadataDecisions", "Metrics", "MySQLValues",
-            "OperationsWire", "ProtocolOperations", "ProtocolStorage", "RPC", "RowStreams", "SQLParser", "SQLPlan",
-            "SQLRoutines", "SQLTree", "SQLTypes", "SessionModel", "Settings", "ShardClient", "StorageModel",
-            "StorageWire", "SystemCatalog", "TableLocking", "TabletSQL", "TransactionModel", logging,
+            "AdvisoryLocking", "Cancellation", "CatalogAccess", "ClusterTransactions", "Coordination", "EventLoop",
+            "KeyConstraints", "LocalSQL", "LoopPeers", "Metadata", "MetadataClient", "MetadataDecisions", "MySQLValues",
+            "NameLookup", "OperationsWire", "PreparedStatements", "ProtocolOperations", "ProtocolStorage", "RPC",
+            "RowStreams", "SQLParser", "SQLPlan", "SQLRoutines", "SQLTree", "SQLTypes", "SessionModel", "Settings",
+            "ShardClient", "StorageModel", "SystemCatalog", "TableLocking", "TabletSQL", "TransactionModel", logging,
           ]),
         target(
           "Definitions",
           [
             "Coordination", "EventLoop", "Execution", "KeyConstraints", "Metadata", "MetadataDecisions", "MySQLParser",
-            "Passwords", "SQLParser", "SQLPlan", "SQLRoutines", "SQLTree", "SQLTypes", "SessionModel", "Settings",
-            "SystemCatalog", "TableLocking", "TabletSQL",
+            "Passwords", "PreparedStatements", "SQLParser", "SQLPlan", "SQLRoutines", "SQLTree", "SQLTypes",
+            "SessionModel", "Settings", "SystemCatalog", "TableLocking", "TabletSQL",
           ], unoptimized),
         target("Passwords", ["COpenSSL", "Metadata", "MySQLWire", "PostgresWire", "SQLTypes"]),
-        target("ClientConnections", ["EventLoop", "Execution", "Metadata", "SQLTypes", "SessionModel", logging]),
+        target(
+          "ClientConnections",
+          ["EventLoop", "Execution", "Metadata", "PreparedStatements", "SQLTypes", "SessionModel", logging]),
         target(
           "ChangeStreams",
           [
             "Coordination", "EventLoop", "Execution", "Metadata", "MetadataClient", "MetadataWire", "OperationsWire",
-            "PostgresWire", "ProtocolStorage", "RPC", "RowStreams", "SQLTypes", "SessionModel", "StorageEngine",
-            "StorageWire", "StreamFormats",
+            "PostgresWire", "PreparedStatements", "ProtocolStorage", "RPC", "RowStreams", "SQLTypes", "SessionModel",
+            "StorageEngine", "StorageWire", "StreamFormats",
           ], optimizedForSize),
         target(
           "PostgresSessions",
           [
-            "ChangeStreams", "StreamFormats", "ClientConnections", "EventLoop", "Execution", "Passwords",
-            "PostgresWire", "SQLParser", "SQLTree",
-            "SQLTypes", "SessionModel",
+            "ChangeStreams", "ClientConnections", "EventLoop", "Execution", "Passwords", "PostgresWire",
+            "PreparedStatements", "SQLParser", "SQLTree", "SQLTypes", "SessionModel", "StreamFormats",
           ]),
         target(
           "MySQLSessions",
           [
             "COpenSSL", "CZlib", "ClientConnections", "Coordination", "EventLoop", "Execution", "LocalSQL", "Metadata",
-            "MySQLParser", "MySQLValues", "MySQLWire", "Passwords", "PostgresWire", "SQLPlan", "SQLRoutines", "SQLTree",
-            "SQLTypes", "SessionModel", "Settings", "SystemViews", "TableLocking", logging,
+            "MySQLParser", "MySQLValues", "MySQLWire", "Passwords", "PostgresWire", "PreparedStatements", "SQLPlan",
+            "SQLRoutines", "SQLTree", "SQLTypes", "SessionModel", "Settings", "SystemViews", "TableLocking", logging,
           ]),
         target(
           "MySQLDefinitions",
           [
             "ClientConnections", "Definitions", "EventLoop", "Execution", "LocalSQL", "Metadata", "MySQLParser",
-            "MySQLSessions", "MySQLValues", "MySQLWire", "ProtocolOperations", "SQLParser", "SQLPlan", "SQLTree",
-            "SQLTypes", "SessionModel", "SystemCatalog", "TableLocking", "TabletSQL",
+            "MySQLSessions", "MySQLValues", "MySQLWire", "PreparedStatements", "ProtocolOperations", "SQLParser",
+            "SQLPlan", "SQLTree", "SQLTypes", "SessionModel", "SystemCatalog", "TableLocking", "TabletSQL",
           ], unoptimized),
         target(
           "ComputeNode",
@@ -348,14 +349,37 @@ let package = Package(
             "AccessControl", "Cancellation", "CatalogAccess", "ChangeStreams", "ClientConnections",
             "ClusterTransactions", "Definitions", "EventLoop", "Execution", "LocalSQL", "Maintenance", "Metadata",
             "MetadataClient", "Metrics", "MySQLDefinitions", "MySQLSessions", "OperationsWire", "Passwords",
-            "PostgresSessions", "ProtocolOperations", "RPC", "SQLPlan", "SQLTypes", "SQLite", "ShardClient",
-            "SystemViews", logging,
+            "PostgresSessions", "PreparedStatements", "ProtocolOperations", "RPC", "SQLPlan", "SQLTypes", "SQLite",
+            "ShardClient", "SystemViews", "UtilityCommands", logging,
           ], unspecialized),
         target("PostgresWire", ["BinaryCoding", "SQLTypes", "SessionModel"]),
         target("MySQLWire", ["BinaryCoding", "MySQLValues", "SQLTypes", "SessionModel"]),
         target("SessionModel", ["SQLTypes"]),
         target("TableLocking", ["Coordination", "Metadata"]),
         target("TransactionModel", ["Metadata", "SQLTypes"]),
+        target(
+          "PreparedStatements",
+          [
+            "EventLoop", "KeyConstraints", "Metadata", "Metrics", "OperationsWire", "ProtocolOperations", "SQLParser",
+            "SQLPlan", "SQLTree", "SQLTypes", "SessionModel",
+          ]),
+        target(
+          "NameLookup", ["EventLoop", "Metadata", "SQLPlan", "SQLTree", "SQLTypes", "SessionModel", "Settings"],
+          optimizedForSize),
+        target(
+          "AdvisoryLocking",
+          [
+            "Cancellation", "ClusterTransactions", "Coordination", "EventLoop", "LocalSQL", "LoopPeers", "Metadata",
+            "ProtocolOperations", "ProtocolStorage", "SQLTypes", "SessionModel", "Settings", "ShardClient",
+            "StorageModel", "StorageWire",
+          ], optimizedForSize),
+        target(
+          "UtilityCommands",
+          [
+            "EventLoop", "Execution", "Metadata", "PreparedStatements", "RowStreams", "SQLPlan", "SQLTree", "SQLTypes",
+            "SessionModel", "Settings", "ShardClient",
+          ], unoptimized),
+
         target("Cancellation", ["EventLoop", "Metadata", "SQLPlan", "SQLRoutines", "SQLTypes"]),
         target("Settings", ["SQLPlan", "SQLTypes", "SQLite", "SessionModel", "TransactionModel"], optimizedForSize),
         target(
@@ -394,13 +418,15 @@ let package = Package(
           "SystemViews",
           [
             "Coordination", "EventLoop", "Execution", "Metadata", "MetadataAudit", "MetadataWire", "OperationsWire",
-            "ProtocolOperations", "SQLPlan", "SQLRoutines", "SQLTypes", "SQLite", "Settings", "TableLocking",
+            "PreparedStatements", "ProtocolOperations", "SQLPlan", "SQLRoutines", "SQLTypes", "SQLite", "Settings",
+            "TableLocking",
           ], unspecialized),
         target(
           "Maintenance",
           [
-            "EventLoop", "Execution", "LocalSQL", "Metadata", "OperationsWire", "ProtocolOperations", "ProtocolStorage",
-            "SQLPlan", "SQLTree", "SQLTypes", "SessionModel", "TableLocking", logging,
+            "EventLoop", "Execution", "LocalSQL", "Metadata", "OperationsWire", "PreparedStatements",
+            "ProtocolOperations", "ProtocolStorage", "SQLPlan", "SQLTree", "SQLTypes", "SessionModel", "TableLocking",
+            logging,
           ], optimizedForSize),
 
         tests(
@@ -408,8 +434,9 @@ let package = Package(
           [
             "BinaryCoding", "Cancellation", "CatalogAccess", "ClientConnections", "ComputeNode", "Coordination",
             "Definitions", "EventLoop", "Execution", "LocalSQL", "Maintenance", "Metadata", "MetadataAudit",
-            "MetadataClient", "Passwords", "PostgresSessions", "PostgresWire", "ProtocolStorage", "SQLPlan", "SQLTypes",
-            "SessionModel", "ShardClient", "StorageModel", "SystemViews", "TestCluster", "TransactionModel",
+            "MetadataClient", "Passwords", "PostgresSessions", "PostgresWire", "PreparedStatements", "ProtocolStorage",
+            "SQLPlan", "SQLTypes", "SessionModel", "ShardClient", "StorageModel", "SystemViews", "TestCluster",
+            "TransactionModel", "UtilityCommands",
           ]),
         tests(
           "MySQLTests",

@@ -1,6 +1,7 @@
 import EventLoop
 import Execution
 import Metadata
+import PreparedStatements
 import SQLTypes
 import SessionModel
 import StreamFormats

@@ -1,6 +1,7 @@
 import EventLoop
 import Execution
 import Metadata
+import PreparedStatements
 import SQLTypes
 
 /// Evaluates the WHERE clauses of publications, as queries of the stream's session.

@@ -1,5 +1,6 @@
 import EventLoop
 import Execution
+import PreparedStatements
 import SQLTypes
 
 /// Accepts the clients of both protocols and keeps their sessions.

@@ -16,12 +16,14 @@ import MySQLDefinitions
 import MySQLSessions
 import OperationsWire
 import PostgresSessions
+import PreparedStatements
 import ProtocolOperations
 import RPC
 import SQLPlan
 import SQLTypes
 import ShardClient
 import SystemViews
+import UtilityCommands
 
 /// What a compute node needs to start. It keeps nothing on disk.
 package struct ComputeNodeConfiguration: Sendable {
@@ -128,7 +130,7 @@ package final class ComputeNode {
     _ = AccessGuard.install(at: server, role: .compute, tls: configuration.nodeTLS) { metadata.image }
     let services = ExecutionServices(
       metadata: MetadataClientAccess(metadata), shards: storage, local: local,
-      definitions: CatalogDefinitions(), maintenance: maintenance, systemViews: LiveViews(),
+      definitions: CatalogDefinitions(), maintenance: maintenance, systemViews: LiveViews(), utilities: Utilities(),
       nodeID: configuration.nodeID.loop(configuration.loops.number))
     services.batches = configuration.batches
     self.services = services

@@ -1,4 +1,5 @@
 import Execution
+import PreparedStatements
 import SQLTree
 import SQLTypes
 

@@ -1,6 +1,7 @@
 import EventLoop
 import Execution
 import Metadata
+import PreparedStatements
 import SQLTree
 import SQLTypes
 import SessionModel

@@ -1,6 +1,7 @@
 import EventLoop
 import Execution
 import Metadata
+import PreparedStatements
 import SQLPlan
 import SQLRoutines
 import SQLTree

@@ -10,7 +10,7 @@ import TableLocking
 /// The parts of a loop that deal with the other loops of the cluster.
 @LoopActor
 package final class LoopServices {
-  let metadata: any MetadataAccess
+  package let metadata: any MetadataAccess
   package let nodeID: NodeID
   /// The start of this process.
   let incarnation: UInt64

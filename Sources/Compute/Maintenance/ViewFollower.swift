@@ -3,6 +3,7 @@ import Execution
 import FoundationEssentials
 import LocalSQL
 import Metadata
+import PreparedStatements
 import ProtocolStorage
 import SQLPlan
 import SQLTree

@@ -5,6 +5,7 @@ import MySQLParser
 import MySQLSessions
 import MySQLValues
 import MySQLWire
+import PreparedStatements
 import SQLPlan
 import SQLTree
 import SQLTypes

@@ -1,6 +1,7 @@
 import Execution
 import Metadata
 import MySQLValues
+import PreparedStatements
 import SQLPlan
 import SQLTree
 import SQLTypes

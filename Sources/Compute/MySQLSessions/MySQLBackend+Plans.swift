@@ -2,6 +2,7 @@ import EventLoop
 import Execution
 import MySQLParser
 import MySQLValues
+import PreparedStatements
 import SQLPlan
 import SQLTree
 import SQLTypes

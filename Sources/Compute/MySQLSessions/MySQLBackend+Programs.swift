@@ -4,6 +4,7 @@ import Metadata
 import MySQLParser
 import MySQLValues
 import MySQLWire
+import PreparedStatements
 import SQLRoutines
 import SQLTree
 

@@ -2,6 +2,7 @@ import EventLoop
 import Execution
 import MySQLParser
 import MySQLWire
+import PreparedStatements
 import SQLTree
 import SQLTypes
 import SessionModel

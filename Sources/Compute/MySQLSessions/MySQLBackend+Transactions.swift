@@ -5,6 +5,7 @@ import Metadata
 import MySQLParser
 import MySQLValues
 import MySQLWire
+import PreparedStatements
 import SQLPlan
 import SQLTree
 import SQLTypes

@@ -2,6 +2,7 @@ import ClientConnections
 import EventLoop
 import Execution
 import PostgresWire
+import PreparedStatements
 import SQLTypes
 import SessionModel
 

@@ -1,5 +1,6 @@
 import Execution
 import PostgresWire
+import PreparedStatements
 import SQLTypes
 
 // A query's portal must not see what its transaction writes after Bind. Nearly all portals run at once, so Bind opens none.

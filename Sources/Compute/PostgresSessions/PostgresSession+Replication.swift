@@ -3,6 +3,7 @@ import ClientConnections
 import EventLoop
 import Execution
 import PostgresWire
+import PreparedStatements
 import SQLTypes
 import SessionModel
 import StreamFormats

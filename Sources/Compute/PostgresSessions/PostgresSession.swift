@@ -4,6 +4,7 @@ import EventLoop
 import Execution
 import Passwords
 import PostgresWire
+import PreparedStatements
 import SQLTypes
 import SessionModel
 

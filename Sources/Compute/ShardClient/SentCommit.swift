@@ -71,7 +71,7 @@ package final class SentCommit {
   /// Waits for the outcome: the rows that each fragment has changed, or nil if it is not committed and never will be.
   ///
   /// - Throws: 08007, or `.cancelled` if `answerLost` is called while the condition holds.
-  func outcome(unless isCancelled: () -> Bool = { false }) async throws(ShardFailure) -> [UInt64]? {
+  package func outcome(unless isCancelled: () -> Bool = { false }) async throws(ShardFailure) -> [UInt64]? {
     answerLost()
     // Nothing else wakes it when the shards are found to be out of reach.
     let timer = resolved.map { resolved in LoopTimer(everyMilliseconds: 250) { resolved.wake() } }

@@ -3,6 +3,7 @@ import FoundationEssentials
 import Logging
 import Metadata
 import OperationsWire
+import PreparedStatements
 import ProtocolOperations
 import SQLPlan
 import SQLTree

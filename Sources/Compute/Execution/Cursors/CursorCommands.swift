@@ -1,4 +1,5 @@
 import EventLoop
+import PreparedStatements
 import RowStreams
 import SQLPlan
 import SQLTree

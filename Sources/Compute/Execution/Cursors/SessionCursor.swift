@@ -45,7 +45,7 @@ package final class SessionCursor {
     self.source = source
     self.scope = scope
     createdMicroseconds = session.statementMicroseconds
-    savepoint = session.transaction?.savepoints.last?.number ?? 0
+    savepoint = session.savepointNumber
     kept = RowStore(columnCount: columns.count, session)
     roomBytes = declaration.isScroll.map { $0 ? .max : -1 } ?? session.settings.bytes("work_mem")
   }
@@ -107,7 +107,7 @@ package final class SessionCursor {
   }
 
   /// The current row; no row before the first and behind the last.
-  func current() async throws(SQLError) -> RowBatch {
+  package func current() async throws(SQLError) -> RowBatch {
     try await rows(from: place - 1, place > 0 && place <= readCount ? 1 : 0)
   }
 

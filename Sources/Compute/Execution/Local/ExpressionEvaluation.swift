@@ -132,7 +132,7 @@ package struct ExpressionEvaluation {
 
   /// nextval. The session remembers the value for currval and lastval.
   func nextValue(_ id: ObjectID, demand: Int64 = 1) async throws(SQLError) -> Int64 {
-    try session.catalog.checkNextValue(id)
+    try session.admission.checkNextValue(id)
     let value: Int64
     if let cached = session.services.sequences.cached(id) {
       value = cached

@@ -1,4 +1,5 @@
 import Metadata
+import PreparedStatements
 import SQLParser
 import SQLPlan
 import SQLTree

@@ -1,6 +1,7 @@
 import EventLoop
 import KeyConstraints
 import LocalSQL
+import PreparedStatements
 import SQLParser
 import SQLPlan
 import SQLRoutines
@@ -75,12 +76,16 @@ package struct StatementPlans {
     case .show(let name):
       return PreparedCommand(text: text, tree: tree, columns: try session.settingCommands.showColumns(name))
     case .explain(let inner, let options):
-      let explain = ExplainCommand(session: session)
-      let types = try await explain.parameterTypes(inner, text: text, declaredTypes: declaredTypes)
+      let types: [SQLType] =
+        switch inner {
+        case .select, .insert, .update, .delete, .merge:
+          try await plan(inner, text: text, declaredTypes: declaredTypes).parameterTypes
+        default: []
+        }
       return PreparedCommand(
         text: text, tree: tree, declaredTypes: declaredTypes, parameterTypes: types,
         columns: [
-          ExplainCommand.column(isJSON: options.contains { $0.name == "format" && $0.value == .string("json") })
+          .queryPlan(isJSON: options.contains { $0.name == "format" && $0.value == .string("json") })
         ])
     case .cursor(.declare(let declaration)):
       let analyzed = try await plan(.select(declaration.query), text: text, declaredTypes: declaredTypes)
@@ -228,7 +233,7 @@ package struct StatementPlans {
 
   /// The plan to run now, with its parameter values. If a shared plan is out of date, the statement is planned again
   /// with its literals.
-  func current(
+  package func current(
     _ command: PreparedCommand, _ tree: Statement, _ parameters: [StoredValue]
   ) async throws(SQLError) -> (analyzed: AnalyzedStatement, parameters: [StoredValue]) {
     guard let values = command.literals else { return (try await current(command, tree), parameters) }
@@ -246,7 +251,7 @@ package struct StatementPlans {
   }
 
   /// The command's plan; planned again if the catalog or the search path has changed.
-  func current(_ command: PreparedCommand, _ tree: Statement) async throws(SQLError) -> AnalyzedStatement {
+  package func current(_ command: PreparedCommand, _ tree: Statement) async throws(SQLError) -> AnalyzedStatement {
     if let analyzed = valid(command) { return analyzed }
     let analyzed: AnalyzedStatement
     if !isLarge(command.text), let entry = cached(command.text, command.declaredTypes), entry.tree == tree {
@@ -278,7 +283,7 @@ package struct StatementPlans {
       analyzed.dependencies.user ?? session.user == session.user, session.lockCommands.admits(analyzed.dependencies),
       session.transactions.imageBeforeSplits(for: analyzed) == nil
     else { return nil }
-    let index = session.hasOwnCatalog ? nil : session.services.metadata.catalogIndex
+    let index = session.sharedCatalogIndex
     guard index != nil && index == command.validAtIndex || analyzed.isCurrent(in: session.image) else { return nil }
     command.validAtIndex = index
     return analyzed
@@ -318,10 +323,8 @@ package struct StatementPlans {
   }
 
   func context(_ declaredTypes: [UInt32]) -> PlanCache.Context {
-    let info = session.info
-    return PlanCache.Context(
-      declaredTypes: declaredTypes, user: session.user,
-      database: session.database, searchPath: info.searchPath, timeZone: info.timeZone,
+    PlanCache.Context(
+      declaredTypes: declaredTypes, session.info,
       formats: session.formats, variables: session.routines.statement?.variables, ignoresPolicies: session.isAltering,
       disabledRules: session.statementSettings.disabledRules)
   }

@@ -79,7 +79,7 @@ package struct QueryExecution {
   }
 
   /// Reads fragments whose order does not matter, with one request per shard.
-  func read(
+  package func read(
     _ fragments: [Fragment], columnCount: Int, _ scope: StatementScope
   ) async throws(AttemptFailure) -> any BatchSource {
     try await source(of: readers(grouped(fragments), scope), columnCount: columnCount, scope)
@@ -312,7 +312,7 @@ package struct QueryExecution {
   }
 
   /// Reads all rows of a source into memory, up to `work_mem`.
-  func drain(
+  package func drain(
     _ source: any BatchSource, _ columnCount: Int, _ scope: StatementScope
   ) async throws(SQLError) -> RowBatch {
     let limit = session.settings.bytes("work_mem")

@@ -1,6 +1,7 @@
 import EventLoop
 import Metadata
 import MySQLValues
+import PreparedStatements
 import RowStreams
 import SQLPlan
 import SQLRoutines
@@ -242,7 +243,7 @@ extension Statement {
 }
 
 extension RowBatch {
-  var rows: [[StoredValue]] { (0..<rowCount).map { Array(self[$0]) } }
+  package var rows: [[StoredValue]] { (0..<rowCount).map { Array(self[$0]) } }
 }
 
 extension ComputeSession {

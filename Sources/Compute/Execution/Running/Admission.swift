@@ -44,6 +44,11 @@ struct Admission {
     }
   }
 
+  func checkNextValue(_ sequence: ObjectID) throws(SQLError) {
+    if session.transactions.modes.isReadOnly { try session.transactions.checkWritable("nextval()", on: sequence) }
+    try session.catalog.checkNextValue(sequence)
+  }
+
   /// Tells the statement and its transaction what the plan will do, before its first read.
   func enter(_ permit: Permit, _ scope: StatementScope) {
     if permit.hidesRows { scope.hidesRows = true }

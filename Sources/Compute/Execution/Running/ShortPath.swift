@@ -1,5 +1,6 @@
 import EventLoop
 import Metadata
+import PreparedStatements
 import SQLPlan
 import SQLTree
 import SQLTypes

@@ -1,5 +1,6 @@
 import EventLoop
 import Metadata
+import PreparedStatements
 import RowStreams
 import SQLPlan
 import SQLTree
@@ -29,7 +30,7 @@ package struct StatementRunner {
   package struct Outcome {
     let analyzed: AnalyzedStatement
     /// nil for a write without RETURNING.
-    let rows: (any BatchSource)?
+    package let rows: (any BatchSource)?
     /// The rows that the main plan has changed.
     package let affected: Int
   }

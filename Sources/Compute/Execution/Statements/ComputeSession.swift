@@ -1,7 +1,10 @@
+import AdvisoryLocking
 import EventLoop
 import LocalSQL
 import LoopPeers
 import Metadata
+import NameLookup
+import PreparedStatements
 import RowStreams
 import SQLPlan
 import SQLRoutines
@@ -20,7 +23,7 @@ import TableLocking
 ///
 /// Confined to the loop. The protocol's session makes one call at a time, except for `cancel` and `close`.
 @LoopActor
-package final class ComputeSession: SessionBackend {
+package final class ComputeSession: SessionBackend, CatalogUser {
   package let services: ExecutionServices
   package var dialect: any Dialect
   /// The authenticated role.
@@ -38,15 +41,14 @@ package final class ComputeSession: SessionBackend {
   private var knownSuperuser: (index: UInt64, role: ObjectID?, value: Bool) = (0, nil, false)
   /// The tables whose changes subscribers can apply, as of an index of the catalog.
   var identified: (index: UInt64, updated: Set<ObjectID>, deleted: Set<ObjectID>) = (0, [], [])
-  /// What a role may do with the relations that the session has used, at one index of the metadata.
-  var knownPrivileges: (index: UInt64, role: ObjectID?, held: [ObjectID: Privileges]) = (0, nil, [:])
+  package var knownPrivileges: KnownPrivileges = (nil, nil, [:])
   package let database: String
   package let databaseID: ObjectID
   /// The same, nil for the first database, as schemas have it.
   package var otherDatabaseID: ObjectID? { databaseID == WellKnown.firstDatabase ? nil : databaseID }
   /// The session as the metadata log knows it.
   package let reference: SessionReference
-  let epoch: SessionEpoch
+  package let epoch: SessionEpoch
   /// It has logged in while the loop was fenced, perhaps against an old catalog. So it never runs a statement.
   var hasStaleLogin = false
   package var temporary = TemporaryObjects() {
@@ -75,7 +77,7 @@ package final class ComputeSession: SessionBackend {
   /// The role outside of SECURITY DEFINER functions. It keeps its id, because a new role may take a dropped one's name.
   private var ownRole: (name: String, id: ObjectID)
   private var definer: String?
-  private(set) var statementSettings = StatementSettings(SessionSettings())
+  package private(set) var statementSettings = StatementSettings(SessionSettings())
   private var settingsVersion: UInt64 = 0
   private var cachedInfo: SessionInfo?
   private var cachedFormats: ValueFormats?
@@ -128,7 +130,7 @@ package final class ComputeSession: SessionBackend {
   var activity = SessionActivity()
   /// The scope of the running statement.
   package var scope: StatementScope?
-  private(set) var isClosed = false
+  package private(set) var isClosed = false
   var onClose: (@LoopActor () -> Void)?
   /// Avoids parsing the same text several times in a row.
   var lastRead = LastRead()
@@ -139,7 +141,7 @@ package final class ComputeSession: SessionBackend {
   private var knownAdvisoryLocks: AdvisoryLocks?
   package var advisoryLocks: AdvisoryLocks {
     if let knownAdvisoryLocks { return knownAdvisoryLocks }
-    let locks = AdvisoryLocks(self)
+    let locks = AdvisoryLocks(self, services.advisoryLocks)
     knownAdvisoryLocks = locks
     return locks
   }
@@ -329,10 +331,10 @@ package final class ComputeSession: SessionBackend {
         throw failure
       }
     case .copy(let statement):
-      return try await CopyCommands(session: self).run(statement, command, scope, endsTransaction: endsTransaction)
+      return try await services.utilities.copy(statement, command, scope, in: self, endsTransaction: endsTransaction)
     case .explain(let inner, let options):
-      return try await ExplainCommand(session: self).run(
-        inner, options, command, parameters, scope, endsTransaction: endsTransaction)
+      return try await services.utilities.explain(
+        inner, options, command, parameters, scope, in: self, endsTransaction: endsTransaction)
     case .prepare, .execute, .deallocate:
       return try await preparedStatements.run(tree, command, scope, endsTransaction: endsTransaction)
     case .cursor(let statement):
@@ -369,7 +371,7 @@ package final class ComputeSession: SessionBackend {
   }
 
   /// The result of the running statement.
-  func rows(
+  package func rows(
     _ columns: [ResultColumn], _ source: any BatchSource, _ scope: StatementScope,
     outcome: @escaping @Sendable (Int) -> StatementOutcome
   ) -> any RowSource {
@@ -417,6 +419,10 @@ extension ComputeSession {
 
   /// Whether the session sees another catalog than others, so that it cannot share plans.
   package var hasOwnCatalog: Bool { transaction?.definitions != nil }
+
+  package var sharedCatalogIndex: UInt64? { hasOwnCatalog ? nil : services.metadata.catalogIndex }
+
+  package var catalog: CatalogLookup { CatalogLookup(self) }
 
   /// The session's state as planning needs it.
   package var info: SessionInfo {

@@ -1,6 +1,7 @@
 import EventLoop
 import Metadata
 import MySQLValues
+import PreparedStatements
 import SQLRoutines
 import SQLTypes
 

@@ -1,3 +1,4 @@
+import AdvisoryLocking
 import Cancellation
 import CatalogAccess
 import ClusterTransactions
@@ -6,6 +7,7 @@ import KeyConstraints
 import LocalSQL
 import LoopPeers
 import Metadata
+import PreparedStatements
 import SQLPlan
 import SQLTypes
 import Settings
@@ -17,9 +19,10 @@ package final class ExecutionServices {
   package let metadata: any MetadataAccess
   package let shards: any ShardAccess
   package let local: any LocalEngine
-  let definitions: any DefinitionRunner
+  package let definitions: any DefinitionRunner
   package let maintenance: any Maintainer
   let systemViews: any SystemViewReader
+  let utilities: any UtilityRunner
   package let sequences: SequenceCache
   package let planCache: PlanCache
   package var batches = BatchSizes.standard
@@ -39,7 +42,8 @@ package final class ExecutionServices {
   package private(set) lazy var activity = ClusterActivity(self)
   package private(set) lazy var loop = LoopServices(
     metadata: metadata, nodeID: nodeID, incarnation: incarnation, clock: clock, sessions: OpenSessions(services: self))
-  private(set) lazy var advisoryLocks = NodeAdvisoryLocks(self)
+  private(set) lazy var advisoryLocks = NodeAdvisoryLocks(
+    loop, shards: shards, deadlocks: deadlocks, local: local, counter: counter)
   /// nil if there is no network, in tests.
   package weak var slots: (any SlotFunctions)?
   package let nodeID: NodeID
@@ -60,13 +64,15 @@ package final class ExecutionServices {
 
   package init(
     metadata: any MetadataAccess, shards: any ShardAccess, local: any LocalEngine,
-    definitions: any DefinitionRunner, maintenance: any Maintainer, systemViews: any SystemViewReader, nodeID: NodeID,
+    definitions: any DefinitionRunner, maintenance: any Maintainer, systemViews: any SystemViewReader,
+    utilities: any UtilityRunner, nodeID: NodeID,
     clock: @escaping @LoopActor () -> Int64 = { Loop.wallClockMicroseconds() }
   ) {
     self.metadata = metadata
     self.shards = shards
     self.local = local
     (self.definitions, self.maintenance, self.systemViews) = (definitions, maintenance, systemViews)
+    self.utilities = utilities
     self.clock = clock
     self.nodeID = nodeID
     incarnation = UInt64(clamping: clock() - postgresEpochMicroseconds)

@@ -2,6 +2,7 @@ import Cancellation
 import ClusterTransactions
 import EventLoop
 import Metadata
+import PreparedStatements
 import RowStreams
 import SQLPlan
 import SQLRoutines
@@ -31,7 +32,7 @@ package final class StatementScope {
   /// What its triggers and functions have written.
   var changedByRoutines: Set<PlannedWrite> = []
   /// With `shardWork`: what each fragment of an input has done, by `Fragment.name`.
-  var fragmentWork: [String: Explanation.Work] = [:]
+  package var fragmentWork: [String: Explanation.Work] = [:]
   private var snapshot: SharedSnapshot?
   /// That of the last STABLE function which a VOLATILE one has called by itself.
   private var snapshotOfCall: (number: Int, snapshot: SharedSnapshot)?

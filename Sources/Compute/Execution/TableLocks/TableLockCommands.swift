@@ -108,7 +108,7 @@ package struct TableLockCommands {
   }
 
   /// Takes the locks of a plan that has just been made or found valid.
-  func hold(_ dependencies: PlanDependencies) {
+  package func hold(_ dependencies: PlanDependencies) {
     for access in dependencies.access { own.hold(access.lock) }
     for sequence in dependencies.advancedSequences { own.hold(TableLock(sequence, .rowExclusive)) }
   }

@@ -9,7 +9,7 @@ import TableLocking
 /// What a transaction block has defined. The log keeps it (`TransactionDefinitions`), and only the block's own session
 /// sees it until the commit.
 @LoopActor
-final class BlockDefinitions {
+package final class BlockDefinitions {
   /// The transaction's name in the log.
   let id: GlobalTransactionID
   /// Whether the log has recorded any.

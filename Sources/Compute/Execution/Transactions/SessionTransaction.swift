@@ -85,7 +85,7 @@ package final class SessionTransaction {
   /// Whether tablets have definitions that only the transaction sees. Then it must read them itself.
   var altersTables = false
   /// Definitions that take effect with the commit.
-  var definitions: BlockDefinitions?
+  package var definitions: BlockDefinitions?
   /// Ends when the log has dropped the definitions of a failed block.
   var abandoning: Task<Void, Never>?
 

@@ -12,7 +12,7 @@ extension TransactionControl {
   /// of a block that needs more than single requests.
   ///
   /// - Parameter joins: the transaction is about to join a shard.
-  func takeSnapshot(_ scope: StatementScope, joins: Bool = false) async throws(AttemptFailure) {
+  package func takeSnapshot(_ scope: StatementScope, joins: Bool = false) async throws(AttemptFailure) {
     try failing { () throws(SQLError) in try followSettings() }
     guard let transaction = session.transaction, transaction.machine.lacksSnapshot(joins: joins),
       transaction.replicaReading == nil

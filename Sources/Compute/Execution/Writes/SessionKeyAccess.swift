@@ -98,7 +98,7 @@ extension ComputeSession {
 
   func keyLookup(_ key: ForeignKeyDefinition, _ purpose: KeyLookup.Purpose) -> KeyLookup? {
     services.keyLookups.lookup(
-      key, purpose, catalogIndex: hasOwnCatalog ? nil : services.metadata.catalogIndex, image: image)
+      key, purpose, catalogIndex: sharedCatalogIndex, image: image)
   }
 
   /// Runs the deferred checks of these constraints; nil for all.

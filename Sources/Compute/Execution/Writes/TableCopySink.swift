@@ -1,4 +1,5 @@
 import EventLoop
+import PreparedStatements
 import SQLPlan
 import SQLTypes
 import SessionModel

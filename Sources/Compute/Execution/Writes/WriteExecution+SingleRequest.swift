@@ -1,5 +1,6 @@
 import EventLoop
 import Metadata
+import PreparedStatements
 import SQLPlan
 import SQLTypes
 
@@ -45,7 +46,9 @@ extension WriteExecution {
     var rows: [[StoredValue]] = []
     for row in given {
       let values = session.expressions.evaluateAtOnce(row, with: parameters) { id in
-        guard exchange(&sequence, with: id) == nil, (try? session.catalog.checkNextValue(id)) != nil else { return nil }
+        guard exchange(&sequence, with: id) == nil, (try? session.admission.checkNextValue(id)) != nil else {
+          return nil
+        }
         return session.services.sequences.upcoming(id)
       }
       guard let values else { return nil }

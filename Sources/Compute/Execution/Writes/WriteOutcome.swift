@@ -18,7 +18,7 @@ package struct WriteOutcome {
   /// Set if all rows that the new ones refer to were looked up in their request: so many.
   var lookups: Int?
   /// The last rows that tablets have returned; nil if they return none.
-  var rows: RowBatch?
+  package var rows: RowBatch?
   /// The earlier rows of a statement's RETURNING.
   private var store: RowStore?
   /// What the rows mean for foreign keys; nil if there is nothing to check.

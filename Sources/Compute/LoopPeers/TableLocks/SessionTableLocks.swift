@@ -30,7 +30,7 @@ package final class SessionTableLocks {
   private static let answerMilliseconds = 2000
 
   package let owner: SessionReference
-  let epoch: SessionEpoch
+  package let epoch: SessionEpoch
   let services: LoopServices
   private var node: NodeTableLocks { services.tableLocks }
   package private(set) var held: [TableLock] = []

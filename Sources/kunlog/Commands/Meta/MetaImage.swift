@@ -21,7 +21,7 @@ struct MetaImage: AsyncParsableCommand {
 
   @OptionGroup var moment: MomentOptions
 
-  @Flag(name: .long, help: "Print everything below the path as one JSON document.")
+  @Flag(name: .long, help: "Print the selected part of the metadata, with all that it contains, as one JSON document.")
   var json = false
 
   @Argument(help: "The part of the metadata to show, written like a file's path.")

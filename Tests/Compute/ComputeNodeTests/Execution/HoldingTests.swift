@@ -2,6 +2,7 @@ import EventLoop
 import Execution
 import LocalSQL
 import PostgresWire
+import PreparedStatements
 import SQLTypes
 import Testing
 

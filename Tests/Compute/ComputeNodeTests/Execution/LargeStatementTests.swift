@@ -1,6 +1,7 @@
 import EventLoop
 import Execution
 import PostgresWire
+import PreparedStatements
 import SQLTypes
 import Testing
 

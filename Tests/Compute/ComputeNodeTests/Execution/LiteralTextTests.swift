@@ -1,5 +1,6 @@
 import EventLoop
 import Execution
+import PreparedStatements
 import SQLTypes
 import Testing
 

@@ -9,6 +9,7 @@ import Metadata
 import MetadataClient
 import PostgresSessions
 import PostgresWire
+import PreparedStatements
 import SQLPlan
 import SQLTypes
 import SessionModel
@@ -16,6 +17,7 @@ import ShardClient
 import SystemViews
 import TestCluster
 import Testing
+import UtilityCommands
 
 /// Sessions on a real cluster of two shards, without a client protocol. What they ask of the shards and of the metadata
 /// log is observed. The suite needs the trait `.stopsClusters`.
@@ -51,7 +53,7 @@ final class SQLCluster {
     shards = ObservedShards(storage)
     services = ExecutionServices(
       metadata: metadata, shards: shards, local: local,
-      definitions: CatalogDefinitions(), maintenance: maintenance, systemViews: LiveViews(),
+      definitions: CatalogDefinitions(), maintenance: maintenance, systemViews: LiveViews(), utilities: Utilities(),
       nodeID: node.configuration.nodeID)
     factory = SessionFactory(services, dialect: .postgres)
     StopsClusters.add(self)

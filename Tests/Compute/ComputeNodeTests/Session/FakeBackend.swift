@@ -2,6 +2,7 @@ import EventLoop
 import Execution
 import Passwords
 import PostgresWire
+import PreparedStatements
 import SQLTypes
 import SessionModel
 

@@ -7,7 +7,7 @@ extension CatalogLookup {
   /// The tables and partitions for VACUUM or ANALYZE. Warns of names that are left out.
   ///
   /// - Parameter names: none stands for all tables of the database that the role owns.
-  func maintainedTables(_ names: [RelationName], _ verb: String, text: String) throws(SQLError) -> [ObjectID] {
+  package func maintainedTables(_ names: [RelationName], _ verb: String, text: String) throws(SQLError) -> [ObjectID] {
     let image = session.image
     var tables: [ObjectID] = []
     for name in names {

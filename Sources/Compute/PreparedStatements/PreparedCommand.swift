@@ -10,34 +10,34 @@ package final class PreparedCommand: ParsedStatement {
   /// nil if the text has only blanks and comments.
   package let tree: Statement?
   /// Types declared by the client; 0 if it left them open.
-  let declaredTypes: [UInt32]
+  package let declaredTypes: [UInt32]
   package let parameterTypes: [SQLType]
   package let columns: [ResultColumn]?
   /// The first plan of SELECT, INSERT, UPDATE and DELETE.
   package let analyzed: AnalyzedStatement?
   /// The search path that the plan depends on.
-  let searchPath: [String]
+  package let searchPath: [String]
   /// The literals of `text`, if `tree` and `analyzed` have parameters in their place.
-  let literals: [StoredValue]?
+  package let literals: [StoredValue]?
   /// Whether `text` is that of a statement around it, such as PREPARE. The plan cache must not find it by that text.
   package let isInner: Bool
   /// What has taken the place of both, for instance after new statistics.
-  @LoopActor var replanned: (analyzed: AnalyzedStatement, searchPath: [String])?
+  @LoopActor package var replanned: (analyzed: AnalyzedStatement, searchPath: [String])?
   /// The last metadata index at which the plan was found to be valid.
-  @LoopActor var validAtIndex: UInt64?
+  @LoopActor package var validAtIndex: UInt64?
   /// `text` with parameters in place of `literals`.
-  @LoopActor var sharedText: String?
+  @LoopActor package var sharedText: String?
   /// Where its plan came from, if the cache had it.
-  @LoopActor var cacheEntry: PlanCache.Entry?
+  @LoopActor package var cacheEntry: PlanCache.Entry?
   @LoopActor private var ownRoutes: PreparedRoutes?
   @LoopActor private var ownTally: StatementTallies.Tally?
-  @LoopActor var tally: StatementTallies.Tally? {
+  @LoopActor package var tally: StatementTallies.Tally? {
     get { cacheEntry?.tally ?? ownTally }
     set { if let cacheEntry { cacheEntry.tally = newValue } else { ownTally = newValue } }
   }
 
   /// Statements that have the same plan from the cache share them.
-  @LoopActor func routes(of analyzed: AnalyzedStatement) -> PreparedRoutes {
+  @LoopActor package func routes(of analyzed: AnalyzedStatement) -> PreparedRoutes {
     if analyzed === self.analyzed, let cacheEntry { return cacheEntry.routes }
     if let ownRoutes, ownRoutes.analyzed === analyzed { return ownRoutes }
     let routes = PreparedRoutes(analyzed)
@@ -116,7 +116,7 @@ extension AnalyzedStatement {
     command == .select || !columns.isEmpty ? columns.map(\.resultColumn) : nil
   }
 
-  func outcome(rows: Int, firstID: Int64?) -> StatementOutcome {
+  package func outcome(rows: Int, firstID: Int64?) -> StatementOutcome {
     switch command {
     case .select: .selected(rows: rows)
     case .insert: .inserted(rows: rows, firstID: firstID)
@@ -128,7 +128,7 @@ extension AnalyzedStatement {
   }
 
   /// The name in errors: `INSERT`.
-  var commandName: String {
+  package var commandName: String {
     switch command {
     case .select: "SELECT"
     case .insert: "INSERT"

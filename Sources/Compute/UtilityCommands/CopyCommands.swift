@@ -1,5 +1,7 @@
 import EventLoop
+import Execution
 import Metadata
+import PreparedStatements
 import RowStreams
 import SQLPlan
 import SQLTree
@@ -94,7 +96,6 @@ struct CopyCommands {
     guard case .table(var name, let names) = statement.source else {
       throw SQLError(.syntaxError, "COPY FROM needs a table")
     }
-    session.transactions.beginStatement(isLast: endsTransaction)
     switch try session.catalog.relation(name, text: text) {
     case .table(let table):
       if let root = hashRoot(restoring: table, columns: names) {
@@ -105,37 +106,10 @@ struct CopyCommands {
     case .sequence(let sequence): throw SQLError(.wrongObjectType, "cannot copy to sequence \"\(sequence.name)\"")
     case .index(let index): throw SQLError(.wrongObjectType, "cannot copy to index \"\(index.name)\"")
     }
-    let (analyzed, columns) = try await session.lockCommands.planning { () throws(SQLError) in
-      try session.planner().planCopyFrom(name, columns: names, text: text)
-    } dependencies: {
-      $0.analyzed.dependencies
-    }
-    var refusal: SQLError?
-    do { try session.admission.admit(analyzed, scope) } catch {
-      // As in PostgreSQL, this comes after the rows were asked for. Otherwise psql would run them as statements.
-      guard error.sqlState == .wrongObjectType else { throw error }
-      refusal = error
-    }
-    guard case .write(let usual) = analyzed.plan else { throw SQLError(.internalError, "the plan of COPY is no write") }
-    let plan = try await session.writes.choose(usual, of: analyzed)
-    let source: InsertPlan.Source? =
-      if case .insert(let insert) = plan {
-        insert.source
-      } else if case .rowwise(let rowwise) = plan, case .rows(let source, _) = rowwise.source { source } else { nil }
-    guard case .rows(let slots)? = source else {
-      throw SQLError(.internalError, "a plan of COPY without slots")
-    }
-    let condition = try statement.condition.map { (condition) throws(SQLError) in
-      try session.planner().copyCondition(condition, of: name, text: text)
-    }
-    // If it fails, the savepoint goes with the other hidden ones.
-    let start = analyzed.readsAfterWriting ? session.transactions.markStart(of: scope) : nil
-    return .copyIn(
-      TableCopySink(
-        session: session, scope: scope, plan: plan, slots: slots, condition: condition, options: options,
-        tableName: name.name,
-        columns: columns.map { CopyColumn(name: $0.name, type: $0.type) }, endsTransaction: endsTransaction,
-        refusal: refusal, start: start))
+    return try await session.runner.copy(
+      into: name, columns: names, where: statement.condition, options, text: text, scope,
+      endsTransaction: endsTransaction)
+
   }
 
   /// PostgreSQL's dumps fill each hash partition by its name, but its hash function is not ours. Returns the partitioned

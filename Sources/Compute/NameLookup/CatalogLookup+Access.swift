@@ -66,7 +66,7 @@ extension CatalogLookup {
   }
 
   /// Whether an error may show values of any of the table's rows.
-  func mayShowRows(of table: TableDefinition) -> Bool {
+  package func mayShowRows(of table: TableDefinition) -> Bool {
     let image = session.image
     let tables = sequence(first: table) { $0.partition.flatMap { image.tables[$0.parentID] } }
     return tables.contains { image.privileges(of: session.roleID, on: $0.id).contains(.select) }
@@ -75,22 +75,21 @@ extension CatalogLookup {
 
   /// Throws if the session may not use the relation's schema.
   private func ownPrivileges(on relation: ObjectID) throws(SQLError) -> Privileges {
-    let (index, role) = (session.services.metadata.catalogIndex, session.roleID)
+    let (index, role) = (session.sharedCatalogIndex, session.roleID)
     if session.knownPrivileges.index != index || session.knownPrivileges.role != role {
       session.knownPrivileges = (index, role, [:])
     }
-    if !session.hasOwnCatalog, let known = session.knownPrivileges.held[relation] { return known }
+    if index != nil, let known = session.knownPrivileges.held[relation] { return known }
     let image = session.image
     let schema = image.containers(of: relation)[0]
     if !image.isOpen(schema) { try check(.usage, on: schema) }
     let held = image.privileges(of: role, on: relation)
-    if !session.hasOwnCatalog { session.knownPrivileges.held[relation] = held }
+    if index != nil { session.knownPrivileges.held[relation] = held }
     return held
   }
 
   /// The sequence of an identity column comes with the right to write its table.
-  func checkNextValue(_ id: ObjectID) throws(SQLError) {
-    if session.transaction?.isReadOnly == true { try session.transactions.checkWritable("nextval()", on: id) }
+  package func checkNextValue(_ id: ObjectID) throws(SQLError) {
     guard !session.isSuperuser, let sequence = session.image.sequences[id], sequence.ownerID != session.roleID else {
       return
     }
@@ -104,7 +103,7 @@ extension CatalogLookup {
   }
 
   /// New columns, functions and types need USAGE on the types that they name. Values of a type need none.
-  func checkTypes(in command: Command) throws(SQLError) {
+  package func checkTypes(in command: Command) throws(SQLError) {
     let types: [SQLType]
     switch command {
     case .createTable(let draft): types = draft.columns.map(\.type)

@@ -16,7 +16,7 @@ package final class PlanCache {
   }
 
   /// What a plan depends on besides its text and the catalog.
-  struct Context: Equatable {
+  package struct Context: Equatable {
     var declaredTypes: [UInt32]
     var user: String
     var database: String
@@ -24,25 +24,34 @@ package final class PlanCache {
     /// Plans contain literals of times and dates as values.
     var timeZone: String
     var formats: ValueFormats
-    var variables: RoutineVariables?
-    var ignoresPolicies = false
-    var disabledRules: [Rule] = []
+    package var variables: RoutineVariables?
+    package var ignoresPolicies: Bool
+    var disabledRules: [Rule]
+
+    package init(
+      declaredTypes: [UInt32], _ session: SessionInfo, formats: ValueFormats, variables: RoutineVariables?,
+      ignoresPolicies: Bool, disabledRules: [Rule]
+    ) {
+      (user, database, searchPath, timeZone) = (session.user, session.database, session.searchPath, session.timeZone)
+      (self.declaredTypes, self.formats, self.variables) = (declaredTypes, formats, variables)
+      (self.ignoresPolicies, self.disabledRules) = (ignoresPolicies, disabledRules)
+    }
   }
 
   @LoopActor
-  final class Entry {
-    let tree: Statement
-    fileprivate(set) var analyzed: AnalyzedStatement
-    let columns: [ResultColumn]?
+  package final class Entry {
+    package let tree: Statement
+    package fileprivate(set) var analyzed: AnalyzedStatement
+    package let columns: [ResultColumn]?
     fileprivate let context: Context
     fileprivate var lastUse: UInt64 = 0
     /// Shared by the statements that differ only in literals.
-    var tally: StatementTallies.Tally?
+    package var tally: StatementTallies.Tally?
     /// For a `KeyStatement`: its declared types, and the last catalog index at which they and `tree` were found to be current.
-    var built: (types: [UInt32], catalogIndex: UInt64)?
-    private(set) lazy var routes = PreparedRoutes(analyzed)
+    package var built: (types: [UInt32], catalogIndex: UInt64)?
+    package private(set) lazy var routes = PreparedRoutes(analyzed)
 
-    init(tree: Statement, analyzed: AnalyzedStatement, context: Context) {
+    package init(tree: Statement, analyzed: AnalyzedStatement, context: Context) {
       (self.tree, self.analyzed, self.context, columns) = (tree, analyzed, context, analyzed.resultColumns)
     }
   }
@@ -55,7 +64,7 @@ package final class PlanCache {
   /// Number of cached plans.
   package private(set) var count = 0
   /// BEGIN, COMMIT and ROLLBACK as clients write them. They have no plan, and only need not be parsed again.
-  private(set) var blockStatements: [ExactText: Statement] = [:]
+  package private(set) var blockStatements: [ExactText: Statement] = [:]
   private var uses: UInt64 = 0
   /// Lookups that found a plan, and lookups that did not.
   package private(set) var hits: UInt64 = 0
@@ -63,12 +72,14 @@ package final class PlanCache {
   /// Texts that need their literals, with the image index at which that was found.
   private var unshared: [ExactText: UInt64] = [:]
 
+  package init() {}
+
   /// The cached plan if it is still valid. Most texts with literals are unknown, which needs no context.
-  func plan(_ text: String, _ context: @autoclosure () -> Context, image: @autoclosure () -> Image) -> Entry? {
+  package func plan(_ text: String, _ context: @autoclosure () -> Context, image: @autoclosure () -> Image) -> Entry? {
     plan(Key.text(ExactText(text)), context, image)
   }
 
-  func plan(_ statement: KeyStatement, _ context: Context, image: Image) -> Entry? {
+  package func plan(_ statement: KeyStatement, _ context: Context, image: Image) -> Entry? {
     plan(Key.key(statement), { context }, { image })
   }
 
@@ -93,11 +104,11 @@ package final class PlanCache {
     return entry
   }
 
-  func insert(_ text: String, _ entry: Entry) {
+  package func insert(_ text: String, _ entry: Entry) {
     if text.utf8.count <= Self.maximumTextBytes { insert(Key.text(ExactText(text)), entry) }
   }
 
-  func insert(_ statement: KeyStatement, _ entry: Entry) { insert(Key.key(statement), entry) }
+  package func insert(_ statement: KeyStatement, _ entry: Entry) { insert(Key.key(statement), entry) }
 
   private func insert(_ key: Key, _ entry: Entry) {
     uses += 1
@@ -116,7 +127,7 @@ package final class PlanCache {
   }
 
   /// Keeps the statement of a simple query, if it begins or ends a block.
-  func note(_ tree: Statement, text: String) {
+  package func note(_ tree: Statement, text: String) {
     guard case .transaction(let statement) = tree, [.begin, .commit, .rollback].contains(statement.kind),
       text.utf8.count <= 100
     else { return }
@@ -125,10 +136,10 @@ package final class PlanCache {
   }
 
   /// Whether the text needs its literals, as found at the image's index.
-  func isUnshared(_ text: String, image: Image) -> Bool { unshared[text] == image.index }
+  package func isUnshared(_ text: String, image: Image) -> Bool { unshared[text] == image.index }
 
   /// Records that the text needs its literals, until the metadata change.
-  func refuse(_ text: String, image: Image) {
+  package func refuse(_ text: String, image: Image) {
     if unshared.count >= Self.maximumEntries { unshared = [:] }
     unshared[text] = image.index
   }

@@ -5,10 +5,10 @@ import SQLTypes
 /// The fragments of a query, UPDATE or DELETE that has run as one request, by the tablet that its parameters have chosen. The next
 /// run there only brings other values.
 @LoopActor
-final class PreparedRoutes {
-  let analyzed: AnalyzedStatement
+package final class PreparedRoutes {
+  package let analyzed: AnalyzedStatement
   /// Of each fragment, before their values are known.
-  let parameters: [PlanParameter]
+  package let parameters: [PlanParameter]
   /// That of the only relation whose tablet depends on the parameters.
   private let pruning: PartitionPruning?
   /// Empty if more than `pruning` can change the fragment.
@@ -32,7 +32,7 @@ final class PreparedRoutes {
   /// The only fragment for these values. It may lack its `parameters`.
   ///
   /// - Parameter bind: makes it; nil if there are several, or none.
-  func fragment(for values: [StoredValue], bind: () -> Fragment?) -> Fragment? {
+  package func fragment(for values: [StoredValue], bind: () -> Fragment?) -> Fragment? {
     guard !fragments.isEmpty else { return bind() }
     var place = 0
     if let pruning {

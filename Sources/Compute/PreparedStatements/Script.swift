@@ -7,7 +7,7 @@ package struct Script: Sendable {
   package let texts: [StatementText]
   /// The statement, if the query consists of nothing else.
   package let single: Statement?
-  let first: Statement?
+  package let first: Statement?
 
   package init(_ sql: String) throws(SQLError) {
     let statements = try SQLParser.parse(sql)

@@ -1,3 +1,4 @@
+import Cancellation
 import Coordination
 import EventLoop
 import Metadata
@@ -9,11 +10,10 @@ import StorageModel
 /// transaction of its own (`owner`), which lasts until the session releases them or its epoch is retired.
 @LoopActor
 package final class AdvisoryLocks {
-
   /// `NodeAdvisoryLocks` keeps it alive as long as there is an `owner`.
-  package unowned let session: ComputeSession
-  private var node: NodeAdvisoryLocks { session.services.advisoryLocks }
-  var holds = AdvisoryHolds()
+  unowned let session: any AdvisoryLockUser
+  private let node: NodeAdvisoryLocks
+  package var holds = AdvisoryHolds()
   /// For each lock of the transaction, the innermost savepoint when it was first taken; 0 if there was none.
   private var savepoints: [AdvisoryHolds.Lock: UInt32] = [:]
   /// The session's locks that the running statement has taken since it last released one, and the number of earlier changes.
@@ -23,16 +23,18 @@ package final class AdvisoryLocks {
   /// The shard of the last request.
   package private(set) var home: ShardID?
   var isAsking = false
-  var beforeEpochs = BeforeEpochs()
+  package var beforeEpochs = BeforeEpochs()
   /// What the names of the session's transactions begin with since it took its first lock, so that deadlock detection sees
   /// that they belong together.
-  private(set) var prefix: [UInt8]?
+  package private(set) var prefix: [UInt8]?
   private var counter: UInt64 = 0
 
-  init(_ session: ComputeSession) { self.session = session }
+  package init(_ session: any AdvisoryLockUser, _ node: NodeAdvisoryLocks) {
+    (self.session, self.node) = (session, node)
+  }
 
   /// A name for a new transaction of the session.
-  func transactionName() -> [UInt8]? {
+  package func transactionName() -> [UInt8]? {
     guard let prefix else { return nil }
     counter += 1
     return withUnsafeBytes(of: counter.bigEndian) { prefix + $0 }
@@ -44,7 +46,7 @@ package final class AdvisoryLocks {
     if let loss = beforeEpochs.loss.take() { throw loss }
   }
 
-  func statementBegan() { taken = ([], mark) }
+  package func statementBegan() { taken = ([], mark) }
 
   /// Keys of one number and of two are different names, in each database.
   package func name(of key: [Int64]) -> [UInt8] {
@@ -53,7 +55,7 @@ package final class AdvisoryLocks {
     return name
   }
 
-  /// Carries out one of `functions`. Whether the lock was taken, or released.
+  /// Carries out one of the SQL functions. Whether the lock was taken, or released.
   package func run(_ function: String, _ key: [Int64]) async throws(SQLError) -> Bool {
     guard function != "pg_advisory_unlock_all" else {
       try await releaseAll()
@@ -62,18 +64,18 @@ package final class AdvisoryLocks {
     let lock = AdvisoryHolds.Lock(name: name(of: key), isShared: function.hasSuffix("_shared"))
     if function.contains("unlock") { return try await unlock(lock) }
     let isOfTransaction = function.contains("_xact_")
-    return try await session.inScope { (scope) throws(SQLError) -> Bool in
+    return try await session.cancellably { (scope) throws(SQLError) -> Bool in
       if try await take(lock, .noWait, isOfTransaction: isOfTransaction, scope) { return true }
       guard !function.hasPrefix("pg_try_") else { return false }
-      try session.services.local.pause(scope.cancellation)
+      try node.local.pause(scope)
       let isTaken = try await take(lock, .block, isOfTransaction: isOfTransaction, scope)
-      try await session.services.local.resume(scope.cancellation)
+      try await node.local.resume(scope)
       return isTaken
     }
   }
 
   /// It asks even for a lock that it holds: only the shard knows whether the loop is fenced.
-  private func take(_ lock: AdvisoryHolds.Lock, _ wait: LockWait, isOfTransaction: Bool, _ scope: StatementScope)
+  private func take(_ lock: AdvisoryHolds.Lock, _ wait: LockWait, isOfTransaction: Bool, _ scope: CancellationScope)
     async throws(SQLError) -> Bool
   {
     try await beginAsking(scope)
@@ -90,7 +92,7 @@ package final class AdvisoryLocks {
       if !isOfTransaction {
         taken.locks.append(lock)
       } else if savepoints[lock] == nil {
-        savepoints[lock] = session.transaction?.savepoints.last?.number ?? 0
+        savepoints[lock] = session.savepointNumber
       }
       return true
     }
@@ -105,22 +107,22 @@ package final class AdvisoryLocks {
       return false
     }
     taken = ([], mark + 1)
-    try await session.inScope(releaseUnused)
+    try await session.cancellably(releaseUnused)
     return true
   }
 
   /// Releases the session's locks; those of the transaction stay.
-  func releaseAll() async throws(SQLError) {
+  package func releaseAll() async throws(SQLError) {
     if holds.outlastsTransaction { taken = ([], mark + 1) }
     holds.unlockAll()
-    try await session.inScope(releaseUnused)
+    try await session.cancellably(releaseUnused)
   }
 
   /// Counts the changes to the session's locks, for `release(to:)`.
-  var mark: Int { taken.earlier + taken.locks.count }
+  package var mark: Int { taken.earlier + taken.locks.count }
 
   /// Releases the session's locks that were taken since the mark. Throws 40001 if one was released since then.
-  func release(to mark: Int) async throws(SQLError) {
+  package func release(to mark: Int) async throws(SQLError) {
     guard mark < self.mark else { return }
     guard mark >= taken.earlier else {
       throw SQLError(
@@ -128,29 +130,29 @@ package final class AdvisoryLocks {
         hint: "Retry the transaction. The lock stays released.")
     }
     while self.mark > mark { _ = holds.unlock(taken.locks.removeLast()) }
-    try await session.inScope(releaseUnused)
+    try await session.cancellably(releaseUnused)
   }
 
   /// Releases the locks that were taken for the transaction.
-  func transactionEnded() async throws(SQLError) {
+  package func transactionEnded() async throws(SQLError) {
     savepoints = [:]
     holds.transactionEnded()
-    if holds.hasUnused { try await session.inScope(releaseUnused) }
+    if holds.hasUnused { try await session.cancellably(releaseUnused) }
   }
 
   /// Releases the locks that were taken for the transaction since the savepoint.
-  func rolledBack(toSavepoint number: UInt32) async throws(SQLError) {
+  package func rolledBack(toSavepoint number: UInt32) async throws(SQLError) {
     let later = savepoints.filter { $0.value >= number }.keys
     for lock in later {
       savepoints[lock] = nil
       holds.rolledBack(lock)
     }
-    if !later.isEmpty { try await session.inScope(releaseUnused) }
+    if !later.isEmpty { try await session.cancellably(releaseUnused) }
   }
 
   /// What it cannot release now, `tick` releases later.
-  private func releaseUnused(_ scope: StatementScope) async throws(SQLError) {
-    guard session.services.loop.membership.links?.shards.reach.isLost != true else { return }
+  private func releaseUnused(_ scope: CancellationScope) async throws(SQLError) {
+    guard node.loop.membership.links?.shards.reach.isLost != true else { return }
     try await beginAsking(scope)
     defer { isAsking = false }
     guard !session.epoch.mustKeepLocks, !session.epoch.hasEnded, case let names = holds.dropUnused(), !names.isEmpty
@@ -162,7 +164,7 @@ package final class AdvisoryLocks {
   }
 
   /// The session ends, or leaves an epoch that has ended.
-  func end() {
+  package func end() {
     guard !session.epoch.mustKeepLocks else {
       return session.epoch.afterCommits { [session] in session.advisoryLocks.end() }
     }
@@ -175,9 +177,9 @@ package final class AdvisoryLocks {
     guard !owner.isEmpty, let home else { return }
     let ended = exchange(&owner, with: [])
     if session.epoch.hasEnded {
-      session.services.loop.membership.links?.shards.forget(ended, on: home)
+      node.loop.membership.links?.shards.forget(ended, on: home)
     } else {
-      session.services.shards.rollback(ended, on: home)
+      node.shards.rollback(ended, on: home)
     }
     node.sessions[TransactionName(ended)] = nil
   }
@@ -186,7 +188,7 @@ package final class AdvisoryLocks {
     if session.epoch.hasEnded, !holds.outlastsTransaction { return end() }
     guard !isAsking, !session.isClosed, holds.hasUnused || session.epoch.number == 0 && !holds.isEmpty else { return }
     LoopActor.start { [self, session] in
-      let scope = StatementScope(timeoutMilliseconds: 10_000, counter: session.services.counter)
+      let scope = CancellationScope(timeoutMilliseconds: 10_000, counter: node.counter)
       defer { scope.finish() }
       try? await releaseUnused(scope)
       if session.epoch.number == 0 { try? await confirmBeforeEpochs(scope) }
@@ -196,7 +198,7 @@ package final class AdvisoryLocks {
   // MARK: The shard
 
   /// Waits for the request that `tick` may have sent.
-  func beginAsking(_ scope: StatementScope) async throws(SQLError) {
+  func beginAsking(_ scope: CancellationScope) async throws(SQLError) {
     while exchange(&isAsking, with: true) {
       try? await loopSleep(milliseconds: 5)
       try scope.check()
@@ -204,16 +206,17 @@ package final class AdvisoryLocks {
   }
 
   /// Whether all locks were granted. nil: the shard's leader first had to learn who holds locks, so ask again.
-  func ask(_ locks: [AdvisoryLock], _ wait: LockWait, sequence: UInt64, _ scope: StatementScope) async throws(SQLError)
+  func ask(_ locks: [AdvisoryLock], _ wait: LockWait, sequence: UInt64, _ scope: CancellationScope)
+    async throws(SQLError)
     -> Bool?
   {
     try scope.check()
     guard !session.epoch.hasEnded, !session.isClosed else { throw .fenced }
-    let (services, request) = (session.services, try request(locks, wait, sequence: sequence))
+    let request = try request(locks, wait, sequence: sequence)
     let reader = ShardReader(
-      request, shards: services.shards, scope: scope.cancellation)
-    let watched = session.watchForDeadlocks(owner, scope)
-    defer { services.deadlocks.end(watched) }
+      request, shards: node.shards, scope: scope)
+    let watched = node.deadlocks.begin(owner, scope, afterNanoseconds: session.statementSettings.deadlockNanoseconds)
+    defer { node.deadlocks.end(watched) }
     do throws(ShardFailure) {
       var grants = 0
       while let answer = try await reader.nextAnswer() { if case .done(_, 1...) = answer { grants += 1 } }
@@ -231,14 +234,14 @@ package final class AdvisoryLocks {
     }
     let isNew = owner.isEmpty
     if isNew {
-      if prefix == nil { prefix = session.transaction.map { Array($0.id.prefix(24)) } ?? session.services.names.next() }
+      if prefix == nil { prefix = Array(session.currentTransactionName().prefix(24)) }
       owner = transactionName() ?? []
       node.sessions[TransactionName(owner)] = session
     }
     node.willAsk()
     home = shard
     var request = ShardRequest(
-      shardID: shard, metadataIndex: session.services.metadata.schemaIndex, transactionID: owner,
+      shardID: shard, metadataIndex: node.loop.metadata.schemaIndex, transactionID: owner,
       isContinuation: session.epoch.number == 0 && !isNew, fragments: locks.map { ShardFragment($0, wait) },
       session: session.shardSession, lockTimeoutMilliseconds: session.statementSettings.lockTimeoutMilliseconds)
     request.sequence = sequence

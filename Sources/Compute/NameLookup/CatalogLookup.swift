@@ -7,7 +7,9 @@ import SQLTypes
 /// Finds the objects that statements name.
 @LoopActor
 package struct CatalogLookup {
-  package let session: ComputeSession
+  let session: any CatalogUser
+
+  package init(_ session: any CatalogUser) { self.session = session }
 
   /// The schemas of the search path that exist, in order.
   private func searchedSchemas(_ path: [String]) -> [SchemaDefinition] {
@@ -76,8 +78,4 @@ package struct CatalogLookup {
     return table
   }
 
-}
-
-extension ComputeSession {
-  package var catalog: CatalogLookup { CatalogLookup(session: self) }
 }

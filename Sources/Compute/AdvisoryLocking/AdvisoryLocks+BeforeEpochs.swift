@@ -1,3 +1,4 @@
+import Cancellation
 import Coordination
 import EventLoop
 import SQLTypes
@@ -5,20 +6,20 @@ import StorageModel
 
 // Below feature level 18 a new leader waits two seconds, in which sessions take their locks again.
 extension AdvisoryLocks {
-  struct BeforeEpochs {
+  package struct BeforeEpochs {
     /// Another session has a lock that this one had.
     var loss: SQLError?
   }
 
   /// Asks whether the shard still has the locks: its leader may have changed.
-  func confirmBeforeEpochs(_ scope: StatementScope) async throws(SQLError) {
+  func confirmBeforeEpochs(_ scope: CancellationScope) async throws(SQLError) {
     try await beginAsking(scope)
     defer { isAsking = false }
     if !holds.isEmpty { _ = try await ask([reclaims[0]], .noWait, sequence: holds.beginRequest(for: nil), scope) }
   }
 
   /// Takes the held locks again, under another leader or on another shard.
-  func reclaimBeforeEpochs(_ scope: StatementScope) async throws(SQLError) {
+  func reclaimBeforeEpochs(_ scope: CancellationScope) async throws(SQLError) {
     endOwner()
     guard !holds.isEmpty, try await ask(reclaims, .noWait, sequence: holds.beginRequest(for: nil), scope) == false
     else { return }

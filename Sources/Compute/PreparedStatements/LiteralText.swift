@@ -24,7 +24,7 @@ package struct LiteralText: Equatable {
 
   /// The key of the shared plan. It includes which literals are numbers, because a number and a string can mean
   /// different things in the same place.
-  let key: String
+  package let key: String
 
   /// Texts with more literals rarely share a plan.
   private static let maximumLiterals = 64

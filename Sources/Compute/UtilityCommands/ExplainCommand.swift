@@ -1,4 +1,6 @@
 import EventLoop
+import Execution
+import PreparedStatements
 import RowStreams
 import SQLPlan
 import SQLTree
@@ -10,22 +12,6 @@ import Settings
 @LoopActor
 struct ExplainCommand {
   let session: ComputeSession
-
-  /// The types of the explained statement's parameters.
-  func parameterTypes(
-    _ inner: Statement, text: String, declaredTypes: [UInt32]
-  ) async throws(SQLError) -> [SQLType] {
-    switch inner {
-    case .select, .insert, .update, .delete, .merge:
-      return try await session.plans.plan(inner, text: text, declaredTypes: declaredTypes).parameterTypes
-    default: return []
-    }
-  }
-
-  /// The only column of EXPLAIN.
-  static func column(isJSON: Bool) -> ResultColumn {
-    ResultColumn(name: "QUERY PLAN", type: isJSON ? .json : .text)
-  }
 
   /// Returns the plan as text, one row per line. ANALYZE also runs the statement and reports rows and time.
   func run(
@@ -163,7 +149,7 @@ struct ExplainCommand {
     _ lines: [String], _ format: Explanation.Format, _ scope: StatementScope
   ) -> any RowSource {
     session.rows(
-      [Self.column(isJSON: format == .json)],
+      [ResultColumn.queryPlan(isJSON: format == .json)],
       StaticSource(RowBatch(columnCount: 1, rows: lines.map { [.text($0)] })), scope
     ) { _ in .command("EXPLAIN") }
   }

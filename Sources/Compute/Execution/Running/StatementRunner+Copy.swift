@@ -1,0 +1,46 @@
+import PreparedStatements
+import SQLPlan
+import SQLTree
+import SQLTypes
+import SessionModel
+
+extension StatementRunner {
+  /// Begins an insert whose rows the client has yet to send.
+  package func copy(
+    into name: RelationName, columns names: [String], where filter: Expression?, _ options: CopyOptions, text: String,
+    _ scope: StatementScope, endsTransaction: Bool
+  ) async throws(SQLError) -> StatementResult {
+    session.transactions.beginStatement(isLast: endsTransaction)
+    let (analyzed, columns) = try await session.lockCommands.planning { () throws(SQLError) in
+      try session.planner().planCopyFrom(name, columns: names, text: text)
+    } dependencies: {
+      $0.analyzed.dependencies
+    }
+    var refusal: SQLError?
+    do { try session.admission.admit(analyzed, scope) } catch {
+      // As in PostgreSQL, this comes after the rows were asked for. Otherwise psql would run them as statements.
+      guard error.sqlState == .wrongObjectType else { throw error }
+      refusal = error
+    }
+    guard case .write(let usual) = analyzed.plan else { throw SQLError(.internalError, "the plan of COPY is no write") }
+    let plan = try await session.writes.choose(usual, of: analyzed)
+    let source: InsertPlan.Source? =
+      if case .insert(let insert) = plan {
+        insert.source
+      } else if case .rowwise(let rowwise) = plan, case .rows(let source, _) = rowwise.source { source } else { nil }
+    guard case .rows(let slots)? = source else {
+      throw SQLError(.internalError, "a plan of COPY without slots")
+    }
+    let condition = try filter.map { (condition) throws(SQLError) in
+      try session.planner().copyCondition(condition, of: name, text: text)
+    }
+    // If it fails, the savepoint goes with the other hidden ones.
+    let start = analyzed.readsAfterWriting ? session.transactions.markStart(of: scope) : nil
+    return .copyIn(
+      TableCopySink(
+        session: session, scope: scope, plan: plan, slots: slots, condition: condition, options: options,
+        tableName: name.name,
+        columns: columns.map { CopyColumn(name: $0.name, type: $0.type) }, endsTransaction: endsTransaction,
+        refusal: refusal, start: start))
+  }
+}
