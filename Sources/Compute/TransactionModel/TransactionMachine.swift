@@ -67,8 +67,11 @@ package struct TransactionMachine: Sendable {
   private var lastSavepoint: UInt32 = 0
   /// The savepoint of a ROLLBACK TO that has not reached all shards.
   private var unfinishedRollback: UInt32?
+  private let mutants: TransactionMutants
 
-  package init(_ modes: TransactionModes) { self.modes = modes }
+  package init(_ modes: TransactionModes, mutants: TransactionMutants = []) {
+    (self.modes, self.mutants) = (modes, mutants)
+  }
 
   package var isBlock: Bool { state == .block || state == .failed }
 
@@ -164,7 +167,9 @@ package struct TransactionMachine: Sendable {
   }
 
   /// The shard has refused a request without running it.
-  package mutating func refused(by shard: ShardID, wasContinuation: Bool) { if !wasContinuation { shards.leave(shard) } }
+  package mutating func refused(by shard: ShardID, wasContinuation: Bool) {
+    if !wasContinuation { shards.leave(shard) }
+  }
 
   // MARK: Savepoints
 
@@ -202,6 +207,7 @@ package struct TransactionMachine: Sendable {
     guard isOpen(savepoint) else { throw SQLError(.invalidSavepointSpecification, "the savepoint no longer exists") }
     savepoints.removeSubrange((savepoint.depth + 1)...)
     unfinishedRollback = min(unfinishedRollback ?? .max, savepoint.number)
+    if mutants.contains(.restartsDespiteWrites), !modes.isolation.hasOneSnapshot { return .restart }
     return shards.undo(to: savepoint.shards, keepsSnapshot: modes.isolation.hasOneSnapshot)
   }
 
@@ -213,7 +219,11 @@ package struct TransactionMachine: Sendable {
       rollbackTo: continues ? savepoint.number : nil)
   }
 
-  package mutating func undone(on shard: ShardID, to savepoint: Savepoint) { shards.undone(on: shard, to: savepoint.shards) }
+  package mutating func undone(on shard: ShardID, to savepoint: Savepoint) {
+    shards.undone(on: shard, to: savepoint.shards)
+    // The client still knows what it has read since the savepoint, so the shard must check that at the commit.
+    if modes.isolation == .serializable, !mutants.contains(.forgetsUndoneReads) { shards.use(shard, .holds) }
+  }
 
   package mutating func finishRollback(to savepoint: Savepoint) {
     if unfinishedRollback == savepoint.number { unfinishedRollback = nil }
@@ -233,7 +243,9 @@ package struct TransactionMachine: Sendable {
   ///
   /// - Parameter hasDefinitions: the metadata log must decide, even if no shard takes part.
   package func commit(hasDefinitions: Bool = false) -> TransactionShards.Commit? {
-    guard state != .failed, state != .ended, unfinishedRollback == nil else { return nil }
+    guard state != .failed, state != .ended, unfinishedRollback == nil || mutants.contains(.commitsHalfUndone) else {
+      return nil
+    }
     return shards.commit(isSerializable: modes.isolation == .serializable, hasDefinitions: hasDefinitions)
   }
 
