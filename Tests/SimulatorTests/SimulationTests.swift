@@ -64,6 +64,12 @@ struct SimulationTests {
     #expect(World(options(22, .commits, seconds: 100)).run().moves.planned == 0)
   }
 
+  @Test func `Sessions commit in every way, and after every kind of ROLLBACK TO`() {
+    let result = World(options(24, .commits, seconds: 900)).run()
+    #expect(result.violations == [])
+    #expect(TransactionPath.allCases.filter { result.transactions.paths[$0] == nil } == [])
+  }
+
   @Test func `Tables are split and merged while transactions use them, and managers and leaders die`() {
     let result = World(options(23, .shuffles, seconds: 300)).run()
     #expect(result.violations == [])
@@ -85,7 +91,7 @@ struct SimulationTests {
     arguments: [
       Mutant.acknowledgesBeforeDurable, .votesBeforeDurable, .keepsSpeculation, .bookmarksAhead, .abortsAlone,
       .believesItself, .answersBeforeDecision, .losesPreparedAtFailover, .readsPastPrepared, .asksNoClocks,
-      .sortsNoChanges,
+      .sortsNoChanges, .commitsHalfUndone, .restartsDespiteWrites, .forgetsUndoneReads, .ignoresRivals,
     ])
   func mutants(mutant: Mutant) throws {
     var search = MutantSearch()

@@ -30,21 +30,28 @@ struct TransactionHistory {
     var name: TransactionName
     var status = Status.running
     var isRepeatableRead: Bool
-    var isCluster: Bool
+    var isSerializable: Bool
+    /// The writes that its client expects to last, and their shards.
+    var writes: [(write: CellWrite, shard: Int)] = []
     var written: Set<Int> = []
     var id: GlobalTransactionID?
     var preparedOn: Set<Int> = []
     var committedOn: Set<Int> = []
     var abortedOn: Set<Int> = []
-    var appends: [(cell: Int, element: UInt32)] = []
-    /// The marks that it set.
-    var marks: [Int: UInt8] = [:]
     var reads: [Read] = []
     var balances: [Int: Int64] = [:]
     var groups = 0
     /// The length of each list that was known to be committed when it began.
     var floors: [Int: Int]
     var committingAt: UInt64 = 0
+
+    var appends: [(cell: Int, element: UInt32)] {
+      writes.compactMap { if case .append(let element) = $0.write.change { ($0.write.cell, element) } else { nil } }
+    }
+    /// The marks that it set.
+    var marks: [Int: UInt8] {
+      writes.reduce(into: [:]) { if case .set(let mark) = $1.write.change { $0[$1.write.cell] = mark } }
+    }
   }
 
   private(set) var entries: [Entry] = []
@@ -70,6 +77,7 @@ struct TransactionHistory {
   private(set) var snapshotCount: UInt64 = 0
   var failures: [ShardAnswer.Failure: UInt64] = [:]
   var doubts: UInt64 = 0
+  private var pathCounts: [TransactionPath: UInt64] = [:]
 
   var result: TransactionResult {
     var result = TransactionResult()
@@ -80,6 +88,7 @@ struct TransactionHistory {
     result.doubts = doubts
     result.deadlocks = failures[.deadlock] ?? 0
     result.conflicts = failures[.serialization] ?? 0
+    result.paths = pathCounts
     return result
   }
 
@@ -89,7 +98,8 @@ struct TransactionHistory {
     places[transaction.name] = entries.count
     entries.append(
       Entry(
-        name: transaction.name, isRepeatableRead: transaction.isRepeatableRead, isCluster: transaction.isCluster,
+        name: transaction.name, isRepeatableRead: transaction.isRepeatableRead,
+        isSerializable: transaction.isSerializable,
         floors: transaction.isRepeatableRead ? told.mapValues(\.count) : [:]))
   }
 
@@ -98,28 +108,45 @@ struct TransactionHistory {
     return UInt32(owners.count - 1)
   }
 
-  mutating func appends(_ name: TransactionName, _ element: UInt32, to cell: Int) {
-    guard let place = places[name] else { return }
-    owners[Int(element)] = place
-    entries[place].appends.append((cell, element))
+  /// The write may take effect from now on. It must not last unless `wrote` follows.
+  mutating func sends(_ name: TransactionName, _ write: CellWrite) {
+    if case .append(let element) = write.change, let place = places[name] { owners[Int(element)] = place }
   }
+
+  mutating func wrote(_ name: TransactionName, _ write: CellWrite, on shard: Int) {
+    guard write.change != .lock else { return }
+    change(name) {
+      $0.writes.append((write, shard))
+      $0.written.insert(shard)
+    }
+  }
+
+  func writeCount(_ name: TransactionName) -> Int { places[name].map { entries[$0].writes.count } ?? 0 }
+
+  /// The client asks for ROLLBACK TO. The later writes must never commit, even if that fails.
+  mutating func undo(_ name: TransactionName, keeping count: Int) {
+    change(name) {
+      $0.writes.removeSubrange(count...)
+      $0.written = Set($0.writes.map(\.shard))
+    }
+  }
+
+  mutating func renamed(_ former: TransactionName, to name: TransactionName) { places[name] = places[former] }
 
   /// The first of the marks that only this session sets.
   func firstMark(_ compute: Int, _ session: Int) -> Int {
     Cells.firstMark + (compute * 8 + session) * Cells.marksPerSession
   }
 
-  mutating func sets(_ name: TransactionName, _ mark: UInt8, at cell: Int) { change(name) { $0.marks[cell] = mark } }
   /// The shard has nothing to commit for it: the write did not change anything.
   mutating func wroteNothing(_ name: TransactionName, on shard: Int) { change(name) { $0.written.remove(shard) } }
   func isAcknowledged(_ name: TransactionName) -> Bool {
     places[name].map { entries[$0].status == .acknowledged } ?? false
   }
 
-  mutating func wrote(_ name: TransactionName, on shard: Int) { change(name) { $0.written.insert(shard) } }
   mutating func committing(_ name: TransactionName, at time: UInt64) {
     change(name) {
-      $0.status = .committing
+      if $0.status == .running { $0.status = .committing }
       $0.committingAt = time
     }
   }
@@ -141,19 +168,21 @@ struct TransactionHistory {
   }
 
   /// Notes that its client was told of the commit; returns a violation.
-  mutating func acknowledged(_ name: TransactionName, at time: UInt64) -> String? {
+  mutating func acknowledged(_ name: TransactionName, by paths: Set<TransactionPath>, at time: UInt64) -> String? {
     guard let place = places[name] else { return nil }
     let entry = entries[place]
     entries[place].status = .acknowledged
     acknowledgedCount += 1
+    for path in paths { pathCounts[path, default: 0] += 1 }
     for (cell, element) in entry.appends { told[cell, default: []].append(element) }
     for (cell, mark) in entry.marks { marks[cell] = [mark] }
-    guard let id = entry.id else {
-      return entry.committedOn == entry.written ? nil : "\(name) was reported as committed, but is not"
+    guard let id = entry.id, !entry.written.isEmpty else {
+      return entry.committedOn.isSuperset(of: entry.written) ? nil : "\(name) was reported as committed, but is not"
     }
     distributedCount += 1
     lastDistributed = time
-    distributedCommits.append((entry.committingAt, time - entry.committingAt))
+    // The time of a commit with the requests includes the statement, which may wait for a move.
+    if paths.contains(.twoPhases) { distributedCommits.append((entry.committingAt, time - entry.committingAt)) }
     return decisions[id]?.outcome == .commit ? nil : "\(id) was reported as committed, but the log has not decided so"
   }
 
@@ -191,6 +220,10 @@ struct TransactionHistory {
         let group = (transaction.isRepeatableRead ? 0 : number) + (isWhole ? 9 : shard)
         let own = Set(entries[place].appends.filter { $0.cell == cell }.map(\.element))
         let read = Read(group: group, cell: cell, list: list, own: list.filter(own.contains).count)
+        let seenOwn = list.filter { owners[Int($0)] == place }
+        guard Set(seenOwn) == own else {
+          return "\(transaction.name) sees its elements \(seenOwn) in list \(cell), but has kept \(own.sorted())"
+        }
         if transaction.isRepeatableRead, let before = entries[place].reads.first(where: { $0.cell == cell }),
           before.list.dropLast(before.own) != list.dropLast(read.own)
         {
@@ -204,7 +237,7 @@ struct TransactionHistory {
         }
       }
     }
-    guard isWhole, transaction.written.isEmpty else { return nil }
+    guard isWhole, entries[place].writes.isEmpty else { return nil }
     if transaction.isRepeatableRead { entries[place].balances = balances }
     guard balances.count == Cells.accountCount else { return nil }
     snapshotCount += 1
@@ -261,7 +294,8 @@ struct TransactionHistory {
     }
     if let problem = unwanted(entries[place]) { return problem }
     guard entries[place].abortedOn.isEmpty else { return "\(id) commits on one shard and aborts on another" }
-    return entries[place].preparedOn == entries[place].written ? nil : "\(id) commits, not all shards had prepared"
+    return entries[place].preparedOn.isSuperset(of: entries[place].written)
+      ? nil : "\(id) commits, not all shards had prepared"
   }
 
   private func unwanted(_ entry: Entry) -> String? {
@@ -277,14 +311,16 @@ struct TransactionHistory {
 
   /// Checks all lists at the end of the run; returns a violation.
   func problem(_ lists: [Int: [UInt32]]) -> String? {
-    var next: [UInt32: UInt32] = [:]
     var positions = [Int](repeating: -1, count: owners.count)
     for cell in lists.keys.sorted() {
       let list = lists[cell]!
       for (position, element) in list.enumerated() {
         guard positions[Int(element)] < 0 else { return "list \(cell) holds element \(element) twice" }
         positions[Int(element)] = position
-        if position > 0 { next[list[position - 1]] = element }
+        let owner = entries[owners[Int(element)]]
+        guard owner.appends.contains(where: { $0.element == element }) else {
+          return "element \(element) of list \(cell) was undone by \(owner.name), but is committed"
+        }
       }
     }
     for entry in entries {
@@ -293,7 +329,7 @@ struct TransactionHistory {
       }
       if let problem = problem(of: entry, lists, positions) { return problem }
     }
-    return circle(lists)
+    return circle(lists) ?? writeSkew(lists)
   }
 
   /// Checks what one transaction saw.
@@ -348,6 +384,33 @@ struct TransactionHistory {
         if owner != reader { edges[owner].append(reader) }
       }
     }
+    return cycle(in: edges)
+  }
+
+  /// Finds a cycle among committed SERIALIZABLE transactions, where a reader also precedes the writes that it has missed (Adya's G2).
+  /// Reads count even after ROLLBACK TO, as in PostgreSQL.
+  private func writeSkew(_ lists: [Int: [UInt32]]) -> String? {
+    var edges = [[Int]](repeating: [], count: entries.count)
+    func writers(_ elements: some Sequence<UInt32>) -> [Int] {
+      elements.map { owners[Int($0)] }.filter { entries[$0].isSerializable }
+    }
+    func add(_ from: Int?, _ to: Int?) { if let from, let to, from != to { edges[from].append(to) } }
+    for cell in lists.keys.sorted() {
+      let order = writers(lists[cell]!)
+      for (from, to) in zip(order, order.dropFirst()) { add(from, to) }
+    }
+    for (reader, entry) in entries.enumerated()
+    where entry.isSerializable && (entry.status == .acknowledged || !entry.committedOn.isEmpty) {
+      for read in entry.reads {
+        let seen = read.list.dropLast(read.own)
+        add(writers(seen).last, reader)
+        add(reader, writers(lists[read.cell, default: []].dropFirst(seen.count)).first)
+      }
+    }
+    return cycle(in: edges).map { $0 + ", in SERIALIZABLE" }
+  }
+
+  private func cycle(in edges: [[Int]]) -> String? {
     // 0: not visited; 1: on the path; 2: done.
     var marks = [UInt8](repeating: 0, count: entries.count)
     for start in entries.indices where marks[start] == 0 {

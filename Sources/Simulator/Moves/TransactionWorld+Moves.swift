@@ -79,7 +79,7 @@ extension TransactionWorld {
   /// A tablet has moved, and some processes, including future leaders of its old shard, have not heard of it, while
   /// many use it.
   private func leaveBehind(_ shard: SimulatedShard, _ table: Int) {
-    crowd(table)
+    workload.crowd(table)
     guard world.faults.isTurmoil, world.faults.kinds.contains(FaultKinds(.stalledFeed)) else { return }
     for replica in shard.replicas { deafen(replica) }
     deafen(computes[chance.below(computes.count)].process)
@@ -100,7 +100,7 @@ extension TransactionWorld {
     let firstList = firstList
     for compute in computes {
       for _ in 0..<3 {
-        visit(compute, after: chance.below(50_000), awaiting: table) {
+        workload.visit(compute, after: chance.below(50_000), awaiting: table) {
           [.read(Array(0..<Cells.accountCount) + (0..<Cells.tableCount).map { firstList + $0 })]
         }
       }
@@ -135,7 +135,9 @@ extension TransactionWorld {
       for _ in 0..<3 {
         let other = others[chance.below(others.count)]
         let amount = Int64(chance.between(1, 9))
-        visit(compute, after: chance.below(50_000)) { [.write(table, .add(-amount)), .write(other, .add(amount))] }
+        workload.visit(compute, after: chance.below(50_000)) {
+          [.write(table, .add(-amount)), .write(other, .add(amount))]
+        }
       }
     }
   }

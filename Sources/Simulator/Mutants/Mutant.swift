@@ -3,6 +3,7 @@ import MetadataLog
 import Raft
 import ReplicaCore
 import SegmentedLog
+import TransactionModel
 
 /// A deliberate bug in the code under test, to prove that the simulator finds it: known bugs of other systems, and the
 /// classic ones. Each is a switch where the bug would be; all are off in production.
@@ -66,6 +67,10 @@ package enum Mutant: String, CaseIterable, Sendable {
   case ignoresDeadlocks = "ignores-deadlocks"
   case forgetsCommitted = "forgets-committed"
   case overlooksUnchanged = "overlooks-unchanged-rows"
+  case commitsHalfUndone = "commits-half-undone"
+  case restartsDespiteWrites = "restarts-despite-writes"
+  case forgetsUndoneReads = "forgets-undone-reads"
+  case ignoresRivals = "serializable-ignores-rivals"
   case fencesUnderWriters = "cuts-under-writers"
   case routesBeforeDrained = "routes-before-drained"
   case appliesChangesTwice = "applies-changes-twice"
@@ -152,7 +157,8 @@ package enum Mutant: String, CaseIterable, Sendable {
     case .finishesBeforeDecision, .answersBeforeDecision, .reusesNames, .resolvesUnheard, .forgetsFailedFinish,
       .readsPastPrepared, .holdsNothing, .reachesNothing, .forgetsLocksAtFailover, .readsUnconfirmed,
       .ignoresDeadlocks, .forgetsCommitted, .overlooksUnchanged, .stampsWithinSnapshot, .readsPastStamped,
-      .servesOlderSnapshots, .followsClockBack, .asksNoClocks:
+      .servesOlderSnapshots, .followsClockBack, .asksNoClocks, .commitsHalfUndone, .restartsDespiteWrites,
+      .forgetsUndoneReads, .ignoresRivals:
       "own"
     case .fencesUnderWriters, .routesBeforeDrained, .appliesChangesTwice, .leavesOrphan, .leavesFence, .readsAfterRoute,
       .liftsByOldMetadata, .servesByOldMetadata, .snapshotForgetsPrepared, .forgetsFencesAtFailover, .rereadsAfterMove,
@@ -204,7 +210,7 @@ package enum Mutant: String, CaseIterable, Sendable {
       .resolvesUnheard, .forgetsFailedFinish, .readsPastPrepared, .holdsNothing, .reachesNothing,
       .losesPreparedAtFailover, .forgetsLocksAtFailover, .readsUnconfirmed, .ignoresDeadlocks, .forgetsCommitted,
       .overlooksUnchanged, .stampsWithinSnapshot, .readsPastStamped, .servesOlderSnapshots, .followsClockBack,
-      .asksNoClocks:
+      .asksNoClocks, .commitsHalfUndone, .restartsDespiteWrites, .forgetsUndoneReads, .ignoresRivals:
       [.commits, .transactions]
     case .fencesUnderWriters, .routesBeforeDrained, .appliesChangesTwice, .leavesOrphan, .leavesFence, .readsAfterRoute,
       .liftsByOldMetadata, .servesByOldMetadata, .snapshotForgetsPrepared, .forgetsFencesAtFailover, .rereadsAfterMove,
@@ -292,6 +298,10 @@ package enum Mutant: String, CaseIterable, Sendable {
     case .ignoresDeadlocks: settings.shellMutants = .ignoresDeadlocks
     case .forgetsCommitted: settings.shellMutants = .forgetsCommitted
     case .overlooksUnchanged: settings.shellMutants = .overlooksUnchanged
+    case .commitsHalfUndone: settings.transactionMutants = .commitsHalfUndone
+    case .restartsDespiteWrites: settings.transactionMutants = .restartsDespiteWrites
+    case .forgetsUndoneReads: settings.transactionMutants = .forgetsUndoneReads
+    case .ignoresRivals: settings.shellMutants = .ignoresRivals
     case .fencesUnderWriters: settings.shellMutants = .fencesUnderWriters
     case .routesBeforeDrained: settings.shellMutants = .routesBeforeDrained
     case .appliesChangesTwice: settings.shellMutants = .appliesChangesTwice
@@ -425,4 +435,6 @@ struct ShellMutants: OptionSet, Sendable {
   static let followsOneSource = ShellMutants(rawValue: 1 << 28)
   /// A split sorts the rows of its snapshot, and gives all later changes to the first piece.
   static let sortsNoChanges = ShellMutants(rawValue: 1 << 29)
+  /// The check of a SERIALIZABLE transaction overlooks those that are prepared or being logged.
+  static let ignoresRivals = ShellMutants(rawValue: 1 << 30)
 }

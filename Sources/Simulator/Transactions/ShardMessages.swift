@@ -1,5 +1,6 @@
 import Coordination
 import Metadata
+import TransactionModel
 
 /// The value of a cell: an account, a mark set by one session, or a list to which transactions append.
 enum Cell: Equatable {
@@ -9,12 +10,16 @@ enum Cell: Equatable {
 }
 
 /// A transaction's change to one cell.
-enum CellChange {
+enum CellChange: Equatable {
   case add(Int64)
   /// One of few values, so that it often changes nothing.
   case set(UInt8)
   case append(UInt32)
+  /// SELECT FOR UPDATE.
+  case lock
 }
+
+typealias CellWrite = (cell: Int, change: CellChange)
 
 /// The cells and their locations. Clients name a cell by its number. Shards get it with its tablet (`placed`), which a split changes.
 enum Cells {
@@ -68,7 +73,9 @@ struct ShardCall {
   enum Body {
     case execute(ShardStatement)
     case commit(TransactionName)
-    case prepare(TransactionName, GlobalTransactionID, participants: [ShardID])
+    /// Asks for the outcome of a request that commits. If it has not committed yet, it never will.
+    case cancelCommit(TransactionName)
+    case prepare(TransactionName, Preparation)
     case finish(TransactionName, GlobalTransactionID, TransactionOutcome, index: UInt64)
     case rollback(TransactionName)
     case hold([UInt8])
@@ -91,23 +98,33 @@ struct ShardCall {
   var clock: Timestamp
 }
 
-/// The part of a transaction that one shard runs: reads of cells at one moment, or one write.
+/// The first phase of a commit over several shards.
+struct Preparation {
+  var id: GlobalTransactionID
+  var participants: [ShardID]
+  /// The shard must still have the locks for which no write stands.
+  var keepsLocks: Bool
+}
+
+/// The part of a transaction that one shard runs: reads of cells at one moment, one write, or ROLLBACK TO.
 struct ShardStatement {
   /// nil: the read is its own transaction.
   var name: TransactionName?
-  /// The transaction is already open on the shard.
-  var continues: Bool
-  var isRepeatableRead: Bool
-  var reads: [Int]
-  var write: (cell: Int, change: CellChange)?
+  var header: TransactionMachine.Header
+  var isolation: Isolation
+  /// The number of its call. Later requests have higher ones.
+  var sequence: UInt32 = 0
+  var reads: [Int] = []
+  var write: CellWrite?
+  /// The transaction commits, or prepares, after the write.
+  var commits = false
+  var preparation: Preparation?
   /// The epochs of the tablets' routes, and the metadata index of the plan.
-  var epochs: [Int: UInt64]
+  var epochs: [Int: UInt64] = [:]
   var metadataIndex: UInt64
   var readAt: Timestamp?
   /// The term of the leader that was asked for `readAt`.
   var askedTerm: UInt64?
-  /// The transaction has only read its snapshot on the shard, so a new leader can go on with it.
-  var isResumable = false
   /// The tablets that are read as the shard had them before they moved.
   var former: Set<Int> = []
   /// From an older compute node: the moment of a snapshot over several shards, and the epochs of all tablets read from it.
@@ -130,6 +147,8 @@ struct ShardAnswer {
     case cells([Cell])
     /// 0: nothing was written.
     case committed(UInt64)
+    /// The leader was deposed while it committed a request.
+    case inDoubt
     case prepared
     case nothingWritten
     case finished

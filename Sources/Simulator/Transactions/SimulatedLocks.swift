@@ -45,15 +45,27 @@ struct SimulatedLocks {
 
   /// Releases the transaction's locks and ends its wait; returns the continuations of granted waits.
   mutating func release(_ name: TransactionName) -> [() -> Void] {
+    let unblocked = cancelWait(name)
+    table.forgetMarks(.transaction(name))
     var next: [Table.Ticket] = []
-    if let ticket = table.ticket(of: .transaction(name)) {
-      granted[ticket] = nil
-      next += table.cancel(ticket) ?? []
-    }
     for tablet in (wanted.removeValue(forKey: name) ?? []).sorted() {
       next += table.release(Cells.tabletID(tablet), by: .transaction(name))
     }
-    return next.compactMap { granted.removeValue(forKey: $0) }
+    return unblocked + next.compactMap { granted.removeValue(forKey: $0) }
+  }
+
+  /// Ends its wait; returns the continuations of granted waits.
+  mutating func cancelWait(_ name: TransactionName) -> [() -> Void] {
+    guard let ticket = table.ticket(of: .transaction(name)) else { return [] }
+    granted[ticket] = nil
+    return (table.cancel(ticket) ?? []).compactMap { granted.removeValue(forKey: $0) }
+  }
+
+  mutating func mark(_ name: TransactionName) -> Int { table.mark(.transaction(name)) }
+
+  /// Releases the rows that it has locked since the mark; returns the continuations of granted waits.
+  mutating func restoreRows(to mark: Int, _ name: TransactionName) -> [() -> Void] {
+    table.restoreRows(to: mark, of: .transaction(name)).compactMap { granted.removeValue(forKey: $0) }
   }
 
   /// Releases only its rows; returns the continuations of granted waits.

@@ -80,6 +80,12 @@ final class SimulatedShard {
   var followerClock: CommitClock
   /// For each cell, the commits to it, with the value before each.
   var commits: [Int: [(timestamp: Timestamp, index: UInt64, before: Cell)]] = [:]
+  /// The latest commit to each tablet.
+  var lastCommits: [Int: Timestamp] = [:]
+  /// Each transaction's newest request at any replica. A real compute node stays with one replica, which keeps this number.
+  var sequences: [TransactionName: UInt32] = [:]
+  /// Transactions that can no longer commit. This stands for tickets, which the profile `fencing` tests.
+  var cancelled: Set<TransactionName> = []
 
   init(number: Int, end: Int, _ mutants: CoordinationMutants) {
     followerClock = CommitClock(mutants: mutants)
@@ -91,29 +97,6 @@ final class SimulatedShard {
 
 /// A replica that leads, or believes so: the state in its process's memory.
 final class ShardLeader {
-  /// An open transaction.
-  final class Open {
-    let name: TransactionName
-    let isRepeatableRead: Bool
-    /// The state that a REPEATABLE READ transaction sees.
-    var snapshot: SimulatedShard.State?
-    /// The same as a timestamp.
-    var timestamp: Timestamp?
-    var readTablets: Set<Int> = []
-    var writes: [(cell: Int, value: Cell)] = []
-    var isCommitting = false
-    var lastHeard: UInt64
-    /// Requests about its end that wait for a commit under way.
-    var enders: [() -> Void] = []
-    init(_ name: TransactionName, isRepeatableRead: Bool, at time: UInt64) {
-      self.name = name
-      self.isRepeatableRead = isRepeatableRead
-      lastHeard = time
-    }
-
-    func written(_ cell: Int) -> Cell? { writes.last { $0.cell == cell }?.value }
-  }
-
   enum ProposalResult { case applied, refused, lostLeadership }
 
   let shard: SimulatedShard
@@ -139,7 +122,9 @@ final class ShardLeader {
   /// Whether it answers as leader.
   var isServing = false
   var proposals: [(entry: SimulatedShard.Entry, timestamp: Timestamp?, done: (ProposalResult) -> Void)] = []
-  var open: [TransactionName: Open] = [:]
+  var open: [TransactionName: OpenTransaction] = [:]
+  /// The transactions whose commit or first phase this leader has proposed, until they end.
+  var sealed: [TransactionName: OpenTransaction] = [:]
   var locks = SimulatedLocks()
   var participant: CommitParticipant
   var clock: CommitClock
@@ -178,9 +163,14 @@ final class ShardLeader {
       patienceMilliseconds: patience, decisionIndex: shard.state.decisionIndex, mutants: mutants)
   }
 
+  /// The open transaction, unless it has gone on at another replica.
+  func current(_ name: TransactionName) -> OpenTransaction? {
+    open[name].flatMap { $0.sequence == shard.sequences[name] ? $0 : nil }
+  }
+
   func close() {
     proposals = []
-    open = [:]
+    (open, sealed) = ([:], [:])
     locks = SimulatedLocks()
     waiters = [:]
     fencing = []

@@ -10,7 +10,7 @@ extension TransactionWorld {
     case .computeCrash:
       let compute = computes[chance.below(computes.count)]
       guard compute.process.isUp else { return nil }
-      crash(compute, restartsAfter: 100_000 + chance.wait(mean: 2_000_000))
+      workload.crash(compute, restartsAfter: 100_000 + chance.wait(mean: 2_000_000))
       return (0, 0)
     case .computePause:
       let number = chance.below(computes.count)
@@ -91,7 +91,7 @@ extension TransactionWorld {
       switch kind {
       case .computeCrash:
         guard let compute, compute.process.isUp else { return }
-        self.crash(compute, restartsAfter: 100_000 + self.chance.wait(mean: 1_000_000))
+        self.workload.crash(compute, restartsAfter: 100_000 + self.chance.wait(mean: 1_000_000))
       case .computePause:
         guard let compute, self.pause(compute.process, mean: 1_000_000, shard) else { return }
       case .managerCrash:
@@ -142,7 +142,7 @@ extension TransactionWorld {
       }
     }
     for compute in computes {
-      if compute.process.isUp { compute.process.resume() } else { start(compute) }
+      if compute.process.isUp { compute.process.resume() } else { workload.start(compute) }
     }
     for manager in managers {
       if manager.process.isUp { manager.process.resume() } else { start(manager) }

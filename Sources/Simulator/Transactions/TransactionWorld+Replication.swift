@@ -66,8 +66,8 @@ extension TransactionWorld {
       shard.state.prepared[prepared.id] = prepared
       judge(history.prepared(name: prepared.name, prepared.id, on: shard.number))
       stepDone(shard, computes.first { $0.owns(prepared.name) })
-      leader?.open[prepared.name] = nil
-      if let leader { wasPrepared(prepared, leader, mayShow: chance.below(4) > 0) }
+      let isSerializable = leader?.open.removeValue(forKey: prepared.name)?.isSerializable == true
+      if let leader { wasPrepared(prepared, leader, mayShow: !isSerializable && chance.below(4) > 0) }
     case .finish(let id, let outcome, let index):
       guard let prepared = shard.state.prepared.removeValue(forKey: id) else { return }
       if outcome == .commit {
@@ -96,6 +96,7 @@ extension TransactionWorld {
   /// A transaction has ended at the leader: releases its locks.
   func ended(_ name: TransactionName, _ leader: ShardLeader) {
     let open = leader.open.removeValue(forKey: name)
+    leader.sealed[name] = nil
     for granted in leader.locks.release(name) { granted() }
     for ender in open?.enders ?? [] { ender() }
   }
@@ -127,7 +128,7 @@ extension TransactionWorld {
     leader.isServing = false
     let proposals = leader.proposals
     leader.proposals = []
-    leader.open = [:]
+    (leader.open, leader.sealed) = ([:], [:])
     leader.locks = SimulatedLocks()
     leader.waiters = [:]
     leader.fencing = []

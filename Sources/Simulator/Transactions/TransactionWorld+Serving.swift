@@ -1,5 +1,6 @@
 import Coordination
 import Metadata
+import TransactionModel
 
 /// How a shard's leader handles requests: like the storage service, but with tablets made of cells.
 extension TransactionWorld {
@@ -22,12 +23,19 @@ extension TransactionWorld {
     }
     guard let leader = leader(shard, at: Int(call.replica)) else { return answer(.notLeader(hint(shard))) }
     switch call.body {
-    case .execute(let statement): execute(statement, leader, answer)
+    case .execute(var statement):
+      statement.sequence = call.number
+      if statement.commits { leader.clock.observe(call.clock) }
+      execute(statement, leader, answer)
+    case .cancelCommit(let name):
+      shard.cancelled.insert(name)
+      if leader.open[name]?.isCommitting == false { ended(name, leader) }
+      commit(name, leader, answer)
     case .commit(let name):
       leader.clock.observe(call.clock)
       commit(name, leader, answer)
     case .clock: answerClockQuestion(leader, answer)
-    case .prepare(let name, let id, let participants): prepare(name, id, participants, leader, answer)
+    case .prepare(let name, let preparation): prepare(name, preparation, leader, answer)
     case .finish(let name, let id, let outcome, let index): finish(name, id, outcome, index, leader, answer)
     case .rollback(let name):
       if let open = leader.open[name], !open.isCommitting { ended(name, leader) }
@@ -71,9 +79,11 @@ extension TransactionWorld {
     let hold = statement.snapshot?.hold
     let reply: ShardReply = { body in
       if let hold { self.step(leader, .release(hold)) }
-      // The client replans in a new transaction.
-      if case .staleRoute = body, let name = statement.name, !statement.continues { self.ended(name, leader) }
-      answer(body)
+      guard statement.commits || statement.preparation != nil else {
+        return self.conclude(statement, body, leader, answer)
+      }
+      // The lock table may be in the middle of a change.
+      self.after(1, leader.process) { self.conclude(statement, body, leader, answer) }
     }
     let index = max(statement.metadataIndex, statement.snapshot?.decisionIndex ?? 0)
     catchUp(leader, index, deadline: world.now + 3_000_000) { isThere in
@@ -91,23 +101,47 @@ extension TransactionWorld {
     }
   }
 
-  private func open(_ statement: ShardStatement, _ leader: ShardLeader, _ reply: @escaping ShardReply) {
-    let open: ShardLeader.Open
-    if let name = statement.name {
-      if statement.continues, leader.open[name] != nil || !statement.isResumable {
-        guard let known = leader.open[name], !known.isCommitting else { return reply(.failed(.lost)) }
-        open = known
-        open.lastHeard = world.now
-      } else {
-        // The answer to the same first request was lost: do not run it twice.
-        if let known = leader.open[name], known.isCommitting { return reply(.failed(.lost)) }
-        ended(name, leader)
-        open = ShardLeader.Open(name, isRepeatableRead: statement.isRepeatableRead, at: world.now)
-        leader.open[name] = open
-      }
-    } else {
-      open = ShardLeader.Open(TransactionName([]), isRepeatableRead: false, at: world.now)
+  /// Answers a request that has run, after the commit or first phase that it has asked for.
+  private func conclude(
+    _ statement: ShardStatement, _ result: ShardAnswer.Body, _ leader: ShardLeader, _ answer: @escaping ShardReply
+  ) {
+    guard let name = statement.name else { return answer(result) }
+    if case .cells = result {
+      if let preparation = statement.preparation { return prepare(name, preparation, leader, answer) }
+      guard statement.commits else { return answer(result) }
+      return commit(name, leader) { if case .notLeader = $0 { answer(.inDoubt) } else { answer($0) } }
     }
+    if let open = leader.open[name], open.sequence <= statement.sequence, !open.isCommitting {
+      switch result {
+      // The client replans in a new transaction.
+      case .staleRoute where !statement.header.isContinuation, _ where statement.commits: ended(name, leader)
+      case .failed: open.noteUnrepeatable(statement.epochs)
+      default: break
+      }
+    }
+    answer(result)
+  }
+
+  /// Finds or begins the request's transaction. nil: it is lost, or a later request has overtaken this one.
+  private func transaction(of statement: ShardStatement, _ leader: ShardLeader) -> OpenTransaction? {
+    guard let name = statement.name else { return OpenTransaction(TransactionName([]), .readCommitted, at: world.now) }
+    guard statement.sequence > leader.shard.sequences[name] ?? 0, leader.open[name]?.isCommitting != true,
+      !leader.state.prepared.values.contains(where: { $0.name == name })
+    else { return nil }
+    if !statement.header.isContinuation || leader.current(name) == nil {
+      guard !statement.header.isContinuation || statement.header.isResumable else { return nil }
+      // An earlier first request must not take effect too.
+      ended(name, leader)
+      leader.open[name] = OpenTransaction(name, statement.isolation, at: world.now)
+    }
+    leader.shard.sequences[name] = statement.sequence
+    return leader.open[name]
+  }
+
+  private func open(_ statement: ShardStatement, _ leader: ShardLeader, _ reply: @escaping ShardReply) {
+    guard let open = transaction(of: statement, leader) else { return reply(.failed(.lost)) }
+    open.lastHeard = world.now
+    for granted in open.begin(statement, &leader.locks) { granted() }
     if let timestamp = statement.readAt {
       run(statement, at: timestamp, open, leader, reply)
     } else if let snapshot = statement.snapshot {
@@ -121,7 +155,7 @@ extension TransactionWorld {
         self.read(statement, open, leader, reply)
       }
     } else if let write = statement.write {
-      self.write(write.cell, write.change, open, leader, reply)
+      self.write(write, statement.sequence, open, leader, reply)
     } else {
       let tablets = Set(statement.reads.map { Cells.tablet($0) }).sorted().map { Cells.tabletID($0) }
       wait(leader, { .settle(tablets, $0) }) { _ in
@@ -133,7 +167,7 @@ extension TransactionWorld {
   }
 
   private func read(
-    _ statement: ShardStatement, _ open: ShardLeader.Open, _ leader: ShardLeader, _ reply: ShardReply
+    _ statement: ShardStatement, _ open: OpenTransaction, _ leader: ShardLeader, _ reply: ShardReply
   ) {
     if open.isRepeatableRead, open.snapshot == nil { open.snapshot = leader.visibleState }
     guard !isChanged(statement.reads, open, leader) else { return reply(.failed(.serialization)) }
@@ -143,7 +177,7 @@ extension TransactionWorld {
   }
 
   /// A snapshot without a timestamp is refused for a tablet that has changed before it is first read.
-  private func isChanged(_ cells: [Int], _ open: ShardLeader.Open, _ leader: ShardLeader) -> Bool {
+  private func isChanged(_ cells: [Int], _ open: OpenTransaction, _ leader: ShardLeader) -> Bool {
     guard open.isRepeatableRead, let snapshot = open.snapshot else { return false }
     for tablet in Set(cells.map { Cells.tablet($0) }).sorted() where open.readTablets.insert(tablet).inserted {
       if leader.visibleState.versions[tablet] ?? 0 > snapshot.index { return true }
@@ -153,23 +187,26 @@ extension TransactionWorld {
 
   /// Like the engine: locks rows one by one after the statement has run.
   func write(
-    _ cell: Int, _ change: CellChange, _ open: ShardLeader.Open, _ leader: ShardLeader, _ reply: @escaping ShardReply
+    _ write: CellWrite, _ sequence: UInt32, _ open: OpenTransaction, _ leader: ShardLeader,
+    _ reply: @escaping ShardReply
   ) {
-    let tablet = Cells.tablet(cell)
+    let tablet = Cells.tablet(write.cell)
     let isAllowed = leader.locks.lock(tablet, .shared, open.name, at: world.now) {
-      self.change(cell, change, open, leader, reply)
+      self.change(write, sequence, open, leader, reply)
     }
     if !isAllowed { reply(.failed(.deadlock)) }
   }
 
   private func change(
-    _ cell: Int, _ change: CellChange, _ open: ShardLeader.Open, _ leader: ShardLeader, _ reply: @escaping ShardReply
+    _ write: CellWrite, _ sequence: UInt32, _ open: OpenTransaction, _ leader: ShardLeader,
+    _ reply: @escaping ShardReply
   ) {
-    let tablet = Cells.tablet(cell)
-    guard leader.isServing, leader.open[open.name] === open else { return reply(.failed(.lost)) }
+    let (cell, tablet) = (write.cell, Cells.tablet(write.cell))
+    func isRunning() -> Bool { leader.isServing && leader.open[open.name] === open && open.sequence == sequence }
+    guard isRunning() else { return reply(.failed(.lost)) }
     guard !refuses(tablet, isWrite: true, leader), leader.state.tablets[tablet] != nil else {
       // The tablet was fenced while it waited for the lock.
-      after(1, leader.process) { if leader.open[open.name] === open { self.ended(open.name, leader) } }
+      after(1, leader.process) { if isRunning(), !open.isCommitting { self.ended(open.name, leader) } }
       return reply(.failed(.serialization))
     }
     if open.isRepeatableRead, open.timestamp == nil, open.snapshot == nil { open.snapshot = leader.visibleState }
@@ -177,19 +214,21 @@ extension TransactionWorld {
     func applied() -> UInt64 { leader.state.versions[tablet, default: 0] + leader.shownCount }
     let seen = applied()
     let old = open.written(cell) ?? leader.visibleState.cell(cell)
-    let new = Self.changed(old, change)
+    let new = Self.changed(old, write.change)
     // The statement runs on a worker; entries may be applied meanwhile.
     after(chance.below(300), leader.process) {
-      guard leader.isServing, leader.open[open.name] === open else { return reply(.failed(.lost)) }
-      let isOverlooked = new == old && self.world.settings.shellMutants.contains(.overlooksUnchanged)
+      guard isRunning() else { return reply(.failed(.lost)) }
+      let isOverlooked =
+        new == old && write.change != .lock && self.world.settings.shellMutants.contains(.overlooksUnchanged)
       let end = leader.locks.settle(
         isOverlooked ? [] : [cell], of: tablet, open.name, seen: seen, applied: applied())
       switch end {
       case .stands: self.keep(new, over: old, cell, open, reply)
-      case .repeats: self.change(cell, change, open, leader, reply)
+      case .repeats: self.change(write, sequence, open, leader, reply)
+      case .waits where open.isImpatient: reply(.failed(.busy))
       case .waits:
         let isAllowed = leader.locks.lock(cell: cell, open.name, at: self.world.now) {
-          self.change(cell, change, open, leader, reply)
+          self.change(write, sequence, open, leader, reply)
         }
         if !isAllowed { reply(.failed(.deadlock)) }
       }
@@ -206,7 +245,7 @@ extension TransactionWorld {
   }
 
   /// Unchanged values are not logged.
-  private func keep(_ new: Cell, over old: Cell, _ cell: Int, _ open: ShardLeader.Open, _ reply: ShardReply) {
+  private func keep(_ new: Cell, over old: Cell, _ cell: Int, _ open: OpenTransaction, _ reply: ShardReply) {
     if new != old { open.writes.append((cell, new)) }
     reply(.cells([new]))
   }
@@ -220,18 +259,23 @@ extension TransactionWorld {
     guard leader.isServing else { return answer(.notLeader(nil)) }
     let forgets = world.settings.shellMutants.contains(.forgetsCommitted)
     if let index = leader.state.recent[name], !forgets { return answer(.committed(index)) }
-    guard let open = leader.open[name] else {
+    guard let open = leader.current(name) else {
       return confirm(leader) { isLeading in
         guard isLeading, leader.isServing else { return answer(.notLeader(nil)) }
         if let index = leader.state.recent[name], !forgets { return answer(.committed(index)) }
         answer(.failed(.lost))
       }
     }
+    guard !leader.shard.cancelled.contains(name) else {
+      ended(name, leader)
+      return answer(.failed(.lost))
+    }
     guard !open.writes.isEmpty else {
       ended(name, leader)
       return confirm(leader) { answer($0 ? .committed(0) : .notLeader(nil)) }
     }
-    open.isCommitting = true
+    guard passesCheck(open, leader, answer, retry: { self.commit(name, leader, answer) }) else { return }
+    (open.isCommitting, open.commitsAlone, leader.sealed[name]) = (true, true, open)
     let timestamp = leader.clock.beginCommit(open.writes.map { Cells.tabletID(Cells.tablet($0.cell)) }, at: now(leader))
     propose(leader, .commit(name, open.writes)) { result in
       leader.clock.endCommit(timestamp)
@@ -246,27 +290,33 @@ extension TransactionWorld {
   }
 
   private func prepare(
-    _ name: TransactionName, _ id: GlobalTransactionID, _ participants: [ShardID], _ leader: ShardLeader,
+    _ name: TransactionName, _ preparation: Preparation, _ leader: ShardLeader,
     _ answer: @escaping ShardReply
   ) {
     if let open = leader.open[name], open.isCommitting {
-      return open.enders.append { self.prepare(name, id, participants, leader, answer) }
+      return open.enders.append { self.prepare(name, preparation, leader, answer) }
     }
     guard leader.isServing else { return answer(.notLeader(nil)) }
-    if let known = leader.state.prepared[id] { return answer(known.name == name ? .prepared : .failed(.lost)) }
-    guard let open = leader.open[name] else {
+    let id = preparation.id
+    if let known = leader.state.prepared[id], !preparation.keepsLocks {
+      return answer(known.name == name ? .prepared : .failed(.lost))
+    }
+    guard let open = leader.current(name), leader.state.prepared[id] == nil else {
       return confirm(leader) { isLeading in
         guard isLeading, leader.isServing else { return answer(.notLeader(nil)) }
-        answer(leader.state.prepared[id]?.name == name ? .prepared : .failed(.lost))
+        // A new leader has only the locks of the logged writes.
+        let hasLocks = !preparation.keepsLocks || leader.sealed[name] != nil
+        answer(leader.state.prepared[id]?.name == name && hasLocks ? .prepared : .failed(.lost))
       }
     }
-    guard !open.writes.isEmpty else {
+    guard passesCheck(open, leader, answer, retry: { self.prepare(name, preparation, leader, answer) }) else { return }
+    guard !open.writes.isEmpty || preparation.keepsLocks || !open.checkedTablets.isEmpty else {
       ended(name, leader)
       return confirm(leader) { answer($0 ? .nothingWritten : .notLeader(nil)) }
     }
-    open.isCommitting = true
+    (open.isCommitting, leader.sealed[name]) = (true, open)
     let prepared = SimulatedShard.Prepared(
-      id: id, name: name, participants: participants, writes: open.writes, at: world.now)
+      id: id, name: name, participants: preparation.participants, writes: open.writes, at: world.now)
     propose(leader, .prepare(prepared)) { result in
       let enders = open.enders
       open.enders = []

@@ -3,61 +3,6 @@ import Metadata
 
 /// Snapshots as timestamps, with wall clocks that are up to two seconds apart and jump.
 extension TransactionWorld {
-  struct TimedSnapshot {
-    let timestamp: Timestamp
-    /// Of the leaders that were asked, by shard.
-    let terms: [Int: UInt64]
-    /// As the compute node knew them, and as it knew them first at the timestamp or after it.
-    let routes: [TabletDefinition]
-    var laterRoutes: [TabletDefinition]?
-  }
-
-  // MARK: Compute nodes
-
-  /// Whether a new transaction uses timestamps. Mutants of the older protocol get all transactions.
-  func chooseTimestamps() -> Bool {
-    let isOlder =
-      !mutants.isDisjoint(with: [.holdsNothing, .reachesNothing])
-      || world.settings.shellMutants.contains(.snapshotIgnoresMoves)
-    return chance.below(4) > 0 && !isOlder
-  }
-
-  /// Asks the shards for their clocks, all at once, and gives the transaction a snapshot at the highest.
-  func takeSnapshot(_ transaction: SimulatedTransaction, of shards: [Int], _ done: @escaping () -> Void) {
-    let compute = transaction.compute
-    var terms: [Int: UInt64] = [:]
-    func take() {
-      learnRoutes(compute)
-      let timestamp = max(compute.process.clock, Timestamp(metadataIndex: compute.process.image.index))
-      compute.process.clock = timestamp
-      transaction.snapshot = TimedSnapshot(timestamp: timestamp, terms: terms, routes: compute.routes)
-      learnRoutes(compute, timestamp.metadataIndex, deadline: world.now + 3_000_000) { knows in
-        if knows, transaction.snapshot?.timestamp == timestamp { transaction.snapshot?.laterRoutes = compute.routes }
-      }
-      done()
-    }
-    guard !world.settings.shellMutants.contains(.asksNoClocks) else { return take() }
-    var left = shards.count
-    for shard in shards {
-      askLeader(compute, shard, .clock, patience: 3_000_000) { answer in
-        guard !transaction.isOver else { return }
-        guard case .term(let term)? = answer else { return self.fail(transaction) }
-        terms[shard] = term
-        left -= 1
-        if left == 0 { take() }
-      }
-    }
-  }
-
-  /// A transaction with a snapshot reads tablets where they were at that moment, if that is known.
-  func routesToRead(_ transaction: SimulatedTransaction) -> [TabletDefinition] {
-    let present = transaction.compute.routes
-    guard let snapshot = transaction.snapshot, let later = snapshot.laterRoutes else { return present }
-    return present.indices.map { snapshot.routes[$0].epoch == later[$0].epoch ? snapshot.routes[$0] : present[$0] }
-  }
-
-  // MARK: Shards
-
   func now(_ leader: ShardLeader) -> Timestamp {
     if leader.skewMicroseconds == 0 || chance.below(8) == 0 { leader.skewMicroseconds = 1 + chance.below(2_000_000) }
     return Timestamp(metadataIndex: leader.metadataIndex, microseconds: world.now + leader.skewMicroseconds)
@@ -76,7 +21,7 @@ extension TransactionWorld {
 
   /// Waits for the commits that the snapshot covers, then reads or writes.
   func run(
-    _ statement: ShardStatement, at timestamp: Timestamp, _ open: ShardLeader.Open, _ leader: ShardLeader,
+    _ statement: ShardStatement, at timestamp: Timestamp, _ open: OpenTransaction, _ leader: ShardLeader,
     _ reply: @escaping ShardReply
   ) {
     guard leader.isServing else { return reply(.notLeader(nil)) }
@@ -88,20 +33,22 @@ extension TransactionWorld {
     wait(leader, { .settle(tablets, $0) }) { _ in
       guard leader.isServing else { return reply(.notLeader(nil)) }
       if let stale = self.staleRoute(statement, leader) { return reply(stale) }
+      guard open.sequence == statement.sequence else { return reply(.failed(.lost)) }
       if open.isRepeatableRead { open.timestamp = timestamp }
-      if let write = statement.write { return self.write(write.cell, write.change, open, leader, reply) }
+      if let write = statement.write { return self.write(write, statement.sequence, open, leader, reply) }
       let cells = statement.reads.compactMap { cell -> Cell? in
         let tablet = Cells.tablet(cell)
         let state =
           statement.former.contains(tablet) ? leader.departures[tablet]?[statement.epochs[tablet]!] : leader.state
         return open.written(cell) ?? state.map { leader.value(of: cell, in: $0, at: timestamp) }
       }
+      open.noteReads(of: statement, cells)
       reply(cells.count == statement.reads.count ? .cells(cells) : .failed(.serialization))
     }
   }
 
   /// Whether a commit that a REPEATABLE READ transaction does not see has changed the cell.
-  func hasChanged(_ cell: Int, since open: ShardLeader.Open, _ leader: ShardLeader) -> Bool {
+  func hasChanged(_ cell: Int, since open: OpenTransaction, _ leader: ShardLeader) -> Bool {
     if let timestamp = open.timestamp {
       if let shown = leader.shownValues(of: cell).last { return shown.timestamp > timestamp }
       return leader.shard.commits[cell]?.last.map { $0.timestamp > timestamp && $0.index > leader.copiedIndex } ?? false
@@ -137,5 +84,8 @@ extension SimulatedShard {
   /// Call it before a commit is applied.
   func note(_ writes: [(cell: Int, value: Cell)], at timestamp: Timestamp) {
     for (cell, _) in writes { commits[cell, default: []].append((timestamp, state.index, state.cell(cell))) }
+    for tablet in writes.map({ Cells.tablet($0.cell) }) {
+      lastCommits[tablet] = max(timestamp, lastCommits[tablet] ?? .zero)
+    }
   }
 }

@@ -24,6 +24,8 @@ final class TransactionWorld {
   var tabletOfSlot = (0..<Cells.slotCount).map(Cells.table)
   var moves = MoveHistory()
   var moveSteps: MoveSteps { MoveSteps(transactions: self) }
+  var sessions: SimulatedSessions { SimulatedSessions(cluster: self) }
+  var workload: SessionWorkload { SessionWorkload(cluster: self) }
   var history = TransactionHistory()
   var chance: Chance
   /// How long a shard waits for a decision, in milliseconds.
@@ -58,9 +60,10 @@ final class TransactionWorld {
   /// Starts the processes together with the metadata group.
   func begin() {
     for shard in shards { elect(shard, after: 100_000) }
-    for compute in computes { start(compute) }
+    for compute in computes { workload.start(compute) }
     for manager in managers { start(manager) }
-    contend()
+    workload.contend()
+    workload.meet()
     if world.options.profile.hasMoves {
       // Shorter than in a storage node, so that the limit is often reached.
       moves.longestCut = [300_000, 1_000_000, 5_000_000][chance.below(3)]

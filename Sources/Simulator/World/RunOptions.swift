@@ -66,6 +66,8 @@ package struct TransactionResult: Sendable {
   package var deadlocks: UInt64 = 0
   /// Errors with SQLSTATE 40001.
   package var conflicts: UInt64 = 0
+  /// How many committed transactions took each path.
+  package var paths: [TransactionPath: UInt64] = [:]
 
   /// All zero.
   package init() {}
@@ -79,6 +81,7 @@ package struct TransactionResult: Sendable {
     doubts += other.doubts
     deadlocks += other.deadlocks
     conflicts += other.conflicts
+    paths.merge(other.paths, uniquingKeysWith: +)
   }
 }
 

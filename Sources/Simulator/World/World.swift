@@ -2,6 +2,7 @@ import Coordination
 import Metadata
 import MetadataLog
 import Raft
+import TransactionModel
 import ReplicaCore
 import SegmentedLog
 
@@ -202,6 +203,7 @@ struct WorldSettings {
   var metadataMutants = MetadataMutants()
   var shellMutants = ShellMutants()
   var coordinationMutants = CoordinationMutants()
+  var transactionMutants: TransactionMutants = []
 
   /// Whether leaders read by leases. These bear clocks that drift a little, not clocks that jump or stand still.
   var hasLeases: Bool { replica.raft.leaseMilliseconds > 0 }
