@@ -101,7 +101,7 @@ extension MySQLBackend {
         // Others may need the slot of the local engine.
         try session.services.local.pause(scope.cancellation)
         try? await loopSleep(milliseconds: 20)
-        try await session.services.local.resume(scope)
+        try await session.services.local.resume(scope.cancellation)
         try scope.check()
       }
       return true
