@@ -380,7 +380,7 @@ let package = Package(
             "SessionModel", "Settings", "ShardClient",
           ], unoptimized),
 
-        target("Cancellation", ["EventLoop", "Metadata", "SQLPlan", "SQLRoutines", "SQLTypes"]),
+        target("Cancellation", ["EventLoop", "Metadata", "SQLPlan", "SQLTypes"]),
         target("Settings", ["SQLPlan", "SQLTypes", "SQLite", "SessionModel", "TransactionModel"], optimizedForSize),
         target(
           "CatalogAccess",

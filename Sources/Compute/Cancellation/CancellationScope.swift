@@ -1,6 +1,5 @@
 import Metadata
 import EventLoop
-import SQLRoutines
 import SQLPlan
 import SQLTypes
 

@@ -124,3 +124,20 @@ SELECT count(*) FROM duty, a WHERE a.n <> 9;
 --> 5
 COMMIT;
 --> COMMIT
+-- What was read after a savepoint still counts after ROLLBACK TO.
+CREATE TABLE east (id int PRIMARY KEY, n int);
+CREATE TABLE west (id int PRIMARY KEY, n int);
+INSERT INTO east VALUES (1, 1);
+INSERT INTO west VALUES (1, 1);
+BEGIN ISOLATION LEVEL SERIALIZABLE;
+SAVEPOINT s;
+SELECT n FROM east;
+ROLLBACK TO s;
+UPDATE west SET n = 0 WHERE id = 1;
+-- session: b
+BEGIN ISOLATION LEVEL SERIALIZABLE;
+SELECT n FROM west;
+UPDATE east SET n = 0 WHERE id = 1;
+COMMIT;
+-- session: main
+COMMIT;
