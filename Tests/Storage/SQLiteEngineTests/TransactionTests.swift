@@ -222,6 +222,20 @@ struct TransactionTests {
     await fixture.finish()
   }
 
+  @Test("A move waits for a prepared serializable transaction that has only read the tablet")
+  func fenceAfterReads() async throws {
+    let (fixture, ids) = try await readers(2, isSerializable: true)
+    let tablet = TabletID(rawValue: 1)
+    #expect(try await fixture.engine.changes(of: ids[0], isAlone: false).isEmpty)
+    #expect(await !fixture.engine.fence(tablet, graceMilliseconds: 5))
+    await fixture.engine.rollback(ids[0])
+    #expect(await fixture.engine.fence(tablet, graceMilliseconds: 5))
+    let failure = await #expect(throws: SQLError.self) { try await fixture.engine.changes(of: ids[1], isAlone: false) }
+    #expect(failure?.sqlState == .serializationFailure)
+    await fixture.engine.rollback(ids[1])
+    await fixture.finish()
+  }
+
   @Test("After a repeatable read that has also written, nobody reads by its snapshot")
   func snapshotEnds() async throws {
     let fixture = EngineFixture()

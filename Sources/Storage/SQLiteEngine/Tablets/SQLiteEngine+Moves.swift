@@ -10,7 +10,7 @@ import TabletSQL
 // Tablets that move from shard to shard.
 extension SQLiteEngine {
   package func fence(_ tablet: TabletID, graceMilliseconds: Int) async -> Bool {
-    let owner = TabletLocks.Owner.fence(tablet)
+    let (owner, deadline) = (TabletLocks.Owner.fence(tablet), Loop.now + UInt64(graceMilliseconds) * 1_000_000)
     let timer = LoopTimer(afterMilliseconds: graceMilliseconds) { [tabletLocks] in
       tabletLocks.cancel(owner, error: .canceled)
     }
@@ -18,8 +18,14 @@ extension SQLiteEngine {
     do throws(SQLError) { try await tabletLocks.acquire(tablet, for: owner, timeoutMilliseconds: 0) } catch {
       return false
     }
+    defer { tabletLocks.release(tablet, by: owner) }
+    // The target would not protect what a SERIALIZABLE transaction has read. Those that are checked later meet the fence.
+    await serializing.enter()
+    defer { serializing.leave() }
+    while transactions.values.contains(where: { $0.isRival(ofOneThatRead: [], wrote: [tablet]) }) {
+      guard Loop.now < deadline, (try? await loopSleep(milliseconds: 1)) != nil else { return false }
+    }
     tabletLocks.setFences(tabletLocks.table.fenced.union([tablet]))
-    tabletLocks.release(tablet, by: owner)
     return true
   }
 

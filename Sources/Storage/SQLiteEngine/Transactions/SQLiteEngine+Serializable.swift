@@ -134,7 +134,7 @@ extension EngineTransaction {
   var protectsReads: Bool { keepsLocks || !reads.tablets.isEmpty }
 
   /// Whether its commit, which is under way, may change what the other has read, or the other way round.
-  fileprivate func isRival(ofOneThatRead read: Set<TabletID>, wrote written: Set<TabletID>) -> Bool {
+  func isRival(ofOneThatRead read: Set<TabletID>, wrote written: Set<TabletID>) -> Bool {
     isAdopted
       || isSealed && options.isSerializable
         && !(sealed.isDisjoint(with: read) && reads.tablets.isDisjoint(with: written))
