@@ -432,6 +432,7 @@ let package = Package(
         tests(
           "ComputeNodeTests",
           [
+            "StorageWire", "TestChance",
             "BinaryCoding", "Cancellation", "CatalogAccess", "ClientConnections", "ComputeNode", "Coordination",
             "Definitions", "EventLoop", "Execution", "LocalSQL", "Maintenance", "Metadata", "MetadataAudit",
             "MetadataClient", "Passwords", "PostgresSessions", "PostgresWire", "PreparedStatements", "ProtocolStorage",

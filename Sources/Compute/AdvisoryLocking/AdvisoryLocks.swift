@@ -240,7 +240,7 @@ package final class AdvisoryLocks {
     }
     node.willAsk()
     home = shard
-    var request = ShardRequest(
+    let request = ShardRequest(
       shardID: shard, metadataIndex: node.loop.metadata.schemaIndex, transactionID: owner,
       isContinuation: session.epoch.number == 0 && !isNew, fragments: locks.map { ShardFragment($0, wait) },
       session: session.shardSession, lockTimeoutMilliseconds: session.statementSettings.lockTimeoutMilliseconds)

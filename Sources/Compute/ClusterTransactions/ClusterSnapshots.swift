@@ -286,7 +286,7 @@ package final class ClusterSnapshots {
     _ question: ClockQuestion, _ shard: ShardID, telling clock: Timestamp? = nil, catchingUp index: UInt64 = 0,
     then: @escaping @LoopActor (_ appliedIndex: UInt64?) -> Void
   ) {
-    var request = request(question, shard)
+    let request = request(question, shard)
     (request.clock, request.metadataIndex) = (clock, index)
     let call = shards.execute(request)
     LoopActor.start {
@@ -300,7 +300,7 @@ package final class ClusterSnapshots {
   }
 
   private func request(_ question: ClockQuestion, _ shard: ShardID) -> ShardRequest {
-    var request = ShardRequest(
+    let request = ShardRequest(
       shardID: shard, metadataIndex: 0, fragments: [], isReadOnly: true,
       session: ShardSession(
         transactionTimeMicroseconds: 0, statementTimeMicroseconds: 0, .init(timeZone: "", user: "", database: "")))

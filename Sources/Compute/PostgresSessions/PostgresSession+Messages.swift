@@ -24,7 +24,10 @@ extension PostgresSession {
   /// Handles messages and effects until one has to wait.
   func proceed() -> Halt {
     while !isGone {
-      guard let step = nextStep.take() else {
+      let step: SessionMachine.Step
+      if case .some = nextStep {
+        step = nextStep.take()!
+      } else {
         if isBetweenTransactions { endIfDrained() }
         if isGone { break }
         do {
@@ -32,22 +35,21 @@ extension PostgresSession {
           isBetweenTransactions = false
           if case .bind = message, let backend { machine.conversionContext = backend.conversionContext }
           if case .describe(.portal(let name)) = message { machine.cursorColumns = backend?.cursorColumns(name) }
-          nextStep = machine.receive(message)
+          step = machine.receive(message)
         } catch {
           for reply in machine.fatal(error).replies { output.append(reply) }
           return .end
         }
-        continue
       }
       for id in step.dropped { drop(id) }
-      for reply in step.replies { output.append(reply) }
-      if case .readyForQuery(let status)? = step.replies.last {
-        if status == .idle { isBetweenTransactions = true }
-        backend?.commitProgress = .notSent
-      }
+      if !step.replies.isEmpty { output.append(all: step.replies) }
       switch step.effect {
       case .awaitMessage: break
       case .flush:
+        if case .readyForQuery(let status)? = step.replies.last {
+          if status == .idle { isBetweenTransactions = true }
+          backend?.commitProgress = .notSent
+        }
         flush()
         if hasUnreadOutput { return .unread }
       case .close: return .end
@@ -93,7 +95,7 @@ extension PostgresSession {
       pipeline.singles -= 1
       return false
     }
-    guard decoder.bufferedBytes > 0, !decoder.nextIsSync, backend.runsTogether(statement) else { return false }
+    guard !decoder.nextIsSync, decoder.bufferedBytes > 0, backend.runsTogether(statement) else { return false }
     pipeline.find(from: request, decoder, machine)
     return !pipeline.runs.isEmpty
   }
@@ -103,7 +105,7 @@ extension PostgresSession {
     _ statement: (any ParsedStatement)?, _ parameters: [StoredValue], formats: [FormatCode], endsTransaction: Bool,
     _ effect: SessionMachine.Effect
   ) -> Halt? {
-    guard let statement, let backend, !isOutputFull, machine.waitingPortals.isEmpty else { return .effect(effect) }
+    guard let statement, let backend, !isOutputFull, !machine.hasWaitingPortals() else { return .effect(effect) }
     let startedAt = Loop.now
     let answer = backend.runShort(statement, parameters: parameters, endsTransaction: endsTransaction) {
       [self] answer in
@@ -129,7 +131,7 @@ extension PostgresSession {
       case .failed(let error): throw error
       case .done(let outcome, nil): nextStep = machine.completed(outcome, status: backend.transactionStatus)
       case .done(let outcome, let (columns, rows)?):
-        for message in try machine.rowsBegin(columns) { output.append(message) }
+        output.append(all: try machine.rowsBegin(columns))
         let encoder = DataRowEncoder(columns: columns, formats: formats, context: backend.conversionContext)
         for row in 0..<rows.rowCount { try encoder.append(rows[row], to: &output) }
         nextStep = machine.rowsEnded(outcome, status: backend.transactionStatus)

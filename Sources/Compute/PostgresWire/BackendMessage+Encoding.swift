@@ -2,6 +2,10 @@ import SQLTypes
 import SessionModel
 
 extension MessageWriter {
+  package mutating func append(all messages: [BackendMessage]) {
+    messages.withUnsafeBufferPointer { all in for place in all.indices { append(all[place]) } }
+  }
+
   /// Writes a message.
   package mutating func append(_ message: BackendMessage) {
     switch message {

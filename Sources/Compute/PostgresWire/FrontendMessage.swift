@@ -5,9 +5,9 @@ package enum FrontendMessage: Sendable, Equatable {
   /// `Q`: a simple query of any number of statements.
   case query(String)
   /// `P`: prepares a statement.
-  case parse(ParseMessage)
+  indirect case parse(ParseMessage)
   /// `B`: creates a portal from a statement and its parameters.
-  case bind(BindMessage)
+  indirect case bind(BindMessage)
   /// `D`: asks for the columns and parameters of a statement or portal.
   case describe(PreparedObject)
   /// `E`: runs a portal up to a number of rows (0 for all).

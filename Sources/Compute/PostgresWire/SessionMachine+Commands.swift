@@ -140,6 +140,9 @@ extension SessionMachine {
     }.sorted { $0.request.portal < $1.request.portal }
   }
 
+  /// Mutating, like `rowsBegin`, so that a class which holds the machine need not copy it for the call.
+  package mutating func hasWaitingPortals() -> Bool { !portals.named.isEmpty && !waitingPortals.isEmpty }
+
   /// The caller has started a waiting portal, so Execute resumes it.
   package mutating func portalOpened(_ name: String) { portals.set(.suspended, of: name) }
 

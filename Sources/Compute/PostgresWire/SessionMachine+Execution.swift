@@ -41,7 +41,7 @@ extension SessionMachine {
   /// them before.
   ///
   /// - Throws: 0A000 if the columns have changed since they were described.
-  package func rowsBegin(_ columns: [ResultColumn]) throws(SQLError) -> [BackendMessage] {
+  package mutating func rowsBegin(_ columns: [ResultColumn]) throws(SQLError) -> [BackendMessage] {
     switch state {
     case .runningSimple: return [.rowDescription(columns, formats: [])]
     case .executing(let name):

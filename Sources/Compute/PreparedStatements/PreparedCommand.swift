@@ -24,7 +24,7 @@ package final class PreparedCommand: ParsedStatement {
   /// What has taken the place of both, for instance after new statistics.
   @LoopActor package var replanned: (analyzed: AnalyzedStatement, searchPath: [String])?
   /// The last metadata index at which the plan was found to be valid.
-  @LoopActor package var validAtIndex: UInt64?
+  @LoopActor package var validAt: (catalogIndex: UInt64, contextVersion: UInt64)?
   /// `text` with parameters in place of `literals`.
   @LoopActor package var sharedText: String?
   /// Where its plan came from, if the cache had it.

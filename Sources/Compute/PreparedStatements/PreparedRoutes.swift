@@ -1,18 +1,35 @@
 import EventLoop
 import SQLPlan
 import SQLTypes
+import ShardClient
+import StorageModel
 
 /// The fragments of a query, UPDATE or DELETE that has run as one request, by the tablet that its parameters have chosen. The next
 /// run there only brings other values.
 @LoopActor
 package final class PreparedRoutes {
-  package let analyzed: AnalyzedStatement
+  /// The only fragment for some values. It may lack its `parameters`.
+  @LoopActor
+  package final class Route {
+    package let fragment: Fragment
+    package private(set) lazy var query = ShardFragment(query: fragment)
+
+    package init(_ fragment: Fragment) { self.fragment = fragment }
+  }
+
+  /// What each run asks of a query's plan, which is too large to be copied for that.
+  package typealias Query = (readsTables: Bool, locks: Bool, columnCount: Int)
+
+  package let fitsOneRequest: Bool
+  /// nil for a write.
+  package let query: Query?
+  let analyzed: AnalyzedStatement
   /// Of each fragment, before their values are known.
   package let parameters: [PlanParameter]
   /// That of the only relation whose tablet depends on the parameters.
   private let pruning: PartitionPruning?
   /// Empty if more than `pruning` can change the fragment.
-  private var fragments: [Fragment?] = []
+  private var fragments: [Route?] = []
 
   init(_ analyzed: AnalyzedStatement) {
     let (template, relations): (SQLTemplate?, [RelationAccess]) =
@@ -20,6 +37,11 @@ package final class PreparedRoutes {
       case .query(let plan): (plan.pushdown, plan.relations)
       case .write(.modify(let plan)): (plan.template, [plan.relation])
       case .write: (nil, [])
+      }
+    fitsOneRequest = analyzed.fitsOneRequest
+    query =
+      if case .query(let plan) = analyzed.plan { (!plan.relations.isEmpty, plan.locks != nil, plan.columnCount) } else {
+        nil
       }
     let varying = relations.filter { $0.pruning != nil || $0.tablets.count != 1 }
     (self.analyzed, parameters, pruning) = (analyzed, template?.parameters ?? [], varying.first?.pruning)
@@ -29,21 +51,21 @@ package final class PreparedRoutes {
     fragments = Array(repeating: nil, count: varying.first?.tablets.count ?? 1)
   }
 
-  /// The only fragment for these values. It may lack its `parameters`.
-  ///
-  /// - Parameter bind: makes it; nil if there are several, or none.
-  package func fragment(for values: [StoredValue], bind: () -> Fragment?) -> Fragment? {
-    guard !fragments.isEmpty else { return bind() }
+  /// - Parameter bind: makes the fragment; nil if there are several, or none.
+  package func route(for values: [StoredValue], bind: () -> Fragment?) -> Route? {
+    guard !fragments.isEmpty else { return bind().map(Route.init) }
     var place = 0
     if let pruning {
-      guard case let leaves = pruning.leaves(parameters: values), leaves.count == 1 else { return bind() }
+      guard case let leaves = pruning.leaves(parameters: values), leaves.count == 1 else {
+        return bind().map(Route.init)
+      }
       place = leaves[0]
     }
     if let known = fragments[place] { return known }
     var fragment = bind()
     fragment?.parameters = []
-    fragments[place] = fragment
-    return fragment
+    fragments[place] = fragment.map(Route.init)
+    return fragments[place]
   }
 }
 

@@ -210,12 +210,13 @@ package struct StatementSettings {
   package let explainMilliseconds: Double
   package let transactionModes: TransactionModes
   package let isReplica: Bool
+  package let belongToTransaction: Bool
   package let workMemoryBytes: Int
   package let disabledRules: [Rule]
   package let replicaReading: ReplicaReading?
 
   package init(_ settings: SessionSettings) {
-    replicaReading = ReplicaReading(settings)
+    (replicaReading, belongToTransaction) = (ReplicaReading(settings), settings.belongToTransaction)
     workMemoryBytes = settings.bytes("work_mem")
     disabledRules = Rule.allCases.filter { !settings.flag($0.settingName) }
     timeoutMilliseconds = settings.milliseconds("statement_timeout")

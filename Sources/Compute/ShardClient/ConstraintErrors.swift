@@ -4,7 +4,7 @@ import SQLTypes
 
 /// Words a shard's report of a violated constraint as PostgreSQL does, with the names from the catalog.
 @LoopActor
-package struct ConstraintErrors {
+package final class ConstraintErrors {
   let image: Image
 
   package init(image: Image) { self.image = image }

@@ -47,7 +47,7 @@ package final class ShardReader: StatementResource {
 
   /// - Parameter errors: only a write needs them.
   package init(
-    _ request: consuming ShardRequest, shards: any ShardAccess, scope: CancellationScope,
+    _ request: ShardRequest, shards: any ShardAccess, scope: CancellationScope,
     errors: ConstraintErrors? = nil
   ) {
     (self.scope, self.errors, start) = (scope, errors, scope.shardWork == nil ? 0 : Loop.now)

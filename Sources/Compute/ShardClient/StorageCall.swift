@@ -19,7 +19,7 @@ final class StorageCall: ShardCall {
   private static let maximumGatheredBytes = 1 << 20
 
   private let client: StorageClient
-  private var request: ShardRequest
+  private let request: ShardRequest
   private lazy var search = LeaderSearch(
     deadlineMilliseconds: StorageClient.electionPatienceMilliseconds, client.reach, start: startedAt)
   private var state = State.created
@@ -46,7 +46,7 @@ final class StorageCall: ShardCall {
   /// Whether an earlier try may have reached a leader.
   private var mayHaveRun = false
 
-  init(client: StorageClient, request: consuming ShardRequest) {
+  init(client: StorageClient, request: ShardRequest) {
     if request.commits { request.clock = client.clockForCommit }
     let sender = request.sender.take()
     (self.client, self.request) = (client, request)
@@ -82,8 +82,11 @@ final class StorageCall: ShardCall {
     return true
   }
 
-  private func gather(_ response: Kunlog_Storage_V1_ExecuteResponse) {
+  private func gather(_ response: ShardResponse) {
     guard case .open(let answers, let node) = state else { return }
+    guard let response = message(of: response, answers, from: node) else {
+      return tellAnswers(at: answers.reader.receivedAt)
+    }
     for rows in response.rows { gatheredBytes += rows.values.count }
     let goesOn = !response.isLast && !response.hasNotLeader && !response.hasFailure && !response.hasStaleRoute
     if goesOn, gatheredBytes <= Self.maximumGatheredBytes { return accept(response, refusal: nil, from: node) }
@@ -216,6 +219,7 @@ final class StorageCall: ShardCall {
     case .open(let answers, let node):
       do throws(RPCError) {
         guard let response = try await answers.reader.next() else { return finish(.success(())) }
+        guard let response = message(of: response, answers, from: node) else { return }
         endSeries(at: response, answers)
         await take(response, from: node)
       } catch {
@@ -225,6 +229,26 @@ final class StorageCall: ShardCall {
     case .ended:
       throw .interrupted("the shard ended its answer early")
     }
+  }
+
+  /// nil: the response has all rows, and the call has ended.
+  private func message(of response: ShardResponse, _ answers: StorageLink.Answers, from node: NodeID)
+    -> Kunlog_Storage_V1_ExecuteResponse?
+  {
+    switch response {
+    case .message(let message): return message
+    case .allRows(let count, let values, let clock):
+      answers.finish()
+      heard(clock, from: node)
+      pending = StorageMessages.answers(allRows: count, values)
+      finish(.success(()))
+      return nil
+    }
+  }
+
+  private func heard(_ clock: Timestamp, from node: NodeID) {
+    if request.replicaPoint == nil { client.isLeading(node, request.shardID) }
+    client.observe(clock)
   }
 
   private func endSeries(at response: Kunlog_Storage_V1_ExecuteResponse, _ answers: StorageLink.Answers) {
@@ -253,9 +277,8 @@ final class StorageCall: ShardCall {
 
   /// Takes a message of the node that answers for the shard.
   private func accept(_ response: Kunlog_Storage_V1_ExecuteResponse, refusal: ShardFailure?, from node: NodeID) {
-    if request.replicaPoint == nil { client.isLeading(node, request.shardID) }
+    heard(Timestamp(wire: response.clock), from: node)
     appliedIndex = response.appliedIndex
-    client.observe(Timestamp(wire: response.clock))
     if request.clockQuestion != nil, !response.hasClock {
       return finish(.failure(.statement(.olderStorageNode(node), nil)))
     }

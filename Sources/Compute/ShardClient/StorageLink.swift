@@ -11,7 +11,7 @@ package final class StorageLink {
   /// The answers to one request. They end with `isLast` or with the call.
   @LoopActor
   struct Answers {
-    let reader: RPCReader<Kunlog_Storage_V1_ExecuteResponse>
+    let reader: RPCReader<ShardResponse>
     fileprivate let series: RequestSeries?
     fileprivate let link: StorageLink
 
@@ -61,7 +61,8 @@ package final class StorageLink {
       }
       openSeries()
     }
-    let reader = channel.serverStream(StorageMethods.execute, StorageMessages.execute(request, clusterID))
+    let reader = channel.serverStream(
+      StorageMethods.execute, StorageMessages.execute(request, clusterID), decode: ShardResponse.init)
     return Answers(reader: reader, series: nil, link: self)
   }
 
@@ -76,7 +77,8 @@ package final class StorageLink {
     guard Loop.now >= nextOpening, channel.isConnected else { return }
     nextOpening = .max
     let series = RequestSeries(channel)
-    series.reader.onMessage = { [self] greeting in
+    series.reader.onMessage = { [self] response in
+      guard case .message(let greeting) = response else { return series.reader.cancel() }
       (nextOpening, maximumFragments) = (0, greeting.takesFragments ? StorageMethods.seriesFragments : 1)
       rest(series)
     }

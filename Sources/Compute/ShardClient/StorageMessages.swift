@@ -8,7 +8,7 @@ import StorageWire
 
 /// Converts requests to shards and their results to and from protobuf.
 enum StorageMessages {
-  static func execute(_ request: ShardRequest, _ clusterID: ClusterID) -> Kunlog_Storage_V1_ExecuteRequest {
+  @LoopActor static func execute(_ request: ShardRequest, _ clusterID: ClusterID) -> Kunlog_Storage_V1_ExecuteRequest {
     .with {
       $0.clusterID = Data(clusterID.rawValue)
       $0.shardID = request.shardID.rawValue
@@ -49,13 +49,14 @@ enum StorageMessages {
 
   /// The rows and counts of a response.
   static func answers(_ response: Kunlog_Storage_V1_ExecuteResponse) -> [ShardAnswer] {
-    if response.hasAllRowCount {
-      let done = ShardAnswer.done(fragment: 0, affected: 0)
-      guard response.allRowCount > 0 else { return [done] }
-      return [.rows(fragment: 0, rowCount: Int(response.allRowCount), values: Array(response.allValues)), done]
-    }
+    if response.hasAllRowCount { return answers(allRows: Int(response.allRowCount), Array(response.allValues)) }
     return response.rows.map { .rows(fragment: Int($0.fragment), rowCount: Int($0.rowCount), values: Array($0.values)) }
       + response.done.map { .done(fragment: Int($0.fragment), affected: Int($0.affected)) }
+  }
+
+  static func answers(allRows count: Int, _ values: [UInt8]) -> [ShardAnswer] {
+    let done = ShardAnswer.done(fragment: 0, affected: 0)
+    return count == 0 ? [done] : [.rows(fragment: 0, rowCount: count, values: values), done]
   }
 
   /// Why the shard has not run the request; nil if it has, or does not lead.

@@ -7,3 +7,12 @@ extension TabletTarget {
     ShardFragment.Tablet(id: tabletID, epoch: epoch, definitionIndex: definitionIndex, isFormer: isFormer)
   }
 }
+
+extension ShardFragment {
+  /// A query whose parameters have no values yet.
+  package init(query fragment: Fragment) {
+    self.init(
+      .query, tablets: fragment.tablets.map(\.reference), sql: fragment.sql, resultColumns: fragment.columnCount)
+    (rowLocks, lockWait) = (fragment.rowLocks, fragment.lockWait)
+  }
+}

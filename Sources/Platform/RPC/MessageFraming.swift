@@ -67,7 +67,7 @@ private struct BorrowedBytes: SwiftProtobufContiguousBytes {
 }
 
 /// Parses a message without copying its bytes.
-func decodeMessage<M: Message>(_ type: M.Type, _ bytes: UnsafeRawBufferPointer) throws(RPCError) -> M {
+package func decodeMessage<M: Message>(_ type: M.Type, _ bytes: UnsafeRawBufferPointer) throws(RPCError) -> M {
   do {
     return try M(serializedBytes: BorrowedBytes(bytes))
   } catch {

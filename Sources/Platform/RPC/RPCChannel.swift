@@ -243,9 +243,19 @@ extension RPCChannel {
     _ method: RPCMethod<Request, Response>, _ request: Request, timeoutMilliseconds: Int? = nil,
     metadata: RPCMetadata = []
   ) -> RPCReader<Response> {
+    serverStream(method, request, timeoutMilliseconds: timeoutMilliseconds, metadata: metadata) {
+      (bytes) throws(RPCError) in try decodeMessage(Response.self, bytes)
+    }
+  }
+
+  /// The same for a caller that decodes the responses itself.
+  package func serverStream<Request, Response, Decoded>(
+    _ method: RPCMethod<Request, Response>, _ request: Request, timeoutMilliseconds: Int? = nil,
+    metadata: RPCMetadata = [], decode: @escaping Decode<Decoded>
+  ) -> RPCReader<Decoded> {
     let call = ClientCall(
       path: method.path, metadata: metadata, timeoutMilliseconds: timeoutMilliseconds, options: options)
-    let reader = makeReader(Response.self, call)
+    let reader = makeReader(call, decode)
     send(request, call)
     return reader
   }
@@ -254,9 +264,19 @@ extension RPCChannel {
   package func bidirectional<Request, Response>(
     _ method: RPCMethod<Request, Response>, timeoutMilliseconds: Int? = nil, metadata: RPCMetadata = []
   ) -> (RPCWriter<Request>, RPCReader<Response>) {
+    bidirectional(method, timeoutMilliseconds: timeoutMilliseconds, metadata: metadata) { (bytes) throws(RPCError) in
+      try decodeMessage(Response.self, bytes)
+    }
+  }
+
+  /// The same for a caller that decodes the responses itself.
+  package func bidirectional<Request, Response, Decoded>(
+    _ method: RPCMethod<Request, Response>, timeoutMilliseconds: Int? = nil, metadata: RPCMetadata = [],
+    decode: @escaping Decode<Decoded>
+  ) -> (RPCWriter<Request>, RPCReader<Decoded>) {
     let call = ClientCall(
       path: method.path, metadata: metadata, timeoutMilliseconds: timeoutMilliseconds, options: options)
-    let reader = makeReader(Response.self, call)
+    let reader = makeReader(call, decode)
     let writer = RPCWriter<Request>(call) { [unowned call] in
       if let failure = call.failure { return failure }
       return call.isComplete || call.isOutboundFinished ? RPCError(.cancelled, "the call is over") : nil
@@ -295,10 +315,13 @@ extension RPCChannel {
     }
   }
 
-  private func makeReader<Response>(_ type: Response.Type, _ call: ClientCall) -> RPCReader<Response> {
+  /// The bytes are valid only during the call.
+  package typealias Decode<Decoded> = (UnsafeRawBufferPointer) throws(RPCError) -> Decoded
+
+  private func makeReader<Response>(_ call: ClientCall, _ decode: @escaping Decode<Response>) -> RPCReader<Response> {
     let reader = RPCReader<Response>(call) { [unowned call] in call.stop(RPCError(.cancelled, "cancelled")) }
     call.onInitialMetadata = { reader.initialMetadata = $0 }
-    call.onMessage = { bytes throws(RPCError) in reader.receive(try decodeMessage(Response.self, bytes)) }
+    call.onMessage = { bytes throws(RPCError) in reader.receive(try decode(bytes)) }
     call.onComplete = { [unowned call] error in
       reader.trailingMetadata = call.trailingMetadata
       reader.finish(error)

@@ -6,7 +6,7 @@ import SwiftProtobuf
 ///
 /// Either one task at a time calls `next()`, or `onMessage` and `onEnd` are set.
 @LoopActor
-package final class RPCReader<Element: Message & Sendable> {
+package final class RPCReader<Element: Sendable> {
   private enum End {
     case complete
     case failed(RPCError)

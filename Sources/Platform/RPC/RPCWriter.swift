@@ -112,6 +112,9 @@ package struct RPCSerialized<Element: Message & Sendable>: Sendable {
     for message in messages { frame += message.frame }
   }
 
+  /// A frequent message whose fields the caller writes itself.
+  package init(_ fields: consuming FieldWriter) { frame = fields.framed() }
+
   /// Size in bytes.
   package var sizeBytes: Int { frame.count }
 }

@@ -102,12 +102,25 @@ package struct ShardFragment: Sendable, Equatable {
   package var tabletIDs: [TabletID] { tablets.map(\.id) }
 
   package var namesFormerTablet: Bool { tablets.contains(where: \.isFormer) }
+}
 
-  /// Whether the two differ at most in the values of their parameters.
-  package func isLike(_ other: ShardFragment) -> Bool {
-    var same = self
-    same.parameters = other.parameters
-    return same == other
+extension [ShardFragment] {
+  /// Whether they differ at most in their parameters.
+  package func areLike(_ others: [ShardFragment]) -> Bool {
+    count == others.count
+      && withUnsafeBufferPointer { own in
+        others.withUnsafeBufferPointer { other in own.indices.allSatisfy { own[$0].isLike(other[$0]) } }
+      }
+  }
+}
+
+extension ShardFragment {
+  fileprivate func isLike(_ other: ShardFragment) -> Bool {
+    kind == other.kind && tablets == other.tablets && sql == other.sql && parameterColumns == other.parameterColumns
+      && parameterRows == other.parameterRows && isWrite == other.isWrite && locking == other.locking
+      && unchangedStrength == other.unchangedStrength && rowLocks == other.rowLocks && lockWait == other.lockWait
+      && heldRows == other.heldRows && beganAt == other.beganAt && movesRows == other.movesRows
+      && locksGaps == other.locksGaps && counting == other.counting && resultColumns == other.resultColumns
   }
 }
 

@@ -273,19 +273,24 @@ package struct StatementPlans {
       !session.isAltering,
       session.routines.depth == 0
     else { return }
-    (command.replanned, command.validAtIndex) = ((analyzed, session.info.searchPath), nil)
+    (command.replanned, command.validAt) = ((analyzed, session.info.searchPath), nil)
   }
 
   /// The command's own plan if it is still valid, and its table locks are free.
   package func valid(_ command: PreparedCommand) -> AnalyzedStatement? {
     guard let analyzed = command.replanned?.analyzed ?? command.analyzed,
-      command.replanned?.searchPath ?? command.searchPath == session.plannedSearchPath,
-      analyzed.dependencies.user ?? session.user == session.user, session.lockCommands.admits(analyzed.dependencies),
+      session.lockCommands.admits(analyzed.dependencies),
       session.transactions.imageBeforeSplits(for: analyzed) == nil
     else { return nil }
     let index = session.sharedCatalogIndex
-    guard index != nil && index == command.validAtIndex || analyzed.isCurrent(in: session.image) else { return nil }
-    command.validAtIndex = index
+    if let known = command.validAt, known.catalogIndex == index, known.contextVersion == session.contextVersion {
+      return analyzed
+    }
+    guard command.replanned?.searchPath ?? command.searchPath == session.plannedSearchPath,
+      analyzed.dependencies.user ?? session.user == session.user,
+      index != nil && index == command.validAt?.catalogIndex || analyzed.isCurrent(in: session.image)
+    else { return nil }
+    command.validAt = index.map { ($0, session.contextVersion) }
     return analyzed
   }
 

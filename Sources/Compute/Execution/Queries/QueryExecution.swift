@@ -237,9 +237,9 @@ package struct QueryExecution {
     throws(AttemptFailure) -> ShardReader
   {
     try checkNotMoved(fragments)
-    var request = request(shard, fragments)
+    let request = request(shard, fragments)
     if let transaction = session.transaction {
-      try transaction.setSnapshot(of: &request, snapshot, isShared: shared != nil)
+      try transaction.setSnapshot(of: request, snapshot, isShared: shared != nil)
     } else {
       (request.readAt, request.askedTerm) = (snapshot?.timestamp, snapshot?.terms[shard])
     }
@@ -271,12 +271,12 @@ package struct QueryExecution {
 
   /// A request that reads from a shard, within the transaction if necessary.
   func request(_ shard: ShardID, _ fragments: [ShardFragment]) -> ShardRequest {
-    var request = ShardRequest(
+    let request = ShardRequest(
       shardID: shard, metadataIndex: session.services.metadata.schemaIndex, fragments: fragments, isReadOnly: true,
       session: session.shardSession, lockTimeoutMilliseconds: session.statementSettings.lockTimeoutMilliseconds)
     let locks = fragments.contains { !$0.rowLocks.isEmpty || $0.locksGaps }
     if let transaction = session.transaction, locks || mustJoin(shard) {
-      transaction.address(&request, transaction.machine.header(for: shard))
+      transaction.address(request, transaction.machine.header(for: shard))
       // It may still write temporary tables.
       request.isReadOnly = transaction.isReadOnly && session.temporary.schemaID == nil
       if !locks, let place = hiddenSince.flatMap(request.savepoints.firstIndex) {
@@ -291,12 +291,13 @@ package struct QueryExecution {
 
   /// The fragment as it is sent, with the values of its parameters.
   func encoded(_ fragment: Fragment, _ values: [StoredValue]) -> ShardFragment {
-    var encoded = ShardFragment(
-      .query, tablets: fragment.tablets.map(\.reference), sql: fragment.sql,
-      parameters: RowCodec.encode(values), parameterColumns: values.count, parameterRows: values.isEmpty ? 0 : 1,
-      resultColumns: fragment.columnCount)
-    encoded.rowLocks = fragment.rowLocks
-    (encoded.lockWait, encoded.beganAt) = (fragment.lockWait, beginning?.timestamp)
+    encoded(ShardFragment(query: fragment), values)
+  }
+
+  func encoded(_ query: consuming ShardFragment, _ values: [StoredValue]) -> ShardFragment {
+    var encoded = consume query
+    (encoded.parameters, encoded.beganAt) = (RowCodec.encode(values), beginning?.timestamp)
+    (encoded.parameterColumns, encoded.parameterRows) = (values.count, values.isEmpty ? 0 : 1)
     if let skipsUnless { (encoded.lockWait, encoded.unchangedStrength) = (.skipLocked, skipsUnless) }
     encoded.locksGaps = locksGaps
     return encoded

@@ -33,7 +33,6 @@ struct Admission {
         hint: "Use the REFRESH MATERIALIZED VIEW command.")
     }
     try checkWrites(of: analyzed)
-    if case .query(let plan) = analyzed.plan, let locks = plan.locks { try check(locks) }
     return Permit(analyzed: analyzed, hidesRows: hidesRows)
   }
 

@@ -38,21 +38,23 @@ private struct ShortPath {
 
   // MARK: Queries
 
-  func read(_ plan: QueryPlan) -> ShortAnswer? {
-    let locks = plan.locks != nil
+  private var queryPlan: QueryPlan? { if case .query(let plan) = analyzed.plan { plan } else { nil } }
+
+  func read(_ query: PreparedRoutes.Query, _ routes: PreparedRoutes) -> ShortAnswer? {
+    let locks = query.locks
     // Locks need a transaction that outlasts the request.
-    guard let columns = command.columns, !locks || session.transaction != nil else { return .unfinished }
-    guard !plan.relations.isEmpty else { return compute(plan, columns) }
-    let routes = command.routes(of: analyzed)
-    guard let queries = queries(locking: locks),
-      let fragment = fragment(of: plan, routes, queries, locks: locks),
+    guard let columns = command.columns,
+      !locks || session.transaction != nil && (try? queryPlan?.locks.map(session.admission.check)) != nil
+    else { return .unfinished }
+    guard query.readsTables else { return compute(columns) }
+    guard let queries = queries(locking: locks), let route = route(routes, queries, locks: locks),
       let bound = session.expressions.evaluateAtOnce(routes.parameters, with: values)
     else { return .unfinished }
     let scope = begin()
     do {
       let reader = try queries.start(
-        [queries.encoded(fragment, bound)], on: fragment.shardID, at: queries.shared, scope)
-      return ShortRead(reader, of: analyzed, columns, columnCount: plan.columnCount, queries, scope)
+        [queries.encoded(route.query, bound)], on: route.fragment.shardID, at: queries.shared, scope)
+      return ShortRead(reader, of: analyzed, columns, columnCount: query.columnCount, queries, scope)
         .wait(forLocks: locks, then: then)
     } catch {
       return leave(error, scope)
@@ -60,16 +62,15 @@ private struct ShortPath {
   }
 
   /// nil if the query needs more than one.
-  private func fragment(of plan: QueryPlan, _ routes: PreparedRoutes, _ queries: QueryExecution, locks: Bool)
-    -> Fragment?
-  {
+  private func route(_ routes: PreparedRoutes, _ queries: QueryExecution, locks: Bool) -> PreparedRoutes.Route? {
     let formerRoutes = locks ? nil : queries.formerRoutes
     func bind() -> Fragment? {
       let spread = CopyChoice.nearest(Int(truncatingIfNeeded: session.statementMicroseconds))
       let copies = locks ? .first : session.transaction == nil ? spread : queries.copyChoice
-      return if case .pushdown(let only) = plan.bind(values, reading: copies, route: formerRoutes) { only } else { nil }
+      return if case .pushdown(let only)? = queryPlan?.bind(values, reading: copies, route: formerRoutes) { only } else
+      { nil }
     }
-    return formerRoutes == nil ? routes.fragment(for: values, bind: bind) : bind()
+    return formerRoutes == nil ? routes.route(for: values, bind: bind) : bind().map(PreparedRoutes.Route.init)
   }
 
   /// nil: under InnoDB's REPEATABLE READ, the first plain query has to take the snapshot.
@@ -82,8 +83,9 @@ private struct ShortPath {
   }
 
   /// A query without tables, such as those by which pools test their connections.
-  private func compute(_ plan: QueryPlan, _ columns: [ResultColumn]) -> ShortAnswer {
-    guard case .local(let inputs, let sql, let unbound) = plan.bind(values, reading: .first, route: nil),
+  private func compute(_ columns: [ResultColumn]) -> ShortAnswer {
+    guard let plan = queryPlan,
+      case .local(let inputs, let sql, let unbound) = plan.bind(values, reading: .first, route: nil),
       inputs.isEmpty,
       plan.columnCount == columns.count, let bound = session.expressions.evaluateAtOnce(unbound),
       let rows = session.services.briefExpressions.rows(of: sql, bound, session.moment)
@@ -98,13 +100,14 @@ private struct ShortPath {
 
   // MARK: Writes
 
-  func write(_ plan: WritePlan) -> ShortAnswer? {
+  func write(_ routes: PreparedRoutes) -> ShortAnswer? {
+    guard case .write(let plan) = analyzed.plan else { return .unfinished }
     let (isAlone, writes, columnCount) = (session.transaction == nil, session.writes, analyzed.columns.count)
     // The values may name the transaction's time.
     session.transactions.beginImplicitly()
     guard let transaction = session.transaction, !isAlone || session.transactions.directCommit(of: transaction) != nil,
       let write = writes.singleRequest(
-        of: plan, values, command.routes(of: analyzed), commits: isAlone, returnsRows: columnCount > 0)
+        of: plan, values, routes, commits: isAlone, returnsRows: columnCount > 0)
     else {
       if isAlone { session.transaction = nil }
       return .unfinished
@@ -135,17 +138,16 @@ extension ComputeSession {
       return commitShortly(transaction, by: end, command, then: then)
     }
     // By itself, a query runs without a transaction, whose end would reset the settings.
-    guard transaction.map({ $0.machine.state == .block }) ?? (endsTransaction && !settings.belongToTransaction),
-      transactions.needsNoSnapshot, let analyzed = plans.shared(command), analyzed.fitsOneRequest,
+    guard
+      transaction.map({ $0.machine.state == .block }) ?? (endsTransaction && !statementSettings.belongToTransaction),
+      transactions.needsNoSnapshot, let analyzed = plans.shared(command),
+      case let routes = command.routes(of: analyzed), routes.fitsOneRequest,
       let permit = try? admission.check(analyzed)
     else { return .unfinished }
     do { try admitStatement() } catch { return .failed(error) }
     let path = ShortPath(
       session: self, command: command, analyzed: analyzed, permit: permit, parameters: parameters, then: then)
-    switch analyzed.plan {
-    case .query(let plan): return path.read(plan)
-    case .write(let plan): return path.write(plan)
-    }
+    return if let query = routes.query { path.read(query, routes) } else { path.write(routes) }
   }
 
   private func commitShortly(

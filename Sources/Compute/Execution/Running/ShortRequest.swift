@@ -162,7 +162,7 @@ final class ShortCommit: ShortRequest {
   ) {
     (self.statement, self.block, self.session, self.scope) = (statement, block, session, scope)
     session.commitProgress = .sent
-    var request = ShardRequest(
+    let request = ShardRequest(
       shardID: shard, metadataIndex: 0, transactionID: block.id, isContinuation: true, fragments: [], commits: true,
       session: session.shardSession)
     request.sender = session.epoch

@@ -79,7 +79,9 @@ package final class ComputeSession: SessionBackend, CatalogUser {
   private var definer: String?
   package private(set) var statementSettings = StatementSettings(SessionSettings())
   private var settingsVersion: UInt64 = 0
-  private var cachedInfo: SessionInfo?
+  /// Changes whenever the search path or the role may have changed.
+  private(set) var contextVersion: UInt64 = 0
+  private var cachedInfo: SessionInfo? { didSet { contextVersion += 1 } }
   private var cachedFormats: ValueFormats?
   private var cachedShardSettings: ShardSession.Settings?
   /// With the index of the log's image that it knows.
@@ -449,9 +451,10 @@ extension ComputeSession {
 
   package var conversionContext: ConversionContext {
     let index = services.metadata.catalogIndex
-    if cachedConversion?.index == index, !hasOwnCatalog, var context = cachedConversion?.context {
-      context.transactionTimestamp = transactionMicroseconds
-      return context
+    if cachedConversion?.index == index, !hasOwnCatalog {
+      let time = transactionMicroseconds
+      cachedConversion?.context.transactionTimestamp = time
+      return cachedConversion!.context
     }
     var context = CatalogNames(image: image, session: info)
       .conversion(transactionTimeMicroseconds: transactionMicroseconds, formats: formats)

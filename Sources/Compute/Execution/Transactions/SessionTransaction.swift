@@ -118,7 +118,7 @@ package final class SessionTransaction {
   var hasTablesToKeep: Bool { !announcedTables.isEmpty && snapshot != nil && isRepeatableRead && replicaReading == nil }
 
   /// Makes a request part of the transaction.
-  func address(_ request: inout ShardRequest, _ header: TransactionMachine.Header) {
+  func address(_ request: ShardRequest, _ header: TransactionMachine.Header) {
     (request.transactionID, request.isContinuation, request.isResumable) = (
       id, header.isContinuation, header.isResumable
     )
@@ -152,7 +152,7 @@ package final class SessionTransaction {
   ///   - snapshot: that of a query, unless the transaction has one.
   ///   - isShared: another try of the query would get the same.
   func setSnapshot(
-    of request: inout ShardRequest, _ snapshot: ClusterSnapshot? = nil, isShared: Bool = false
+    of request: ShardRequest, _ snapshot: ClusterSnapshot? = nil, isShared: Bool = false
   ) throws(AttemptFailure) {
     request.readsNewest = readsNewest || request.fragments.contains(where: \.locksGaps)
     guard let snapshot = self.snapshot ?? snapshot else { return }

@@ -127,7 +127,7 @@ extension TransactionControl {
     session.cursorCommands.transactionEnded(isCommitted: commit != nil)
     if !has(.tableLocks, transaction) { session.tableLocks.releaseSoon() }
     // Assigning settings discards cached session state, so this is skipped if nothing can change.
-    guard session.settings.belongToTransaction, !session.isClosed else { return }
+    guard session.statementSettings.belongToTransaction, !session.isClosed else { return }
     if session.settings.transactionEnded(isCommitted: commit != nil) { session.settingCommands.reportAllSettings() }
   }
 

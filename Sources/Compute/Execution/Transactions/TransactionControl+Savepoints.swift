@@ -76,11 +76,11 @@ extension TransactionControl {
   func undo(
     since savepoint: Savepoint, in transaction: SessionTransaction, on shard: ShardID, _ settings: SessionSettings
   ) async throws(SQLError) {
-    var request = ShardRequest(
+    let request = ShardRequest(
       shardID: shard, metadataIndex: session.services.metadata.schemaIndex, fragments: [],
       session: session.shardSession,
       lockTimeoutMilliseconds: settings.milliseconds("lock_timeout"))
-    transaction.address(&request, transaction.machine.header(forUndoOn: shard, to: savepoint))
+    transaction.address(request, transaction.machine.header(forUndoOn: shard, to: savepoint))
     try await session.inScope { (scope) throws(SQLError) in
       let reader = ShardReader(
         request, shards: session.services.shards, scope: scope.cancellation)

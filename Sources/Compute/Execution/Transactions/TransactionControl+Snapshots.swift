@@ -167,10 +167,10 @@ extension TransactionControl {
       transaction.announcedTables.flatMap { PartitionTree($0, image: image).leaves }.map(
         transaction.formerRoutes ?? { $0 }))
     for (shard, tablets) in Dictionary(grouping: kept, by: \.shardID).sorted(by: { $0.key < $1.key }) {
-      var request = session.queries.request(
+      let request = session.queries.request(
         shard, tablets.map { ShardFragment(.query, tablets: [$0.reference], sql: "SELECT 1 WHERE 0", resultColumns: 1) }
       )
-      try transaction.setSnapshot(of: &request)
+      try transaction.setSnapshot(of: request)
       let reader = ShardReader(
         request, shards: session.services.shards, scope: scope.cancellation)
       try await session.queries.prime(reader)

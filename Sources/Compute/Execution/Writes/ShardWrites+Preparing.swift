@@ -83,7 +83,7 @@ extension ShardWrites {
     }
 
     private func write(_ shard: ShardID, _ preparation: ShardRequest.Preparation) async -> Result<Bool, ShardFailure> {
-      guard var request = requests[shard], !scope.cancellation.isOver, scope.cancellation.failure == nil else {
+      guard let request = requests[shard], !scope.cancellation.isOver, scope.cancellation.failure == nil else {
         return .failure(.cancelled)
       }
       (request.transactionID, request.preparation) = (name, preparation)

@@ -113,7 +113,7 @@ package struct ShardWrites {
 
   /// A request that fails if another transaction has one of its rows.
   func impatientRequest(_ chunk: WriteChunk, _ transaction: SessionTransaction) throws(AttemptFailure) -> ShardRequest {
-    var request = try request(chunk, transaction, commits: false)
+    let request = try request(chunk, transaction, commits: false)
     request.lockTimeoutMilliseconds = Self.patienceMilliseconds
     for place in request.fragments.indices { request.fragments[place].lockWait = .noWait }
     return request
@@ -139,14 +139,14 @@ package struct ShardWrites {
     -> ShardRequest
   {
     try session.queries.checkNotMoved(chunk.fragments)
-    var request = ShardRequest(
+    let request = ShardRequest(
       shardID: chunk.shardID, metadataIndex: session.services.metadata.schemaIndex,
       fragments: chunk.fragments, commits: commits,
       session: session.shardSession,
       lockTimeoutMilliseconds: lockTimeoutMilliseconds ?? session.statementSettings.lockTimeoutMilliseconds)
-    transaction.address(&request, transaction.machine.header(for: chunk.shardID))
+    transaction.address(request, transaction.machine.header(for: chunk.shardID))
     if commits { (request.transactionID, request.sender) = (session.transactionName(), session.epoch) }
-    try transaction.setSnapshot(of: &request)
+    try transaction.setSnapshot(of: request)
     return request
   }
 

@@ -28,7 +28,7 @@ extension WriteExecution {
     case .modify(let modify):
       // Any number of rows could come, which must be safe before a commit.
       guard !(commits && returnsRows),
-        let fragment = routes.fragment(for: parameters, bind: { modify.bind(parameters).only }),
+        let fragment = routes.route(for: parameters, bind: { modify.bind(parameters).only })?.fragment,
         let values = session.expressions.evaluateAtOnce(routes.parameters, with: parameters)
       else { return nil }
       return chunk([change(fragment, values)]).map { SingleRequest(chunk: $0) }
