@@ -300,8 +300,9 @@ let package = Package(
           "Execution",
           [
             "AdvisoryLocking", "Cancellation", "CatalogAccess", "ClusterTransactions", "Coordination", "EventLoop",
-            "KeyConstraints", "LocalSQL", "LoopPeers", "Metadata", "MetadataClient", "MetadataDecisions", "MySQLValues",
-            "NameLookup", "OperationsWire", "PreparedStatements", "ProtocolOperations", "ProtocolStorage", "RPC",
+            "KeyConstraints", "LocalSQL", "LoopPeers", "Metadata", "MetadataClient", "MetadataDecisions", "MySQLParser",
+            "MySQLValues", "NameLookup", "OperationsWire", "PreparedStatements", "ProtocolOperations",
+            "ProtocolStorage", "RPC",
             "RowStreams", "SQLParser", "SQLPlan", "SQLRoutines", "SQLTree", "SQLTypes", "SessionModel", "Settings",
             "ShardClient", "StorageModel", "SystemCatalog", "TableLocking", "TabletSQL", "TransactionModel", logging,
           ]),

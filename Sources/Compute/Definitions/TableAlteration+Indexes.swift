@@ -1,3 +1,4 @@
+import Execution
 import Metadata
 import SQLPlan
 import SQLTypes

@@ -12,16 +12,25 @@ package final class ArmedTrigger: Sendable {
   let rowType: SQLType
   /// TG_NAME and the variables after it.
   let facts: [Value]
-  let conditionMayRead: Bool
+  package let conditionMayRead: Bool
+  /// Whether its WHEN depends on more than the row. `Interpreter.fire` then leaves WHEN to `Interpreter.skippedTriggers`.
+  package let conditionUsesState: Bool
+
+  private static let sessionWords: Set = [
+    "pg_trigger_depth", "current_setting", "currval", "lastval", "current_user", "current_role", "user", "pg_has_role",
+    "row_security_active",
+  ]
 
   /// Whether it is an AFTER trigger whose WHEN could have another result by the time that the trigger runs.
-  package var isDecidedAtWrite: Bool { conditionMayRead && trigger.kind.moment == .row }
+  package var isDecidedAtWrite: Bool { conditionUsesState && trigger.kind.moment == .row }
 
   package init?(_ attachment: Attachment, on id: ObjectID, _ event: Trigger.Kind, rowType: SQLType, _ image: Image) {
     guard let trigger = attachment.trigger, trigger.kind.contains(event), let relation = image.relation(id)
     else { return nil }
     (self.id, self.trigger, self.relation, self.rowType) = (attachment.id, trigger, id, rowType)
     (name, conditionMayRead) = (attachment.name, image.conditionMayRead(attachment))
+    let words = trigger.condition.lowercased().split { !$0.isLetter && $0 != "_" }
+    conditionUsesState = conditionMayRead || words.contains { Self.sessionWords.contains(String($0)) }
     let names = [relation.name, relation.name, image.schemas[relation.schemaID]?.name ?? ""].map {
       Value(.text($0), .name)
     }
@@ -58,7 +67,7 @@ extension Interpreter {
     var new = firing.new
     for armed in firing.triggers {
       let (trigger, rows) = (armed.trigger, [Value(row: new, armed.rowType), Value(row: firing.old, armed.rowType)])
-      if !armed.isDecidedAtWrite, try !applies(armed, rows) { continue }
+      if !armed.conditionUsesState, try !applies(armed, rows) { continue }
       let decides = trigger.kind.contains(.row) && trigger.kind.moment != .row
       let routine = try routine(of: armed)
       let call = Call(
@@ -74,10 +83,10 @@ extension Interpreter {
     return new ?? firing.old
   }
 
-  /// Of the triggers that are decided when their row is written, those whose WHEN does not hold.
+  /// The triggers whose WHEN depends on more than the row, and does not hold now.
   package func skippedTriggers(of firing: Firing) throws(SQLError) -> [ObjectID] {
     var skipped: [ObjectID] = []
-    for armed in firing.triggers where armed.isDecidedAtWrite {
+    for armed in firing.triggers where armed.conditionUsesState {
       if try !applies(armed, [firing.new, firing.old].map { Value(row: $0, armed.rowType) }) {
         skipped.append(armed.id)
       }

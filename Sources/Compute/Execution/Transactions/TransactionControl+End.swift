@@ -70,7 +70,7 @@ extension TransactionControl {
         switch duty {
         case .deferredTriggers:
           while owes(duty, transaction) {
-            try await session.triggers.fire(exchange(&transaction.pending.triggers, with: []))
+            try await session.triggers.fire(session.triggers.takePending(of: transaction))
           }
         case .deferredKeys: try await session.checkDeferredKeys()
         case .alteredTablets: try await session.defineTablets(transaction)

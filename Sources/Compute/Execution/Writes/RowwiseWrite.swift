@@ -245,7 +245,7 @@ final class RowwiseWrite {
 
   private func triggersTellBatches(_ changes: [Change]) async throws -> Bool {
     let (tables, event) = (Set(changes.map { $0.leaf?.tableID }), changes[0].event)
-    if tables.contains(where: { triggers(.row, event, on: $0).contains(where: \.isDecidedAtWrite) }) { return true }
+    if tables.contains(where: { triggers(.row, event, on: $0).contains(where: \.conditionMayRead) }) { return true }
     let before = tables.flatMap { triggers(rowMoment, event, on: $0) }
     let after = hasMySQLTriggers ? tables.flatMap { triggers(.row, event, on: $0) } : []
     guard !plan.isView, case let all = before + after, !all.isEmpty else { return false }

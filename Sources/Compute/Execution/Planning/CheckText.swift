@@ -100,7 +100,7 @@ package struct CheckText {
   }
 
   /// Whether it selects this field of a composite value.
-  func names(field: String) -> Bool {
+  package func names(field: String) -> Bool {
     parts.contains {
       if case .name(let name, let text, .field) = $0 { name == field || text.lowercased() == field } else { false }
     }
@@ -111,7 +111,7 @@ package struct CheckText {
   }
 
   /// The text with another name, in quotes where it needs them, for the column.
-  func renaming(_ column: String, to newName: String) -> String {
+  package func renaming(_ column: String, to newName: String) -> String {
     let text = parts.map { part in
       switch part {
       case .other(let text): text
