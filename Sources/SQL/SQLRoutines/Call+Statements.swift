@@ -58,10 +58,13 @@ extension Call {
     }
   }
 
-  func run(_ source: Program.Source, keeping rows: Int = .max) throws(SQLError) -> RoutineAnswer {
+  func run(_ source: Program.Source, keeping rows: Int = .max, purpose: NestedStatement.Purpose = .statement)
+    throws(SQLError)
+    -> RoutineAnswer
+  {
     var answer = RoutineAnswer()
     for var statement in try statements(source) {
-      statement.keptRows = rows
+      (statement.keptRows, statement.purpose) = (rows, purpose)
       answer = try run(statement)
     }
     return answer
@@ -81,9 +84,12 @@ extension Call {
   }
 
   /// A SELECT of one expression does not need the session, unless the name of its column matters.
-  func run(_ sql: Program.SQL, keeping rows: Int, needsNames: Bool) throws(SQLError) -> RoutineAnswer {
+  func run(_ sql: Program.SQL, keeping rows: Int, needsNames: Bool, purpose: NestedStatement.Purpose = .statement)
+    throws(SQLError)
+    -> RoutineAnswer
+  {
     guard !needsNames, case .select = sql.tree, try plan(sql, as: nil).expression != nil else {
-      return try run(.query(sql), keeping: rows)
+      return try run(.query(sql), keeping: rows, purpose: purpose)
     }
     var answer = RoutineAnswer(count: 1)
     let value = try value(sql)
@@ -93,7 +99,7 @@ extension Call {
 
   func run(_ source: Program.Source, into targets: [Program.Target]?, isStrict: Bool) throws(SQLError) {
     let answer: RoutineAnswer
-    var isSingle = isStrict
+    var (isSingle, purpose) = (isStrict, NestedStatement.Purpose.statement)
     if case .query(let sql) = source, targets == nil, sql.tree.writtenRelation != nil, routine.program.mysql == nil {
       var statement = try statement(sql.text, sql.tree, sql.names, variables)
       statement.keptRows = 0
@@ -101,13 +107,14 @@ extension Call {
       answer = written
       setFound(answer.count > 0)
     } else if case .query(let sql) = source {
-      answer = try run(sql, keeping: 1, needsNames: takesRow(targets ?? []))
+      if targets?.isEmpty == false, !isStrict { purpose = .firstRow }
+      answer = try run(sql, keeping: 1, needsNames: takesRow(targets ?? []), purpose: purpose)
       if answer.columns != nil || sql.tree.writtenRelation != nil { setFound(answer.count > 0) }
       isSingle = isSingle || sql.tree.writtenRelation != nil
     } else {
       answer = try run(source, keeping: 1)
     }
-    rowCount = answer.count
+    rowCount = purpose == .firstRow ? min(answer.count, 1) : answer.count
     guard targets != nil || answer.columns == nil else {
       throw SQLError(
         .syntaxError, "query has no destination for result data",

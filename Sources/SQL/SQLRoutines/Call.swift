@@ -82,7 +82,12 @@ final class Call {
       throw SQLError(SQLState(rawValue: "2F005"), "control reached end of function without RETURN")
     case .statements(let all):
       var last = RoutineAnswer()
-      for sql in all { last = try run(sql, keeping: routine.function.returnsSet ? .max : 1, needsNames: false) }
+      for (place, sql) in all.enumerated() {
+        let isScalarResult = place == all.count - 1 && !routine.function.returnsSet && result != .void
+        last = try run(
+          sql, keeping: routine.function.returnsSet ? .max : 1, needsNames: false,
+          purpose: isScalarResult ? .firstRow : .statement)
+      }
       if result == .void, !routine.function.returnsSet { return Value(.null, .void) }
       guard routine.function.returnsSet else { return try results(last).first ?? Value(.null, result) }
       try add(last)
@@ -256,7 +261,7 @@ final class Call {
       }
       if let target, !target.isRow, target.category != .pseudo { value.type = target }
     } else {
-      let answer = try run(sql, keeping: 1, needsNames: true)
+      let answer = try run(sql, keeping: 1, needsNames: true, purpose: .expression)
       guard let columns = answer.columns, columns.count == 1 else {
         throw SQLError(.syntaxError, "query returned \(answer.columns?.count ?? 0) columns")
       }

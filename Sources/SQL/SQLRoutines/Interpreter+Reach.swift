@@ -28,16 +28,38 @@ extension Interpreter {
     program.words.contains { !planner.image.functions(named: $0).isEmpty }
   }
 
-  /// Whether one of the functions can tell which rows a statement has written so far.
+  /// Whether one of the functions can tell which rows a statement has written so far. That includes sharing a table with the
+  /// triggers that run between the rows.
   package func maySee(_ writes: [PlannedWrite], from functions: Set<ObjectID>) throws(SQLError) -> Bool {
     let written = Set(writes.flatMap { $0.affectedTables(in: planner.image) })
+    guard let own = try reach(of: functions), !own.contains(where: { written.contains($0.id) }) else { return true }
+    guard let others = try reach(of: planner.image.functionsBetweenRows(of: writes)) else { return true }
+    // MySQL's programs also share user variables.
+    if [own, others].allSatisfy({ $0.contains { planner.image.functions[$0.id]?.isMySQL == true } }) { return true }
+    return own.contains { use in
+      planner.image.tables[use.id] != nil
+        && (others.contains(Use(id: use.id, writes: true))
+          || use.writes && others.contains(Use(id: use.id, writes: false)))
+    }
+  }
+
+  /// Whether one of the functions may change a table.
+  package func mayWrite(_ functions: Set<ObjectID>) throws(SQLError) -> Bool {
+    try reach(of: functions)?.contains(where: \.writes) ?? true
+  }
+
+  /// Whether one of the functions may call `currval` or `lastval`.
+  package func mayReadSequences(_ functions: Set<ObjectID>) throws(SQLError) -> Bool { try reach(of: functions) == nil }
+
+  /// All that the functions may use; nil if it cannot be known.
+  private func reach(of functions: Set<ObjectID>) throws(SQLError) -> Set<Use>? {
     var pending = functions.map { Use(id: $0, writes: false) }
     var seen = Set(pending)
     while let use = pending.popLast() {
-      guard !written.contains(use.id), let next = try uses(following: use) else { return true }
+      guard let next = try uses(following: use) else { return nil }
       pending += next.filter { seen.insert($0).inserted }
     }
-    return false
+    return seen
   }
 
   /// A function that may be called, or a relation that may be read or written.
@@ -88,5 +110,18 @@ extension Interpreter {
     guard !function.isMySQL else { return nil }
     let named = image.schemas.keys.flatMap { schema in words.compactMap { image.relation(named: $0, in: schema) } }
     return called + named.map { Use(id: $0.id, writes: !words.isDisjoint(with: Self.writingWords)) }
+  }
+}
+
+extension Image {
+  /// The functions of the triggers that run before a write has begun its next row.
+  package func functionsBetweenRows(of writes: [PlannedWrite]) -> Set<ObjectID> {
+    var found: Set<ObjectID> = []
+    for attachment in writes.flatMap({ $0.affectedTables(in: self) }).flatMap({ triggers(of: $0) }) {
+      guard let trigger = attachment.trigger, trigger.kind.contains(.row) else { continue }
+      if trigger.kind.moment != .row || mysqlOrder(of: attachment) != nil { found.insert(trigger.functionID) }
+      found.formUnion(attachment.dependencies.filter { $0 != trigger.functionID })
+    }
+    return found.filter { functions[$0] != nil }
   }
 }

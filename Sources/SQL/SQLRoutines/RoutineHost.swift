@@ -50,9 +50,19 @@ package struct NestedStatement: Sendable {
   package var tables: [String: [[StoredValue]]] = [:]
   /// 0, 1 or all. Further rows are only counted.
   package var keptRows = Int.max
+  package var purpose = Purpose.statement
   /// Whether only procedures have led to it.
   package var mayCommit = false
   package var sight = Sight.own
+
+  /// Why the routine runs it.
+  package enum Purpose: Sendable {
+    case statement
+    /// PostgreSQL stops such a query after its first row.
+    case firstRow
+    /// It computes an expression, such as the condition of IF.
+    case expression
+  }
 
   /// Which commits a query sees under READ COMMITTED.
   package enum Sight: Sendable {

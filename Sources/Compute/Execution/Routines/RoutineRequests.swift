@@ -169,12 +169,9 @@ struct RoutineRequests {
       ) = around
     }
     do {
-      var command = session.plans.cachedCommand(statement.text, declaredTypes: [])
-      // Several statements of one EXECUTE have the same text.
-      if command?.tree != statement.tree {
-        command = try await session.plans.command(statement.tree, text: statement.text, declaredTypes: [])
-      }
-      guard let command, let tree = command.tree else { return RoutineAnswer() }
+      var command = try await prepared(statement.tree, text: statement.text)
+      if statement.purpose == .firstRow { command = try await limitedToFirstRow(command) }
+      guard let tree = command.tree else { return RoutineAnswer() }
       if command.kind != .select || command.analyzed?.parts.isEmpty == false { session.routines.effects += 1 }
       var answer = RoutineAnswer()
       let writes = PipelinedWrites(command, session).flatMap { $0.suitsRoutines ? $0 : nil }
@@ -187,6 +184,24 @@ struct RoutineRequests {
       }
       return answer
     } catch { throw scope.reason(for: error) }
+  }
+
+  private func prepared(_ tree: Statement, text: String) async throws(SQLError) -> PreparedCommand {
+    // Several statements of one EXECUTE have the same text.
+    if let command = session.plans.cachedCommand(text, declaredTypes: []), command.tree == tree { return command }
+    return try await session.plans.command(tree, text: text, declaredTypes: [])
+  }
+
+  /// Adds LIMIT 1 to a query whose further rows would have effects: volatile calls, or locks that other workers skip.
+  private func limitedToFirstRow(_ command: PreparedCommand) async throws(SQLError) -> PreparedCommand {
+    guard case .select(var query)? = command.tree, let analyzed = command.analyzed, analyzed.writes.isEmpty,
+      case .query(let plan) = analyzed.plan, analyzed.isVolatile || plan.rowLocks?.wait == .skipLocked
+    else { return command }
+    let one = Expression.constant(.integer(1), location: -1)
+    if case .constant(.integer(1), _)? = query.limit, !query.isWithTies { return command }
+    (query.limit, query.isWithTies) = (query.limit.map { .least([$0, one], location: -1) } ?? one, false)
+    // Plans are cached by their text, and no client's text has a zero byte.
+    return try await prepared(.select(query), text: command.text + "\n-- first row\0")
   }
 
   private static func checkIsAllowed(_ tree: Statement) throws(SQLError) {

@@ -61,6 +61,7 @@ struct Admission {
   private func hold(_ analyzed: AnalyzedStatement, _ scope: StatementScope) {
     session.lockCommands.hold(analyzed.dependencies)
     guard !analyzed.writes.isEmpty else { return }
+    scope.isWrite = true
     if scope.isNested { scope.noteRoutineWrites(analyzed.writes) }
     if !session.temporary.onCommit.isEmpty { session.temporary.writes(analyzed.dependencies.tables.keys) }
   }

@@ -140,7 +140,10 @@ package struct StatementRunner {
   private func hidingOwnWrites<Value>(
     of analyzed: AnalyzedStatement, _ scope: StatementScope, _ body: () async throws(AttemptFailure) -> Value
   ) async throws(AttemptFailure) -> Value {
-    guard analyzed.readsAfterWriting else { return try await body() }
+    // The query of a STABLE function keeps the start of the statement that calls it.
+    guard analyzed.readsAfterWriting, !analyzed.writes.isEmpty || scope.startSavepoint == nil else {
+      return try await body()
+    }
     let start = session.transactions.markStart(of: scope)
     defer { session.transactions.forgetStart(start, of: scope) }
     return try await body()

@@ -19,6 +19,8 @@ package final class StatementScope {
   var run: StatementRun?
   /// Whether the statement writes rows that its role may not read, so that errors must not show them.
   var hidesRows = false
+  /// Whether its own plan changes rows.
+  var isWrite = false
   /// Set if the statement has begun without a task: its first attempt goes on with this.
   var rest: (@LoopActor () async throws(AttemptFailure) -> StatementResult)?
 
@@ -55,6 +57,9 @@ package final class StatementScope {
 
   /// Whether a routine runs the statement.
   var isNested: Bool { caller != nil }
+
+  /// Whether a trigger or function of a write runs the statement.
+  var isWithinWrite: Bool { caller.map { $0.isWrite || $0.isWithinWrite } ?? false }
 
   /// Tells the statements that run this one what it writes.
   func noteRoutineWrites(_ writes: [PlannedWrite]) {

@@ -36,8 +36,17 @@ extension TransactionControl {
   ) async throws(SQLError) -> ClusterSnapshot? {
     guard let transaction = session.transaction, !analyzed.dependencies.tables.isEmpty else { return nil }
     let shared =
-      transaction.snapshotOfQueries ?? session.scope?.sharedSnapshot(isNeeded: analyzed.dependencies.runsStableRoutines)
+      (skipsSnapshotOfQueries ? nil : transaction.snapshotOfQueries)
+      ?? session.scope?.sharedSnapshot(isNeeded: analyzed.dependencies.runsStableRoutines)
     return try await snapshot(of: shared, scope)
+  }
+
+  /// In InnoDB, a subquery in a stored program's SET, IF or RETURN sees the latest committed rows, unless a SELECT has called the program.
+  private var skipsSnapshotOfQueries: Bool {
+    guard session.transaction?.snapshotOfQueries != nil, session.routines.statement?.purpose == .expression else {
+      return false
+    }
+    return session.scope.map { !$0.isNested || $0.isWithinWrite } ?? true
   }
 
   /// The first query that shares a snapshot takes it. nil if the transaction has one for all statements.
@@ -59,7 +68,7 @@ extension TransactionControl {
   }
 
   private func imageBeforeSplits(of tables: some Sequence<ObjectID>) -> Image? {
-    guard let transaction = session.transaction, !transaction.readsNewest else { return nil }
+    guard let transaction = session.transaction, !transaction.readsNewest, !skipsSnapshotOfQueries else { return nil }
     let snapshot = transaction.formerRoutes == nil ? transaction.querySnapshot.snapshot : transaction.snapshot
     return snapshot?.beforeSplits(of: tables, in: session.image, isUsed: transaction.mayHaveWritten)
   }

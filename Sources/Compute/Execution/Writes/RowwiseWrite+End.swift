@@ -16,6 +16,16 @@ extension RowwiseWrite {
     if hasTriggers { end.addTriggers(of: self) }
   }
 
+  /// Throws 0A000 if a trigger would miss the rows that the statement has changed in child tables.
+  func refuseTransitionTables() throws(SQLError) {
+    let armed = plan.events.flatMap { triggers([], $0, on: nil) + triggers(.row, $0, on: nil) }
+    guard let first = armed.first(where: { !($0.trigger.oldTable + $0.trigger.newTable).isEmpty }) else { return }
+    throw SQLError(
+      .featureNotSupported,
+      "rows of child tables in the transition tables of trigger \"\(first.name)\" are not supported",
+      hint: "Change each table with ONLY, or use partitions.")
+  }
+
   /// With MySQL's triggers, a row is finished before the next one begins.
   func finishRowForMySQL() async throws {
     if hasMySQLTriggers { try await finishRows(withKeys: !keepsKeysForEnd) }

@@ -21,7 +21,7 @@ package struct WriteExecution {
   ) async throws(AttemptFailure) -> WriteOutcome {
     for locks in analyzed.subqueryLocks { try await lock(locks, parameters, end.scope) }
     var plan = usual
-    if analyzed.stepwise != nil {
+    if analyzed.stepwise != nil || analyzed.numbersRowsOnComputeNode {
       plan = try await failingAsync { () throws(SQLError) in try await choose(usual, of: analyzed) }
     }
     var outcome = WriteOutcome(returning: analyzed.columns.count, checks: plan.checks, session)
@@ -43,12 +43,22 @@ package struct WriteExecution {
     return outcome
   }
 
-  /// The stepwise plan if the statement's functions could tell the difference.
+  /// The stepwise plan if the statement's functions or triggers could tell the difference.
   func choose(_ usual: WritePlan, of analyzed: AnalyzedStatement) async throws(SQLError) -> WritePlan {
-    guard let stepwise = analyzed.stepwise, case let functions = analyzed.dependencies.volatileRoutines,
-      try await session.interpreting({ try $0.maySee(stepwise.writes, from: functions) })
+    if let stepwise = analyzed.stepwise {
+      // The calls in RETURNING take turns with those that compute the rows.
+      let (functions, hasReturning) = (analyzed.dependencies.volatileRoutines, !analyzed.columns.isEmpty)
+      let needsSteps = try await session.interpreting {
+        try $0.maySee(stepwise.writes, from: functions) || hasReturning && $0.mayWrite(functions)
+      }
+      if needsSteps { return stepwise }
+    }
+    guard analyzed.numbersRowsOnComputeNode, case .rowwise(var plan) = usual,
+      case let triggers = session.image.functionsBetweenRows(of: usual.writes), !triggers.isEmpty,
+      try await session.interpreting({ try $0.mayReadSequences(triggers) })
     else { return usual }
-    return stepwise
+    plan.isStepwise = true
+    return .rowwise(plan)
   }
 
   /// Notes what is left once the tablets have the rows.
@@ -93,6 +103,9 @@ package struct WriteExecution {
     do {
       for write in writes { try await write.begin() }
       for write in writes { try await write.run() }
+      if writes.contains(where: { $0.plan.isHeir && $0.outcome.affected > 0 }) {
+        try writes[0].refuseTransitionTables()
+      }
     } catch {
       throw AttemptFailure(error)
     }
@@ -158,6 +171,16 @@ package struct WriteExecution {
   }
 
   package func shards(_ scope: StatementScope) -> ShardWrites { ShardWrites(session: session, scope: scope) }
+}
+
+extension AnalyzedStatement {
+  /// Whether it is a rowwise INSERT or COPY that may call `nextval` for several rows.
+  fileprivate var numbersRowsOnComputeNode: Bool {
+    guard !dependencies.advancedSequences.isEmpty, case .write(.rowwise(let plan)) = plan,
+      case .rows(let source, nil) = plan.source
+    else { return false }
+    return if case .values(let rows) = source { rows.count > 1 } else { true }
+  }
 }
 
 extension ComputeSession {

@@ -71,8 +71,10 @@ final class Analyzer: AnalyzerPart {
   var warnings: [SQLError] = []
   /// Whether a write must be done with each row before it computes the next one.
   var isStepwise = false
-  /// Set if a default reads a sequence that the statement's query advances.
+  /// Set if one part of an INSERT reads a sequence that another part advances.
   var needsSteps = false
+  /// The sequences whose `currval` a select list or RETURNING reads; nil stands for any sequence.
+  var readSequences: Set<ObjectID?> = []
   /// By table: the columns with ON UPDATE CURRENT_TIMESTAMP that the statement does not assign, and their new value.
   var updateTimes: [ObjectID: [(column: Int, value: TypedExpression)]] = [:]
   /// The casts that users have defined.

@@ -66,7 +66,13 @@ package struct Planner: Sendable {
       let analyzer = Analyzer(planner: self, text: text, parameterTypes: parameterTypes)
       analyzer.isStepwise = isStepwise
       defer { needsSteps = analyzer.needsSteps }
-      return try analyze(statement, analyzer, byRow: byRow)
+      let analyzed = try analyze(statement, analyzer, byRow: byRow)
+      if analyzed.command == .insert, !analyzed.plan.insertsOneRow,
+        analyzed.dependencies.advancedSequences.contains(where: { !analyzer.readSequences.isDisjoint(with: [$0, nil]) })
+      {
+        analyzer.needsSteps = true
+      }
+      return analyzed
     }
     guard statement.writtenRelation != nil, image.featureLevel >= FeatureLevel.rowLocks else {
       return try attempt(byRow: false)

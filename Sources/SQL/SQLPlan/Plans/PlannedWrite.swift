@@ -68,7 +68,10 @@ extension AnalyzedStatement {
   /// Whether a query or a STABLE function may run after one of its writes, or after one that its triggers or functions make.
   /// In MySQL's dialect such a read sees those writes.
   package var readsAfterWriting: Bool {
-    guard !writes.isEmpty, !isSimple, !dependencies.isMySQL else { return false }
+    guard !isSimple, !dependencies.isMySQL else { return false }
+    if writes.isEmpty {
+      return command == .select && dependencies.runsStableRoutines && !dependencies.volatileRoutines.isEmpty
+    }
     guard parts.isEmpty, !dependencies.runsRoutines, case .write(.rowwise(let plan)) = plan else { return true }
     if case .query(let returning)? = plan.returning, !returning.relations.isEmpty { return true }
     return self.plan.source != nil || plan.checks.contains { !$0.query.relations.isEmpty }

@@ -115,7 +115,13 @@ extension TypedExpression {
     }
   }
 
-  fileprivate var dependsOnOrder: Bool { isSequenceCall || isVolatileRoutine }
+  fileprivate var dependsOnOrder: Bool { isSequenceCall || isVolatileRoutine || hasSessionEffect }
+
+  private var hasSessionEffect: Bool {
+    guard case .call(let call) = self, case let name = call.signature.name else { return false }
+    return name.hasPrefix("pg_advisory_") || name.hasPrefix("pg_try_advisory_")
+      || ["pg_notify", "set_config", "pg_cancel_backend", "pg_terminate_backend"].contains(name)
+  }
 
   /// Whether it has such a part outside of aggregates and windows.
   fileprivate func computes(_ isWanted: (TypedExpression) -> Bool) -> Bool {

@@ -51,6 +51,7 @@ extension ExpressionAnalyzer {
     // JDBC passes parameters of type void in the places of a function's results.
     let arguments = try all(call.arguments, scope).filter { if case .parameter(_, .void) = $0 { false } else { true } }
     if name == "nextval", let sequence = try sequenceArgument(arguments) { return sequence }
+    if name == "currval" || name == "lastval" { noteReadSequence(arguments.first) }
     return try plainCall(name, signatures, arguments, call)
   }
 
@@ -119,6 +120,15 @@ extension ExpressionAnalyzer {
     if source.oid == SQLType.unknown.oid || source.oid == target.oid { return true }
     guard let cast = catalog.cast(from: source, to: target) else { return false }
     return cast.isBinaryCoercible
+  }
+
+  private func noteReadSequence(_ argument: TypedExpression?) {
+    guard analyzer.mysql == nil, analyzer.clause == .select || analyzer.clause == .returning else { return }
+    if let argument, case .constant(.integer(let oid), _)? = try? typing.coerce(argument, to: .regclass, .implicit) {
+      analyzer.readSequences.insert(ObjectID(rawValue: UInt32(truncatingIfNeeded: oid)))
+    } else {
+      analyzer.readSequences.insert(nil)
+    }
   }
 
   /// `nextval('s')`: the sequence can be resolved now.
