@@ -309,9 +309,9 @@ let package = Package(
         target(
           "Definitions",
           [
-            "Coordination", "EventLoop", "Execution", "KeyConstraints", "Metadata", "MetadataDecisions", "MySQLParser",
-            "Passwords", "PreparedStatements", "SQLParser", "SQLPlan", "SQLRoutines", "SQLTree", "SQLTypes",
-            "SessionModel", "Settings", "SystemCatalog", "TableLocking", "TabletSQL",
+            "Coordination", "EventLoop", "Execution", "KeyConstraints", "Metadata", "MetadataDecisions", "Passwords",
+            "PreparedStatements", "SQLParser", "SQLPlan", "SQLRoutines", "SQLTree", "SQLTypes", "SessionModel",
+            "Settings", "SystemCatalog", "TableLocking", "TabletSQL",
           ], unoptimized),
         target("Passwords", ["COpenSSL", "Metadata", "MySQLWire", "PostgresWire", "SQLTypes"]),
         target(
@@ -362,7 +362,7 @@ let package = Package(
           "PreparedStatements",
           [
             "EventLoop", "KeyConstraints", "Metadata", "Metrics", "OperationsWire", "ProtocolOperations", "SQLParser",
-            "SQLPlan", "SQLTree", "SQLTypes", "SessionModel",
+            "SQLPlan", "SQLTree", "SQLTypes", "SessionModel", "ShardClient", "StorageModel",
           ]),
         target(
           "NameLookup", ["EventLoop", "Metadata", "SQLPlan", "SQLTree", "SQLTypes", "SessionModel", "Settings"],

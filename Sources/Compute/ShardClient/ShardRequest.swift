@@ -3,7 +3,7 @@ import EventLoop
 import Metadata
 import StorageModel
 
-/// Fragments to run on one shard within one transaction. It is sent once: its call notes each try in it.
+/// Fragments to run on one shard within one transaction. Its call notes each try in it.
 @LoopActor
 package final class ShardRequest {
   /// What a shard needs for the first phase of a commit.

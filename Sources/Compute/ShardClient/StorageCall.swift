@@ -48,10 +48,9 @@ final class StorageCall: ShardCall {
 
   init(client: StorageClient, request: ShardRequest) {
     if request.commits { request.clock = client.clockForCommit }
-    let sender = request.sender.take()
     (self.client, self.request) = (client, request)
-    if let sender, sender.number > 0 {
-      sentCommit = SentCommit(self.request.transactionID, on: self.request.shardID, by: sender, at: startedAt, client)
+    if let sender = request.sender, sender.number > 0 {
+      sentCommit = SentCommit(request.transactionID, on: request.shardID, by: sender, at: startedAt, client)
     }
   }
 

@@ -20,7 +20,7 @@ struct FrequentMessageTests {
   @Test mutating func `The use of a plan has the bytes of its protobuf message`() throws {
     for _ in 0..<500 {
       let (plan, definition, parameters) = (Int(number() % 64), bytes(), (0..<number() % 4).map { _ in bytes() })
-      var session = ShardSession()
+      var session = ShardSession(wire: .init())
       session.transactionTimeMicroseconds = Int64(bitPattern: number())
       session.statementTimeMicroseconds = -Int64(number() >> 1)
       let request = ShardRequest(
@@ -68,7 +68,8 @@ struct FrequentMessageTests {
 
   @Test func `A new field of a request or a fragment is not forgotten in a series`() {
     let fragment = ShardFragment(.query, tablets: [], sql: "")
-    let request = ShardRequest(shardID: ShardID(rawValue: 1), metadataIndex: 0, fragments: [], session: ShardSession())
+    let request = ShardRequest(
+      shardID: ShardID(rawValue: 1), metadataIndex: 0, fragments: [], session: ShardSession(wire: .init()))
     #expect(Mirror(reflecting: fragment).children.count == 17, "compare the new field in isLike")
     #expect(Mirror(reflecting: request).children.count == 26, "send the new field in SeriesPlan.swift")
   }

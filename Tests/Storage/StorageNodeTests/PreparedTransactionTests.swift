@@ -50,7 +50,7 @@ struct PreparedTransactionTests {
     #expect(try await prepare(shard, transaction))
     #expect(try await prepare(shard, transaction))
     shard.client.rollback(transaction, on: ShardFixture.shard)
-    var second = shard.request("DELETE FROM t1", in: shard.newID(), commits: true)
+    let second = shard.request("DELETE FROM t1", in: shard.newID(), commits: true)
     second.lockTimeoutMilliseconds = 20
     let refused = await #expect(throws: ShardFailure.self) { try await shard.answers(second) }
     #expect(refused == .statement(SQLError(.lockNotAvailable, "canceling statement due to lock timeout"), nil))
@@ -158,7 +158,7 @@ struct PreparedTransactionTests {
     shard.metadata.isSilent = true
     try await prepare(shard, transaction)
     await shard.stopNode(try await shard.leader())
-    var second = shard.request("DELETE FROM t1", in: shard.newID(), commits: true)
+    let second = shard.request("DELETE FROM t1", in: shard.newID(), commits: true)
     second.lockTimeoutMilliseconds = 20
     let refused = await #expect(throws: ShardFailure.self) { try await shard.answers(second) }
     #expect(refused == .statement(SQLError(.lockNotAvailable, "canceling statement due to lock timeout"), nil))
@@ -209,7 +209,7 @@ struct PreparedTransactionTests {
     for row in 1...3 { #expect(try await prepare(shard, try await rowTransaction(shard, row), UInt64(row))) }
     await shard.stopNode(try await shard.leader())
     for row in 1...3 {
-      var second = shard.request(
+      let second = shard.request(
         "INSERT INTO t1 (id, name) VALUES (\(row), 'other')", in: shard.newID(), locking: .keyedRows)
       second.lockTimeoutMilliseconds = 20
       let refused = await #expect(throws: ShardFailure.self) { try await shard.answers(second) }
@@ -232,14 +232,14 @@ struct PreparedTransactionTests {
     try await shard.insert(1, "one")
     let transaction = try await rowTransaction(shard, 2)
     func update(_ row: Int) async throws(ShardFailure) -> [ShardAnswer] {
-      var request = shard.request(
+      let request = shard.request(
         "UPDATE t1 SET name = 'new' WHERE id = \(row)", in: shard.newID(), commits: true, locking: .keyedRows)
       request.lockTimeoutMilliseconds = 1000
       return try await shard.answers(request)
     }
     #expect(try await update(1) == [.done(fragment: 0, affected: 1), .committed])
     let refused = await #expect(throws: ShardFailure.self) {
-      var request = shard.request(
+      let request = shard.request(
         "INSERT INTO t1 (id, name) VALUES (2, 'two')", in: shard.newID(), commits: true, locking: .keyedRows)
       request.lockTimeoutMilliseconds = 20
       _ = try await shard.answers(request)

@@ -33,7 +33,7 @@ import Testing
   private func rows(
     _ shard: ShardFixture, _ sql: String, _ definitionIndex: UInt64, in id: [UInt8] = [], continues: Bool = false
   ) async throws(ShardFailure) -> [StoredValue] {
-    var request = shard.request(sql, in: id, continues: continues, write: false, columns: 1)
+    let request = shard.request(sql, in: id, continues: continues, write: false, columns: 1)
     request.fragments[0].tablets[0].definitionIndex = definitionIndex
     var values: [StoredValue] = []
     for case .rows(_, _, let bytes) in try await shard.answers(request) {
@@ -45,7 +45,7 @@ import Testing
   private func write(
     _ shard: ShardFixture, _ sql: String, in id: [UInt8], continues: Bool = false, savepoints: [UInt32] = []
   ) async throws(ShardFailure) {
-    var request = shard.request(sql, in: id, continues: continues)
+    let request = shard.request(sql, in: id, continues: continues)
     request.fragments[0].tablets[0].definitionIndex = Self.provisional
     request.savepoints = savepoints
     _ = try await shard.answers(request)
@@ -83,12 +83,12 @@ import Testing
   @Test func `A savepoint gives the table its former definition back`() async throws {
     let (shard, _) = try await start()
     let transaction = shard.newID()
-    var first = shard.request("UPDATE t1 SET name = 'changed'", in: transaction)
+    let first = shard.request("UPDATE t1 SET name = 'changed'", in: transaction)
     first.savepoints = [1]
     _ = try await shard.answers(first)
     try await write(
       shard, "UPDATE t1 SET age = 7, name = 'lost'", in: transaction, continues: true, savepoints: [1, 2])
-    var undo = shard.request("", in: transaction, continues: true)
+    let undo = shard.request("", in: transaction, continues: true)
     undo.fragments = []
     undo.rollbackToSavepoint = 2
     undo.savepoints = [1, 2]

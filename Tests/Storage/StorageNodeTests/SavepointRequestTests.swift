@@ -18,14 +18,14 @@ import Testing
     _ = try await shard.answers(shard.request("INSERT INTO t1 (id, name) VALUES (1, 'one')", in: id))
     _ = try await shard.answers(
       shard.request("INSERT INTO t2 (id, name) VALUES (1, 'one')", 2, in: id, continues: true))
-    var after = shard.request("INSERT INTO t1 (id, name) VALUES (2, 'two')", in: id, continues: true)
+    let after = shard.request("INSERT INTO t1 (id, name) VALUES (2, 'two')", in: id, continues: true)
     after.savepoints = [1]
     _ = try await shard.answers(after)
-    var read = shard.request(
+    let read = shard.request(
       "SELECT t1.id FROM t1 JOIN t2 ON t1.id = t2.id", in: id, continues: true, write: false, columns: 1)
     read.fragments[0].tablets.append(ShardFragment.Tablet(id: TabletID(rawValue: 2), epoch: 1))
     _ = try await shard.answers(read)
-    var back = shard.request("", in: id, continues: true)
+    let back = shard.request("", in: id, continues: true)
     back.fragments = []
     back.savepoints = [1]
     back.rollbackToSavepoint = 1

@@ -192,7 +192,7 @@ final class ShardFixture {
     _ sql: String, _ tablet: UInt64 = 1, in id: [UInt8], rows: [[StoredValue]] = [], continues: Bool = false,
     commits: Bool = false, write: Bool = true, columns: Int = 0, locking: WriteLocking = .tablet, epoch: UInt64 = 0
   ) -> ShardRequest {
-    var request = ShardRequest(
+    let request = ShardRequest(
       shardID: Self.shard, metadataIndex: metadata.image.index, transactionID: id, isContinuation: continues,
       fragments: [
         ShardFragment(

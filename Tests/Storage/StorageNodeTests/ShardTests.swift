@@ -43,7 +43,7 @@ struct ShardTests {
     shard.metadata.createTable(1, definitionIndex: 1)
     let stale = await #expect(throws: ShardFailure.self) { try await shard.insert(1, "one") }
     #expect(stale == .staleRoute(requiredIndex: shard.metadata.image.index))
-    var request = shard.request("INSERT INTO t1 (id, name) VALUES (1, 'one')", in: shard.newID(), commits: true)
+    let request = shard.request("INSERT INTO t1 (id, name) VALUES (1, 'one')", in: shard.newID(), commits: true)
     request.fragments[0].tablets[0].definitionIndex = 1
     #expect(try await shard.answers(request) == [.done(fragment: 0, affected: 1), .committed])
     await shard.finish()
@@ -102,8 +102,8 @@ struct ShardTests {
     let numbers = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 40000) SELECT i, i FROM n"
     _ = try await shard.answers(shard.request("INSERT INTO t1 (id, name) \(numbers)", in: id, locking: .rows))
     let commit = LoopActor.start { try? await shard.client.commit(id, on: ShardFixture.shard) }
-    var read = shard.request("SELECT id FROM t1 WHERE id = 1", in: [], write: false, columns: 1)
-    var question = read
+    let read = shard.request("SELECT id FROM t1 WHERE id = 1", in: [], write: false, columns: 1)
+    let question = shard.request("", in: [], write: false)
     (question.fragments, question.clockQuestion) = ([], ClockQuestion())
     for round in 1... {
       _ = try await shard.answers(question)

@@ -17,7 +17,7 @@ import Testing
     let (holder, id) = (shard.newID(), shard.newID())
     _ = try await shard.answers(shard.request("INSERT INTO t2 (id, name) VALUES (1, 'one')", 2, in: holder))
     _ = try await shard.answers(shard.request("INSERT INTO t1 (id, name) VALUES (1, 'one')", in: id))
-    var waiting = shard.request("INSERT INTO t2 (id, name) VALUES (2, 'two')", 2, in: id, continues: true)
+    let waiting = shard.request("INSERT INTO t2 (id, name) VALUES (2, 'two')", 2, in: id, continues: true)
     waiting.savepoints = [1]
     let call = shard.client.execute(waiting)
     let stopped = Task { @LoopActor in _ = try await call.next() }
@@ -25,7 +25,7 @@ import Testing
     while engine.locks.values.allSatisfy({ $0.wait == nil }) { try await loopSleep(milliseconds: 2) }
     call.cancel()
     await #expect(throws: ShardFailure.cancelled) { try await stopped.value }
-    var back = shard.request("", in: id, continues: true)
+    let back = shard.request("", in: id, continues: true)
     back.fragments = []
     back.savepoints = [1]
     back.rollbackToSavepoint = 1

@@ -53,9 +53,8 @@ final class ObservedShards: ShardAccess {
     case .notSent(let failure): return FailingCall(nil, failure)
     case .confirmationLost: return FailingCall(real.execute(request), .interrupted("broken pipe"))
     case .preparationIgnored:
-      var older = request
-      older.preparation = nil
-      return real.execute(older)
+      request.preparation = nil
+      return real.execute(request)
     }
   }
 
