@@ -184,6 +184,9 @@ COMMIT;
 \answer
 --> [first int8 | second int8 | v int4]
 --> 102 | 102 | 101
+-- differs: after the wait, the whole statement runs again on a later snapshot
+--< [first int8 | second int8 | v int4]
+--< 202 | 202 | 101
 -- More rows than one slice.
 CREATE TABLE many (id int PRIMARY KEY, v int);
 --> CREATE TABLE

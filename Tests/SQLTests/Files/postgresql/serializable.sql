@@ -126,18 +126,34 @@ COMMIT;
 --> COMMIT
 -- What was read after a savepoint still counts after ROLLBACK TO.
 CREATE TABLE east (id int PRIMARY KEY, n int);
+--> CREATE TABLE
 CREATE TABLE west (id int PRIMARY KEY, n int);
+--> CREATE TABLE
 INSERT INTO east VALUES (1, 1);
+--> INSERT 0 1
 INSERT INTO west VALUES (1, 1);
+--> INSERT 0 1
 BEGIN ISOLATION LEVEL SERIALIZABLE;
+--> BEGIN
 SAVEPOINT s;
+--> SAVEPOINT
 SELECT n FROM east;
+--> [n int4]
+--> 1
 ROLLBACK TO s;
+--> ROLLBACK
 UPDATE west SET n = 0 WHERE id = 1;
+--> UPDATE 1
 -- session: b
 BEGIN ISOLATION LEVEL SERIALIZABLE;
+--> BEGIN
 SELECT n FROM west;
+--> [n int4]
+--> 1
 UPDATE east SET n = 0 WHERE id = 1;
+--> UPDATE 1
 COMMIT;
+--> COMMIT
 -- session: main
 COMMIT;
+--> ERROR 40001: could not serialize access due to read/write dependencies among transactions
