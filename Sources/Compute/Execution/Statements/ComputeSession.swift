@@ -343,7 +343,11 @@ package final class ComputeSession: SessionBackend, CatalogUser {
       transactions.beginImplicitly()
       transaction?.machine.beginStatement(isLast: true)
       return try await cursorCommands.run(statement, command, parameters, scope)
-    case .set, .reset, .setTransaction, .resetAll, .show, .discard: return try await settingCommands.run(tree, scope)
+    case .set, .reset, .setTransaction, .resetAll:
+      // Later statements of the query or pipeline share this transaction: they see SET LOCAL, and their failure undoes SET.
+      if !endsTransaction { transactions.beginImplicitly() }
+      return try await settingCommands.run(tree, scope)
+    case .show, .discard: return try await settingCommands.run(tree, scope)
     case .lockTables(let names, let mode, let isNoWait):
       transactions.beginImplicitly()
       let mode = TableLock.Mode(rawValue: mode) ?? .accessExclusive

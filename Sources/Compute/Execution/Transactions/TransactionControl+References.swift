@@ -31,14 +31,13 @@ extension TransactionControl {
       }
       keys += found.map(\.id)
     }
-    // Several statements of one query are a block too.
-    if session.isInBlock { beginImplicitly() }
-    guard session.isInBlock, let transaction = session.transaction else {
+    if !session.isInBlock {
       session.report(.warning(.noActiveSQLTransaction, "SET CONSTRAINTS can only be used in transaction blocks"))
-      return "SET CONSTRAINTS"
     }
+    // As in PostgreSQL, it holds for the rest of a pipeline despite the warning.
+    beginImplicitly()
     let ids = names.isEmpty ? nil : keys
-    transaction.references.set(ids, isDeferred: isDeferred)
+    session.transaction?.references.set(ids, isDeferred: isDeferred)
     if !isDeferred { try await session.checkDeferredKeys(ids) }
     try await session.triggers.fireDue()
     return "SET CONSTRAINTS"

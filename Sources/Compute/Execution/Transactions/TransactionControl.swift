@@ -77,8 +77,8 @@ package struct TransactionControl {
       return name
     }
     let block = session.transaction ?? makeTransaction()
-    block.machine.beginBlock()
     try apply(statement.options, to: block)
+    block.machine.beginBlock()
     session.transaction = block
     return name
   }
@@ -140,29 +140,32 @@ package struct TransactionControl {
           "\(wantsCommit ? "COMMIT" : "ROLLBACK") AND CHAIN can only be used in transaction blocks")
       }
       session.report(.warning(.noActiveSQLTransaction, "there is no transaction in progress"))
-      // This ends the implicit transaction of earlier statements in the same query.
-      if wantsCommit { try await commitImplicitTransaction() } else { await failed() }
+      // This ends the implicit transaction of earlier statements in the same query. Its later statements share the next one.
+      if wantsCommit {
+        try await commitImplicitTransaction()
+      } else if let implicit = session.transaction {
+        await end(implicit, .rolledBack)
+      }
       return wantsCommit ? "COMMIT" : "ROLLBACK"
     }
     let commits = wantsCommit && !block.hasFailed
     if commits { try await complete(block) }
     session.transaction = nil
-    defer {
-      if statement.isChained {
-        session.renewEpoch(isChaining: session.routines.depth == 0)
-        let next = makeTransaction()
-        next.machine.beginBlock()
-        next.machine.chain(after: block.machine.modes)
-        session.transaction = next
-      }
-    }
     if commits {
       try await commitAndEnd(block)
-      return "COMMIT"
+    } else {
+      await end(block, .rolledBack)
+      if block.hasDefined { session.report(.definitionsStay) }
     }
-    await end(block, .rolledBack)
-    if block.hasDefined { session.report(.definitionsStay) }
-    return "ROLLBACK"
+    // A COMMIT that fails leaves the session outside of a transaction, even with AND CHAIN.
+    if statement.isChained {
+      session.renewEpoch(isChaining: session.routines.depth == 0)
+      let next = makeTransaction()
+      next.machine.beginBlock()
+      next.machine.chain(after: block.machine.modes)
+      session.transaction = next
+    }
+    return commits ? "COMMIT" : "ROLLBACK"
   }
 
   func commitImplicitTransaction() async throws(SQLError) {
@@ -206,10 +209,13 @@ package struct TransactionControl {
     switch failed.machine.statementFailed() {
     case .end: await end(failed, .statementFailed)
     // As in PostgreSQL, what was set since the savepoint ends now: its timeout must not stop ROLLBACK TO.
-    case .keep(let savepoint): session.settings = failed.saved[savepoint.depth].settings
+    case .keep(let savepoint):
+      session.settings = failed.saved[savepoint.depth].settings
+      try? await session.usedAdvisoryLocks?.rolledBack(toSavepoint: savepoint.number)
     case .abort:
       rollback(failed)
       await releaseTableLocks(of: failed)
+      try? await session.usedAdvisoryLocks?.transactionEnded()
     }
   }
 

@@ -71,6 +71,16 @@ def in_a_block(connection):
     assert connection.execute("SELECT id, stock FROM item WHERE id IN (3, 7)").fetchall() == [(3, 102)]
 
 
+def settings_last_until_sync(connection):
+    connection.execute("CREATE TABLE early (item int REFERENCES item DEFERRABLE)")
+    with connection.pipeline():
+        connection.execute("SET LOCAL app.item = 50")
+        connection.execute("SET CONSTRAINTS ALL DEFERRED")
+        connection.execute("INSERT INTO early VALUES (current_setting('app.item')::int)")
+        connection.execute("INSERT INTO item VALUES (50)")
+    assert connection.execute("SELECT item FROM early").fetchall() == [(50,)]
+
+
 async def many():
     connection = await asyncpg.connect(ADDRESS)
     await connection.executemany("INSERT INTO piped.line (item) VALUES ($1)", [(number % 3 + 1,) for number in range(5000)])
@@ -85,6 +95,7 @@ for level in ("read committed", "repeatable read", "serializable"):
         session.pgconn.nonblocking = 0
         one_by_one(session)
         in_a_block(session)
+        settings_last_until_sync(session)
 asyncio.run(many())
 with psycopg.connect(ADDRESS, autocommit=True) as session:
     session.execute("DROP SCHEMA piped CASCADE")
