@@ -16,7 +16,7 @@ extension DefinitionCommands {
   func checkRows(for draft: IndexDraft, in table: TableDefinition, _ scope: StatementScope) async throws(SQLError) {
     guard draft.mayRefuseRows, !session.isNew(table.id) else { return }
     let (parts, rows) = (draft.parts, session.image.sqlName(of: table))
-    let trial = IndexTrial(table: table, parts: parts, options: draft.options)
+    let trial = IndexTrial(table: table, parts: parts, options: draft.options, image: session.image)
     if draft.hasExpressions {
       _ = try await session.runner.rows(of: InternalStatement(trial.evaluation(in: rows)), scope)
     }
@@ -26,7 +26,7 @@ extension DefinitionCommands {
     let found = try await session.runner.rows(of: InternalStatement(trial.duplicate(in: rows)), scope)
     guard found.rowCount > 0 else { return }
     let index = draft.name ?? ([table.name] + table.indexColumnNames(parts) + ["idx"]).joined(separator: "_")
-    throw trial.error(Array(found[0]), index: index, session.image, session.conversionContext)
+    throw trial.error(Array(found[0]), index: index, session.conversionContext)
   }
 }
 
@@ -40,19 +40,22 @@ struct IndexTrial {
   var table: TableDefinition
   var parts: [IndexDefinition.Part]
   var options: IndexOptions
+  var image: Image
 
-  private var condition: String? { options.condition?.expression }
+  private var condition: String? { options.condition.map(text) }
+
+  private func text(_ stored: IndexExpression) -> String { CheckText(stored.expression).qualifyingBuiltIns(in: image) }
 
   /// Computes its expressions for all rows, which may fail.
   func evaluation(in rows: String) -> String {
-    let counts = ["*"] + parts.compactMap { $0.expression.map { "(\($0.expression))" } }
+    let counts = ["*"] + parts.compactMap { $0.expression.map { "(\(text($0)))" } }
     return "SELECT \(counts.map { "count(\($0))" }.joined(separator: ", ")) FROM \(rows) WHERE (\(condition ?? "true"))"
   }
 
   /// Gives the first key that two rows have, or no row. For an exclusion constraint, it gives the keys of both.
   func duplicate(in rows: String) -> String {
     let names = parts.map { part in
-      part.expression.map { "(\($0.expression))" } ?? TabletSchema.quoted(table.columns[part.column - 1].name)
+      part.expression.map { "(\(text($0)))" } ?? TabletSchema.quoted(table.columns[part.column - 1].name)
     }
     let list = names.joined(separator: ", ")
     let tests = (options.nullsAreEqual ? [] : names.map(NullTest.isNotNull)) + ["(\(condition ?? "true"))"]
@@ -71,7 +74,7 @@ struct IndexTrial {
       + "SELECT \(keys.joined(separator: ", ")) FROM a, a AS b WHERE \(tests.joined(separator: " AND ")) LIMIT 1"
   }
 
-  func error(_ key: [StoredValue], index: String, _ image: Image, _ context: ConversionContext) -> SQLError {
+  func error(_ key: [StoredValue], index: String, _ context: ConversionContext) -> SQLError {
     let detail = ViolationDetail(table: table, image: image, context: context)
     let error = SQLError(
       options.isExclusion ? .exclusionViolation : .uniqueViolation,

@@ -31,8 +31,8 @@ extension TableAlteration {
     ) throws(SQLError) -> IndexExpression {
       let text =
         column == newName
-        ? keepingMeaning(old.expression, in: index.tableID)
-        : CheckText(old.expression).renaming(column, to: TabletSchema.quoted(newName))
+        ? keepingMeaning(qualified(old.expression), in: index.tableID)
+        : CheckText(qualified(old.expression)).renaming(column, to: TabletSchema.quoted(newName))
       guard let expression = try Self.expression(text) else { return old }
       return try planner.indexExpression(expression, place, of: table, text: nil)
     }

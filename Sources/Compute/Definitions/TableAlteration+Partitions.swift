@@ -35,9 +35,9 @@ extension TableAlteration {
     }
     try await checkBound(of: partition)
     for index in after.indexes(of: partition.id) where index.isUnique && before.indexes[index.id] == nil {
-      let trial = IndexTrial(table: partition, parts: index.parts, options: index.options)
+      let trial = IndexTrial(table: partition, parts: index.parts, options: index.options, image: after)
       guard let key = try await firstRow(trial.duplicate(in: before.sqlName(of: partition))) else { continue }
-      throw trial.error(key, index: index.name, after, session.conversionContext)
+      throw trial.error(key, index: index.name, session.conversionContext)
     }
     if let standard { try await definitions.checkRows(of: standard, besides: partition.id, after, scope) }
     for (declaring, key) in after.foreignKeys(of: id) {

@@ -117,6 +117,9 @@ extension TableAlteration {
 
   // MARK: Rows
 
+  /// An expression of the catalog, with the same meaning in every search path.
+  func qualified(_ stored: String) -> String { CheckText(stored).qualifyingBuiltIns(in: after) }
+
   /// Whether existing rows get other values.
   var changesRows: Bool { !conversions.isEmpty || !addedValues.isEmpty }
 
@@ -212,13 +215,13 @@ extension TableAlteration {
     case .check(let name):
       guard let check = table.checks.first(where: { $0.name == name }) else { return }
       let list = table.columns.map { TabletSchema.quoted($0.name) }.joined(separator: ", ")
-      let sql = "SELECT \(list) FROM \(rows) WHERE NOT (\(check.expression)) LIMIT 1"
+      let sql = "SELECT \(list) FROM \(rows) WHERE NOT (\(qualified(check.expression))) LIMIT 1"
       if let row = try await firstRow(sql) { throw checkError(name, of: table, row) }
     case .unique(let id):
       guard let index = after.indexes[id] else { return }
-      let trial = IndexTrial(table: table, parts: index.parts, options: index.options)
+      let trial = IndexTrial(table: table, parts: index.parts, options: index.options, image: after)
       guard let key = try await firstRow(trial.duplicate(in: rows)) else { return }
-      throw trial.error(key, index: index.name, after, session.conversionContext)
+      throw trial.error(key, index: index.name, session.conversionContext)
     }
   }
 }

@@ -188,12 +188,12 @@ extension TableAlteration {
     for check in after.ownChecks(of: member, below: id) where readsConvertedColumn(check.expression) {
       // A row that has violated the check before is older than it: the check was added as NOT VALID.
       let former = before.tables[member.id]?.checks.first { $0.name == check.name }?.expression ?? "true"
-      let source = rows(of: member, adding: "(\(former)) IS NOT FALSE AS _kunlog_was_valid")
-      let sql = "SELECT \(list) FROM \(source) WHERE NOT (\(check.expression)) AND _kunlog_was_valid LIMIT 1"
+      let source = rows(of: member, adding: "(\(qualified(former))) IS NOT FALSE AS _kunlog_was_valid")
+      let sql = "SELECT \(list) FROM \(source) WHERE NOT (\(qualified(check.expression))) AND _kunlog_was_valid LIMIT 1"
       if let row = try await firstRow(sql) { throw checkError(check.name, of: member, row) }
     }
     for index in indexesWithExpressions(of: member) {
-      let trial = IndexTrial(table: member, parts: index.parts, options: index.options)
+      let trial = IndexTrial(table: member, parts: index.parts, options: index.options, image: after)
       _ = try await firstRow(trial.evaluation(in: rows(of: member)))
     }
   }

@@ -1,4 +1,7 @@
+import Metadata
 import MySQLParser
+import SQLPlan
+import SQLTypes
 
 /// The text of a check, as the catalog keeps it: which columns it names.
 package struct CheckText {
@@ -108,6 +111,21 @@ package struct CheckText {
 
   private func isSame(_ name: String, _ column: String) -> Bool {
     name == column || isMySQL && name.lowercased() == column.lowercased()
+  }
+
+  /// The text for use within a statement, where the search path could lead to a user's overload of a built-in function. The
+  /// catalog names users' functions with their schemas, so the other calls are built-in ones.
+  package func qualifyingBuiltIns(in image: Image) -> String {
+    func gap(_ place: Int) -> String {
+      if parts.indices.contains(place), case .other(let text) = parts[place] { text } else { "" }
+    }
+    return parts.indices.map { place in
+      guard case .name(let name, let text, let role) = parts[place] else { return gap(place) }
+      guard role == .other, !isMySQL, gap(place + 1).hasPrefix("("), !gap(place - 1).hasSuffix("."),
+        !image.functions(named: name).isEmpty, !FunctionCatalog.planning.functions(named: name).isEmpty
+      else { return text }
+      return "pg_catalog." + text
+    }.joined()
   }
 
   /// The text with another name, in quotes where it needs them, for the column.

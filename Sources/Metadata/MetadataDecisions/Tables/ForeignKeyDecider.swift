@@ -187,7 +187,10 @@ struct ForeignKeyDecider {
   func checkTypes(
     _ column: ColumnDefinition, _ target: ColumnDefinition, constraint: String
   ) throws(Rejection) {
-    let (type, wanted) = (column.type.oid, target.type.oid)
+    let (own, other) = (decision.image.described(column.type), decision.image.described(target.type))
+    guard own.oid != other.oid else { return }
+    // A domain's values are stored and compared as those of its base type.
+    let (type, wanted) = (own.withoutDomain.oid, other.withoutDomain.oid)
     guard type != wanted, !Self.comparable.contains(where: { $0.contains(type) && $0.contains(wanted) }) else {
       return
     }
@@ -199,7 +202,7 @@ struct ForeignKeyDecider {
     }
     let detail =
       "Key columns \"\(column.name)\" and \"\(target.name)\" are of incompatible types: "
-      + "\(column.type.displayName) and \(target.type.displayName)."
+      + "\(own.displayName) and \(other.displayName)."
     guard !isConvertible else {
       throw Rejection(
         .featureNotSupported, "foreign key constraint \"\(constraint)\" between different types is not supported",
