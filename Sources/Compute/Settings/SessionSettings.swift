@@ -78,6 +78,7 @@ package struct SessionSettings {
 
   /// Sets a value that the caller has checked.
   package mutating func store(_ key: String, _ value: String, isLocal: Bool, isInTransaction: Bool) {
+    define(key)
     if isLocal {
       if isInTransaction { local[key] = value }
       return
@@ -85,6 +86,18 @@ package struct SessionSettings {
     if isInTransaction, saved == nil { saved = values }
     values[key] = value
     local[key] = nil
+  }
+
+  /// A custom setting exists from its first use to the end of the session, and is empty while it has no value.
+  private mutating func define(_ key: String) {
+    if Self.isCustom(key), defaults[key] == nil, SettingTable.definitions[key] == nil { defaults[key] = "" }
+  }
+
+  /// ROLLBACK TO.
+  package mutating func restore(_ earlier: SessionSettings) {
+    let later = exchange(&self, with: earlier)
+    guard later.defaults.count != defaults.count else { return }
+    for name in later.defaults.keys { define(name.text) }
   }
 
   /// The settings that say who the session is. RESET ALL keeps them.
@@ -103,6 +116,7 @@ package struct SessionSettings {
       throw SQLError(.cantChangeRuntimeParameter, "parameter \"\(definition.name)\" cannot be changed")
     }
     if isInTransaction, saved == nil { saved = values }
+    define(name.lowercased())
     values[name.lowercased()] = nil
     local[name.lowercased()] = nil
     return definition.name

@@ -67,7 +67,7 @@ extension TransactionControl {
     try? await session.usedAdvisoryLocks?.rolledBack(toSavepoint: savepoint.number)
     session.cursorCommands.rolledBack(toSavepoint: savepoint.number)
     transaction.returned(to: savepoint, saved)
-    session.settings = saved.settings
+    session.settings.restore(saved.settings)
     session.settingCommands.reportAllSettings()
     if transaction.hasDefined, !saved.hasDefined { session.report(.definitionsStay) }
   }
