@@ -20,6 +20,7 @@ extension DefinitionCommands {
     if case .attachIndex(let part)? = statement.actions.first { return try await attachIndex(part, to: statement.name) }
     let table = try session.catalog.table(statement.name, text: text)
     try session.catalog.checkOwner(of: .table(table))
+    try session.transactions.checkNotInUse(table.id, for: "ALTER TABLE")
     guard !statement.actions.isEmpty else { return try await alterOptions(of: table, statement, text: text) }
     guard statement.set.isEmpty, statement.reset.isEmpty else {
       throw SQLError(

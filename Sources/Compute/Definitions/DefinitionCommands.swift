@@ -168,6 +168,7 @@ struct DefinitionCommands {
       }
     }
     if isCascade { ids = try referencingTables(ids) }
+    for id in ids { try session.transactions.checkNotInUse(id, for: "TRUNCATE") }
     for table in ids.compactMap({ session.image.tables[$0] })
     where restartIdentity && table.columns.contains(where: { $0.sequenceID != nil }) {
       try session.catalog.checkOwner(of: .table(table))

@@ -92,6 +92,8 @@ package protocol LocalRun: AnyObject {
   func load(_ table: String, rowCount: Int, values: [UInt8]) async throws(SQLError)
   /// Runs other work on the statement's own thread instead of the loop.
   func compute<Result: Sendable>(_ body: @escaping @Sendable () -> Result) async throws(SQLError) -> Result
+  /// Replaces the session's state for the rows that follow.
+  func enter(_ context: LocalContext)
   /// Starts the query.
   func query(_ sql: String, values: [StoredValue], columnCount: Int)
   /// The next rows; fewer if they are large.

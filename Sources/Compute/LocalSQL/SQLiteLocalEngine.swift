@@ -346,6 +346,8 @@ private final class SQLiteLocalRun: LocalRun, StatementResource {
     waiting.append { try $0.create(table, sql: sql, columnCount: columnCount) }
   }
 
+  func enter(_ context: LocalContext) { waiting.append { $0.enter(context) } }
+
   func clear(_ table: String) { waiting.append { $0.clear(table) } }
 
   func load(_ table: String, rowCount: Int, values: [UInt8]) async throws(SQLError) {

@@ -316,6 +316,8 @@ extension MySQLBackend {
   }
 
   func select(_ query: SelectStatement, into names: [String]) async throws(SQLError) {
+    let outer = exchange(&session.routines.computesClientValues, with: names.isEmpty)
+    defer { session.routines.computesClientValues = outer }
     let found = try await rows(of: query) { row throws(SQLError) in
       guard names.isEmpty || names.count == row.count, !names.contains(where: { $0.hasPrefix("@@") }) else {
         throw SQLError(mysql: 1222, "INTO needs one user variable for each column")

@@ -24,6 +24,8 @@ extension MySQLBackend {
 
   /// All values are computed before one is assigned.
   func set(_ settings: [MySQLStatement.Setting]) async throws(SQLError) {
+    let outer = exchange(&session.routines.computesClientValues, with: true)
+    defer { session.routines.computesClientValues = outer }
     let values = try await evaluate(settings.compactMap(\.value)) { values throws(SQLError) in
       _ = try assigning(values, to: settings)
     }

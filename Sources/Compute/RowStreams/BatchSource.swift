@@ -196,9 +196,17 @@ package final class LocalSource: BatchSource {
     self.columnCount = columnCount
   }
 
-  package func next() async throws(SQLError) -> RowBatch? {
+  package func next() async throws(SQLError) -> RowBatch? { try await next(atMost: batchRows) }
+
+  /// Computes no more rows than a cursor needs, with the session's present state.
+  package func next(atMost count: Int, in context: LocalContext) async throws(SQLError) -> RowBatch? {
+    run.enter(context)
+    return try await next(atMost: min(count, batchRows))
+  }
+
+  private func next(atMost count: Int) async throws(SQLError) -> RowBatch? {
     guard !isOver else { return nil }
-    let rows = try await run.next(maximumRows: batchRows, closesAtEnd: true)
+    let rows = try await run.next(maximumRows: count, closesAtEnd: true)
     if rows.areLast { isOver = true }
     return rows.count > 0 ? RowBatch(columnCount: columnCount, rowCount: rows.count, values: rows.values) : nil
   }

@@ -182,6 +182,35 @@ extension Call {
     try ask(.run(statement))
   }
 
+  /// Whether a FOR loop needs a real cursor, so that the query's volatile calls take turns with the loop's body. Such a cursor
+  /// would not survive the end of the transaction.
+  func fetchesOneByOne(_ slot: Int) -> Bool {
+    guard routine.program.mysql == nil, let sql = routine.program.variables[slot].cursor?.query,
+      case .select(let query) = sql.tree, query.locking.isEmpty,
+      !routine.function.isProcedure || routine.program.words.isDisjoint(with: ["commit", "rollback", "call", "do"])
+    else { return false }
+    return sql.text.lowercased().contains("nextval")
+      || interpreter.planner.image.functions(mentionedIn: sql.text).contains { $0.volatility == .volatile }
+  }
+
+  /// - Parameter body: returns whether the loop goes on. If it throws, the rollback closes the cursor.
+  func forEachFetch(
+    _ slot: Int, _ source: Program.Source, into targets: [Program.Target], _ body: () throws(SQLError) -> Bool
+  ) throws(SQLError) {
+    let name = variables[slot]
+    variables[slot] = Value(.null, name.type)
+    defer { variables[slot] = name }
+    try open(slot, source, isScroll: nil)
+    let opened = try cursorName(slot)
+    let next = NestedStatement(
+      text: "FETCH", tree: .cursor(.fetch(name: opened, .forward(1), isMove: false)), keptRows: 1)
+    while case let answer = try ask(.run(next)), answer.count > 0 {
+      try assign(answer, to: targets)
+      guard try body() else { break }
+    }
+    try ask(.run(NestedStatement(text: "CLOSE", tree: .cursor(.close(name: opened)))))
+  }
+
   func fetch(_ slot: Int, _ written: CursorStatement.Direction, count: Program.SQL?, into targets: [Program.Target])
     throws(SQLError)
   {

@@ -131,6 +131,10 @@ extension Call {
       }
     case .rows(let targets, let source):
       if case .cursor = source { (isOpen[targets[0].slot], variables[targets[0].slot]) = (true, Value(.null, .record)) }
+      if case .cursor(let slot, _) = source, fetchesOneByOne(slot) {
+        try forEachFetch(slot, source, into: targets, round)
+        break
+      }
       let answer = try run(source)
       let type = try rowType(answer)
       if answer.rows.isEmpty { try assign(answer, to: targets) }

@@ -6,6 +6,7 @@ import SQLTypes
 // What routines can see, judged by the names in their bodies. In doubt, everything.
 extension Interpreter {
   private static let writingWords: Set = ["insert", "update", "delete", "replace", "merge"]
+  private static let sessionWords: Set = ["nextval", "setval", "set_config", "current_setting"]
   private static let tableWords = writingWords.union([
     "select", "execute", "perform", "call", "table", "open", "do", "for", "from",
   ])
@@ -36,6 +37,11 @@ extension Interpreter {
     guard let others = try reach(of: planner.image.functionsBetweenRows(of: writes)) else { return true }
     // MySQL's programs also share user variables.
     if [own, others].allSatisfy({ $0.contains { planner.image.functions[$0.id]?.isMySQL == true } }) { return true }
+    if try mention(Self.sessionWords, own), try mention(Self.sessionWords, others),
+      try mention(Self.sessionWords.subtracting(["current_setting"]), own.union(others))
+    {
+      return true
+    }
     return own.contains { use in
       planner.image.tables[use.id] != nil
         && (others.contains(Use(id: use.id, writes: true))
@@ -48,8 +54,30 @@ extension Interpreter {
     try reach(of: functions)?.contains(where: \.writes) ?? true
   }
 
-  /// Whether one of the functions may call `currval` or `lastval`.
-  package func mayReadSequences(_ functions: Set<ObjectID>) throws(SQLError) -> Bool { try reach(of: functions) == nil }
+  /// Whether one of the functions may read or write a table that the writes change.
+  package func mayUseTables(of writes: [PlannedWrite], from functions: Set<ObjectID>) throws(SQLError) -> Bool {
+    let written = Set(writes.flatMap { $0.affectedTables(in: planner.image) })
+    return try reach(of: functions)?.contains { written.contains($0.id) } ?? true
+  }
+
+  /// Whether one of a plan's STABLE functions may read a table.
+  package func stableRoutinesMayRead(_ dependencies: PlanDependencies) throws(SQLError) -> Bool {
+    let stable = dependencies.functions.values.joined().filter { $0.volatility == .stable }
+    return try reach(of: Set(stable.map(\.id)))?.contains { planner.image.tables[$0.id] != nil } ?? true
+  }
+
+  /// Whether one of the functions may call a function of sequences.
+  package func mayUseSequences(_ functions: Set<ObjectID>) throws(SQLError) -> Bool {
+    guard let uses = try reach(of: functions) else { return true }
+    return try mention(["nextval", "setval"], uses)
+  }
+
+  private func mention(_ words: Set<String>, _ uses: Set<Use>) throws(SQLError) -> Bool {
+    for use in uses where planner.image.functions[use.id]?.body.isEmpty == false {
+      if try !routine(use.id).program.words.isDisjoint(with: words) { return true }
+    }
+    return false
+  }
 
   /// All that the functions may use; nil if it cannot be known.
   private func reach(of functions: Set<ObjectID>) throws(SQLError) -> Set<Use>? {
@@ -114,6 +142,15 @@ extension Interpreter {
 }
 
 extension Image {
+  /// Whether the writes may fire a trigger whose function or statement-level WHEN must not see their rows.
+  package func hasStableTriggers(for writes: [PlannedWrite]) -> Bool {
+    writes.flatMap { $0.affectedTables(in: self) }.flatMap { triggers(of: $0) }.contains { attachment in
+      guard let trigger = attachment.trigger else { return false }
+      let called = [trigger.functionID] + (trigger.kind.contains(.row) ? [] : attachment.dependencies)
+      return called.compactMap { functions[$0] }.contains { $0.volatility != .volatile && !$0.isMySQL }
+    }
+  }
+
   /// The functions of the triggers that run before a write has begun its next row.
   package func functionsBetweenRows(of writes: [PlannedWrite]) -> Set<ObjectID> {
     var found: Set<ObjectID> = []

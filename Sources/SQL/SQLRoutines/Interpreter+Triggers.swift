@@ -125,7 +125,8 @@ extension Interpreter {
       FunctionDefinition(
         id: armed.id, schemaID: armed.id, name: "WHEN", ownerID: armed.id,
         arguments: ["new", "old"].map { .init(name: $0, type: .record) }, result: .bool,
-        volatility: armed.conditionMayRead ? .stable : .volatile, body: "SELECT " + armed.trigger.condition)
+        volatility: armed.conditionMayRead || !armed.trigger.kind.contains(.row) ? .stable : .volatile,
+        body: "SELECT " + armed.trigger.condition)
     }
   }
 }

@@ -53,13 +53,19 @@ final class ExpressionPlan {
   {
     let (planner, places) = (interpreter.planner(variables), variables.places)
     // What is no expression may still be a query; if not, that fails with the same error.
-    let planned =
+    var planned =
       tree.onlyExpression == nil ? try planner.expression(tree, as: target) : try? planner.expression(tree, as: target)
     let role = planner.image.role(named: planner.session.user)?.id ?? ObjectID(rawValue: 0)
     for schema in planned?.dependencies.routineSchemas ?? []
     where !planner.image.isOpen(schema) && !planner.image.privileges(of: role, on: schema).contains(.usage) {
       throw SQLError(
         .insufficientPrivilege, "permission denied for schema \(planner.image.schemas[schema]?.name ?? "")")
+    }
+    // Only a query can hide the writes of its VOLATILE functions from its STABLE ones.
+    if case .select = tree, tree.mysqlMode == nil, let needs = planned?.dependencies, needs.runsStableRoutines,
+      (try? interpreter.mayWrite(needs.volatileRoutines) && interpreter.stableRoutinesMayRead(needs)) == true
+    {
+      planned = nil
     }
     (expression, direct, self.places, self.target) = (planned, planned?.direct, places, target)
     used = Set(planned?.dependencies.variables.map { places[$0].slot } ?? []).map { ($0, variables.types[$0]) }

@@ -1,7 +1,9 @@
 import EventLoop
+import Metadata
 import PreparedStatements
 import RowStreams
 import SQLPlan
+import SQLRoutines
 import SQLTree
 import SQLTypes
 import SessionModel
@@ -20,7 +22,14 @@ struct CursorCommands {
       return .done(.command("DECLARE CURSOR"))
     case .fetch(let name, let direction, let isMove):
       let cursor = try cursor(name)
-      let source = FetchSource(cursor, direction, scope)
+      try await cursor.checkCanFetch()
+      var source: any BatchSource = FetchSource(cursor, direction, scope)
+      if cursor.isComputedByFetch, !isMove {
+        // Its functions must have ended before the session does something else.
+        let store = RowStore(columnCount: cursor.columns.count, session)
+        try await store.append(all: source, scope.cancellation)
+        source = store.source()
+      }
       guard isMove else { return .rows(session.rows(cursor.columns, source, scope) { .command("FETCH \($0)") }) }
       var count = 0
       while let batch = try await source.next() { count += batch.rowCount }
@@ -54,23 +63,35 @@ struct CursorCommands {
     }
     let query = try await session.plans.inner(
       .select(declaration.query), text: command.text, declaredTypes: command.declaredTypes)
-    guard query.analyzed?.writes.isEmpty == true else {
+    guard let analyzed = query.analyzed, analyzed.writes.isEmpty else {
       throw SQLError(.featureNotSupported, "DECLARE CURSOR must not contain data-modifying statements in WITH")
     }
-    // Its rows do not depend on the transaction: what it has written is read at once, and shards answer each request
-    // with the rows of one moment. So a cursor WITH HOLD goes on after COMMIT.
+    let isVolatile = analyzed.isVolatile || !analyzed.dependencies.volatileRoutines.isEmpty
+    let isLate = isVolatile && session.isInBlock ? try await canComputeByFetch(analyzed) : false
+    let isEarly = !isLate && (isVolatile || analyzed.dependencies.runsRoutines)
+    let sequences = session.sequences.values
+    // Later statements do not change the rows of its tables: what the transaction has written is read at once, and shards answer
+    // each request with the rows of one moment.
     let lasting = StatementScope(counter: session.services.counter)
+    (lasting.isComputedByFetch, lasting.startSavepoint) = (isLate, scope.startSavepoint)
     let handler = scope.cancellation.onStop {
       lasting.cancellation.stop(scope.cancellation.failure ?? SQLError(.queryCanceled, "canceling statement"))
     }
     defer { scope.cancellation.forget(handler) }
-    do {
-      let outcome = try await session.runner.run(query, parameters, lasting, .init(isLast: !session.isInBlock))
+    do throws(SQLError) {
+      let outcome = try await session.runner.run(
+        query, parameters, isEarly ? scope : lasting, .init(isLast: !session.isInBlock))
       let cursor = SessionCursor(
         declaration, columns: query.columns ?? [], text: command.text,
         source: outcome.rows ?? StaticSource(RowBatch(columnCount: 0)), scope: lasting, session: session)
-      // What its functions do, such as pg_notify, must be part of this transaction.
-      try await cursor.begin(readsAll: declaration.isHeld && outcome.analyzed.isVolatile)
+      if isEarly || !session.isInBlock { try await cursor.readToEnd() } else { try await cursor.begin() }
+      if isEarly {
+        // COMMIT would compute all rows of a cursor WITH HOLD anyway.
+        guard declaration.isHeld || scope.changedByRoutines.isEmpty && session.sequences.values == sequences else {
+          throw SessionCursor.unsupported("changes a table or a sequence")
+        }
+        cursor.earlyRoutines = analyzed.dependencies.volatileRoutines
+      }
       session.cursors[declaration.name] = cursor
     } catch {
       lasting.finish()
@@ -78,7 +99,26 @@ struct CursorCommands {
     }
   }
 
+  /// DECLARE locks all rows, and only then can STABLE functions see the tables as the cursor does.
+  private func canComputeByFetch(_ analyzed: AnalyzedStatement) async throws(SQLError) -> Bool {
+    guard case .query(let plan) = analyzed.plan, plan.rowLocks == nil, !analyzed.columns.isEmpty else { return false }
+    guard analyzed.dependencies.runsStableRoutines else { return true }
+    return try await !session.interpreting { try $0.stableRoutinesMayRead(analyzed.dependencies) }
+  }
+
   // MARK: Ends
+
+  var hasUnfinishedHolds: Bool { session.hasCursors && session.cursors.values.contains { $0.isUnfinishedHold } }
+
+  /// Reads the cursors WITH HOLD to their end, before COMMIT.
+  func finishHolds() async throws(SQLError) {
+    for cursor in session.cursors.values.sorted(by: { $0.declaration.name < $1.declaration.name })
+    where cursor.isUnfinishedHold {
+      try await session.inScope { (scope) throws(SQLError) in
+        try await cursor.reading(for: scope) { () throws(SQLError) in try await cursor.readToEnd() }
+      }
+    }
+  }
 
   func closeAll() {
     for cursor in session.cursors.values { cursor.close() }
@@ -125,11 +165,7 @@ private final class FetchSource: BatchSource {
 
   func next() async throws(SQLError) -> RowBatch? {
     guard remaining != 0 else { return nil }
-    let handler = scope.cancellation.onStop { [cursor, scope] in
-      cursor.stop(scope.cancellation.failure ?? SQLError(.queryCanceled, "canceling statement"))
-    }
-    defer { scope.cancellation.forget(handler) }
-    let batch = try await rows()
+    let batch = try await cursor.reading(for: scope) { () throws(SQLError) in try await rows() }
     return batch.rowCount == 0 ? nil : batch
   }
 

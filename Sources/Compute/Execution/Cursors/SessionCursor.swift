@@ -1,5 +1,8 @@
 import EventLoop
+import Metadata
 import RowStreams
+import SQLPlan
+import SQLRoutines
 import SQLTree
 import SQLTypes
 import SessionModel
@@ -21,6 +24,14 @@ package final class SessionCursor {
   /// Whether the transaction that declared it has committed (WITH HOLD).
   var isCommitted = false
 
+  /// The VOLATILE functions that DECLARE has had to call for all rows.
+  var earlyRoutines: Set<ObjectID> = []
+  /// What the transaction has written since then.
+  private var laterWrites: Set<PlannedWrite> = []
+  /// False while its query runs, so that the query's functions cannot fetch from it, and after the query has failed.
+  private var isReady = true
+
+  private weak var session: ComputeSession?
   /// nil once all rows have been read.
   private var source: (any BatchSource)?
   /// What the query holds; it lasts longer than the statement that declares the cursor.
@@ -44,14 +55,47 @@ package final class SessionCursor {
     self.text = text
     self.source = source
     self.scope = scope
+    self.session = session
     createdMicroseconds = session.statementMicroseconds
     savepoint = session.savepointNumber
     kept = RowStore(columnCount: columns.count, session)
     roomBytes = declaration.isScroll.map { $0 ? .max : -1 } ?? session.settings.bytes("work_mem")
   }
 
+  /// Whether reading it may call volatile functions.
+  var isComputedByFetch: Bool { scope.isComputedByFetch && source is LocalSource }
+
+  /// Whether COMMIT must read its remaining rows, because their errors and effects belong to the transaction.
+  var isUnfinishedHold: Bool { declaration.isHeld && source != nil }
+
   /// Reads the first rows, so that a short result holds nothing between statements.
-  func begin(readsAll: Bool) async throws(SQLError) { try await read(readsAll ? .max : 1, from: 0) }
+  func begin() async throws(SQLError) { try await read(isComputedByFetch ? 0 : 1, from: 0) }
+
+  func readToEnd() async throws(SQLError) { try await read(.max, from: place) }
+
+  func note(_ writes: [PlannedWrite]) {
+    if !earlyRoutines.isEmpty, !isCommitted { laterWrites.formUnion(writes) }
+  }
+
+  /// Throws if FETCH cannot go on, or if `earlyRoutines` might now give other values for the remaining rows.
+  func checkCanFetch() async throws(SQLError) {
+    guard isReady else {
+      throw SQLError(.objectNotInPrerequisiteState, "portal \"\(declaration.name)\" cannot be run")
+    }
+    guard !laterWrites.isEmpty, place < readCount, let session else { return }
+    let (writes, functions) = (Array(laterWrites), earlyRoutines)
+    if try await session.interpreting({ try $0.mayUseTables(of: writes, from: functions) }) {
+      throw Self.unsupported("reads a table which has changed since DECLARE")
+    }
+    laterWrites = []
+  }
+
+  static func unsupported(_ behavior: String) -> SQLError {
+    SQLError(
+      .featureNotSupported,
+      "a cursor with a locking clause or a STABLE function does not support a volatile function that \(behavior)",
+      hint: "Call the volatile function after FETCH.")
+  }
 
   /// Ends the query and drops its rows.
   func close() {
@@ -62,7 +106,19 @@ package final class SessionCursor {
   }
 
   /// Stops the query with the statement that fetches from it.
-  func stop(_ reason: SQLError) { scope.cancellation.stop(reason) }
+  func reading<Value>(for statement: StatementScope, _ body: () async throws(SQLError) -> Value) async throws(SQLError)
+    -> Value
+  {
+    let handler = statement.cancellation.onStop { [scope] in
+      scope.cancellation.stop(statement.cancellation.failure ?? SQLError(.queryCanceled, "canceling statement"))
+    }
+    statement.fetchedQuery = scope.cancellation
+    defer {
+      statement.fetchedQuery = nil
+      statement.cancellation.forget(handler)
+    }
+    return try await body()
+  }
 
   // MARK: Places
 
@@ -140,7 +196,7 @@ package final class SessionCursor {
     while let source, readCount < count {
       do throws(SQLError) {
         try scope.check()
-        guard let batch = try await source.next() else {
+        guard let batch = try await next(of: source, wanted: count - readCount) else {
           source.close()
           self.source = nil
           scope.finish()
@@ -149,11 +205,25 @@ package final class SessionCursor {
         try await keep(batch, from: first)
       } catch {
         let reason = scope.reason(for: error)
+        isReady = false
         close()
         throw reason
       }
     }
     try source?.pause()
+  }
+
+  private func next(of source: any BatchSource, wanted: Int) async throws(SQLError) -> RowBatch? {
+    guard scope.isComputedByFetch, let local = source as? LocalSource, let session else {
+      return try await source.next()
+    }
+    isReady = false
+    let batch = try await local.next(atMost: wanted, in: session.localContext)
+    guard self.source != nil else {
+      throw SQLError(SQLState(rawValue: "24000"), "cannot drop active portal \"\(declaration.name)\"")
+    }
+    isReady = true
+    return batch
   }
 
   private func keep(_ batch: RowBatch, from first: Int) async throws(SQLError) {

@@ -13,7 +13,8 @@ extension QueryExecution {
   /// How long NOWAIT and SKIP LOCKED wait for a whole tablet, whose holder may be a single statement.
   private static let patienceMilliseconds = 200
 
-  /// A query that calls routines runs to its end at once: they must not run while the session does something else.
+  /// A query that calls routines runs to its end at once: they must not run while the session does something else. Only a
+  /// cursor can compute its rows later.
   ///
   /// - Parameter isReadAtOnce: the session runs nothing else until the source has ended.
   package func open(
@@ -37,7 +38,7 @@ extension QueryExecution {
     }
     let source = try await query.openLocking(plan, parameters, scope)
     let hasNoColumns = analyzed.columns.isEmpty && analyzed.command == .select
-    guard analyzed.dependencies.runsRoutines || hasNoColumns else { return source }
+    guard analyzed.dependencies.runsRoutines && !scope.isComputedByFetch || hasNoColumns else { return source }
     let columnCount = plan.rowLocks?.visibleColumns ?? plan.columnCount
     return try await store(source, columnCount, scope).source(firstColumns: hasNoColumns ? 0 : nil)
   }

@@ -17,6 +17,8 @@ package struct RoutineState {
   var triggerDepth = 0
   /// Whether the running write is the action of a foreign key, for which MySQL's triggers do not fire.
   var isKeyAction = false
+  /// Whether the running query computes the values for SET or DO of a MySQL client.
+  package var computesClientValues = false
   /// The user variables that MySQL's triggers and functions have set in a session of PostgreSQL's dialect.
   var variables: [ExactText: MySQLValue] = [:]
   /// Whether a procedure may end the transaction, and whether one has during the client's statement.
@@ -147,6 +149,7 @@ struct RoutineRequests {
     try Self.checkIsAllowed(statement.tree)
     // It may wait for a session that needs the slot.
     try? session.services.local.pause(parent.cancellation)
+    if let query = parent.fetchedQuery { try? session.services.local.pause(query) }
     let (outer, scope) = (session.routines, StatementScope(within: parent, sees: statement.sight))
     let around = (
       session.definitionName, session.definitionStatement.take(), session.filledView.take(),

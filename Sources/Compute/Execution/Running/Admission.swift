@@ -59,9 +59,10 @@ struct Admission {
 
   private func hold(_ analyzed: AnalyzedStatement, _ scope: StatementScope) {
     session.lockCommands.hold(analyzed.dependencies)
+    scope.tellCallers(of: analyzed)
     guard !analyzed.writes.isEmpty else { return }
     scope.isWrite = true
-    if scope.isNested { scope.noteRoutineWrites(analyzed.writes) }
+    if session.hasCursors { for cursor in session.cursors.values { cursor.note(analyzed.writes) } }
     if !session.temporary.onCommit.isEmpty { session.temporary.writes(analyzed.dependencies.tables.keys) }
   }
 

@@ -28,6 +28,8 @@ final class StatementEnd {
   private var lastWrites: [TableEvent: ObjectIdentifier] = [:]
   /// The rows for transition tables.
   var transitions: [TableEvent: Transition] = [:]
+  /// By table: the statement triggers of its last UPDATE.
+  var updateTriggers: [ObjectID: [ObjectID]] = [:]
   var tracked = TrackedRows()
 
   init(_ session: ComputeSession, _ scope: StatementScope) { (self.session, self.scope) = (session, scope) }

@@ -35,7 +35,8 @@ extension StatementRunner {
       try session.planner().copyCondition(condition, of: name, text: text)
     }
     // If it fails, the savepoint goes with the other hidden ones.
-    let start = analyzed.readsAfterWriting ? session.transactions.markStart(of: scope) : nil
+    let start =
+      analyzed.readsAfterWriting || hasStableTriggers(analyzed) ? session.transactions.markStart(of: scope) : nil
     return .copyIn(
       TableCopySink(
         session: session, scope: scope, plan: plan, slots: slots, condition: condition, options: options,

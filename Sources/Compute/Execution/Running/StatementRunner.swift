@@ -3,6 +3,7 @@ import Metadata
 import PreparedStatements
 import RowStreams
 import SQLPlan
+import SQLRoutines
 import SQLTree
 import SQLTypes
 import SessionModel
@@ -85,6 +86,7 @@ package struct StatementRunner {
         return current
       }
       if analyzed.isCompound { try await session.transactions.takeSnapshot(scope) }
+      if analyzed.stepwise != nil, tree.searchesWhileWritingToLimit { scope.usedByRoutines = [] }
       var options = options
       options.mayCommit =
         options.mayCommit && session.transaction?.isBlock != true && !session.hasOwnCatalog && analyzed.parts.isEmpty
@@ -126,7 +128,15 @@ package struct StatementRunner {
     _ analyzed: AnalyzedStatement, _ parameters: [StoredValue], _ scope: StatementScope, _ options: Options
   ) async throws(AttemptFailure) -> Outcome {
     let end = StatementEnd(session, scope)
-    let (rows, affected) = try await hidingOwnWrites(of: analyzed, scope) { () throws(AttemptFailure) in
+    // These do not see the statement's writes even if they fire after it.
+    let start = hasStableTriggers(analyzed) ? session.transactions.markStart(of: scope) : nil
+    scope.running = analyzed
+    defer {
+      scope.running = nil
+      session.transactions.forgetStart(start, of: scope)
+    }
+    let (rows, affected) = try await hidingOwnWrites(of: analyzed, scope, isMarked: start != nil) {
+      () throws(AttemptFailure) in
       if !analyzed.parts.isEmpty { try await runParts(of: analyzed, parameters, end) }
       let (source, affected) = try await runPlan(of: analyzed, parameters, end, options)
       guard case .query = analyzed.plan, !analyzed.writes.isEmpty, let source else { return (source, affected) }
@@ -137,11 +147,18 @@ package struct StatementRunner {
     return Outcome(analyzed: analyzed, rows: rows, affected: affected)
   }
 
+  func hasStableTriggers(_ analyzed: AnalyzedStatement) -> Bool {
+    let mayFire = if case .write(.rowwise) = analyzed.plan { true } else { !analyzed.parts.isEmpty }
+    // In MySQL's dialect, a statement's reads see its writes.
+    return mayFire && session.dialect.programHost == nil && session.image.hasStableTriggers(for: analyzed.writes)
+  }
+
   private func hidingOwnWrites<Value>(
-    of analyzed: AnalyzedStatement, _ scope: StatementScope, _ body: () async throws(AttemptFailure) -> Value
+    of analyzed: AnalyzedStatement, _ scope: StatementScope, isMarked: Bool,
+    _ body: () async throws(AttemptFailure) -> Value
   ) async throws(AttemptFailure) -> Value {
     // The query of a STABLE function keeps the start of the statement that calls it.
-    guard analyzed.readsAfterWriting, !analyzed.writes.isEmpty || scope.startSavepoint == nil else {
+    guard !isMarked, analyzed.readsAfterWriting, !analyzed.writes.isEmpty || scope.startSavepoint == nil else {
       return try await body()
     }
     let start = session.transactions.markStart(of: scope)
@@ -191,6 +208,17 @@ package struct StatementRunner {
     case .write(let plan):
       let written = try await session.writes.write(analyzed, plan, parameters, end, mayCommit: options.mayCommit)
       return (try await failingAsync(written.result), written.affected)
+    }
+  }
+}
+
+extension Statement {
+  /// Whether it has a LIMIT, and MySQL may evaluate its WHERE between its writes.
+  fileprivate var searchesWhileWritingToLimit: Bool {
+    switch self {
+    case .update(let update): update.mysql?.limit != nil && update.mysql?.orderBy.isEmpty == true
+    case .delete(let delete): delete.mysql?.limit != nil
+    default: false
     }
   }
 }

@@ -21,6 +21,12 @@ package final class StatementScope {
   var hidesRows = false
   /// Whether its own plan changes rows.
   var isWrite = false
+  /// Its plan, until its AFTER triggers have run.
+  var running: AnalyzedStatement?
+  /// Set for the query of a cursor whose routines run during FETCH.
+  var isComputedByFetch = false
+  /// The query of the cursor that this statement is reading.
+  var fetchedQuery: CancellationScope?
   /// Set if the statement has begun without a task: its first attempt goes on with this.
   var rest: (@LoopActor () async throws(AttemptFailure) -> StatementResult)?
 
@@ -33,6 +39,8 @@ package final class StatementScope {
   var searchSnapshot: SharedSnapshot?
   /// What its triggers and functions have written.
   var changedByRoutines: Set<PlannedWrite> = []
+  /// The tables that they have used; nil unless `RowwiseWrite.refuseEarlyReads` needs them.
+  var usedByRoutines: Set<ObjectID>?
   /// With `shardWork`: what each fragment of an input has done, by `Fragment.name`.
   package var fragmentWork: [String: Explanation.Work] = [:]
   private var snapshot: SharedSnapshot?
@@ -61,11 +69,21 @@ package final class StatementScope {
   /// Whether a trigger or function of a write runs the statement.
   var isWithinWrite: Bool { caller.map { $0.isWrite || $0.isWithinWrite } ?? false }
 
-  /// Tells the statements that run this one what it writes.
-  func noteRoutineWrites(_ writes: [PlannedWrite]) {
+  /// The tables that the statements which run this one are reading or writing.
+  var tablesOfCallers: [ObjectID] {
+    guard let caller else { return [] }
+    var tables = caller.tablesOfCallers
+    if let running = caller.running { tables += running.writes.map(\.table) + running.searchedTables }
+    if case .query(let plan)? = caller.running?.plan { tables += plan.relations.map(\.tableID) }
+    return tables
+  }
+
+  /// Tells the statements that run this one what it reads and writes.
+  func tellCallers(of analyzed: AnalyzedStatement) {
     guard let caller else { return }
-    caller.changedByRoutines.formUnion(writes)
-    caller.noteRoutineWrites(writes)
+    caller.changedByRoutines.formUnion(analyzed.writes)
+    caller.usedByRoutines?.formUnion(analyzed.dependencies.tables.keys)
+    caller.tellCallers(of: analyzed)
   }
 
   /// What its queries see; nil: each takes what it needs.

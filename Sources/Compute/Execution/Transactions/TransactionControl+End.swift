@@ -17,7 +17,7 @@ extension TransactionControl {
 
   /// What comes before a commit, in this order.
   private enum Duty: CaseIterable {
-    case deferredTriggers, deferredKeys, alteredTablets, announcement
+    case triggersAndCursors, deferredKeys, alteredTablets, announcement
   }
 
   /// What can be released only by waiting for other nodes, in this order.
@@ -27,7 +27,7 @@ extension TransactionControl {
 
   private func owes(_ duty: Duty, _ transaction: SessionTransaction) -> Bool {
     switch duty {
-    case .deferredTriggers: !transaction.pending.triggers.isEmpty
+    case .triggersAndCursors: !transaction.pending.triggers.isEmpty || session.cursorCommands.hasUnfinishedHolds
     case .deferredKeys: !transaction.references.isEmpty
     case .alteredTablets: transaction.definitions != nil
     case .announcement: !transaction.pending.isSilent
@@ -68,9 +68,11 @@ extension TransactionControl {
       }
       for duty in Duty.allCases where owes(duty, transaction) {
         switch duty {
-        case .deferredTriggers:
+        case .triggersAndCursors:
+          // Each can leave more work for the other.
           while owes(duty, transaction) {
             try await session.triggers.fire(session.triggers.takePending(of: transaction))
+            if transaction.pending.triggers.isEmpty { try await session.cursorCommands.finishHolds() }
           }
         case .deferredKeys: try await session.checkDeferredKeys()
         case .alteredTablets: try await session.defineTablets(transaction)

@@ -1,12 +1,27 @@
 import Coordination
 import EventLoop
 import Metadata
+import SQLRoutines
 import SQLTree
 import SQLTypes
 import SessionModel
 
 // Deferred constraints before the end of the transaction: SET CONSTRAINTS, and ALTER TABLE.
 extension TransactionControl {
+  /// Throws 55006 if a running statement or a deferred trigger still needs the table as it is.
+  package func checkNotInUse(_ table: ObjectID, for command: String) throws(SQLError) {
+    let family = Set(session.image.family(of: table).map(\.id))
+    let refusal = "cannot \(command) \"\(session.catalog.name(of: table))\" because it"
+    guard family.isDisjoint(with: session.scope?.tablesOfCallers ?? []) else {
+      throw SQLError(.objectInUse, "\(refusal) is being used by active queries in this session")
+    }
+    for firing in session.transaction?.pending.triggers ?? [] {
+      // A trigger whose WHEN is still to be evaluated may not fire at all.
+      for armed in firing.triggers where armed.trigger.condition.isEmpty || armed.isDecidedAtWrite {
+        if family.contains(armed.relation) { throw SQLError(.objectInUse, "\(refusal) has pending trigger events") }
+      }
+    }
+  }
 
   /// Runs the pending checks of a table's unique constraints, before its values get another type.
   package func checkDeferredKeys(of table: TableDefinition) async throws(SQLError) {

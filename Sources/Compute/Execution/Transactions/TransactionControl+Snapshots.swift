@@ -41,11 +41,12 @@ extension TransactionControl {
     return try await snapshot(of: shared, scope)
   }
 
-  /// In InnoDB, a subquery in a stored program's SET, IF or RETURN sees the latest committed rows, unless a SELECT has called the program.
+  /// In InnoDB, a subquery in SET, DO, IF or RETURN sees the latest committed rows, unless a SELECT has called its program.
   private var skipsSnapshotOfQueries: Bool {
-    guard session.transaction?.snapshotOfQueries != nil, session.routines.statement?.purpose == .expression else {
-      return false
-    }
+    guard session.transaction?.snapshotOfQueries != nil else { return false }
+    let purpose = session.routines.statement?.purpose
+    if session.routines.computesClientValues { return purpose == nil || purpose == .expression }
+    guard purpose == .expression else { return false }
     return session.scope.map { !$0.isNested || $0.isWithinWrite } ?? true
   }
 

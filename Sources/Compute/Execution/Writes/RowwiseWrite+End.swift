@@ -26,6 +26,17 @@ extension RowwiseWrite {
       hint: "Change each table with ONLY, or use partitions.")
   }
 
+  /// PostgreSQL fires the statement triggers of only one UPDATE of a table in WITH, and its plan decides which one.
+  func refuseOtherUpdateTriggers() throws(SQLError) {
+    guard hasTriggers, !plan.isHeir, !session.routines.isKeyAction, plan.events.contains(.update) else { return }
+    let armed = (triggers(.before, .update, on: nil) + triggers([], .update, on: nil)).map(\.id)
+    guard let other = end.updateTriggers.updateValue(armed, forKey: plan.table.id), other != armed else { return }
+    throw SQLError(
+      .featureNotSupported,
+      "updates of \"\(plan.table.name)\" in one statement that fire different statement triggers are not supported",
+      hint: "Use two statements.")
+  }
+
   /// With MySQL's triggers, a row is finished before the next one begins.
   func finishRowForMySQL() async throws {
     if hasMySQLTriggers { try await finishRows(withKeys: !keepsKeysForEnd) }

@@ -43,6 +43,15 @@ extension RowwiseWrite {
       hint: "Declare the function STABLE, or use UPDATE and INSERT.")
   }
 
+  /// The same for MySQL's LIMIT, which needs the whole condition in the search.
+  func refuseEarlyReads(_ found: RowStore) throws(SQLError) {
+    guard scope.usedByRoutines.take()?.contains(plan.table.id) == true, found.rowCount > 1 else { return }
+    throw SQLError(
+      .featureNotSupported,
+      "changing several rows with LIMIT is not supported if a function in WHERE reads \"\(plan.table.name)\"",
+      hint: "Use LIMIT 1, or select the keys first.")
+  }
+
   /// The tablets that the search can find, by their ids.
   var leaves: [StoredValue: TabletTarget] {
     Dictionary((plan.search?.relation?.tablets ?? []).map { ($0.storedID, $0) }) { first, _ in first }

@@ -91,6 +91,7 @@ final class RowwiseWrite {
     switch plan.source {
     case .search(let search):
       guard let found = found.take() else { return }
+      try refuseEarlyReads(found)
       if !search.earlyRoutines.isEmpty { try await refuseEarlyCalls(of: search, found) }
       for event in [Trigger.Kind.delete, .update, .insert] where plan.events.contains(event) {
         try await forEachSlice(of: found, search) { try await apply($0.filter { $0.event == event }) }
@@ -119,6 +120,7 @@ final class RowwiseWrite {
     if session.image.triggers(of: id).compactMap(\.trigger).contains(where: { !($0.oldTable + $0.newTable).isEmpty }) {
       transitions = [:]
     }
+    if scope.hasParts { try refuseOtherUpdateTriggers() }
     let firings = tableEvents.filter { !end.hasBegun($0) }.map { Firing(triggers(.before, $0.event, on: id)) }
     guard case .search(let search) = plan.source else {
       try await session.triggers.fire(firings)

@@ -78,8 +78,8 @@ final class TableCopySink: CopySink {
       try await awaitSending()
       try await begunRowwise()?.finish()
       if let keys = outcome.keys { end.add(keys) }
-      session.transactions.forgetStart(start, of: scope)
       try await end.run()
+      session.transactions.forgetStart(start, of: scope)
     }
     // Commits before the client is told that the rows are stored.
     if endsTransaction { try await session.commitImplicitTransaction() }

@@ -55,7 +55,7 @@ package struct WriteExecution {
     }
     guard analyzed.numbersRowsOnComputeNode, case .rowwise(var plan) = usual,
       case let triggers = session.image.functionsBetweenRows(of: usual.writes), !triggers.isEmpty,
-      try await session.interpreting({ try $0.mayReadSequences(triggers) })
+      try await session.interpreting({ try $0.mayUseSequences(triggers) })
     else { return usual }
     plan.isStepwise = true
     return .rowwise(plan)
