@@ -58,6 +58,7 @@ struct DefinitionCommands {
     case .createDatabase, .reorganize, .createRole, .alterRole, .dropRole, .storeSetting: false
     case .drop(let statement) where statement.kind == .database: false
     case .createIndex(let statement) where statement.isConcurrent: false
+    case .truncate: !isFirst || session.transaction?.machine.state == .compound
     default: !isFirst || takesSeveralSteps(tree) && session.transaction?.machine.state == .compound
     }
   }

@@ -170,6 +170,12 @@ extension MySQLBackend {
 
   private func openStatement(usesTables: Bool) throws(SQLError) -> OpenStatement {
     if usesTables, !variables.isAutocommit, session.transaction == nil { try begin([]) }
+    if usesTables, !nextOptions.isEmpty, session.transaction == nil {
+      // In autocommit mode, this statement is the next transaction.
+      session.transactions.beginImplicitly()
+      if let own = session.transaction { try session.transactions.apply(exchange(&nextOptions, with: []), to: own) }
+      return OpenStatement(block: nil)
+    }
     if session.transaction != nil { _ = try session.transactions.setSavepoint(Self.savepoint) }
     return OpenStatement(block: session.transaction)
   }
@@ -200,7 +206,7 @@ extension MySQLBackend {
   /// Makes one statement of all until `endArguments`.
   func beginArguments() throws(SQLError) {
     openArguments = try openStatement(usesTables: true)
-    if session.transaction == nil { _ = try session.transactions.begin(TransactionStatement(kind: .begin)) }
+    if openArguments?.block == nil { _ = try session.transactions.begin(TransactionStatement(kind: .begin)) }
   }
 
   func endArguments(keeps: Bool) async throws(SQLError) {
@@ -258,7 +264,10 @@ extension MySQLBackend {
       if let former { session.transaction?.machine.chain(after: former.machine.modes) }
     case .savepoint where session.transaction == nil && variables.isAutocommit: break
     default:
-      if case .savepoint = statement.kind, session.transaction == nil { try begin([]) }
+      if case .savepoint(let name) = statement.kind {
+        if session.transaction == nil { try begin([]) }
+        session.transaction?.machine.forgetSavepoint(named: name)
+      }
       // Variables are no part of transactions.
       let settings = session.settings
       do { _ = try await session.transactions.run(statement) } catch {

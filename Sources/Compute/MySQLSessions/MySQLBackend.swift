@@ -212,8 +212,8 @@ package final class MySQLBackend {
     case .kill(let id, let onlyQuery): try await kill(evaluate([id])[0].integer(), onlyQuery: onlyQuery)
     case .load(let load): try await self.load(load)
     case .maintenance(let verb, let names):
-      // As in MySQL. The copy would otherwise wait for the session's own locks.
-      if verb == "optimize" { try await end(.commit) }
+      // As in MySQL.
+      try await end(.commit)
       var rows: [[String]] = []
       for name in names {
         rows.append([

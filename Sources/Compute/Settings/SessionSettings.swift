@@ -110,10 +110,16 @@ package struct SessionSettings {
 
   /// RESET, SET TO DEFAULT.
   @discardableResult
-  package mutating func reset(_ name: String, isInTransaction: Bool) throws(SQLError) -> String {
+  package mutating func reset(_ name: String, isLocal: Bool = false, isInTransaction: Bool) throws(SQLError) -> String {
     let definition = try Self.definition(name)
     guard !definition.isReadOnly else {
       throw SQLError(.cantChangeRuntimeParameter, "parameter \"\(definition.name)\" cannot be changed")
+    }
+    guard !isLocal else {
+      var standard = self
+      try standard.reset(name, isInTransaction: false)
+      store(name.lowercased(), standard.value(name) ?? "", isLocal: true, isInTransaction: isInTransaction)
+      return definition.name
     }
     if isInTransaction, saved == nil { saved = values }
     define(name.lowercased())

@@ -18,7 +18,7 @@ package struct TransactionMachine: Sendable {
 
   package struct Savepoint: Sendable {
     /// nil for a savepoint that the server has set for itself.
-    let name: ExactText?
+    fileprivate(set) var name: ExactText?
     /// The number by which shards know it.
     package let number: UInt32
     /// The number of savepoints before it.
@@ -189,6 +189,11 @@ package struct TransactionMachine: Sendable {
       throw SQLError(.invalidSavepointSpecification, "savepoint \"\(name)\" does not exist")
     }
     return found
+  }
+
+  /// In MySQL, a savepoint replaces an older one of its name.
+  package mutating func forgetSavepoint(named name: String) {
+    if let older = try? savepoint(named: name) { savepoints[older.depth].name = nil }
   }
 
   package func isOpen(_ savepoint: Savepoint) -> Bool {

@@ -30,7 +30,7 @@ package struct SettingCommands {
       return .done(.command("RESET"))
     case .show(let name): return .rows(try show(name, scope))
     case .discard(let target):
-      if target == "all" || target == "temp", !session.isInBlock { try await session.temporaryObjects.discard() }
+      if target == "temp" || target == "all" && !session.isInBlock { try await session.temporaryObjects.discard() }
       if target == "all", !session.isInBlock { try await session.usedAdvisoryLocks?.releaseAll() }
       return try discard(target)
     default: throw SQLError(.internalError, "not a setting")
@@ -43,13 +43,6 @@ package struct SettingCommands {
     }
     switch name {
 
-    case "transaction_isolation", "transaction_read_only", "transaction_deferrable":
-      guard !values.isEmpty else { return .done(.command("SET")) }
-      let value = try text(values, name)
-      let option: DefinitionOption.Value =
-        name == "transaction_isolation"
-        ? .string(value) : .integer(SettingDefinition.boolean(value) == true ? 1 : 0)
-      return try setTransaction([DefinitionOption(name: name, value: option)], isSession: false)
     case "timezone":
       guard case .cast(.constant(.string(let text), location: _), _, location: _)? = values.first else { break }
       try change(name, to: Self.timeZone(ofInterval: text), isLocal: isLocal)
@@ -68,17 +61,34 @@ package struct SettingCommands {
     if ["role", "session_authorization"].contains(name.lowercased()) {
       return try become(value, isSessionUser: name.lowercased() != "role", isLocal: isLocal)
     }
+    if Self.transactionModes.contains(name.lowercased()) { return try setMode(name.lowercased(), to: value) }
     try checkMaySet(name, to: value)
     let isInTransaction = session.transaction != nil
     let reported: String
     if let value {
       reported = try session.settings.set(name, to: value, isLocal: isLocal, isInTransaction: isInTransaction)
     } else {
-      reported = try session.settings.reset(name, isInTransaction: isInTransaction)
+      reported = try session.settings.reset(name, isLocal: isLocal, isInTransaction: isInTransaction)
     }
     if SettingTable.reportedNames.contains(reported) {
       session.client?.reportSetting(name: reported, value: session.settings.known(reported))
     }
+  }
+
+  private static let transactionModes = ["transaction_isolation", "transaction_read_only", "transaction_deferrable"]
+
+  /// These settings are another way to write SET TRANSACTION.
+  private func setMode(_ name: String, to value: String?) throws(SQLError) {
+    session.transactions.beginImplicitly()
+    guard let value, let transaction = session.transaction else { return }
+    var option = DefinitionOption(name: name, value: .string(value))
+    if name != "transaction_isolation" {
+      guard let flag = SettingDefinition.boolean(value) else {
+        throw SQLError(.invalidParameterValue, "parameter \"\(name)\" requires a Boolean value")
+      }
+      option.value = .integer(flag ? 1 : 0)
+    }
+    try session.transactions.apply([option], to: transaction)
   }
 
   func checkMaySet(_ name: String, to value: String?) throws(SQLError) {
@@ -175,7 +185,7 @@ package struct SettingCommands {
     if !session.isInBlock {
       session.report(.warning(.noActiveSQLTransaction, "SET TRANSACTION can only be used in transaction blocks"))
     }
-    guard session.isInBlock else { return .done(.command("SET")) }
+    // As in PostgreSQL, it holds for the rest of a pipeline despite the warning.
     session.transactions.beginImplicitly()
     guard let transaction = session.transaction else { return .done(.command("SET")) }
     try session.transactions.apply(options, to: transaction)

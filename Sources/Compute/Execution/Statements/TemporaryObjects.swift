@@ -80,8 +80,27 @@ package struct TemporaryObjectCommands {
   /// DISCARD TEMP.
   func discard() async throws(SQLError) {
     guard let id = session.temporary.schemaID else { return }
+    guard !session.isInBlock else { return try await dropRelations(of: id) }
     session.temporary = TemporaryObjects()
     if session.image.schemas[id] != nil { try await session.append([.dropSchema(id, isCascade: true)]) }
+  }
+
+  /// In a block the schema stays, because it is no part of any transaction.
+  private func dropRelations(of schema: ObjectID) async throws(SQLError) {
+    session.transactions.beginImplicitly()
+    let tables = session.image.tables.values.filter { $0.schemaID == schema }.map(\.id).sorted()
+    if !tables.isEmpty { try await session.append([.dropTables(tables, isCascade: true)]) }
+    let views = session.image.views.values.filter { $0.schemaID == schema }.map(\.id).sorted()
+    if !views.isEmpty { try await session.append([.dropViews(views, isCascade: true)]) }
+    let sequences = session.image.sequences.values.filter { $0.schemaID == schema }.map(\.id).sorted()
+    if !sequences.isEmpty { try await session.append([.dropSequences(sequences, isCascade: true)]) }
+    guard !session.image.functions.values.contains(where: { $0.schemaID == schema }),
+      !session.image.types.values.contains(where: { $0.schemaID == schema })
+    else {
+      throw SQLError(
+        .featureNotSupported, "DISCARD TEMP of functions and types is not supported in a transaction block",
+        hint: "Run it as a statement of its own.")
+    }
   }
 
   /// The client is gone: drops everything without waiting. If the log cannot be reached, the node's next start does it.

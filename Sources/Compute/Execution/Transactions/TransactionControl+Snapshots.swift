@@ -146,7 +146,6 @@ extension TransactionControl {
     }
     try refuseReplicaReading("import")
     let snapshot = try await session.services.snapshots.find(name, before: newSnapshot())
-    guard session.isInBlock else { return }
     beginImplicitly()
     session.transaction?.snapshot = snapshot
     session.transaction?.machine.beginStatement(isLast: false)

@@ -84,7 +84,7 @@ package struct TransactionControl {
   }
 
   /// Applies ISOLATION LEVEL, READ ONLY and DEFERRABLE of BEGIN and SET TRANSACTION.
-  func apply(_ options: [DefinitionOption], to transaction: SessionTransaction) throws(SQLError) {
+  package func apply(_ options: [DefinitionOption], to transaction: SessionTransaction) throws(SQLError) {
     for option in options {
       switch (option.name, option.value) {
       case ("transaction_isolation", .string(let level)):

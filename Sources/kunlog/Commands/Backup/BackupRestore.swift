@@ -102,7 +102,7 @@ struct BackupRestore: AsyncParsableCommand {
     print("Restored \(AuditTime.text(point.time)) (metadata index \(image.index)) into \(directory.path).")
     print(
       description.map { ClusterCreate.nextSteps(layout, directory, file: $0) }
-        ?? "Start it: kunlog quickstart --data \(directory.path)")
+        ?? "Start it: \(directory.command("quickstart"))")
   }
 
   private func layout(_ described: ClusterDescription?, _ image: Image) throws -> ClusterLayout {

@@ -1,0 +1,18 @@
+-- SET TRANSACTION also applies to a statement in autocommit mode.
+CREATE TABLE t (id int PRIMARY KEY);
+SET TRANSACTION READ ONLY;
+SELECT * FROM t;
+BEGIN;
+INSERT INTO t VALUES (1);
+-- A savepoint replaces an older one of its name.
+SAVEPOINT a;
+INSERT INTO t VALUES (2);
+SAVEPOINT a;
+RELEASE SAVEPOINT a;
+ROLLBACK TO a;
+-- CHECK TABLE and the like commit.
+CHECK TABLE t;
+ROLLBACK;
+SELECT * FROM t;
+SET TRANSACTION READ ONLY;
+INSERT INTO t VALUES (3);

@@ -1,0 +1,27 @@
+-- Settings and temporary objects that change within a transaction.
+CREATE TABLE t (id int PRIMARY KEY);
+BEGIN;
+SELECT set_config('transaction_read_only', 'on', true);
+INSERT INTO t VALUES (1);
+ROLLBACK;
+SET transaction_read_only = maybe;
+SET transaction_read_only = on;
+INSERT INTO t VALUES (2);
+SET lock_timeout = '7s';
+BEGIN;
+SET LOCAL lock_timeout TO DEFAULT;
+SHOW lock_timeout;
+COMMIT;
+SHOW lock_timeout;
+CREATE TEMP TABLE scratch (id serial);
+CREATE TEMP VIEW one AS SELECT 1 AS n;
+CREATE TEMP SEQUENCE counter;
+INSERT INTO scratch VALUES (5);
+BEGIN;
+DISCARD TEMP;
+SELECT * FROM scratch;
+ROLLBACK;
+SELECT * FROM scratch;
+RESET ALL\; DISCARD TEMP;
+SELECT to_regclass('scratch'), to_regclass('one'), to_regclass('counter');
+CREATE TEMP TABLE scratch (id int);
