@@ -33,7 +33,7 @@ extension PostgresSession {
         do {
           guard let message = try decoder.nextMessage() else { return .waiting }
           isBetweenTransactions = false
-          if case .bind = message, let backend { machine.conversionContext = backend.conversionContext }
+          if case .bind = message, let backend { backend.update(&machine.conversionContext, &conversionVersion) }
           if case .describe(.portal(let name)) = message { machine.cursorColumns = backend?.cursorColumns(name) }
           step = machine.receive(message)
         } catch {
@@ -63,16 +63,17 @@ extension PostgresSession {
       case .runSimple:
         if let halt = runShort(knownStatement, [], formats: [], endsTransaction: true, step.effect) { return halt }
       case .execute(let request) where request.rowLimit == 0:
-        if let backend, let statement = statements[request.statement] {
+        let (statement, isLast) = (statements[request.statement], decoder.nextIsSync)
+        if let backend, let statement {
           if let answer = pipeline.answers.popFirst() {
             _ = take(answer, of: statement, request.resultFormats, since: Loop.now, backend)
             continue
           }
-          if findsRuns(of: statement, from: request, backend) { return .effect(step.effect) }
+          if findsRuns(of: statement, from: request, isLast: isLast, backend) { return .effect(step.effect) }
         }
         let halt = runShort(
-          statements[request.statement], request.parameters, formats: request.resultFormats,
-          endsTransaction: decoder.nextIsSync, step.effect)
+          statement, request.parameters, formats: request.resultFormats,
+          endsTransaction: isLast, step.effect)
         if let halt { return halt }
       default: return .effect(step.effect)
       }
@@ -89,13 +90,14 @@ extension PostgresSession {
 
   /// Whether further runs of the statement have come, which the task will execute together with this one.
   private func findsRuns(
-    of statement: any ParsedStatement, from request: SessionMachine.ExecuteRequest, _ backend: any SessionBackend
+    of statement: any ParsedStatement, from request: SessionMachine.ExecuteRequest, isLast: Bool,
+    _ backend: any SessionBackend
   ) -> Bool {
     guard pipeline.singles == 0 else {
       pipeline.singles -= 1
       return false
     }
-    guard !decoder.nextIsSync, decoder.bufferedBytes > 0, backend.runsTogether(statement) else { return false }
+    guard !isLast, decoder.bufferedBytes > 0, backend.runsTogether(statement) else { return false }
     pipeline.find(from: request, decoder, machine)
     return !pipeline.runs.isEmpty
   }
@@ -132,7 +134,8 @@ extension PostgresSession {
       case .done(let outcome, nil): nextStep = machine.completed(outcome, status: backend.transactionStatus)
       case .done(let outcome, let (columns, rows)?):
         output.append(all: try machine.rowsBegin(columns))
-        let encoder = DataRowEncoder(columns: columns, formats: formats, context: backend.conversionContext)
+        backend.update(&machine.conversionContext, &conversionVersion)
+        let encoder = DataRowEncoder(columns: columns, formats: formats, context: machine.conversionContext)
         for row in 0..<rows.rowCount { try encoder.append(rows[row], to: &output) }
         nextStep = machine.rowsEnded(outcome, status: backend.transactionStatus)
       }

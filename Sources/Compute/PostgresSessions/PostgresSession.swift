@@ -51,6 +51,8 @@ final class PostgresSession: ClientSession {
   private var isReadingPaused = false
   /// What the machine wants done next.
   var nextStep: SessionMachine.Step?
+  /// That of the machine's `conversionContext`.
+  var conversionVersion: UInt64 = 0
   /// Whether a statement runs without the task.
   var isRunningShort = false
   /// Whether messages may be handled without the task: the client is authenticated.

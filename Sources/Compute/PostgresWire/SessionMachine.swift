@@ -57,9 +57,9 @@ package struct SessionMachine {
     /// Parse and run a statement of a simple query, then report its result.
     case runSimple(index: Int, endsTransaction: Bool)
     /// Parse and keep the statement under this number, then call `parsed` or `failed`.
-    case parse(id: Int, sql: String, parameterTypes: [UInt32])
+    indirect case parse(id: Int, sql: String, parameterTypes: [UInt32])
     /// Run a new portal, then report its result. The caller adds whether Sync follows.
-    case execute(ExecuteRequest)
+    indirect case execute(ExecuteRequest)
     /// Continue a suspended portal.
     case resume(portal: Int, rowLimit: Int)
     /// Write COPY data, then call `copyContinues` or `failed`.

@@ -12,9 +12,9 @@ package final class PreparedRoutes {
   @LoopActor
   package final class Route {
     package let fragment: Fragment
-    package private(set) lazy var query = ShardFragment(query: fragment)
+    package let query: ShardFragment
 
-    package init(_ fragment: Fragment) { self.fragment = fragment }
+    package init(_ fragment: Fragment) { (self.fragment, query) = (fragment, ShardFragment(query: fragment)) }
   }
 
   /// What each run asks of a query's plan, which is too large to be copied for that.
@@ -51,21 +51,21 @@ package final class PreparedRoutes {
     fragments = Array(repeating: nil, count: varying.first?.tablets.count ?? 1)
   }
 
-  /// - Parameter bind: makes the fragment; nil if there are several, or none.
-  package func route(for values: [StoredValue], bind: () -> Fragment?) -> Route? {
-    guard !fragments.isEmpty else { return bind().map(Route.init) }
-    var place = 0
-    if let pruning {
-      guard case let leaves = pruning.leaves(parameters: values), leaves.count == 1 else {
-        return bind().map(Route.init)
-      }
-      place = leaves[0]
-    }
-    if let known = fragments[place] { return known }
-    var fragment = bind()
-    fragment?.parameters = []
-    fragments[place] = fragment.map(Route.init)
-    return fragments[place]
+  /// nil: the caller must bind the plan, and `keep` its fragment.
+  package func route(for values: [StoredValue]) -> Route? { place(for: values).flatMap { fragments[$0] } }
+
+  package func keep(_ bound: Fragment, for values: [StoredValue]) -> Route {
+    var fragment = bound
+    fragment.parameters = []
+    let route = Route(fragment)
+    if let place = place(for: values) { fragments[place] = route }
+    return route
+  }
+
+  private func place(for values: [StoredValue]) -> Int? {
+    guard !fragments.isEmpty else { return nil }
+    guard let leaves = pruning?.leaves(parameters: values) else { return 0 }
+    return leaves.count == 1 ? leaves[0] : nil
   }
 }
 

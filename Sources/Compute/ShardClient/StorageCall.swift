@@ -101,8 +101,19 @@ final class StorageCall: ShardCall {
   }
 
   private func tellAnswers(at now: UInt64) {
-    if let outcome { ended(isGood: (try? outcome.get()) != nil, at: now) }
-    onAnswers.take()?(isCancelled ? nil : outcome?.map { pending })
+    var answers: Result<[ShardAnswer], ShardFailure>?
+    switch outcome {
+    case .success?:
+      ended(isGood: true, at: now)
+      answers = .success(pending)
+    case .failure(let failure)?:
+      ended(isGood: false, at: now)
+      answers = .failure(failure)
+    case nil: break
+    }
+    let tell = onAnswers
+    onAnswers = nil
+    tell?(isCancelled ? nil : answers)
   }
 
   /// Counts the call once.

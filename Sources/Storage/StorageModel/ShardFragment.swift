@@ -109,18 +109,26 @@ extension [ShardFragment] {
   package func areLike(_ others: [ShardFragment]) -> Bool {
     count == others.count
       && withUnsafeBufferPointer { own in
-        others.withUnsafeBufferPointer { other in own.indices.allSatisfy { own[$0].isLike(other[$0]) } }
+        others.withUnsafeBufferPointer { other in
+          own.indices.allSatisfy { (own.baseAddress! + $0).isLike(other.baseAddress! + $0) }
+        }
       }
   }
 }
 
-extension ShardFragment {
-  fileprivate func isLike(_ other: ShardFragment) -> Bool {
-    kind == other.kind && tablets == other.tablets && sql == other.sql && parameterColumns == other.parameterColumns
-      && parameterRows == other.parameterRows && isWrite == other.isWrite && locking == other.locking
-      && unchangedStrength == other.unchangedStrength && rowLocks == other.rowLocks && lockWait == other.lockWait
-      && heldRows == other.heldRows && beganAt == other.beganAt && movesRows == other.movesRows
-      && locksGaps == other.locksGaps && counting == other.counting && resultColumns == other.resultColumns
+extension UnsafePointer<ShardFragment> {
+  /// By pointers, because copying two fragments costs more than comparing them.
+  fileprivate func isLike(_ other: Self) -> Bool {
+    pointee.kind == other.pointee.kind && pointee.tablets == other.pointee.tablets && pointee.sql == other.pointee.sql
+      && pointee.parameterColumns == other.pointee.parameterColumns
+      && pointee.parameterRows == other.pointee.parameterRows && pointee.isWrite == other.pointee.isWrite
+      && pointee.locking == other.pointee.locking
+      && pointee.unchangedStrength == other.pointee.unchangedStrength && pointee.rowLocks == other.pointee.rowLocks
+      && pointee.lockWait == other.pointee.lockWait
+      && pointee.heldRows == other.pointee.heldRows && pointee.beganAt == other.pointee.beganAt
+      && pointee.movesRows == other.pointee.movesRows
+      && pointee.locksGaps == other.pointee.locksGaps && pointee.counting == other.pointee.counting
+      && pointee.resultColumns == other.pointee.resultColumns
   }
 }
 

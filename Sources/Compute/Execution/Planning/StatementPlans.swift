@@ -280,7 +280,7 @@ package struct StatementPlans {
   package func valid(_ command: PreparedCommand) -> AnalyzedStatement? {
     guard let analyzed = command.replanned?.analyzed ?? command.analyzed,
       session.lockCommands.admits(analyzed.dependencies),
-      session.transactions.imageBeforeSplits(for: analyzed) == nil
+      session.transaction == nil || session.transactions.imageBeforeSplits(for: analyzed) == nil
     else { return nil }
     let index = session.sharedCatalogIndex
     if let known = command.validAt, known.catalogIndex == index, known.contextVersion == session.contextVersion {

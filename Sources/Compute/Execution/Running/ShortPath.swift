@@ -64,13 +64,11 @@ private struct ShortPath {
   /// nil if the query needs more than one.
   private func route(_ routes: PreparedRoutes, _ queries: QueryExecution, locks: Bool) -> PreparedRoutes.Route? {
     let formerRoutes = locks ? nil : queries.formerRoutes
-    func bind() -> Fragment? {
-      let spread = CopyChoice.nearest(Int(truncatingIfNeeded: session.statementMicroseconds))
-      let copies = locks ? .first : session.transaction == nil ? spread : queries.copyChoice
-      return if case .pushdown(let only)? = queryPlan?.bind(values, reading: copies, route: formerRoutes) { only } else
-      { nil }
-    }
-    return formerRoutes == nil ? routes.route(for: values, bind: bind) : bind().map(PreparedRoutes.Route.init)
+    if formerRoutes == nil, let known = routes.route(for: values) { return known }
+    let spread = CopyChoice.nearest(Int(truncatingIfNeeded: session.statementMicroseconds))
+    let copies = locks ? .first : session.transaction == nil ? spread : queries.copyChoice
+    guard case .pushdown(let only)? = queryPlan?.bind(values, reading: copies, route: formerRoutes) else { return nil }
+    return formerRoutes == nil ? routes.keep(only, for: values) : PreparedRoutes.Route(only)
   }
 
   /// nil: under InnoDB's REPEATABLE READ, the first plain query has to take the snapshot.

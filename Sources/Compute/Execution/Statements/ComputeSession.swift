@@ -54,7 +54,7 @@ package final class ComputeSession: SessionBackend, CatalogUser {
   package var temporary = TemporaryObjects() {
     didSet {
       cachedInfo = nil
-      cachedConversion = nil
+      conversionIndex = nil
       seenCatalog = SeenCatalog()
     }
   }
@@ -71,7 +71,7 @@ package final class ComputeSession: SessionBackend, CatalogUser {
       statementSettings = StatementSettings(settings)
       settingsVersion += 1
       followRole()
-      cachedConversion = nil
+      conversionIndex = nil
     }
   }
   /// The role outside of SECURITY DEFINER functions. It keeps its id, because a new role may take a dropped one's name.
@@ -84,8 +84,10 @@ package final class ComputeSession: SessionBackend, CatalogUser {
   private var cachedInfo: SessionInfo? { didSet { contextVersion += 1 } }
   private var cachedFormats: ValueFormats?
   private var cachedShardSettings: ShardSession.Settings?
-  /// With the index of the log's image that it knows.
-  private var cachedConversion: (index: UInt64, context: ConversionContext)?
+  private var cachedConversion = ConversionContext.standard
+  /// The index of the catalog that it knows; nil if it is out of date.
+  private var conversionIndex: UInt64?
+  private var conversionVersion: UInt64 = 0
 
   /// The current transaction, implicit or a block.
   package var transaction: SessionTransaction? {
@@ -99,7 +101,7 @@ package final class ComputeSession: SessionBackend, CatalogUser {
   /// Remaining statements of a query of several. They run in one transaction, as in a block.
   var statementsLeft = 0
   /// Set by MySQL's dialect.
-  package var valueWarnings: ValueWarnings? { didSet { cachedConversion = nil } }
+  package var valueWarnings: ValueWarnings? { didSet { conversionIndex = nil } }
   /// The rows that the last INSERT has not written, because others were in their way.
   package var skippedRows = 0
   /// So many of its next writes on several shards go to one after another: see `ShardWrites`.
@@ -454,17 +456,21 @@ extension ComputeSession {
   }
 
   package var conversionContext: ConversionContext {
-    let index = services.metadata.catalogIndex
-    if cachedConversion?.index == index, !hasOwnCatalog {
-      let time = transactionMicroseconds
-      cachedConversion?.context.transactionTimestamp = time
-      return cachedConversion!.context
-    }
-    var context = CatalogNames(image: image, session: info)
-      .conversion(transactionTimeMicroseconds: transactionMicroseconds, formats: formats)
-    context.warn = valueWarnings?.add
-    cachedConversion = hasOwnCatalog ? nil : (index, context)
+    var (context, version) = (cachedConversion, conversionVersion)
+    update(&context, &version)
     return context
+  }
+
+  package func update(_ context: inout ConversionContext, _ version: inout UInt64) {
+    let index = sharedCatalogIndex
+    if index == nil || index != conversionIndex {
+      cachedConversion = CatalogNames(image: image, session: info).conversion(
+        transactionTimeMicroseconds: 0, formats: formats)
+      cachedConversion.warn = valueWarnings?.add
+      (conversionIndex, conversionVersion) = (index, conversionVersion + 1)
+    }
+    if version != conversionVersion { (context, version) = (cachedConversion, conversionVersion) }
+    context.transactionTimestamp = transactionMicroseconds
   }
 
   var moment: BriefExpressions.Moment { (conversionContext, statementMicroseconds) }

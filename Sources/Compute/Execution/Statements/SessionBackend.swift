@@ -15,6 +15,9 @@ package protocol SessionBackend: AnyObject {
   /// The current settings that affect how values are printed (TimeZone, DateStyle, names of objects).
   var conversionContext: ConversionContext { get }
 
+  /// Makes an earlier copy equal to `conversionContext`. That is cheap while its version is current; a new copy has version 0.
+  func update(_ context: inout ConversionContext, _ version: inout UInt64)
+
   /// How long the client may be silent now, and the error when that time is over; nil for no limit.
   var idleLimit: (milliseconds: Int, error: SQLError)? { get }
 
@@ -106,6 +109,8 @@ package enum ShortAnswer: Sendable {
 }
 
 extension SessionBackend {
+  package func update(_ context: inout ConversionContext, _ version: inout UInt64) { context = conversionContext }
+
   package var hasCommittedEarly: Bool { false }
 
   package func knownStatement(_ sql: String) -> (any ParsedStatement)? { nil }

@@ -28,10 +28,11 @@ extension WriteExecution {
     case .modify(let modify):
       // Any number of rows could come, which must be safe before a commit.
       guard !(commits && returnsRows),
-        let fragment = routes.route(for: parameters, bind: { modify.bind(parameters).only })?.fragment,
+        let route = routes.route(for: parameters)
+          ?? modify.bind(parameters).only.map({ routes.keep($0, for: parameters) }),
         let values = session.expressions.evaluateAtOnce(routes.parameters, with: parameters)
       else { return nil }
-      return chunk([change(fragment, values)]).map { SingleRequest(chunk: $0) }
+      return chunk([change(route.fragment, values)]).map { SingleRequest(chunk: $0) }
     case .insert(let insert): return commits && insert.checks != nil ? nil : singleRequest(of: insert, parameters)
     case .rowwise: return nil
     }
