@@ -133,7 +133,7 @@ struct BackupCreate: AsyncParsableCommand {
 struct BackupArchive: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "archive",
-    abstract: "Archive the logs written since the last backup, for point-in-time recovery.")
+    abstract: "Archive the shard and metadata logs written since the last backup, for point-in-time recovery.")
 
   @OptionGroup var cluster: ClusterOptions
   @OptionGroup var place: RepositoryOptions

@@ -13,9 +13,9 @@ struct BackupRestore: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "restore", abstract: "Restore a backup into a new cluster, to a point in time.",
     discussion: """
-      Without --description, the new cluster runs on this machine under 'kunlog quickstart', with one node for each \
-      role and shard. With --description, this command replaces 'kunlog cluster create'. The new cluster gets its own \
-      identity and certificates.
+      Without --description, the new cluster runs on this machine under 'kunlog quickstart', with one storage node per \
+      shard and one node of each other role. To restore to your own servers, run this command with --description \
+      instead of running 'kunlog cluster create'. The new cluster gets its own identity and certificates.
       With --table, the command restores a temporary cluster, copies the table from there into the database given \
       by --to, and deletes the temporary cluster.
       """)

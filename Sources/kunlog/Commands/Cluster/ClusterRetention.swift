@@ -11,14 +11,15 @@ struct ClusterRetention: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "retention", abstract: "Show or set how far back queries can read past data (SET kunlog.as_of).",
     discussion: """
-      Each replica keeps the changes of the retention period in memory. If they exceed --memory, the busiest \
-      tables keep a shorter history.
+      To answer such queries, each replica keeps recent row changes in memory for the time set by --seconds. If the \
+      changes exceed --memory, the replica discards old changes of the busiest tables first, so you cannot read those \
+      tables as far back.
       """
   )
 
   @OptionGroup var cluster: ClusterOptions
 
-  @Option(name: .long, help: "The retention period in seconds (initially 300, at most a day); off: none.")
+  @Option(name: .long, help: "Seconds to keep row changes (initially 300, at most a day); off: none.")
   var seconds: SecondsOrOff?
 
   @Option(

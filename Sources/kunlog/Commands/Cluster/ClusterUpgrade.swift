@@ -31,8 +31,8 @@ struct ClusterUpgrade: AsyncParsableCommand {
   @Option(
     name: .long,
     help: """
-      Restart all nodes with this program instead, one at a time. Except in a quickstart cluster, first install the \
-      program on every machine.
+      Restart all nodes, one at a time, with the kunlog program at this path. New features are not enabled yet. Except \
+      in a quickstart cluster, first install the program on every machine.
       """,
     completion: .file())
   var binary: String?

@@ -68,7 +68,7 @@ struct ComputeRemove: AsyncParsableCommand {
 
   @OptionGroup var cluster: ClusterOptions
 
-  @Option(name: .long, help: "How many seconds its sessions have to end.")
+  @Option(name: .long, help: "How many seconds to wait for the node's sessions to end.")
   var grace: UInt32 = 30
 
   @Argument(help: "The compute node: its number or its name.")

@@ -9,7 +9,7 @@ import Reports
 /// `kunlog import`.
 struct ImportCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "import", abstract: "Move a running MySQL or PostgreSQL database into the cluster, and back.",
+    commandName: "import", abstract: "Import a running MySQL or PostgreSQL database, or switch back to it.",
     subcommands: [
       ImportCheck.self, ImportStart.self, ImportList.self, ImportWatch.self, ImportPause.self, ImportResume.self,
       ImportAbort.self,

@@ -54,7 +54,7 @@ struct ImportOptions: ParsableArguments {
 struct ImportCheck: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "check",
-    abstract: "List the source's unsupported objects and missing settings, without changing anything.")
+    abstract: "List the source database's unsupported objects and missing settings, without changing anything.")
 
   @OptionGroup var options: ImportOptions
 

@@ -22,8 +22,8 @@ struct LogNote: AsyncParsableCommand {
   @Option(
     name: .long,
     help: """
-      Do not use this option: the note's author is always the name in your certificate or token. The value counts only \
-      with a compute node's certificate, which records the author as VALUE@NODE.
+      Do not use this option: the note's author is always the name in your certificate or token. The option has an \
+      effect only with a compute node's certificate: the author is then recorded as VALUE@NODE.
       """)
   var principal = "operator"
 

@@ -5,7 +5,7 @@ struct MetaCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "meta", abstract: "Run or manage meta nodes, the servers that store the cluster's metadata.",
     discussion: """
-      To replace a node, start the new one with an empty directory and --join, and then, from anywhere:
+      To replace a node, start the new one with an empty directory and --join, and then run, on any machine:
         kunlog meta member replace 1 --with 4=10.0.0.4:6001 --endpoints …
       """,
     subcommands: [

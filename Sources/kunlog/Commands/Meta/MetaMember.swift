@@ -66,7 +66,7 @@ struct MemberAdd: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "add", abstract: "Add a meta node: it receives the log, and is given a vote once it has caught up.",
     discussion:
-      "Start it first, with an empty directory: kunlog meta --join --data DIR --node-id ID --listen HOST:PORT …")
+      "Start the node first, with an empty directory: kunlog meta --join --data DIR --node-id ID --listen HOST:PORT …")
 
   @Argument(help: "The new node: id=host:port.")
   var node: Member
@@ -207,7 +207,7 @@ struct MemberSetAddress: AsyncParsableCommand {
 /// `kunlog meta transfer`.
 struct MetaTransfer: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "transfer", abstract: "Hand the leadership of the meta nodes to another one, without a pause.")
+    commandName: "transfer", abstract: "Hand the leadership to another meta node, without a pause.")
 
   @Option(name: .long, help: "The new leader's number (default: the most up-to-date node).")
   var to: UInt64?

@@ -17,7 +17,7 @@ struct MetaRun: RoleCommand {
 
   @Option(
     name: .long, parsing: .singleValue,
-    help: "A meta node that the group starts with, this one included: id=host:port. Repeat.")
+    help: "An initial meta node of the cluster: id=host:port. Repeat for each, including this node.")
   var member: [Member] = []
 
   @Option(

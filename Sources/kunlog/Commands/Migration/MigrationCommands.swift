@@ -9,7 +9,7 @@ import Reports
 struct MigrationCommands: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "migration",
-    abstract: "List table moves and long schema changes; pause, reverse or abort moves.",
+    abstract: "List, pause, resume or abort table moves and long schema changes; reverse moves.",
     subcommands: [
       MigrationList.self, MigrationShow.self, MigrationWatchCommand.self, MigrationPause.self, MigrationResume.self,
       MigrationAbort.self, MigrationReverse.self, MigrationComplete.self,
@@ -174,7 +174,8 @@ struct MigrationChange: ParsableArguments {
   @Option(name: .long, help: "A reason to record in the metadata log.")
   var reason = "asked for by an operator"
 
-  @Argument(help: "The move's number, as kunlog migration list shows it.")
+  @Argument(
+    help: "The ID from kunlog migration list: 7 for a move, or s7 for a schema change (only pause, resume and abort).")
   var id: MigrationArgument
 
   /// Runs a command about a schema change; false: a migration is meant.
@@ -240,7 +241,7 @@ struct MigrationChange: ParsableArguments {
 struct MigrationPause: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "pause",
-    abstract: "Pause a move before its next step. The cutover (the switch to the new shard) cannot be paused.")
+    abstract: "Pause a schema change, or a move before its next step. A move's cutover cannot be paused.")
 
   @OptionGroup var change: MigrationChange
 
@@ -256,7 +257,7 @@ struct MigrationPause: AsyncParsableCommand {
 
 /// `kunlog migration resume`.
 struct MigrationResume: AsyncParsableCommand {
-  static let configuration = CommandConfiguration(commandName: "resume", abstract: "Resume a paused move.")
+  static let configuration = CommandConfiguration(commandName: "resume", abstract: "Resume a move or schema change.")
 
   @OptionGroup var change: MigrationChange
 

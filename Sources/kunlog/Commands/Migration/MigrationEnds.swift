@@ -51,7 +51,7 @@ struct MigrationReverse: AsyncParsableCommand {
 struct MigrationAbort: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "abort",
-    abstract: "Cancel a move before its cutover, and delete the copy on the target shard.",
+    abstract: "Cancel a schema change, or cancel a move before its cutover and delete the copy on the target shard.",
     discussion: """
       If the move is being reversed, this cancels only the reversal: the table stays on the new shard, and the old \
       copy is still kept up to date.

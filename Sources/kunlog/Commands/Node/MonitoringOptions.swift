@@ -12,7 +12,7 @@ import Monitoring
 struct MonitoringOptions: ParsableArguments {
   @Option(
     name: .long,
-    help: "Serve /metrics (Prometheus), /healthz and /readyz over plain HTTP on this port (default: not at all).")
+    help: "Serve /metrics (Prometheus), /healthz and /readyz over plain HTTP on this port (default: off).")
   var metricsPort: Int?
 
   @Option(name: .long, help: "The address for --metrics-port. That port needs no authentication.")

@@ -11,10 +11,10 @@ struct MetaRecover: AsyncParsableCommand {
     commandName: "recover",
     abstract: "Recover from one surviving meta node after a permanent loss of the majority. Runs offline.",
     discussion: """
-      Stop the node first. It becomes the only voter. Changes that only the lost nodes had are lost, even if they were \
-      acknowledged. All changes in this node's log take effect, even if they were never acknowledged. If several nodes \
-      survive, run --dry-run on each, and choose the newest log (its last entry has the highest Raft term, and then \
-      the highest entry number).
+      Stop the surviving node first. The command makes that node the only voting meta node. Changes that only the lost \
+      nodes had are lost, even if they were acknowledged. All changes in this node's log take effect, even if they \
+      were never acknowledged. If several nodes survive, run --dry-run on each, and recover the node with the newest \
+      log (its last entry has the highest Raft term, and then the highest entry number).
       Never start the lost nodes again. Afterwards, start this node as usual, and add new nodes with kunlog meta \
       member add.
       """)
@@ -30,9 +30,9 @@ struct StorageRecover: AsyncParsableCommand {
     commandName: "recover",
     abstract: "Recover a shard from one surviving replica after a permanent loss of the majority. Runs offline.",
     discussion: """
-      Stop the node first. This shard loses the transactions that only the lost replicas had, even if other shards \
-      have committed their parts. If several replicas survive, run --dry-run on each, and choose the newest log. \
-      Afterwards, start this node as usual, add new replicas, and create a new backup.
+      Stop the surviving node first. The shard loses the transactions that only the lost replicas had, even if other \
+      shards have committed their parts. If several replicas survive, run --dry-run on each, and recover the replica \
+      with the newest log. Afterwards, start this node as usual, add new replicas, and create a new backup.
       """)
 
   @OptionGroup var options: RecoveryOptions

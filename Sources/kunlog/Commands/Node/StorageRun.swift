@@ -28,7 +28,7 @@ struct StorageRun: RoleCommand {
 
   @Option(
     name: .long, parsing: .singleValue,
-    help: "A storage node that the shard starts with, itself included: id=host:port. Repeat.")
+    help: "An initial storage node of the shard: id=host:port. Repeat for each, including this node.")
   var member: [Member] = []
 
   @Flag(

@@ -11,8 +11,8 @@ struct RebalanceCommand: AsyncParsableCommand {
     commandName: "rebalance", abstract: "Plan or run table moves that balance the shards.",
     discussion: """
       The plan uses the size of each table and partition, and a short sample of its reads and writes (--seconds). \
-      Nothing moves if the difference between any two shards is at most 30 % of the average over the shards, or if no \
-      table is small enough to improve the balance.
+      A shard's weight combines its shares of the data and of the load. Nothing moves if the heaviest and the lightest \
+      shard differ by at most 30 % of the average weight, or if no table is small enough to improve the balance.
 
       Tables first move to shards of their storage class (a label such as hot or cold; see docs/guides/placement.md), \
       and are then balanced among those shards.

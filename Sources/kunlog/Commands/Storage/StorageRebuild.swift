@@ -11,10 +11,10 @@ struct StorageRebuild: AsyncParsableCommand {
     commandName: "rebuild",
     abstract: "Replace a replica whose disk is lost or damaged with a new copy from the other replicas.",
     discussion: """
-      A node that lost its disk cannot rejoin under its old number, because it has forgotten its votes and \
-      acknowledged writes. A new node copies the shard's data and then replaces the old node atomically. A quickstart \
-      cluster starts the new node, and keeps the old node's files in DIR/removed. Otherwise, start the new node first \
-      with an empty directory (kunlog storage --join …), and name it: --with 14=HOST:PORT
+      A node that lost its disk cannot rejoin under its old number, because it has forgotten how it voted in elections \
+      and which writes it acknowledged. A new node copies the shard's data and then replaces the old node atomically. \
+      A quickstart cluster starts the new node, and keeps the old node's files in DIR/removed. Otherwise, start the \
+      new node first with an empty directory (kunlog storage --join …), and name it: --with 14=HOST:PORT
       If the command is interrupted, run it again to continue.
       """)
 

@@ -54,9 +54,9 @@ struct TxnList: AsyncParsableCommand {
     discussion: """
       A transaction is 'active' while it runs, and 'waiting' while it waits for a lock. In a two-phase commit, it \
       is 'prepared' when its changes are durable but the metadata log has not recorded the outcome. After a second \
-      in that state it is listed as 'in doubt', and can still commit. If its compute node is silent, its shards ask \
-      the metadata log to abort it. It is 'committing' or 'aborting' until all \
-      shards have applied the outcome, and is then briefly listed as 'committed' or 'aborted'.
+      in that state it is listed as 'in doubt', and can still commit. If its compute node does not respond, the shards \
+      ask the meta nodes to abort the transaction. Once the outcome is recorded, the transaction is 'committing' or \
+      'aborting' until all shards have applied the outcome, and is then briefly listed as 'committed' or 'aborted'.
       """)
 
   @OptionGroup var cluster: ClusterOptions
