@@ -119,7 +119,8 @@ extension [ShardFragment] {
 extension UnsafePointer<ShardFragment> {
   /// By pointers, because copying two fragments costs more than comparing them.
   fileprivate func isLike(_ other: Self) -> Bool {
-    pointee.kind == other.pointee.kind && pointee.tablets == other.pointee.tablets && pointee.sql == other.pointee.sql
+    pointee.kind == other.pointee.kind && pointee.advisoryLock == other.pointee.advisoryLock
+      && pointee.tablets == other.pointee.tablets && pointee.sql == other.pointee.sql
       && pointee.parameterColumns == other.pointee.parameterColumns
       && pointee.parameterRows == other.pointee.parameterRows && pointee.isWrite == other.pointee.isWrite
       && pointee.locking == other.pointee.locking
