@@ -27,7 +27,9 @@ extension TableAlteration {
     let standard = before.standardPartition(of: id, besides: bound)
     try await session.lockForDefinition([partition.id] + (standard.map { [$0.id] } ?? []))
     try await session.lockCommands.take(
-      before.locks(forNewPartitionOf: id).filter { session.services.metadata.image.isShared($0.relation) })
+      DefinitionLocks(before).locks(forNewPartitionOf: id).filter {
+        session.services.metadata.image.isShared($0.relation)
+      })
     try add(.attachPartition(partition.id, bound))
     guard !session.isNew(partition.id) else {
       if let standard { try await definitions.checkRows(of: standard, besides: partition.id, after, scope) }

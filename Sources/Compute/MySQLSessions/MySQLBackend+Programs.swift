@@ -86,7 +86,9 @@ extension MySQLBackend: ProgramHost {
       let bound = Bound(command: known, parameters: planned.values)
       if planned.keptRows == 0 { try await run(bound) } else { try await execute(bound, consume: collect) }
       variables.rowCount =
-        planned.keptRows > 0 ? (planned.keptRows == 1 ? 1 : 0) : client?.format == nil ? completion.affectedRows : -1
+        planned.keptRows > 0
+        ? (planned.keptRows == 1 && planned.purpose != .expression ? 1 : 0)
+        : client?.format == nil ? completion.affectedRows : -1
     }
     programRows += max(0, variables.rowCount)
     return variables.rowCount

@@ -34,7 +34,9 @@ extension Interpreter {
   package func maySee(_ writes: [PlannedWrite], from functions: Set<ObjectID>) throws(SQLError) -> Bool {
     let written = Set(writes.flatMap { $0.affectedTables(in: planner.image) })
     guard let own = try reach(of: functions), !own.contains(where: { written.contains($0.id) }) else { return true }
-    guard let others = try reach(of: planner.image.functionsBetweenRows(of: writes)) else { return true }
+    guard let others = try reach(of: TriggersOfWrites(writes, in: planner.image).functionsBetweenRows) else {
+      return true
+    }
     // MySQL's programs also share user variables.
     if [own, others].allSatisfy({ $0.contains { planner.image.functions[$0.id]?.isMySQL == true } }) { return true }
     if try mention(Self.sessionWords, own), try mention(Self.sessionWords, others),
@@ -138,27 +140,5 @@ extension Interpreter {
     guard !function.isMySQL else { return nil }
     let named = image.schemas.keys.flatMap { schema in words.compactMap { image.relation(named: $0, in: schema) } }
     return called + named.map { Use(id: $0.id, writes: !words.isDisjoint(with: Self.writingWords)) }
-  }
-}
-
-extension Image {
-  /// Whether the writes may fire a trigger whose function or statement-level WHEN must not see their rows.
-  package func hasStableTriggers(for writes: [PlannedWrite]) -> Bool {
-    writes.flatMap { $0.affectedTables(in: self) }.flatMap { triggers(of: $0) }.contains { attachment in
-      guard let trigger = attachment.trigger else { return false }
-      let called = [trigger.functionID] + (trigger.kind.contains(.row) ? [] : attachment.dependencies)
-      return called.compactMap { functions[$0] }.contains { $0.volatility != .volatile && !$0.isMySQL }
-    }
-  }
-
-  /// The functions of the triggers that run before a write has begun its next row.
-  package func functionsBetweenRows(of writes: [PlannedWrite]) -> Set<ObjectID> {
-    var found: Set<ObjectID> = []
-    for attachment in writes.flatMap({ $0.affectedTables(in: self) }).flatMap({ triggers(of: $0) }) {
-      guard let trigger = attachment.trigger, trigger.kind.contains(.row) else { continue }
-      if trigger.kind.moment != .row || mysqlOrder(of: attachment) != nil { found.insert(trigger.functionID) }
-      found.formUnion(attachment.dependencies.filter { $0 != trigger.functionID })
-    }
-    return found.filter { functions[$0] != nil }
   }
 }

@@ -132,7 +132,8 @@ extension QueryExecution {
       ? session.transaction.map { session.watchForDeadlocks($0.id, scope) } : nil
     defer { if let watched { session.services.deadlocks.end(watched) } }
     let skips = locks.wait == .skipLocked
-    if isOnShards, searchSnapshot == nil {
+    // Each tablet would lock rows up to the LIMIT, and others would skip those that the merge leaves out.
+    if isOnShards, searchSnapshot == nil, !(skips && query.isLimitedMerge) {
       if case .merge(let fragments, _) = query, !skips {
         reading.beginning = try await session.transactions.beginning(of: fragments, scope)
       }
@@ -293,5 +294,9 @@ extension QueryExecution {
 }
 
 extension BoundQuery {
+  fileprivate var isLimitedMerge: Bool {
+    if case .merge(let fragments, let merge) = self { fragments.count > 1 && merge.limit != nil } else { false }
+  }
+
   fileprivate var isLocal: Bool { if case .local = self { true } else { false } }
 }

@@ -150,7 +150,8 @@ package struct StatementRunner {
   func hasStableTriggers(_ analyzed: AnalyzedStatement) -> Bool {
     let mayFire = if case .write(.rowwise) = analyzed.plan { true } else { !analyzed.parts.isEmpty }
     // In MySQL's dialect, a statement's reads see its writes.
-    return mayFire && session.dialect.programHost == nil && session.image.hasStableTriggers(for: analyzed.writes)
+    return mayFire && session.dialect.programHost == nil
+      && TriggersOfWrites(analyzed.writes, in: session.image).includeStable
   }
 
   private func hidingOwnWrites<Value>(

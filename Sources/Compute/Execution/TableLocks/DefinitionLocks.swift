@@ -2,11 +2,16 @@ import Metadata
 import MetadataDecisions
 import TableLocking
 
-extension Image {
+/// The table locks that DDL takes.
+package struct DefinitionLocks {
+  private let image: Image
+
+  package init(_ image: Image) { self.image = image }
+
   /// The table locks that commands need. They follow from the commands' events, so they include what CASCADE reaches.
   func locks(for commands: [Command], by principal: String) -> [TableLock] {
     // The log will say why it refuses them.
-    guard case .success(let events) = decide(AppendRequest(principal: principal, commands: commands), self) else {
+    guard case .success(let events) = decide(AppendRequest(principal: principal, commands: commands), image) else {
       return []
     }
     return events.flatMap(locks)
@@ -19,23 +24,23 @@ extension Image {
       return lock(id, .accessExclusive)
     case .sequenceAltered, .sequenceValueSet: return lock(event.resetSequence, .shareRowExclusive)
     case .viewReplaced(let view): return lock(view.id, .accessExclusive)
-    case .tabletCleared(let id, _), .tabletDropped(let id): return lock(tablets[id]?.tableID, .accessExclusive)
+    case .tabletCleared(let id, _), .tabletDropped(let id): return lock(image.tablets[id]?.tableID, .accessExclusive)
     case .indexCreated(let index): return lock(index.tableID, .share)
-    case .indexDropped(let id): return lock(indexes[id]?.tableID, .accessExclusive)
+    case .indexDropped(let id): return lock(image.indexes[id]?.tableID, .accessExclusive)
     case .tableOptionsChanged(let id, _): return lock(id, .shareUpdateExclusive)
     case .attachment(.set(let attachment)) where attachment.trigger != nil:
       return lock(attachment.parentID, .shareRowExclusive)
     case .attachment(.drop(let id, let parent))
-    where attachments[parent]?.contains { $0.id == id && $0.isValidityMark } == true:
+    where image.attachments[parent]?.contains { $0.id == id && $0.isValidityMark } == true:
       return lock(parent, .shareUpdateExclusive)
     case .attachment(.set(let attachment)) where attachment.kind == "publication":
-      return lock(tables[attachment.parentID]?.id, .shareUpdateExclusive)
+      return lock(image.tables[attachment.parentID]?.id, .shareUpdateExclusive)
     case .attachment(.drop(let id, let parent))
-    where attachments[parent]?.contains(where: { $0.id == id && $0.kind == "publication" }) == true:
-      return lock(tables[parent]?.id, .shareUpdateExclusive)
+    where image.attachments[parent]?.contains(where: { $0.id == id && $0.kind == "publication" }) == true:
+      return lock(image.tables[parent]?.id, .shareUpdateExclusive)
     case .attachment(let change): return lock(change.parentID, .accessExclusive)
     case .tableCreated(let table), .tableAltered(let table, _):
-      let old = tables[table.id]
+      let old = image.tables[table.id]
       var locks = old.map { [TableLock($0.id, table.lockMode(from: $0))] } ?? []
       if old?.partition == nil, let parent = table.partition?.parentID {
         locks += self.locks(forNewPartitionOf: parent)
@@ -51,13 +56,9 @@ extension Image {
   /// Who deletes a row to which the table refers must know all of its partitions.
   package func locks(forNewPartitionOf parent: ObjectID) -> [TableLock] {
     [TableLock(parent, .shareUpdateExclusive)]
-      + foreignKeys(of: parent).map { TableLock($0.key.referencedTableID, .shareRowExclusive) }
+      + image.foreignKeys(of: parent).map { TableLock($0.key.referencedTableID, .shareRowExclusive) }
   }
 
-  /// Whether other sessions can use the relation: it is committed, and not temporary.
-  package func isShared(_ relation: ObjectID) -> Bool {
-    (asTable(relation)?.schemaID ?? sequences[relation]?.schemaID).map { schemas[$0]?.session == nil } ?? false
-  }
 }
 
 extension TableDefinition {
@@ -80,4 +81,11 @@ extension TableDefinition {
 extension Attachment {
   /// Whether it says that a check is NOT VALID.
   fileprivate var isValidityMark: Bool { kind == "option" && name.hasPrefix(OptionName.notValid) }
+}
+
+extension Image {
+  /// Whether other sessions can use the relation: it is committed, and not temporary.
+  package func isShared(_ relation: ObjectID) -> Bool {
+    (asTable(relation)?.schemaID ?? sequences[relation]?.schemaID).map { schemas[$0]?.session == nil } ?? false
+  }
 }

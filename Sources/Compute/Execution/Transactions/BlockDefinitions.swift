@@ -93,7 +93,7 @@ extension ComputeSession {
 
   private func lockTables(for commands: [Command], _ manner: TableLockCommands.Manner) async throws(SQLError) {
     try await lockCommands.take(manner) {
-      image.locks(for: commands, by: user).filter { services.metadata.image.isShared($0.relation) }
+      DefinitionLocks(image).locks(for: commands, by: user).filter { services.metadata.image.isShared($0.relation) }
     }
   }
 

@@ -3,6 +3,7 @@ import Coordination
 import EventLoop
 import Metadata
 import SQLPlan
+import SQLRoutines
 import SQLTypes
 import SessionModel
 import ShardClient
@@ -54,7 +55,7 @@ package struct WriteExecution {
       if needsSteps { return stepwise }
     }
     guard analyzed.numbersRowsOnComputeNode, case .rowwise(var plan) = usual,
-      case let triggers = session.image.functionsBetweenRows(of: usual.writes), !triggers.isEmpty,
+      case let triggers = TriggersOfWrites(usual.writes, in: session.image).functionsBetweenRows, !triggers.isEmpty,
       try await session.interpreting({ try $0.mayUseSequences(triggers) })
     else { return usual }
     plan.isStepwise = true
