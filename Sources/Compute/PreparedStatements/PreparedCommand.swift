@@ -23,7 +23,7 @@ package final class PreparedCommand: ParsedStatement {
   package let isInner: Bool
   /// What has taken the place of both, for instance after new statistics.
   @LoopActor package var replanned: (analyzed: AnalyzedStatement, searchPath: [String])?
-  /// The last metadata index at which the plan was found to be valid.
+  /// The catalog and the session's context in which the plan was last found to be valid.
   @LoopActor package var validAt: (catalogIndex: UInt64, contextVersion: UInt64)?
   /// `text` with parameters in place of `literals`.
   @LoopActor package var sharedText: String?

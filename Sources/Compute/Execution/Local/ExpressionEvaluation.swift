@@ -9,7 +9,7 @@ import SQLTypes
 /// Evaluates expressions that read no tables.
 @LoopActor
 package struct ExpressionEvaluation {
-  package let session: ComputeSession
+  let session: ComputeSession
 
   /// Evaluates the parameters of a plan. The local SQLite evaluates all scalar expressions in one call, and equal
   /// stable ones once. Sequences advance in the order of the parameters.

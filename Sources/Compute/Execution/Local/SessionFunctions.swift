@@ -71,8 +71,7 @@ final class SessionFunctions: LocalSessionFunctions {
     }
   }
 
-  /// The names that `call` knows.
-
+  /// Runs one of `SessionFunctionNames.general`.
   func call(_ name: String, _ arguments: [StoredValue]) throws(SQLError) -> StoredValue {
     try ask { (session) throws(SQLError) in
       let (activity, pid) = (session.services.activity, arguments.first?.integerValue ?? 0)

@@ -14,7 +14,7 @@ import SQLTypes
 /// sessions.
 @LoopActor
 package struct StatementPlans {
-  package let session: ComputeSession
+  let session: ComputeSession
 
   /// Longer texts are parsed and planned away from the loop.
   package static let largeTextBytes = 16 << 10

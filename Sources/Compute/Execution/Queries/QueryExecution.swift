@@ -12,7 +12,7 @@ import StorageModel
 /// Runs the plans of queries: on shards, or in the compute node's SQLite over rows from shards.
 @LoopActor
 package struct QueryExecution {
-  package let session: ComputeSession
+  let session: ComputeSession
   /// Set if the query must read a snapshot, even of one shard. It is left there.
   var note: SharedSnapshot?
   /// Whether its fragments keep out inserts.

@@ -17,7 +17,7 @@ struct PendingWork {
 /// Finds the triggers for an event, and runs them now or at the end of the transaction.
 @LoopActor
 package struct Triggers {
-  package let session: ComputeSession
+  let session: ComputeSession
 
   /// - Parameter columns: those that an UPDATE assigns.
   package func armed(

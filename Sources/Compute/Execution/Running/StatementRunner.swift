@@ -36,7 +36,7 @@ package struct StatementRunner {
     package let affected: Int
   }
 
-  package let session: ComputeSession
+  let session: ComputeSession
 
   /// Runs a statement of a client or a routine.
   @discardableResult

@@ -8,7 +8,7 @@ import SessionModel
 /// PREPARE, EXECUTE and DEALLOCATE as statements.
 @LoopActor
 package struct PreparedStatementCommands {
-  package let session: ComputeSession
+  let session: ComputeSession
 
   package func command(_ name: String) throws(SQLError) -> PreparedCommand {
     if let command = session.client?.preparedStatement(named: name) as? PreparedCommand, command.analyzed != nil {

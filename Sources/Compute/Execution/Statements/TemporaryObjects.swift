@@ -25,7 +25,7 @@ package struct TemporaryObjects {
 /// Creates and drops a session's temporary schema.
 @LoopActor
 package struct TemporaryObjectCommands {
-  package let session: ComputeSession
+  let session: ComputeSession
 
   /// The session's temporary schema; creates it if there is none.
   package func schema() async throws(SQLError) -> SchemaDefinition {

@@ -24,7 +24,7 @@ package struct TableLockCommands {
   /// A polite statement's first time in the queue. It doubles whenever it is too short.
   private static let politeNanoseconds: UInt64 = 50_000_000
 
-  package let session: ComputeSession
+  let session: ComputeSession
   private var own: SessionTableLocks { session.tableLocks }
 
   /// Takes locks, with their partitions. Returns whether the catalog has changed meanwhile: names must then be resolved

@@ -12,7 +12,7 @@ import TransactionModel
 /// BEGIN, COMMIT and ROLLBACK, and how transactions end on the shards.
 @LoopActor
 package struct TransactionControl {
-  package let session: ComputeSession
+  let session: ComputeSession
 
   /// Opens an implicit transaction if there is none.
   package func beginImplicitly() {

@@ -21,7 +21,7 @@ package struct ShardWrites {
   /// After a conflict, a session sends this many writes in order. Its tries would hold up those who wait for the same rows.
   private static let orderedAfterConflict = 100
 
-  package let session: ComputeSession
+  let session: ComputeSession
   let scope: StatementScope
   /// nil uses the session's setting.
   var lockTimeoutMilliseconds: Int?

@@ -12,7 +12,7 @@ import ShardClient
 /// their fragments by `ShardWrites`.
 @LoopActor
 package struct WriteExecution {
-  package let session: ComputeSession
+  let session: ComputeSession
 
   /// Runs an admitted plan. The checks of its keys and its AFTER triggers wait for the end.
   ///
