@@ -83,8 +83,9 @@ extension MySQLBackend: ProgramHost {
       var known = session.plans.cachedCommand(planned.text, declaredTypes: [])
       if known?.tree != planned.tree { known = try await command(planned.tree, text: planned.text, types: []) }
       guard let known else { return 0 }
-      let bound = Bound(command: known, parameters: planned.values)
+      let (bound, changed) = (Bound(command: known, parameters: planned.values), session.routines.changedRows)
       if planned.keptRows == 0 { try await run(bound) } else { try await execute(bound, consume: collect) }
+      if planned.purpose == .expression { programRows += session.routines.changedRows - changed }
       variables.rowCount =
         planned.keptRows > 0
         ? (planned.keptRows == 1 && planned.purpose != .expression ? 1 : 0)

@@ -27,6 +27,8 @@ package struct RoutineState {
   /// Counts what must not happen a second time when a statement is planned again.
   package internal(set) var effects = 0
   var lastCursor = 0
+  /// The rows that statements of routines have changed so far.
+  package fileprivate(set) var changedRows = 0
   /// The rows that a query of a `RowwisePlan` is about.
   var writtenRows: [[StoredValue]] = []
 }
@@ -220,6 +222,7 @@ struct RoutineRequests {
 
   private func collect(_ result: StatementResult, keeping limit: Int) async throws(SQLError) -> RoutineAnswer {
     if case .done(let outcome) = result {
+      session.routines.changedRows += outcome.rowCount
       var answer = RoutineAnswer(count: outcome.rowCount)
       if case .inserted(_, let first) = outcome { answer.insertID = first }
       return answer
