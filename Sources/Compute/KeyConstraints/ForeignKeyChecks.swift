@@ -28,6 +28,10 @@ package struct ForeignKeyChecks {
         try await refuse(used(changes.map(\.old), reference), reference)
       }
     }
+    // The default may be the very key that is gone. As in PostgreSQL, that check is never deferred.
+    for (reference, changes) in groups(of: keys) where reference.action(for: changes) == .setDefault {
+      try await checkGone(changes.map(\.old), reference)
+    }
     for (check, needed) in zip(keys.checks.referencing, keys.needed) where !needed.keys.isEmpty {
       guard let reference = access.image.reference(check.reference.key.id) else { continue }
       if access.deferred?.defers(reference.key) == true {

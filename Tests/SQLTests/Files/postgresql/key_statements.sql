@@ -100,3 +100,13 @@ SELECT * FROM pair;
 --> NULL | 2
 --> NULL | 3
 --> NULL | NULL
+
+-- SET DEFAULT to the deleted key fails at once, even if the foreign key is deferred.
+CREATE TABLE team (id int PRIMARY KEY);
+CREATE TABLE player (id int PRIMARY KEY, team int DEFAULT 1 REFERENCES team ON DELETE SET DEFAULT INITIALLY DEFERRED);
+INSERT INTO team VALUES (1), (2);
+INSERT INTO player VALUES (1, 2);
+BEGIN;
+DELETE FROM team WHERE id = 2;
+DELETE FROM team WHERE id = 1;
+ROLLBACK;
