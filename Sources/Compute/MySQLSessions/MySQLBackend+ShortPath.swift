@@ -26,6 +26,8 @@ extension MySQLBackend {
   func runShort(_ bound: Bound, then: @escaping @LoopActor (ShortAnswer) -> Void) -> ShortAnswer? {
     kind = bound.command.kind
     if kind != .transaction {
+      // `open` uses them up, so it must not run twice.
+      guard nextOptions.isEmpty else { return .unfinished }
       shortStatement = try? open(bound.command)
       guard shortStatement != nil else { return .unfinished }
     }

@@ -3,6 +3,7 @@ CREATE TABLE t (id int PRIMARY KEY);
 --> CREATE TABLE
 BEGIN;
 --> BEGIN
+-- unwrapped: the mode would end with a wrapper's savepoint
 SELECT set_config('transaction_read_only', 'on', true);
 --> [set_config text]
 --> on

@@ -118,6 +118,7 @@ SAVEPOINT s;
 SELECT pg_try_advisory_xact_lock(2);
 --> [pg_try_advisory_xact_lock bool]
 --> t
+-- unwrapped: a wrapper's savepoint would be the last one
 INSERT INTO note VALUES (1, 'again');
 --> ERROR 23505: duplicate key value violates unique constraint "note_pkey"
 -- session: b
@@ -129,6 +130,7 @@ ROLLBACK TO s;
 --> ROLLBACK
 RELEASE s;
 --> RELEASE
+-- unwrapped: a wrapper's savepoint would be the last one
 INSERT INTO note VALUES (1, 'again');
 --> ERROR 23505: duplicate key value violates unique constraint "note_pkey"
 -- session: b
