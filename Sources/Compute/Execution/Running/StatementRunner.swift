@@ -61,6 +61,8 @@ package struct StatementRunner {
     if session.transaction == nil { session.transactions.beginStatement(isLast: endsTransaction) }
     // Even a stopped statement must learn what has become of its request.
     do { return try await rest() } catch { try await session.prepareAttempt(after: error, number: 1, known: 0) }
+    // The next attempt computes the values again.
+    session.valueWarnings?.forget(after: 0)
     let isAlone = session.transaction?.isBlock == false
     return result(of: try await attempt(command, tree, parameters, scope, options, restartsTransaction: isAlone), scope)
   }

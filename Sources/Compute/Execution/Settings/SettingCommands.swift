@@ -10,7 +10,7 @@ import TabletSQL
 /// SET, RESET, SHOW, SET TRANSACTION and DISCARD.
 @LoopActor
 package struct SettingCommands {
-  let session: ComputeSession
+  package let session: ComputeSession
 
   func run(_ tree: Statement, _ scope: StatementScope) async throws(SQLError) -> StatementResult {
     switch tree {
