@@ -103,10 +103,18 @@ SELECT * FROM pair;
 
 -- SET DEFAULT to the deleted key fails at once, even if the foreign key is deferred.
 CREATE TABLE team (id int PRIMARY KEY);
+--> CREATE TABLE
 CREATE TABLE player (id int PRIMARY KEY, team int DEFAULT 1 REFERENCES team ON DELETE SET DEFAULT INITIALLY DEFERRED);
+--> CREATE TABLE
 INSERT INTO team VALUES (1), (2);
+--> INSERT 0 2
 INSERT INTO player VALUES (1, 2);
+--> INSERT 0 1
 BEGIN;
+--> BEGIN
 DELETE FROM team WHERE id = 2;
+--> DELETE 1
 DELETE FROM team WHERE id = 1;
+--> ERROR 23503: update or delete on table "team" violates foreign key constraint "player_team_fkey" on table "player"
 ROLLBACK;
+--> ROLLBACK
