@@ -18,7 +18,7 @@ from pathlib import Path
 from kunlog_tools.bench.postgresql import newest_postgresql, scratch_postgresql
 from kunlog_tools.compat.mysql import scratch_mariadb
 
-from .builds import ROOT, build_tests, changed_targets, run, swift_tests
+from .builds import ROOT, TIMEOUT_SECONDS, build_tests, changed_targets, run, swift_tests
 
 FILES = ROOT / "Tests/SQLTests/Files"
 LAYOUTS = ["one-shard", "spread", "partitions", "pieces"]
@@ -78,8 +78,9 @@ def main() -> int:
     is_wrapped = arguments.layout in ("", "spread") and (not paths or any(path.parent.name != "kunlog" for path in paths))
     protocols = [arguments.protocol] if arguments.protocol else PROTOCOLS if is_wrapped else PROTOCOLS[:2]
     print(f"running {len(paths) or 'all'} files …", flush=True)
+    commands = [swift_tests(program, rf"^SQLTests\.FileTests/{name}") for name in protocols]
     with ThreadPoolExecutor() as lanes:
-        outcomes = list(lanes.map(lambda name: run(swift_tests(program, rf"^SQLTests\.FileTests/{name}"), environment), protocols))
+        outcomes = list(lanes.map(lambda command: run(command, environment, timeout_seconds=3 * TIMEOUT_SECONDS), commands))
     failed = [outcome for outcome in outcomes if outcome.failed]
     for outcome in failed:
         print(outcome.problems)
