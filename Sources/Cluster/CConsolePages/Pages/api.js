@@ -32,7 +32,7 @@ export async function ask(name, parameters = {}, method = "GET") {
     const signal = AbortSignal.timeout(30_000);
     response = await fetch(`api/${name}?${encoded(parameters)}`, { method, signal, headers: { Authorization: `Bearer ${session.token}` } });
   } catch {
-    throw new Error("The console does not answer. This page keeps trying.");
+    throw new Error("The console's server is not responding. This page keeps retrying.");
   }
   if (response.ok) return response.json();
   throw new (response.status === 401 ? LoginNeeded : Error)(await response.text());
@@ -75,9 +75,9 @@ async function run(question, command, parameters) {
   show(h("p.soft", "Running…"));
   try {
     const { output, is_running, has_failed } = await ask("run", parameters, "POST");
-    const result = has_failed ? notice("bad", "The command has failed.") : notice("", is_running ? "The command goes on." : "Done.");
+    const result = has_failed ? notice("bad", "The command has failed.") : notice("", is_running ? "The command is still running." : "Done.");
     if (isShown() || has_failed) show(result, output && h("pre", output));
   } catch (error) {
-    show(notice("bad", `${error.message} The command may have run: see the events.`));
+    show(notice("bad", `${error.message} The command may have run: check the Events page.`));
   }
 }

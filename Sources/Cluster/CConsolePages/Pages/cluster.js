@@ -10,7 +10,7 @@ function nodes(members) {
       h(`span.dot.${{ up: "good", "": "" }[node.state] ?? "bad"}`),
       objectLink("node", node.id, node.name),
       node.group_role === "leader" && tag("leader", "good"),
-      node.group_role === "learner" && tag("no vote"),
+      node.group_role === "learner" && tag("non-voting"),
       node.state !== "up" && node.state !== "" && tag(node.state, "bad"),
       node.failure && tag("failed", "bad"),
       node.drain_seconds != null && tag("draining", "warn"),
@@ -45,14 +45,15 @@ export const cluster = {
   load: ({ at }) => ask("cluster", { at }),
   show({ report, advice, shards, tables, moves }, { at }) {
     const largest = Math.max(1, ...shards.flatMap((shard) => shard.tablets.map((tablet) => tablet.size_bytes ?? 0)));
-    const care = [...report.outages.map((text) => notice("bad", text)), ...[...advice, ...report.warnings].map((text) => notice("warn", text))];
+    const problems = [...report.outages.map((text) => notice("bad", text)), ...[...advice, ...report.warnings].map((text) => notice("warn", text))];
     const group = (title, role) => h("article.card.stack", h("h3", title), nodes(report.nodes.filter((node) => node.role === role)));
-    const facts = [count(report.nodes.length, "node"), count(shards.length, "shard"), count(tables, "table"), moves && `${moves} changing`];
-    const title = at ? `The cluster at record ${at}` : report.outages.length ? "A part does not serve" : care.length ? "The cluster needs care" : "All is well";
+    const facts = [count(report.nodes.length, "node"), count(shards.length, "shard"), count(tables, "table"), moves && `${count(moves, "operation")} in progress`];
+    const health = report.outages.length ? "The cluster is partly unavailable" : problems.length ? "The cluster is degraded" : "All is well";
+    const title = at ? `The cluster at record ${at}` : health;
     return [
-      heading(title, facts.filter(Boolean).join(" · ") + (at ? " · the log does not record leaders, sizes or loads" : ""),
+      heading(title, facts.filter(Boolean).join(" · ") + (at ? " · leaders, sizes and load are not recorded for past times" : ""),
         session.head.role === "admin" && action("Add a shard", "Add a shard of three replicas?", { action: "add-shard" })),
-      h("div.stack", { hidden: care.length === 0 }, care),
+      h("div.stack", { hidden: problems.length === 0 }, problems),
       section("Shards", shards.length ? h("div.columns", shards.map((shard) => shardCard(shard, report, largest))) : empty("No shards yet.")),
       section("Other nodes", h("div.columns", group("Metadata log", "meta"), group("Compute", "compute"), group("Managers", "manager"))),
     ];

@@ -25,8 +25,8 @@ export function records(all, at) {
         record.statement && h("pre", record.statement),
         record.events.map(eventLine),
         record.more_events > 0 && h("p.soft", `and ${count(record.more_events, "more event")}`),
-        record.cause && h("p.soft", "Because of ", recordLink(record.cause)),
-        record.notes.map((note) => h("p.soft", "A note about it is in ", recordLink(note)))))));
+        record.cause && h("p.soft", "Caused by ", recordLink(record.cause)),
+        record.notes.map((note) => h("p.soft", "See the note in ", recordLink(note)))))));
 }
 
 export const events = {
@@ -36,11 +36,11 @@ export const events = {
   showsOnlyLog: true,
   load: (parameters) => ask("events", parameters),
   show: (page, { routine, to }) => [
-    heading("Events", "The metadata log, the newest record first."),
+    heading("Events", "The metadata log, newest record first."),
     filters(
-      field("Kind or family", "kind", "TableDropped"), field("Who", "principal", "abc*"), field("Object", "object", "table orders"),
+      field("Kind or family", "kind", "TableDropped"), field("Author", "principal", "abc*"), field("Object", "object", "table orders"),
       field("Since", "since", "2h"), field("Until", "until", "2026-12-24 18:00"),
-      h("label.check", h("input", { type: "checkbox", name: "routine", checked: !!routine }), "With commits, sequences and progress")),
+      h("label.check", h("input", { type: "checkbox", name: "routine", checked: !!routine }), "Include commits, sequence reservations and progress reports")),
     page.problem ? notice("warn", page.problem) : records(page.records),
     h("div.row.end",
       to && h("a.button", { href: here({ to: null }) }, "Newest"),
@@ -70,10 +70,10 @@ export const compare = {
       ...added.map((object) => differenceCard(object, "new", "good", whole(object))),
       ...changed.map((object) => differenceCard(object, "changed", "warn", object.fields.map((it) => [it.name, change(it.before, it.after)])))];
     return [
-      heading("Compare two moments", "The slider chooses the second one."),
+      heading("Compare two points in time", "The slider selects the second point in time."),
       filters(field("From record", "from", from), field("To record", "at", "now")),
       section(`From record ${from} to record ${to}`,
-        cards.length + places.length === 0 ? empty("Nothing differs.") : h("div.columns.fill", cards),
+        cards.length + places.length === 0 ? empty("No differences.") : h("div.columns.fill", cards),
         places.length > 0 && h("div.card", fields(places.map((place) => [place.path, change(place.before, place.after)]))),
         left_out > 0 && notice("warn", `${count(left_out, "further difference")}: see `, h("code", `kunlog log diff ${from} ${to}`))),
     ];

@@ -33,7 +33,7 @@ function showLogin(problem) {
       h("label", "Token", h("input", { name: "token", type: "password", autocomplete: "off", required: true })),
       problem && notice("bad", problem),
       h("button.main", "Log in"),
-      h("p.soft", "A quick start prints a link that logs in. To make a token:"),
+      h("p.soft", "The command kunlog quickstart prints a login link. To create a token:"),
       h("pre", "kunlog access token create --name YOU --role admin")));
 }
 
@@ -83,7 +83,7 @@ async function load() {
   const head = (session.head = known ?? await ask("head", { at: parameters.at }));
   showHeader(head);
   const page = Object.hasOwn(pages, name) ? pages[name] : null;
-  if (!page) return update(main, h("h1", "No such page"), empty("Choose one above."));
+  if (!page) return update(main, h("h1", "No such page"), empty("Choose a page from the menu above."));
   const version = head.last_change;
   const isOld = !parameters.at && Date.now() - shown.at >= page.every && !(page.showsOnlyLog && shown.index === head.index);
   if (shown.hash !== hash || shown.version !== version || shown.hasFailed || isOld) {
@@ -93,7 +93,7 @@ async function load() {
     shown = { hash, name, version, index: head.index, at: Date.now(), show: () => page.show(data, parameters) };
   }
   document.title = `${page.title ?? "Object"} · ${head.cluster} · Kunlog`;
-  const silence = `The metadata log has had no leader, or has not answered, for ${head.silent_seconds} s. This may be out of date.`;
+  const silence = `The metadata log has had no leader, or has not answered, for ${head.silent_seconds} s. This page may be out of date.`;
   update(main, head.silent_seconds && notice("bad", silence), shown.show());
 }
 
@@ -108,7 +108,7 @@ async function refresh() {
     } catch (error) {
       [sliding, shown.hasFailed] = [null, true];
       if (error instanceof LoginNeeded) showLogin(error.message);
-      else update(main, notice("bad", error.message), shown.hash === location.hash ? shown.show() : h("h1", "This cannot be shown"));
+      else update(main, notice("bad", error.message), shown.hash === location.hash ? shown.show() : h("h1", "This page could not be loaded"));
     }
     main.ariaBusy = false;
   }

@@ -13,7 +13,7 @@ function moveCard(move, steps) {
   const reached = move.state === "routed" ? steps.length : steps.indexOf(move.state);
   const facts = [`${move.percent} %`, move.total_bytes && `${size(move.bytes)} of ${size(move.total_bytes)}`,
     move.bytes_per_second && `${size(move.bytes_per_second)}/s`, move.seconds_left && `${duration(move.seconds_left * 1000)} left`, move.reason, move.remark,
-    move.state === "routed" && "the target serves the table"];
+    move.state === "routed" && "cutover complete"];
   return h("article.card.stack", { "data-key": move.id },
     h("div.row", h("h3", objectLink("migration", move.id, move.table ?? "a dropped table")), h("span.soft.grow", what(move)), move.is_paused && tag("paused", "warn")),
     h("ol.steps", reached < 0 ? h("li", tag(move.state, "warn"))
@@ -48,9 +48,9 @@ async function showPlan() {
     const highest = Math.max(1, ...shards.flatMap((shard) => shard.shares));
     const share = (shard, place) => [`${Math.round(shard.shares[place] * 100)} %`, meter(shard.shares[place] / highest), h("span.soft", size(shard.sizes[place]))];
     dialog(title, [
-      h("p.soft", "Sizes and loads together; 100 % is an even share."),
+      h("p.soft", "Each percentage combines a shard's data size and load. In a balanced cluster, every shard is at 100 %."),
       table("Shares", ["Shard", "Before", "After"], shards.map((shard) => [shard.id, share(shard, 0), share(shard, 1)])),
-      move_count === 0 ? empty("Nothing to move: the shards are even, or no table would make them more so.")
+      move_count === 0 ? empty("Nothing to move: the shards are balanced, or no move would improve the balance.")
         : table("Moves", ["Table", "Shards", "Size"], moves.map((move) => [move.table, what(move), size(move.size_bytes)])),
       move_count > moves.length && h("p.soft", `and ${count(move_count - moves.length, "more move")}`),
     ], move_count > 0 && session.mayAct && action("Rebalance", "Measure again, and start the moves?", { action: "rebalance" }));
@@ -71,10 +71,10 @@ export const moves = {
       ...schema_changes.slice(open_schema_changes).map((change) => [change, change.table ?? "a dropped table", h("code", change.statement)]),
     ].sort(([one], [other]) => other.changed_index - one.changed_index);
     return [
-      heading("Moves, splits and schema changes", `Automatic rebalancing is ${automatic === "needed" ? "on where needed" : automatic}.`,
+      heading("Moves, splits and schema changes", `Automatic rebalancing is ${automatic === "needed" ? "on for large or busy tables" : automatic}.`,
         !at && h("button", { onclick: showPlan }, "Rebalancer's plan…")),
-      section("Under way", open.length ? h("div.columns", open) : empty("Nothing is under way. A table's page can move or split it.")),
-      section("Ended", ended.length === 0 ? empty("None yet.") : table("Ended", ["Table", "What", "Outcome", "Record", "Remark"],
+      section("In progress", open.length ? h("div.columns", open) : empty("Nothing is in progress. To move or split a table, open it on the Objects page.")),
+      section("Finished", ended.length === 0 ? empty("None yet.") : table("Finished", ["Table", "Operation", "Outcome", "Record", "Details"],
         ended.map(([it, name, text]) => [name, text, outcome(it.state), it.changed_index, h("span.soft", it.remark || it.reason)]))),
     ];
   },

@@ -20,10 +20,10 @@ export const objects = {
     const cells = (row) => [objectLink(kind, row.id, row.name), ...(kind === "table" ? [row.shards.join(", ")] : []),
       ...(hasUse ? [figure(size(row.size_bytes)), figure(rate(row.per_second))] : []), h("span.soft", row.detail)];
     return [
-      heading("Objects", "The newest first. To find one that was dropped, slide back or search the events."),
+      heading("Objects", "Newest first. To find a dropped object, drag the time slider back or search the Events page."),
       h("nav.kinds.row", { "aria-label": "Kinds" }, kinds),
       filters(field("Name contains", "search")),
-      rows.length ? table("Objects", columns, rows.map(cells)) : empty(search ? "No name contains that." : `No ${KINDS[kind] ?? "objects"}.`),
+      rows.length ? table("Objects", columns, rows.map(cells)) : empty(search ? "No matching objects." : `No ${KINDS[kind] ?? "objects"}.`),
       total > PAGE && h("div.row",
         h("span.soft.grow", `${first + 1} to ${first + rows.length} of ${total.toLocaleString("en")}`),
         first > 0 && h("a.button", { href: here({ offset: Math.max(0, first - PAGE) }) }, "Newer"),
@@ -53,7 +53,7 @@ function tableButtons({ name, tablets, shards }, table) {
   const isOwn = tablets.every((tablet) => tablet.table_id === Number(table));
   return [
     moveButton(name, { table }, tablets.flatMap((tablet) => tablet.shards), shards),
-    isOwn && tablets.length === 1 && action("Split", `Split ${name}, and spread its pieces?`, { action: "split", table, into: 2 }, pieces),
+    isOwn && tablets.length === 1 && action("Split", `Split ${name}, and spread its pieces over the shards?`, { action: "split", table, into: 2 }, pieces),
     isOwn && tablets.length > 1 && action("Merge", `Merge the pieces of ${name}?`, { action: "merge", table })];
 }
 
@@ -65,7 +65,7 @@ function fate({ fields, created_at, dropped_at, history }, at) {
   }
   if (fields) return false;
   return created_at > Number(at) ? notice("warn", "Not created yet. ", h("a", { href: here({ at: created_at }) }, `Go to record ${created_at}`))
-    : notice("warn", "There is no such object at this moment.");
+    : notice("warn", "The object does not exist at the selected time.");
 }
 
 export const object = {

@@ -27,7 +27,7 @@ async function rootOf({ hash, leaf, count, path }) {
 }
 
 async function faultOf(proof, record) {
-  if (proof.record !== record.record || proof.hash !== record.hash) return "It is the proof of another record.";
+  if (proof.record !== record.record || proof.hash !== record.hash) return "The proof belongs to another record.";
   if (proof.body) {
     const numbers = new DataView(new ArrayBuffer(16));
     numbers.setBigUint64(0, BigInt(proof.record), true);
@@ -45,13 +45,13 @@ export async function checkProof(record) {
     const proof = await ask("proof", { record: record.record });
     const fault = await faultOf(proof, record);
     dialog(title, [
-      fault ? notice("bad", h("strong", "Refused. "), fault)
-        : notice("", h("strong", "Verified. "), `Your browser has followed ${count(proof.path.length, "hash", "hashes")} from the record to the log's root.`),
-      !proof.body && notice("warn", "The record has a password's verifier, so only its hash was sent and checked."),
+      fault ? notice("bad", h("strong", "Verification failed. "), fault)
+        : notice("", h("strong", "Verified. "), `Your browser has followed ${count(proof.path.length, "hash", "hashes")} from the record to the log's root hash.`),
+      !proof.body && notice("warn", "The record contains password data, so only its hash was sent and checked."),
       fields([["Record's hash", h("code", proof.hash)], [`Root of ${count(proof.count, "record")}`, h("code", proof.root)]]),
-      h("p.soft", "The root comes from this cluster. To check against one that you wrote down earlier:"),
+      h("p.soft", "This cluster supplied the root hash. To check against a root hash that you saved earlier:"),
       h("pre", `kunlog log prove ${record.record} --head head.json`)]);
   } catch (error) {
-    dialog(title, notice("bad", `It cannot be checked. ${error.message}`));
+    dialog(title, notice("bad", `The proof could not be checked. ${error.message}`));
   }
 }

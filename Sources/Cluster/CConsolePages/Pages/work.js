@@ -29,14 +29,14 @@ function sessions({ sessions, session_count }) {
     h("span.number", it.pid), [it.user, h("p.soft", it.application)],
     it.waits_for.length ? tag(`waits for ${it.waits_for.join(", ")}`, "warn") : tag(it.state, it.state === "active" ? "good" : ""),
     h("span.number", duration(it.milliseconds)), h("code", it.statement)]);
-  return [table("Sessions", ["Process", "User", "State", "Since", "Statement"], rows),
+  return [table("Sessions", ["Process", "User", "State", "Duration", "Statement"], rows),
     session_count > rows.length && h("p.soft", `and ${count(session_count - rows.length, "more session")}`)];
 }
 
 function slowStatement({ statement, milliseconds, user, time_milliseconds, plan }) {
   return h("details.card", { "data-key": time_milliseconds },
     h("summary", tag(duration(milliseconds), "warn"), " ", h("code", statement)),
-    h("div.stack", h("p.soft", `${user} · ${time(time_milliseconds)}`), h("pre", plan || "No plan is known: it has none, or the catalog changed while it ran.")));
+    h("div.stack", h("p.soft", `${user} · ${time(time_milliseconds)}`), h("pre", plan || "No plan is available: the statement has no plan, or the catalog changed while it ran.")));
 }
 
 export const work = {
@@ -44,8 +44,8 @@ export const work = {
   every: 2500,
   load: ({ at }) => ask("work", { at }),
   show(page, { at }) {
-    const backups = section("Backups", page.backups.length ? records(page.backups) : empty("The log knows of no backup. To make one: kunlog backup create"));
-    if (at) return [heading("Work", `At record ${at}`), notice("warn", "The log does not record rates, sessions or statements."), backups];
+    const backups = section("Backups", page.backups.length ? records(page.backups) : empty("No backups are recorded. To take a backup: kunlog backup create"));
+    if (at) return [heading("Work", `At record ${at}`), notice("warn", "Throughput, sessions and statements are not recorded for past times."), backups];
     const forAdmins = empty("Statements can contain data, so only admins see them.");
     const transactions = page.transactions.map((it) => [h("code", it.gtid ?? it.transaction), tag(it.state, "warn"), duration(it.age_milliseconds),
       it.shards.join(", "), h("code", it.waits_for.join(", "))]);
@@ -54,10 +54,10 @@ export const work = {
       h("div", { hidden: page.silent.length === 0 }, notice("warn", `No answer from ${page.silent.join(", ")}.`)),
       section("Statements", page.samples.length === 0 ? empty("Measuring…") : h("div.columns",
         plot("Rate", page.samples, [["per_second", "all"], ["failed_per_second", "failed"]], rate),
-        plot("Latency, at most", page.samples, [["median_milliseconds", "median"], ["p99_milliseconds", "99 %"]], duration))),
-      section("Slow statements", page.slow?.length === 0 ? empty("None has taken 100 ms.") : page.slow?.map(slowStatement) ?? forAdmins.cloneNode(true)),
+        plot("Latency (upper bound)", page.samples, [["median_milliseconds", "median"], ["p99_milliseconds", "p99"]], duration))),
+      section("Slow statements", page.slow?.length === 0 ? empty("No recent statement took 100 ms or more.") : page.slow?.map(slowStatement) ?? forAdmins.cloneNode(true)),
       section("Sessions", page.sessions ? sessions(page) : forAdmins),
-      section("Transactions that wait or are in doubt",
+      section("Waiting and in-doubt transactions",
         transactions.length ? table("Transactions", ["Transaction", "State", "Age", "Shards", "Waits for"], transactions) : empty("None.")),
       backups,
     ];

@@ -130,7 +130,7 @@ def changes_are_steered(page):
     eventually("the move is aborted", lambda: state(newest()) == "rolled back")
     run(kunlog, "table", "move", "invoices", "--to", "1", "--keep-source", "--data", data)
     confirm(page, "Reverse", f"kunlog migration reverse {newest()}")
-    expect(page.locator("main")).to_contain_text("Nothing is under way")
+    expect(page.locator("main")).to_contain_text("Nothing is in progress")
     go(page, "Cluster")
     page.locator("[data-shard='2']").get_by_role("link", name="public.invoices").click()
     confirm(page, "Split", "kunlog table split public.invoices --into 2")
