@@ -28,8 +28,9 @@ struct BackupRestore: AsyncParsableCommand {
   @Option(
     name: .long,
     help: """
-      Restore to the metadata log record with this number. Row changes are included up to the moment when each shard \
-      received the next record.
+      Restore to just before the metadata change that follows this record of the metadata log. For example, if kunlog \
+      log show lists a DROP TABLE as record 17, --index 16 restores every row change that each shard made before it \
+      received the DROP.
       """)
   var index: UInt64?
   @Option(name: .long, help: "The new cluster's description file. It must list the same shards as the old cluster.")

@@ -19,9 +19,9 @@ struct ClusterStatus: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "status", abstract: "Show nodes, roles, leaders and log positions, as each node reports them.",
     discussion: """
-      Exit status: 0 if the cluster is healthy, 2 if it is degraded, 3 if a part is unavailable, 64 if no meta \
-      node answers. With --json, the exit status is 0 instead of 2 or 3; check the keys 'warnings' and 'outages' in \
-      the output.
+      Exit status: 0 if the cluster is healthy, 2 if it is degraded, 3 if part of the cluster is unavailable, 64 if no \
+      meta node answers. With --json, the exit status is 0 instead of 2 or 3; check the keys 'warnings' and 'outages' \
+      in the output.
       """
   )
 

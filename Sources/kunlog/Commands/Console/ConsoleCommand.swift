@@ -19,7 +19,7 @@ struct ConsoleCommand: AsyncParsableCommand {
     name: .long, help: "The address for browsers. Any address but loopback needs --tls-certificate and --tls-key.")
   var listen = "127.0.0.1:\(ConsoleServer.standardPort)"
 
-  @Option(name: .long, help: "The certificate that browsers get (PEM).")
+  @Option(name: .long, help: "The console's HTTPS server certificate (PEM).")
   var tlsCertificate: String?
 
   @Option(name: .long, help: "The private key of --tls-certificate (PEM).")

@@ -21,7 +21,7 @@ struct ImportOptions: ParsableArguments {
   )
   var passwordFile: String?
 
-  @Option(name: .customLong("table"), help: "Only this table; may be repeated.")
+  @Option(name: .customLong("table"), help: "Import only this table. Repeat the option for more tables.")
   var tables: [String] = []
 
   @Option(

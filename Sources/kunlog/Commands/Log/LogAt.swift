@@ -20,10 +20,10 @@ struct LogAt: AsyncParsableCommand {
 
   @OptionGroup var cluster: ClusterOptions
 
-  @Option(name: .long, help: "The number (index) of the metadata log record as of which to show the metadata.")
+  @Option(name: .long, help: "Show the metadata as it was just after the log record with this number.")
   var index: UInt64?
 
-  @Option(name: .long, help: "Time: \(AuditTime.help).")
+  @Option(name: .long, help: "Show the metadata as it was at this time: \(AuditTime.help).")
   var time: String?
 
   @Option(

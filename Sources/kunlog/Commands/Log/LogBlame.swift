@@ -16,7 +16,7 @@ struct LogBlame: AsyncParsableCommand {
       A table's history includes its tablets (the units in which its rows are stored and moved), indexes, owned \
       sequences, triggers, policies and partitions. A shard's history includes its tablets. If a name was reused after \
       a DROP, each object is shown separately.
-      To add the reason for a change, run kunlog log note --about INDEX TEXT.
+      To add the reason for a change, run kunlog log note --about N TEXT, where N is the change's record number.
       """)
 
   @OptionGroup var cluster: ClusterOptions

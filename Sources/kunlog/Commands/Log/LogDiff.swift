@@ -18,10 +18,10 @@ struct LogDiff: AsyncParsableCommand {
   @Flag(name: .long, help: "One JSON document on standard output.")
   var json = false
 
-  @Argument(help: "The earlier index or time.")
+  @Argument(help: "The earlier record number or time.")
   var from: Moment
 
-  @Argument(help: "The later index or time (default: now).")
+  @Argument(help: "The later record number or time (default: now).")
   var to: Moment?
 
   @LoopActor

@@ -24,7 +24,7 @@ struct LogExport: AsyncParsableCommand {
       """)
   var sqlite: String?
 
-  @Flag(name: .long, help: "One JSON document per record and line, into FILE or to standard output.")
+  @Flag(name: .long, help: "Write each record as one line of JSON, into FILE or to standard output.")
   var jsonl = false
 
   @Option(name: .long, help: "The number (index) of the last record to include (default: the newest record).")

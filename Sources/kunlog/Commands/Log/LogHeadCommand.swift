@@ -14,13 +14,13 @@ struct LogHeadCommand: AsyncParsableCommand {
       Print the metadata log's head: a hash of all records so far, which an auditor can save to detect tampering.
       """,
     discussion: """
-      Later, 'kunlog log prove' can prove that a record was in the log when the head was saved, or that the log has \
+      Later, 'kunlog log prove' can prove that a record was in the log when this hash was saved, or that the log has \
       only been appended to since then. examples/verify-proof.py checks such a proof without Kunlog.
       """)
 
   @OptionGroup var cluster: ClusterOptions
 
-  @Option(name: .long, help: "Print an earlier head: the hash of the log when it had this many records.")
+  @Option(name: .long, help: "Print the hash that the log had when it contained this many records.")
   var count: UInt64?
 
   @Flag(name: .long, help: "One JSON document on standard output.")

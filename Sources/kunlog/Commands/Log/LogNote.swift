@@ -22,8 +22,8 @@ struct LogNote: AsyncParsableCommand {
   @Option(
     name: .long,
     help: """
-      Do not use this option: the note's author is always the name in your certificate or token. The option has an \
-      effect only with a compute node's certificate: the author is then recorded as VALUE@NODE.
+      Normally ignored, because the note's author is the name in your certificate or token. If you authenticate with a \
+      compute node's certificate, the author is recorded as this value, followed by @ and the node's name.
       """)
   var principal = "operator"
 

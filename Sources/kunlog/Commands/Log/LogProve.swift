@@ -23,7 +23,10 @@ struct LogProve: AsyncParsableCommand {
 
   @Option(
     name: .long,
-    help: "File with the log's hash to prove against, from 'kunlog log head --json' (default: the current hash)."
+    help: """
+      A file saved from 'kunlog log head --json'. The proof then refers to the log as it was when that file was saved \
+      (default: the current log).
+      """
   )
   var head: String?
 

@@ -9,7 +9,8 @@ import Reports
 /// `kunlog log tail`: the latest records, then new ones.
 struct LogTail: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "tail", abstract: "Print the latest records of the metadata log, then each as it is committed.")
+    commandName: "tail",
+    abstract: "Print the latest records of the metadata log, then each new record as it is committed.")
 
   @OptionGroup var cluster: ClusterOptions
 
@@ -24,7 +25,7 @@ struct LogTail: AsyncParsableCommand {
   @Option(name: .long, help: "How many of the latest records to begin with.")
   var lines = 10
 
-  @Flag(name: .long, help: "One JSON document per record and line.")
+  @Flag(name: .long, help: "Write each record as one line of JSON.")
   var json = false
 
   func validate() throws {

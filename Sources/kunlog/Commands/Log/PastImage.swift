@@ -55,7 +55,8 @@ struct MomentOptions: ParsableArguments {
   @Option(
     name: .long,
     help: """
-      Show the past state as of this record number (index) in the metadata log, or as of this time: \(AuditTime.help).
+      Show a past state. Give a record number of the metadata log (see kunlog log show), or a time such as \
+      \(AuditTime.help).
       """)
   var at: Moment?
 

@@ -64,7 +64,10 @@ struct MemberList: AsyncParsableCommand {
 /// `kunlog meta member add`.
 struct MemberAdd: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "add", abstract: "Add a meta node: it receives the log, and is given a vote once it has caught up.",
+    commandName: "add",
+    abstract: """
+      Add a meta node. The node copies the metadata log, and becomes a voting member once it has caught up.
+      """,
     discussion:
       "Start the node first, with an empty directory: kunlog meta --join --data DIR --node-id ID --listen HOST:PORT …")
 
@@ -207,7 +210,7 @@ struct MemberSetAddress: AsyncParsableCommand {
 /// `kunlog meta transfer`.
 struct MetaTransfer: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "transfer", abstract: "Hand the leadership to another meta node, without a pause.")
+    commandName: "transfer", abstract: "Make another meta node the leader (a planned switchover), without downtime.")
 
   @Option(name: .long, help: "The new leader's number (default: the most up-to-date node).")
   var to: UInt64?

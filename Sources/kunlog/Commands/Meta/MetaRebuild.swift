@@ -44,7 +44,10 @@ struct MetaRebuild: AsyncParsableCommand {
 
   @Option(
     name: .long, parsing: .singleValue,
-    help: "Commit this in-doubt transaction, because its client saw it commit. May be repeated.")
+    help: """
+      Commit the in-doubt transaction with this ID. Use this option if you know that the client saw COMMIT succeed. \
+      May be repeated.
+      """)
   var commit: [String] = []
 
   @Option(name: .long, parsing: .singleValue, help: "Roll back this in-doubt transaction. May be repeated.")

@@ -14,9 +14,9 @@ struct MetaRestoreCommand: AsyncParsableCommand {
     commandName: "restore",
     abstract: "Make data directories for a new group of meta nodes from a metadata backup. Runs offline.",
     discussion: """
-      The restored group has a new cluster ID, and refuses nodes of the old cluster. The first new record in its log \
-      identifies the original cluster, and the index and hash of the log in the backup. If one meta node survives, use \
-      'kunlog meta recover', which loses fewer recent changes.
+      The restored meta nodes have a new cluster ID, and refuse nodes of the old cluster. Their first new log record \
+      names the original cluster, and gives the number and hash of the backup's last record. If one meta node \
+      survives, use 'kunlog meta recover', which loses fewer recent changes.
       A metadata backup contains no table rows; see docs/guides/backup.md.
       """)
 

@@ -137,7 +137,7 @@ struct MigrationShow: AsyncParsableCommand {
 /// `kunlog migration watch`.
 struct MigrationWatchCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "watch", abstract: "Follow moves until they have ended.")
+    commandName: "watch", abstract: "Show the progress of table moves until they have ended.")
 
   @OptionGroup var cluster: ClusterOptions
 
@@ -175,7 +175,10 @@ struct MigrationChange: ParsableArguments {
   var reason = "asked for by an operator"
 
   @Argument(
-    help: "The ID from kunlog migration list: 7 for a move, or s7 for a schema change (only pause, resume and abort).")
+    help: """
+      The ID from kunlog migration list: a number such as 7 for a move, or s7 for a schema change. A schema change can \
+      only be paused, resumed or aborted.
+      """)
   var id: MigrationArgument
 
   /// Runs a command about a schema change; false: a migration is meant.

@@ -53,8 +53,8 @@ struct MigrationAbort: AsyncParsableCommand {
     commandName: "abort",
     abstract: "Cancel a schema change, or cancel a move before its cutover and delete the copy on the target shard.",
     discussion: """
-      If the move is being reversed, this cancels only the reversal: the table stays on the new shard, and the old \
-      copy is still kept up to date.
+      If kunlog migration reverse is moving the table back, this command cancels only that reversal: the table stays \
+      on the new shard, and the old copy is still kept up to date.
       """)
 
   @OptionGroup var change: MigrationChange

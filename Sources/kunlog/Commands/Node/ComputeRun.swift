@@ -25,7 +25,7 @@ struct ComputeRun: RoleCommand {
   @Option(name: .long, help: "Where PostgreSQL's clients connect: host:port.")
   var postgres: String
 
-  @Option(name: .long, help: "Where MySQL's clients connect: host:port (default: nowhere).")
+  @Option(name: .long, help: "Where MySQL's clients connect: host:port (default: the MySQL protocol is off).")
   var mysql: String?
 
   @Option(name: .long, help: "The connection limit; further clients are refused (SQLSTATE 53300).")

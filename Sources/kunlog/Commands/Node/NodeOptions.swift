@@ -27,7 +27,7 @@ struct NodeOptions: ParsableArguments {
   @Option(name: .long, help: "The cluster's identity: 32 hexadecimal digits.")
   var clusterID: String
 
-  @Option(name: .long, help: "Where this node listens for the others: host:port.")
+  @Option(name: .long, help: "The address on which this node listens for other nodes: host:port.")
   var listen: String
 
   @Option(name: .long, help: "This node's certificate (PEM).")
@@ -48,7 +48,9 @@ struct NodeOptions: ParsableArguments {
   )
   var existing = false
 
-  @Option(name: .long, help: "Exit when the parent process with this ID exits (for supervisors).")
+  @Option(
+    name: .long,
+    help: "Exit when the parent process with this ID exits, so that the node does not outlive its supervisor.")
   var parent: Int32?
 
   @OptionGroup(title: "Observation") var monitoring: MonitoringOptions

@@ -11,10 +11,11 @@ struct MetaRecover: AsyncParsableCommand {
     commandName: "recover",
     abstract: "Recover from one surviving meta node after a permanent loss of the majority. Runs offline.",
     discussion: """
-      Stop the surviving node first. The command makes that node the only voting meta node. Changes that only the lost \
-      nodes had are lost, even if they were acknowledged. All changes in this node's log take effect, even if they \
-      were never acknowledged. If several nodes survive, run --dry-run on each, and recover the node with the newest \
-      log (its last entry has the highest Raft term, and then the highest entry number).
+      Stop the surviving node first. The command makes that node the only voting meta node. Changes that reached only \
+      the lost nodes are lost, even if clients were told that they had committed. All changes in the surviving node's \
+      log take effect, even those that were never confirmed to a client. If several nodes survive, run --dry-run on \
+      each, and recover the node with the newest log. The newest log is the one whose last entry has the highest term \
+      (election number); if the terms are equal, compare the entry numbers.
       Never start the lost nodes again. Afterwards, start this node as usual, and add new nodes with kunlog meta \
       member add.
       """)
@@ -30,9 +31,10 @@ struct StorageRecover: AsyncParsableCommand {
     commandName: "recover",
     abstract: "Recover a shard from one surviving replica after a permanent loss of the majority. Runs offline.",
     discussion: """
-      Stop the surviving node first. The shard loses the transactions that only the lost replicas had, even if other \
-      shards have committed their parts. If several replicas survive, run --dry-run on each, and recover the replica \
-      with the newest log. Afterwards, start this node as usual, add new replicas, and create a new backup.
+      Stop the surviving node first. The shard loses the transactions that reached only the lost replicas. If such a \
+      transaction also wrote to other shards, its changes on those shards stay committed. If several replicas survive, \
+      run --dry-run on each, and recover the replica with the newest log. Afterwards, start this node as usual, add \
+      new replicas, and create a new backup.
       """)
 
   @OptionGroup var options: RecoveryOptions

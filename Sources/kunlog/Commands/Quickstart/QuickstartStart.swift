@@ -43,7 +43,9 @@ struct QuickstartStart: AsyncParsableCommand {
     help: "How many processes each compute node runs (default: the previous start's value, or a quarter of the cores).")
   var computeLoops: Int?
 
-  @Option(name: .long, help: "Port of the web console (default: 5400, or any if that is taken); 0 for none.")
+  @Option(
+    name: .long,
+    help: "Port of the web console (default: 5400, or a free port if 5400 is in use); 0 disables the console.")
   var consolePort: UInt16?
 
   @Flag(name: .long, help: .hidden)

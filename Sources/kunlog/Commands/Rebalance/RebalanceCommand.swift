@@ -10,12 +10,13 @@ struct RebalanceCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "rebalance", abstract: "Plan or run table moves that balance the shards.",
     discussion: """
-      The plan uses the size of each table and partition, and a short sample of its reads and writes (--seconds). \
-      A shard's weight combines its shares of the data and of the load. Nothing moves if the heaviest and the lightest \
-      shard differ by at most 30 % of the average weight, or if no table is small enough to improve the balance.
+      The plan uses the size of each table and partition, and a short sample of its reads and writes (--seconds). Each \
+      shard gets a weight: its percentage of all data plus its percentage of all reads and writes. Nothing moves if \
+      the heaviest and the lightest shard differ by at most 30 % of the average weight, or if no table is small enough \
+      to improve the balance.
 
-      Tables first move to shards of their storage class (a label such as hot or cold; see docs/guides/placement.md), \
-      and are then balanced among those shards.
+      Every table and shard has a storage class, a label such as hot or cold (see docs/guides/placement.md). The plan \
+      first moves each table to a shard of the same class, and then balances the shards within each class.
 
       With --automatic on, the cluster manager rebalances continuously, using load averaged over 30 seconds. With \
       '--automatic needed' (the initial mode of a new cluster), the manager splits, merges and moves only large or \

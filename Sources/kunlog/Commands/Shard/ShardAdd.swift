@@ -17,8 +17,8 @@ struct ShardAdd: AsyncParsableCommand {
       --member 32=host:port --member 33=host:port
 
       The new shard starts empty. The cluster manager moves a share of the large and busy tables there; use kunlog \
-      table move for other tables. A shard with --class cold receives only tables that have WITH (shard_class = \
-      cold), and partitions whose date range is older than their table's cold_after option.
+      table move for other tables. A shard with --class cold receives only tables that have WITH (shard_class = cold), \
+      and old partitions of tables that have an age limit, such as WITH (cold_after = '90 days').
       """)
 
   @OptionGroup var cluster: ClusterOptions
@@ -27,7 +27,8 @@ struct ShardAdd: AsyncParsableCommand {
   var replicas = 3
 
   @Option(
-    name: .long, parsing: .singleValue, help: "A storage node of the new shard that runs already: id=host:port. Repeat."
+    name: .long, parsing: .singleValue,
+    help: "A storage node that you have started for the new shard: id=host:port. Repeat for each node."
   )
   var member: [Member] = []
 

@@ -21,7 +21,10 @@ struct ShardCommand: AsyncParsableCommand {
 struct ShardList: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "list", abstract: "List shards with their replicas, data size and free disk space.",
-    discussion: "A shard's free space is that of its fullest replica, which limits what can be moved to the shard.")
+    discussion: """
+      The free space shown for a shard is the lowest among its replicas. That space limits how much data can be moved \
+      to the shard.
+      """)
 
   @OptionGroup var cluster: ClusterOptions
 

@@ -13,8 +13,8 @@ struct ShardRemove: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "remove", abstract: "Permanently remove an empty shard.",
     discussion: """
-      The shard must have no tables, moves or transactions; kunlog shard drain N empties it. The numbers of the shard \
-      and its nodes are never reused. A quickstart cluster stops the shard's nodes and keeps their files in \
+      The shard must have no tables, moves or transactions; kunlog shard drain N empties it. The IDs of the removed \
+      shard and its nodes are never reused. A quickstart cluster stops the shard's nodes and keeps their files in \
       DIR/removed. In other clusters, stop the nodes yourself.
       """)
 

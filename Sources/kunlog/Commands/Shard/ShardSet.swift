@@ -25,7 +25,11 @@ struct ShardSet: AsyncParsableCommand {
   var shard: String
 
   @Option(
-    name: .long, help: "How many voting followers must confirm a commit; 0 (the initial value): a majority is enough.")
+    name: .long,
+    help: """
+      How many voting followers must confirm a commit; with 0 (the initial value), a majority of the replicas is \
+      enough.
+      """)
   var fullsyncConsistencyLevel: UInt32?
 
   @Option(name: .long, help: "How long a commit waits for the followers: 500ms, 10s (the initial value), 1m.")

@@ -10,9 +10,10 @@ struct ShardSetClass: AsyncParsableCommand {
     commandName: "set-class",
     abstract: "Set a shard's storage class, a label (such as hot or cold) that decides which tables it gets.",
     discussion: """
-      New tables go to hot shards by default. A cold shard receives only tables that have WITH (shard_class = \
-      cold), and partitions whose date range is older than their table's cold_after option. Tables that no longer \
-      match their shard's class are moved by kunlog rebalance --apply, or by automatic rebalancing if that is on.
+      New tables go to hot shards by default. A cold shard receives only tables that have WITH (shard_class = cold), \
+      and old partitions of tables that have an age limit, such as WITH (cold_after = '90 days'). Tables that no \
+      longer match their shard's class are moved by kunlog rebalance --apply, or by automatic rebalancing if that is \
+      on.
       """)
 
   @OptionGroup var cluster: ClusterOptions

@@ -7,7 +7,10 @@ import MetadataClient
 /// `kunlog shard transfer`.
 struct ShardTransfer: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "transfer", abstract: "Hand the leadership of a shard to another replica, between transactions.")
+    commandName: "transfer",
+    abstract: """
+      Make another replica the shard's leader (a planned switchover), once open write transactions have ended.
+      """)
 
   @OptionGroup var options: ReplicaOptions
   @Argument(help: "The shard: its number or its name.")

@@ -32,7 +32,8 @@ struct StorageAdd: AsyncParsableCommand {
   @Flag(
     name: .long,
     help: """
-      Start a spare node, which can replace a failed replica. `kunlog cluster failures` sets when that happens.
+      Start a spare node, which can replace a failed replica. `kunlog cluster failures` sets how soon a failed replica \
+      is replaced.
       """
   )
   var spare = false

@@ -45,8 +45,9 @@ struct TableMove: AsyncParsableCommand {
   @Option(
     name: .long,
     help: """
-      Move this table group (tables that are kept on the same shard). If you also name tables or partitions, move only \
-      the named ones and the group's members that must share their shard, such as partitions with the same bounds.
+      Move this table group (tables that are kept on the same shard). To move only part of the group, also name tables \
+      or partitions. The members that must share their shard move with them: for example, a partition takes along the \
+      other tables' partitions that have the same bounds.
       """)
   var group: String?
 
@@ -56,7 +57,7 @@ struct TableMove: AsyncParsableCommand {
   var piece: UInt64?
 
   @Argument(
-    help: "Tables: NAME, SCHEMA.NAME, or an id. A partitioned table stands for all of its partitions.")
+    help: "Tables: NAME, SCHEMA.NAME, or an id. Naming a partitioned table moves all of its partitions.")
   var tables: [String] = []
 
   private struct Planned {

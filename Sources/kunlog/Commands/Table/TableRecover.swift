@@ -16,7 +16,8 @@ struct TableRecover: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "recover",
     abstract: """
-      Return a table to service after a conflicting change has quarantined it (set it aside), and list the conflicts.
+      Make a quarantined table (shown as 'set aside') usable again, and list the changes that could not be applied to \
+      it.
       """,
     discussion: """
       A table is quarantined if a committed change cannot be applied to its rows. This command prints the changes \

@@ -50,7 +50,7 @@ struct TxnCommand: AsyncParsableCommand {
 struct TxnList: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "list",
-    abstract: "List open, prepared and recently decided transactions.",
+    abstract: "List open, prepared and recently committed or aborted transactions.",
     discussion: """
       A transaction is 'active' while it runs, and 'waiting' while it waits for a lock. In a two-phase commit, it \
       is 'prepared' when its changes are durable but the metadata log has not recorded the outcome. After a second \
@@ -61,7 +61,8 @@ struct TxnList: AsyncParsableCommand {
 
   @OptionGroup var cluster: ClusterOptions
 
-  @Flag(name: .long, help: "Only transactions in doubt.")
+  @Flag(
+    name: .long, help: "List only in-doubt transactions: those that are prepared, but have no recorded outcome yet.")
   var inDoubt = false
 
   @Flag(name: .long, help: "One JSON document on standard output.")
