@@ -72,8 +72,18 @@ package struct KeyActions {
     let action = reference.action(for: changes)
     let purpose: KeyStatement.ReferencePurpose =
       action == .cascade ? .delete : .reset(toNull: action == .setNull, isDelete: changes[0].new == nil)
-    return BoundKeyStatement.batches(changes.map(\.old), of: access.batchSize).map {
+    let size = hasStableBeforeTriggers(table) ? 1 : access.batchSize
+    return BoundKeyStatement.batches(changes.map(\.old), of: size).map {
       reference.key.statement(purpose, on: table, keys: $0)
+    }
+  }
+
+  /// Such a trigger sees what the action has done for earlier keys, because PostgreSQL runs a statement for each key.
+  private func hasStableBeforeTriggers(_ table: TableDefinition) -> Bool {
+    let image = access.image
+    return image.family(of: table.id).flatMap { image.triggers(of: $0.id) }.compactMap(\.trigger).contains {
+      guard $0.kind.contains([.before, .row]), let function = image.functions[$0.functionID] else { return false }
+      return function.volatility != .volatile && !function.isMySQL
     }
   }
 }

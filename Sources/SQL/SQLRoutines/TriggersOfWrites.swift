@@ -11,6 +11,11 @@ package struct TriggersOfWrites {
     self.image = image
   }
 
+  /// Those of the tables that the actions of foreign keys may change after these writes.
+  package init(actionsOf writes: [PlannedWrite], in image: Image) {
+    self.init(image.attachments.isEmpty ? [] : PlannedWrite.actions(following: writes, in: image), in: image)
+  }
+
   /// Whether the function or the statement-level WHEN of one must not see the written rows.
   package var includeStable: Bool {
     all.contains { attachment in

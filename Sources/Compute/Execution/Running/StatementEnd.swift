@@ -2,6 +2,7 @@ import EventLoop
 import KeyConstraints
 import Metadata
 import SQLPlan
+import SQLRoutines
 import SQLTypes
 
 /// What waits until all parts of a statement have written their rows: first the actions of foreign keys, then the checks of keys
@@ -45,7 +46,13 @@ final class StatementEnd {
 
   func run() async throws(SQLError) {
     guard !queue.isEmpty else { return }
-    try await carryOutActions(from: 0)
+    if queue.count == 2, case .keys(let keys) = queue[0], case .triggers(let write) = queue[1],
+      try await write.triggersTakeTurnsWithActions()
+    {
+      try await write.fireRowTriggers(aroundActionsOf: keys.checks)
+    } else {
+      try await carryOutActions(from: 0)
+    }
     for work in exchange(&queue, with: []) {
       switch work {
       case .keys(let keys):
@@ -72,19 +79,36 @@ final class StatementEnd {
       (session.routines.isKeyAction, session.routines.triggerDepth) = (outer, depth)
       if owner != nil { session.settings.leave() }
     }
+    let writes = [PlannedWrite(table: table.id, events: [.update, .delete])]
+    let marksStart = scope.startSavepoint != nil && TriggersOfWrites(writes, in: session.image).includeStable
     for statement in statements {
       let first = queue.count
-      try await session.runner.write(InternalStatement(statement), before: self)
+      try await write(statement, marksStart: marksStart)
       try await carryOutActions(from: first)
     }
+  }
+
+  /// STABLE triggers see the rows from before the action if they fire during it, and from before the statement if they fire later.
+  private func write(_ statement: BoundKeyStatement, marksStart: Bool) async throws(SQLError) {
+    let outer = scope.startSavepoint
+    let start = marksStart ? session.transactions.markStart(of: scope) : nil
+    defer {
+      session.transactions.forgetStart(start, of: scope)
+      scope.startSavepoint = outer
+    }
+    try await session.runner.write(InternalStatement(statement), before: self)
   }
 
   private func carryOutActions(from first: Int) async throws(SQLError) {
     for place in first..<queue.count {
       guard case .keys(let keys) = queue[place] else { continue }
-      try await KeyActions(session.keyAccess(scope)).run(keys) { (statements, table) throws(SQLError) in
-        try await cascade(statements, on: table)
-      }
+      try await carryOutActions(for: keys)
+    }
+  }
+
+  func carryOutActions(for keys: CheckedKeys) async throws(SQLError) {
+    try await KeyActions(session.keyAccess(scope)).run(keys) { (statements, table) throws(SQLError) in
+      try await cascade(statements, on: table)
     }
   }
 }

@@ -1,4 +1,6 @@
+import KeyConstraints
 import Metadata
+import SQLPlan
 import SQLRoutines
 import SQLTypes
 
@@ -58,6 +60,40 @@ extension RowwiseWrite {
 
   func fireRowTriggers() async throws(SQLError) {
     try await after.take()?.forEachBatch { (rows) throws(SQLError) in try await fireAfter(.row, rows) }
+  }
+
+  /// Whether the AFTER triggers of a DELETE can tell for which rows the actions of foreign keys have run. With NO ACTION they
+  /// must wait for its check, which follows all actions.
+  func triggersTakeTurnsWithActions() async throws(SQLError) -> Bool {
+    guard !scope.hasParts, plan.events == [.delete], !plan.isHeir, plan.companions.isEmpty, after != nil,
+      !hasMySQLTriggers, case let armed = triggers(.row, .delete, on: nil), !armed.isEmpty,
+      session.image.references(to: plan.table.id).allSatisfy({ $0.key.options.onDelete != .noAction })
+    else { return false }
+    let actions = PlannedWrite.actions(following: WritePlan.rowwise(plan).writes, in: session.image)
+    guard !actions.isEmpty else { return false }
+    let functions = Set(armed.map(\.trigger.functionID))
+    return try await session.interpreting { try $0.mayUseTables(of: actions, from: functions) }
+  }
+
+  /// In PostgreSQL the actions are AFTER triggers too, and the triggers of a row fire in the order of their names.
+  func fireRowTriggers(aroundActionsOf checks: ReferenceChecks) async throws(SQLError) {
+    try await after.take()?.forEachBatch { (rows) throws(SQLError) in
+      for row in rows {
+        guard let old = row.old else { continue }
+        var (before, behind, keys) = (row, row, CheckedKeys(checks))
+        for armed in triggers(.row, row.event, on: row.tableID) {
+          if armed.name < "RI_ConstraintTrigger" {
+            behind.skipped.append(armed.id)
+          } else {
+            before.skipped.append(armed.id)
+          }
+        }
+        keys.add(checks.values(of: old, old: old)[...])
+        try await fireAfter(.row, [before])
+        try await end.carryOutActions(for: keys)
+        try await fireAfter(.row, [behind])
+      }
+    }
   }
 
   func fireStatementTriggers(_ events: [Trigger.Kind]) async throws(SQLError) {

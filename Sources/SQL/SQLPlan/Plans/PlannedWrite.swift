@@ -10,6 +10,22 @@ package struct PlannedWrite: Sendable, Hashable {
   package func affectedTables(in image: Image) -> Set<ObjectID> {
     Set(image.family(of: table).map(\.id)).union(sequence(first: table) { image.tables[$0]?.partition?.parentID })
   }
+
+  /// What the actions of foreign keys may change after these writes, directly or through other actions.
+  package static func actions(following writes: [PlannedWrite], in image: Image) -> [PlannedWrite] {
+    var (pending, found) = (writes.filter { $0.events != .insert }, [PlannedWrite]())
+    while let write = pending.popLast() {
+      for (table, key) in image.references(to: write.table) + image.references(below: write.table) {
+        let next = PlannedWrite(table: table.id, events: [.update, .delete])
+        guard [key.options.onDelete, key.options.onUpdate].contains(where: { $0 != .noAction && $0 != .restrict }),
+          !found.contains(next)
+        else { continue }
+        found.append(next)
+        pending.append(next)
+      }
+    }
+    return found
+  }
 }
 
 extension WritePlan {
