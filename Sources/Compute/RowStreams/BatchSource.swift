@@ -198,6 +198,9 @@ package final class LocalSource: BatchSource {
 
   package func next() async throws(SQLError) -> RowBatch? { try await next(atMost: batchRows) }
 
+  /// The next rows are computed with this state of the session.
+  package func enter(_ context: LocalContext) { if !isOver { run.enter(context) } }
+
   /// Computes no more rows than a cursor needs, with the session's present state.
   package func next(atMost count: Int, in context: LocalContext) async throws(SQLError) -> RowBatch? {
     run.enter(context)

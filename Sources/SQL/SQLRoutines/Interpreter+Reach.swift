@@ -62,6 +62,12 @@ extension Interpreter {
     return try reach(of: functions)?.contains { written.contains($0.id) } ?? true
   }
 
+  /// Whether one of the functions may change a setting.
+  package func mayChangeSettings(_ functions: Set<ObjectID>) throws(SQLError) -> Bool {
+    guard let uses = try reach(of: functions) else { return true }
+    return try mention(["set_config", "set", "reset"], uses)
+  }
+
   /// Whether one of a plan's STABLE functions may read a table.
   package func stableRoutinesMayRead(_ dependencies: PlanDependencies) throws(SQLError) -> Bool {
     let stable = dependencies.functions.values.joined().filter { $0.volatility == .stable }

@@ -110,6 +110,7 @@ final class RowwiseWrite {
       let slices = RowSlices(source, scope.cancellation, size: batchRows)
       while let rows = try await slices.next() {
         try await insert(session.writes.completed(rows.map { row in slots.map { $0.parameter(row, parameters) } }))
+        if plan.isStepwise { (source as? LocalSource)?.enter(session.localContext) }
       }
     case .rows(.rows, _): break
     }

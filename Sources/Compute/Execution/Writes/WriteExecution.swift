@@ -49,8 +49,12 @@ package struct WriteExecution {
     if let stepwise = analyzed.stepwise {
       // The calls in RETURNING take turns with those that compute the rows.
       let (functions, hasReturning) = (analyzed.dependencies.volatileRoutines, !analyzed.columns.isEmpty)
+      let setters =
+        analyzed.dependencies.readsSettings
+        ? functions.union(TriggersOfWrites(stepwise.writes, in: session.image).functionsBetweenRows) : []
       let needsSteps = try await session.interpreting {
         try $0.maySee(stepwise.writes, from: functions) || hasReturning && $0.mayWrite(functions)
+          || $0.mayChangeSettings(setters)
       }
       if needsSteps { return stepwise }
     }

@@ -73,6 +73,8 @@ final class Analyzer: AnalyzerPart {
   var isStepwise = false
   /// Set if one part of an INSERT reads a sequence that another part advances.
   var needsSteps = false
+  /// Set if the search of a write may change settings. Its new values must then read them in the search too.
+  var searchChangesSettings = false
   /// The sequences whose `currval` a select list or RETURNING reads; nil stands for any sequence.
   var readSequences: Set<ObjectID?> = []
   /// By table: the columns with ON UPDATE CURRENT_TIMESTAMP that the statement does not assign, and their new value.

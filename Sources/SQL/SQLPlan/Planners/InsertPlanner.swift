@@ -278,6 +278,9 @@ struct InsertPlanner {
         ).warningOfFits
         query.columns[index].type = column.type
       }
+      if analyzer.isStepwise, !body.isGrouped, !body.hasWindows, query.orderBy.isEmpty {
+        body.targets = body.targets.map(\.rereadingSettings)
+      }
       query.body = .select(body)
     } else {
       query = try wrap(query, targets, locations)

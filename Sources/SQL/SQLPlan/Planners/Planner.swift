@@ -91,7 +91,7 @@ package struct Planner: Sendable {
     {
       analyzed = try attempt(byRow: true)
     }
-    guard !analyzed.dependencies.volatileRoutines.isEmpty, !analyzed.plan.insertsOneRow,
+    guard analyzed.mayNeedSteps(in: image), !analyzed.plan.insertsOneRow,
       !analyzed.readsAllFirstInMySQL(statement)
     else { return analyzed }
     earlierRows?.keepAnalysis()
@@ -169,7 +169,7 @@ package struct Planner: Sendable {
     _ table: RelationName, columns: [String], text: String
   ) throws(SQLError) -> (analyzed: AnalyzedStatement, columns: [OutputColumn]) {
     let (analyzed, outputs) = try planCopyFrom(table, columns: columns, text: text, isStepwise: false)
-    guard !analyzed.dependencies.volatileRoutines.isEmpty, image.featureLevel >= FeatureLevel.rowLocks,
+    guard analyzed.mayNeedSteps(in: image), image.featureLevel >= FeatureLevel.rowLocks,
       case .write(let stepwise) = try planCopyFrom(table, columns: columns, text: text, isStepwise: true).0.plan
     else { return (analyzed, outputs) }
     return (analyzed.with(stepwise: stepwise), outputs)
@@ -226,6 +226,16 @@ extension Plan {
 }
 
 extension AnalyzedStatement {
+  /// Whether a row's values may depend on what functions or triggers have done for earlier rows.
+  fileprivate func mayNeedSteps(in image: Image) -> Bool {
+    guard dependencies.volatileRoutines.isEmpty else { return true }
+    guard dependencies.readsSettings, case .write(.rowwise(let plan)) = plan,
+      plan.events != [.delete] || !columns.isEmpty
+    else { return false }
+    return writes.flatMap { $0.affectedTables(in: image) }.flatMap { image.triggers(of: $0) }.compactMap(\.trigger)
+      .contains { $0.kind.contains(.row) && $0.kind.moment != .row }
+  }
+
   /// MySQL computes all rows before it writes one, if a change joins tables or an INSERT reads its own table.
   fileprivate func readsAllFirstInMySQL(_ statement: Statement) -> Bool {
     switch statement {

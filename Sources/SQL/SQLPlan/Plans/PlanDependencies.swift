@@ -42,6 +42,8 @@ package struct PlanDependencies: Sendable, Hashable {
   package var runsRoutines = false
   /// Whether one of those is STABLE.
   package var runsStableRoutines = false
+  /// Whether it may call `current_setting`, itself or in one of those.
+  package var readsSettings = false
   /// Those that are VOLATILE, and the VOLATILE ones that the others may call.
   package var volatileRoutines: Set<ObjectID> = []
   /// The schemas of those that the statement names itself.
@@ -90,7 +92,8 @@ package struct PlanDependencies: Sendable, Hashable {
     for path in [\Self.sequences, \.advancedSequences, \.called, \.volatileRoutines, \.routineSchemas] {
       self[keyPath: path].formUnion(other[keyPath: path])
     }
-    for path in [\Self.isMySQL, \.readsMySQLUsers, \.runsRoutines, \.runsStableRoutines] where other[keyPath: path] {
+    for path in [\Self.isMySQL, \.readsMySQLUsers, \.runsRoutines, \.runsStableRoutines, \.readsSettings]
+    where other[keyPath: path] {
       self[keyPath: path] = true
     }
     access += other.access
@@ -104,6 +107,7 @@ package struct PlanDependencies: Sendable, Hashable {
     if function.volatility == .stable { runsStableRoutines = true }
     for reached in image.functions(reachedFrom: function) {
       functions[reached.name] = image.functions(named: reached.name)
+      if reached.readsSettings { readsSettings = true }
       if reached.volatility == .volatile { volatileRoutines.insert(reached.id) }
     }
   }

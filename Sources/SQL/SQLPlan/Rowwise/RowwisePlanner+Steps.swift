@@ -39,7 +39,9 @@ extension RowwisePlanner {
   /// The search of ON CONFLICT runs for each row, and sees the earlier ones. Its subqueries must not.
   private func isLate(_ value: TypedExpression) -> Bool {
     if findsHiddenRows { return true }
-    guard conflictClause != nil else { return analyzer.isStepwise && callsVolatileRoutine(value) }
+    guard conflictClause != nil else {
+      return analyzer.isStepwise && (callsVolatileRoutine(value) || readsSettings(value))
+    }
     var found = false
     var walker = QueryWalker(rangeTable: analyzer.rangeTable)
     walker.onRelation = { if case .table = self.analyzer.rangeTable[$0].source { found = true } }
@@ -67,28 +69,58 @@ extension RowwisePlanner {
     }
   }
 
+  /// Conditions that read settings stay in the search, as in an index scan of PostgreSQL. Else it would lock all tenants' rows.
+  private func readsSettings(_ value: TypedExpression) -> Bool {
+    guard analyzer.dependencies.readsSettings, !analyzer.searchChangesSettings else { return false }
+    return calls(in: value).contains {
+      $0.signature.name == "current_setting" || routines(reachedFrom: $0).contains(where: \.readsSettings)
+    }
+  }
+
   private func callsVolatileRoutine(_ value: TypedExpression) -> Bool { !volatileRoutines(in: value).isEmpty }
 
-  /// Those that it may call for each row, also through STABLE ones. A subquery that names no outer column runs once.
+  /// Those that it may call for each row, also through STABLE ones.
   func volatileRoutines(in value: TypedExpression) -> Set<ObjectID> {
+    analyzer.dependencies.volatileRoutines.intersection(calls(in: value).flatMap(routines(reachedFrom:)).map(\.id))
+  }
+
+  private func routines(reachedFrom call: TypedExpression.Call) -> [FunctionDefinition] {
     let image = analyzer.planner.image
-    var found: Set<ObjectID> = []
-    func note(_ part: TypedExpression) {
-      guard case .call(let call) = part, call.isRoutine else { return }
-      let reached = image.functions(named: call.signature.name).flatMap(image.functions(reachedFrom:))
-      found.formUnion(reached.map(\.id))
-    }
+    return call.isRoutine ? image.functions(named: call.signature.name).flatMap(image.functions(reachedFrom:)) : []
+  }
+
+  /// The calls that run for each row. A subquery that names no outer column runs once.
+  private func calls(in value: TypedExpression) -> [TypedExpression.Call] {
+    var found: [TypedExpression.Call] = []
+    func note(_ part: TypedExpression) { if case .call(let call) = part { found.append(call) } }
     var walker = QueryWalker(rangeTable: analyzer.rangeTable)
     walker.onExpression = { $0.visit(intoQueries: false, note) }
     value.visit(intoQueries: false) { part in
       guard case .subquery(let subquery) = part else { return note(part) }
       if !QueryWalker.outerRelations(of: subquery.query, analyzer.rangeTable).isEmpty { walker.walk(subquery.query) }
     }
-    return found.intersection(analyzer.dependencies.volatileRoutines)
+    return found
   }
 }
 
+extension FunctionDefinition {
+  /// VOLATILE functions do not count: `Interpreter.maySee` judges them.
+  var readsSettings: Bool { volatility != .volatile && body.lowercased().contains("current_setting") }
+}
+
 extension TypedExpression {
+  /// The same with `current_setting` as a volatile call, which is not computed in advance for a shard.
+  var rereadingSettings: TypedExpression {
+    let mapped = mapChildren(\.rereadingSettings)
+    guard case .call(var call) = mapped, !call.isRoutine, call.signature.name == "current_setting" else {
+      return mapped
+    }
+    call.signature = FunctionSignature(
+      kind: .function, name: call.signature.name, argumentTypes: call.signature.argumentTypes, resultType: .text,
+      volatility: .volatile, implementation: call.signature.implementation)
+    return .call(call)
+  }
+
   var isVolatileRoutine: Bool {
     if case .call(let call) = self { call.isRoutine && call.signature.volatility == .volatile } else { false }
   }

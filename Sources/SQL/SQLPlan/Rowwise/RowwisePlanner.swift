@@ -103,11 +103,10 @@ final class RowwisePlanner {
     }
     let join = FromNode.join(
       merge.clauses.allSatisfy(\.isMatched) ? .inner : .left, source, .relation(target.relation), condition: match)
+    let early = analyzer.isStepwise ? volatileRoutines(in: .and([match] + actions.compactMap(\.condition))) : []
+    if !early.isEmpty { analyzer.searchChangesSettings = true }
     var search = try search(actions, from: [join], where: nil)
-    search.isMerge = true
-    if analyzer.isStepwise {
-      search.earlyRoutines = volatileRoutines(in: .and([match] + actions.compactMap(\.condition)))
-    }
+    (search.isMerge, search.earlyRoutines) = (true, early)
     return try complete(.search(search), checksOldRows: true)
   }
 

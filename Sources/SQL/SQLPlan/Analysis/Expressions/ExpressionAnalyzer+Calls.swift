@@ -52,6 +52,8 @@ extension ExpressionAnalyzer {
     let arguments = try all(call.arguments, scope).filter { if case .parameter(_, .void) = $0 { false } else { true } }
     if name == "nextval", let sequence = try sequenceArgument(arguments) { return sequence }
     if name == "currval" || name == "lastval" { noteReadSequence(arguments.first) }
+    if name == "current_setting" { analyzer.dependencies.readsSettings = true }
+    if name == "set_config" { analyzer.searchChangesSettings = true }
     return try plainCall(name, signatures, arguments, call)
   }
 
