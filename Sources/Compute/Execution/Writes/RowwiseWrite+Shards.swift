@@ -85,9 +85,7 @@ extension RowwiseWrite {
           if event != .update { change.new = nil }
           if plan.conflict != nil || !end.tracked.skips(change) { changes.append(change) }
         } else if search.isMerge {
-          throw SQLError(
-            .cardinalityViolation, "MERGE command cannot affect row a second time",
-            hint: "Make sure that at most one row of the source matches each row of the target.")
+          throw Self.mergedTwice
         }
       }
       try await body(changes)

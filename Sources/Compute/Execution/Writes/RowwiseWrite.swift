@@ -48,6 +48,10 @@ final class RowwiseWrite {
   private var found: RowStore?
   /// Rows that `reinsertsRows` has removed.
   var removed: RowStore?
+  /// The rows of the search, until the first change that may need the key of another one.
+  var keyHolders: (rows: RowStore, events: Trigger.Kind)?
+  /// nil if no row may wait for another one's key.
+  var shifts: ShiftOrder?
   /// The tablet and key of the last row that has met the condition of `LateValues`.
   private var lastFiltered: [StoredValue] = []
   private(set) var batchRows: Int
@@ -71,7 +75,7 @@ final class RowwiseWrite {
   lazy var keepsKeysForEnd =
     plan.isOneOfSeveral || session.image.references(to: plan.table.id).contains { $0.table.id == plan.table.id }
 
-  /// If not, keys that shift must be unique after each row.
+  /// If not, `ShiftOrder` sorts the rows whose keys shift.
   private lazy var mayReinsert = !Publications(of: session.databaseID, session.image).tellsUpdates(of: plan.table.id)
 
   var tableEvents: [StatementEnd.TableEvent] { plan.events.map { .init(table: plan.table.id, event: $0) } }
@@ -93,9 +97,7 @@ final class RowwiseWrite {
       guard let found = found.take() else { return }
       try refuseEarlyReads(found)
       if !search.earlyRoutines.isEmpty { try await refuseEarlyCalls(of: search, found) }
-      for event in [Trigger.Kind.delete, .update, .insert] where plan.events.contains(event) {
-        try await forEachSlice(of: found, search) { try await apply($0.filter { $0.event == event }) }
-      }
+      try await applyAll(found, search)
       try await reinsert()
     case .rows(.values(let rows), let automatic):
       for group in plan.isStepwise ? rows.map({ [$0] }) : [rows] {
@@ -230,20 +232,20 @@ final class RowwiseWrite {
     guard let event = changes.first?.event else { return }
     if changes.count > 1, batchRows > 1, try await triggersTellBatches(changes) { batchRows = 1 }
     for start in stride(from: 0, to: changes.count, by: batchRows) {
-      var (staying, moving) = ([Change](), [Change]())
-      for var change in try await admit(Array(changes[start...].prefix(batchRows))) {
-        if event == .update, let leaf = try change.new.flatMap(leaf),
-          !mayStay(change, ratherThanIn: leaf) || plan.reinsertsRows && batchRows > 1 && mayReinsert
-        {
-          change.destination = leaf
-          moving.append(change)
-        } else {
-          staying.append(change)
-        }
+      var admitted = try await admit(Array(changes[start...].prefix(batchRows)))
+      let reinserts = plan.reinsertsRows && batchRows > 1 && mayReinsert
+      for place in admitted.indices where event == .update {
+        guard let leaf = try admitted[place].new.flatMap(leaf) else { continue }
+        if reinserts || !mayStay(admitted[place], ratherThanIn: leaf) { admitted[place].destination = leaf }
       }
-      try await record(write(staying) + move(moving))
+      if reinserts || shifts == nil { try await store(admitted) } else { try await storeInShiftOrder(admitted) }
       if batchRows == 1 { try await finishRowForMySQL() }
     }
+  }
+
+  /// Writes admitted changes of one event.
+  func store(_ changes: [Change]) async throws {
+    try await record(write(changes.filter { $0.destination == nil }) + move(changes.filter { $0.destination != nil }))
   }
 
   private func triggersTellBatches(_ changes: [Change]) async throws -> Bool {

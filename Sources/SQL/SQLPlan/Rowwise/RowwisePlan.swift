@@ -5,7 +5,8 @@ import SQLTypes
 /// policies, and changes them by key.
 package struct RowwisePlan: Sendable {
   /// A query for the rows to change. Its columns: tablet, key, number of the action, `oldColumns`, `newColumns`, what RETURNING
-  /// and `LateValues` need besides the row, and what their locks need. If a join finds a row several times, these come one after another.
+  /// and `LateValues` need besides the row, and what their locks need. If a join finds a row several times, these come one after another,
+  /// unless it `keepsSourceOrder`.
   package struct Search: Sendable {
     package var query: QueryPlan
     /// nil for a view.
@@ -20,6 +21,8 @@ package struct RowwisePlan: Sendable {
     package var actions: [(event: Trigger.Kind, columns: Set<ExactText>, late: LateValues?)]
     /// A row that is found twice is an error then.
     package var isMerge = false
+    /// Set for a MERGE whose triggers or functions may tell the order of its rows.
+    package var keepsSourceOrder = false
     /// The VOLATILE routines that the conditions of a stepwise MERGE call before the first row is written.
     package var earlyRoutines: Set<ObjectID> = []
     /// The rows to lock; nil: whole tablets are locked before.

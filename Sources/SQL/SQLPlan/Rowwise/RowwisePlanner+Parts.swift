@@ -53,7 +53,7 @@ extension RowwisePlanner {
     }
     var query = Query(Select(targets: targets, from: from, condition: condition))
     (query.commonTables, query.orderBy, query.limit) = (commonTables, order, limit)
-    if from != [.relation(target.relation)], !target.isView {
+    if from != [.relation(target.relation)], !target.isView, !keepsSourceOrder {
       query.orderBy = identity.dropFirst(image.isDivided(table) ? 0 : 1).map {
         SortKey(expression: $0, isDescending: false, nullsFirst: true)
       }

@@ -30,6 +30,7 @@ final class RowwisePlanner {
   var neededColumns: [Int]?
   /// See `RowwisePlan`.
   var (reinsertsRows, isOneOfSeveral) = (false, false)
+  private(set) var keepsSourceOrder = false
   var counting: RowCounting?
   /// Whether the row that is in the way of REPLACE is deleted. It is updated if nobody can tell.
   private var deletesReplaced = false
@@ -101,13 +102,33 @@ final class RowwisePlanner {
       action.condition = .and([.isNull(identity[1], isNegated: clause.isMatched), try test(clause.condition, seen)])
       actions.append(action)
     }
+    let needsUnmatched = !merge.clauses.allSatisfy(\.isMatched)
+    if analyzer.isStepwise || hasRowTriggers { keepsSourceOrder = keepOrder(of: source) || needsUnmatched }
+    // SQLite never changes the sides of a LEFT JOIN.
     let join = FromNode.join(
-      merge.clauses.allSatisfy(\.isMatched) ? .inner : .left, source, .relation(target.relation), condition: match)
+      needsUnmatched || keepsSourceOrder ? .left : .inner, source, .relation(target.relation), condition: match)
     let early = analyzer.isStepwise ? volatileRoutines(in: .and([match] + actions.compactMap(\.condition))) : []
     if !early.isEmpty { analyzer.searchChangesSettings = true }
     var search = try search(actions, from: [join], where: nil)
-    (search.isMerge, search.earlyRoutines) = (true, early)
+    (search.isMerge, search.keepsSourceOrder, search.earlyRoutines) = (true, keepsSourceOrder, early)
     return try complete(.search(search), checksOldRows: true)
+  }
+
+  private var hasRowTriggers: Bool {
+    let image = analyzer.planner.image
+    return image.family(of: table.id).flatMap { image.triggers(of: $0.id) }.contains {
+      $0.trigger?.kind.contains(.row) == true
+    }
+  }
+
+  /// Gives a sorted subquery an OFFSET, without which a join ignores its ORDER BY. false for any other source.
+  private func keepOrder(of source: FromNode) -> Bool {
+    guard case .relation(let id) = source, case .subquery(var query) = analyzer.rangeTable[id].source,
+      !query.orderBy.isEmpty
+    else { return false }
+    query.offset = query.offset ?? .constant(.integer(0), .int8)
+    analyzer.rangeTable.replace(id, .subquery(query))
+    return true
   }
 
   func plan(_ insert: InsertStatement, isCopy: Bool = false) throws(SQLError) -> RowwisePlan {

@@ -1,0 +1,108 @@
+import Metadata
+import RowStreams
+import SQLPlan
+import SQLRoutines
+import SQLTypes
+
+// The order in which the rows of a search are written.
+extension RowwiseWrite {
+  static let mergedTwice = SQLError(
+    .cardinalityViolation, "MERGE command cannot affect row a second time",
+    hint: "Make sure that at most one row of the source matches each row of the target.")
+  /// `refuseRepeatedRows` keeps about this many keys in memory.
+  private static let rowsPerPass = 250_000
+
+  /// MERGE groups its rows by event, for larger batches, unless a trigger or function could tell.
+  func applyAll(_ found: RowStore, _ search: RowwisePlan.Search) async throws {
+    var isGrouped = true
+    if search.keepsSourceOrder, found.rowCount > 1 {
+      try await refuseRepeatedRows(found, search)
+      isGrouped = try await !routinesTellOrderOfEvents()
+    }
+    if mayShiftKeys(found, search) {
+      (shifts, keyHolders) = (ShiftOrder(plan.table, session.image), (found, isGrouped ? .update : [.update, .delete]))
+    }
+    defer { (shifts, keyHolders) = (nil, nil) }
+    if isGrouped {
+      for event in [Trigger.Kind.delete, .update, .insert] where plan.events.contains(event) {
+        try await forEachSlice(of: found, search) { try await apply($0.filter { $0.event == event }) }
+      }
+    } else {
+      try await noteHeldKeys()
+      try await forEachSlice(of: found, search) { changes in
+        for run in runs(of: changes.filter { !$0.event.isEmpty }) { try await apply(run) }
+      }
+    }
+    // The tablets report the duplicate keys.
+    for run in runs(of: shifts?.stillWaiting ?? []) { try await store(run) }
+  }
+
+  func storeInShiftOrder(_ changes: [Change]) async throws {
+    if keyHolders != nil, changes.contains(where: { shifts?.changesKey($0) == true }) { try await noteHeldKeys() }
+    guard keyHolders == nil, let ready = shifts?.ready(after: changes) else { return try await store(changes) }
+    for run in shifts?.passesKeys == true ? runs(of: ready) : [ready] { try await store(run) }
+  }
+
+  /// MySQL checks keys row by row if it runs triggers between the rows.
+  private func mayShiftKeys(_ found: RowStore, _ search: RowwisePlan.Search) -> Bool {
+    found.rowCount > 1 && found.isInMemory && search.oldColumns.count == plan.table.columns.count && !plan.isView
+      && (plan.events.contains(.update) || plan.events.count > 1) && !plan.isStepwise && !hasMySQLTriggers
+      && !plan.isOneOfSeveral
+  }
+
+  private func noteHeldKeys() async throws {
+    guard let (found, events) = keyHolders.take(), shifts != nil, let search = plan.search else { return }
+    // A trigger that reads the table must see all earlier rows, so none may wait.
+    let writes = WritePlan.rowwise(plan).writes
+    let functions = TriggersOfWrites(writes, in: session.image).functionsBetweenRows
+    if !functions.isEmpty, try await session.interpreting({ try $0.mayUseTables(of: writes, from: functions) }) {
+      return shifts = nil
+    }
+    try await forEachSlice(of: found, search) { changes in
+      for change in changes where !events.isDisjoint(with: change.event) { shifts?.hold(keysOf: change) }
+    }
+  }
+
+  private func routinesTellOrderOfEvents() async throws -> Bool {
+    guard plan.events.count > 1 else { return false }
+    let tables = session.image.family(of: plan.table.id).map(\.id)
+    func armed(_ moment: Trigger.Kind) -> [ArmedTrigger] {
+      tables.flatMap { table in plan.events.flatMap { triggers(moment, $0, on: table) } }
+    }
+    guard !plan.isStepwise, armed(.row).isEmpty else { return true }
+    let before = armed(rowMoment)
+    let functions = Set(before.map(\.trigger.functionID))
+    return try await session.interpreting {
+      try !$0.seeOnlyTheirRow(before) || $0.mayUseSequences(functions) || $0.mayChangeSettings(functions)
+    }
+  }
+
+  /// In the order of the source, the matches of one row need not be neighbours.
+  private func refuseRepeatedRows(_ found: RowStore, _ search: RowwisePlan.Search) async throws {
+    let passes = UInt(found.rowCount / Self.rowsPerPass + 1)
+    for pass in 0..<passes {
+      var seen: Set<[StoredValue]> = []
+      try await forEachSlice(of: found, search) { changes in
+        for change in changes where change.event == .update || change.event == .delete {
+          let identity = change.identity
+          if identity.hashValue.magnitude % passes == pass, !seen.insert(identity).inserted { throw Self.mergedTwice }
+        }
+      }
+    }
+  }
+
+  /// Splits the changes into batches that keep their order.
+  private func runs(of changes: [Change]) -> [[Change]] {
+    var runs: [[Change]] = []
+    for change in changes {
+      if let last = runs.last?.last, last.event == change.event,
+        (last.destination == nil) == (change.destination == nil)
+      {
+        runs[runs.count - 1].append(change)
+      } else {
+        runs.append([change])
+      }
+    }
+    return runs
+  }
+}
