@@ -126,7 +126,7 @@ private struct Builder {
     var node = plan(of: statement)
     let parts = statement.parts.map {
       Explanation.Node(
-        title: "\($0.title)  (\($0.name), runs first)", type: "Statement Part",
+        title: "\($0.title)  (\($0.name), runs \($0.followsMain ? "last" : "first"))", type: "Statement Part",
         properties: [("Subplan Name", .text($0.title))], children: [plan(of: $0.statement)])
     }
     node.children = parts + node.children

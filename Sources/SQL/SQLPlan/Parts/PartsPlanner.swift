@@ -2,13 +2,15 @@ import Metadata
 import SQLTree
 import SQLTypes
 
-/// A query or write that runs before the rest of its statement. Later plans read its rows as a given relation.
+/// A query or write that runs apart from the main plan of its statement. Later plans read its rows as a given relation.
 package struct StatementPart: Sendable {
   /// The name of that relation.
   package var name: String
   /// For EXPLAIN.
   var title: String
   package var statement: AnalyzedStatement
+  /// Whether it runs after the main plan, which does not need its rows.
+  package var followsMain = false
 }
 
 /// Plans a statement that has INSERT, UPDATE, DELETE or a locking query in WITH, as parts and a main plan.
@@ -16,6 +18,13 @@ package struct StatementPart: Sendable {
 /// All parts must see the rows from before the statement. So queries that need no rows of a write come first, and `EarlierRows`
 /// adds parts for what the later ones read of changed tables.
 struct PartsPlanner {
+  /// A late part by its title, which is the same in each pass, or the main plan (nil).
+  private typealias Step = (title: String?, writes: [PlannedWrite])
+
+  /// The order in which they run; nil: as they are written.
+  private let order: [Step]?
+  /// The order in which PostgreSQL runs them, once `plan` has found it.
+  private var wantedOrder: [Step] = []
   private var planner: Planner
   private let text: String
   private var parameterTypes: [SQLType]
@@ -29,18 +38,32 @@ struct PartsPlanner {
   static func plan(_ statement: Statement, by planner: Planner, text: String, parameterTypes: [SQLType])
     throws(SQLError) -> AnalyzedStatement
   {
-    var first = PartsPlanner(planner: planner, text: text, parameterTypes: parameterTypes, tracked: [])
+    func pass(_ planner: Planner, _ order: [Step]?, tracked: Set<ObjectID> = []) -> PartsPlanner {
+      PartsPlanner(planner: planner, text: text, parameterTypes: parameterTypes, order: order, tracked: tracked)
+    }
+    func complete(_ analyzed: AnalyzedStatement, _ order: [Step]?) throws(SQLError) -> AnalyzedStatement {
+      let tracked = searchedAfterChange(order?.flatMap(\.writes) ?? analyzed.writes, planner.image)
+      guard !tracked.isEmpty || analyzed.searchesInParts else { return analyzed }
+      var planner = planner
+      planner.searchesBeforeWriting = analyzed.searchesInParts
+      var last = pass(planner, order, tracked: tracked)
+      return try last.plan(statement)
+    }
+    var first = pass(planner, nil)
     let analyzed = try first.plan(statement)
-    let tracked = searchedAfterChange(analyzed.writes, planner.image)
-    guard !tracked.isEmpty || analyzed.searchesInParts else { return analyzed }
-    var planner = planner
-    planner.searchesBeforeWriting = analyzed.searchesInParts
-    var second = PartsPlanner(planner: planner, text: text, parameterTypes: parameterTypes, tracked: tracked)
-    return try second.plan(statement)
+    if first.wantedOrder.last?.title != nil {
+      var second = pass(planner, first.wantedOrder)
+      // PostgreSQL promises no order, so the written one will do if locks rule out the usual one.
+      do { return try complete(second.plan(statement), first.wantedOrder) } catch {
+        guard error.sqlState == .featureNotSupported else { throw error }
+      }
+    }
+    return try complete(analyzed, nil)
   }
 
-  private init(planner: Planner, text: String, parameterTypes: [SQLType], tracked: Set<ObjectID>) {
-    (self.planner, self.text, self.parameterTypes, self.tracked) = (planner, text, parameterTypes, tracked)
+  private init(planner: Planner, text: String, parameterTypes: [SQLType], order: [Step]?, tracked: Set<ObjectID>) {
+    (self.planner, self.text, self.parameterTypes) = (planner, text, parameterTypes)
+    (self.order, self.tracked) = (order, tracked)
   }
 
   private static func searchedAfterChange(_ writes: [PlannedWrite], _ image: Image) -> Set<ObjectID> {
@@ -57,7 +80,7 @@ struct PartsPlanner {
   private mutating func plan(_ statement: Statement) throws(SQLError) -> AnalyzedStatement {
     var main = statement
     if let with = statement.with { main.with = try replacingParts(of: with) }
-    let (analyzed, read) = try add(main)
+    let (analyzed, read) = try add(main, title: nil)
     if let index = parameterTypes.firstIndex(where: { $0.oid == SQLType.unknown.oid }) {
       throw .untypedParameter(at: index)
     }
@@ -67,7 +90,25 @@ struct PartsPlanner {
       needed.formUnion(inputs[part.name] ?? [])
       parts.insert(part, at: 0)
     }
+    let (before, after) = lateParts(aroundReaderOf: read)
+    let step = { (part: StatementPart) -> Step in (part.title, part.statement.writes) }
+    wantedOrder = before.map(step) + [(nil, analyzed.writes)] + after.map(step)
+    if order != nil { parts = early.filter { needed.contains($0.name) } + before + after }
     return analyzed.following(parts, parameterTypes: parameterTypes, dependencies: dependencies)
+  }
+
+  /// As in PostgreSQL, the writes whose rows the main plan does not need run after it, from the last to the first.
+  private func lateParts(aroundReaderOf read: Set<String>) -> (before: [StatementPart], after: [StatementPart]) {
+    var done: Set<String> = []
+    func withInputs(_ names: Set<String>) -> [StatementPart] {
+      var needed = names
+      for part in late.reversed() where needed.contains(part.name) { needed.formUnion(inputs[part.name] ?? []) }
+      return late.filter { needed.contains($0.name) && done.insert($0.name).inserted }
+    }
+    let before = withInputs(read)
+    var after = late.reversed().filter { !$0.statement.writes.isEmpty }.flatMap { withInputs([$0.name]) }
+    for place in after.indices { after[place].followsMain = true }
+    return (before, after)
   }
 
   /// Plans the entries that are parts, and makes each a query of its rows.
@@ -108,18 +149,20 @@ struct PartsPlanner {
       }
       isLate = late.contains { trial.givenNames.contains($0.name) }
     }
-    let (analyzed, read) = try add(statement, isLate: isLate)
-    let part = StatementPart(name: "part \(inputs.count + 1)", title: "CTE \(table.name)", statement: analyzed)
+    let title = "CTE \(table.name)"
+    let (analyzed, read) = try add(statement, title: title, isLate: isLate)
+    let part = StatementPart(name: "part \(inputs.count + 1)", title: title, statement: analyzed)
     inputs[part.name] = read
     if isLate { late.append(part) } else { early.append(part) }
     return part
   }
 
   /// Plans a part or the main statement, and adds the parts that it needs. Also returns the parts whose rows it reads.
-  private mutating func add(_ statement: Statement, isLate: Bool = true) throws(SQLError) -> (
+  private mutating func add(_ statement: Statement, title: String?, isLate: Bool = true) throws(SQLError) -> (
     AnalyzedStatement, Set<String>
   ) {
-    let writes = isLate ? late.flatMap(\.statement.writes) : []
+    let earlier = order?.prefix { $0.title != title }.flatMap(\.writes) ?? late.flatMap(\.statement.writes)
+    let writes = isLate ? earlier : []
     let changed = Set(writes.flatMap { $0.affectedTables(in: planner.image) })
     let rows = EarlierRows(changed: changed, early: Set(early.map(\.name)), prefix: "part \(inputs.count + 1).")
     let (analyzed, types) = try analyze(statement, rows)

@@ -15,7 +15,7 @@ package final class AnalyzedStatement: Sendable {
   /// Columns of the result; empty for writes without RETURNING.
   package let columns: [OutputColumn]
   package let plan: Plan
-  /// What runs before `plan`, in this order.
+  /// What runs before and after `plan`, in this order.
   package let parts: [StatementPart]
   /// What the parts and the plan change.
   package let writes: [PlannedWrite]
