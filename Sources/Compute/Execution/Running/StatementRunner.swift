@@ -140,20 +140,32 @@ package struct StatementRunner {
     let (rows, affected) = try await hidingOwnWrites(of: analyzed, scope, isMarked: start != nil) {
       () throws(AttemptFailure) in
       if !analyzed.parts.isEmpty { try await runParts(of: analyzed, parameters, end) }
-      let (source, affected) = try await runPlan(of: analyzed, parameters, end, options)
-      guard case .query = analyzed.plan, !analyzed.writes.isEmpty, let source else { return (source, affected) }
-      // The query must not see what triggers and the actions of foreign keys do.
-      return (try await session.queries.store(source, analyzed.columns.count, scope).source(), affected)
+      var main = try await runPlan(of: analyzed, parameters, end, options)
+      if case .query = analyzed.plan, !analyzed.writes.isEmpty, let source = main.rows {
+        // The query must not see what triggers and the actions of foreign keys do.
+        main.rows = try await session.queries.store(source, analyzed.columns.count, scope).source()
+      }
+      for part in analyzed.parts where part.followsMain {
+        if case .write = analyzed.plan { session.routines.effects += 1 }
+        try await run(part, parameters, end)
+      }
+      return main
     }
     try await failingAsync(end.run)
     return Outcome(analyzed: analyzed, rows: rows, affected: affected)
   }
 
   func hasStableTriggers(_ analyzed: AnalyzedStatement) -> Bool {
-    let mayFire = if case .write(.rowwise) = analyzed.plan { true } else { !analyzed.parts.isEmpty }
+    let mayFire =
+      switch analyzed.plan {
+      case .write(.rowwise): true
+      case .write(.modify(let plan)) where plan.checks?.referenced.isEmpty == false: true
+      default: !analyzed.parts.isEmpty
+      }
     // In MySQL's dialect, a statement's reads see its writes.
     return mayFire && session.dialect.programHost == nil
-      && TriggersOfWrites(analyzed.writes, in: session.image).includeStable
+      && (TriggersOfWrites(analyzed.writes, in: session.image).includeStable
+        || TriggersOfWrites(actionsOf: analyzed.writes, in: session.image).includeStable)
   }
 
   private func hidingOwnWrites<Value>(
@@ -179,14 +191,18 @@ package struct StatementRunner {
     }
     _ = scope.sharedSnapshot(isNeeded: analyzed.readsInParts)
     (scope.hasParts, scope.changedByRoutines) = (true, [])
-    for part in analyzed.parts {
-      try failing { () throws(SQLError) in try refuseChangedTables(of: part.statement, scope) }
-      let source = try await runPlan(of: part.statement, parameters, end, Options()).rows
-      if !part.statement.writes.isEmpty { session.routines.effects += 1 }
-      guard let source else { continue }
-      scope.parts[part.name] = try await session.queries.store(source, part.statement.columns.count, scope)
-    }
+    for part in analyzed.parts where !part.followsMain { try await run(part, parameters, end) }
     try failing { () throws(SQLError) in try refuseChangedTables(of: analyzed, scope) }
+  }
+
+  private func run(_ part: StatementPart, _ parameters: [StoredValue], _ end: StatementEnd) async throws(AttemptFailure)
+  {
+    let scope = end.scope
+    try failing { () throws(SQLError) in try refuseChangedTables(of: part.statement, scope) }
+    let source = try await runPlan(of: part.statement, parameters, end, Options()).rows
+    if !part.statement.writes.isEmpty { session.routines.effects += 1 }
+    guard let source else { return }
+    scope.parts[part.name] = try await session.queries.store(source, part.statement.columns.count, scope)
   }
 
   /// A search for rows to change sees the statement's own writes. The planner knows those of the parts, but not those of their
