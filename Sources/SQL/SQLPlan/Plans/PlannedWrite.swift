@@ -6,6 +6,8 @@ package struct PlannedWrite: Sendable, Hashable {
   /// Some of `insert`, `update` and `delete`.
   package var events: Trigger.Kind
 
+  package init(table: ObjectID, events: Trigger.Kind) { (self.table, self.events) = (table, events) }
+
   /// The table, its partitions, and the tables of which it is a partition.
   package func affectedTables(in image: Image) -> Set<ObjectID> {
     Set(image.family(of: table).map(\.id)).union(sequence(first: table) { image.tables[$0]?.partition?.parentID })
