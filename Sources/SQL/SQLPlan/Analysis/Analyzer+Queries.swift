@@ -34,7 +34,10 @@ extension Analyzer {
     query.limit = try rowCount(statement.limit, .limit, countScope)
     query.offset = try rowCount(statement.offset, .offset, countScope)
     guard statement.isWithTies else { return query }
-    return try rangeTable.run(WithTies.self) { [catalog] (pass) throws(SQLError) in try pass.ranked(query, catalog) }
+    let looksAhead = mysql == nil
+    return try rangeTable.run(WithTies.self) { [catalog] (pass) throws(SQLError) in
+      try pass.ranked(query, catalog, looksAhead: looksAhead)
+    }
   }
 
   func rowCount(

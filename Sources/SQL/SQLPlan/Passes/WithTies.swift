@@ -5,7 +5,8 @@ import SQLTypes
 struct WithTies: Pass {
   var rangeTable: RangeTable
 
-  mutating func ranked(_ query: Query, _ catalog: FunctionCatalog) throws(SQLError) -> Query {
+  /// - Parameter looksAhead: volatile calls also run for the first row after the ties, as in PostgreSQL.
+  mutating func ranked(_ query: Query, _ catalog: FunctionCatalog, looksAhead: Bool) throws(SQLError) -> Query {
     guard !query.orderBy.isEmpty else {
       throw SQLError(.syntaxError, "WITH TIES cannot be specified without ORDER BY clause")
     }
@@ -22,29 +23,23 @@ struct WithTies: Pass {
     let keys = zip(query.orderBy, places).map { key, place in
       key.by(.column(relation: source, index: place, key.expression.type))
     }
-    var targets = inner.columns.enumerated().map { TypedExpression.column(relation: source, index: $0, $1.type) }
-    targets += [try ranking("rank", keys, catalog), try ranking("row_number", keys, catalog)]
-    let columns = inner.columns + [Query.Column(name: "rank", type: .int8), Query.Column(name: "number", type: .int8)]
-    let ranked = rangeTable.add(
-      Query(
-        body: .select(Select(targets: targets, from: [.relation(source)], hasWindows: true)), columns: columns,
-        outputRelation: -1), name: "*TIES*")
+    let (width, hasExtraRow) = (inner.columns.count, looksAhead && late != nil)
+    var ranked = try adding([window("rank", keys, catalog), window("row_number", keys, catalog)], to: source)
+    func outside(_ index: Int, _ type: SQLType) -> TypedExpression { .column(relation: ranked, index: index, type) }
+    var rank: TypedExpression { outside(width, .int8) }
+    var number: SortKey { SortKey(expression: outside(width + 1, .int8), isDescending: false, nullsFirst: false) }
+    if hasExtraRow { ranked = adding([try window("lag", of: [rank], [number], catalog)], to: ranked) }
 
-    let rank = TypedExpression.column(relation: ranked, index: columns.count - 2, .int8)
-    let number = TypedExpression.column(relation: ranked, index: columns.count - 1, .int8)
-    func apply(_ sql: String, _ left: TypedExpression, _ right: TypedExpression, _ type: SQLType) -> TypedExpression {
-      let signature = FunctionSignature(
-        kind: .function, name: "ties", argumentTypes: [.int8, .int8], resultType: type, implementation: .inline(sql))
-      return .call(TypedExpression.Call(signature: signature, arguments: [left, right], type: type))
-    }
     var last = limit
     var condition: [TypedExpression] = []
     if let offset = query.offset {
-      last = apply("pg_int8_add($1, $2)", limit, offset, .int8)
-      if late == nil { condition.append(apply("($1 > $2)", number, offset, .bool)) }
+      last = apply("(CASE WHEN $1 = 0 THEN 0 ELSE pg_int8_add($1, $2) END)", limit, offset, .int8)
+      if late == nil { condition.append(apply("($1 > $2)", number.expression, offset, .bool)) }
     }
-    condition.append(apply("($1 <= $2)", rank, last, .bool))
-    func outside(_ index: Int, _ type: SQLType) -> TypedExpression { .column(relation: ranked, index: index, type) }
+    condition.append(
+      hasExtraRow
+        ? apply("(coalesce($1, 1) <= $2)", outside(width + 2, .int8), last, .bool)
+        : apply("($1 <= $2)", rank, last, .bool))
     var outputs = query.columns.enumerated().map { outside($0, $1.type) }
     if let late, case .select(let select) = query.body {
       outputs = zip(select.targets, late.places).map { target, place in
@@ -53,17 +48,43 @@ struct WithTies: Pass {
       }
     }
     var result = Query(
-      body: .select(
-        Select(
-          targets: outputs, from: [.relation(ranked)],
-          condition: .and(condition))), columns: query.columns, outputRelation: -1)
+      Select(targets: outputs + (hasExtraRow ? [rank] : []), from: [.relation(ranked)], condition: .and(condition)))
     // Late targets are also computed for the rows that OFFSET skips.
     if late != nil { result.offset = query.offset }
-    result.commonTables = query.commonTables
-    result.orderBy = zip(query.orderBy, places).map { key, place in
-      key.by(outside(place, key.expression.type))
+    if hasExtraRow {
+      result.orderBy = [number]
+      result = rows(of: result, upToRank: last)
+    } else {
+      result.orderBy = zip(query.orderBy, places).map { key, place in key.by(outside(place, key.expression.type)) }
     }
+    (result.columns, result.commonTables) = (query.columns, query.commonTables)
     return result
+  }
+
+  /// Filters by the last column, and drops it. The rows keep their order; a sort would compute all of them before the first FETCH.
+  private mutating func rows(of query: Query, upToRank last: TypedExpression) -> Query {
+    let source = rangeTable.add(query.fenced, name: "*TIES*")
+    var targets = columns(of: source)
+    let condition = apply("($1 <= $2)", targets.removeLast(), last, .bool)
+    return Query(Select(targets: targets, from: [.relation(source)], condition: condition))
+  }
+
+  /// A new relation with the source's columns, followed by these.
+  private mutating func adding(_ windows: [TypedExpression], to source: Int) -> Int {
+    let select = Select(targets: columns(of: source) + windows, from: [.relation(source)], hasWindows: true)
+    return rangeTable.add(Query(select), name: "*TIES*")
+  }
+
+  private func columns(of relation: Int) -> [TypedExpression] {
+    rangeTable[relation].columns.enumerated().map { .column(relation: relation, index: $0, $1.type) }
+  }
+
+  private func apply(_ sql: String, _ left: TypedExpression, _ right: TypedExpression, _ type: SQLType)
+    -> TypedExpression
+  {
+    let signature = FunctionSignature(
+      kind: .function, name: "ties", argumentTypes: [.int8, .int8], resultType: type, implementation: .inline(sql))
+    return .call(TypedExpression.Call(signature: signature, arguments: [left, right], type: type))
   }
 
   private func removeLateTargets(from query: inout Query) throws(SQLError) -> LateTargets? {
@@ -89,7 +110,9 @@ struct WithTies: Pass {
     return select.targets.count - 1
   }
 
-  private func ranking(_ name: String, _ keys: [SortKey], _ catalog: FunctionCatalog) throws(SQLError)
+  private func window(
+    _ name: String, of arguments: [TypedExpression] = [], _ keys: [SortKey], _ catalog: FunctionCatalog
+  ) throws(SQLError)
     -> TypedExpression
   {
     guard let signature = catalog.functions(named: name).first(where: { $0.kind == .window }) else {
@@ -97,7 +120,8 @@ struct WithTies: Pass {
     }
     return .window(
       TypedExpression.WindowCall(
-        signature: signature, arguments: [], isStar: false, filter: nil, partitionBy: [], orderBy: keys, frame: nil,
+        signature: signature, arguments: arguments, isStar: false, filter: nil, partitionBy: [], orderBy: keys,
+        frame: nil,
         type: .int8))
   }
 }
