@@ -318,6 +318,12 @@ package final class ComputeSession: SessionBackend, CatalogUser {
   ) async throws(SQLError) -> StatementResult {
     if temporary.isOverdue { try await temporaryObjects.catchUp(before: tree) }
     switch tree {
+    case .block: try await transactions.takeUtilitySnapshot(scope, isLast: false)
+    case .copy, .explain, .prepare, .deallocate, .analyze, .cursor(.close):
+      try await transactions.takeUtilitySnapshot(scope, isLast: endsTransaction)
+    default: break
+    }
+    switch tree {
     case .select, .insert, .update, .delete, .merge, .call:
       return try await runner.result(of: command, parameters, scope, endsTransaction: endsTransaction)
     case .block(let text):
@@ -374,7 +380,10 @@ package final class ComputeSession: SessionBackend, CatalogUser {
     default:
       transactions.beginImplicitly()
       if !endsTransaction { transaction?.machine.expectSeveralSteps() }
-      return .done(.command(try await services.definitions.run(tree, command, scope, in: self)))
+      let tag = try await services.definitions.run(tree, command, scope, in: self)
+      // Not earlier: DDL would fail with 40001 whenever a writer that it has waited for commits.
+      if transaction != nil { try await transactions.takeUtilitySnapshot(scope, isLast: true) }
+      return .done(.command(tag))
     }
   }
 

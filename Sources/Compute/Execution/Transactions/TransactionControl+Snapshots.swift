@@ -22,6 +22,18 @@ extension TransactionControl {
     }
   }
 
+  /// As in PostgreSQL, a utility statement also fixes its transaction's snapshot and isolation level, even if it reads no rows.
+  ///
+  /// - Parameter isLast: outside of a block, no statement follows in the transaction.
+  func takeUtilitySnapshot(_ scope: StatementScope, isLast: Bool) async throws(SQLError) {
+    guard session.dialect.programHost == nil, session.isInBlock || !isLast else { return }
+    if session.transaction?.isBlock == true { session.transaction?.machine.beginStatement(isLast: false) }
+    guard modes.isolation.hasOneSnapshot else { return }
+    beginImplicitly()
+    session.transaction?.machine.beginStatement(isLast: false)
+    try await session.withReplanning(scope) { () throws(AttemptFailure) in try await takeSnapshot(scope) }
+  }
+
   /// Whether the next statement can send its request without `takeSnapshot` and `snapshot(for:)`.
   var needsNoSnapshot: Bool {
     guard session.statementSettings.replicaReading == nil else { return false }
