@@ -57,12 +57,18 @@ extension AnalyzedStatement {
   }
 
   /// Whether one of its plans searches for rows to lock or change, and another reads tables too. The searches must then start from
-  /// the statement's snapshot. SKIP LOCKED promises no consistent view, so such a statement needs none.
+  /// the statement's snapshot.
   package var searchesInParts: Bool {
-    let all = parts.map(\.statement) + [self]
-    return all.contains { !$0.searchedTables.isEmpty }
-      && !all.contains { $0.plan.source?.rowLocks?.wait == .skipLocked }
-      && all.count { !$0.searchedTables.isEmpty || $0.plan.source?.relations.isEmpty == false } > 1
+    let readers = (parts.map(\.statement) + [self]).filter {
+      !$0.searchedTables.isEmpty || $0.plan.source?.relations.isEmpty == false
+    }
+    guard readers.count > 1, readers.contains(where: { !$0.searchedTables.isEmpty }) else { return false }
+    // A queue's worker locks rows with SKIP LOCKED and then changes that table. The locked rows stay as they are, and a
+    // snapshot would make all workers compete for the same ones.
+    let takesJobs =
+      readers.count == 2 && readers[0].plan.source?.rowLocks?.wait == .skipLocked && !readers[1].plan.writes.isEmpty
+      && readers[1].searchedTables.count == 1 && readers[0].searchedTables.contains(readers[1].searchedTables[0])
+    return !takesJobs
   }
 
   /// Whether a query or a STABLE function may run after one of its writes, or after one that its triggers or functions make.
