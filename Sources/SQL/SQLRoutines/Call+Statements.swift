@@ -190,7 +190,7 @@ extension Call {
       !routine.function.isProcedure || routine.program.words.isDisjoint(with: ["commit", "rollback", "call", "do"])
     else { return false }
     return sql.text.lowercased().contains("nextval")
-      || interpreter.planner.image.functions(mentionedIn: sql.text).contains { $0.volatility == .volatile }
+      || Mentions(sql.text, in: interpreter.planner.image).functions.contains { $0.volatility == .volatile }
   }
 
   /// - Parameter body: returns whether the loop goes on. If it throws, the rollback closes the cursor.

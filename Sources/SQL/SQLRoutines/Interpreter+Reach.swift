@@ -6,7 +6,6 @@ import SQLTypes
 // What routines can see, judged by the names in their bodies. In doubt, everything.
 extension Interpreter {
   private static let writingWords: Set = ["insert", "update", "delete", "replace", "merge"]
-  private static let sessionWords: Set = ["nextval", "setval", "set_config", "current_setting"]
   private static let tableWords = writingWords.union([
     "select", "execute", "perform", "call", "table", "open", "do", "for", "from",
   ])
@@ -16,7 +15,7 @@ extension Interpreter {
     for armed in triggers {
       let routine = try routine(of: armed)
       if armed.conditionMayRead || reachesTables(routine.program) { return false }
-      if !planner.image.operatorsAndCasts(in: routine.function.body).isEmpty { return false }
+      if routine.program.runsUnknownSQL || !mentions(of: routine).functions.isEmpty { return false }
     }
     return true
   }
@@ -39,11 +38,8 @@ extension Interpreter {
     }
     // MySQL's programs also share user variables.
     if [own, others].allSatisfy({ $0.contains { planner.image.functions[$0.id]?.isMySQL == true } }) { return true }
-    if try mention(Self.sessionWords, own), try mention(Self.sessionWords, others),
-      try mention(Self.sessionWords.subtracting(["current_setting"]), own.union(others))
-    {
-      return true
-    }
+    let (ownState, otherState) = (try state(of: own), try state(of: others))
+    if !ownState.isEmpty, !otherState.isEmpty, ownState.union(otherState).contains(.changes) { return true }
     return own.contains { use in
       planner.image.tables[use.id] != nil
         && (others.contains(Use(id: use.id, writes: true))
@@ -71,14 +67,27 @@ extension Interpreter {
   /// Whether one of the functions may call a function of sequences.
   package func mayUseSequences(_ functions: Set<ObjectID>) throws(SQLError) -> Bool {
     guard let uses = try reach(of: functions) else { return true }
-    return try mention(["nextval", "setval"], uses)
+    return try state(of: uses).contains(.changesSequence)
   }
 
-  private func mention(_ words: Set<String>, _ uses: Set<Use>) throws(SQLError) -> Bool {
-    for use in uses where planner.image.functions[use.id]?.body.isEmpty == false {
-      if try !routine(use.id).program.words.isDisjoint(with: words) { return true }
+  /// Whether a trigger may change a setting between the rows of the writes.
+  package func triggersMayChangeSettings(_ writes: [PlannedWrite]) throws(SQLError) -> Bool {
+    guard let uses = try reach(of: TriggersOfWrites(writes, in: planner.image).functionsBetweenRows) else {
+      return true
     }
-    return false
+    return try state(of: uses).contains(.changesSetting)
+  }
+
+  private func state(of uses: Set<Use>) throws(SQLError) -> Mentions.State {
+    var state: Mentions.State = []
+    for use in uses where planner.image.functions[use.id]?.body.isEmpty == false {
+      state.formUnion(mentions(of: try routine(use.id)).state)
+    }
+    return state
+  }
+
+  private func mentions(of routine: Routine) -> Mentions {
+    Mentions(routine.function.body, words: routine.program.words, in: planner.image)
   }
 
   /// All that the functions may use; nil if it cannot be known.
@@ -118,7 +127,7 @@ extension Interpreter {
   }
 
   private func calls(in expressions: [String]) -> [Use] {
-    expressions.flatMap(planner.image.functions(mentionedIn:)).map { Use(id: $0.id, writes: false) }
+    expressions.flatMap { Mentions($0, in: planner.image).functions }.map { Use(id: $0.id, writes: false) }
   }
 
   private func defaultExpression(of column: ColumnDefinition) -> String? {
@@ -130,15 +139,43 @@ extension Interpreter {
   }
 
   private func uses(of function: FunctionDefinition) throws(SQLError) -> [Use]? {
-    let (image, words) = (planner.image, try routine(function.id).program.words)
-    guard words.isDisjoint(with: ["execute", "currval", "lastval"]) else { return nil }
-    let routines = words.flatMap { image.functions(named: $0) } + image.operatorsAndCasts(in: function.body)
+    let routine = try routine(function.id)
+    let (mentions, words) = (mentions(of: routine), routine.program.words)
+    guard !routine.program.runsUnknownSQL, !mentions.state.contains(.readsSequence) else { return nil }
     let called =
-      routines.map { Use(id: $0.id, writes: false) } + calls(in: function.arguments.compactMap(\.defaultExpression))
+      mentions.functions.map { Use(id: $0.id, writes: false) }
+      + calls(in: function.arguments.compactMap(\.defaultExpression))
     guard !words.isDisjoint(with: Self.tableWords) else { return called }
     // The words of MySQL's dialect have lost their letter case.
     guard !function.isMySQL else { return nil }
-    let named = image.schemas.keys.flatMap { schema in words.compactMap { image.relation(named: $0, in: schema) } }
-    return called + named.map { Use(id: $0.id, writes: !words.isDisjoint(with: Self.writingWords)) }
+    return called + mentions.relations.map { Use(id: $0, writes: !words.isDisjoint(with: Self.writingWords)) }
+  }
+}
+
+extension Program {
+  /// Whether its words do not tell what it uses: it has dynamic SQL, or a statement such as SET, TRUNCATE or other DDL.
+  fileprivate var runsUnknownSQL: Bool {
+    if words.contains("execute") { return true }
+    switch body {
+    case .procedural(let step, _): return Self.isUnknown(step)
+    case .statements(let all): return all.contains { Self.isUnknown($0.tree) }
+    }
+  }
+
+  private static func isUnknown(_ step: Step) -> Bool {
+    switch step.action {
+    case .block(_, _, let body, let handlers, _): (body + handlers.flatMap(\.body)).contains(where: isUnknown)
+    case .choice(let branches, let otherwise): (branches.flatMap(\.body) + (otherwise ?? [])).contains(where: isUnknown)
+    case .loop(_, _, let body): body.contains(where: isUnknown)
+    case .run(.query(let sql), _, _): isUnknown(sql.tree)
+    default: false
+    }
+  }
+
+  private static func isUnknown(_ tree: Statement) -> Bool {
+    switch tree {
+    case .select, .insert, .update, .delete, .merge, .call, .notify: false
+    default: true
+    }
   }
 }

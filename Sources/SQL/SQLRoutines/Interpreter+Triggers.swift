@@ -16,11 +16,6 @@ package final class ArmedTrigger: Sendable {
   /// Whether its WHEN depends on more than the row. `Interpreter.fire` then leaves WHEN to `Interpreter.skippedTriggers`.
   package let conditionUsesState: Bool
 
-  private static let sessionWords: Set = [
-    "pg_trigger_depth", "current_setting", "currval", "lastval", "current_user", "current_role", "user", "pg_has_role",
-    "row_security_active",
-  ]
-
   /// Whether it is an AFTER trigger whose WHEN could have another result by the time that the trigger runs.
   package var isDecidedAtWrite: Bool { conditionUsesState && trigger.kind.moment == .row }
 
@@ -28,9 +23,8 @@ package final class ArmedTrigger: Sendable {
     guard let trigger = attachment.trigger, trigger.kind.contains(event), let relation = image.relation(id)
     else { return nil }
     (self.id, self.trigger, self.relation, self.rowType) = (attachment.id, trigger, id, rowType)
-    (name, conditionMayRead) = (attachment.name, image.conditionMayRead(attachment))
-    let words = trigger.condition.lowercased().split { !$0.isLetter && $0 != "_" }
-    conditionUsesState = conditionMayRead || words.contains { Self.sessionWords.contains(String($0)) }
+    (name, conditionMayRead) = (attachment.name, attachment.conditionMayRead(in: image))
+    conditionUsesState = conditionMayRead || !Mentions(trigger.condition, in: image).state.isEmpty
     let names = [relation.name, relation.name, image.schemas[relation.schemaID]?.name ?? ""].map {
       Value(.text($0), .name)
     }

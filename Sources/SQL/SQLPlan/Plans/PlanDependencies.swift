@@ -102,7 +102,7 @@ package struct PlanDependencies: Sendable, Hashable {
   mutating func runs(_ function: FunctionDefinition, in image: Image) {
     runsRoutines = true
     if function.volatility == .stable { runsStableRoutines = true }
-    for reached in image.functions(reachedFrom: function) {
+    for reached in Mentions.functions(reachedFrom: function, in: image) {
       functions[reached.name] = image.functions(named: reached.name)
       if reached.volatility == .volatile { volatileRoutines.insert(reached.id) }
     }

@@ -93,7 +93,7 @@ package struct RowwisePlan: Sendable {
   package var updateTimes: [(column: Int, value: PlanParameter)] = []
   /// Each row is written before the next one is computed.
   package var isStepwise = false
-  /// See `Image.conditionMayRead`.
+  /// See `Attachment.conditionMayRead`.
   var hasReadingCondition = false
   /// Several parts of the statement write the table. As in PostgreSQL, each leaves the rows alone that earlier ones have written.
   package var tracksRows = false

@@ -99,7 +99,7 @@ extension RowwisePlanner {
     (plan.reinsertsRows, plan.isOneOfSeveral, plan.counting) = (reinsertsRows, isOneOfSeveral, counting)
     (plan.isHeir, plan.isStepwise, plan.tracksRows) = (isHeir, analyzer.isStepwise, tracksRows)
     plan.hasReadingCondition = ([table] + image.leaves(of: table.id)).contains {
-      image.triggers(of: $0.id).contains(where: image.conditionMayRead)
+      image.triggers(of: $0.id).contains { $0.conditionMayRead(in: image) }
     }
     for (column, time) in analyzer.updateTimes[table.id] ?? [] {
       if let value = try analyzer.writes.rowParameter(time) { plan.updateTimes.append((column, value)) }

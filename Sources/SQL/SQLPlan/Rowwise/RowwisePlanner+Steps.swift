@@ -75,7 +75,9 @@ extension RowwisePlanner {
     var found: Set<ObjectID> = []
     func note(_ part: TypedExpression) {
       guard case .call(let call) = part, call.isRoutine else { return }
-      let reached = image.functions(named: call.signature.name).flatMap(image.functions(reachedFrom:))
+      let reached = image.functions(named: call.signature.name).flatMap {
+        Mentions.functions(reachedFrom: $0, in: image)
+      }
       found.formUnion(reached.map(\.id))
     }
     var walker = QueryWalker(rangeTable: analyzer.rangeTable)
