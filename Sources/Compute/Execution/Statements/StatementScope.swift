@@ -23,6 +23,8 @@ package final class StatementScope {
   var isWrite = false
   /// Its plan, until its AFTER triggers have run.
   var running: AnalyzedStatement?
+  /// Set for the query of a cursor, which needs the keys of the rows that it locks.
+  var isOfCursor = false
   /// Set for the query of a cursor whose routines run during FETCH.
   var isComputedByFetch = false
   /// The query of the cursor that this statement is reading.

@@ -127,11 +127,11 @@ struct LockPlanner {
   func rowLock(
     _ id: Int, _ table: TableDefinition, _ strength: RowLockStrength, tabletColumn: Int, keyColumns: [Int]
   ) -> RowLocks.Target {
-    let key = commonKey(of: table)?.parts.map { table.columns[$0.column - 1].name }
+    let key = commonKey(of: table)?.parts.map { table.columns[$0.column - 1].name } ?? [RangeTable.rowColumn]
     return RowLocks.Target(
       relation: id, strength: strength, tabletColumn: tabletColumn, keyColumns: keyColumns,
-      lookup: KeyLookup.template(
-        table, key ?? [RangeTable.rowColumn], image: planner.image))
+      lookup: KeyLookup.template(table, key, image: planner.image),
+      read: KeyLookup.template(table, key, image: planner.image, .read))
   }
 
   /// Given a tablet and a key: whether no other transaction has locked the row.

@@ -473,6 +473,15 @@ package struct RowLocks: Sendable {
     package var keyColumns: [Int]
     /// Locks rows by their keys.
     var lookup: SQLTemplate
+    /// Reads a row by its key.
+    var read: SQLTemplate
+
+    /// The query for all columns of one row.
+    package func read(_ key: [StoredValue], in tablet: TabletTarget) -> Fragment {
+      var fragment = read.fragment([tablet], [])
+      fragment.parameters = key.map { .constant($0) }
+      return fragment
+    }
 
     /// The fragment that locks rows of a tablet, whose keys are its parameter rows. It returns the keys that it found.
     package func lookup(in tablet: TabletTarget) -> Fragment {

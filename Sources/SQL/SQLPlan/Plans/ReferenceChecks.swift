@@ -193,6 +193,8 @@ package struct KeyLookup: Sendable {
     case lock
     /// Fail with 23503 if there is no row. Clients never see that error.
     case require
+    /// Return the whole row, without a lock.
+    case read
   }
 
   /// nil if the table no longer exists.
@@ -223,6 +225,10 @@ package struct KeyLookup: Sendable {
     switch purpose {
     case .find: parts = [.text("UPDATE "), .table(0), .text("\(update) RETURNING \(values)")]
     case .lock: parts = [.text("UPDATE "), .table(0), .text(update)]
+    case .read:
+      let columns = table.columns.map { TabletSchema.quoted($0.name) }
+      parts = [.text("SELECT \(columns.joined(separator: ", ")) FROM "), .table(0), .text(" WHERE \(tests)")]
+      return SQLTemplate(parts: parts, parameters: [], columnCount: columns.count)
     case .require:
       parts = [
         .text("SELECT CASE WHEN EXISTS (SELECT 1 FROM "), .table(0),
