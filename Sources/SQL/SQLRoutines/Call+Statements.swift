@@ -182,33 +182,35 @@ extension Call {
     try ask(.run(statement))
   }
 
-  /// Whether a FOR loop needs a real cursor, so that the query's volatile calls take turns with the loop's body. Such a cursor
-  /// would not survive the end of the transaction.
-  func fetchesOneByOne(_ slot: Int) -> Bool {
-    guard routine.program.mysql == nil, let sql = routine.program.variables[slot].cursor?.query,
-      case .select(let query) = sql.tree, query.locking.isEmpty,
-      !routine.function.isProcedure || routine.program.words.isDisjoint(with: ["commit", "rollback", "call", "do"])
-    else { return false }
-    return sql.text.lowercased().contains("nextval")
-      || Mentions(sql.text, in: interpreter.planner.image).functions.contains { $0.volatility == .volatile }
-  }
-
-  /// - Parameter body: returns whether the loop goes on. If it throws, the rollback closes the cursor.
-  func forEachFetch(
-    _ slot: Int, _ source: Program.Source, into targets: [Program.Target], _ body: () throws(SQLError) -> Bool
-  ) throws(SQLError) {
-    let name = variables[slot]
-    variables[slot] = Value(.null, name.type)
-    defer { variables[slot] = name }
-    try open(slot, source, isScroll: nil)
-    let opened = try cursorName(slot)
-    let next = NestedStatement(
-      text: "FETCH", tree: .cursor(.fetch(name: opened, .forward(1), isMove: false)), keptRows: 1)
-    while case let answer = try ask(.run(next)), answer.count > 0 {
-      try assign(answer, to: targets)
-      guard try body() else { break }
+  /// Runs a FOR loop over a query or a bound cursor.
+  ///
+  /// - Parameter body: returns whether the loop goes on. If it throws, the rollback closes the loop's cursor.
+  func forEachRow(of source: Program.Source, into targets: [Program.Target], _ body: () throws(SQLError) -> Bool)
+    throws(SQLError)
+  {
+    var (isFirst, goesOn) = (true, true)
+    func iterate(_ answer: RoutineAnswer) throws(SQLError) {
+      let type = try rowType(answer)
+      if exchange(&isFirst, with: false), answer.rows.isEmpty { try assign(answer, to: targets) }
+      try forEachPart(of: answer) { (part) throws(SQLError) in
+        for row in part.rows where goesOn {
+          try assign(row: Value(row: row, type), to: targets)
+          goesOn = try body()
+        }
+        return goesOn
+      }
     }
-    try ask(.run(NestedStatement(text: "CLOSE", tree: .cursor(.close(name: opened)))))
+    let mayPrefetch = if case .cursor = source { false } else { true }
+    let answer = try run(source, purpose: .loop(mayPrefetch: mayPrefetch))
+    guard let cursor = answer.cursor else { return try iterate(answer) }
+    while goesOn {
+      let count = isFirst ? cursor.firstRows : cursor.laterRows
+      let fetch = CursorStatement.fetch(name: cursor.name, .forward(Int64(count)), isMove: false)
+      let rows = try ask(.run(NestedStatement(text: "FETCH", tree: .cursor(fetch), purpose: .loopStep)))
+      try iterate(rows)
+      if rows.count < count { break }
+    }
+    try ask(.run(NestedStatement(text: "CLOSE", tree: .cursor(.close(name: cursor.name)), purpose: .loopStep)))
   }
 
   func fetch(_ slot: Int, _ written: CursorStatement.Direction, count: Program.SQL?, into targets: [Program.Target])

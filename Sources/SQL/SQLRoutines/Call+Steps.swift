@@ -131,20 +131,7 @@ extension Call {
       }
     case .rows(let targets, let source):
       if case .cursor = source { (isOpen[targets[0].slot], variables[targets[0].slot]) = (true, Value(.null, .record)) }
-      if case .cursor(let slot, _) = source, fetchesOneByOne(slot) {
-        try forEachFetch(slot, source, into: targets, round)
-        break
-      }
-      let answer = try run(source)
-      let type = try rowType(answer)
-      if answer.rows.isEmpty { try assign(answer, to: targets) }
-      try forEachPart(of: answer) { (part) throws(SQLError) in
-        for row in part.rows {
-          try assign(row: Value(row: row, type), to: targets)
-          guard try round() else { return false }
-        }
-        return true
-      }
+      try forEachRow(of: source, into: targets, round)
     case .elements(let targets, let sql, let slice):
       for element in try elements(of: value(sql), slice: slice) {
         try targets.count == 1 ? assign(element, to: targets[0]) : assign(row: element, to: targets)

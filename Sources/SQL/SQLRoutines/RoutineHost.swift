@@ -56,12 +56,16 @@ package struct NestedStatement: Sendable {
   package var sight = Sight.own
 
   /// Why the routine runs it.
-  package enum Purpose: Sendable {
+  package enum Purpose: Sendable, Equatable {
     case statement
     /// PostgreSQL stops such a query after its first row.
     case firstRow
     /// It computes an expression, such as the condition of IF.
     case expression
+    /// The query of a FOR loop. The answer may have a cursor in place of rows.
+    case loop(mayPrefetch: Bool)
+    /// FETCH or CLOSE of that cursor.
+    case loopStep
   }
 
   /// Which commits a query sees under READ COMMITTED.
@@ -81,6 +85,8 @@ package struct RoutineAnswer: Sendable {
   package var rows: [[StoredValue]] = []
   /// nil if `rows` are all that were asked for.
   package var rest: (any PendingRows)?
+  /// Set if a FOR loop must fetch its rows: so many at first, and so many each later time.
+  package var cursor: (name: String, firstRows: Int, laterRows: Int)?
   package var count: Int
   /// The first key that an INSERT has generated.
   package var insertID: Int64?

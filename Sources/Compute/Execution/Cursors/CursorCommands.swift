@@ -61,8 +61,44 @@ struct CursorCommands {
     guard session.cursors[declaration.name] == nil else {
       throw SQLError(.duplicateCursor, "cursor \"\(declaration.name)\" already exists")
     }
+    guard declaration.isScroll != true || declaration.query.locking.isEmpty else {
+      throw SQLError(
+        .featureNotSupported, "DECLARE SCROLL CURSOR with a locking clause is not supported",
+        detail: "Scrollable cursors must be READ ONLY.")
+    }
     let query = try await session.plans.inner(
       .select(declaration.query), text: command.text, declaredTypes: command.declaredTypes)
+    try await open(declaration, query, parameters, scope)
+  }
+
+  /// Opens a cursor for a FOR loop whose body could tell when the rows are computed. Returns its name; nil if the loop needs none.
+  ///
+  /// - Parameter firstRows: how many rows the loop fetches before its first iteration.
+  func openLoop(
+    over query: PreparedCommand, _ parameters: [StoredValue], firstRows: Int, _ scope: StatementScope,
+    within parent: StatementScope
+  ) async throws(SQLError) -> String? {
+    guard case .select(let tree)? = query.tree, let analyzed = query.analyzed, analyzed.writes.isEmpty,
+      !analyzed.columns.isEmpty,
+      case .query(let plan) = analyzed.plan,
+      plan.rowLocks != nil || !analyzed.dependencies.volatileRoutines.isEmpty
+        || !analyzed.dependencies.advancedSequences.isEmpty
+        || analyzed.isVolatile && !Mentions(query.text, in: session.image).state.isEmpty
+    else { return nil }
+    if session.temporary.isOverdue { try await session.temporaryObjects.catchUp(before: .select(tree)) }
+    session.transaction?.machine.beginStatement(isLast: false)
+    session.routines.lastCursor += 1
+    let name = "<unnamed portal \(session.routines.lastCursor)>"
+    try await open(.init(name: name, query: tree, isHeld: true), query, parameters, firstRows: firstRows, scope)
+    session.cursors[name]?.loopStatement = parent
+    return name
+  }
+
+  private func open(
+    _ declaration: CursorStatement.Declaration, _ query: PreparedCommand, _ parameters: [StoredValue],
+    firstRows: Int = 0,
+    _ scope: StatementScope
+  ) async throws(SQLError) {
     guard let analyzed = query.analyzed, analyzed.writes.isEmpty else {
       throw SQLError(.featureNotSupported, "DECLARE CURSOR must not contain data-modifying statements in WITH")
     }
@@ -74,6 +110,7 @@ struct CursorCommands {
     // each request with the rows of one moment.
     let lasting = StatementScope(counter: session.services.counter)
     (lasting.isComputedByFetch, lasting.startSavepoint) = (isLate, scope.startSavepoint)
+    (isEarly ? scope : lasting).isOfCursor = session.isInBlock
     let handler = scope.cancellation.onStop {
       lasting.cancellation.stop(scope.cancellation.failure ?? SQLError(.queryCanceled, "canceling statement"))
     }
@@ -82,9 +119,15 @@ struct CursorCommands {
       let outcome = try await session.runner.run(
         query, parameters, isEarly ? scope : lasting, .init(isLast: !session.isInBlock))
       let cursor = SessionCursor(
-        declaration, columns: query.columns ?? [], text: command.text,
+        declaration, columns: query.columns ?? [], text: query.text,
         source: outcome.rows ?? StaticSource(RowBatch(columnCount: 0)), scope: lasting, session: session)
-      if isEarly || !session.isInBlock { try await cursor.readToEnd() } else { try await cursor.begin() }
+      if let locked = outcome.rows as? LockedRows {
+        try await locked.watch(from: firstRows, limit: declaration.query.limit, session, scope)
+      } else if isEarly || !session.isInBlock {
+        try await cursor.readToEnd()
+      } else {
+        try await cursor.begin()
+      }
       if isEarly {
         // COMMIT would compute all rows of a cursor WITH HOLD anyway.
         guard declaration.isHeld || scope.changedByRoutines.isEmpty && session.sequences.values == sequences else {
@@ -110,10 +153,10 @@ struct CursorCommands {
 
   var hasUnfinishedHolds: Bool { session.hasCursors && session.cursors.values.contains { $0.isUnfinishedHold } }
 
-  /// Reads the cursors WITH HOLD to their end, before COMMIT.
-  func finishHolds() async throws(SQLError) {
+  /// Reads the cursors WITH HOLD to their end, before COMMIT. Those of FOR loops also outlast a ROLLBACK.
+  func finishHolds(onlyLoops: Bool = false) async throws(SQLError) {
     for cursor in session.cursors.values.sorted(by: { $0.declaration.name < $1.declaration.name })
-    where cursor.isUnfinishedHold {
+    where cursor.isUnfinishedHold && (!onlyLoops || cursor.loopStatement != nil) {
       try await session.inScope { (scope) throws(SQLError) in
         try await cursor.reading(for: scope) { () throws(SQLError) in try await cursor.readToEnd() }
       }
@@ -128,6 +171,10 @@ struct CursorCommands {
   /// Closes the cursors of a transaction that has ended, except those declared WITH HOLD after a commit.
   func transactionEnded(isCommitted: Bool) {
     close { cursor in
+      if let statement = cursor.loopStatement {
+        cursor.isCommitted = true
+        return statement.cancellation.isOver || cursor.isUnfinishedHold
+      }
       if cursor.isCommitted { return false }
       cursor.isCommitted = isCommitted && cursor.declaration.isHeld
       return !cursor.isCommitted

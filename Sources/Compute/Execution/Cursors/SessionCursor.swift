@@ -23,6 +23,8 @@ package final class SessionCursor {
   let savepoint: UInt32
   /// Whether the transaction that declared it has committed (WITH HOLD).
   var isCommitted = false
+  /// For the cursor of a FOR loop: the statement that runs the loop. The cursor outlasts the transactions that the loop ends.
+  var loopStatement: StatementScope?
 
   /// The VOLATILE functions that DECLARE has had to call for all rows.
   var earlyRoutines: Set<ObjectID> = []
@@ -62,8 +64,8 @@ package final class SessionCursor {
     roomBytes = declaration.isScroll.map { $0 ? .max : -1 } ?? session.settings.bytes("work_mem")
   }
 
-  /// Whether reading it may call volatile functions.
-  var isComputedByFetch: Bool { scope.isComputedByFetch && source is LocalSource }
+  /// Whether reading it may call volatile functions, or send requests of the transaction.
+  var isComputedByFetch: Bool { scope.isComputedByFetch && source is LocalSource || source is LockedRows }
 
   /// Whether COMMIT must read its remaining rows, because their errors and effects belong to the transaction.
   var isUnfinishedHold: Bool { declaration.isHeld && source != nil }
@@ -75,6 +77,7 @@ package final class SessionCursor {
 
   func note(_ writes: [PlannedWrite]) {
     if !earlyRoutines.isEmpty, !isCommitted { laterWrites.formUnion(writes) }
+    if let locked = source as? LockedRows, let session { locked.note(writes, in: session.image) }
   }
 
   /// Throws if FETCH cannot go on, or if `earlyRoutines` might now give other values for the remaining rows.
@@ -82,7 +85,9 @@ package final class SessionCursor {
     guard isReady else {
       throw SQLError(.objectNotInPrerequisiteState, "portal \"\(declaration.name)\" cannot be run")
     }
-    guard !laterWrites.isEmpty, place < readCount, let session else { return }
+    guard !laterWrites.isEmpty, place < readCount || (source as? LockedRows)?.isAtEnd == false, let session else {
+      return
+    }
     let (writes, functions) = (Array(laterWrites), earlyRoutines)
     if try await session.interpreting({ try $0.mayUseTables(of: writes, from: functions) }) {
       throw Self.unsupported("reads a table which has changed since DECLARE")
@@ -214,6 +219,7 @@ package final class SessionCursor {
   }
 
   private func next(of source: any BatchSource, wanted: Int) async throws(SQLError) -> RowBatch? {
+    if let locked = source as? LockedRows, let session { return try await locked.next(atMost: wanted, session, scope) }
     guard scope.isComputedByFetch, let local = source as? LocalSource, let session else {
       return try await source.next()
     }

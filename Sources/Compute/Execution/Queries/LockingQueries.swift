@@ -36,7 +36,9 @@ extension QueryExecution {
         try await session.transactions.sharedSnapshot(for: analyzed, scope)
       }
     }
+    query.callsVolatileRoutines = !analyzed.dependencies.volatileRoutines.isEmpty && session.dialect.programHost == nil
     let source = try await query.openLocking(plan, parameters, scope)
+    if scope.isOfCursor, source is LockedRows, !analyzed.columns.isEmpty { return source }
     let hasNoColumns = analyzed.columns.isEmpty && analyzed.command == .select
     guard analyzed.dependencies.runsRoutines && !scope.isComputedByFetch || hasNoColumns else { return source }
     let columnCount = plan.rowLocks?.visibleColumns ?? plan.columnCount
@@ -54,13 +56,40 @@ extension QueryExecution {
     }
     try failing { () throws(SQLError) in try session.admission.check(locks) }
     do throws(AttemptFailure) {
-      return try await lockedRows(plan, rowLocks, parameters, scope).source(firstColumns: rowLocks.visibleColumns)
+      let start = callsVolatileRoutines ? session.transaction.map { session.transactions.setSavepoint(in: $0) } : nil
+      defer { if let start { session.transaction?.machine.release(start) } }
+      let rows = try await lockedRows(plan, rowLocks, parameters, scope)
+      if let start {
+        try await failingAsync { () throws(SQLError) in
+          try await refuseChanges(to: rows, RowVersions(plan, rowLocks), since: start, scope)
+        }
+      }
+      return scope.isOfCursor
+        ? LockedRows(rows, RowVersions(plan, rowLocks)) : rows.source(firstColumns: rowLocks.visibleColumns)
     } catch {
       guard case .failed(let failure) = error, failure.sqlState == .lockNotAvailable, rowLocks.wait == .noWait else {
         throw error
       }
       let name = locks.relations.first?.name ?? ""
       throw .failed(SQLError(.lockNotAvailable, "could not obtain lock on row in relation \"\(name)\""))
+    }
+  }
+
+  /// PostgreSQL skips a row that the query's functions have changed by the time that it is locked. Here all calls come before the
+  /// locks, so it is not known which change came in time.
+  private func refuseChanges(
+    to rows: RowStore, _ versions: RowVersions, since start: Savepoint, _ scope: StatementScope
+  ) async throws(SQLError) {
+    guard versions.mayChange(by: scope.changedByRoutines, in: session.image) else { return }
+    var earlier = session.queries
+    earlier.hiddenSince = start.number
+    let slices = rows.slices(scope.cancellation)
+    while let slice = try await slices.next() {
+      let former = try await versions.read(slice, by: earlier, scope)
+      guard try await versions.read(slice, by: session.queries, scope) != former else { continue }
+      throw SQLError(
+        .featureNotSupported, "a function that changes the rows which its query locks is not supported",
+        hint: "Lock the rows in a subquery, and call the function in the outer query.")
     }
   }
 

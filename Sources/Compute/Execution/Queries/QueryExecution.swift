@@ -29,6 +29,8 @@ package struct QueryExecution {
   var isReadAtOnce = false
   /// The compute node computes no row before the last one has been used.
   var isStepwise = false
+  /// Whether its functions may change the rows that it locks.
+  var callsVolatileRoutines = false
   /// The savepoint whose later changes it does not see: see `StatementScope.startSavepoint`.
   var hiddenSince: UInt32?
 

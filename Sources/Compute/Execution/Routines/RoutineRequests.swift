@@ -138,6 +138,11 @@ struct RoutineRequests {
         SQLState(rawValue: "2D000"), "invalid transaction termination",
         hint: "A procedure can do this only outside of transaction blocks and of blocks with EXCEPTION.")
     }
+    if session.cursorCommands.hasUnfinishedHolds, let scope = session.scope {
+      // Their queries may need the slot.
+      try? session.services.local.pause(scope.cancellation)
+      try await session.cursorCommands.finishHolds(onlyLoops: true)
+    }
     session.routines.hasCommitted = true
     if commits { try await session.commitImplicitTransaction() } else { await session.transactionFailed() }
     session.transactions.beginImplicitly()
@@ -177,8 +182,21 @@ struct RoutineRequests {
       var command = try await prepared(statement.tree, text: statement.text)
       if statement.purpose == .firstRow { command = try await limitedToFirstRow(command) }
       guard let tree = command.tree else { return RoutineAnswer() }
-      if command.kind != .select || command.analyzed?.parts.isEmpty == false { session.routines.effects += 1 }
+      if command.kind != .select && statement.purpose != .loopStep || command.analyzed?.parts.isEmpty == false {
+        session.routines.effects += 1
+      }
       var answer = RoutineAnswer()
+      if case .loop(let mayPrefetch) = statement.purpose {
+        // PostgreSQL does not prefetch where the routine could commit.
+        let mayCommit = outer.mayCommit && statement.mayCommit && !session.settings.isInFunction
+        let (first, later) = mayPrefetch && !mayCommit ? (10, 50) : (1, 1)
+        if let name = try await session.cursorCommands.openLoop(
+          over: command, statement.values, firstRows: first, scope, within: parent)
+        {
+          answer.cursor = (name, first, later)
+          return answer
+        }
+      }
       let writes = PipelinedWrites(command, session).flatMap { $0.suitsRoutines ? $0 : nil }
       if let runs {
         answer.runsTogether = try await writes?.run(runs, scope) != nil
