@@ -317,11 +317,8 @@ package final class ComputeSession: SessionBackend, CatalogUser {
     endsTransaction: Bool
   ) async throws(SQLError) -> StatementResult {
     if temporary.isOverdue { try await temporaryObjects.catchUp(before: tree) }
-    switch tree {
-    case .block: try await transactions.takeUtilitySnapshot(scope, isLast: false)
-    case .copy, .explain, .prepare, .deallocate, .analyze, .cursor(.close):
-      try await transactions.takeUtilitySnapshot(scope, isLast: endsTransaction)
-    default: break
+    if tree.beginsWithSnapshot {
+      try await transactions.takeUtilitySnapshot(scope, isLast: endsTransaction && !tree.runsProcedure)
     }
     switch tree {
     case .select, .insert, .update, .delete, .merge, .call:
@@ -380,11 +377,17 @@ package final class ComputeSession: SessionBackend, CatalogUser {
     default:
       transactions.beginImplicitly()
       if !endsTransaction { transaction?.machine.expectSeveralSteps() }
-      let tag = try await services.definitions.run(tree, command, scope, in: self)
-      // Not earlier: DDL would fail with 40001 whenever a writer that it has waited for commits.
-      if transaction != nil { try await transactions.takeUtilitySnapshot(scope, isLast: true) }
-      return .done(.command(tag))
+      return .done(.command(try await define(tree, command, scope)))
     }
+  }
+
+  private func define(_ tree: Statement, _ command: PreparedCommand, _ scope: StatementScope) async throws(SQLError)
+    -> String
+  {
+    let tag = try await services.definitions.run(tree, command, scope, in: self)
+    // Not earlier: DDL would fail with 40001 whenever a writer that it has waited for commits.
+    if transaction != nil { try await transactions.takeUtilitySnapshot(scope, isLast: true) }
+    return tag
   }
 
   /// The result of the running statement.

@@ -2,6 +2,7 @@ import ClusterTransactions
 import EventLoop
 import Metadata
 import SQLPlan
+import SQLTree
 import SQLTypes
 import ShardClient
 import StorageModel
@@ -199,5 +200,15 @@ extension TransactionControl {
       transaction.used(request.fragments)
     }
     transaction.announcedTables = []
+  }
+}
+
+extension Statement {
+  /// Whether `takeUtilitySnapshot` comes before it. Statements with a plan take their snapshot themselves.
+  var beginsWithSnapshot: Bool {
+    switch self {
+    case .block, .copy, .explain, .prepare, .deallocate, .analyze, .cursor(.close): true
+    default: false
+    }
   }
 }
