@@ -51,7 +51,6 @@ package struct WriteExecution {
       let (functions, hasReturning) = (analyzed.dependencies.volatileRoutines, !analyzed.columns.isEmpty)
       let needsSteps = try await session.interpreting {
         try $0.maySee(stepwise.writes, from: functions) || hasReturning && $0.mayWrite(functions)
-          || $0.triggersMayChangeSettings(stepwise.writes)
       }
       if needsSteps { return stepwise }
     }

@@ -91,22 +91,12 @@ package struct Planner: Sendable {
     {
       analyzed = try attempt(byRow: true)
     }
-    // A trigger may change a setting that the next row reads.
-    let readsSetting =
-      analyzed.command == .update && analyzed.writes.contains { hasBeforeRowTriggers($0) }
-      && Mentions(text, in: image).state.contains(.readsSetting)
-    guard !analyzed.dependencies.volatileRoutines.isEmpty || readsSetting, !analyzed.plan.insertsOneRow,
+    guard !analyzed.dependencies.volatileRoutines.isEmpty, !analyzed.plan.insertsOneRow,
       !analyzed.readsAllFirstInMySQL(statement)
     else { return analyzed }
     earlierRows?.keepAnalysis()
     guard case .write(let stepwise) = try attempt(byRow: true, isStepwise: true).plan else { return analyzed }
     return analyzed.with(stepwise: stepwise)
-  }
-
-  private func hasBeforeRowTriggers(_ write: PlannedWrite) -> Bool {
-    write.affectedTables(in: image).flatMap { image.triggers(of: $0) }.contains {
-      $0.trigger?.kind.contains([.row, .before]) == true
-    }
   }
 
   func analyze(_ statement: Statement, _ analyzer: Analyzer, byRow: Bool) throws(SQLError) -> AnalyzedStatement {

@@ -39,9 +39,7 @@ extension RowwisePlanner {
   /// The search of ON CONFLICT runs for each row, and sees the earlier ones. Its subqueries must not.
   private func isLate(_ value: TypedExpression) -> Bool {
     if findsHiddenRows { return true }
-    guard conflictClause != nil else {
-      return analyzer.isStepwise && (callsVolatileRoutine(value) || readsSetting(value))
-    }
+    guard conflictClause != nil else { return analyzer.isStepwise && callsVolatileRoutine(value) }
     var found = false
     var walker = QueryWalker(rangeTable: analyzer.rangeTable)
     walker.onRelation = { if case .table = self.analyzer.rangeTable[$0].source { found = true } }
@@ -66,12 +64,6 @@ extension RowwisePlanner {
       }
       if !others.contains(part) || part.isVolatile { others.append(part) }
       return others.lastIndex(of: part).map { .column(relation: target.relation, index: width + $0, part.type) }
-    }
-  }
-
-  private func readsSetting(_ value: TypedExpression) -> Bool {
-    value.contains(intoQueries: false) {
-      if case .call(let call) = $0 { Mentions.state(of: call.signature.name).contains(.readsSetting) } else { false }
     }
   }
 
