@@ -2,6 +2,7 @@ import ClusterTransactions
 import EventLoop
 import Metadata
 import SQLPlan
+import SQLTree
 import SQLTypes
 import ShardClient
 import StorageModel
@@ -20,6 +21,18 @@ extension TransactionControl {
     transaction.snapshot = try await failingAsync { () throws(SQLError) in
       try await session.services.snapshots.take(scope.cancellation)
     }
+  }
+
+  /// As in PostgreSQL, a utility statement also fixes its transaction's snapshot and isolation level, even if it reads no rows.
+  ///
+  /// - Parameter isLast: outside of a block, no statement follows in the transaction.
+  func takeUtilitySnapshot(_ scope: StatementScope, isLast: Bool) async throws(SQLError) {
+    guard session.dialect.programHost == nil, session.isInBlock || !isLast else { return }
+    if session.transaction?.isBlock == true { session.transaction?.machine.beginStatement(isLast: false) }
+    guard modes.isolation.hasOneSnapshot else { return }
+    beginImplicitly()
+    session.transaction?.machine.beginStatement(isLast: false)
+    try await session.withReplanning(scope) { () throws(AttemptFailure) in try await takeSnapshot(scope) }
   }
 
   /// Whether the next statement can send its request without `takeSnapshot` and `snapshot(for:)`.
@@ -187,5 +200,15 @@ extension TransactionControl {
       transaction.used(request.fragments)
     }
     transaction.announcedTables = []
+  }
+}
+
+extension Statement {
+  /// Whether `takeUtilitySnapshot` comes before it. Statements with a plan take their snapshot themselves.
+  var beginsWithSnapshot: Bool {
+    switch self {
+    case .block, .copy, .explain, .prepare, .deallocate, .analyze, .cursor(.close): true
+    default: false
+    }
   }
 }

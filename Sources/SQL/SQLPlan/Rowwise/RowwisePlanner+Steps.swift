@@ -86,7 +86,8 @@ extension RowwisePlanner {
 
   private func routines(reachedFrom call: TypedExpression.Call) -> [FunctionDefinition] {
     let image = analyzer.planner.image
-    return call.isRoutine ? image.functions(named: call.signature.name).flatMap(image.functions(reachedFrom:)) : []
+    guard call.isRoutine else { return [] }
+    return image.functions(named: call.signature.name).flatMap { Mentions.functions(reachedFrom: $0, in: image) }
   }
 
   /// The calls that run for each row. A subquery that names no outer column runs once.
