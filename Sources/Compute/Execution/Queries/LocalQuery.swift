@@ -57,12 +57,6 @@ struct LocalQuery {
     }
   }
 
-  /// Runs only the shards' parts, for the locks that they take.
-  func lock() async throws(AttemptFailure) {
-    var schedule = FetchSchedule(inputs, takesChances: false)
-    try await fetch(&schedule, at: snapshot(for: schedule), into: nil)
-  }
-
   private func snapshot(for schedule: FetchSchedule) async throws(AttemptFailure) -> ClusterSnapshot? {
     let fragments = inputs.flatMap { $0.fragments ?? [] }
     return try await reading.snapshot(
@@ -70,10 +64,10 @@ struct LocalQuery {
   }
 
   private func fetch(
-    _ schedule: inout FetchSchedule, at snapshot: ClusterSnapshot?, into run: (any LocalRun)?
+    _ schedule: inout FetchSchedule, at snapshot: ClusterSnapshot?, into run: any LocalRun
   ) async throws(AttemptFailure) {
     func load(_ rows: FetchSchedule.Rows) async throws(SQLError) {
-      try await run?.load(inputs[rows.input].table, rowCount: rows.count, values: rows.values)
+      try await run.load(inputs[rows.input].table, rowCount: rows.count, values: rows.values)
     }
     while let fetches = schedule.beginRound() {
       let byShard = Dictionary(grouping: fetches.indices) { fetches[$0].fragment.shardID }

@@ -31,7 +31,9 @@ extension QueryExecution {
     (query.isReadAtOnce, query.hiddenSince, query.searchSnapshot) = (
       isReadAtOnce, scope.startSavepoint, scope.searchSnapshot
     )
-    if plan.locks == nil, analyzed.subqueryLocks.isEmpty {
+    if !plan.readLocks.isEmpty, session.transactions.locksReadsOfExpression {
+      try await lockReads(of: plan, parameters, scope)
+    } else if plan.locks == nil, analyzed.subqueryLocks.isEmpty {
       query.shared = try await failingAsync { () throws(SQLError) in
         try await session.transactions.sharedSnapshot(for: analyzed, scope)
       }
@@ -72,16 +74,11 @@ extension QueryExecution {
     try await session.writes.lock(locks, parameters, scope)
   }
 
-  /// Starts the query of an INSERT. Under InnoDB's REPEATABLE READ it keeps out inserts that would change its result.
+  /// Starts the query of an INSERT.
   func openForInsert(
     _ plan: QueryPlan, _ parameters: [StoredValue], _ scope: StatementScope
   ) async throws(AttemptFailure) -> any BatchSource {
-    // A query that locks its rows locks their gaps with them.
-    if plan.rowLocks == nil, let transaction = session.transaction, transaction.mayLockGaps {
-      let watched = session.watchForDeadlocks(transaction.id, scope)
-      defer { session.services.deadlocks.end(watched) }
-      try await lockGaps(of: plan.bind(parameters, reading: .first, locksGaps: true), scope)
-    }
+    try await lockReads(of: plan, parameters, scope)
     var query = self
     (query.hiddenSince, query.searchSnapshot) = (scope.startSavepoint, scope.searchSnapshot)
     if plan.locks == nil, !plan.relations.isEmpty, session.transaction?.writesNewest == false {
@@ -92,20 +89,28 @@ extension QueryExecution {
     return try await query.openLocking(plan, parameters, scope)
   }
 
-  /// Runs only the shards' parts, which have no effects, and drops their rows.
-  private func lockGaps(of query: BoundQuery, _ scope: StatementScope) async throws(AttemptFailure) {
-    var reading = QueryExecution(session: session)
-    reading.locksGaps = true
-    let fragments: [Fragment]
-    switch query {
-    case .pushdown(let fragment): fragments = [fragment]
-    case .merge(let all, _): fragments = all
-    case .local(let inputs, _, _): return try await LocalQuery(reading: reading, inputs: inputs, scope: scope).lock()
-    }
-    let readers = try await reading.readers(grouped(fragments), scope)
-    defer { for reader in readers { reader.close() } }
-    try await failingAsync { () throws(SQLError) in
-      for reader in readers { while try await reader.next() != nil { try scope.check() } }
+  /// Under InnoDB's REPEATABLE READ: locks the rows that the query is about to read, and keeps out inserts among them.
+  private func lockReads(of plan: QueryPlan, _ parameters: [StoredValue], _ scope: StatementScope)
+    async throws(AttemptFailure)
+  {
+    guard let transaction = session.transaction, transaction.mayLockGaps, !transaction.isReadOnly else { return }
+    let queries = session.queries
+    for lock in plan.readLocks {
+      do throws(AttemptFailure) {
+        if let probe = lock.sizeProbe,
+          try await store(queries.open(probe, parameters, scope), probe.columnCount, scope).rowCount > 0
+        {
+          let tablets = lock.rows.locks?.relations.flatMap { $0.remaining(parameters) } ?? []
+          try await session.writes.lock(tablets.sorted { $0.tabletID < $1.tabletID }, scope, admitsRowLocks: true)
+        } else {
+          try await queries.openLocking(lock.rows, parameters, scope).close()
+        }
+      } catch {
+        // The statement raises such an error itself, unless it skips the expression, as in a branch of CASE.
+        guard case .failed(let cause) = error, ["21", "22"].contains(where: cause.sqlState.rawValue.hasPrefix) else {
+          throw error
+        }
+      }
     }
   }
 
@@ -120,6 +125,8 @@ extension QueryExecution {
     _ plan: QueryPlan, _ locks: RowLocks, _ parameters: [StoredValue], _ scope: StatementScope, write: Claim? = nil
   ) async throws(AttemptFailure) -> RowStore {
     try await failingAsync { () throws(SQLError) in try await self.checkRowCounts(plan.rowCounts, parameters) }
+    // Only the search of a write has no `locks`. Other queries have locked their reads by now.
+    if plan.locks == nil, !plan.readLocks.isEmpty { try await lockReads(of: plan, parameters, scope) }
     // Rows of a mirror table are locked at its first copy.
     let locksMirror = locks.targets.contains { plan.relations[$0.relation].tablets.first?.copies.isEmpty == false }
     let copies = locksMirror ? .first : copyChoice

@@ -50,6 +50,16 @@ extension TransactionControl {
     return session.scope.map { !$0.isNested || $0.isWithinWrite } ?? true
   }
 
+  /// Such a subquery also locks the rows that it reads. That matters only if its transaction can write afterwards.
+  var locksReadsOfExpression: Bool {
+    guard let transaction = session.transaction, transaction.mayLockGaps, transaction.replicaReading == nil else {
+      return false
+    }
+    guard !transaction.isBlock else { return skipsSnapshotOfQueries }
+    guard session.routines.statement?.purpose == .expression, let scope = session.scope else { return false }
+    return scope.isWithinWrite || scope.isNested && session.routines.computesClientValues
+  }
+
   /// The first query that shares a snapshot takes it. nil if the transaction has one for all statements.
   func snapshot(of shared: SharedSnapshot?, _ scope: StatementScope) async throws(SQLError) -> ClusterSnapshot? {
     guard let shared, let transaction = session.transaction, !transaction.isRepeatableRead,

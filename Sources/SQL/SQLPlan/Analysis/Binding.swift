@@ -68,14 +68,13 @@ extension QueryPlan {
   /// The fragments to send for these values of $1, $2 …
   ///
   /// - Parameter route: where to read a tablet, if not on its present shard.
-  /// - Parameter locksGaps: whether the fragments decide which inserts must wait.
   package func bind(
     _ parameters: [StoredValue], reading choice: CopyChoice = .nearest(0),
-    route: ((TabletTarget) -> TabletTarget)? = nil, locksGaps: Bool = false
+    route: ((TabletTarget) -> TabletTarget)? = nil
   ) -> BoundQuery {
     let tablets = BoundTablets(relations, parameters, choice, route)
     if let pushdown, let all = tablets.onOneShard { return .pushdown(locking(pushdown.fragment(all, parameters))) }
-    for plan in distributed.suffix(locksGaps ? 1 : distributed.count) {
+    for plan in distributed {
       if let bound = bind(plan, tablets) { return bound }
     }
     preconditionFailure("the last plan needs no tablets together")

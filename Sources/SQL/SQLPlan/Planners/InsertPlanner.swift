@@ -152,7 +152,8 @@ struct InsertPlanner {
       body: .values(typedRows), columns: table.columns.map { Query.Column(name: $0.name, type: $0.type) },
       outputRelation: -1)
     return .query(
-      try LockPlanner(analyzer: analyzer).plan(query, locking: []), slots: table.columns.indices.map { .source($0) })
+      try LockPlanner(analyzer: analyzer).planWithReadLocks(query, locking: []),
+      slots: table.columns.indices.map { .source($0) })
   }
 
   /// A value of VALUES. In MySQL's dialect it may name columns: they have the values before it, or their defaults.
@@ -296,7 +297,8 @@ struct InsertPlanner {
     }
     if slots.contains(where: \.mayUseSequence), query.usesSequence(analyzer.rangeTable) { analyzer.needsSteps = true }
     return .query(
-      try LockPlanner(analyzer: analyzer).plan(query, locking: plain.locking.isEmpty ? select.locking : []),
+      try LockPlanner(analyzer: analyzer).planWithReadLocks(
+        query, locking: plain.locking.isEmpty ? select.locking : []),
       slots: slots)
   }
 

@@ -29,6 +29,14 @@ struct LockPlanner {
     return plan
   }
 
+  /// The same with `QueryPlan.readLocks`.
+  func planWithReadLocks(_ query: Query, locking clauses: [LockingClause]) throws(SQLError) -> QueryPlan {
+    let readLocks = try ReadLockPlanner.plan(query, analyzer, locked: clauses.isEmpty ? [] : query.ownRelations)
+    var plan = try plan(query, locking: clauses)
+    plan.readLocks = readLocks
+    return plan
+  }
+
   /// Adds what identifies the locked rows to a query's columns. nil if some rows cannot be locked one by one.
   private func rowLocks(_ clauses: [LockingClause], _ query: inout Query) throws(SQLError) -> RowLocks? {
     // MySQL's dialect also locks for queries whose rows are not those of tables.

@@ -125,7 +125,13 @@ package struct Planner: Sendable {
       plain.locking = []
       let query = try analyzer.analyzeQuery(plain, parent: Scope(parent: nil))
       try analyzer.checkParameters()
-      plan = .query(try LockPlanner(analyzer: analyzer).plan(query.withColumn, locking: select.locking))
+      let locks = LockPlanner(analyzer: analyzer)
+      // SET, DO, IF and RETURN compute their values by a SELECT without FROM.
+      if case .select(let body) = query.body, body.from.isEmpty {
+        plan = .query(try locks.planWithReadLocks(query.withColumn, locking: select.locking))
+      } else {
+        plan = .query(try locks.plan(query.withColumn, locking: select.locking))
+      }
       isVolatile = query.isVolatile(analyzer.rangeTable)
       columns = query.columns
     case .insert(let insert):

@@ -263,6 +263,8 @@ package struct QueryPlan: Sendable {
   package var rowLocks: RowLocks?
   /// For MySQL's locking queries with groups or DISTINCT: the query, if any, that locks the rows which they are made from.
   package var examinedRows: [QueryPlan] = []
+  /// What to lock first under InnoDB's REPEATABLE READ, if the query is part of a write or computes an expression.
+  package var readLocks: [ReadLock] = []
   var estimate = RowEstimate()
   package init(
     relations: [RelationAccess], pushdown: SQLTemplate?, distributed: [DistributedPlan], columnCount: Int,

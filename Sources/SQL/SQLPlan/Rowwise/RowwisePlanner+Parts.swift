@@ -22,6 +22,7 @@ extension RowwisePlanner {
     _ given: [Action], from: [FromNode], where condition: TypedExpression?, order: [SortKey] = [],
     limit: TypedExpression? = nil, locking others: [(relation: Int, strength: RowLockStrength)] = []
   ) throws(SQLError) -> RowwisePlan.Search {
+    let readLocks = try readLocks(given, from: from, where: condition, order: order)
     var (actions, late) = (given, [RowwisePlan.LateValues?]())
     for place in actions.indices { late.append(try postponeValues(of: &actions[place])) }
     func chosen(_ value: (Int) -> TypedExpression) -> TypedExpression {
@@ -60,6 +61,7 @@ extension RowwisePlanner {
     }
     let planner = QueryPlanner(rangeTable: analyzer.rangeTable, planner: analyzer.planner, query: query)
     var plan = try planner.plan()
+    plan.readLocks = readLocks
     let rowLocks =
       locks.isEmpty || image.featureLevel < FeatureLevel.rowLocks
       ? nil : RowLocks(targets: locks, wait: .block, visibleColumns: query.columns.count).placed(by: planner)
@@ -74,6 +76,18 @@ extension RowwisePlanner {
       actions: zip(actions, late).map { ($0.event, Set(texts: $0.values.keys.map { table.columns[$0].name }), $1) },
       rowLocks: rowLocks
     )
+  }
+
+  /// For all that a search and its late values read, except the tables of FROM, which the search locks itself.
+  private func readLocks(_ actions: [Action], from: [FromNode], where condition: TypedExpression?, order: [SortKey])
+    throws(SQLError) -> [ReadLock]
+  {
+    guard analyzer.mysql != nil else { return [] }
+    let values = actions.flatMap { $0.values.sorted { $0.key < $1.key }.map(\.value) }
+    var query = Query(Select(targets: actions.compactMap(\.lateCondition) + values, from: from, condition: condition))
+    (query.commonTables, query.orderBy) = (commonTables, order)
+    let tables = query.ownRelations.filter { if case .table = analyzer.rangeTable[$0].source { true } else { false } }
+    return try ReadLockPlanner.plan(query, analyzer, locked: tables, target: target.relation)
   }
 
   /// Inserts whole rows, except those in conflict.
