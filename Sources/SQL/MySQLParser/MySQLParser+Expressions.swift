@@ -260,7 +260,9 @@ extension MySQLParser {
     guard let value = sessionValue(name) else {
       throw SQLError(mysql: 1193, "Unknown system variable '\(name.dropFirst(2))'")
     }
-    guard !name.hasPrefix("@@"), assignedVariables.contains(name) else { return value }
+    guard !name.hasPrefix("@@") else { return value }
+    // The planner finds out whether a trigger or function assigns it.
+    guard assignedVariables.contains(name) else { return .call("_value", value, .string(name)) }
     return take(":=") ? .call("_assign", .string(name), try expression()) : .call("_variable", .string(name), value)
   }
 

@@ -2,6 +2,7 @@ import EventLoop
 import Glibc
 import LocalSQL
 import Metadata
+import MySQLValues
 import SQLRoutines
 import SQLTypes
 
@@ -110,7 +111,15 @@ final class SessionFunctions: LocalSessionFunctions {
   }
 
   func mysqlCall(_ arguments: [StoredValue]) throws(SQLError) -> StoredValue {
-    try ask { (session) throws(SQLError) in try await session.dialect.callSessionFunction(arguments) }
+    try ask { (session) throws(SQLError) in
+      // A trigger of MySQL's dialect may run in a session of PostgreSQL's.
+      guard session.dialect.programHost == nil, arguments.count > 2, arguments[0] == .text("_variable") else {
+        return try await session.dialect.callSessionFunction(arguments)
+      }
+      let type = SQLType(oid: UInt32(clamping: arguments[2].integerValue ?? 0))
+      let value = session.routines.variables[arguments[1].textValue ?? ""] ?? .null
+      return try value.converted(to: type, session.conversionContext)
+    }
   }
 
   func tabletSizes() throws(SQLError) -> [ShardID: [TabletID: UInt64]] {

@@ -13,6 +13,10 @@ final class Analyzer: AnalyzerPart {
   var mysql: MySQLMode?
   /// The types of the user variables that the statement has assigned so far, by their names as literals.
   var variableTypes: [TypedExpression: SQLType] = [:]
+  var variableUses = VariableUses()
+  var changing = ChangingValues()
+  /// See `RowwisePlanner.rowCondition`.
+  var isInRowCondition = false
   /// What `MySQLTable.declared` says for each column. Every value of an INSERT asks for it.
   var declaredTypes: [ObjectID: [MySQLType?]] = [:]
   var rangeTable = RangeTable()

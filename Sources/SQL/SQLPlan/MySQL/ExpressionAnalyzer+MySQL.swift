@@ -163,7 +163,7 @@ extension ExpressionAnalyzer {
 
   /// A call of a function that users have defined, in either dialect; nil if there is none.
   private func storedFunction(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> TypedExpression? {
-    guard let function = routines(named: call.name, asOverloads: false).first(where: { $0.isMySQL && !$0.isProcedure })
+    guard var function = routines(named: call.name, asOverloads: false).first(where: { $0.isMySQL && !$0.isProcedure })
     else {
       return try routine(call, scope).map { routine throws(SQLError) in try value(of: routine, at: call.location) }
     }
@@ -181,6 +181,9 @@ extension ExpressionAnalyzer {
     noteCall(of: function, at: call.location)
     // The function makes its arguments fit.
     let arguments = try all(call.arguments, scope).map(typing.resolveUnknown)
+    if analyzer.changing.functions.contains(function.id), analyzer.seesChangingValues {
+      function.volatility = .volatile
+    }
     let result = resolved(function.result ?? .void)
     let typed = RoutineCall(
       function: function, arguments: arguments, places: [],

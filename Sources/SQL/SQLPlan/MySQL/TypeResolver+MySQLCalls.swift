@@ -14,6 +14,11 @@ extension TypeResolver {
     func number(_ value: Int) -> Expression { .constant(.integer(Int64(value)), location: -1) }
     switch (call.name[0], a.count) {
     case ("_value", 1): return a[0]
+    case ("_value", 2):
+      guard case .constant(.string(let name), _) = a[1] else { return nil }
+      analyzer.noteVariable(name, isAssigned: false)
+      let changes = analyzer.changing.variables.contains(name) && analyzer.seesChangingValues
+      return changes ? other("_variable", a[1], a[0]) : a[0]
     case ("if", 3):
       return .caseWhen(
         operand: nil, branches: [CaseBranch(condition: a[0], result: a[1])], otherwise: a[2], location: -1)
@@ -139,10 +144,12 @@ extension TypeResolver {
     case ("sleep", 1):
       return call(name, [try builtIn("pg_sleep", converted(a[0], to: .float8))], .int8, .inline("length($1)"))
     case ("_assign", 2):
+      analyzer.noteVariable(a[0].literal?.textValue ?? "", isAssigned: true)
       let value = try a[1].kind.isNumber ? number(a[1]) : converted(a[1], to: a[1].kind == .bytes ? .bytea : .text)
       if !value.isNullLiteral { analyzer.variableTypes[a[0]] = value.type.base }
       return sessionCall(name, [a[0], value] + value.type.base.literals, value.type)
     case ("_variable", 2):
+      analyzer.noteVariable(a[0].literal?.textValue ?? "", isAssigned: false)
       let type = analyzer.variableTypes[a[0]] ?? (a[1].type == .unknown ? .text : a[1].type.wide)
       return sessionCall(name, [a[0]] + type.literals, type)
     case ("last_insert_id", 1): return sessionCall(name, [try converted(a[0], to: .int8)], .int8)

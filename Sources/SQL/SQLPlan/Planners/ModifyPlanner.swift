@@ -54,7 +54,7 @@ struct ModifyPlanner {
     if !from.isEmpty, limit != nil { throw analyzer.unsupported("LIMIT in a change over several tables") }
     // SET sees only the old row and FROM; RETURNING sees the new row and FROM.
     action = if let assignments { try rows.update(assignments, rows.scope) } else { rows.delete() }
-    condition = written == nil ? nil : try rows.test(written, rows.scope)
+    condition = if let written { try rows.rowCondition(written) } else { nil }
     rows.returning = try analyzer.writes.returningTargets(targets, rows.scope)
     self.rows = rows
     assigned = action.values

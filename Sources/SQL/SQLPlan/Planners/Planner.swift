@@ -60,12 +60,12 @@ package struct Planner: Sendable {
   func analyzePlan(_ statement: Statement, text: String, parameterTypes: [SQLType]) throws(SQLError)
     -> AnalyzedStatement
   {
-    var needsSteps = false
+    var (needsSteps, variableUses, changing) = (false, VariableUses(), ChangingValues())
     func attempt(byRow: Bool, isStepwise: Bool = false) throws(SQLError) -> AnalyzedStatement {
       earlierRows?.beginAnalysis()
       let analyzer = Analyzer(planner: self, text: text, parameterTypes: parameterTypes)
-      analyzer.isStepwise = isStepwise
-      defer { needsSteps = analyzer.needsSteps }
+      (analyzer.isStepwise, analyzer.changing) = (isStepwise, changing)
+      defer { (needsSteps, variableUses) = (analyzer.needsSteps, analyzer.variableUses) }
       let analyzed = try analyze(statement, analyzer, byRow: byRow)
       if analyzed.command == .insert, !analyzed.plan.insertsOneRow,
         analyzed.dependencies.advancedSequences.contains(where: { !analyzer.readSequences.isDisjoint(with: [$0, nil]) })
@@ -74,17 +74,24 @@ package struct Planner: Sendable {
       }
       return analyzed
     }
-    guard statement.writtenRelation != nil, image.featureLevel >= FeatureLevel.rowLocks else {
-      return try attempt(byRow: false)
+    let mayGoByRow = statement.writtenRelation != nil && image.featureLevel >= FeatureLevel.rowLocks
+    func usualPlan() throws(SQLError) -> AnalyzedStatement {
+      do { return try attempt(byRow: false) } catch {
+        // The compute node can do much of what tablets cannot, such as a subquery in RETURNING or ON CONFLICT.
+        guard mayGoByRow, error.sqlState == .featureNotSupported || error.sqlState == .undefinedTable,
+          let plan = try? attempt(byRow: true)
+        else { throw error }
+        return plan
+      }
     }
-    var analyzed: AnalyzedStatement
-    do { analyzed = try attempt(byRow: false) } catch {
-      // The compute node can do much of what tablets cannot, such as a subquery in RETURNING or ON CONFLICT.
-      guard error.sqlState == .featureNotSupported || error.sqlState == .undefinedTable,
-        let plan = try? attempt(byRow: true)
-      else { throw error }
-      analyzed = plan
+    var analyzed = try usualPlan()
+    if statement.mysqlMode != nil {
+      let isInTurn = mayGoByRow && analyzed.writesInTurnInMySQL(statement)
+      changing = ChangingValues(of: analyzed, variableUses, writesInTurn: isInTurn, in: image)
+      if changing != ChangingValues() { analyzed = try usualPlan() }
+      if changing.needsSteps || analyzed.readsEarlierRows(statement) { needsSteps = true }
     }
+    guard mayGoByRow else { return analyzed }
     if needsSteps { return try attempt(byRow: true, isStepwise: true) }
     if analyzed.writes.contains(where: { trackedTables.contains($0.table) })
       || searchesBeforeWriting && !analyzed.searchedTables.isEmpty
@@ -139,7 +146,7 @@ package struct Planner: Sendable {
       let isReferenced = try analyzer.writes.replacesReferenced(insert)
       if try analyzer.writes.isRowwise(insert.table, events) || byRow || isReferenced {
         let planner = try RowwisePlanner(insert.table, alias: insert.alias, insert.with, .insert, analyzer)
-        plan = .write(.rowwise(try planner.plan(insert)))
+        plan = .write(.rowwise(try planner.separatingRows(of: insert, planner.plan(insert))))
         columns = planner.returning.columns
       } else {
         let (insertion, returning) = try InsertPlanner(insert, analyzer).plan()
@@ -241,6 +248,18 @@ extension AnalyzedStatement {
       guard statement.mysqlMode != nil, case .query(let query, _)? = plan.insertedRows else { return false }
       return query.relations.contains { read in writes.contains { $0.table == read.tableID } }
     }
+  }
+
+  /// Whether MySQL may write a row or run a trigger before it has computed all values.
+  fileprivate func writesInTurnInMySQL(_ statement: Statement) -> Bool {
+    if readsEarlierRows(statement) { return true }
+    return !readsAllFirstInMySQL(statement) && (!plan.insertsOneRow || writes.contains { $0.events != .insert })
+  }
+
+  fileprivate func readsEarlierRows(_ statement: Statement) -> Bool {
+    guard case .insert(let insert) = statement, let table = writes.first?.table else { return false }
+    // `separatingRows` may have made several writes of it already.
+    return writes.count > 1 || plan.source.map { insert.readsEarlierRows($0, of: table) } == true
   }
 
   fileprivate func with(stepwise: WritePlan) -> AnalyzedStatement {

@@ -99,7 +99,7 @@ package struct RowwisePlan: Sendable {
   package var tracksRows = false
   /// The statement names a table from which this one inherits, so its rules and statement triggers do not run.
   package var isHeir = false
-  /// The other tables of MySQL's UPDATE or DELETE, or those that inherit from this one.
+  /// The other tables of MySQL's UPDATE or DELETE, those that inherit from this one, or the later rows of `separatingRows`.
   package var companions: [RowwisePlan] = []
   /// Such a statement can name a row twice. If the first change is in the way of the second, that one is skipped.
   package var isOneOfSeveral = false

@@ -67,7 +67,10 @@ extension RowwisePlanner {
     }
   }
 
-  private func callsVolatileRoutine(_ value: TypedExpression) -> Bool { !volatileRoutines(in: value).isEmpty }
+  /// A user variable that the statement shares with its routines counts as such a call.
+  private func callsVolatileRoutine(_ value: TypedExpression) -> Bool {
+    !volatileRoutines(in: value).isEmpty || analyzer.changing != ChangingValues() && value.usesVariable
+  }
 
   /// Those that it may call for each row, also through STABLE ones. A subquery that names no outer column runs once.
   func volatileRoutines(in value: TypedExpression) -> Set<ObjectID> {
