@@ -304,6 +304,10 @@ extension MySQLBackend {
   func kept(_ value: MySQLValue) -> MySQLValue {
     let kind = MySQLValue.Kind(value.type)
     if value.value.isNull { return .null }
+    // These integers are computed as decimals.
+    if value.type == .unsignedInteger || value.type == .wholeNumber, let number = Int64(value.text()) {
+      return .integer(number)
+    }
     return kind == .integer
       ? .integer(value.integer())
       : kind.isNumber || kind == .bytes

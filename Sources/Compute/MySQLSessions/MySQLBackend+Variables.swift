@@ -90,12 +90,13 @@ extension MySQLBackend {
 
   /// The functions that change the session while a statement runs. The first argument is the name.
   func call(_ arguments: [StoredValue]) async throws(SQLError) -> StoredValue {
-    let a = arguments + [.null, .null, .null]
+    let a = arguments + [.null, .null, .null, .null]
     func type(_ place: Int) -> SQLType { SQLType(oid: UInt32(clamping: a[place].integerValue ?? 0)) }
     let name = a[1].textValue ?? ""
     switch a[0].textValue {
     case "_assign":
-      variables.values[name] = kept(MySQLValue(a[2], type(3)))
+      let modifier = Int32(clamping: a[4].integerValue ?? -1)
+      variables.values[name] = kept(MySQLValue(a[2], type(3).with(modifier: modifier)))
       return a[2]
     case "_variable": return try (variables.value(name) ?? .null).converted(to: type(2), session.conversionContext)
     case "last_insert_id":

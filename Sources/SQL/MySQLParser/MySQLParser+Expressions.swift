@@ -242,6 +242,10 @@ extension MySQLParser {
     if programScope != nil { return scope.sessionValue(name) }
     guard let value = session?(name) else { return nil }
     parsed.readsSession = true
+    // Without a point, a whole decimal would be read as an integer.
+    if value.type == .numeric, let digits = value.value.textValue, Int64(digits) != nil {
+      return .call("_value", .constant(.decimal(digits + "."), location: -1))
+    }
     // Not a bare literal, which ORDER BY would take for a position.
     return .call("_value", Expression(value))
   }

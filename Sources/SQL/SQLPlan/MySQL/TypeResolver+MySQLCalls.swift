@@ -147,7 +147,7 @@ extension TypeResolver {
       analyzer.noteVariable(a[0].literal?.textValue ?? "", isAssigned: true)
       let value = try a[1].kind.isNumber ? number(a[1]) : converted(a[1], to: a[1].kind == .bytes ? .bytea : .text)
       if !value.isNullLiteral { analyzer.variableTypes[a[0]] = value.type.base }
-      return sessionCall(name, [a[0], value] + value.type.base.literals, value.type)
+      return sessionCall(name, [a[0], value] + value.type.literals, value.type)
     case ("_variable", 2):
       analyzer.noteVariable(a[0].literal?.textValue ?? "", isAssigned: false)
       let type = analyzer.variableTypes[a[0]] ?? (a[1].type == .unknown ? .text : a[1].type.wide)

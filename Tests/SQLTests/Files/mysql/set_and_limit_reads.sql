@@ -78,9 +78,6 @@ do @b:=(select sum(v) from t);
 select @a,@b;
 --> [@a int | @b decimal]
 --> 63 | 63
--- differs: the variable has the integer type of the sum
---< [@a int | @b int]
---< 63 | 63
 commit;
 --> OK
 select * from t;
