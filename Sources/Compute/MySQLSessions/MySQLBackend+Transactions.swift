@@ -194,12 +194,12 @@ extension MySQLBackend {
       await session.transactionFailed()
       guard block != nil, session.transaction === block else { throw error }
       // SIGNAL can raise the SQLSTATE of a deadlock with another number.
-      let endsTransaction = MySQLError(error).number == Self.rolledBackNumber || error.endsSession
-      if !endsTransaction, (try? await session.transactions.rollBack(toSavepoint: Self.savepoint)) != nil {
-        throw error
+      if MySQLError(error).number == Self.rolledBackNumber || error.endsSession {
+        try await end(.rollback)
+      } else {
+        try await endTransactionUnless(undoStatement, after: error)
       }
-      try await end(.rollback)
-      throw endsTransaction ? error : SQLError(.serializationFailure, error.message)
+      throw error
     }
   }
 
@@ -214,15 +214,25 @@ extension MySQLBackend {
     guard let block = statement.block else { return try await end(keeps ? .commit : .rollback) }
     guard session.transaction === block else { return }
     defer { close(statement) }
-    guard !keeps else { return }
-    try await endTransactionUnless { () throws(SQLError) in
-      _ = try await session.transactions.rollBack(toSavepoint: Self.savepoint)
-    }
+    if !keeps { try await endTransactionUnless(undoStatement) }
+  }
+
+  private func undoStatement() async throws(SQLError) {
+    _ = try await session.transactions.rollBack(toSavepoint: Self.savepoint)
   }
 
   /// Undoes a part of the transaction. If that fails, rolls back all of it, and says so by `rolledBackNumber`.
-  private func endTransactionUnless(_ undo: () async throws(SQLError) -> Void) async throws(SQLError) {
-    do { try await endTransaction(undo) } catch { throw SQLError(.serializationFailure, error.message) }
+  ///
+  /// - Parameter cause: the error whose message the client then gets.
+  private func endTransactionUnless(_ undo: () async throws(SQLError) -> Void, after cause: SQLError? = nil)
+    async throws(SQLError)
+  {
+    do { try await undo() } catch { throw await abandonTransaction(after: cause ?? error) }
+  }
+
+  private func abandonTransaction(after cause: SQLError) async -> SQLError {
+    try? await end(.rollback)
+    return SQLError(.serializationFailure, cause.message)
   }
 
   private func begin(_ options: [DefinitionOption]) throws(SQLError) {
@@ -272,8 +282,7 @@ extension MySQLBackend {
       let settings = session.settings
       do { _ = try await session.transactions.run(statement) } catch {
         guard let block = session.transaction, block.machine.commit() == nil else { throw error }
-        try await end(.rollback)
-        throw SQLError(.serializationFailure, error.message)
+        throw await abandonTransaction(after: error)
       }
       session.settings = settings
     }

@@ -26,17 +26,23 @@ extension MySQLBackend {
   func set(_ settings: [MySQLStatement.Setting]) async throws(SQLError) {
     let outer = exchange(&session.routines.computesClientValues, with: true)
     defer { session.routines.computesClientValues = outer }
+    let changesSettings = settings.contains { $0.name.hasPrefix("@@") }
     let values = try await evaluate(settings.compactMap(\.value)) { values throws(SQLError) in
-      _ = try assigning(values, to: settings)
+      // A refused value must undo the writes of the functions that have computed it.
+      if changesSettings { _ = try sessionSettings(for: assigning(values, to: settings)) }
     }
     let changed = try assigning(values, to: settings)
+    guard changesSettings else { return variables = changed }
+    if changed.isAutocommit, !variables.isAutocommit, session.transaction != nil {
+      // Nor must it commit. The commit changes the settings, so these cannot be kept.
+      _ = try sessionSettings(for: changed)
+      try await end(.commit)
+    }
+    try adopt(changed)
     for setting in settings where setting.name.hasPrefix("@@") {
       let name = String(setting.name.dropFirst(2))
       completion.changes.append(.variable(name, changed.shown(name)))
     }
-    if changed.isAutocommit, !variables.isAutocommit { try await end(.commit) }
-    variables = changed
-    try applyVariables()
   }
 
   /// - Parameter values: of the settings that have one.
@@ -52,13 +58,16 @@ extension MySQLBackend {
         changed.values[setting.name] = value
       }
     }
-    _ = try sessionSettings(for: changed)
     return changed
   }
 
   /// Gives the session the settings that variables stand for.
-  package func applyVariables() throws(SQLError) {
-    session.settings = try sessionSettings(for: variables)
+  package func applyVariables() throws(SQLError) { try adopt(variables) }
+
+  /// Changes nothing if a value is refused.
+  private func adopt(_ changed: MySQLVariables) throws(SQLError) {
+    session.settings = try sessionSettings(for: changed)
+    variables = changed
     session.checksForeignKeys = variables.text("foreign_key_checks") == "1"
     for name in Self.replicaSettings where variables.values["@@kunlog_" + name] != nil {
       variables.values["@@kunlog_" + name] = .text(session.settings.known("kunlog." + name))
