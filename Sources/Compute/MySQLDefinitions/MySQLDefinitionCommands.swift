@@ -38,7 +38,7 @@ struct MySQLDefinitionCommands {
     do {
       try await backend.asStatement(usesTables: false) { () throws(SQLError) in
         try await session.awaitEpoch()
-        try await define(definition)
+        try await notingTemporaryTables { () throws(SQLError) in try await define(definition) }
         guard !runner.hasCommittedStep else { return }
         session.transactions.beginImplicitly()
         session.confirmsCatalogAtCommit()

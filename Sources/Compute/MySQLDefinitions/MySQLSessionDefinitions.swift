@@ -7,6 +7,8 @@ import SQLTypes
 @LoopActor
 package final class MySQLSessionDefinitions: MySQLDefinitionRunner {
   var postponed: [MySQLDefinitionCommands.Postponed] = []
+  /// Those of the open transaction, in their order.
+  var temporaryChanges: [MySQLDefinitionCommands.TemporaryChange] = []
   /// Whether a step of the running statement has taken effect.
   var hasCommittedStep = false
 
@@ -14,6 +16,12 @@ package final class MySQLSessionDefinitions: MySQLDefinitionRunner {
 
   package func run(_ definition: MySQLDefinition, text: String, in backend: MySQLBackend) async throws(SQLError) {
     try await MySQLDefinitionCommands(runner: self, backend: backend, text: text).run(definition)
+  }
+
+  package func restoreTemporaryTables(in backend: MySQLBackend) async {
+    guard !temporaryChanges.isEmpty else { return }
+    let commands = MySQLDefinitionCommands(runner: self, backend: backend, text: "ROLLBACK")
+    do { try await commands.restoreTemporaryTables() } catch { backend.warn(error, level: "Warning") }
   }
 
   package func run(_ show: MySQLStatement.Show, in backend: MySQLBackend) async throws(SQLError) {

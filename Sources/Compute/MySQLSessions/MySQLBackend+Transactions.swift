@@ -252,8 +252,10 @@ extension MySQLBackend {
   private func endTransaction(_ body: () async throws(SQLError) -> Void) async throws(SQLError) {
     do { try await body() } catch {
       if session.transaction != nil { _ = try? await session.transactions.run(TransactionStatement(kind: .rollback)) }
+      await definitions.restoreTemporaryTables(in: self)
       throw error
     }
+    await definitions.restoreTemporaryTables(in: self)
   }
 
   func run(_ statement: TransactionStatement, takesSnapshot: Bool) async throws(SQLError) {
@@ -285,6 +287,7 @@ extension MySQLBackend {
         throw await abandonTransaction(after: error)
       }
       session.settings = settings
+      await definitions.restoreTemporaryTables(in: self)
     }
   }
 

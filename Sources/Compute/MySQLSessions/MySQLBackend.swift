@@ -44,7 +44,7 @@ package final class MySQLBackend {
   var shortStatement: OpenStatement?
   var locks = Locks()
   let generatedKeys = GeneratedKeys()
-  private lazy var definitions = logins.makeDefinitions()
+  private(set) lazy var definitions = logins.makeDefinitions()
 
   convenience init(user: String, client: MySQLSession, collation: MySQLCollation) throws(SQLError) {
     try self.init(client.logins, client.listener, user: user, host: client.host, collation: collation) {
