@@ -92,6 +92,7 @@ final class RowwiseWrite {
     case .search(let search):
       guard let found = found.take() else { return }
       try refuseEarlyReads(found)
+      if let delete = CascadingDelete(self, search, found) { return try await delete.run() }
       if !search.earlyRoutines.isEmpty { try await refuseEarlyCalls(of: search, found) }
       for event in [Trigger.Kind.delete, .update, .insert] where plan.events.contains(event) {
         try await forEachSlice(of: found, search) { try await apply($0.filter { $0.event == event }) }

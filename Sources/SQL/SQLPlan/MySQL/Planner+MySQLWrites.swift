@@ -104,6 +104,21 @@ extension ModifyPlanner {
   }
 }
 
+extension Image {
+  /// Whether the foreign keys' actions after a DELETE may delete other rows of the same table, and never update one.
+  func deletesCascadeBack(to table: ObjectID) -> Bool {
+    var (pending, reached) = ([table], Set<ObjectID>())
+    while let parent = pending.popLast() {
+      for (child, key) in references(to: parent) {
+        let action = key.options.onDelete
+        if child.id == table, action == .setNull || action == .setDefault { return false }
+        if action == .cascade, reached.insert(child.id).inserted { pending.append(child.id) }
+      }
+    }
+    return reached.contains(table)
+  }
+}
+
 extension FromItem {
   var tables: [(name: RelationName, alias: String)] {
     switch self {

@@ -62,11 +62,17 @@ struct ModifyPlanner {
   }
 
   func plan(byRow: Bool) throws(SQLError) -> WritePlan {
-    guard !byRow, !isWatched, analyzer.mysql?.contains(.warns) != true, var plan = try direct() else {
+    guard !byRow, !isWatched, !cascadesToItself, analyzer.mysql?.contains(.warns) != true, var plan = try direct()
+    else {
       return .rowwise(try rowwise())
     }
     if shiftsKeys { plan.reinsertion = .rowwise(try rowwise()) }
     return .modify(plan)
+  }
+
+  private var cascadesToItself: Bool {
+    analyzer.mysql != nil && action.event == .delete && !givesKey
+      && analyzer.planner.image.deletesCascadeBack(to: table.id)
   }
 
   private var movesRows: Bool { !analyzer.writes.partitionColumns(table).isDisjoint(with: action.values.keys) }
@@ -155,12 +161,15 @@ struct ModifyPlanner {
     let strength: RowLockStrength = isOneOfSeveral ? .noKeyUpdate : .share
     let locked = analyzer.mysql == nil ? [] : joined.sorted().map { (relation: $0, strength: strength) }
     action.values = action.values.mapValues(\.warningOfFits)
-    // With triggers, keys are checked row by row. MySQL shifts them in the order of the primary key.
-    let isInKeyOrder = analyzer.mysql != nil && isWatched && rows.reinsertsRows && orderBy.isEmpty
+    // With triggers, keys are checked row by row. MySQL shifts them, and cascades, in the order of the primary key.
+    let isInKeyOrder = analyzer.mysql != nil && (isWatched && rows.reinsertsRows || cascadesToItself) && orderBy.isEmpty
     let order =
       isInKeyOrder
       ? rows.identity.dropFirst().map { SortKey(expression: $0, isDescending: false, nullsFirst: true) } : orderBy
-    return try rows.complete(
-      .search(rows.search([action], from: items, where: test, order: order, limit: limit, locking: locked)))
+    var search = try rows.search([action], from: items, where: test, order: order, limit: limit, locking: locked)
+    (search.cascadesToItself, search.isLimited) = (cascadesToItself && !isOneOfSeveral, limit != nil)
+    var plan = try rows.complete(.search(search))
+    if search.cascadesToItself { plan.isRepeatable = false }
+    return plan
   }
 }

@@ -24,6 +24,9 @@ package struct RowwisePlan: Sendable {
     package var earlyRoutines: Set<ObjectID> = []
     /// The rows to lock; nil: whole tablets are locked before.
     package var rowLocks: RowLocks?
+    /// Set for MySQL's DELETE if the cascade of one row may remove another one that it has found.
+    package var cascadesToItself = false
+    package var isLimited = false
   }
 
   /// New values that the search leaves NULL. The query computes them from a given row.
