@@ -26,7 +26,7 @@ extension MySQLDefinitionCommands {
     runner.temporaryChanges.removeAll { if case .created(let id, _) = $0 { dropped.contains(id) } else { false } }
     runner.temporaryChanges += dropped.sorted().map { .dropped($0) }
     for table in after where !before.contains(table.id) {
-      var definition = try copy(of: name(of: .table(table)))
+      var definition = try copy(of: RelationName(name: table.name))
       (definition.name, definition.isTemporary) = (RelationName(name: table.name), true)
       runner.temporaryChanges.append(.created(table.id, definition))
     }
@@ -34,6 +34,9 @@ extension MySQLDefinitionCommands {
 
   /// Repeats the changes that a rollback has undone.
   func restoreTemporaryTables() async throws(SQLError) {
+    // A definition that fails by a deadlock gets here, and has committed nothing of its own.
+    let hasCommittedStep = runner.hasCommittedStep
+    defer { runner.hasCommittedStep = hasCommittedStep }
     for change in exchange(&runner.temporaryChanges, with: []) {
       switch change {
       case .created(let id, let definition) where session.image.tables[id] == nil:
