@@ -56,6 +56,7 @@ package struct WriteOutcome {
   /// Adds what the statement has done to another table.
   mutating func add(_ other: WriteOutcome) async throws(SQLError) {
     affected += other.affected
+    offered += other.offered
     guard let source = try await other.result() else { return }
     defer { source.close() }
     while let batch = try await source.next() {
