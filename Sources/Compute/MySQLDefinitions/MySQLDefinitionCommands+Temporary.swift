@@ -14,17 +14,19 @@ extension MySQLDefinitionCommands {
   }
 
   /// Runs a definition, and notes the temporary tables that it creates and drops within a transaction.
-  func notingTemporaryTables(_ body: () async throws(SQLError) -> Void) async throws(SQLError) {
+  func defineNotingTemporaryTables(_ statement: MySQLDefinition) async throws(SQLError) {
     guard session.transaction?.isBlock == true else {
       runner.temporaryChanges = []
-      return try await body()
+      return try await define(statement)
     }
     let before = Set(temporaryTables.map(\.id))
-    try await body()
+    try await define(statement)
     let after = temporaryTables
     let dropped = before.subtracting(after.map(\.id))
     runner.temporaryChanges.removeAll { if case .created(let id, _) = $0 { dropped.contains(id) } else { false } }
     runner.temporaryChanges += dropped.sorted().map { .dropped($0) }
+    // MariaDB also keeps the rows of CREATE … SELECT. A missing table is an error, while an empty one would give wrong results.
+    if case .createTable(let table) = statement, table.query != nil, backend.completion.affectedRows > 0 { return }
     for table in after where !before.contains(table.id) {
       var definition = try copy(of: RelationName(name: table.name))
       (definition.name, definition.isTemporary) = (RelationName(name: table.name), true)

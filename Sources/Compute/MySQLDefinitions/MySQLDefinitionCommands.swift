@@ -38,7 +38,7 @@ struct MySQLDefinitionCommands {
     do {
       try await backend.asStatement(usesTables: false) { () throws(SQLError) in
         try await session.awaitEpoch()
-        try await notingTemporaryTables { () throws(SQLError) in try await define(definition) }
+        try await defineNotingTemporaryTables(definition)
         guard !runner.hasCommittedStep else { return }
         session.transactions.beginImplicitly()
         session.confirmsCatalogAtCommit()
@@ -54,7 +54,7 @@ struct MySQLDefinitionCommands {
     }
   }
 
-  private func define(_ definition: MySQLDefinition) async throws(SQLError) {
+  func define(_ definition: MySQLDefinition) async throws(SQLError) {
     switch definition {
     case .createDatabase(let name, let ifNotExists, let collation):
       let isNew = session.image.schema(named: name) == nil

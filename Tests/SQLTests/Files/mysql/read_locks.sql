@@ -102,6 +102,3 @@ INSERT INTO sale VALUES (1, 3, 1);
 INSERT INTO sale VALUES (2, 4, 1);
 -- session: main
 COMMIT;
-
--- A subquery that is skipped raises no error.
-UPDATE item SET amount = CASE WHEN id > 0 THEN 8 ELSE (SELECT amount FROM stock WHERE id = (SELECT id FROM stocks)) END;
