@@ -242,6 +242,10 @@ extension MySQLParser {
     if programScope != nil { return scope.sessionValue(name) }
     guard let value = session?(name) else { return nil }
     parsed.readsSession = true
+    // Without a point, a whole decimal would be read as an integer.
+    if value.type == .numeric, let digits = value.value.textValue, Int64(digits) != nil {
+      return .call("_value", .constant(.decimal(digits + "."), location: -1))
+    }
     // Not a bare literal, which ORDER BY would take for a position.
     return .call("_value", Expression(value))
   }
@@ -260,7 +264,9 @@ extension MySQLParser {
     guard let value = sessionValue(name) else {
       throw SQLError(mysql: 1193, "Unknown system variable '\(name.dropFirst(2))'")
     }
-    guard !name.hasPrefix("@@"), assignedVariables.contains(name) else { return value }
+    guard !name.hasPrefix("@@") else { return value }
+    // The planner finds out whether a trigger or function assigns it.
+    guard assignedVariables.contains(name) else { return .call("_value", value, .string(name)) }
     return take(":=") ? .call("_assign", .string(name), try expression()) : .call("_variable", .string(name), value)
   }
 

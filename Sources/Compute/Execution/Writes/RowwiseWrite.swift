@@ -96,6 +96,7 @@ final class RowwiseWrite {
     case .search(let search):
       guard let found = found.take() else { return }
       try refuseEarlyReads(found)
+      if let delete = CascadingDelete(self, search, found) { return try await delete.run() }
       if !search.earlyRoutines.isEmpty { try await refuseEarlyCalls(of: search, found) }
       try await applyAll(found, search)
       try await reinsert()
