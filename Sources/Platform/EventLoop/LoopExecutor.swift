@@ -41,6 +41,8 @@ final class LoopExecutor: SerialExecutor, @unchecked Sendable {
 
   @LoopActor var producers: [any TurnParticipant] = []
   @LoopActor var transmitters: [any TurnParticipant] = []
+  /// The participants that are being called, apart from their list, in which they may register again.
+  @LoopActor private var due: [any TurnParticipant] = []
   @LoopActor var turns: UInt64 = 0
   /// Spare storage for the inbox, swapped with it so that a busy loop does not allocate.
   @LoopActor private var spare: [Item] = []
@@ -125,42 +127,37 @@ final class LoopExecutor: SerialExecutor, @unchecked Sendable {
     if mustWake { uv_async_send(wakeup) }
   }
 
-  /// Takes all items and leaves the spare array in their place.
-  @LoopActor private func takeItems() -> [Item] {
-    var taken = spare
+  private var hasItems: Bool { inbox.withLock { !$0.items.isEmpty } }
+
+  /// Runs all items and leaves the spare array in their place.
+  @LoopActor private func runItems() {
+    var items = spare
     spare = []
     inbox.withLock { inbox in
-      swap(&inbox.items, &taken)
+      swap(&inbox.items, &items)
       inbox.isAwake = false
     }
-    return taken
+    for item in items {
+      switch item {
+      case .job(let job): job.runSynchronously(on: asUnownedSerialExecutor())
+      case .body(let body): body()
+      }
+    }
+    items.removeAll(keepingCapacity: items.capacity <= 4096)
+    spare = items
   }
 
   @LoopActor private func endOfTurn() {
     turns &+= 1
-    var rounds = 0
-    while true {
-      var items = takeItems()
-      let isIdle = items.isEmpty && producers.isEmpty
-      for item in items {
-        switch item {
-        case .job(let job): job.runSynchronously(on: asUnownedSerialExecutor())
-        case .body(let body): body()
-        }
-      }
-      items.removeAll(keepingCapacity: items.capacity <= 4096)
-      spare = items
-      let called = Self.take(&producers)
-      Self.call(called)
-      Self.reuse(called, for: &producers)
-      rounds += 1
-      if isIdle || rounds == Self.maximumRounds { break }
+    for _ in 0..<Self.maximumRounds {
+      if hasItems { runItems() } else if producers.isEmpty { break }
+      swap(&producers, &due)
+      callDue()
     }
-    let called = Self.take(&transmitters)
-    Self.call(called)
-    Self.reuse(called, for: &transmitters)
+    swap(&transmitters, &due)
+    callDue()
     // Jobs enqueued by the last calls must not wait for the next socket event.
-    let hasMore = !producers.isEmpty || !transmitters.isEmpty || inbox.withLock { !$0.items.isEmpty }
+    let hasMore = !producers.isEmpty || !transmitters.isEmpty || hasItems
     if hasMore {
       uv_idle_start(stayAwake) { _ in }
     } else {
@@ -168,23 +165,10 @@ final class LoopExecutor: SerialExecutor, @unchecked Sendable {
     }
   }
 
-  /// Takes a list and leaves an empty one, since the participants called may register again.
-  @LoopActor private static func take(_ list: inout [any TurnParticipant]) -> [any TurnParticipant] {
-    var taken: [any TurnParticipant] = []
-    swap(&list, &taken)
-    return taken
-  }
-
-  @LoopActor private static func call(_ taken: [any TurnParticipant]) {
-    for participant in taken { participant.endOfTurn() }
-  }
-
-  /// Reuses the storage of a processed list, if nothing was registered meanwhile.
-  @LoopActor private static func reuse(_ taken: consuming [any TurnParticipant], for list: inout [any TurnParticipant])
-  {
-    guard list.isEmpty, taken.capacity > 0 else { return }
-    taken.removeAll(keepingCapacity: taken.capacity <= 4096)
-    swap(&list, &taken)
+  /// Calls the participants in the order in which they registered.
+  @LoopActor private func callDue() {
+    if due.count > 1 { due.reverse() }
+    while let participant = due.popLast() { participant.endOfTurn() }
   }
 }
 
