@@ -36,15 +36,6 @@ package final class ByteQueue {
     bytes.withUnsafeBytes { append($0) }
   }
 
-  /// Appends what the closure writes, at most `maximum` bytes; it returns how many it wrote.
-  package func append(maximum: Int, _ body: (UnsafeMutableRawBufferPointer) -> Int) {
-    reserve(maximum)
-    let space = UnsafeMutableRawBufferPointer(rebasing: memory[tail..<tail + maximum])
-    let written = body(space)
-    precondition(written >= 0 && written <= maximum)
-    tail += written
-  }
-
   /// Removes bytes from the front.
   package func consume(_ count: Int) {
     precondition(count <= self.count)

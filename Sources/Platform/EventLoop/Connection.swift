@@ -206,6 +206,9 @@ package final class Connection: TurnParticipant {
     readingChanged()
   }
 
+  /// Spends about 33 KiB to make each TLS record cheaper. For connections that are few and busy.
+  package func keepTLSBuffers() { tls?.keepBuffers() }
+
   private func limitHandshake() {
     handshakeTimer = LoopTimer(afterMilliseconds: Self.handshakeMilliseconds) { [self] in
       abort(.timedOut("TLS handshake with \(peerAddress)"))
@@ -308,7 +311,7 @@ package final class Connection: TurnParticipant {
         onBytes?(UnsafeRawBufferPointer(rebasing: UnsafeRawBufferPointer(readBuffer.memory)[0..<count]))
       case .wantsMore:
         // TLS may have a response of its own to send at the end of the turn.
-        schedule()
+        if tls.hasOutput { schedule() }
         return
       case .ended:
         finish(nil)

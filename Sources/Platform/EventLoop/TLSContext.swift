@@ -179,8 +179,7 @@ struct FileVersion: Hashable {
 }
 
 /// The text with the error that OpenSSL queued for this thread, if any; clears the queue.
-func openSSLError(_ what: String) -> String {
-  let code = ERR_get_error()
+func openSSLError(_ what: String, code: UInt = ERR_get_error()) -> String {
   ERR_clear_error()
   guard code != 0 else { return what }
   // System errors carry a flag instead of a library number.

@@ -17,21 +17,19 @@ final class TLSSession {
   /// Retained because OpenSSL refers to it.
   private let context: TLSContext
   private let ssl: OpaquePointer
-  private let incoming: OpaquePointer
-  private let outgoing: OpaquePointer
+  private let incoming = ByteQueue()
+  private let outgoing = ByteQueue()
   private(set) var isEstablished = false
   private var isReleased = false
 
   /// - Parameter host: the host a client connects to; the server's certificate must contain it (or `serverName`).
   init(_ configuration: TLSConfiguration, _ role: TLSContext.Role, host: String?) throws(NetworkError) {
     let context = try TLSContext.load(configuration, role)
-    guard let ssl = SSL_new(context.context), let incoming = BIO_new(BIO_s_mem()), let outgoing = BIO_new(BIO_s_mem())
+    guard let ssl = SSL_new(context.context), let input = incoming.makeBIO(), let output = outgoing.makeBIO()
     else { throw .tls(openSSLError("out of memory")) }
     self.context = context
     self.ssl = ssl
-    self.incoming = incoming
-    self.outgoing = outgoing
-    SSL_set_bio(ssl, incoming, outgoing)
+    SSL_set_bio(ssl, input, output)
     if role == .server {
       SSL_set_accept_state(ssl)
       return
@@ -53,6 +51,9 @@ final class TLSSession {
     SSL_free(ssl)
   }
 
+  /// Keeps OpenSSL's two record buffers, about 33 KiB, instead of allocating one for each record.
+  func keepBuffers() { SSL_ctrl(ssl, SSL_CTRL_CLEAR_MODE, Int(SSL_MODE_RELEASE_BUFFERS), nil) }
+
   private static func isAddress(_ host: String) -> Bool {
     var address = in6_addr()
     return inet_pton(AF_INET, host, &address) == 1 || inet_pton(AF_INET6, host, &address) == 1
@@ -60,7 +61,7 @@ final class TLSSession {
 
   /// Accepts bytes from the socket.
   func receive(_ bytes: UnsafeRawBufferPointer) {
-    BIO_write(incoming, bytes.baseAddress, Int32(bytes.count))
+    incoming.append(bytes)
   }
 
   /// Continues the handshake as far as the received bytes allow.
@@ -80,24 +81,21 @@ final class TLSSession {
     return outcome(result, "handshake failed")
   }
 
-  /// Looking at OpenSSL's queue of errors is much cheaper than clearing it.
-  private func clearErrors() { if ERR_peek_error() != 0 { ERR_clear_error() } }
-
   /// Reads decrypted bytes.
   func read(into buffer: UnsafeMutableRawBufferPointer) -> Outcome {
     guard hasInput else { return .wantsMore }
-    clearErrors()
+    // `SSL_get_error` needs an empty queue of errors. Looking at it is much cheaper than clearing it.
+    if ERR_peek_error() != 0 { ERR_clear_error() }
     let result = SSL_read(ssl, buffer.baseAddress, Int32(buffer.count))
     return result > 0 ? .done(Int(result)) : outcome(result, "cannot read")
   }
 
   /// Encrypts all bytes; returns nil or an error text.
   func write(_ bytes: UnsafeRawBufferPointer) -> String? {
-    clearErrors()
     var rest = bytes
     while !rest.isEmpty {
       let result = SSL_write(ssl, rest.baseAddress, Int32(min(rest.count, 1 << 24)))
-      guard result > 0 else { return openSSLError("cannot write") }
+      guard result > 0 else { return openSSLError("cannot write", code: ERR_peek_last_error()) }
       rest = UnsafeRawBufferPointer(rebasing: rest[Int(result)...])
     }
     return nil
@@ -110,15 +108,17 @@ final class TLSSession {
     ERR_clear_error()
   }
 
-  /// Moves outgoing bytes to the queue. (Resetting OpenSSL's buffer would zero all memory that it has ever used.)
+  /// Moves outgoing bytes to the queue.
   func moveOutput(to queue: ByteQueue) {
-    let count = BIO_ctrl_pending(outgoing)
-    guard count > 0 else { return }
-    queue.append(maximum: count) { max(0, Int(BIO_read(outgoing, $0.baseAddress, Int32(count)))) }
+    queue.append(outgoing.bytes)
+    outgoing.consume(outgoing.count)
   }
 
+  /// Whether bytes wait for `moveOutput`.
+  var hasOutput: Bool { !outgoing.isEmpty }
+
   /// Whether received bytes wait to be read, decrypted or not.
-  var hasInput: Bool { SSL_pending(ssl) > 0 || BIO_ctrl_pending(incoming) > 0 }
+  var hasInput: Bool { !incoming.isEmpty || SSL_pending(ssl) > 0 }
 
   /// The subject of the peer's certificate; nil if there is none or it was not verified.
   var peerCertificate: PeerCertificate? {

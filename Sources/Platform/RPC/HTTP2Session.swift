@@ -65,6 +65,7 @@ package final class HTTP2Session: TurnParticipant {
     connection.onDrain = { self.schedule() }
     connection.onClose = { self.connectionClosed($0) }
     connection.limitRetransmissionBackoff()
+    connection.keepTLSBuffers()
     startTimers()
     schedule()
   }
@@ -182,7 +183,8 @@ package final class HTTP2Session: TurnParticipant {
       connection.abort(.broken("not HTTP/2: \(HTTP2Session.text(Int32(taken)))"))
       return
     }
-    schedule()
+    // Most frames need no answer, and do not end the session.
+    if nghttp2_session_want_write(raw) != 0 || isGoingAway || nghttp2_session_want_read(raw) == 0 { schedule() }
   }
 
   /// Sends the available frames at the end of this turn.
@@ -287,7 +289,7 @@ package final class HTTP2Session: TurnParticipant {
     guard let raw, count > 0 else { return }
     if isOpen { nghttp2_session_consume_stream(raw, id, count) }
     nghttp2_session_consume_connection(raw, count)
-    schedule()
+    if nghttp2_session_want_write(raw) != 0 { schedule() }
   }
 
   static func text(_ status: Int32) -> String { String(cString: nghttp2_strerror(status)) }

@@ -109,6 +109,7 @@ package class RPCStream {
   var hasQueuedMessages: Bool { firstFrame < frames.count }
 
   func read(into buffer: UnsafeMutableRawBufferPointer) -> ReadResult {
+    guard hasQueuedMessages else { return result(0) }
     var written = 0
     while firstFrame < frames.count, written < buffer.count {
       let count = min(frames[firstFrame].count - offset, buffer.count - written)
@@ -118,14 +119,15 @@ package class RPCStream {
       written += count
       offset += count
       guard offset == frames[firstFrame].count else { break }
-      frames[firstFrame] = []
-      firstFrame += 1
+      if firstFrame == frames.count - 1 {
+        frames.removeLast()
+      } else {
+        frames[firstFrame] = []
+        firstFrame += 1
+      }
       offset = 0
     }
-    if firstFrame == frames.count {
-      frames.removeAll(keepingCapacity: true)
-      firstFrame = 0
-    } else if firstFrame >= 64 {
+    if firstFrame >= 64 || (firstFrame > 0 && !hasQueuedMessages) {
       frames.removeSubrange(0..<firstFrame)
       firstFrame = 0
     }
