@@ -53,7 +53,7 @@ package final class ClientListener {
   private var isClosed = false
   package var gate = LoginGate()
   /// Whether sessions end as soon as they are between transactions.
-  private(set) var isDraining = false
+  package private(set) var isDraining = false
   package var isAccepting: Bool { !isClosed && !isDraining }
 
   /// Makes the session of a new connection.

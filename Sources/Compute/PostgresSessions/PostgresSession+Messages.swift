@@ -28,7 +28,7 @@ extension PostgresSession {
       if case .some = nextStep {
         step = nextStep.take()!
       } else {
-        if isBetweenTransactions { endIfDrained() }
+        if isBetweenTransactions, listener.isDraining { endIfDrained() }
         if isGone { break }
         do {
           guard let message = try decoder.nextMessage() else { return .waiting }

@@ -228,7 +228,7 @@ final class PostgresSession: ClientSession {
   /// Passes pending output to the connection.
   func flush() {
     guard output.count > 0 else { return }
-    connection.write(output.take())
+    output.drain { connection.write($0) }
   }
 
   /// Whether `drain` would wait, or find that the connection has ended.

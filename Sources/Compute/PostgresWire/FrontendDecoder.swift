@@ -125,8 +125,9 @@ package struct FrontendDecoder: Sendable {
   }
 
   /// Whether the next message is complete and is Sync. If so, the current command is the last of its pipeline.
+  /// Mutating, so that a class which holds the decoder need not copy it for the call.
   package var nextIsSync: Bool {
-    bufferedBytes >= 5 && buffer[offset] == FrontendMessage.Tag.sync
+    mutating get { bufferedBytes >= 5 && buffer[offset] == FrontendMessage.Tag.sync }
   }
 
   /// Whether the next message contains COPY data, even if it is incomplete.

@@ -42,7 +42,7 @@ extension FrontendMessage {
     switch tag {
     case Tag.query: self = .query(try reader.readString())
     case Tag.parse: self = .parse(try ParseMessage(&reader))
-    case Tag.bind: self = .bind(try BindMessage(&reader))
+    case Tag.bind: self = .bind(try BindMessage.read(&reader))
     case Tag.describe: self = .describe(try PreparedObject(&reader, of: "DESCRIBE"))
     case Tag.close: self = .close(try PreparedObject(&reader, of: "CLOSE"))
     case Tag.execute:
@@ -80,7 +80,7 @@ extension ParseMessage {
 
 extension BindMessage {
   /// Reads Bind's body.
-  init(_ reader: inout MessageReader) throws(SQLError) {
+  static func read(_ reader: inout MessageReader) throws(SQLError) -> BindMessage {
     let portal = try reader.readString()
     let statement = try reader.readString()
     let parameterFormats = try Self.readFormats(&reader)
@@ -90,46 +90,33 @@ extension BindMessage {
         .protocolViolation,
         "bind message has \(parameterFormats.count) parameter formats but \(count) parameters")
     }
-    let parameters = try Self.readParameters(&reader, count: count)
+    let parameters = try ParameterBytes(&reader, count: count)
     let resultFormats = try Self.readFormats(&reader)
-    self.init(
+    return BindMessage(
       portal: portal, statement: statement, parameterFormats: parameterFormats, parameters: parameters,
       resultFormats: resultFormats)
   }
 
   private static func readFormats(_ reader: inout MessageReader) throws(SQLError) -> [FormatCode] {
     let count = try reader.readCount(itemBytes: 2)
+    guard count > 0 else { return [] }
+    guard count > 1 else { return try readFormat(&reader) == .text ? allText : allBinary }
     var formats: [FormatCode] = []
     formats.reserveCapacity(count)
-    for _ in 0..<count {
-      let code = try reader.readInt16()
-      guard let format = FormatCode(rawValue: code) else {
-        throw SQLError(.invalidParameterValue, "unsupported format code: \(code)")
-      }
-      formats.append(format)
-    }
+    for _ in 0..<count { formats.append(try readFormat(&reader)) }
     return formats
   }
 
-  private static func readParameters(
-    _ reader: inout MessageReader, count: Int
-  ) throws(SQLError) -> ParameterBytes {
-    var ranges: [Range<Int>?] = []
-    ranges.reserveCapacity(count)
-    var copy = reader
-    let start = reader.offset
-    for _ in 0..<count {
-      let length = try reader.readInt32()
-      if length == -1 {
-        ranges.append(nil)
-      } else {
-        let range = try reader.readRange(count: Int(length))
-        ranges.append(range.lowerBound - start..<range.upperBound - start)
-      }
+  /// The most frequent formats need no array of their own.
+  private static let allText = [FormatCode.text]
+  private static let allBinary = [FormatCode.binary]
+
+  private static func readFormat(_ reader: inout MessageReader) throws(SQLError) -> FormatCode {
+    let code = try reader.readInt16()
+    guard let format = FormatCode(rawValue: code) else {
+      throw SQLError(.invalidParameterValue, "unsupported format code: \(code)")
     }
-    // Copies all values at once, including the lengths between them.
-    let bytes = copy.readBytes(count: reader.offset - start)
-    return ParameterBytes(bytes: bytes, ranges: ranges)
+    return format
   }
 }
 

@@ -7,7 +7,7 @@ package enum FrontendMessage: Sendable, Equatable {
   /// `P`: prepares a statement.
   indirect case parse(ParseMessage)
   /// `B`: creates a portal from a statement and its parameters.
-  indirect case bind(BindMessage)
+  case bind(BindMessage)
   /// `D`: asks for the columns and parameters of a statement or portal.
   case describe(PreparedObject)
   /// `E`: runs a portal up to a number of rows (0 for all).
@@ -77,8 +77,8 @@ package struct ParseMessage: Sendable, Equatable {
   }
 }
 
-/// Bind: creates a portal from a statement and values for its parameters.
-package struct BindMessage: Sendable, Equatable {
+/// Bind: creates a portal from a statement and values for its parameters. A class, so that passing it on copies no fields.
+package final class BindMessage: Sendable, Equatable {
   /// The portal's name; empty for the unnamed portal.
   package let portal: String
   /// The statement's name.
@@ -101,43 +101,46 @@ package struct BindMessage: Sendable, Equatable {
     self.parameters = parameters
     self.resultFormats = resultFormats
   }
+
+  package static func == (left: BindMessage, right: BindMessage) -> Bool {
+    (left.portal, left.statement, left.parameterFormats, left.parameters, left.resultFormats)
+      == (right.portal, right.statement, right.parameterFormats, right.parameters, right.resultFormats)
+  }
 }
 
-/// The values of a Bind message as ranges of one buffer, so that values need no allocations.
+/// The values of a Bind message as they were sent, so that values need no allocations.
 package struct ParameterBytes: Sendable, Equatable {
+  /// Each value follows its length, which is -1 for NULL.
   private let bytes: [UInt8]
-  private let ranges: [Range<Int>?]
+  /// Number of values.
+  package let count: Int
 
-  /// Values as ranges of a buffer; nil is NULL.
-  init(bytes: [UInt8], ranges: [Range<Int>?]) {
-    self.bytes = bytes
-    self.ranges = ranges
+  /// Reads this many values and checks their lengths.
+  init(_ reader: inout MessageReader, count: Int) throws(SQLError) {
+    var start = reader
+    for _ in 0..<count {
+      let length = try reader.readInt32()
+      if length != -1 { try reader.skip(count: Int(length)) }
+    }
+    (bytes, self.count) = (start.readBytes(count: reader.offset - start.offset), count)
   }
 
   /// Values one by one; nil is NULL.
   package init(_ values: [[UInt8]?]) {
-    var bytes: [UInt8] = []
-    var ranges: [Range<Int>?] = []
+    var writer = MessageWriter()
     for value in values {
-      guard let value else {
-        ranges.append(nil)
-        continue
-      }
-      ranges.append(bytes.count..<bytes.count + value.count)
-      bytes += value
+      writer.append(Int32(value?.count ?? -1))
+      if let value { writer.append(value) }
     }
-    self.init(bytes: bytes, ranges: ranges)
+    (bytes, count) = (writer.bytes, values.count)
   }
 
-  /// Number of values.
-  package var count: Int { ranges.count }
-
-  /// The bytes of one value, nil for NULL.
-  package subscript(index: Int) -> ArraySlice<UInt8>? { ranges[index].map { bytes[$0] } }
-
-  /// Compares the values, not their places in the buffers.
-  package static func == (left: ParameterBytes, right: ParameterBytes) -> Bool {
-    left.count == right.count && left.ranges.indices.allSatisfy { left[$0] == right[$0] }
+  /// The bytes of one value, nil for NULL. Moves the offset, which starts at 0, to the next value.
+  func next(at offset: inout Int) -> ArraySlice<UInt8>? {
+    let length = bytes.withUnsafeBytes { Int32(bigEndian: $0.loadUnaligned(fromByteOffset: offset, as: Int32.self)) }
+    let start = offset + 4
+    offset = start + max(0, Int(length))
+    return length < 0 ? nil : bytes[start..<offset]
   }
 }
 

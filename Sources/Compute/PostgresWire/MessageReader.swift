@@ -65,11 +65,10 @@ struct MessageReader {
     return count
   }
 
-  /// Skips bytes and returns their place in the body.
-  mutating func readRange(count: Int) throws(SQLError) -> Range<Int> {
+  /// Skips bytes.
+  mutating func skip(count: Int) throws(SQLError) {
     guard count >= 0, count <= remainingCount else { throw Self.insufficient }
-    defer { offset += count }
-    return offset..<offset + count
+    offset += count
   }
 
   /// A zero-terminated string in the client's encoding.
@@ -79,6 +78,7 @@ struct MessageReader {
       throw SQLError(.protocolViolation, "invalid string in message")
     }
     offset += length + 1
+    guard length > 0 else { return "" }
     let text = UnsafeRawBufferPointer(rebasing: rest[..<length])
     return encoding.isConverted ? try UTF8Text.decode(encoding.decode(text)[...]) : try UTF8Text.decode(text)
   }

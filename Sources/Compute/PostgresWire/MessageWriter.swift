@@ -14,13 +14,13 @@ package struct MessageWriter: Sendable {
   /// Number of bytes that have not been taken.
   package var count: Int { bytes.count }
 
-  /// Takes all bytes and reserves as much space for the next ones.
-  package mutating func take() -> [UInt8] {
+  /// Passes all bytes on and removes them. A small buffer is used again; after a large one, as much space is reserved as was used.
+  package mutating func drain(into send: (UnsafeRawBufferPointer) -> Void) {
+    bytes.withUnsafeBytes(send)
+    guard bytes.capacity > 1 << 10 else { return bytes.removeAll(keepingCapacity: true) }
     let room = min(bytes.count, 1 << 16)
-    var taken: [UInt8] = []
-    swap(&taken, &bytes)
+    bytes = []
     bytes.reserveCapacity(room)
-    return taken
   }
 
   /// Removes everything after a position.

@@ -174,8 +174,9 @@ extension SessionMachine {
     }
     var values: [StoredValue] = []
     values.reserveCapacity(types.count)
+    var offset = 0
     for (index, type) in types.enumerated() {
-      guard let bytes = message.parameters[index] else {
+      guard let bytes = message.parameters.next(at: &offset) else {
         values.append(.null)
         continue
       }

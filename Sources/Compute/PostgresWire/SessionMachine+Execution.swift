@@ -19,9 +19,9 @@ extension SessionMachine {
     self.status = status
     switch state {
     case .runningSimple(let index, let count), .handlingCopy(.simple(let index, let count)):
-      return advanceSimple([.commandComplete(tag: outcome.commandTag)], index: index, count: count)
+      return advanceSimple(outcome.replies, index: index, count: count)
     case .executing(let portal), .handlingCopy(.extended(let portal)):
-      return finishExecution(portal, .done, [.commandComplete(tag: outcome.commandTag)])
+      return finishExecution(portal, .done, outcome.replies)
     default: preconditionFailure("nothing runs that could complete: \(state)")
     }
   }
@@ -45,7 +45,7 @@ extension SessionMachine {
     switch state {
     case .runningSimple: return [.rowDescription(columns, formats: [])]
     case .executing(let name):
-      let described = portals[name]?.statement.columns
+      let described = portals.statement(of: name)?.columns
       guard let described, described.count == columns.count,
         columns.indices.allSatisfy({ described[$0].type.oid == columns[$0].type.oid })
       else { throw SQLError.cachedPlanChanged }
@@ -59,12 +59,12 @@ extension SessionMachine {
     self.status = status
     switch state {
     case .runningSimple(let index, let count):
-      return advanceSimple([.commandComplete(tag: outcome.commandTag)], index: index, count: count)
+      return advanceSimple(outcome.replies, index: index, count: count)
     case .executing(let portal):
       // Running a finished SELECT portal again returns no rows.
       var again = Portal.Progress.done
       if case .selected = outcome { again = .exhausted }
-      return finishExecution(portal, again, [.commandComplete(tag: outcome.commandTag)])
+      return finishExecution(portal, again, outcome.replies)
     default: preconditionFailure("nothing runs that could return rows: \(state)")
     }
   }

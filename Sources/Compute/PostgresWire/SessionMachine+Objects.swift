@@ -63,6 +63,9 @@ extension SessionMachine {
       set { if name.isEmpty { unnamed = newValue } else { named[name] = newValue } }
     }
 
+    /// Does not copy the whole portal.
+    func statement(of name: String) -> Statement? { name.isEmpty ? unnamed?.statement : named[name]?.statement }
+
     mutating func remove(_ name: String) -> Portal? { name.isEmpty ? unnamed.take() : named.removeValue(forKey: name) }
 
     mutating func set(_ progress: Portal.Progress, of name: String) {

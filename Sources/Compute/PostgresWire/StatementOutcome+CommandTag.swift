@@ -13,4 +13,16 @@ extension StatementOutcome {
     case .command(let name): name
     }
   }
+
+  /// Its CommandComplete. The most frequent ones are made once.
+  var replies: [BackendMessage] {
+    switch self {
+    case .selected(1): Self.selectedOne
+    case .updated(1): Self.updatedOne
+    default: [.commandComplete(tag: commandTag)]
+    }
+  }
+
+  private static let selectedOne = [BackendMessage.commandComplete(tag: "SELECT 1")]
+  private static let updatedOne = [BackendMessage.commandComplete(tag: "UPDATE 1")]
 }

@@ -17,7 +17,7 @@ package struct StatementText: Sendable, Equatable {
 }
 
 /// A parsed statement; each backend has its own type.
-package protocol ParsedStatement: Sendable {
+package protocol ParsedStatement: AnyObject, Sendable {
   /// The types of `$1`, `$2` …
   var parameterTypes: [SQLType] { get }
   /// The columns of the result; nil if the statement returns no rows.

@@ -19,6 +19,6 @@ struct OversizedMessageTests {
       return
     }
     #expect(error.message == "message of 204 bytes is larger than the limit of 100 bytes")
-    #expect(decoder.nextIsSync)
+    #expect(decoder.nextIsSync == true)
   }
 }

@@ -12,10 +12,14 @@ import SessionModel
 @LoopActor
 final class FakeBackend: SessionBackend {
   var commitProgress = CommitProgress.notSent
-  struct Statement: ParsedStatement {
+  final class Statement: ParsedStatement {
     let words: [String]
     let parameterTypes: [SQLType]
     let columns: [ResultColumn]?
+
+    init(words: [String], parameterTypes: [SQLType], columns: [ResultColumn]?) {
+      (self.words, self.parameterTypes, self.columns) = (words, parameterTypes, columns)
+    }
   }
 
   let factory: FakeBackendFactory
