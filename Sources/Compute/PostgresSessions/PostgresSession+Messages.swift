@@ -108,13 +108,14 @@ extension PostgresSession {
     _ effect: SessionMachine.Effect
   ) -> Halt? {
     guard let statement, let backend, !isOutputFull, !machine.hasWaitingPortals() else { return .effect(effect) }
-    let startedAt = Loop.now
+    let startedAt = Loop.shareTime()
     let answer = backend.runShort(statement, parameters: parameters, endsTransaction: endsTransaction) {
       [self] answer in
       isRunningShort = false
       guard !isGone else { return }
       resume(at: take(answer, of: statement, formats, since: startedAt, backend) ? proceed() : .effect(effect))
     }
+    Loop.stopSharingTime()
     guard let answer else {
       isRunningShort = true
       return .waiting
@@ -139,7 +140,7 @@ extension PostgresSession {
         for row in 0..<rows.rowCount { try encoder.append(rows[row], to: &output) }
         nextStep = machine.rowsEnded(outcome, status: backend.transactionStatus)
       }
-      listener.statistics.ended(statement.kind, nil, startedAt: startedAt)
+      listener.statistics.ended(statement.kind, nil, startedAt: startedAt, now: Loop.roughlyNow)
     } catch let cause {
       let error = backend.commitProgress.resultError(cause)
       listener.statistics.ended(statement.kind, error, startedAt: startedAt)

@@ -25,14 +25,14 @@ package final class StatementStatistics {
   private static let slowNanoseconds: UInt64 = 10_000_000_000
 
   /// Counts a statement once all of its rows have been passed to the connection.
-  package func ended(_ kind: StatementKind, _ error: SQLError?, startedAt: UInt64) {
+  package func ended(_ kind: StatementKind, _ error: SQLError?, startedAt: UInt64, now: UInt64 = Loop.now) {
     let place = kind.rawValue
     if let error {
       failed[Key(kind: kind, stateClass: String(error.sqlState.rawValue.prefix(2))), default: 0] &+= 1
     } else {
       succeeded[place] &+= 1
     }
-    let nanoseconds = max(startedAt, Loop.now) - startedAt
+    let nanoseconds = max(startedAt, now) - startedAt
     latency[place].record(nanoseconds)
     if nanoseconds > Self.slowNanoseconds { slowCount += 1 }
   }

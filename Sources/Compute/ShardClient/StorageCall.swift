@@ -36,7 +36,7 @@ final class StorageCall: ShardCall {
   private var passed = PassedAnswers()
   /// Set while a second try gives again the answers that were passed on.
   private var repeated: PassedAnswers?
-  private let startedAt = Loop.now
+  private let startedAt: UInt64
   private var isCounted = false
   /// For a read that any replica may answer: those not asked yet, and why the last one has refused.
   private var replicas: ArraySlice<NodeID> = []
@@ -47,6 +47,7 @@ final class StorageCall: ShardCall {
   private var mayHaveRun = false
 
   init(client: StorageClient, request: ShardRequest) {
+    startedAt = request.commits ? Loop.now : Loop.roughlyNow
     if request.commits { request.clock = client.clockForCommit }
     (self.client, self.request) = (client, request)
     if let sender = request.sender, sender.number > 0 {

@@ -60,6 +60,20 @@ package enum Loop {
   /// Monotonic clock, in nanoseconds since an arbitrary point.
   nonisolated package static var now: UInt64 { uv_hrtime() }
 
+  /// `now`, or an earlier reading that a caller shares. For statistics; never for a lease.
+  @LoopActor package static var roughlyNow: UInt64 { sharedTime ?? now }
+  @LoopActor private static var sharedTime: UInt64?
+
+  /// Reads the clock, and lets `roughlyNow` use this reading until `stopSharingTime`, which must follow without a wait.
+  @LoopActor package static func shareTime() -> UInt64 {
+    let time = now
+    sharedTime = time
+    return time
+  }
+
+  /// Makes `roughlyNow` read the clock again.
+  @LoopActor package static func stopSharingTime() { sharedTime = nil }
+
   /// Wall clock, in microseconds since 1970-01-01 UTC. It may jump, so never use it for timeouts.
   nonisolated package static func wallClockMicroseconds() -> Int64 {
     var time = timespec()

@@ -177,7 +177,8 @@ package final class HTTP2Session: TurnParticipant {
 
   private func receive(_ bytes: UnsafeRawBufferPointer) {
     guard let raw else { return }
-    lastReceived = Loop.now
+    lastReceived = Loop.shareTime()
+    defer { Loop.stopSharingTime() }
     let taken = nghttp2_session_mem_recv(raw, bytes.baseAddress?.assumingMemoryBound(to: UInt8.self), bytes.count)
     guard taken >= 0 else {
       connection.abort(.broken("not HTTP/2: \(HTTP2Session.text(Int32(taken)))"))
