@@ -297,52 +297,141 @@ let package = Package(
       "Compute",
       [
         target(
-          "Execution",
+          "SessionCore",
           [
             "AdvisoryLocking", "Cancellation", "CatalogAccess", "ClusterTransactions", "Coordination", "EventLoop",
-            "KeyConstraints", "LocalSQL", "LoopPeers", "Metadata", "MetadataClient", "MetadataDecisions", "MySQLParser",
-            "MySQLValues", "NameLookup", "OperationsWire", "PreparedStatements", "ProtocolOperations",
-            "ProtocolStorage", "RPC",
-            "RowStreams", "SQLParser", "SQLPlan", "SQLRoutines", "SQLTree", "SQLTypes", "SessionModel", "Settings",
-            "ShardClient", "StorageModel", "SystemCatalog", "TableLocking", "TabletSQL", "TransactionModel", logging,
+            "KeyConstraints", "LocalSQL", "LoopPeers", "Metadata", "MetadataClient", "MySQLValues", "NameLookup",
+            "OperationsWire", "PreparedStatements", "ProtocolOperations", "RowStreams", "SQLPlan", "SQLRoutines",
+            "SQLTree", "SQLTypes", "SessionModel", "Settings", "ShardClient", "StorageModel", "SystemCatalog",
+            "TransactionModel", logging,
+          ]),
+        target(
+          "Cursors",
+          [
+            "EventLoop", "Metadata", "RowStreams", "SQLPlan", "SQLRoutines", "SQLTree", "SQLTypes", "SessionCore",
+            "SessionModel",
+          ], optimizedForSize),
+        target(
+          "TransactionSteps",
+          [
+            "Cancellation", "ClusterTransactions", "Coordination", "Cursors", "EventLoop", "Metadata", "SQLPlan",
+            "SQLRoutines", "SQLTree", "SQLTypes", "SessionCore", "SessionModel", "Settings", "ShardClient",
+            "TransactionModel",
+          ]),
+        target(
+          "PlanAdmission",
+          [
+            "Cursors", "EventLoop", "LoopPeers", "Metadata", "SQLPlan", "SQLTree", "SQLTypes", "SessionCore",
+            "TableLocking", "TransactionSteps",
+          ]),
+        target(
+          "Planning",
+          [
+            "Cursors", "EventLoop", "KeyConstraints", "LocalSQL", "Metadata", "MySQLParser", "PlanAdmission",
+            "PreparedStatements", "SQLParser", "SQLPlan", "SQLTree", "SQLTypes", "SessionCore", "SessionModel",
+            "Settings", "TransactionSteps",
+          ]),
+        target(
+          "WriteRequests",
+          [
+            "Coordination", "EventLoop", "KeyConstraints", "Metadata", "PlanAdmission", "RowStreams", "SQLPlan",
+            "SQLTypes", "SessionCore", "SessionModel", "ShardClient", "StorageModel", "TransactionSteps",
+          ]),
+        target(
+          "Queries",
+          [
+            "ClusterTransactions", "Cursors", "EventLoop", "LocalSQL", "Metadata", "MySQLValues", "PlanAdmission",
+            "Planning", "RowStreams", "SQLPlan", "SQLTree", "SQLTypes", "SessionCore", "SessionModel", "ShardClient",
+            "StorageModel", "SystemCatalog", "TransactionSteps", "WriteRequests",
+          ]),
+        target(
+          "Writes",
+          [
+            "ClusterTransactions", "Coordination", "EventLoop", "KeyConstraints", "Metadata", "PlanAdmission",
+            "Planning", "PreparedStatements", "Queries", "RowStreams", "SQLPlan", "SQLRoutines", "SQLTypes",
+            "SessionCore", "SessionModel", "ShardClient", "TableLocking", "TransactionSteps", "WriteRequests",
+          ]),
+        target(
+          "CatalogWrites",
+          [
+            "EventLoop", "Metadata", "MetadataDecisions", "PlanAdmission", "SQLPlan", "SQLTree", "SQLTypes",
+            "SessionCore", "ShardClient", "TableLocking", "TransactionSteps", "WriteRequests",
+          ], optimizedForSize),
+        target(
+          "TransactionEnd",
+          [
+            "Cancellation", "CatalogWrites", "Coordination", "Cursors", "EventLoop", "LoopPeers", "Metadata",
+            "ProtocolOperations", "SQLTree", "SQLTypes", "SessionCore", "ShardClient", "TransactionModel",
+            "TransactionSteps", "Writes",
+          ]),
+        target(
+          "Running",
+          [
+            "Cursors", "EventLoop", "Metadata", "OperationsWire", "PlanAdmission", "Planning", "PreparedStatements",
+            "ProtocolOperations", "Queries", "RowStreams", "SQLPlan", "SQLRoutines", "SQLTree", "SQLTypes",
+            "SessionCore", "SessionModel", "ShardClient", "TransactionEnd", "TransactionSteps", "WriteRequests",
+            "Writes", logging,
+          ]),
+        target(
+          "SessionCommands",
+          [
+            "Cursors", "EventLoop", "Metadata", "PlanAdmission", "PreparedStatements", "Queries", "RowStreams",
+            "Running", "SQLPlan", "SQLTree", "SQLTypes", "SessionCore", "SessionModel", "Settings", "TableLocking",
+            "TabletSQL", "TransactionSteps", "WriteRequests",
+          ], optimizedForSize),
+        target(
+          "Execution",
+          [
+            "CatalogAccess", "CatalogWrites", "Coordination", "Cursors", "EventLoop", "LocalSQL", "LoopPeers",
+            "Metadata", "MySQLValues", "NameLookup", "OperationsWire", "PlanAdmission", "Planning",
+            "PreparedStatements", "ProtocolOperations", "ProtocolStorage", "Queries", "RPC", "RowStreams", "Running",
+            "SQLPlan", "SQLRoutines", "SQLTree", "SQLTypes", "SessionCommands", "SessionCore", "SessionModel",
+            "Settings", "ShardClient", "TableLocking", "TransactionEnd", "TransactionSteps", "WriteRequests", "Writes",
+            logging,
           ]),
         target(
           "Definitions",
           [
-            "Coordination", "EventLoop", "Execution", "KeyConstraints", "Metadata", "MetadataDecisions", "Passwords",
-            "PreparedStatements", "SQLParser", "SQLPlan", "SQLRoutines", "SQLTree", "SQLTypes", "SessionModel",
-            "Settings", "SystemCatalog", "TableLocking", "TabletSQL",
+            "CatalogWrites", "Coordination", "EventLoop", "Execution", "KeyConstraints", "Metadata",
+            "MetadataDecisions", "Passwords", "Planning", "PreparedStatements", "SQLParser", "SQLPlan", "SQLRoutines",
+            "SQLTree", "SQLTypes", "SessionCore", "SessionModel", "Settings", "SystemCatalog", "TableLocking",
+            "TabletSQL",
           ], unoptimized),
         target("Passwords", ["COpenSSL", "Metadata", "MySQLWire", "PostgresWire", "SQLTypes"]),
         target(
           "ClientConnections",
-          ["EventLoop", "Execution", "Metadata", "PreparedStatements", "SQLTypes", "SessionModel", logging]),
+          [
+            "EventLoop", "Execution", "Metadata", "PreparedStatements", "SQLTypes", "SessionCore", "SessionModel",
+            logging,
+          ]),
         target(
           "ChangeStreams",
           [
             "Coordination", "EventLoop", "Execution", "Metadata", "MetadataClient", "MetadataWire", "OperationsWire",
-            "PostgresWire", "PreparedStatements", "ProtocolStorage", "RPC", "RowStreams", "SQLTypes", "SessionModel",
-            "StorageEngine", "StorageWire", "StreamFormats",
+            "PostgresWire", "PreparedStatements", "ProtocolStorage", "RPC", "RowStreams", "SQLTypes", "SessionCore",
+            "SessionModel", "StorageEngine", "StorageWire", "StreamFormats", "TransactionSteps",
           ], optimizedForSize),
         target(
           "PostgresSessions",
           [
             "ChangeStreams", "ClientConnections", "EventLoop", "Execution", "Passwords", "PostgresWire",
-            "PreparedStatements", "SQLParser", "SQLTree", "SQLTypes", "SessionModel", "StreamFormats",
+            "PreparedStatements", "Running", "SQLParser", "SQLTree", "SQLTypes", "SessionCore", "SessionModel",
+            "StreamFormats",
           ]),
         target(
           "MySQLSessions",
           [
             "COpenSSL", "CZlib", "ClientConnections", "Coordination", "EventLoop", "Execution", "LocalSQL", "Metadata",
-            "MySQLParser", "MySQLValues", "MySQLWire", "Passwords", "PostgresWire", "PreparedStatements", "SQLPlan",
-            "SQLRoutines", "SQLTree", "SQLTypes", "SessionModel", "Settings", "SystemViews", "TableLocking", logging,
+            "MySQLParser", "MySQLValues", "MySQLWire", "Passwords", "Planning", "PostgresWire", "PreparedStatements",
+            "Running", "SQLPlan", "SQLRoutines", "SQLTree", "SQLTypes", "SessionCore", "SessionModel", "Settings",
+            "SystemViews", "TableLocking", logging,
           ]),
         target(
           "MySQLDefinitions",
           [
             "ClientConnections", "Definitions", "EventLoop", "Execution", "LocalSQL", "Metadata", "MySQLParser",
-            "MySQLSessions", "MySQLValues", "MySQLWire", "PreparedStatements", "ProtocolOperations", "SQLParser",
-            "SQLPlan", "SQLTree", "SQLTypes", "SessionModel", "SystemCatalog", "TableLocking", "TabletSQL",
+            "MySQLSessions", "MySQLValues", "MySQLWire", "Planning", "PreparedStatements", "ProtocolOperations",
+            "SQLParser", "SQLPlan", "SQLTree", "SQLTypes", "SessionModel", "SystemCatalog", "TableLocking", "TabletSQL",
           ], unoptimized),
         target(
           "ComputeNode",
@@ -351,7 +440,7 @@ let package = Package(
             "ClusterTransactions", "Definitions", "EventLoop", "Execution", "LocalSQL", "Maintenance", "Metadata",
             "MetadataClient", "Metrics", "MySQLDefinitions", "MySQLSessions", "OperationsWire", "Passwords",
             "PostgresSessions", "PreparedStatements", "ProtocolOperations", "RPC", "SQLPlan", "SQLTypes", "SQLite",
-            "ShardClient", "SystemViews", "UtilityCommands", logging,
+            "SessionCore", "ShardClient", "SystemViews", "UtilityCommands", logging,
           ], unspecialized),
         target("PostgresWire", ["BinaryCoding", "SQLTypes", "SessionModel"]),
         target("MySQLWire", ["BinaryCoding", "MySQLValues", "SQLTypes", "SessionModel"]),
@@ -378,7 +467,7 @@ let package = Package(
           "UtilityCommands",
           [
             "EventLoop", "Execution", "Metadata", "PreparedStatements", "RowStreams", "SQLPlan", "SQLTree", "SQLTypes",
-            "SessionModel", "Settings", "ShardClient",
+            "SessionCore", "SessionModel", "Settings", "ShardClient",
           ], unoptimized),
 
         target("Cancellation", ["EventLoop", "Metadata", "SQLPlan", "SQLTypes"]),
@@ -419,26 +508,25 @@ let package = Package(
           "SystemViews",
           [
             "Coordination", "EventLoop", "Execution", "Metadata", "MetadataAudit", "MetadataWire", "OperationsWire",
-            "PreparedStatements", "ProtocolOperations", "SQLPlan", "SQLRoutines", "SQLTypes", "SQLite", "Settings",
-            "TableLocking",
+            "PreparedStatements", "ProtocolOperations", "SQLPlan", "SQLRoutines", "SQLTypes", "SQLite", "SessionCore",
+            "Settings", "TableLocking",
           ], unspecialized),
         target(
           "Maintenance",
           [
-            "EventLoop", "Execution", "LocalSQL", "Metadata", "OperationsWire", "PreparedStatements",
-            "ProtocolOperations", "ProtocolStorage", "SQLPlan", "SQLTree", "SQLTypes", "SessionModel", "TableLocking",
-            logging,
+            "EventLoop", "Execution", "LocalSQL", "Metadata", "OperationsWire", "Planning", "PreparedStatements",
+            "ProtocolOperations", "ProtocolStorage", "SQLPlan", "SQLTree", "SQLTypes", "SessionCore", "SessionModel",
+            "TableLocking", logging,
           ], optimizedForSize),
 
         tests(
           "ComputeNodeTests",
           [
-            "StorageWire", "TestChance",
             "BinaryCoding", "Cancellation", "CatalogAccess", "ClientConnections", "ComputeNode", "Coordination",
             "Definitions", "EventLoop", "Execution", "LocalSQL", "Maintenance", "Metadata", "MetadataAudit",
             "MetadataClient", "Passwords", "PostgresSessions", "PostgresWire", "PreparedStatements", "ProtocolStorage",
-            "SQLPlan", "SQLTypes", "SessionModel", "ShardClient", "StorageModel", "SystemViews", "TestCluster",
-            "TransactionModel", "UtilityCommands",
+            "Running", "SQLPlan", "SQLTypes", "SessionCore", "SessionModel", "ShardClient", "StorageModel",
+            "StorageWire", "SystemViews", "TestChance", "TestCluster", "TransactionModel", "UtilityCommands",
           ]),
         tests(
           "MySQLTests",
@@ -446,7 +534,7 @@ let package = Package(
             "MySQLParser", "MySQLSessions", "MySQLValues", "MySQLWire", "SQLTree", "SQLTypes", "SessionModel",
             "TestChance",
           ]),
-        tests("PostgresWireTests", ["PostgresWire", "SessionModel"]),
+        tests("PostgresWireTests", ["BinaryCoding", "PostgresWire", "SQLTypes", "SessionModel"]),
         tests("TableLockingTests", ["Metadata", "TableLocking"]),
         tests("TransactionModelTests", ["Metadata", "SQLTypes", "TestChance", "TransactionModel"]),
       ]),

@@ -22,7 +22,8 @@ package final class MetadataClientAccess: MetadataAccess {
   package init(_ client: MetadataClient) {
     self.client = client
     (schemaIndex, catalogIndex) = (client.image.index, client.image.index)
-    client.observe(withOutcomes: false) { [weak self] change in self?.changed(change) }
+    // It lives as long as the node. A weak reference would slow down every retain of it.
+    client.observe(withOutcomes: false) { self.changed($0) }
   }
 
   package var image: Image { client.image }

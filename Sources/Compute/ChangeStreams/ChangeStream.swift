@@ -195,7 +195,7 @@ final class ChangeStream {
     )
     last.record = Loop.now
     guard lsn > recordedLSN else { return }
-    if (try? await slots.append(.advanceSlot(name, position, confirmedLSN: lsn, by: session.reference))) != nil {
+    if (try? await slots.append(.advanceSlot(name, position, confirmedLSN: lsn, by: session.state.reference))) != nil {
       recordedLSN = lsn
     }
   }

@@ -5,6 +5,7 @@ import PreparedStatements
 import SQLTypes
 import SessionModel
 import StreamFormats
+import TransactionSteps
 
 /// Runs the commands of a connection with `replication=database`.
 @LoopActor
@@ -27,7 +28,7 @@ package final class ReplicationSession {
       throw SQLError(
         .inFailedSQLTransaction, "current transaction is aborted, commands ignored until end of transaction block")
     }
-    if !session.isServed { try await session.awaitEpoch() }
+    if !session.state.isServed { try await session.state.awaitEpoch() }
     switch command {
     case .identifySystem:
       let identity = (session.image.clusterID?.rawValue ?? []).prefix(7).reduce(UInt64(0)) { $0 << 8 | UInt64($1) }
@@ -37,7 +38,7 @@ package final class ReplicationSession {
           "IDENTIFY_SYSTEM",
           [
             "systemid": .text("\(identity)"), "timeline": .integer(1), "xlogpos": .text(lsn),
-            "dbname": .text(session.database),
+            "dbname": .text(session.state.database),
           ]))
     case .createSlot(let name, let isTemporary, let plugin, let use):
       return try await create(name, isTemporary: isTemporary, plugin: plugin, use)
@@ -106,7 +107,9 @@ package final class ReplicationSession {
     if let failure, failure.cause == .lostChanges {
       _ = try? await slots.append(.invalidateSlot(name, reason: failure.detail ?? failure.message))
     }
-    if !slot.isTemporary { _ = try? await slots.append(.holdSlot(name, nil, former: session.reference), by: session) }
+    if !slot.isTemporary {
+      _ = try? await slots.append(.holdSlot(name, nil, former: session.state.reference), by: session)
+    }
     if let failure { throw failure }
   }
 }

@@ -4,6 +4,8 @@ import Execution
 import Metadata
 import MetadataClient
 import SQLTypes
+import SessionCore
+import TransactionSteps
 
 /// Creates, claims and drops the replication slots of a compute node's sessions.
 @LoopActor
@@ -28,7 +30,8 @@ package final class ReplicationSlots: SlotFunctions {
     async throws(SQLError) -> UInt64
   {
     let request = AppendRequest(
-      principal: session?.user ?? "node \(services.nodeID)", loopEpoch: needsEpoch ? session?.epochNumber ?? 0 : 0,
+      principal: session?.user ?? "node \(services.nodeID)",
+      loopEpoch: needsEpoch ? session?.state.epochNumber ?? 0 : 0,
       commands: [.stream(command)])
     return try await services.metadata.append(request).index
   }
@@ -40,8 +43,8 @@ package final class ReplicationSlots: SlotFunctions {
   }
 
   private func holder(_ session: ComputeSession) -> ReplicationSlot.Holder {
-    users.insert(session.reference)
-    return ReplicationSlot.Holder(session.reference, processID: session.info.processID)
+    users.insert(session.state.reference)
+    return ReplicationSlot.Holder(session.state.reference, processID: session.state.info.processID)
   }
 
   // MARK: Creating
@@ -59,17 +62,17 @@ package final class ReplicationSlots: SlotFunctions {
     do throws(SQLError) {
       var places: [ShardID: StreamPosition.Place] = [:]
       for shard in shards.client.image.shards.values where !shard.replicas.isEmpty {
-        places[shard.id] = try await session.waitingForShard { [shards] () throws(SQLError) in
+        places[shard.id] = try await session.state.waitingForShard { [shards] () throws(SQLError) in
           try await shards.begin(shard.id, metadataIndex: index)
         }
       }
       let (lsn, snapshot) = try await present(session)
       let position = StreamPosition(lsn: lsn, timestamp: snapshot.timestamp, places: places)
-      try await append(.advanceSlot(name, position, confirmedLSN: lsn, by: session.reference), by: session)
-      if !isTemporary { try await append(.holdSlot(name, nil, former: session.reference), by: session) }
+      try await append(.advanceSlot(name, position, confirmedLSN: lsn, by: session.state.reference), by: session)
+      if !isTemporary { try await append(.holdSlot(name, nil, former: session.state.reference), by: session) }
       return (lsn, snapshot)
     } catch {
-      _ = try? await append(.dropSlot(name, former: session.reference), by: session)
+      _ = try? await append(.dropSlot(name, former: session.state.reference), by: session)
       throw error
     }
   }
@@ -88,7 +91,7 @@ package final class ReplicationSlots: SlotFunctions {
       lsn = range.first + 1 + UInt64(clamping: Int64(clamping: snapshot.timestamp.microseconds) - latest)
     } else if LSNRange(shards.client.image) != nil {
       // Only the LSN of a record is known without reading the shards' logs.
-      let image = try await session.waiting { [services] () throws(SQLError) in
+      let image = try await session.state.waiting { [services] () throws(SQLError) in
         try await services.coordinator.appendRecord()
       }
       snapshot = session.transactions.advance(snapshot, to: image)
@@ -107,7 +110,9 @@ package final class ReplicationSlots: SlotFunctions {
     guard let slot = slots[name] else {
       throw SQLError(.undefinedObject, "replication slot \"\(name)\" does not exist")
     }
-    if let holder = slot.holder, holder.session != session.reference, await services.activity.isOpen(holder.session) {
+    if let holder = slot.holder, holder.session != session.state.reference,
+      await session.host.activity.isOpen(holder.session)
+    {
       throw SQLError(.objectInUse, "replication slot \"\(name)\" is active for PID \(holder.processID)")
     }
     return slot
@@ -125,7 +130,7 @@ package final class ReplicationSlots: SlotFunctions {
 
   func checkIsHeld(_ name: String, by session: ComputeSession) throws(SQLError) {
     if let reason = slots[name]?.invalidation { throw .lostChanges(reason) }
-    guard slots[name]?.holder?.session != session.reference else { return }
+    guard slots[name]?.holder?.session != session.state.reference else { return }
     throw SQLError(.objectInUse, "replication slot \"\(name)\" was taken over by another session")
   }
 
@@ -137,7 +142,7 @@ package final class ReplicationSlots: SlotFunctions {
         return
       } catch {
         guard waits, error.sqlState == .objectInUse else { throw error }
-        try await session.waiting { _ = try? await loopSleep(milliseconds: 100) }
+        try await session.state.waiting { _ = try? await loopSleep(milliseconds: 100) }
       }
     }
   }

@@ -1,6 +1,7 @@
 import EventLoop
 import Execution
 import SQLTypes
+import SessionCore
 
 /// A client's connection in either protocol, as its listener sees it.
 @LoopActor

@@ -21,6 +21,7 @@ import ProtocolOperations
 import RPC
 import SQLPlan
 import SQLTypes
+import SessionCore
 import ShardClient
 import SystemViews
 import UtilityCommands
@@ -87,6 +88,7 @@ package final class ComputeNode {
   let local: SQLiteLocalEngine
   package let server: RPCServer
   private let factory: SessionFactory
+  private let host: SessionHost
   package let services: ExecutionServices
   private let maintenance = NodeMaintenance()
   private let slots: ReplicationSlots
@@ -128,19 +130,19 @@ package final class ComputeNode {
     local = SQLiteLocalEngine(threads: configuration.maximumSessions)
     server = RPCServer(host: configuration.host, port: configuration.port, tls: configuration.nodeTLS?.acceptingTokens)
     _ = AccessGuard.install(at: server, role: .compute, tls: configuration.nodeTLS) { metadata.image }
-    let services = ExecutionServices(
+    host = SessionHost(
       metadata: MetadataClientAccess(metadata), shards: storage, local: local,
       definitions: CatalogDefinitions(), maintenance: maintenance, systemViews: LiveViews(), utilities: Utilities(),
       nodeID: configuration.nodeID.loop(configuration.loops.number))
+    services = host.services
     services.batches = configuration.batches
-    self.services = services
     slots = ReplicationSlots(services, client: metadata, tls: configuration.nodeTLS)
-    services.slots = slots
+    host.slots = slots
     plans = services.planCache
     coordinator = services.coordinator
     deadlocks = services.deadlocks
     counter = services.counter
-    factory = SessionFactory(services, dialect: .postgres, maximumSessions: configuration.maximumSessions)
+    factory = SessionFactory(host, dialect: .postgres, maximumSessions: configuration.maximumSessions)
   }
 
   /// The gRPC port; known once the node has started.
@@ -161,7 +163,7 @@ package final class ComputeNode {
   package func start() async throws {
     server.health.set("", .notServing)
     let gate = try configuration.accessFile.map { try LoginGate(file: $0) { [metadata] in metadata.image } }
-    services.activity.serve(on: server, tls: configuration.nodeTLS)
+    host.activity.serve(on: server, tls: configuration.nodeTLS)
     services.loop.peers.serve(on: server, tls: configuration.nodeTLS)
     services.loop.olderPeers.serve(on: server, tls: configuration.nodeTLS)
     server.handle(OperationMethods.admitImport) { [self] request, _ in try await admit(request) }
@@ -198,7 +200,7 @@ package final class ComputeNode {
     guard !isStopped else { return }
     server.health.set("", .serving)
     server.health.set(Self.startedService, .serving)
-    maintenance.statistics.start(services, dialect: .postgres)
+    maintenance.statistics.start(host, dialect: .postgres)
     loops?.setServing(listener != nil)
     keepHouse(everyMilliseconds: Self.housekeepingMilliseconds)
     followLog()
@@ -211,7 +213,7 @@ package final class ComputeNode {
     guard let loops else {
       throw SQLError(.outOfMemory, "the loops of the node cannot share memory", hint: "Use --loops 1.")
     }
-    loops.cancel = { [self] in await services.activity.cancelAtOtherLoops($0, key: $1) }
+    loops.cancel = { [self] in await host.activity.cancelAtOtherLoops($0, key: $1) }
     guard !isFirstLoop else { return try server.start { loops.handOver(peer: $0, to: $1) } }
     try server.start(listens: false)
     loops.receive(peer: server.adopt) { [weak self] connection, number in
@@ -259,7 +261,7 @@ package final class ComputeNode {
 
   private func followLog() {
     guard housekeeping?.isActive == true else { return }
-    if isFirstLoop { maintenance.adjustViewKeepers(services, dialect: .postgres) }
+    if isFirstLoop { maintenance.adjustViewKeepers(host, dialect: .postgres) }
     lookForDeparture()
   }
 
@@ -404,7 +406,7 @@ package final class ComputeNode {
     }
     await services.loop.membership.leave()
     await server.shutdown(graceMilliseconds: graceMilliseconds)
-    services.activity.close()
+    host.activity.close()
     services.loop.tableLocks.close()
     services.loop.peers.close()
     services.loop.olderPeers.close()

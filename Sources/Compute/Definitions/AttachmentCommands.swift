@@ -10,7 +10,7 @@ import Settings
 @LoopActor
 struct AttachmentCommands {
   let session: ComputeSession
-  private var planner: Planner { session.alterationPlanner(session.image) }
+  private var planner: Planner { session.state.alterationPlanner(session.image) }
   private static let viewOptions = ["check_option", "security_barrier", "security_invoker"]
 
   func run(_ statement: AttachmentStatement, text: String) async throws(SQLError) {

@@ -2,6 +2,7 @@ import Execution
 import PreparedStatements
 import SQLTree
 import SQLTypes
+import SessionCore
 
 /// Runs the definitions of all sessions of a node.
 package struct CatalogDefinitions: DefinitionRunner {

@@ -135,7 +135,7 @@ struct DatabaseCommands {
   }
 
   private func refuseBlock(_ command: String) throws(SQLError) {
-    guard session.isInBlock else { return }
+    guard session.state.isInBlock else { return }
     throw SQLError(.activeSQLTransaction, "\(command) cannot run inside a transaction block")
   }
 }

@@ -4,6 +4,7 @@ import Metadata
 import SQLPlan
 import SQLTree
 import SQLTypes
+import SessionCore
 import SessionModel
 import TabletSQL
 
@@ -85,7 +86,7 @@ extension DefinitionCommands {
     let before = session.image
     var commands = [command]
     let after = try before.foreseeing(commands, by: session.user)
-    let planner = session.alterationPlanner(after)
+    let planner = session.state.alterationPlanner(after)
     let changed = { (id: ObjectID) in
       guard let old = before.relation(id), let new = after.relation(id) else { return false }
       return old.name != new.name || before.schemas[old.schemaID]?.name != after.schemas[new.schemaID]?.name
@@ -128,7 +129,7 @@ extension DefinitionCommands {
       throw SQLError(.featureNotSupported, "renaming columns of a \(relation.kindName) is not supported")
     }
     try await session.awaitSchemaChange(of: table.id, scope)
-    try await session.lockForDefinition([table.id])
+    try await session.catalogWriter.lockForDefinition([table.id])
     let alteration = TableAlteration(self, table.id, text: text, scope)
     try alteration.renameColumn(column, to: newName)
     try await alteration.record()

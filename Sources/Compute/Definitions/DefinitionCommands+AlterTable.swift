@@ -4,6 +4,7 @@ import Metadata
 import SQLPlan
 import SQLTree
 import SQLTypes
+import SessionCore
 import SessionModel
 import TableLocking
 import TabletSQL
@@ -20,7 +21,7 @@ extension DefinitionCommands {
     if case .attachIndex(let part)? = statement.actions.first { return try await attachIndex(part, to: statement.name) }
     let table = try session.catalog.table(statement.name, text: text)
     try session.catalog.checkOwner(of: .table(table))
-    try session.transactions.checkNotInUse(table.id, for: "ALTER TABLE")
+    try session.transactionCommands.checkNotInUse(table.id, for: "ALTER TABLE")
     guard !statement.actions.isEmpty else { return try await alterOptions(of: table, statement, text: text) }
     guard statement.set.isEmpty, statement.reset.isEmpty else {
       throw SQLError(
@@ -40,7 +41,7 @@ extension DefinitionCommands {
       }
     }
     if statement.actions.contains(where: \.concernsPartitions) {
-      for case .detachPartition(let name) in statement.actions where !session.isInBlock {
+      for case .detachPartition(let name) in statement.actions where !session.state.isInBlock {
         // As other changes outside of a block, it makes nobody wait behind it.
         try await session.lockCommands.take(.polite) { () throws(SQLError) in
           [try session.catalog.table(name, text: text).id].filter(session.image.isShared).map {
@@ -54,12 +55,14 @@ extension DefinitionCommands {
     }
     try await session.awaitSchemaChange(of: table.id, scope)
     func run() async throws(SQLError) {
-      if !statement.actions.allSatisfy(\.onlyValidates) { try await session.lockForDefinition([table.id]) }
+      if !statement.actions.allSatisfy(\.onlyValidates) {
+        try await session.catalogWriter.lockForDefinition([table.id])
+      }
       try await alter(table.id, statement.actions, text: text, scope)
     }
     // Tablets do not refuse what contradicts these keys, so nobody may write while the rows are checked.
     guard statement.actions.contains(where: { needsQuietTable($0, table) }) else { return try await run() }
-    try await session.transactions.checkDeferredKeys(of: table)
+    try await session.transactionCommands.checkDeferredKeys(of: table)
     try await session.atomically(run)
   }
 
@@ -113,12 +116,12 @@ extension DefinitionCommands {
         let rest = try await alteration.take(actions)
         if actions.count == all.count, undo.isEmpty, try await alteration.needsLock(for: all) {
           return try await session.atomically { () throws(SQLError) in
-            try await self.session.lockForDefinition([id])
+            try await self.session.catalogWriter.lockForDefinition([id])
             try await self.alter(id, all, text: text, scope)
           }
         }
         try await alteration.record()
-        if !session.definesInBlock { undo = alteration.undoing + undo }
+        if !session.catalogWriter.definesInBlock { undo = alteration.undoing + undo }
         actions = rest
         if !rest.isEmpty { try await session.awaitSchemaChange(of: id, scope) }
       } catch {
@@ -127,7 +130,7 @@ extension DefinitionCommands {
         guard error.sqlState == .serializationFailure || isOutdated, attemptsLeft > 0 else {
           alteration.sendNotices()
           if undo.isEmpty { throw error }
-          throw await session.undo(with: [.alterTable(id, undo)], after: error)
+          throw await session.catalogWriter.undo(with: [.alterTable(id, undo)], after: error)
         }
         attemptsLeft -= 1
         // Until this node has heard of that.
@@ -199,7 +202,7 @@ final class TableAlteration {
         id: id, schemaID: WellKnown.publicSchema, name: "", ownerID: WellKnown.firstRole, columns: [])
   }
 
-  var planner: Planner { session.alterationPlanner(after) }
+  var planner: Planner { session.state.alterationPlanner(after) }
 
   func tableText(_ image: Image) -> String {
     guard let table = image.tables[id] else { return "" }
@@ -246,7 +249,7 @@ final class TableAlteration {
     var version = Precondition(objectID: id, version: before.versions[id] ?? 0)
     let run = SchemaChangeRun(session, id, text: text, scope)
     defer { run.end() }
-    let isAlone = !session.definesInBlock
+    let isAlone = !session.catalogWriter.definesInBlock
     var recorded = commands
     do {
       if let conversionCheck, let name = conversionCheck.name {
@@ -293,7 +296,7 @@ final class TableAlteration {
   /// Whether the statement must run in a transaction of its own, which locks the table, in order to change nothing if it
   /// fails.
   func needsLock(for actions: [AlterTableAction]) async throws(SQLError) -> Bool {
-    guard !session.isInBlock, before.featureLevel >= FeatureLevel.transactionalDefinitions else { return false }
+    guard !session.state.isInBlock, before.featureLevel >= FeatureLevel.transactionalDefinitions else { return false }
     if mayFailLate { return !actions.allSatisfy(\.onlyAdds) }
     guard conversions.values.contains(where: { !$0.keepsConstraints }) else { return false }
     conversionCheck = try await onlineConversionCheck()
@@ -317,10 +320,10 @@ final class TableAlteration {
 
   /// Runs statements in the transaction to which the alteration belongs: the running block, or one of their own.
   func apart<Result>(_ body: () async throws(SQLError) -> Result) async throws(SQLError) -> Result {
-    guard !session.definesInBlock else { return try await body() }
+    guard !session.catalogWriter.definesInBlock else { return try await body() }
     let outer = session.transaction
-    session.transaction = nil
-    defer { session.transaction = outer }
+    session.state.transaction = nil
+    defer { session.state.transaction = outer }
     session.transactions.beginImplicitly()
     do {
       let result = try await body()

@@ -80,7 +80,7 @@ extension DefinitionCommands {
       ids.filter { session.image.sequences[$0] != nil }
         + session.image.sequences.values.filter { $0.ownerTableID.map(ids.contains) == true }.map(\.id))
     guard !sequences.isEmpty else { return [] }
-    for (user, id) in CatalogDependencies(session.catalogView).relationsOfDomainsAndRoutines()
+    for (user, id) in CatalogDependencies(session.state.catalogView).relationsOfDomainsAndRoutines()
     where sequences.contains(id) && !statement.isCascade {
       let (image, name) = (session.image, session.image.sequences[id]?.name ?? "")
       let subject = image.types[user].map { "type \($0.name)" } ?? "function \(image.functions[user]?.signature ?? "")"
@@ -88,7 +88,7 @@ extension DefinitionCommands {
         .dependentObjectsStillExist, "cannot drop sequence \(name) because other objects depend on it",
         detail: "\(subject) depends on sequence \(name)", hint: "Drop that object, or its default, first.")
     }
-    let users = session.planner().defaults(calling: sequences).filter { !ids.contains($0.table.id) }
+    let users = session.state.planner().defaults(calling: sequences).filter { !ids.contains($0.table.id) }
     if statement.isCascade || users.isEmpty {
       return users.map { .alterTable($0.table.id, [.setDefault($0.column, expression: nil)]) }
     }

@@ -2,8 +2,10 @@ import EventLoop
 import Execution
 import KeyConstraints
 import Metadata
+import Planning
 import SQLPlan
 import SQLTypes
+import SessionCore
 import SessionModel
 import TabletSQL
 
@@ -14,16 +16,16 @@ extension DefinitionCommands {
   ///
   /// - Throws: the error of an expression; 23505 if two rows agree in the whole key of a unique index.
   func checkRows(for draft: IndexDraft, in table: TableDefinition, _ scope: StatementScope) async throws(SQLError) {
-    guard draft.mayRefuseRows, !session.isNew(table.id) else { return }
+    guard draft.mayRefuseRows, !session.catalogWriter.isNew(table.id) else { return }
     let (parts, rows) = (draft.parts, session.image.sqlName(of: table))
     let trial = IndexTrial(table: table, parts: parts, options: draft.options, image: session.image)
     if draft.hasExpressions {
-      _ = try await session.runner.rows(of: InternalStatement(trial.evaluation(in: rows)), scope)
+      _ = try await session.internalStatements.rows(of: InternalStatement(trial.evaluation(in: rows)), scope)
     }
     guard draft.isUnique else { return }
     // An index without the partition key will be refused anyway.
     if let partitioning = table.partitioning, !Set(partitioning.columns).isSubset(of: parts.map(\.column)) { return }
-    let found = try await session.runner.rows(of: InternalStatement(trial.duplicate(in: rows)), scope)
+    let found = try await session.internalStatements.rows(of: InternalStatement(trial.duplicate(in: rows)), scope)
     guard found.rowCount > 0 else { return }
     let index = draft.name ?? ([table.name] + table.indexColumnNames(parts) + ["idx"]).joined(separator: "_")
     throw trial.error(Array(found[0]), index: index, session.conversionContext)

@@ -4,6 +4,7 @@ import Metadata
 import SQLPlan
 import SQLTree
 import SQLTypes
+import SessionCore
 import SessionModel
 import TabletSQL
 
@@ -17,7 +18,7 @@ extension DefinitionCommands {
         .activeSQLTransaction, "CREATE INDEX CONCURRENTLY cannot run inside a transaction block")
     }
     // Tablets do not refuse a second null, so nobody may write while the rows are checked.
-    if statement.nullsAreEqual, !session.isInBlock {
+    if statement.nullsAreEqual, !session.state.isInBlock {
       var locked = statement
       locked.isConcurrent = false
       return try await session.atomically { () throws(SQLError) in try await createIndex(locked, text: text, scope) }
@@ -27,7 +28,7 @@ extension DefinitionCommands {
     try await session.awaitSchemaChange(of: table.id, scope)
     try checkMethod(statement)
     if statement.isUnique {
-      try await session.lockForDefinition([table.id])
+      try await session.catalogWriter.lockForDefinition([table.id])
       table = try session.catalog.table(statement.table, text: text)
     }
     if let name = statement.name, let known = session.image.relation(named: name, in: table.schemaID) {
@@ -40,7 +41,7 @@ extension DefinitionCommands {
       session.report(.skipped(error))
       return
     }
-    let draft = try draft(statement, on: table, session.alterationPlanner(session.image), text: text)
+    let draft = try draft(statement, on: table, session.state.alterationPlanner(session.image), text: text)
     try await checkRows(for: draft, in: table, scope)
     do {
       try await build(draft, on: table, text: text, scope)

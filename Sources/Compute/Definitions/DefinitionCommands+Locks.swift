@@ -20,7 +20,7 @@ extension DefinitionCommands {
 
   func lockNamedTables(of tree: Statement) async throws(SQLError) {
     guard let claim = Self.claim(tree) else { return }
-    let isOnline = claim.isOnline && !session.definesInBlock
+    let isOnline = claim.isOnline && !session.catalogWriter.definesInBlock
     if isOnline {
       try await session.lockCommands.take(.passive) { tables(of: claim).map { TableLock($0, claim.mode) } }
     }
@@ -28,7 +28,7 @@ extension DefinitionCommands {
       tables(of: claim).map { TableLock($0, isOnline ? .shareUpdateExclusive : claim.mode) }
     }
     // It may commit several times.
-    if !session.definesInBlock { session.tableLocks.kept = session.tableLocks.mark }
+    if !session.catalogWriter.definesInBlock { session.state.tableLocks.kept = session.state.tableLocks.mark }
   }
 
   /// Leaves out names for which the statement is going to fail.

@@ -1,11 +1,13 @@
 import EventLoop
 import Execution
 import Metadata
+import Planning
 import PreparedStatements
 import SQLParser
 import SQLPlan
 import SQLTree
 import SQLTypes
+import SessionCore
 import SessionModel
 import TabletSQL
 
@@ -21,11 +23,11 @@ extension DefinitionCommands {
       guard option.text.lowercased() == "continuous" else {
         throw SQLError(.invalidParameterValue, "the only value of parameter \"refresh\" is 'continuous'")
       }
-      _ = try session.alterationPlanner(session.image).continuousPlan(query)
+      _ = try session.state.alterationPlanner(session.image).continuousPlan(query)
       draft.options[option.name] = "continuous"
     }
-    let view = try session.planner().view(query, columnNames: [], text: text)
-    let shown = try session.alterationPlanner(session.image).qualified(written)
+    let view = try session.state.planner().view(query, columnNames: [], text: text)
+    let shown = try session.state.alterationPlanner(session.image).qualified(written)
     return .materializedView(.create(draft, query: shown, dependencies: view.dependencies))
   }
 
@@ -39,17 +41,17 @@ extension DefinitionCommands {
     try session.catalog.checkOwner(of: .table(table), kind: "materialized view")
     let schema = session.image.schemas[table.schemaID]?.name ?? "public"
     session.transactions.beginImplicitly()
-    session.filledView = table.id
-    defer { session.filledView = nil }
-    try await session.writes.lock(table: table.id)
+    session.admission.filledView = table.id
+    defer { session.admission.filledView = nil }
+    try await session.writer.lock(table: table.id)
     let old = "DELETE FROM \(TabletSchema.quoted(schema)).\(TabletSchema.quoted(table.name))"
-    try await session.runner.write(InternalStatement(old), scope)
+    try await session.internalStatements.write(InternalStatement(old), scope)
     if isFilled, case .select(let query)? = try SQLParser.parse(view.query).first?.statement {
       let insert = InsertStatement(table: RelationName(schema: schema, name: table.name), source: .query(query))
       // Its functions and policies are those of its owner.
-      try session.settings.enter(as: session.image.roles[table.ownerID]?.name)
+      try session.state.settings.enter(as: session.image.roles[table.ownerID]?.name)
       _ = try await fill(insert, PreparedCommand(text: view.query, tree: .select(query)), [], scope)
-      session.settings.leave()
+      session.state.settings.leave()
     }
     try await noteRefresh(of: table.id, isFilled: isFilled)
   }

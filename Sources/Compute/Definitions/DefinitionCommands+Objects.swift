@@ -121,13 +121,13 @@ extension DefinitionCommands {
       }
       try session.catalog.checkOwner(of: .view(view))
     }
-    let planner = session.planner()
+    let planner = session.state.planner()
     try session.catalog.checkAccess(
       planner.analyze(.select(statement.query), text: text, parameterTypes: []).dependencies)
     let view = try planner.view(statement.query, columnNames: statement.columnNames, text: text)
     let draft = ViewDraft(
       schemaID: schema.id, name: statement.name.name, ownerID: session.roleID,
-      query: try session.alterationPlanner(session.image).qualified(statement.queryText),
+      query: try session.state.alterationPlanner(session.image).qualified(statement.queryText),
       columns: view.columns, dependencies: view.dependencies)
     let options = try AttachmentCommands(session: session).options(
       statement.options, ofView: session.image.relation(named: draft.name, in: schema.id)?.id, keepsOthers: false)
@@ -136,11 +136,11 @@ extension DefinitionCommands {
 
   /// Whether a view's query depends on a temporary object, with which the view has to go.
   private func readsTemporaryObjects(_ query: SelectStatement, text: String) throws(SQLError) -> Bool {
-    guard session.temporary.schemaID != nil else { return false }
-    let dependencies = try session.planner().analyze(.select(query), text: text, parameterTypes: []).dependencies
+    guard session.state.temporary.schemaID != nil else { return false }
+    let dependencies = try session.state.planner().analyze(.select(query), text: text, parameterTypes: []).dependencies
     let schemas =
       dependencies.tables.keys.compactMap { session.image.tables[$0]?.schemaID }
       + dependencies.views.values.map(\.schemaID)
-    return schemas.contains { $0 == session.temporary.schemaID }
+    return schemas.contains { $0 == session.state.temporary.schemaID }
   }
 }

@@ -2,6 +2,7 @@ import EventLoop
 import Execution
 import Metadata
 import MetadataDecisions
+import Planning
 import SQLPlan
 import SQLTree
 import SQLTypes
@@ -25,7 +26,7 @@ extension DefinitionCommands {
           case .column(let name): .column([name], isStar: false, location: clause.location)
           case .expression(let expression): expression
           }
-        return try session.planner().indexExpression(written, .key, of: table, text: text)
+        return try session.state.planner().indexExpression(written, .key, of: table, text: text)
       }
       columns = table.columns.map(\.name).filter { name in expressions.contains { CheckText($0.expression).names(name) }
       }

@@ -4,6 +4,7 @@ import Metadata
 import PreparedStatements
 import SQLTree
 import SQLTypes
+import SessionCore
 import SessionModel
 import TableLocking
 
@@ -24,21 +25,21 @@ extension DefinitionCommands {
     }
     try session.catalog.check(.create, on: session.databaseID)
     let owner = try statement.owner.map { (role) throws(SQLError) in try self.owner(role) } ?? session.roleID
-    let command = Command.createSchema(name: name, ownerID: owner, databaseID: session.otherDatabaseID)
+    let command = Command.createSchema(name: name, ownerID: owner, databaseID: session.state.otherDatabaseID)
     guard !statement.elements.isEmpty else {
       try await session.append([command])
       return
     }
     try await session.atomically { () throws(SQLError) in
       try await session.append([command])
-      let settings = session.settings
-      defer { session.settings = settings }
+      let settings = session.state.settings
+      defer { session.state.settings = settings }
       let path = (["\"\(name)\""] + [settings.known("search_path")].filter { !$0.isEmpty }).joined(separator: ", ")
-      try session.settings.set("search_path", to: path, isLocal: true, isInTransaction: true)
+      try session.state.settings.set("search_path", to: path, isLocal: true, isInTransaction: true)
       for element in statement.elements.sorted(by: { $0.place < $1.place }) {
         try checkSchema(of: element, is: name)
         let part = PreparedCommand(text: text, tree: element)
-        _ = try await define(element, part, session.definitionName, scope)
+        _ = try await define(element, part, session.state.definitionName, scope)
       }
     }
   }
@@ -59,7 +60,7 @@ extension DefinitionCommands {
 
   /// CLUSTER and REINDEX. They only wait for the transactions that they would wait for in PostgreSQL.
   func reorganize(_ statement: ReorganizeStatement) async throws(SQLError) {
-    guard !session.isInBlock || statement.relation != nil && !statement.isConcurrent else {
+    guard !session.state.isInBlock || statement.relation != nil && !statement.isConcurrent else {
       let name = statement.command + (statement.isConcurrent ? " CONCURRENTLY" : "")
       throw SQLError(.activeSQLTransaction, "\(name) cannot run inside a transaction block")
     }
@@ -78,10 +79,12 @@ extension DefinitionCommands {
       let schema = try session.catalog.schema(name).id
       try await awaitUsers(statement) { $0.schemaID == schema }
     case .database(let name):
-      guard name.isEmpty || name == session.database else {
+      guard name.isEmpty || name == session.state.database else {
         throw SQLError(.featureNotSupported, "can only reindex the currently open database")
       }
-      try await awaitUsers(statement) { session.image.schemas[$0.schemaID]?.databaseID == session.otherDatabaseID }
+      try await awaitUsers(statement) {
+        session.image.schemas[$0.schemaID]?.databaseID == session.state.otherDatabaseID
+      }
     case .everything: break
     }
   }

@@ -6,6 +6,7 @@ import SQLPlan
 import SQLRoutines
 import SQLTree
 import SQLTypes
+import SessionCore
 import SessionModel
 
 /// CREATE TABLE AS, SELECT INTO, and LIKE in CREATE TABLE.
@@ -30,7 +31,7 @@ extension DefinitionCommands {
     case .query(let select):
       query = try await session.plans.inner(.select(select), text: text)
     case .execute(let prepared, let arguments):
-      query = try session.preparedStatements.command(prepared)
+      query = try session.plans.command(named: prepared)
       parameters = try await session.preparedStatements.values(of: arguments, for: prepared, text: text)
     }
     guard case .select(let select)? = query.tree else {
@@ -54,17 +55,17 @@ extension DefinitionCommands {
       let with = Statement.select(select).writesInWith ? source.with.take() : nil
       var insert = InsertStatement(table: RelationName(schema: schema.name, name: name), source: .query(source))
       insert.with = with
-      session.filledView = id
-      defer { session.filledView = nil }
+      session.admission.filledView = id
+      defer { session.admission.filledView = nil }
       let rows = try await fill(insert, query, parameters, scope)
       if statement.viewQuery != nil { try await noteRefresh(of: id, isFilled: true) }
       return "SELECT \(rows)"
     } catch {
-      if session.definesInBlock { throw error }
+      if session.catalogWriter.definesInBlock { throw error }
       let drop: Command =
         statement.viewQuery != nil
         ? .materializedView(.drop([id], isCascade: false)) : .dropTables([id], isCascade: false)
-      throw await session.undo(with: [drop], after: error)
+      throw await session.catalogWriter.undo(with: [drop], after: error)
     }
   }
 
@@ -94,13 +95,13 @@ extension DefinitionCommands {
   ) async throws(SQLError) -> Int {
     let types = query.parameterTypes.map(\.oid)
     let command = try await session.plans.inner(.insert(insert), text: query.text, declaredTypes: types)
-    let values = parameters.isEmpty ? session.routines.statement?.values ?? [] : parameters
+    let values = parameters.isEmpty ? session.state.routines.statement?.values ?? [] : parameters
     return try await session.runner.run(command, values, scope).affected
   }
 
   /// Notes what becomes of a temporary table at the end of a transaction.
   func remember(_ id: ObjectID, _ action: OnCommitAction) {
-    if action != .preserveRows { session.temporary.onCommit[id] = action }
+    if action != .preserveRows { session.state.temporary.onCommit[id] = action }
   }
 
   // MARK: LIKE

@@ -56,7 +56,7 @@ extension DefinitionCommands {
     }
     try refuseLetterCaseOnly(draft)
     for constraint in statement.constraints { try apply(constraint, to: &draft) }
-    if session.dialect.mergesEqualKeys { draft.keys = Self.merged(draft.keys) }
+    if session.state.dialect.mergesEqualKeys { draft.keys = Self.merged(draft.keys) }
     try refuseIntervalKey(draft, parent: parent)
     try refuseArrayKey(draft, parent: parent)
     copied.ownChecks = try addChecks(statement, parent: parent, to: &draft, text: text)
@@ -75,7 +75,7 @@ extension DefinitionCommands {
     else { return try await record(draft, expressions, statement, copied, text: text) }
     let partition = draft
     try await session.atomically { () throws(SQLError) in
-      try await session.lockForDefinition([standard.id])
+      try await session.catalogWriter.lockForDefinition([standard.id])
       try await checkRows(of: standard, besides: partition)
       try await record(partition, expressions, statement, copied, text: text)
     }
@@ -92,7 +92,7 @@ extension DefinitionCommands {
     var after = image
     for event in events { after.apply(event, at: image.index + 1) }
     let then = after
-    try await session.inScope { (scope) throws(SQLError) in
+    try await session.state.inScope { (scope) throws(SQLError) in
       try await checkRows(of: standard, besides: id, then, scope)
     }
   }
@@ -118,7 +118,8 @@ extension DefinitionCommands {
     if !own.isEmpty { try await session.append(own) }
     for constraint in statement.constraints {
       guard case .exclusion(let index) = constraint.kind, let table = session.image.tables[id] else { continue }
-      let draft = try exclusion(index, constraint, on: table, session.alterationPlanner(session.image), text: text)
+      let draft = try exclusion(
+        index, constraint, on: table, session.state.alterationPlanner(session.image), text: text)
       try await appendTried([.createIndex(draft)], relation: table.name)
     }
   }
@@ -282,7 +283,7 @@ extension DefinitionCommands {
   }
 
   func columnType(_ name: TypeName, _ column: String, text: String) throws(SQLError) -> SQLType {
-    let type = try session.planner().resolve(name, text: text)
+    let type = try session.state.planner().resolve(name, text: text)
     guard type.isStorable else {
       throw SQLError(
         .featureNotSupported, "columns of type \(type.displayName) are not supported",
@@ -295,7 +296,7 @@ extension DefinitionCommands {
   /// The type of a column or domain with what its COLLATE says, if it has one.
   func collated(_ type: SQLType, by name: QualifiedName?) throws(SQLError) -> SQLType {
     guard let name else { return type }
-    let collated = try type.collated(by: session.planner().collation(name))
+    let collated = try type.collated(by: session.state.planner().collation(name))
     if collated.collation?.isByCodePoint == false {
       try session.requireLevel(FeatureLevel.collations, for: "collation \"\(name.last ?? "")\"")
     }
@@ -313,7 +314,7 @@ extension DefinitionCommands {
           .syntaxError, "multiple default values specified for column \"\(column.name)\" of table \"\(draft.name)\"",
           position: place)
       }
-      column.defaultExpression = try session.planner().normalizedDefault(
+      column.defaultExpression = try session.state.planner().normalizedDefault(
         expression, column: column.name, type: column.type, text: text)
     case .identity(let isAlways, let options):
       guard column.sequence == nil, column.defaultExpression == nil else {
@@ -368,7 +369,7 @@ extension DefinitionCommands {
       guard let expression = declaration.generation,
         let place = draft.columns.firstIndex(where: { $0.name == declaration.name })
       else { continue }
-      draft.columns[place].defaultExpression = try session.planner().generation(
+      draft.columns[place].defaultExpression = try session.state.planner().generation(
         expression, column: declaration.name, table: draft.name, columns: columns, text: text)
     }
   }
@@ -404,7 +405,7 @@ extension DefinitionCommands {
         throw SQLError(
           .invalidTableDefinition, "cannot add NO INHERIT constraint to partitioned table \"\(draft.name)\"")
       }
-      let check = try session.planner().check(expression, table: draft.name, columns: columns, text: text)
+      let check = try session.state.planner().check(expression, table: draft.name, columns: columns, text: text)
       draft.checks.append(
         CheckDraft(
           name: constraint.name, column: check.column, expression: check.expression,

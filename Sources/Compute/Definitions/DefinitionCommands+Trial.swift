@@ -26,8 +26,9 @@ extension DefinitionCommands {
   func tryOut(_ commands: [Command], relation: String, expressions: [String] = []) async throws(SQLError) {
     for statements in trials(commands) + expressions.map({ ["SELECT \($0)"] }) {
       do {
-        try await session.inScope { (scope) throws(SQLError) in
-          try await session.services.local.attempt(statements, context: session.localContext, scope: scope.cancellation)
+        try await session.state.inScope { (scope) throws(SQLError) in
+          try await session.services.local.attempt(
+            statements, context: session.state.localContext, scope: scope.cancellation)
         }
       } catch {
         guard error.sqlState != .queryCanceled, error.sqlState != .outOfMemory else { throw error }
@@ -74,7 +75,8 @@ extension DefinitionCommands {
       guard let column = columns.first(where: { $0.name == declaration.name }) else { continue }
       for constraint in declaration.constraints {
         guard case .defaultValue(let expression) = constraint.kind,
-          case .expression(let local) = try session.planner().scalar(expression, as: column.type, text: text).value
+          case .expression(let local) = try session.state.planner().scalar(expression, as: column.type, text: text)
+            .value
         else { continue }
         texts.append(local.sql)
       }

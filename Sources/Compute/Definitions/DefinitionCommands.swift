@@ -6,6 +6,7 @@ import SQLPlan
 import SQLRoutines
 import SQLTree
 import SQLTypes
+import SessionCore
 import SessionModel
 
 /// Statements that define objects, as commands for the metadata log. In a transaction block they take effect with its
@@ -29,21 +30,21 @@ struct DefinitionCommands {
     }
     let isFirst = session.transaction?.isUnused != false
     session.transaction?.machine.beginStatement(isLast: true)
-    if !session.isInBlock, !command.isInner, joinsPipeline(tree, isFirst: isFirst) {
+    if !session.state.isInBlock, !command.isInner, joinsPipeline(tree, isFirst: isFirst) {
       session.transaction?.definesInPipeline = true
     }
-    session.definitionName = name
-    session.definitionStatement = SchemaStatement(
+    session.state.definitionName = name
+    session.state.definitionStatement = SchemaStatement(
       text: command.text, principal: session.user, startedMicroseconds: session.services.clock())
-    defer { session.definitionStatement = nil }
-    let kept = session.tableLocks.kept
-    defer { session.tableLocks.kept = kept }
-    return try await session.withoutHolders(scope) { () throws(SQLError) in
+    defer { session.state.definitionStatement = nil }
+    let kept = session.state.tableLocks.kept
+    defer { session.state.tableLocks.kept = kept }
+    return try await session.catalogWriter.withoutHolders(scope) { () throws(SQLError) in
       try await lockNamedTables(of: tree)
       var tag = name
       let steps = { () async throws(SQLError) in
         tag = try await define(tree, command, name, scope)
-        session.confirmsCatalogAtCommit()
+        session.catalogWriter.confirmsCatalogAtCommit()
       }
       // A transaction of its own would also commit the earlier statements of a pipeline.
       if isFirst, takesSeveralSteps(tree) { try await session.atomically(steps) } else { try await steps() }
@@ -96,7 +97,7 @@ struct DefinitionCommands {
     case .attachment(let statement): try await AttachmentCommands(session: session).run(statement, text: command.text)
     case .publication(let statement): try await PublicationCommands(session: session, text: command.text).run(statement)
     case .storeSetting(let role, let database, let change):
-      try await session.settingCommands.store(change, role: role, database: database)
+      try await storeSetting(change, role: role, database: database)
     case .comment(let statement): try await comment(statement, text: command.text)
     case .createDatabase(let name, let options):
       try await DatabaseCommands(session: session).create(name, options, text: command.text)
@@ -169,27 +170,27 @@ struct DefinitionCommands {
       }
     }
     if isCascade { ids = try referencingTables(ids) }
-    for id in ids { try session.transactions.checkNotInUse(id, for: "TRUNCATE") }
+    for id in ids { try session.transactionCommands.checkNotInUse(id, for: "TRUNCATE") }
     for table in ids.compactMap({ session.image.tables[$0] })
     where restartIdentity && table.columns.contains(where: { $0.sequenceID != nil }) {
       try session.catalog.checkOwner(of: .table(table))
     }
     let (before, after) = (
-      ids.flatMap { session.triggers.armed(.before, .truncate, on: $0) },
-      ids.flatMap { session.triggers.armed([], .truncate, on: $0) }
+      ids.flatMap { session.writes.triggers.armed(.before, .truncate, on: $0) },
+      ids.flatMap { session.writes.triggers.armed([], .truncate, on: $0) }
     )
     // As within a routine, it then takes effect with the commit: a trigger may fail.
     let levels = before.isEmpty && after.isEmpty ? 0 : 1
-    session.routines.depth += levels
-    defer { session.routines.depth -= levels }
-    try await session.triggers.fire([Firing(before)])
+    session.state.routines.depth += levels
+    defer { session.state.routines.depth -= levels }
+    try await session.writes.triggers.fire([Firing(before)])
     let statistics = Set(ids.flatMap(session.image.family).map(\.id)).sorted().flatMap { id -> [Command] in
       guard var emptied = session.image.statistics(of: id), emptied.rowCount > 0 else { return [] }
       (emptied.rowCount, emptied.columns) = (0, [])
       return session.image.setting(OptionName.statistics, of: id, to: emptied.text)
     }
     try await session.append([.truncateTables(ids, restartsSequences: restartIdentity)] + statistics)
-    try await session.triggers.fire([Firing(after)])
+    try await session.writes.triggers.fire([Firing(after)])
   }
 }
 

@@ -44,7 +44,7 @@ struct GrantCommands {
               allowed, on: [id], to: grantees, withGrantOption: statement.hasOption, scope: scope, grantor: grantor))
           continue
         }
-        let tracksGrantors = session.dialect.tracksGrantors
+        let tracksGrantors = session.state.dialect.tracksGrantors
         let others = tracksGrantors ? [] : Set((session.image.grants[id] ?? []).compactMap(\.grantor)).sorted()
         commands += ([grantor] + others).map {
           .revoke(
@@ -60,7 +60,7 @@ struct GrantCommands {
     let (image, kind) = (session.image, statement.kind)
     switch statement.objects {
     case .routines(let references):
-      return try references.map(session.alterationPlanner(image).routine).map { ($0.id, .object) }
+      return try references.map(session.state.alterationPlanner(image).routine).map { ($0.id, .object) }
     case .named(let names): return try names.map { name throws(SQLError) in (try object(name, kind), .object) }
     case .contents(let schema): return [(try schema.map(session.catalog.schema)?.id ?? session.databaseID, .contents)]
     case .all(let names):
@@ -128,12 +128,12 @@ struct GrantCommands {
     let (image, role) = (session.image, session.roleID)
     if session.isSuperuser || scope.creator != nil { return (wanted, nil) }
     if scope != .contents, let owner = image.owner(of: id), image.acts(role, as: owner) { return (wanted, nil) }
-    let recordsGrantor = session.dialect.tracksGrantors && image.featureLevel >= FeatureLevel.grantors
+    let recordsGrantor = session.state.dialect.tracksGrantors && image.featureLevel >= FeatureLevel.grantors
     let grantor = recordsGrantor ? image.grantor(for: role, of: wanted, on: id, scope: scope) : nil
     let options = isGrant ? image.privileges(of: role, on: id, scope: scope, toGrant: true) : []
     let part = wanted.intersection(grantor?.options ?? options)
     guard !image.privileges(of: role, on: id, scope: scope).isEmpty,
-      part == wanted || session.dialect.allowsPartialGrants
+      part == wanted || session.state.dialect.allowsPartialGrants
     else { throw session.catalog.denial(id) }
     if part != wanted {
       let words = "\(part.isEmpty ? "no" : "not all") privileges \(isGrant ? "were granted" : "could be revoked")"

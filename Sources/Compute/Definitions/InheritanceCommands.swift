@@ -38,7 +38,7 @@ struct InheritanceCommands {
       guard !ids.contains(parent.id) else { throw Self.repeated(parent) }
       ids.append(parent.id)
     }
-    if !ids.isEmpty { try await session.lockForDefinition(ids) }
+    if !ids.isEmpty { try await session.catalogWriter.lockForDefinition(ids) }
     return ids.compactMap { image.tables[$0] }
   }
 
@@ -153,7 +153,7 @@ struct InheritanceCommands {
     if case .inherit(let name, let isOn) = action { return try await inherit(table, from: name, isOn, text: text) }
     try checkIsOwn(action, of: table)
     let heirs = image.inheritance.descendants(of: id)
-    try await session.lockForDefinition([id] + heirs.map(\.id))
+    try await session.catalogWriter.lockForDefinition([id] + heirs.map(\.id))
     try await run(id, action)
     guard let changed = image.tables[id] else { return }
     let checks = image.inheritance.inheritedChecks(of: changed).filter { new in
@@ -283,7 +283,7 @@ struct InheritanceCommands {
         : SQLError(.undefinedTable, "relation \"\(named.name)\" is not a parent of relation \"\(table.name)\"").about(
           named.name)
     }
-    try await session.lockForDefinition([table.id, named.id])
+    try await session.catalogWriter.lockForDefinition([table.id, named.id])
     if isOn, let schema = image.schemas[table.schemaID] {
       let isPartitioned =
         table.partitioning != nil || table.partition != nil || image.materializedViews[table.id] != nil

@@ -78,7 +78,7 @@ struct OwnedObjects {
         detail: "\"\(session.catalog.name(of: other))\" depends on them, and has another owner.",
         hint: "Use DROP ... CASCADE to drop the dependent objects too.")
     }
-    let planner = session.alterationPlanner(rest)
+    let planner = session.state.alterationPlanner(rest)
     try planner.checkUnusedByTables(ids.filter { image.functions[$0] != nil })
     if let user = planner.defaults(calling: lost.filter { image.sequences[$0] != nil }).first {
       throw SQLError(

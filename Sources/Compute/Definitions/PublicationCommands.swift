@@ -188,7 +188,7 @@ struct PublicationCommands {
       }
       return table.attributeNumber(ofColumn: number)
     }
-    let planner = session.alterationPlanner(session.image)
+    let planner = session.state.alterationPlanner(session.image)
     let condition = try planner.condition(filterText, on: table, rows: [table.name])
     if let filter { try checkIsImmutable(filter, on: table, callsOthers: !condition.dependencies.isEmpty) }
     var attachment = Attachment(
@@ -200,7 +200,7 @@ struct PublicationCommands {
 
   /// Each reader of a stream must find the same rows.
   private func checkIsImmutable(_ filter: Expression, on table: TableDefinition, callsOthers: Bool) throws(SQLError) {
-    let planner = session.alterationPlanner(session.image)
+    let planner = session.state.alterationPlanner(session.image)
     guard callsOthers || (try? planner.indexExpression(filter, .condition, of: table, text: text)) == nil else {
       return
     }

@@ -37,7 +37,7 @@ struct RoleCommands {
         try await setMembership(of: members, in: roles, isGrant: true, hasOption: option.name == "adminmembers")
       } catch {
         guard let role = session.image.role(named: name) else { throw error }
-        throw await session.undo(with: [.dropRole(role.id)], after: error)
+        throw await session.catalogWriter.undo(with: [.dropRole(role.id)], after: error)
       }
     }
   }
@@ -69,7 +69,7 @@ struct RoleCommands {
   }
 
   func alter(_ name: String, _ options: [DefinitionOption]) async throws(SQLError) {
-    let role = try session.dialect.emptyRoleNameIsCurrentUser ? grantee(name) : role(name)
+    let role = try session.state.dialect.emptyRoleNameIsCurrentUser ? grantee(name) : role(name)
     let change = try roleChange(options)
     var onlyPassword = change
     onlyPassword.password = nil
@@ -80,7 +80,7 @@ struct RoleCommands {
     }
     // Whoever can log in as such a role reads all published changes. SET ROLE does not make its password one's own.
     if session.image.option(OptionName.replicates, of: role.id) != nil,
-      role.id != session.login.id || options.contains(where: { $0.name != "password" })
+      role.id != session.state.login.id || options.contains(where: { $0.name != "password" })
     {
       try checkSuperuser("must be superuser to alter replication roles or change replication attribute")
     }
@@ -128,7 +128,7 @@ struct RoleCommands {
         session.report(.skipped(error))
         continue
       }
-      guard role.id != session.roleID, role.id != session.login.id else {
+      guard role.id != session.roleID, role.id != session.state.login.id else {
         throw SQLError(.objectInUse, "current user cannot be dropped")
       }
       if role.isSuperuser { try checkSuperuser("must be superuser to drop superusers") }
@@ -136,14 +136,14 @@ struct RoleCommands {
         throw SQLError(
           .dependentObjectsStillExist, "cannot drop role \(name) because it is required by the database system")
       }
-      if session.dialect.dropsPrivilegesWithRole {
+      if session.state.dialect.dropsPrivilegesWithRole {
         commands += GrantCommands(session: session).revocations(from: role.id)
       }
       commands.append(.dropRole(role.id))
     }
     guard !commands.isEmpty else { return }
     // A role goes at once. So what a query of several statements has dropped before it must be gone too.
-    if session.hasOwnCatalog, session.routines.depth == 0, session.transaction?.isBlock == false {
+    if session.state.hasOwnCatalog, session.state.routines.depth == 0, session.transaction?.isBlock == false {
       try await session.commitImplicitTransaction()
       session.transactions.beginImplicitly()
       session.transaction?.followsEarlyCommit = true

@@ -10,7 +10,7 @@ import SQLTypes
 @LoopActor
 struct RoutineCommands {
   let session: ComputeSession
-  private var planner: Planner { session.alterationPlanner(session.image) }
+  private var planner: Planner { session.state.alterationPlanner(session.image) }
 
   func run(_ statement: RoutineStatement, text: String) async throws(SQLError) {
     switch statement {
@@ -86,7 +86,7 @@ struct RoutineCommands {
     {
       try session.catalog.checkOwner(known.ownerID, definition.reference.kind, known.name)
     }
-    if session.settings.flag("check_function_bodies"), !function.isAggregate, function.isRoutine {
+    if session.state.settings.flag("check_function_bodies"), !function.isAggregate, function.isRoutine {
       try planner.check(function.program(), of: function)
     }
     try await session.append([.function(.create(function, orReplace: definition.orReplace))])

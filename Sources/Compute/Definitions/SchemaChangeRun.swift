@@ -2,6 +2,7 @@ import EventLoop
 import Execution
 import Metadata
 import SQLTypes
+import SessionCore
 
 /// A change of a table that the log knows while it is carried out (`SchemaChange`), because rows are copied before it
 /// takes effect, or checked afterwards, while others write. If this compute node ends before, a manager has the log take
@@ -25,11 +26,11 @@ final class SchemaChangeRun {
     self.table = table
     self.text = text
     self.scope = scope
-    session.services.changingSessions.insert(session.reference)
+    session.services.changingSessions.insert(session.state.reference)
   }
 
   /// Call it at the end of the statement, however it ends.
-  func end() { session.services.changingSessions.remove(session.reference) }
+  func end() { session.services.changingSessions.remove(session.state.reference) }
 
   private var image: Image { session.services.metadata.image }
 
@@ -55,7 +56,7 @@ final class SchemaChangeRun {
   func begin(
     _ copies: [TableCopy], undo: SchemaChangeUndo, holding check: CheckDraft? = nil, preconditions: [Precondition] = []
   ) async throws(SQLError) {
-    var work = SchemaChangeWork(session: session.reference, copies: copies)
+    var work = SchemaChangeWork(session: session.state.reference, copies: copies)
     copySteps = copies.count * work.stepsPerCopy
     var steps = copies.flatMap { copy in
       (0..<work.stepsPerCopy).map { "copying the rows of \(copy.table.name), \($0 * 100 / work.stepsPerCopy) %" }
@@ -69,7 +70,7 @@ final class SchemaChangeRun {
     if let name = check?.name { work.undo = SchemaChangeUndo(constraints: [name]) }
     let plan = Command.schemaChange(.plan(table, text: statement, steps: steps, work: work))
     let checks = check.map { [Command.alterTable(table, [.addCheck($0)])] } ?? []
-    learn(try await session.appendAtOnce([plan] + checks, preconditions: preconditions))
+    learn(try await session.state.appendAtOnce([plan] + checks, preconditions: preconditions))
   }
 
   /// The statement, as far as it is kept.
@@ -105,7 +106,7 @@ final class SchemaChangeRun {
   func recording(_ commands: [Command]) -> [Command] {
     if let id { return commands + [.schemaChange(.completeStep(id, step: copySteps + 1))] }
     guard !undo.isEmpty else { return commands }
-    let work = SchemaChangeWork(session: session.reference, undo: undo)
+    let work = SchemaChangeWork(session: session.state.reference, undo: undo)
     return [.schemaChange(.plan(table, text: statement, steps: ["checking the rows"], work: work))] + commands
   }
 
@@ -124,7 +125,7 @@ final class SchemaChangeRun {
       return
     }
     do {
-      try await session.appendAtOnce(commands + [.schemaChange(.completeStep(id, step: change.plan.steps.count))])
+      try await session.state.appendAtOnce(commands + [.schemaChange(.completeStep(id, step: change.plan.steps.count))])
     } catch {
       try checkNotFailed()
       throw error

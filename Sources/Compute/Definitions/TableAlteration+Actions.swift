@@ -1,6 +1,7 @@
 import EventLoop
 import Execution
 import Metadata
+import Planning
 import SQLParser
 import SQLPlan
 import SQLTree

@@ -11,12 +11,18 @@ extension TableAlteration {
   /// ADD FOREIGN KEY. It holds for new rows as soon as it is recorded. It is valid once the others have been checked.
   func addForeignKey(_ key: ForeignKeyDeclaration, _ constraint: ConstraintDeclaration) async throws(SQLError) {
     let draft = try definitions.foreignKey(key, name: constraint.name, columns: key.columns, in: nil)
-    if let parent = draft.referencedTableID, !session.isNew(id) { try await session.lockForDefinition([parent]) }
+    if let parent = draft.referencedTableID, !session.catalogWriter.isNew(id) {
+      try await session.catalogWriter.lockForDefinition([parent])
+    }
     let known = Set(table.foreignKeys.map(\.id))
     try add(.addForeignKey(draft))
     guard !constraint.isNotValid, let added = table.foreignKeys.first(where: { !known.contains($0.id) }) else { return }
     require(.foreignKey(added.name))
-    if session.definesInBlock { try add(.validateForeignKey(added.name)) } else { validated.append(added.name) }
+    if session.catalogWriter.definesInBlock {
+      try add(.validateForeignKey(added.name))
+    } else {
+      validated.append(added.name)
+    }
   }
 
   func validateForeignKey(_ key: ForeignKeyDefinition) async throws(SQLError) {

@@ -1,5 +1,6 @@
 import Execution
 import Metadata
+import Planning
 import SQLPlan
 import SQLTypes
 import TabletSQL

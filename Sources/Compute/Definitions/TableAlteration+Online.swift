@@ -2,10 +2,12 @@ import EventLoop
 import Execution
 import Metadata
 import MetadataDecisions
+import Planning
 import SQLParser
 import SQLPlan
 import SQLTree
 import SQLTypes
+import SessionCore
 import TabletSQL
 
 // Changes that touch every row of a large table, while others write it.
@@ -123,7 +125,7 @@ extension DefinitionCommands {
     _ draft: IndexDraft, on table: TableDefinition, text: String, _ scope: StatementScope
   ) async throws(SQLError) {
     let (command, relation) = (Command.createIndex(draft), draft.name ?? table.name)
-    guard !session.isInBlock,
+    guard !session.state.isInBlock,
       case .success(let events) = decide(AppendRequest(principal: session.user, commands: [command]), session.image)
     else {
       try await appendTried([command], relation: relation)
@@ -135,7 +137,7 @@ extension DefinitionCommands {
     for event in events { after.apply(event, at: before.index + 1) }
     // If the rows cannot be counted, the index is built as for a small table.
     let copies = try? await LargeTables.copies(of: table.id, from: before, to: after) { (sql) throws(SQLError) in
-      let found = try await self.session.runner.rows(of: InternalStatement(sql), scope)
+      let found = try await self.session.internalStatements.rows(of: InternalStatement(sql), scope)
       return found.rowCount > 0 ? Array(found[0]).first?.integerValue : nil
     }
     var undo = SchemaChangeUndo()

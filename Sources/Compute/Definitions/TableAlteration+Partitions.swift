@@ -1,10 +1,13 @@
+import CatalogWrites
 import EventLoop
 import Execution
 import KeyConstraints
 import Metadata
+import Planning
 import SQLPlan
 import SQLTree
 import SQLTypes
+import SessionCore
 import SessionModel
 import TableLocking
 import TabletSQL
@@ -25,13 +28,13 @@ extension TableAlteration {
     }
     let bound = try await definitions.partitionBound(bound, of: table, text: text)
     let standard = before.standardPartition(of: id, besides: bound)
-    try await session.lockForDefinition([partition.id] + (standard.map { [$0.id] } ?? []))
+    try await session.catalogWriter.lockForDefinition([partition.id] + (standard.map { [$0.id] } ?? []))
     try await session.lockCommands.take(
       DefinitionLocks(before).locks(forNewPartitionOf: id).filter {
         session.services.metadata.image.isShared($0.relation)
       })
     try add(.attachPartition(partition.id, bound))
-    guard !session.isNew(partition.id) else {
+    guard !session.catalogWriter.isNew(partition.id) else {
       if let standard { try await definitions.checkRows(of: standard, besides: partition.id, after, scope) }
       return
     }
@@ -50,7 +53,7 @@ extension TableAlteration {
   func detachPartition(_ name: RelationName) async throws(SQLError) {
     let partition = try session.catalog.table(name, text: text)
     let references = before.references(to: id)
-    try await session.lockForDefinition([partition.id] + references.map(\.table.id))
+    try await session.catalogWriter.lockForDefinition([partition.id] + references.map(\.table.id))
     try add(.detachPartition(partition.id))
     for (other, key) in references {
       let (own, referring) = (partition.names(of: key.referencedColumns), other.names(of: key.columns))
@@ -100,9 +103,9 @@ extension DefinitionCommands {
   func checkRows(
     of standard: TableDefinition, besides partition: ObjectID, _ after: Image, _ scope: StatementScope
   ) async throws(SQLError) {
-    guard let condition = session.alterationPlanner(after).partitionCondition(of: partition) else { return }
+    guard let condition = session.state.alterationPlanner(after).partitionCondition(of: partition) else { return }
     let sql = "SELECT 1 FROM \(session.image.sqlName(of: standard)) WHERE (\(condition)) LIMIT 1"
-    guard try await session.runner.rows(of: InternalStatement(sql), scope).rowCount > 0 else { return }
+    guard try await session.internalStatements.rows(of: InternalStatement(sql), scope).rowCount > 0 else { return }
     throw SQLError(
       .checkViolation,
       "updated partition constraint for default partition \"\(standard.name)\" would be violated by some row",

@@ -2,6 +2,7 @@ import EventLoop
 import Execution
 import KeyConstraints
 import Metadata
+import Planning
 import SQLPlan
 import SQLTree
 import SQLTypes
@@ -151,13 +152,13 @@ extension TableAlteration {
   func firstRow(_ sql: String, _ parameters: [StoredValue] = []) async throws(SQLError) -> [StoredValue]? {
     let (session, scope) = (session, scope)
     let found = try await apart { () throws(SQLError) in
-      try await session.runner.rows(of: InternalStatement(sql, parameters), scope)
+      try await session.internalStatements.rows(of: InternalStatement(sql, parameters), scope)
     }
     return found.rowCount > 0 ? Array(found[0]) : nil
   }
 
   func hasRows() async throws(SQLError) -> Bool {
-    guard !session.isNew(id) else { return false }
+    guard !session.catalogWriter.isNew(id) else { return false }
     return try await firstRow("SELECT 1 FROM \(tableText(before)) LIMIT 1") != nil
   }
 
@@ -170,12 +171,12 @@ extension TableAlteration {
   /// Notes a rule that rows must agree with. Others may write rows until the tablets know a new rule, so that is looked at
   /// once more afterwards.
   func require(_ rule: RowRule, isNew: Bool = true) {
-    if !session.isNew(id) { rules.append((rule, isNew)) }
+    if !session.catalogWriter.isNew(id) { rules.append((rule, isNew)) }
   }
 
   /// Fails if a row, as the whole statement leaves it, contradicts the table's definition.
   func checkRows() async throws(SQLError) {
-    guard !session.isNew(id) else { return }
+    guard !session.catalogWriter.isNew(id) else { return }
     try await checkConvertedRows()
     for (rule, _) in rules { try await check(rule, in: rows) }
   }

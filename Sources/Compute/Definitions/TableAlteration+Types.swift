@@ -1,6 +1,7 @@
 import EventLoop
 import Execution
 import Metadata
+import Planning
 import SQLPlan
 import SQLTree
 import SQLTypes
@@ -56,14 +57,14 @@ extension TableAlteration {
     let isAffected = retypedColumns.contains { name, old in
       CheckText(text).names(name) && now.columnNumber(name).map { now.columns[$0 - 1].type.oid } != old.oid
     }
-    return isAffected ? session.alterationPlanner(before).withExplicitTypes(text, over: former) : text
+    return isAffected ? session.state.alterationPlanner(before).withExplicitTypes(text, over: former) : text
   }
 
   private var recordedSession: RecordedSession {
-    let shard = session.shardSession.settings
+    let shard = session.state.shardSession.settings
     return RecordedSession(
       timeZone: shard.timeZone, formats: shard.formats,
-      transactionMicroseconds: session.shardSession.transactionTimeMicroseconds,
+      transactionMicroseconds: session.state.shardSession.transactionTimeMicroseconds,
       user: shard.user, sessionUser: shard.sessionUser.isEmpty ? shard.user : shard.sessionUser,
       database: shard.database)
   }
@@ -176,7 +177,7 @@ extension TableAlteration {
       }
     }
     for (declaring, key) in endangeredReferences {
-      try await session.lockForDefinition([declaring.id, key.referencedTableID])
+      try await session.catalogWriter.lockForDefinition([declaring.id, key.referencedTableID])
       let source = declaring.id == id ? rows : after.sqlName(of: declaring)
       try await checkForeignKey(key, of: declaring, named: declaring.name, in: source)
     }
@@ -220,7 +221,7 @@ extension TableAlteration {
     var new = table
     new.checks.removeAll { !readsConvertedColumn($0.expression) }
     let values = Dictionary(uniqueKeysWithValues: columns.map { ($0.name, $0.conversion.expression) })
-    let former = session.alterationPlanner(before)
+    let former = session.state.alterationPlanner(before)
     guard let storage = try? former.conversionCheck(from: old, to: new, values: values, by: recordedSession) else {
       return nil
     }

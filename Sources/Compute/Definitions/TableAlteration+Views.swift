@@ -23,7 +23,7 @@ extension TableAlteration {
   private func keep(
     _ view: ViewDefinition, reading table: TableDefinition, now new: TableDefinition
   ) throws(SQLError) {
-    guard let meaning = session.alterationPlanner(before).meaning(ofQuery: view.query),
+    guard let meaning = session.state.alterationPlanner(before).meaning(ofQuery: view.query),
       planner.meaning(ofQuery: view.query) != meaning
     else { return }
     let isMaterialized = before.materializedViews[view.id] != nil

@@ -1,6 +1,7 @@
 import EventLoop
 import Execution
 import Metadata
+import Planning
 import SQLPlan
 import SQLTree
 import SQLTypes
@@ -21,7 +22,7 @@ extension TypeCommands {
         guard domain.defaultExpression == nil else {
           throw SQLError(.syntaxError, "multiple default expressions", position: place(constraint, text))
         }
-        domain.defaultExpression = try session.planner().normalizedDefault(
+        domain.defaultExpression = try session.state.planner().normalizedDefault(
           expression, column: name.name, type: domain.base, text: text)
       case .notNull: domain.isNotNull = true
       case .null:
@@ -39,7 +40,7 @@ extension TypeCommands {
   }
 
   private func storable(_ name: TypeName, text: String) throws(SQLError) -> SQLType {
-    let type = try session.planner().resolve(name, text: text)
+    let type = try session.state.planner().resolve(name, text: text)
     guard type.isStorable else {
       throw SQLError(
         .featureNotSupported, "type \(type.displayName) in this place is not supported",
@@ -66,7 +67,7 @@ extension TypeCommands {
         .syntaxError, "\(words) constraints not possible for domains", position: place(constraint, text))
     }
     let column = ColumnDefinition(name: "value", type: domain.base)
-    let check = try session.planner().check(expression, table: name, columns: [column], text: text)
+    let check = try session.state.planner().check(expression, table: name, columns: [column], text: text)
     var chosen = constraint.name ?? name + "_check"
     var number = 0
     while domain.constraints.contains(where: { $0.name == chosen }) {
@@ -92,7 +93,7 @@ extension TypeCommands {
       switch change {
       case .defaultValue(let expression):
         domain.defaultExpression = try expression.map { (expression) throws(SQLError) in
-          try session.planner().normalizedDefault(expression, column: type.name, type: domain.base, text: text)
+          try session.state.planner().normalizedDefault(expression, column: type.name, type: domain.base, text: text)
         }
       case .notNull(let isNotNull):
         if isNotNull, !domain.isNotNull {
@@ -134,7 +135,7 @@ extension TypeCommands {
   private func check(
     _ type: TypeDefinition, _ condition: String, _ error: (String, String) -> SQLError
   ) async throws(SQLError) {
-    guard let scope = session.scope else { return }
+    guard let scope = session.state.scope else { return }
     for table in session.image.tables.values.sorted(by: { $0.id < $1.id }) where table.partition == nil {
       for column in table.columns where column.type.uses(type.id.rawValue) {
         guard !column.type.withoutDomain.uses(type.id.rawValue) else { throw Self.inUse(type, table, column) }

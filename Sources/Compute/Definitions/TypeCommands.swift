@@ -64,7 +64,7 @@ struct TypeCommands {
       }
       return image.type(named: name.name, in: schemaID)
     }
-    for schema in session.searchPath {
+    for schema in session.state.searchPath {
       guard let id = image.schema(named: schema == "$user" ? session.user : schema)?.id else { continue }
       if let type = image.type(named: name.name, in: id) { return type }
     }
@@ -210,7 +210,7 @@ struct TypeCommands {
         isGrowing = true
       }
     }
-    guard let scope = session.scope else { return }
+    guard let scope = session.state.scope else { return }
     for table in image.tables.values.sorted(by: { $0.id < $1.id }) where table.partition == nil {
       let columns = table.columns.filter { oids.contains($0.type.oid) }
       guard !columns.isEmpty else { continue }

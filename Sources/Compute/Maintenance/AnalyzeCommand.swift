@@ -1,6 +1,7 @@
 import EventLoop
 import Execution
 import Metadata
+import Planning
 import SQLPlan
 import SQLTree
 import SQLTypes
@@ -40,7 +41,7 @@ struct AnalyzeCommand {
   }
 
   private func record(_ commands: [Command]) async throws(SQLError) {
-    do { try await session.appendAtOnce(commands) } catch {
+    do { try await session.state.appendAtOnce(commands) } catch {
       // A table is dropped meanwhile, or an open transaction has created or altered it. It gets its statistics later.
       guard error.sqlState == .undefinedObject || error.cause == .openDefinitions else { throw error }
       if commands.count > 1 {
@@ -83,16 +84,16 @@ struct AnalyzeCommand {
   }
 
   private func read(_ sql: String, _ values: [StoredValue], _ take: (RowBatch) -> Void) async throws(SQLError) {
-    try await session.inScope { (scope) throws(SQLError) in
+    try await session.state.inScope { (scope) throws(SQLError) in
       // Others need not wait for a table until all tables are analysed.
-      let mark = session.tableLocks.mark
-      let source = try await session.runner.open(InternalStatement(sql, values), scope).source
+      let mark = session.state.tableLocks.mark
+      let source = try await session.internalStatements.open(InternalStatement(sql, values), scope).source
       defer { source.close() }
       while let batch = try await source.next() {
         try scope.check()
         take(batch)
       }
-      if !session.isInBlock { await session.tableLocks.release(to: mark) }
+      if !session.state.isInBlock { await session.state.tableLocks.release(to: mark) }
     }
   }
 }

@@ -3,6 +3,7 @@ import Execution
 import Metadata
 import OperationsWire
 import SQLTypes
+import SessionCore
 import SessionModel
 
 /// The background work of a loop, and the commands that ask for it.
@@ -14,10 +15,10 @@ package final class NodeMaintenance: Maintainer {
   package init() {}
 
   /// Starts and stops the keepers of continuous views as the catalog says.
-  package func adjustViewKeepers(_ services: ExecutionServices, dialect: any Dialect) {
-    let wanted = services.metadata.image.continuousViews
+  package func adjustViewKeepers(_ host: SessionHost, dialect: any Dialect) {
+    let wanted = host.services.metadata.image.continuousViews
     for id in views.keys where !wanted.contains(id) { views.removeValue(forKey: id)?.stop() }
-    for id in wanted where views[id] == nil { views[id] = ViewKeeper(id, services, dialect: dialect) }
+    for id in wanted where views[id] == nil { views[id] = ViewKeeper(id, host, dialect: dialect) }
   }
 
   package func stop() {

@@ -3,6 +3,7 @@ import Execution
 import Logging
 import Metadata
 import SQLTypes
+import SessionCore
 import SessionModel
 
 /// Analyses the tables in which this node's clients have changed many rows, each in a session of its owner.
@@ -17,7 +18,7 @@ package final class StatisticsKeeper: SessionClient {
   private static let log = Logger(label: "statistics")
 
   /// nil until the node serves.
-  private weak var services: ExecutionServices?
+  private weak var host: SessionHost?
   private var changes: [ObjectID: Double] = [:]
   /// By `Loop.now`.
   private var restsUntil: [ObjectID: UInt64] = [:]
@@ -27,8 +28,8 @@ package final class StatisticsKeeper: SessionClient {
   private var dialect: (any Dialect)?
 
   /// - Parameter dialect: that of its sessions.
-  package func start(_ services: ExecutionServices, dialect: any Dialect) {
-    (self.services, self.dialect) = (services, dialect)
+  package func start(_ host: SessionHost, dialect: any Dialect) {
+    (self.host, self.dialect) = (host, dialect)
   }
 
   func count(_ outcome: StatementOutcome, in table: ObjectID) {
@@ -54,14 +55,14 @@ package final class StatisticsKeeper: SessionClient {
 
   private func wake() {
     guard task == nil, !isStopped, dialect != nil else { return }
-    task = LoopActor.start { [weak self, weak services, delayMilliseconds] in
-      guard (try? await loopSleep(milliseconds: delayMilliseconds)) != nil, let self, let services, !isStopped
+    task = LoopActor.start { [weak self, weak host, delayMilliseconds] in
+      guard (try? await loopSleep(milliseconds: delayMilliseconds)) != nil, let self, let host, !isStopped
       else { return }
-      for table in due(in: services.metadata.image) where restsUntil[table] ?? 0 <= Loop.now && !isStopped {
-        await analyze(table, services)
+      for table in due(in: host.services.metadata.image) where restsUntil[table] ?? 0 <= Loop.now && !isStopped {
+        await analyze(table, host)
       }
       task = nil
-      if !isStopped, !due(in: services.metadata.image).isEmpty { wake() }
+      if !isStopped, !due(in: host.services.metadata.image).isEmpty { wake() }
     }
   }
 
@@ -83,14 +84,14 @@ package final class StatisticsKeeper: SessionClient {
     }.keys.sorted()
   }
 
-  private func analyze(_ table: ObjectID, _ services: ExecutionServices) async {
-    let (image, start) = (services.metadata.image, Loop.now)
+  private func analyze(_ table: ObjectID, _ host: SessionHost) async {
+    let (image, start) = (host.services.metadata.image, Loop.now)
     // A failure is not tried again until more rows have changed.
     for member in image.family(of: table) { forget(member.id) }
     guard let dialect, let owner = image.owner(of: table).flatMap({ image.roles[$0] }),
       let database = image.containers(of: table).last.flatMap({ image.databases[$0] })
     else { return }
-    let session = ComputeSession(services: services, dialect: dialect, role: owner, database: database, client: self)
+    let session = ComputeSession(host: host, dialect: dialect, role: owner, database: database, client: self)
     self.session = session
     do { try await AnalyzeCommand(session: session, keeper: self).analyze([table], isAutomatic: true) } catch {
       Self.log.info("table \(image.tables[table]?.name ?? "") was not analysed: \(error.message)")

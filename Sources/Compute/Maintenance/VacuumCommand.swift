@@ -29,7 +29,7 @@ struct VacuumCommand {
 
   private func ask(_ shard: ShardID, _ tablets: [TabletID], isFull: Bool) async throws(SQLError) -> [TabletID: String] {
     let (shards, index) = (session.services.shards, session.image.index)
-    return try await session.inScope { (scope) throws(SQLError) in
+    return try await session.state.inScope { (scope) throws(SQLError) in
       let asking = Task { @LoopActor in
         try await shards.vacuum(tablets, isFull: isFull, on: shard, metadataIndex: index)
       }

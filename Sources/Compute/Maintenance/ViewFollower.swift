@@ -40,9 +40,9 @@ final class ViewFollower {
       case .select(let query)? = try CatalogText.parse(definition.query).first?.statement
     else { return nil }
     (self.session, self.view, self.definition, self.query) = (session, view, definition, query)
-    plan = try session.alterationPlanner(image).continuousPlan(query)
+    plan = try session.state.alterationPlanner(image).continuousPlan(query)
     tablets = plan.sources.map { PartitionTree($0.table.id, image: image).leaves }
-    session.filledView = id
+    session.admission.filledView = id
   }
 
   var isCurrent: Bool {
@@ -69,7 +69,7 @@ final class ViewFollower {
       // All at once, so that it holds nothing while it waits: no client must lose a deadlock to it.
       try await session.lockCommands.take(
         [TableLock(view.id, .rowExclusive)] + plan.dependencies.access.map { TableLock($0.relation, .accessShare) })
-      try await session.writes.lock(table: view.id)
+      try await session.writer.lock(table: view.id)
       if work == .whole { try await replace() }
       for (place, touched) in changes.touched ?? [:] where work == .parts {
         try await replace(plan.sources[place], touched.values, keys: touched.keys)

@@ -5,6 +5,7 @@ import OperationsWire
 import ProtocolOperations
 import SQLPlan
 import SQLTypes
+import SessionCore
 import SessionModel
 
 /// Keeps one continuous view current, in a session of its owner. Every compute node has one; an advisory lock says which acts.
@@ -16,7 +17,7 @@ final class ViewKeeper: SessionClient {
   private static let retryMilliseconds = 1000
 
   private let id: ObjectID
-  private let services: ExecutionServices
+  private let host: SessionHost
   private let dialect: any Dialect
   private var session: ComputeSession?
   private var follower: ViewFollower?
@@ -26,8 +27,8 @@ final class ViewKeeper: SessionClient {
   /// nil while another node acts.
   private var figures: NodeActivity.View?
 
-  init(_ id: ObjectID, _ services: ExecutionServices, dialect: any Dialect) {
-    (self.id, self.services, self.dialect) = (id, services, dialect)
+  init(_ id: ObjectID, _ host: SessionHost, dialect: any Dialect) {
+    (self.id, self.host, self.dialect) = (id, host, dialect)
     LoopActor.start { await self.run() }
   }
 
@@ -46,19 +47,19 @@ final class ViewKeeper: SessionClient {
   }
 
   private func keep() async throws {
-    let image = services.metadata.image
+    let image = host.services.metadata.image
     guard let owner = image.owner(of: id).flatMap({ image.roles[$0] }),
       let database = image.containers(of: id).last.flatMap({ image.databases[$0] })
     else { return }
-    let session = ComputeSession(services: services, dialect: dialect, role: owner, database: database, client: self)
+    let session = ComputeSession(host: host, dialect: dialect, role: owner, database: database, client: self)
     self.session = session
     // No function of SQL has a key of three numbers.
-    guard try await session.advisoryLocks.run("pg_try_advisory_lock", [0, Int64(id.rawValue), 0]) else {
+    guard try await session.state.advisoryLocks.run("pg_try_advisory_lock", [0, Int64(id.rawValue), 0]) else {
       return (figures, currentAt) = (nil, nil)
     }
     figures = figures ?? .init()
     while !isStopped, session.image.owner(of: id) == owner.id {
-      try session.advisoryLocks.check()
+      try session.state.advisoryLocks.check()
       if follower?.isCurrent != true { follower = try ViewFollower(id, session) }
       let start = Loop.now
       if try await follower?.catchUp() == .whole { figures?.fullRefreshes += 1 }

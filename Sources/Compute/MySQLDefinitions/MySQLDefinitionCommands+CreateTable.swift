@@ -101,7 +101,7 @@ extension MySQLDefinitionCommands {
     _ = try backend.describable(source, .select, command: "SELECT")
     guard
       case .definition(.createTable(var table)) = try MySQLParser.parse(
-        MySQLDefinitionText(session.catalogView).createTable(
+        MySQLDefinitionText(session.state.catalogView).createTable(
           of: session.catalog.table(source), context: session.conversionContext),
         mode: []
       ).statement

@@ -18,7 +18,7 @@ extension MySQLDefinitionCommands {
     var container = GrantStatement(isGrant: written.isGrant, [], on: .schema, .named([]), grantees: written.grantees)
     if case .contents(let schema) = written.objects {
       (container.kind, container.objects) = (
-        schema == nil ? .database : .schema, .named([RelationName(name: schema ?? session.database)])
+        schema == nil ? .database : .schema, .named([RelationName(name: schema ?? session.state.database)])
       )
       if names.remove("create") != nil || isAll && !written.isGrant {
         container.privileges =
@@ -53,7 +53,7 @@ extension MySQLDefinitionCommands {
   private func schema(of objects: GrantStatement.Objects) throws(SQLError) -> ObjectID? {
     switch objects {
     case .named(let tables): try session.catalog.relation(tables[0]).schemaID
-    case .routines(let routines): try session.planner().routine(routines[0]).schemaID
+    case .routines(let routines): try session.state.planner().routine(routines[0]).schemaID
     default: nil
     }
   }

@@ -54,7 +54,7 @@ extension MySQLDefinitionCommands {
   }
 
   private var temporaryTables: [TableDefinition] {
-    guard let schema = session.temporary.schemaID else { return [] }
+    guard let schema = session.state.temporary.schemaID else { return [] }
     return session.image.tables.values.filter { $0.schemaID == schema && $0.partition == nil }
   }
 }

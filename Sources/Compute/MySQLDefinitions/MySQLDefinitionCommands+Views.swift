@@ -49,9 +49,9 @@ extension MySQLDefinitionCommands {
 
   /// The view's text, in which `*` stands for the same columns as before if another table has taken a name.
   private func keepingColumns(of view: ViewDefinition, _ before: Image) -> String {
-    let (image, planner) = (session.image, session.alterationPlanner(session.image))
+    let (image, planner) = (session.image, session.state.alterationPlanner(session.image))
     guard let names = planner.columns(ofQuery: view.query)?.map(\.name),
-      names != session.alterationPlanner(before).columns(ofQuery: view.query)?.map(\.name)
+      names != session.state.alterationPlanner(before).columns(ofQuery: view.query)?.map(\.name)
     else { return view.query }
     var columns: [ObjectID: [(old: String, new: String)]] = [:]
     for old in view.dependencies.compactMap({ before.tables[$0] }) {
@@ -67,7 +67,7 @@ extension MySQLDefinitionCommands {
   private func draft(of view: ViewDefinition) -> ViewDraft? {
     guard session.image.schemas[view.schemaID] != nil,
       case .select(let query)? = try? CatalogText.parse(view.query).first?.statement,
-      let planned = try? session.planner().view(query, columnNames: view.columns.map(\.name), text: "")
+      let planned = try? session.state.planner().view(query, columnNames: view.columns.map(\.name), text: "")
     else { return nil }
     return ViewDraft(
       schemaID: view.schemaID, name: view.name, ownerID: view.ownerID, query: view.query, columns: planned.columns,

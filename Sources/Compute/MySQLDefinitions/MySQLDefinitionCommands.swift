@@ -37,11 +37,11 @@ struct MySQLDefinitionCommands {
     runner.hasCommittedStep = false
     do {
       try await backend.asStatement(usesTables: false) { () throws(SQLError) in
-        try await session.awaitEpoch()
+        try await session.state.awaitEpoch()
         try await defineNotingTemporaryTables(definition)
         guard !runner.hasCommittedStep else { return }
         session.transactions.beginImplicitly()
-        session.confirmsCatalogAtCommit()
+        session.catalogWriter.confirmsCatalogAtCommit()
       }
     } catch {
       runner.postponed = former
@@ -195,7 +195,7 @@ struct MySQLDefinitionCommands {
     guard let reference = session.image.references(to: table.id).first(where: { $0.table.id != table.id }) else {
       return try await run(.truncate([name], restartIdentity: true, isCascade: false))
     }
-    guard !session.checksForeignKeys else {
+    guard !session.writes.checksForeignKeys else {
       throw SQLError(
         mysql: 1701, "Cannot truncate a table referenced in a foreign key constraint (`\(reference.key.name)`)")
     }
@@ -259,7 +259,7 @@ struct MySQLDefinitionCommands {
     runner.postponed.removeAll { names.contains($0.relation) }
     for (parent, parentName) in zip(relations, names) {
       for (child, key) in image.references(to: parent.id) where !ids.contains(child.id) {
-        guard !session.checksForeignKeys else {
+        guard !session.writes.checksForeignKeys else {
           throw SQLError(
             mysql: 1451, "Cannot delete or update a parent row: a foreign key constraint fails (`\(key.name)`)")
         }

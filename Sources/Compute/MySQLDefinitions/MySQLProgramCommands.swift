@@ -47,9 +47,9 @@ struct MySQLProgramCommands {
   /// One record with the statement, as other definitions have.
   private func record(_ body: () async throws(SQLError) -> Void) async throws(SQLError) {
     try await session.atomically { () throws(SQLError) in
-      session.definitionStatement = SchemaStatement(
+      session.state.definitionStatement = SchemaStatement(
         text: definitions.text, principal: session.user, startedMicroseconds: session.services.clock())
-      defer { session.definitionStatement = nil }
+      defer { session.state.definitionStatement = nil }
       try await body()
     }
   }

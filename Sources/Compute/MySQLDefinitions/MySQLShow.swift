@@ -153,7 +153,7 @@ struct MySQLShow {
   }
 
   private func processes() async throws(SQLError) {
-    let rows = await session.services.activity.allSessions(for: session).filter { session.sees($0.user) }.map {
+    let rows = await session.host.activity.allSessions(for: session).filter { session.sees($0.user) }.map {
       other -> [StoredValue] in
       let isActive = other.state == "active"
       return [
@@ -174,7 +174,8 @@ struct MySQLShow {
         [
           [
             .text(table.name),
-            .text(MySQLDefinitionText(session.catalogView).createTable(of: table, context: session.conversionContext)),
+            .text(
+              MySQLDefinitionText(session.state.catalogView).createTable(of: table, context: session.conversionContext)),
           ]
         ])
     case .sequence(let sequence):
@@ -187,7 +188,8 @@ struct MySQLShow {
       let schema = session.image.schemas[view.schemaID]?.name
       let owner = session.image.roles[view.ownerID]?.name ?? ""
       let isRenamed =
-        session.alterationPlanner(session.image).columns(ofQuery: view.query)?.map(\.name) != view.columns.map(\.name)
+        session.state.alterationPlanner(session.image).columns(ofQuery: view.query)?.map(\.name)
+        != view.columns.map(\.name)
       let columns =
         isRenamed ? " (" + view.columns.map { MySQLQuoting.name($0.name) }.joined(separator: ", ") + ")" : ""
       let query = MySQLScript.shown(view: view.query, in: schema == backend.variables.database ? schema : nil)

@@ -5,6 +5,7 @@ import Metadata
 import MySQLParser
 import MySQLSessions
 import MySQLValues
+import Planning
 import SQLPlan
 import SQLTree
 import SQLTypes
@@ -109,7 +110,7 @@ extension MySQLTableChanges {
   /// Outside strict mode, a column that becomes NOT NULL gets zero or the empty text where it has NULL.
   func replacesNull(in index: Int) async throws(SQLError) -> Bool {
     guard !definitions.backend.variables.mode.contains(.strict), !table.columns[index].isNotNull,
-      !table.columns[index].isGenerated, !session.isNew(table.id)
+      !table.columns[index].isGenerated, !session.catalogWriter.isNew(table.id)
     else { return false }
     let value = Expression.column([table.columns[index].name], isStar: false, location: -1)
     return try await aggregate(.call("max", .isNull(value, isNegated: false, location: -1))) == 1
@@ -254,7 +255,7 @@ extension MySQLTableChanges {
   func restartCounter(at wanted: Int64) async throws(SQLError) {
     guard let (index, sequence) = seen.autoIncrement else { return }
     var next = max(1, wanted)
-    if !session.isNew(table.id) {
+    if !session.catalogWriter.isNew(table.id) {
       let highest = try await aggregate(.call("max", .column([table.columns[index].name], isStar: false, location: -1)))
       next = max(next, min(highest, .max - 1) + 1)
     }

@@ -121,7 +121,7 @@ extension MySQLTableChanges {
         .featureNotSupported, "reorganizing some of the HASH partitions is not supported", hint: "Name them all.")
     }
     let old = places.map { all[$0] }
-    try await session.lockForDefinition([table.id])
+    try await session.catalogWriter.lockForDefinition([table.id])
     for partition in old {
       try await alter(.detachPartition(definitions.name(of: .table(partition))))
       try await definitions.rename(definitions.name(of: .table(partition)), to: formerName(of: partition))
@@ -140,7 +140,7 @@ extension MySQLTableChanges {
   /// PARTITION BY and REMOVE PARTITIONING. A new table gets the rows, triggers and privileges, and takes the name.
   func repartition(_ partitioning: MySQLDefinition.Partitioning?) async throws(SQLError) {
     if partitioning == nil { _ = try key() }
-    try await session.lockForDefinition([table.id])
+    try await session.catalogWriter.lockForDefinition([table.id])
     let (old, own, image) = (table, name, session.image)
     guard old.foreignKeys.isEmpty, image.references(to: old.id).isEmpty else {
       throw SQLError(
@@ -203,7 +203,7 @@ extension MySQLTableChanges {
   private func moveRows(from source: RelationName, to target: RelationName) async throws(SQLError) {
     let (from, to) = (try session.catalog.table(source), try session.catalog.table(target))
     let columns = to.columns.filter { !$0.isGenerated }.map { Quoting.name($0.name) }.joined(separator: ", ")
-    try await session.rewriteRows(
+    try await session.internalStatements.rewriteRows(
       "INSERT INTO \(session.image.sqlName(of: to)) (\(columns)) OVERRIDING SYSTEM VALUE SELECT \(columns) FROM \(session.image.sqlName(of: from))"
     )
     try await definitions.quietly(

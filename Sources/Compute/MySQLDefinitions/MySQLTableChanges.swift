@@ -230,10 +230,10 @@ struct MySQLTableChanges {
           ?? Self.numbered(
             "\(String(table.name.unicodeScalars.prefix(54)))_ibfk_", besides: table.foreignKeys.map(\.name)),
         kind: .foreignKey(key))
-      constraint.isNotValid = !session.checksForeignKeys
+      constraint.isNotValid = !session.writes.checksForeignKeys
       try await alter(.addConstraint(constraint))
     } else {
-      guard !session.checksForeignKeys else {
+      guard !session.writes.checksForeignKeys else {
         throw SQLError(
           .invalidForeignKey,
           "A foreign key of '\(table.name)' refers to table '\(key.table.name)', which doesn't exist")

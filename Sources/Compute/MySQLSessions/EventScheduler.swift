@@ -8,6 +8,7 @@ import MySQLParser
 import MySQLValues
 import SQLRoutines
 import SQLTree
+import SessionCore
 import SessionModel
 import Settings
 
@@ -61,14 +62,14 @@ final class EventScheduler: SessionClient {
     guard let first = events.values.first else { return holder.take()?.close() ?? () }
     if holder == nil {
       holder = try logins.factory.backgroundSession(of: first.function.ownerID, client: self)
-      guard try await holder?.advisoryLocks.run("pg_try_advisory_lock", Self.lockKey) == true else {
+      guard try await holder?.state.advisoryLocks.run("pg_try_advisory_lock", Self.lockKey) == true else {
         return holder.take()?.close() ?? ()
       }
       // Another node may have run them until now.
       (events, readIndex) = ([:], nil)
       read()
     }
-    try holder?.advisoryLocks.check()
+    try holder?.state.advisoryLocks.check()
     let now = logins.factory.now
     if exchange(&lastStep, with: now) > now + SteadyClock.toleratedMicroseconds {
       // The clock has gone back. That undoes a jump ahead, but repeats no time that has really passed.
@@ -86,9 +87,11 @@ final class EventScheduler: SessionClient {
 
   /// Asks the shard, because the lock may have expired while this process was paused. Taking it again does that.
   private func confirmLock() async throws -> Bool {
-    guard let holder, try await holder.advisoryLocks.run("pg_try_advisory_lock", Self.lockKey) else { return false }
-    try holder.advisoryLocks.check()
-    return try await holder.advisoryLocks.run("pg_advisory_unlock", Self.lockKey)
+    guard let holder, try await holder.state.advisoryLocks.run("pg_try_advisory_lock", Self.lockKey) else {
+      return false
+    }
+    try holder.state.advisoryLocks.check()
+    return try await holder.state.advisoryLocks.run("pg_advisory_unlock", Self.lockKey)
   }
 
   /// Whether this node may run the event. The log decides, because a new scheduler catches up on a first run, and its clock
@@ -100,7 +103,7 @@ final class EventScheduler: SessionClient {
     var claimed = ClaimedRuns(logins.factory.image.option(Self.claimOption, of: event.function.id) ?? "")
     guard claimed.claim(due, next: { next(of: event, after: $0) }) else { return false }
     let claim = Attachment(of: event.function.id, name: Self.claimOption, .option(claimed.text))
-    do { return try await !session.appendAtOnce([.attachment(.set(claim))]).isEmpty } catch {
+    do { return try await !session.state.appendAtOnce([.attachment(.set(claim))]).isEmpty } catch {
       if events[event.function.id]?.function == event.function { events[event.function.id] = event }
       throw error
     }

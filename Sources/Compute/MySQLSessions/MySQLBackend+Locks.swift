@@ -26,17 +26,17 @@ extension MySQLBackend {
 
   /// Releases the locks that the session has, and takes these: READ keeps out writers, WRITE everybody.
   func lockTables(read: [RelationName], write: [RelationName]) async throws(SQLError) {
-    guard session.tableLocks.kept > 0 || !read.isEmpty || !write.isEmpty else { return }
-    (session.tableLocks.kept, locks.tables, locks.read) = (0, [], [])
+    guard session.state.tableLocks.kept > 0 || !read.isEmpty || !write.isEmpty else { return }
+    (session.state.tableLocks.kept, locks.tables, locks.read) = (0, [], [])
     try await end(.commit)
-    await session.tableLocks.release()
+    await session.state.tableLocks.release()
     var (shared, exclusive) = ([TableLock](), [TableLock]())
     try await session.lockCommands.take(timeoutMilliseconds: variables.seconds("lock_wait_timeout") * 1000) {
       () throws(SQLError) in
       (shared, exclusive) = (try tableLocks(on: read, .share), try tableLocks(on: write, .accessExclusive))
       return shared + exclusive
     }
-    session.tableLocks.kept = session.tableLocks.mark
+    session.state.tableLocks.kept = session.state.tableLocks.mark
     locks.tables = Set((shared + exclusive).map(\.relation))
     locks.read = Set(shared.map(\.relation)).subtracting(exclusive.map(\.relation))
   }
@@ -77,7 +77,7 @@ extension MySQLBackend {
       guard try await take(key, seconds: seconds) else { return .integer(0) }
       locks.names[name] = (count ?? 0) + 1
       return .integer(1)
-    case ("is_used_lock", _?): return .integer(Int64(session.info.processID))
+    case ("is_used_lock", _?): return .integer(Int64(session.state.info.processID))
     case ("is_used_lock", nil): return try await LockRows(session: session).holder(ofAdvisory: key)
     case ("release_all_locks", _):
       let count = locks.names.values.reduce(0, +)
@@ -85,7 +85,7 @@ extension MySQLBackend {
       return .integer(Int64(count))
     case ("release_lock", let count?):
       locks.names[name] = count > 1 ? count - 1 : nil
-      return .boolean(try await session.advisoryLocks.run("pg_advisory_unlock", key))
+      return .boolean(try await session.state.advisoryLocks.run("pg_advisory_unlock", key))
     case (_, nil) where try await LockRows(session: session).holder(ofAdvisory: key).isNull:
       return function == "release_lock" ? .null : .integer(1)
     default: return .integer(0)
@@ -95,8 +95,8 @@ extension MySQLBackend {
   /// Asks for the lock until the time is over; a negative one has no end.
   private func take(_ key: [Int64], seconds: Double) async throws(SQLError) -> Bool {
     let start = Loop.now
-    return try await session.inScope { scope throws(SQLError) in
-      while try await !session.advisoryLocks.run("pg_try_advisory_lock", key) {
+    return try await session.state.inScope { scope throws(SQLError) in
+      while try await !session.state.advisoryLocks.run("pg_try_advisory_lock", key) {
         guard seconds < 0 || Double(Loop.now - start) < seconds * 1e9 else { return false }
         // Others may need the slot of the local engine.
         try session.services.local.pause(scope.cancellation)

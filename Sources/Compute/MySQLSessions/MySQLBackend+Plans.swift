@@ -2,6 +2,7 @@ import EventLoop
 import Execution
 import MySQLParser
 import MySQLValues
+import Planning
 import PreparedStatements
 import SQLPlan
 import SQLTree
@@ -46,7 +47,7 @@ extension MySQLBackend {
   }
 
   func parse(_ text: String, arguments: [MySQLValue]?) async throws(SQLError) -> MySQLParser.Parsed {
-    let (variables, isInBlock, levels, locals) = (variables, session.isInBlock, warnings.map(\.level), locals)
+    let (variables, isInBlock, levels, locals) = (variables, session.state.isInBlock, warnings.map(\.level), locals)
     return try await session.plans.apart(bytes: text.utf8.count) { () throws(SQLError) in
       try MySQLParser.parse(text, mode: variables.mode, arguments: arguments, locals: locals) { name in
         Self.value(name, variables, isInBlock: isInBlock, levels: levels)
@@ -130,7 +131,7 @@ extension MySQLBackend {
 
   /// What is known before the values of the parameters. Each execution describes its columns again.
   func describe(_ text: String) async throws(SQLError) -> (parameterCount: Int, columns: [ResultColumn]) {
-    defer { session.releaseUnusedLocks() }
+    defer { session.state.releaseUnusedLocks() }
     let parsed = try await parse(text, arguments: nil)
     let count = parsed.parameterCount
     guard case .planned(let tree) = try await parse(text, arguments: Array(repeating: .null, count: count)).statement

@@ -7,6 +7,7 @@ import MySQLWire
 import PreparedStatements
 import SQLRoutines
 import SQLTree
+import SessionCore
 
 // CALL and events. The interpreter runs the program on a thread, and hands each of its statements back to the session.
 extension MySQLBackend: ProgramHost {
@@ -19,9 +20,9 @@ extension MySQLBackend: ProgramHost {
   }
 
   func interpret(_ body: @escaping @Sendable (Interpreter) throws -> Void) async throws(SQLError) {
-    session.statementMicroseconds = session.services.now
+    session.state.statementMicroseconds = session.services.now
     programRows = 0
-    do throws(SQLError) { try await session.interpreting(body) } catch {
+    do throws(SQLError) { try await session.state.interpreting(body) } catch {
       // A cancelled program sends no more requests.
       try await endArguments(keeps: false)
       throw error
@@ -57,21 +58,23 @@ extension MySQLBackend: ProgramHost {
     async throws(SQLError) -> Int
   {
     let former = (
-      database: variables.database, mode: variables.mode, locals: locals, statement: session.routines.statement
+      database: variables.database, mode: variables.mode, locals: locals, statement: session.state.routines.statement
     )
     let database = statement.schema.flatMap { session.image.schemas[$0]?.name } ?? former.database
     let mode = statement.mode.union(former.mode.intersection(.foundRows))
     (variables.database, variables.mode, completion.affectedRows, completion.insertID) = (database, mode, 0, 0)
     if database != former.database { try applyVariables() }
-    if let role = statement.role { try session.settings.enter(as: session.image.roles[role]?.name ?? "") }
+    if let role = statement.role { try session.state.settings.enter(as: session.image.roles[role]?.name ?? "") }
     defer {
-      if statement.role != nil { session.settings.leave() }
+      if statement.role != nil { session.state.settings.leave() }
       // SET sql_mode stays in force.
       if variables.mode == mode { variables.mode = former.mode }
-      (variables.database, locals, session.routines.statement) = (former.database, former.locals, former.statement)
+      (variables.database, locals, session.state.routines.statement) = (
+        former.database, former.locals, former.statement
+      )
       if database != former.database { try? applyVariables() }
       client?.endResult(self)
-      session.releaseUnusedLocks()
+      session.state.releaseUnusedLocks()
     }
     switch statement.content {
     case .beginArguments, .endArguments: break
@@ -79,13 +82,13 @@ extension MySQLBackend: ProgramHost {
       locals = values
       try await run(MySQLText(text), nil)
     case .planned(let planned):
-      session.routines.statement = planned
+      session.state.routines.statement = planned
       var known = session.plans.cachedCommand(planned.text, declaredTypes: [])
       if known?.tree != planned.tree { known = try await command(planned.tree, text: planned.text, types: []) }
       guard let known else { return 0 }
-      let (bound, changed) = (Bound(command: known, parameters: planned.values), session.routines.changedRows)
+      let (bound, changed) = (Bound(command: known, parameters: planned.values), session.state.routines.changedRows)
       if planned.keptRows == 0 { try await run(bound) } else { try await execute(bound, consume: collect) }
-      if planned.purpose == .expression { programRows += session.routines.changedRows - changed }
+      if planned.purpose == .expression { programRows += session.state.routines.changedRows - changed }
       variables.rowCount =
         planned.keptRows > 0
         ? (planned.keptRows == 1 && planned.purpose != .expression ? 1 : 0)

@@ -3,6 +3,7 @@ import Execution
 import MySQLParser
 import MySQLWire
 import PreparedStatements
+import Running
 import SQLTree
 import SQLTypes
 import SessionModel
@@ -14,7 +15,7 @@ extension MySQLBackend {
 
   /// BEGIN or COMMIT, if the session has nothing else to do for it; nil for other statements.
   func blockStatement(_ text: MySQLText) -> Bound? {
-    guard text.text.utf8.count <= Self.blockStatementBytes, nextOptions.isEmpty, session.tableLocks.kept == 0,
+    guard text.text.utf8.count <= Self.blockStatementBytes, nextOptions.isEmpty, session.state.tableLocks.kept == 0,
       let parsed = try? MySQLParser.parse(text.text, mode: variables.mode, arguments: []),
       case .transaction(let statement, takesSnapshot: false) = parsed.statement,
       statement.kind == .begin || statement.kind == .commit
@@ -36,7 +37,7 @@ extension MySQLBackend {
 
   /// false: the next call must be `run` with the same statement.
   func endShort(_ bound: Bound, _ answer: ShortAnswer) -> Bool {
-    if case .unfinished = answer, !session.hasUnfinishedStatement {
+    if case .unfinished = answer, !session.runner.hasUnfinishedStatement {
       // Nothing was sent. The statement starts again, without the warnings of its values.
       if let statement = shortStatement.take() { close(statement) }
       return false
@@ -52,7 +53,7 @@ extension MySQLBackend {
       warnOfChanges(by: bound.command)
     }
     variables.rowCount = rows == nil ? completion.affectedRows : -1
-    session.releaseUnusedLocks()
+    session.state.releaseUnusedLocks()
     return true
   }
 }

@@ -6,9 +6,11 @@ import MySQLParser
 import MySQLValues
 import MySQLWire
 import PreparedStatements
+import Running
 import SQLPlan
 import SQLTree
 import SQLTypes
+import SessionCore
 import SessionModel
 
 // Running plans. In MySQL's transactions an error undoes only its statement, and without autocommit the first statement
@@ -32,7 +34,7 @@ extension MySQLBackend {
   package func run(_ bound: Bound) async throws(SQLError) {
     kind = bound.command.kind
     if case .transaction(let statement)? = bound.command.tree {
-      guard session.hasUnfinishedStatement else { return try await run(statement, takesSnapshot: false) }
+      guard session.runner.hasUnfinishedStatement else { return try await run(statement, takesSnapshot: false) }
       return try await endTransaction { () throws(SQLError) in
         _ = try await session.execute(bound.command, parameters: [], endsTransaction: true)
       }
@@ -67,7 +69,7 @@ extension MySQLBackend {
 
   /// - Parameter consume: reads the result before the statement ends.
   func execute(_ bound: Bound, consume: (StatementResult) async throws(SQLError) -> Void) async throws(SQLError) {
-    let start = AttemptStart(session)
+    let start = AttemptStart(session.state)
     var bound = bound
     for repeats in 0... {
       defer { generatedKeys.unsent = [] }
@@ -127,7 +129,7 @@ extension MySQLBackend {
     try checkTableLocks(command)
     try checkSystemTables(command)
     if variables.refusesUnsafeUpdates { try checkIsSafe(command) }
-    _ = session.valueWarnings?.take()
+    _ = session.state.valueWarnings?.take()
     return try openStatement(usesTables: usesTables)
   }
 
@@ -158,7 +160,7 @@ extension MySQLBackend {
     case .inserted(let rows, let first):
       completion.affectedRows += rows
       if completion.insertID == 0, let first { variables.lastInsertID = first }
-      if completion.insertID == 0 { completion.insertID = first ?? session.sequences.givenInStatement ?? 0 }
+      if completion.insertID == 0 { completion.insertID = first ?? session.state.sequences.givenInStatement ?? 0 }
     case .command: break
     }
   }
@@ -244,14 +246,16 @@ extension MySQLBackend {
   package func end(_ kind: TransactionStatement.Kind) async throws(SQLError) {
     guard session.transaction != nil else { return }
     try await endTransaction { () throws(SQLError) in
-      _ = try await session.transactions.run(TransactionStatement(kind: kind))
+      _ = try await session.transactionCommands.run(TransactionStatement(kind: kind))
     }
   }
 
   /// Rolls back if the body fails.
   private func endTransaction(_ body: () async throws(SQLError) -> Void) async throws(SQLError) {
     do { try await body() } catch {
-      if session.transaction != nil { _ = try? await session.transactions.run(TransactionStatement(kind: .rollback)) }
+      if session.transaction != nil {
+        _ = try? await session.transactionCommands.run(TransactionStatement(kind: .rollback))
+      }
       await definitions.restoreTemporaryTables(in: self)
       throw error
     }
@@ -281,12 +285,12 @@ extension MySQLBackend {
         session.transaction?.machine.forgetSavepoint(named: name)
       }
       // Variables are no part of transactions.
-      let settings = session.settings
-      do { _ = try await session.transactions.run(statement) } catch {
+      let settings = session.state.settings
+      do { _ = try await session.transactionCommands.run(statement) } catch {
         guard let block = session.transaction, block.machine.commit() == nil else { throw error }
         throw await abandonTransaction(after: error)
       }
-      session.settings = settings
+      session.state.settings = settings
       await definitions.restoreTemporaryTables(in: self)
     }
   }
@@ -341,8 +345,8 @@ extension MySQLBackend {
   }
 
   func select(_ query: SelectStatement, into names: [String]) async throws(SQLError) {
-    let outer = exchange(&session.routines.computesClientValues, with: names.isEmpty)
-    defer { session.routines.computesClientValues = outer }
+    let outer = exchange(&session.state.routines.computesClientValues, with: names.isEmpty)
+    defer { session.state.routines.computesClientValues = outer }
     let found = try await rows(of: query) { row throws(SQLError) in
       guard names.isEmpty || names.count == row.count, !names.contains(where: { $0.hasPrefix("@@") }) else {
         throw SQLError(mysql: 1222, "INTO needs one user variable for each column")
@@ -381,9 +385,9 @@ extension MySQLBackend {
     let count = SelectStatement(
       [.call("count", .integer(1))],
       from: [.subquery(all, isLateral: false, alias: TableAlias(name: "found"), location: -1)], mode: variables.mode)
-    let (start, effects) = (AttemptStart(session), session.routines.effects)
+    let (start, effects) = (AttemptStart(session.state), session.state.routines.effects)
     let found = try await rows(of: count) { _ throws(SQLError) in
-      guard session.routines.effects == effects else {
+      guard session.state.routines.effects == effects else {
         throw SQLError(.featureNotSupported, "SQL_CALC_FOUND_ROWS with a function that writes is not supported")
       }
     }

@@ -24,8 +24,8 @@ extension MySQLBackend {
 
   /// All values are computed before one is assigned.
   func set(_ settings: [MySQLStatement.Setting]) async throws(SQLError) {
-    let outer = exchange(&session.routines.computesClientValues, with: true)
-    defer { session.routines.computesClientValues = outer }
+    let outer = exchange(&session.state.routines.computesClientValues, with: true)
+    defer { session.state.routines.computesClientValues = outer }
     let changesSettings = settings.contains { $0.name.hasPrefix("@@") }
     let values = try await evaluate(settings.compactMap(\.value)) { values throws(SQLError) in
       // A refused value must undo the writes of the functions that have computed it.
@@ -66,11 +66,11 @@ extension MySQLBackend {
 
   /// Changes nothing if a value is refused.
   private func adopt(_ changed: MySQLVariables) throws(SQLError) {
-    session.settings = try sessionSettings(for: changed)
+    session.state.settings = try sessionSettings(for: changed)
     variables = changed
-    session.checksForeignKeys = variables.text("foreign_key_checks") == "1"
+    session.writes.checksForeignKeys = variables.text("foreign_key_checks") == "1"
     for name in Self.replicaSettings where variables.values["@@kunlog_" + name] != nil {
-      variables.values["@@kunlog_" + name] = .text(session.settings.known("kunlog." + name))
+      variables.values["@@kunlog_" + name] = .text(session.state.settings.known("kunlog." + name))
     }
   }
 
@@ -78,7 +78,7 @@ extension MySQLBackend {
 
   private func sessionSettings(for variables: MySQLVariables) throws(SQLError) -> SessionSettings {
     let timeout = min(max(Double(variables.text("max_statement_time")) ?? 0, 0), 2_000_000)
-    var settings = session.settings
+    var settings = session.state.settings
     for (name, value) in [
       "search_path": variables.database.map { MySQLQuoting.name($0, quote: "\"") } ?? "",
       "TimeZone": session.conversionContext.zone(mysqlName: variables.text("time_zone"))?.name ?? "UTC",

@@ -10,6 +10,7 @@ import PreparedStatements
 import SQLPlan
 import SQLTree
 import SQLTypes
+import SessionCore
 import SessionModel
 
 /// Runs the statements of MySQL's dialect in a `ComputeSession`. MySQL's databases are the schemas of the first database.
@@ -67,10 +68,10 @@ package final class MySQLBackend {
     }
     session = try open(factory, factory.image.databases[WellKnown.firstDatabase]?.name ?? "")
     (self.logins, self.listener, firstCollation) = (logins, listener, collation)
-    session.dialect = MySQLDialect(backend: self)
-    session.valueWarnings = ValueWarnings()
+    session.state.dialect = MySQLDialect(backend: self)
+    session.state.valueWarnings = ValueWarnings()
     let initial: KeyValuePairs<String, MySQLValue> = [
-      "connection_id()": .integer(session.info.processID), "current_user()": .text(user + "@%"),
+      "connection_id()": .integer(session.state.info.processID), "current_user()": .text(user + "@%"),
       "@@collation_connection": .text(collation.name),
       "@@max_connections": .integer(listener.configuration.maximumSessions),
       "@@port": .integer(logins.port),
@@ -119,10 +120,10 @@ package final class MySQLBackend {
   /// Warns of the values that a statement has made to fit, and of the rows that INSERT IGNORE has skipped.
   func warnOfChanges(by command: PreparedCommand) {
     for warning in command.analyzed?.warnings ?? [] { warn(warning, level: "Warning") }
-    let (kept, count) = session.valueWarnings?.take() ?? ([], 0)
+    let (kept, count) = session.state.valueWarnings?.take() ?? ([], 0)
     var skipped = 0
     if case .insert(let insert)? = command.tree, insert.onConflict?.action == .nothing {
-      skipped = max(0, session.skippedRows)
+      skipped = max(0, session.writes.skippedRows)
     }
     guard count + skipped > 0 else { return }
     let duplicate = SQLError(mysql: 1062, "Duplicate entry: a row was skipped")
@@ -155,8 +156,8 @@ package final class MySQLBackend {
   func run(_ text: MySQLText, _ bound: Bound?) async throws(SQLError) {
     kind = bound?.command.kind ?? .unknown
     // CALL and SHOW read the catalog by themselves.
-    if !session.isServed, session.transaction == nil { try await session.awaitEpoch() }
-    defer { session.releaseUnusedLocks() }
+    if !session.state.isServed, session.transaction == nil { try await session.state.awaitEpoch() }
+    defer { session.state.releaseUnusedLocks() }
     if let bound {
       try await run(bound)
     } else if locals.isEmpty, let bound = try await newSharedPlan(text) {
@@ -226,9 +227,9 @@ package final class MySQLBackend {
         try await asStatement(usesTables: false) { () throws(SQLError) in
           if verb == "optimize" {
             let leaves = tables.flatMap { session.image.leaves(of: $0) }.map(\.id)
-            try await session.services.maintenance.vacuum(leaves, isFull: true, in: session)
+            try await session.host.maintenance.vacuum(leaves, isFull: true, in: session)
           }
-          try await session.services.maintenance.analyze(tables, in: session)
+          try await session.host.maintenance.analyze(tables, in: session)
         }
       }
       try await send(["Table", "Op", "Msg_type", "Msg_text"], rows.map { $0.map(StoredValue.text) })
@@ -249,7 +250,7 @@ package final class MySQLBackend {
   }
 
   func kill(_ id: Int64, onlyQuery: Bool) async throws(SQLError) {
-    guard let isFound = try? await session.services.activity.stop(id, ends: !onlyQuery, by: session) else {
+    guard let isFound = try? await session.host.activity.stop(id, ends: !onlyQuery, by: session) else {
       throw SQLError(mysql: 1095, "You are not owner of thread \(id)")
     }
     guard isFound else { throw SQLError(mysql: 1094, "Unknown thread id: \(id)") }

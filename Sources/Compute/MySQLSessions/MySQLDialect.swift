@@ -1,6 +1,7 @@
 import EventLoop
 import Execution
 import SQLTypes
+import SessionCore
 
 /// The behaviour of MySQL.
 struct MySQLDialect: Dialect {
@@ -14,6 +15,8 @@ struct MySQLDialect: Dialect {
   var letsKeysChangeRows: Bool { false }
   var writesNewestRows: Bool { true }
   var sendsWholeResults: Bool { true }
+  var readsOwnWrites: Bool { true }
+  var utilitiesTakeSnapshots: Bool { false }
   var mergesEqualKeys: Bool { false }
   /// The empty name is the anonymous user, who does not exist here.
   var emptyRoleNameIsCurrentUser: Bool { false }

@@ -4,6 +4,8 @@ import Execution
 import MySQLParser
 import MySQLValues
 import MySQLWire
+import Running
+import Planning
 import SQLTypes
 import SessionModel
 
@@ -115,7 +117,7 @@ extension MySQLSession {
     case .statistics:
       return stream.send(Array("Uptime: \(backend.uptimeSeconds)  Threads: \(listener.sessionCount)".utf8))
     case .resetConnection:
-      let login = backend.session.login
+      let login = backend.session.state.login
       guard logins.factory.image.role(named: login.name)?.id == login.id else {
         return terminate(SQLError(mysql: 1045, "Access denied for user '\(login.name)'@'\(host)': it was dropped"))
       }

@@ -155,7 +155,7 @@ package final class MySQLSession: ClientSession {
   // MARK: ClientSession
 
   package var isBetweenTransactions: Bool { !isBusy && backend?.session.isInTransaction == false }
-  var user: String? { backend?.session.login.name }
+  var user: String? { backend?.session.state.login.name }
 
   package func terminate(_ error: SQLError) {
     guard !isGone else { return }

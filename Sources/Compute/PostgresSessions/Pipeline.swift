@@ -1,5 +1,6 @@
 import Execution
 import PostgresWire
+import Running
 import SQLTypes
 
 /// Finds the runs of one statement that a driver has sent without waiting for answers, and keeps their answers until their

@@ -1,6 +1,7 @@
 import EventLoop
 import Execution
 import SQLTypes
+import SessionCore
 
 /// The behaviour of PostgreSQL.
 package struct PostgresDialect: Dialect {
@@ -10,6 +11,8 @@ package struct PostgresDialect: Dialect {
   package var letsKeysChangeRows: Bool { true }
   package var writesNewestRows: Bool { false }
   package var sendsWholeResults: Bool { false }
+  package var readsOwnWrites: Bool { false }
+  package var utilitiesTakeSnapshots: Bool { true }
   package var mergesEqualKeys: Bool { true }
   package var emptyRoleNameIsCurrentUser: Bool { true }
   package var dropsPrivilegesWithRole: Bool { false }

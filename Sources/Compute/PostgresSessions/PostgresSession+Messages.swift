@@ -3,6 +3,7 @@ import EventLoop
 import Execution
 import PostgresWire
 import PreparedStatements
+import Running
 import SQLTypes
 import SessionModel
 

@@ -103,7 +103,7 @@ extension PostgresSession {
         parameters: request.settings.map { ($0.name, $0.value) }, client: self)
       self.backend = backend
       if request.replicates {
-        guard let session = backend as? ComputeSession, let slots = session.services.slots as? ReplicationSlots else {
+        guard let session = backend as? ComputeSession, let slots = session.host.slots as? ReplicationSlots else {
           throw SQLError(.featureNotSupported, "replication connections are not supported here")
         }
         replication = try ReplicationSession(session, slots)

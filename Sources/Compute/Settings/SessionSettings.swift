@@ -1,5 +1,6 @@
 import SQLPlan
 import SQLTypes
+import SessionModel
 import TransactionModel
 
 /// The session's settings. SET LOCAL lasts until the end of the transaction; a rollback undoes SET (PostgreSQL 15
@@ -254,5 +255,16 @@ package struct StatementSettings {
       isReadOnly: settings.flag("default_transaction_read_only"),
       isDeferrable: settings.flag("default_transaction_deferrable"))
     isReplica = settings.known("session_replication_role") == "replica"
+  }
+}
+
+extension SessionSettings {
+  /// The columns of SHOW.
+  package static func showColumns(_ name: String) throws(SQLError) -> [ResultColumn] {
+    if name.lowercased() == "all" {
+      return ["name", "setting", "description"].map { ResultColumn(name: $0, type: .text) }
+    }
+    let definition = try Self.definition(name)
+    return [ResultColumn(name: definition.name, type: .text)]
   }
 }

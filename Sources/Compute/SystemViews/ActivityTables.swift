@@ -31,8 +31,8 @@ struct ActivityTables {
   private func oid(_ id: ObjectID?) -> StoredValue { id.map { .integer(Int64($0.rawValue)) } ?? .null }
 
   private func sessions() async -> [Row] {
-    let nodes = await session.services.activity.all(for: session).map(\.activity)
-    let (waiting, image) = (await session.services.activity.blockers(nodes), session.image)
+    let nodes = await session.host.activity.all(for: session).map(\.activity)
+    let (waiting, image) = (await session.host.activity.blockers(nodes), session.image)
     func time(_ value: Int64) -> StoredValue {
       value == 0 ? .null : .integer(value - postgresEpochMicroseconds)
     }
@@ -65,7 +65,7 @@ struct ActivityTables {
   }
 
   private func statements() async -> [Row] {
-    let all = await session.services.activity.all(for: session, withStatements: true).map(\.activity)
+    let all = await session.host.activity.all(for: session, withStatements: true).map(\.activity)
     let image = session.image
     return NodeActivity.statements(of: all).values.map { sum in
       let mean = sum.total / Double(max(1, sum.calls))
@@ -83,7 +83,7 @@ struct ActivityTables {
   }
 
   private func databases() async -> [Row] {
-    let all = await session.services.activity.all(for: session, withStatements: true).map(\.activity)
+    let all = await session.host.activity.all(for: session, withStatements: true).map(\.activity)
     let image = session.services.metadata.image
     return image.databases.values.sorted { $0.id < $1.id }.map { database in
       let counts = all.compactMap { $0.databases[database.id.rawValue] }
@@ -123,7 +123,7 @@ struct ActivityTables {
   }
 
   private func tables() async -> [Row] {
-    let all = await session.services.activity.all(for: session, withStatements: true).map(\.activity.tables)
+    let all = await session.host.activity.all(for: session, withStatements: true).map(\.activity.tables)
     let image = session.image
     return image.tables.values.compactMap { table in
       guard let schema = image.schemas[table.schemaID] else { return nil }

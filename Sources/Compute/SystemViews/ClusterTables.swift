@@ -30,7 +30,7 @@ struct ClusterTables {
 
   private func viewRows() async -> [[StoredValue]] {
     let image = session.image
-    let nodes = await session.services.activity.all(for: nil, viewsAt: image.index)
+    let nodes = await session.host.activity.all(for: nil, viewsAt: image.index)
     let shown = image.continuousViews.filter {
       image.containers(of: $0).contains(session.databaseID) && image.showsActivity(of: $0, to: session.roleID)
     }
@@ -55,7 +55,7 @@ struct ClusterTables {
     var shards = await session.services.shards.transactions(onlyBlocking: false)
     var decided = session.image.transactions.open
     if !session.image.showsActivity(of: nil, to: session.roleID) {
-      let seen = await session.services.activity.allSessions(for: session).filter { session.sees($0.user) }
+      let seen = await session.host.activity.allSessions(for: session).filter { session.sees($0.user) }
       for id in shards.keys { shards[id]?.transactions.removeAll { seen.session(of: $0.name) == nil } }
       decided = .init()
     }

@@ -5,6 +5,7 @@ import MetadataAudit
 import MetadataWire
 import SQLPlan
 import SQLTypes
+import SessionCore
 import Settings
 
 /// The rows of `kunlog.history`, from a meta node. The query tests its conditions itself, so the search may find more.

@@ -2,6 +2,7 @@ import EventLoop
 import Execution
 import SQLPlan
 import SQLTypes
+import SessionCore
 
 /// The system views that ask other nodes or the session.
 package struct LiveViews: SystemViewReader {

@@ -21,17 +21,17 @@ package struct LockRows {
     // A new leader lists no locks until it has learnt them all. A list with this lock, which nobody waits for, is complete.
     let witness: [Int64] = [0, 0, 0]
     for _ in 0..<3 {
-      _ = try await session.advisoryLocks.run("pg_advisory_xact_lock_shared", witness)
-      let home = [session.advisoryLocks.home.flatMap { session.image.shards[$0] }].compactMap(\.self)
+      _ = try await session.state.advisoryLocks.run("pg_advisory_xact_lock_shared", witness)
+      let home = [session.state.advisoryLocks.home.flatMap { session.image.shards[$0] }].compactMap(\.self)
       let lists = await session.services.loop.membership.links?.shards.transactions(of: home, onlyBlocking: false)
       let all = lists?.values.flatMap(\.transactions) ?? []
       func holder(of key: [Int64]) -> TransactionName? {
-        let name = session.advisoryLocks.name(of: key)
+        let name = session.state.advisoryLocks.name(of: key)
         return all.first { $0.advisoryLocks.contains { $0.name == name } }?.name
       }
       guard holder(of: witness) != nil else { continue }
       guard let name = holder(of: key) else { return .null }
-      return await .integer(Int64(session.services.activity.allSessions(for: session).session(of: name)?.pid ?? 0))
+      return await .integer(Int64(session.host.activity.allSessions(for: session).session(of: name)?.pid ?? 0))
     }
     throw SQLError(
       .connectionFailure, "the shard that keeps the named locks does not answer",
@@ -40,7 +40,7 @@ package struct LockRows {
 
   /// Values in the order of the columns.
   func all() async -> [[StoredValue]] {
-    let sessions = await session.services.activity.allSessions(for: session)
+    let sessions = await session.host.activity.allSessions(for: session)
     var rows: [[StoredValue]] = []
     for other in sessions {
       for (locks, isGranted) in [(other.heldLocks, true), (other.wantedLocks, false)] {

@@ -21,7 +21,7 @@ struct SessionTables {
   }
 
   private func cursorRows() -> [[StoredValue]] {
-    session.cursors.sorted { $0.key < $1.key }.map { name, cursor in
+    session.cursors.byName.sorted { $0.key < $1.key }.map { name, cursor in
       let declaration = cursor.declaration
       return [
         .text(name.text), .text(cursor.text), .integer(declaration.isHeld ? 1 : 0),
@@ -32,10 +32,10 @@ struct SessionTables {
   }
 
   private func statementRows() -> [[StoredValue]] {
-    let byMessage = (session.client?.preparedStatementNames ?? []).compactMap { name in
-      (session.client?.preparedStatement(named: name) as? PreparedCommand).map { (name, $0, false) }
+    let byMessage = (session.state.client?.preparedStatementNames ?? []).compactMap { name in
+      (session.state.client?.preparedStatement(named: name) as? PreparedCommand).map { (name, $0, false) }
     }
-    return (session.prepared.map { ($0.key.text, $0.value, true) } + byMessage).sorted { $0.0 < $1.0 }.map {
+    return (session.plans.prepared.map { ($0.key.text, $0.value, true) } + byMessage).sorted { $0.0 < $1.0 }.map {
       name, command, isFromSQL in
       [
         .text(name), .text(command.text), .null, .text(ArrayText.text(command.parameterTypes.map { String($0.oid) })),

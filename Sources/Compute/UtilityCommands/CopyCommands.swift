@@ -6,6 +6,7 @@ import RowStreams
 import SQLPlan
 import SQLTree
 import SQLTypes
+import SessionCore
 import SessionModel
 
 /// COPY.
@@ -85,7 +86,7 @@ struct CopyCommands {
     }
     let outcome = try await session.runner.run(planned, [], scope, .init(isLast: endsTransaction, isReadAtOnce: true))
     let source = outcome.rows ?? StaticSource(RowBatch(columnCount: columns.count))
-    return .copyOut(session.rows(columns, source, scope) { .copied(rows: $0) }, options)
+    return .copyOut(session.runner.rows(columns, source, scope) { .copied(rows: $0) }, options)
   }
 
   // MARK: FROM STDIN
@@ -124,7 +125,8 @@ struct CopyCommands {
     )
     let isEmptied = committed.map { $0.id != own?.id || $0.generation != own?.generation } ?? false
     guard let top = chain.lastIndex(where: { $0.partitioning?.strategy == .hash }), top > 0, !isEmptied,
-      !session.settings.flag("row_security"), columns.count == partition.columns.count(where: { !$0.isGenerated }),
+      !session.state.settings.flag("row_security"),
+      columns.count == partition.columns.count(where: { !$0.isGenerated }),
       chain[...top].allSatisfy({
         (image.attachments[$0.id] ?? []).allSatisfy { $0.isStatistics || $0.membership != nil }
       }),

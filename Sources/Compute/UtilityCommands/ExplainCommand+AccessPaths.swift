@@ -2,6 +2,7 @@ import Execution
 import Metadata
 import SQLPlan
 import SQLTypes
+import SessionCore
 import SessionModel
 import ShardClient
 
@@ -39,7 +40,7 @@ extension ExplainCommand {
   }
 
   private func read(_ fragment: Fragment, _ scope: StatementScope) async throws(SQLError) -> RowBatch {
-    let source = try await session.withReplanning(scope) { () throws(AttemptFailure) in
+    let source = try await session.transactions.withReplanning(scope) { () throws(AttemptFailure) in
       try await session.transactions.takeSnapshot(scope)
       return try await session.queries.read([fragment], columnCount: fragment.columnCount, scope)
     }

@@ -5,6 +5,7 @@ import RowStreams
 import SQLPlan
 import SQLTree
 import SQLTypes
+import SessionCore
 import SessionModel
 import Settings
 
@@ -56,7 +57,7 @@ struct ExplainCommand {
           return (outcome.rows, outcome.affected)
         }
         let definition = PreparedCommand(text: command.text, tree: inner)
-        let tag = try await session.services.definitions.run(inner, definition, scope, in: session)
+        let tag = try await session.host.definitions.run(inner, definition, scope, in: session)
         return (nil, tag.split(separator: " ").last.flatMap { Int($0) } ?? 0)
       }
       (findings.work, findings.fragmentWork) = (work, scope.fragmentWork)
@@ -89,7 +90,7 @@ struct ExplainCommand {
       )
     case .execute(let name, let arguments):
       let values = try await session.preparedStatements.values(of: arguments, for: name, text: command.text)
-      return (try session.preparedStatements.command(name), values)
+      return (try session.plans.command(named: name), values)
     case .cursor(.declare(let declaration)): return try await explained(.select(declaration.query), command, parameters)
     case .createTableAs(let statement):
       switch statement.source {
@@ -148,7 +149,7 @@ struct ExplainCommand {
   private func explanation(
     _ lines: [String], _ format: Explanation.Format, _ scope: StatementScope
   ) -> any RowSource {
-    session.rows(
+    session.runner.rows(
       [ResultColumn.queryPlan(isJSON: format == .json)],
       StaticSource(RowBatch(columnCount: 1, rows: lines.map { [.text($0)] })), scope
     ) { _ in .command("EXPLAIN") }

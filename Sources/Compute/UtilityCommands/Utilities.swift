@@ -2,6 +2,7 @@ import Execution
 import PreparedStatements
 import SQLTree
 import SQLTypes
+import SessionCore
 
 /// COPY and EXPLAIN.
 package struct Utilities: UtilityRunner {

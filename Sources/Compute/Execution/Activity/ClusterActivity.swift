@@ -6,7 +6,7 @@ import OperationsWire
 import ProtocolOperations
 import RPC
 import SQLTypes
-import SessionModel
+import SessionCore
 import TableLocking
 
 /// The sessions of all compute nodes: answers for those of this one, and asks the others.
@@ -15,9 +15,12 @@ package final class ClusterActivity {
   var sessions: [SessionReference: ComputeSession] = [:]
   /// nil if there is no network, in tests.
   private var channels: NodeChannels?
-  private let services: ExecutionServices
+  let services: ExecutionServices
+  private let maintenance: any Maintainer
 
-  init(_ services: ExecutionServices) { self.services = services }
+  init(_ services: ExecutionServices, _ maintenance: any Maintainer) {
+    (self.services, self.maintenance) = (services, maintenance)
+  }
 
   package func serve(on server: RPCServer, tls: TLSConfiguration?) {
     channels = NodeChannels(tls: tls)
@@ -37,12 +40,12 @@ package final class ClusterActivity {
   private func own(_ request: Kunlog_Operations_V1_ActivityRequest) async -> NodeActivity {
     var views: [UInt32: NodeActivity.View] = [:]
     if request.viewsAt > 0, (try? await services.metadata.wait(for: request.viewsAt)) != nil {
-      views = await services.maintenance.viewStatus()
+      views = await maintenance.viewStatus()
     }
     if request.resets { services.tallies.forget() }
     return .with {
       $0.views = views
-      $0.sessions = sessions.values.map(\.report).sorted { $0.pid < $1.pid }
+      $0.sessions = sessions.values.map(\.state.report).sorted { $0.pid < $1.pid }
       $0.lockWaits = services.loop.tableLocks.queue.waits.map { wait in
         .with {
           ($0.waiter, $0.blocker, $0.isBehindRequest) = (
@@ -67,11 +70,12 @@ package final class ClusterActivity {
   }
 
   private func stopOwn(_ pid: Int32, ends: Bool) {
-    sessions.values.first { $0.client?.processID == pid }?.client?.stop(ends: ends)
+    sessions.values.first { $0.state.client?.processID == pid }?.state.client?.stop(ends: ends)
   }
 
   private func cancelOwn(_ pid: Int32, _ key: Int32) {
-    sessions.values.first { $0.client?.processID == pid && $0.client?.cancelKey == key }?.client?.stop(ends: false)
+    sessions.values.first { $0.state.client?.processID == pid && $0.state.client?.cancelKey == key }?.state.client?
+      .stop(ends: false)
   }
 
   private var otherLoops: [NodeDefinition] {
@@ -146,7 +150,7 @@ package final class ClusterActivity {
 
   /// Cancels a session's statement, or ends the session; false if there is none. Throws 42501.
   package func stop(_ pid: Int64, ends: Bool, by caller: ComputeSession) async throws(SQLError) -> Bool {
-    let isHere = sessions.values.contains { $0.client.map { Int64($0.processID) } == pid }
+    let isHere = sessions.values.contains { $0.state.client.map { Int64($0.processID) } == pid }
     for (node, activity) in isHere ? [(nil, await own(.init()))] : await all(for: caller) {
       guard let session = activity.sessions.first(where: { $0.pid == pid }) else { continue }
       guard caller.acts(as: session.user, or: .signalBackend),

@@ -5,13 +5,15 @@ import OperationsWire
 import ProtocolOperations
 import ProtocolStorage
 import SQLTypes
+import SessionCore
 import TableLocking
 
 /// The sessions of this loop, as fencing, table locks and notifications see them.
 @LoopActor
-struct OpenSessions: LoopSessions {
-  let services: ExecutionServices
-  private var all: some Sequence<ComputeSession> { services.activity.sessions.values }
+final class OpenSessions: LoopSessions {
+  /// Set once the loop's services exist.
+  var activity: ClusterActivity?
+  private var all: [SessionState] { activity?.sessions.values.map(\.state) ?? [] }
 
   func epochEnded() { for session in all { session.epochEnded() } }
 
@@ -19,7 +21,9 @@ struct OpenSessions: LoopSessions {
     for session in all {
       if session.hasStaleLogin { session.terminate(because: "it logged in while its compute node was fenced") }
       // The manager drops the temporary tables of a node that it has marked as failed.
-      guard let schema = session.temporary.schemaID, services.metadata.image.schemas[schema] == nil else { continue }
+      guard let schema = session.temporary.schemaID, session.services.metadata.image.schemas[schema] == nil else {
+        continue
+      }
       session.terminate(because: "its compute node was marked as failed")
     }
   }
@@ -32,7 +36,7 @@ struct OpenSessions: LoopSessions {
   }
 
   func deliver(_ notifications: Kunlog_Operations_V1_Notifications) {
-    for session in all { session.notifications.receive(notifications) }
+    for session in all { session.receive(notifications) }
   }
 
   func endListeners(where isLost: (ObjectID, ExactText) -> Bool) {
@@ -42,14 +46,15 @@ struct OpenSessions: LoopSessions {
   }
 
   func isBusy(_ reference: SessionReference) -> Bool {
-    services.activity.sessions[reference].map { $0.scope != nil || $0.transaction != nil } ?? false
+    activity?.sessions[reference].map { $0.state.scope != nil || $0.transaction != nil } ?? false
   }
 
   func waits() async -> (waits: [TableLockWait<SessionReference>], nodes: [NodeActivity]) {
-    let nodes = await services.activity.all(for: nil).map(\.activity)
-    return (await services.activity.waits(nodes), nodes)
+    guard let activity else { return ([], []) }
+    let nodes = await activity.all(for: nil).map(\.activity)
+    return (await activity.waits(nodes), nodes)
   }
 
-  var holdAdvisoryLocks: Bool { services.advisoryLocks.areHeld }
-  var advisoryHolders: [Kunlog_Storage_V1_AdvisoryHolder] { services.advisoryLocks.report() }
+  var holdAdvisoryLocks: Bool { activity?.services.advisoryLocks.areHeld == true }
+  var advisoryHolders: [Kunlog_Storage_V1_AdvisoryHolder] { activity?.services.advisoryLocks.report() ?? [] }
 }

@@ -1,37 +1,15 @@
 import EventLoop
-import Metadata
 import MySQLValues
 import PreparedStatements
 import RowStreams
-import SQLPlan
+import Running
 import SQLRoutines
 import SQLTree
 import SQLTypes
+import SessionCommands
+import SessionCore
 import SessionModel
-
-/// What a session knows of the routines that it runs.
-package struct RoutineState {
-  /// The running statement, if a routine has asked for it.
-  package var statement: NestedStatement?
-  package var depth = 0
-  var triggerDepth = 0
-  /// Whether the running write is the action of a foreign key, for which MySQL's triggers do not fire.
-  var isKeyAction = false
-  /// Whether the running query computes the values for SET or DO of a MySQL client.
-  package var computesClientValues = false
-  /// The user variables that MySQL's triggers and functions have set in a session of PostgreSQL's dialect.
-  var variables: [ExactText: MySQLValue] = [:]
-  /// Whether a procedure may end the transaction, and whether one has during the client's statement.
-  var mayCommit = false
-  var hasCommitted = false
-  /// Counts what must not happen a second time when a statement is planned again.
-  package internal(set) var effects = 0
-  var lastCursor = 0
-  /// The rows that statements of routines have changed so far.
-  package fileprivate(set) var changedRows = 0
-  /// The rows that a query of a `RowwisePlan` is about.
-  var writtenRows: [[StoredValue]] = []
-}
+import TransactionEnd
 
 /// Does for the interpreter, whose thread waits meanwhile, what needs the session.
 @LoopActor
@@ -41,7 +19,7 @@ struct RoutineRequests {
   private static let maximumDepth = 100
 
   func answer(_ request: RoutineRequest) async throws(SQLError) -> RoutineAnswer {
-    guard let scope = session.scope else { throw Self.noDatabase }
+    guard let scope = session.state.scope else { throw Self.noDatabase }
     try scope.check()
     if let answer = try await answerWithoutTransaction(request, scope) { return answer }
     guard let transaction = session.transaction else { throw Self.noDatabase }
@@ -60,18 +38,18 @@ struct RoutineRequests {
     case .endSavepoint(let number, let keeps):
       guard let savepoint = transaction.savepoints.last(where: { $0.number == number }) else {
         if keeps { break }
-        throw TransactionControl.cannotCommit
+        throw TransactionCommands.cannotCommit
       }
       if !keeps { try await session.transactions.rollBack(transaction, to: savepoint) }
       transaction.machine.release(savepoint)
     case .enter(let function):
-      try session.settings.enter(
+      try session.state.settings.enter(
         as: function.isSecurityDefiner ? session.image.roles[function.ownerID]?.name ?? "" : nil, function.settings)
-    case .leave: session.settings.leave()
+    case .leave: session.state.settings.leave()
     case .endTransaction(let commits, let isChained): try await end(transaction, commits: commits, isChained: isChained)
     case .cursorNumber:
-      session.routines.lastCursor += 1
-      return RoutineAnswer(count: session.routines.lastCursor)
+      session.state.routines.lastCursor += 1
+      return RoutineAnswer(count: session.state.routines.lastCursor)
     case .notice, .nextRows, .variables, .setVariable, .topLevel: break
     }
     return RoutineAnswer()
@@ -84,11 +62,11 @@ struct RoutineRequests {
     -> RoutineAnswer?
   {
     var answer = RoutineAnswer()
-    let host = session.dialect.programHost
+    let host = session.state.dialect.programHost
     switch request {
     case .notice(let level, let fields):
       session.report(SQLNotice(severity: Severity(rawValue: level.uppercased()) ?? .notice, fields: fields))
-      if await session.client?.flushAndDrain() == false { scope.cancellation.cancel() }
+      if await session.state.client?.flushAndDrain() == false { scope.cancellation.cancel() }
     case .nextRows(let pending):
       guard let pending = pending as? StoredAnswer, let batch = try await pending.source.next() else { break }
       (answer.rows, answer.rest) = (batch.rows, pending)
@@ -100,14 +78,14 @@ struct RoutineRequests {
         answer.values.append(value)
       }
     case .setVariable(let name, let value):
-      if let host { host.setVariable(name, to: value) } else { session.routines.variables[name] = value }
+      if let host { host.setVariable(name, to: value) } else { session.state.routines.variables[name] = value }
     case .topLevel(let statement):
       guard let host else { throw Self.noDatabase }
       try? session.services.local.pause(scope.cancellation)
-      session.scope = nil
+      session.state.scope = nil
       defer {
-        if !scope.cancellation.isOver { session.scope = scope }
-        session.noteNewContext()
+        if !scope.cancellation.isOver { session.state.scope = scope }
+        session.state.noteNewContext()
       }
       let kept = if case .planned(let planned) = statement.content { planned.keptRows } else { 0 }
       let count = try await host.run(statement) { result throws(SQLError) in
@@ -123,27 +101,27 @@ struct RoutineRequests {
   private func standInValue(_ name: String) -> MySQLValue? {
     switch name {
     case "current_user()": .text(session.user + "@%")
-    case "user()", "session_user()", "system_user()": .text(session.login.name + "@%")
-    case "database()", "schema()": .text(session.settings.searchPath.first)
-    case "connection_id()": .integer(session.info.processID)
-    case "last_insert_id()": .integer(session.sequences.last.flatMap { session.sequences.values[$0] } ?? 0)
+    case "user()", "session_user()", "system_user()": .text(session.state.login.name + "@%")
+    case "database()", "schema()": .text(session.state.settings.searchPath.first)
+    case "connection_id()": .integer(session.state.info.processID)
+    case "last_insert_id()": .integer(session.state.sequences.last.flatMap { session.state.sequences.values[$0] } ?? 0)
     case "row_count()", "found_rows()": .integer(0)
-    default: name.hasPrefix("@@") || !name.hasPrefix("@") ? nil : session.routines.variables[name] ?? .null
+    default: name.hasPrefix("@@") || !name.hasPrefix("@") ? nil : session.state.routines.variables[name] ?? .null
     }
   }
 
   private func end(_ transaction: SessionTransaction, commits: Bool, isChained: Bool) async throws(SQLError) {
-    guard session.routines.mayCommit, transaction.savepoints.isEmpty, !session.settings.isInFunction else {
+    guard session.state.routines.mayCommit, transaction.savepoints.isEmpty, !session.state.settings.isInFunction else {
       throw SQLError(
         SQLState(rawValue: "2D000"), "invalid transaction termination",
         hint: "A procedure can do this only outside of transaction blocks and of blocks with EXCEPTION.")
     }
-    if session.cursorCommands.hasUnfinishedHolds, let scope = session.scope {
+    if session.cursors.hasUnfinishedHolds, let scope = session.state.scope {
       // Their queries may need the slot.
       try? session.services.local.pause(scope.cancellation)
-      try await session.cursorCommands.finishHolds(onlyLoops: true)
+      try await session.cursors.finishHolds(onlyLoops: true)
     }
-    session.routines.hasCommitted = true
+    session.state.routines.hasCommitted = true
     if commits { try await session.commitImplicitTransaction() } else { await session.transactionFailed() }
     session.transactions.beginImplicitly()
     if isChained { session.transaction?.machine.chain(after: transaction.machine.modes) }
@@ -152,30 +130,33 @@ struct RoutineRequests {
   private func run(_ statement: NestedStatement, together runs: [[StoredValue]]? = nil, within parent: StatementScope)
     async throws(SQLError) -> RoutineAnswer
   {
-    guard session.routines.depth < Self.maximumDepth else { throw Interpreter.tooDeep }
+    guard session.state.routines.depth < Self.maximumDepth else { throw Interpreter.tooDeep }
     try Self.checkIsAllowed(statement.tree)
     // It may wait for a session that needs the slot.
     try? session.services.local.pause(parent.cancellation)
     if let query = parent.fetchedQuery { try? session.services.local.pause(query) }
-    let (outer, scope) = (session.routines, StatementScope(within: parent, sees: statement.sight))
+    let (outer, scope) = (session.state.routines, StatementScope(within: parent, sees: statement.sight))
     let around = (
-      session.definitionName, session.definitionStatement.take(), session.filledView.take(),
-      session.sequences.firstOfStatement
+      session.state.definitionName, session.state.definitionStatement.take(), session.admission.filledView.take(),
+      session.state.sequences.firstOfStatement
     )
-    (session.scope, session.routines.statement, session.routines.depth) = (scope, statement, outer.depth + 1)
-    session.routines.mayCommit = outer.mayCommit && statement.mayCommit && statement.tree.runsProcedure
+    (session.state.scope, session.state.routines.statement, session.state.routines.depth) = (
+      scope, statement, outer.depth + 1
+    )
+    session.state.routines.mayCommit = outer.mayCommit && statement.mayCommit && statement.tree.runsProcedure
     session.transaction?.machine.expectSeveralSteps()
-    (session.routines.isKeyAction, session.sequences.firstOfStatement) = (false, nil)
-    let given = session.sequences.givenInStatement
+    (session.state.routines.isKeyAction, session.state.sequences.firstOfStatement) = (false, nil)
+    let given = session.state.sequences.givenInStatement
     defer {
       scope.finish()
-      if !parent.cancellation.isOver { session.scope = parent }
-      (session.routines.isKeyAction, session.sequences.givenInStatement) = (outer.isKeyAction, given)
-      (session.routines.statement, session.routines.depth, session.routines.mayCommit) = (
+      if !parent.cancellation.isOver { session.state.scope = parent }
+      (session.state.routines.isKeyAction, session.state.sequences.givenInStatement) = (outer.isKeyAction, given)
+      (session.state.routines.statement, session.state.routines.depth, session.state.routines.mayCommit) = (
         outer.statement, outer.depth, outer.mayCommit
       )
       (
-        session.definitionName, session.definitionStatement, session.filledView, session.sequences.firstOfStatement
+        session.state.definitionName, session.state.definitionStatement, session.admission.filledView,
+        session.state.sequences.firstOfStatement
       ) = around
     }
     do {
@@ -183,21 +164,21 @@ struct RoutineRequests {
       if statement.purpose == .firstRow { command = try await limitedToFirstRow(command) }
       guard let tree = command.tree else { return RoutineAnswer() }
       if command.kind != .select && statement.purpose != .loopStep || command.analyzed?.parts.isEmpty == false {
-        session.routines.effects += 1
+        session.state.routines.effects += 1
       }
       var answer = RoutineAnswer()
       if case .loop(let mayPrefetch) = statement.purpose {
         // PostgreSQL does not prefetch where the routine could commit.
-        let mayCommit = outer.mayCommit && statement.mayCommit && !session.settings.isInFunction
+        let mayCommit = outer.mayCommit && statement.mayCommit && !session.state.settings.isInFunction
         let (first, later) = mayPrefetch && !mayCommit ? (10, 50) : (1, 1)
-        if let name = try await session.cursorCommands.openLoop(
+        if let name = try await CursorCommands(session.runner).openLoop(
           over: command, statement.values, firstRows: first, scope, within: parent)
         {
           answer.cursor = (name, first, later)
           return answer
         }
       }
-      let writes = PipelinedWrites(command, session).flatMap { $0.suitsRoutines ? $0 : nil }
+      let writes = PipelinedWrites(command, session.runner).flatMap { $0.suitsRoutines ? $0 : nil }
       if let runs {
         answer.runsTogether = try await writes?.run(runs, scope) != nil
       } else {
@@ -240,7 +221,7 @@ struct RoutineRequests {
 
   private func collect(_ result: StatementResult, keeping limit: Int) async throws(SQLError) -> RoutineAnswer {
     if case .done(let outcome) = result {
-      session.routines.changedRows += outcome.rowCount
+      session.state.routines.changedRows += outcome.rowCount
       var answer = RoutineAnswer(count: outcome.rowCount)
       if case .inserted(_, let first) = outcome { answer.insertID = first }
       return answer
@@ -255,7 +236,7 @@ struct RoutineRequests {
       if answer.rows.isEmpty {
         answer.rows = Array(batch.rows.prefix(limit))
       } else {
-        if rest == nil { rest = RowStore(columnCount: batch.columnCount, session) }
+        if rest == nil { rest = RowStore(columnCount: batch.columnCount, session.state) }
         try await rest?.append(batch)
       }
     }
@@ -277,22 +258,6 @@ extension Statement {
     switch self {
     case .call, .block: true
     default: false
-    }
-  }
-}
-
-extension RowBatch {
-  package var rows: [[StoredValue]] { (0..<rowCount).map { Array(self[$0]) } }
-}
-
-extension ComputeSession {
-  /// Runs the body on a thread of the local engine.
-  package func interpreting<Result: Sendable>(_ body: @escaping @Sendable (Interpreter) throws -> Result)
-    async throws(SQLError)
-    -> Result
-  {
-    try await inScope { (scope) throws(SQLError) in
-      try await services.local.interpret(body, context: localContext, scope: scope.cancellation)
     }
   }
 }

@@ -2,6 +2,7 @@ import EventLoop
 import PreparedStatements
 import SQLTree
 import SQLTypes
+import SessionCore
 
 /// Runs the statements that define objects: CREATE, ALTER, DROP, GRANT and the like.
 @LoopActor

@@ -1,7 +1,7 @@
 import EventLoop
 import Metadata
 import SQLTypes
-import SessionModel
+import SessionCore
 
 /// Opens sessions for authenticated clients.
 @LoopActor
@@ -9,16 +9,17 @@ package final class SessionFactory: SessionBackendFactory {
   /// The default of `max_connections`.
   package nonisolated static let standardSessions = 200
 
-  private let services: ExecutionServices
+  private let host: SessionHost
+  private var services: ExecutionServices { host.services }
   private let dialect: any Dialect
   /// The value of `max_connections`.
   private let maximumSessions: Int
 
   package init(
-    _ services: ExecutionServices, dialect: any Dialect,
+    _ host: SessionHost, dialect: any Dialect,
     maximumSessions: Int = SessionFactory.standardSessions
   ) {
-    self.services = services
+    self.host = host
     self.dialect = dialect
     self.maximumSessions = maximumSessions
   }
@@ -48,7 +49,7 @@ package final class SessionFactory: SessionBackendFactory {
     guard let role = image.roles[id], let database = image.databases[WellKnown.firstDatabase] else {
       throw SQLError(.undefinedObject, "role with OID \(id) does not exist").caused(by: .roleName)
     }
-    return ComputeSession(services: services, dialect: dialect, role: role, database: database, client: client)
+    return ComputeSession(host: host, dialect: dialect, role: role, database: database, client: client)
   }
 
   /// The verifiers of both protocols.
@@ -72,7 +73,7 @@ package final class SessionFactory: SessionBackendFactory {
     guard let role = image.role(named: user), role.connectionLimit >= 0, !role.isSuperuser,
       !services.loop.membership.current.hasEnded
     else { return }
-    let others = await services.activity.sessionsOfOtherLoops().count { $0.user == user }
+    let others = await host.activity.sessionsOfOtherLoops().count { $0.user == user }
     guard others == 0 || others + services.openSessions[role.id, default: 0] < role.connectionLimit else {
       throw Self.tooManyConnections(user)
     }
@@ -101,35 +102,37 @@ package final class SessionFactory: SessionBackendFactory {
     else {
       throw Self.tooManyConnections(user)
     }
-    let session = ComputeSession(services: services, dialect: dialect, role: role, database: opened, client: client)
+    let session = ComputeSession(host: host, dialect: dialect, role: role, database: opened, client: client)
     try session.catalog.check(.connect, on: opened.id)
-    session.hasStaleLogin = session.epoch.hasEnded
+    session.state.hasStaleLogin = session.state.epoch.hasEnded
     // With target_session_attrs, libpq then tries the next host of its list.
-    if session.hasStaleLogin { try session.settings.setDefault("in_hot_standby", to: "on", isTrusted: true) }
-    try session.settings.setDefault("is_superuser", to: role.isSuperuser ? "on" : "off", isTrusted: true)
-    try session.settings.setDefault("session_authorization", to: user, isTrusted: true)
-    try session.settings.setDefault("max_connections", to: "\(maximumSessions)", isTrusted: true)
+    if session.state.hasStaleLogin {
+      try session.state.settings.setDefault("in_hot_standby", to: "on", isTrusted: true)
+    }
+    try session.state.settings.setDefault("is_superuser", to: role.isSuperuser ? "on" : "off", isTrusted: true)
+    try session.state.settings.setDefault("session_authorization", to: user, isTrusted: true)
+    try session.state.settings.setDefault("max_connections", to: "\(maximumSessions)", isTrusted: true)
     for (name, option) in [("lc_collate", OptionName.locale), ("lc_ctype", OptionName.characterClasses)] {
       if let locale = image.option(option, of: opened.id) {
-        try session.settings.setDefault(name, to: locale, isTrusted: true)
+        try session.state.settings.setDefault(name, to: locale, isTrusted: true)
       }
     }
     session.settingCommands.takeStored()
     for (name, value) in parameters {
       try session.settingCommands.checkMaySet(name, to: value)
-      try session.settings.setDefault(name, to: value)
+      try session.state.settings.setDefault(name, to: value)
     }
     services.openSessions[role.id, default: 0] += 1
     services.databaseSessions[opened.id, default: 0] += 1
-    session.activity.start = services.clock()
-    services.activity.sessions[session.reference] = session
-    session.onClose = { [services, reference = session.reference] in
-      services.activity.sessions[reference] = nil
-      services.slots?.sessionEnded(reference)
+    session.state.activity.start = services.clock()
+    host.activity.sessions[session.state.reference] = session
+    session.onClose = { [host, services, reference = session.state.reference] in
+      host.activity.sessions[reference] = nil
+      host.slots?.sessionEnded(reference)
       services.openSessions[role.id, default: 1] -= 1
       services.databaseSessions[opened.id, default: 1] -= 1
     }
-    session.settingCommands.reportAllSettings()
+    session.state.reportAllSettings()
     return session
   }
 }

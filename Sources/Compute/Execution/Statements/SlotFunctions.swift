@@ -1,7 +1,7 @@
-import ClusterTransactions
 import EventLoop
 import Metadata
 import SQLTypes
+import SessionCore
 
 /// The part of change streams that sessions need.
 @LoopActor
@@ -15,16 +15,4 @@ package protocol SlotFunctions: AnyObject {
 
 extension SessionTransaction {
   package var hasWritten: Bool { !shards.written.isEmpty }
-}
-
-/// A snapshot of the cluster, which shards keep as long as this value exists.
-@LoopActor
-package struct KeptSnapshot {
-  let snapshot: ClusterSnapshot
-
-  package var timestamp: Timestamp { snapshot.timestamp }
-  /// For SET TRANSACTION SNAPSHOT.
-  package var name: String { snapshot.name }
-  /// The shards whose acknowledged commits it covers.
-  package var shards: Set<ShardID> { snapshot.asked }
 }

@@ -2,7 +2,7 @@ import EventLoop
 import PreparedStatements
 import SQLTree
 import SQLTypes
-import SessionModel
+import SessionCore
 
 /// Runs COPY and EXPLAIN, which give the `StatementRunner` a plan and use its rows.
 @LoopActor
@@ -16,11 +16,4 @@ package protocol UtilityRunner {
     _ inner: Statement, _ options: [DefinitionOption], _ command: PreparedCommand, _ parameters: [StoredValue],
     _ scope: StatementScope, in session: ComputeSession, endsTransaction: Bool
   ) async throws(SQLError) -> StatementResult
-}
-
-extension ResultColumn {
-  /// The only column of EXPLAIN.
-  package static func queryPlan(isJSON: Bool) -> ResultColumn {
-    ResultColumn(name: "QUERY PLAN", type: isJSON ? .json : .text)
-  }
 }

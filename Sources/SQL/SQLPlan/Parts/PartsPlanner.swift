@@ -51,7 +51,7 @@ struct PartsPlanner {
     }
     var first = pass(planner, nil)
     let analyzed = try first.plan(statement)
-    if first.wantedOrder.last?.title != nil {
+    if first.wantedOrder.last?.title != nil, !first.insertsBeforeDeleting(statement) {
       var second = pass(planner, first.wantedOrder)
       // PostgreSQL promises no order, so the written one will do if locks rule out the usual one.
       do { return try complete(second.plan(statement), first.wantedOrder) } catch {
@@ -95,6 +95,15 @@ struct PartsPlanner {
     wantedOrder = before.map(step) + [(nil, analyzed.writes)] + after.map(step)
     if order != nil { parts = early.filter { needed.contains($0.name) } + before + after }
     return analyzed.following(parts, parameterTypes: parameterTypes, dependencies: dependencies)
+  }
+
+  /// Whether PostgreSQL's order would insert into a table before a part deletes from it. A key that is used again would fail then.
+  private func insertsBeforeDeleting(_ statement: Statement) -> Bool {
+    guard case .insert(let insert) = statement, insert.onConflict == nil else { return false }
+    let inserted = wantedOrder.filter { $0.title == nil }.flatMap(\.writes).map(\.table)
+    return wantedOrder.drop { $0.title != nil }.flatMap(\.writes).contains {
+      $0.events.contains(.delete) && inserted.contains($0.table)
+    }
   }
 
   /// As in PostgreSQL, the writes whose rows the main plan does not need run after it, from the last to the first.

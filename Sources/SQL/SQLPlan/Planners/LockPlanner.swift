@@ -51,6 +51,7 @@ struct LockPlanner {
     let waits = clauses.map(\.wait)
     let wait: LockWait = waits.contains(.noWait) ? .noWait : waits.contains(.skipLocked) ? .skipLocked : .block
     var (locks, locking) = (RowLocks(targets: [], wait: wait, visibleColumns: query.columns.count), query)
+    locks.isLimited = query.limit != nil || query.offset != nil
     for (id, strength) in strengths.sorted(by: { $0.key < $1.key }) {
       guard let targets = expose(id, strength, wait, in: &locking) else {
         guard wait != .skipLocked else {

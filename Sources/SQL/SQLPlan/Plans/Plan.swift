@@ -494,6 +494,8 @@ package struct RowLocks: Sendable {
   package var wait: LockWait
   /// The number of leading columns that belong to the result.
   package var visibleColumns: Int
+  /// Whether LIMIT or OFFSET chooses among the rows.
+  package var isLimited = false
 }
 
 /// The tables whose rows `SELECT … FOR UPDATE` or a similar clause locks. Where rows cannot be locked one by one,

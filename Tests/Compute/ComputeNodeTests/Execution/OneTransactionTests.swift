@@ -3,6 +3,7 @@ import Execution
 import Metadata
 import PostgresWire
 import SQLTypes
+import SessionCore
 import SessionModel
 import StorageModel
 import Testing
@@ -34,10 +35,10 @@ import TransactionModel
         sql: "")
     }
     transaction.used([fragment(1, epoch: 3, isWrite: true), fragment(2, epoch: 3)])
-    #expect(!transaction.hasMoved([fragment(1, epoch: 3)]))
-    #expect(transaction.hasMoved([fragment(1, epoch: 4)]))
+    #expect(throws: Never.self) { try transaction.checkNotMoved([fragment(1, epoch: 3)]) }
+    #expect(throws: (any Error).self) { try transaction.checkNotMoved([fragment(1, epoch: 4)]) }
     // What it has only read under READ COMMITTED it reads anew wherever it is.
-    #expect(!transaction.hasMoved([fragment(2, epoch: 4)]))
+    #expect(throws: Never.self) { try transaction.checkNotMoved([fragment(2, epoch: 4)]) }
   }
 
   @Test func `A commit that nobody confirms is unknown once the statement's time is over`() async throws {

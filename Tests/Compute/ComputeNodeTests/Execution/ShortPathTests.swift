@@ -1,5 +1,6 @@
 import EventLoop
 import Execution
+import Running
 import SQLTypes
 import SessionModel
 import Testing
@@ -24,7 +25,7 @@ import Testing
   private func run(_ sql: String, _ cluster: SQLCluster, meanwhile: () -> Void = {}) async throws -> String {
     let (session, parsed) = (cluster.session, try await cluster.session.parse(sql, parameterTypes: []))
     // A busy machine may have let the lease run out.
-    while let session = session as? ComputeSession, !session.isServed { try await session.awaitEpoch() }
+    while let session = session as? ComputeSession, !session.state.isServed { try await session.state.awaitEpoch() }
     var way = "short"
     let answer: ShortAnswer = await withCheckedContinuation { continuation in
       let known = session.runShort(parsed, parameters: [], endsTransaction: true) { continuation.resume(returning: $0) }
@@ -178,7 +179,7 @@ import Testing
   @Test func `In a block it counts as a query, and keeps its table lock`() async throws {
     let cluster = try await cluster()
     try await check(["begin": "short: BEGIN", "select name from t where id = 1": "short: SELECT 1 Ada"], cluster)
-    #expect((cluster.session as? ComputeSession)?.tableLocks.mark == 1)
+    #expect((cluster.session as? ComputeSession)?.state.tableLocks.mark == 1)
     try await check(
       ["set transaction isolation level serializable": "long: 25001", "rollback": "long: ROLLBACK"], cluster)
   }

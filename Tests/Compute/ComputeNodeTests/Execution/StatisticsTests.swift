@@ -10,7 +10,7 @@ import Testing
     let cluster = try await SQLCluster()
     let keeper = cluster.maintenance.statistics
     keeper.delayMilliseconds = 10
-    keeper.start(cluster.services, dialect: .postgres)
+    keeper.start(cluster.host, dialect: .postgres)
     defer { keeper.stop() }
     try await cluster.run("create table few (n int); create table off (n int) with (autovacuum_enabled = off)")
     try await cluster.run("create table many (n int)")

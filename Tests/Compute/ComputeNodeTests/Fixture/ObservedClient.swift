@@ -2,6 +2,7 @@ import EventLoop
 import Execution
 import PostgresWire
 import SQLTypes
+import SessionCore
 import SessionModel
 
 /// Remembers what a session tells its client.

@@ -12,6 +12,7 @@ import PostgresWire
 import PreparedStatements
 import SQLPlan
 import SQLTypes
+import SessionCore
 import SessionModel
 import ShardClient
 import SystemViews
@@ -26,7 +27,8 @@ final class SQLCluster {
   let metadata: ObservedMetadata
   let shards: ObservedShards
   let client = ObservedClient()
-  let services: ExecutionServices
+  let host: SessionHost
+  var services: ExecutionServices { host.services }
   let maintenance = NodeMaintenance()
   let factory: SessionFactory
   private let cluster: TestCluster
@@ -51,11 +53,11 @@ final class SQLCluster {
     storage = StorageClient(clusterID: TestCluster.id, tls: nil) { log.image }
     metadata = ObservedMetadata(MetadataClientAccess(log))
     shards = ObservedShards(storage)
-    services = ExecutionServices(
+    host = SessionHost(
       metadata: metadata, shards: shards, local: local,
       definitions: CatalogDefinitions(), maintenance: maintenance, systemViews: LiveViews(), utilities: Utilities(),
       nodeID: node.configuration.nodeID)
-    factory = SessionFactory(services, dialect: .postgres)
+    factory = SessionFactory(host, dialect: .postgres)
     StopsClusters.add(self)
     try await log.wait(for: node.metadata.image.index)
     if hasEpoch {
@@ -84,7 +86,7 @@ final class SQLCluster {
   /// The newest session, in which statements run.
   var session: any SessionBackend { sessions[sessions.count - 1] }
 
-  var holdsTableLocks: Bool { (session as? ComputeSession)?.tableLocks.mark != 0 }
+  var holdsTableLocks: Bool { (session as? ComputeSession)?.state.tableLocks.mark != 0 }
 
   /// Another session of the same node.
   func newSession(user: String = "abc", database: String = "postgres") async throws(SQLError) {

@@ -3,7 +3,9 @@ import Execution
 import Passwords
 import PostgresWire
 import PreparedStatements
+import Running
 import SQLTypes
+import SessionCore
 import SessionModel
 
 /// A backend with a language of its own, small enough to know what every statement must lead to:

@@ -5,6 +5,8 @@ create table t(id int primary key, v int);
 insert into t values (1,10),(2,20),(3,30);
 create function f(x int) returns int language plpgsql  as $$ declare r record; k int; cu refcursor; begin update t set v=v+1 where id=x; return 5; end $$;
 select f(id),v from t for update;
+select f(id),v from t order by id limit 1 for update;
+select f(1),v from t order by id for update;
 select f(3),v from t where id=1 for update;
 begin;
 declare c cursor for select * from t order by id limit 2 for update;
@@ -16,3 +18,6 @@ declare c cursor for select * from t order by id for key share;
 update t set v=0;
 fetch all c;
 rollback;
+-- PostgreSQL promises no order, and inserts first.
+with gone as (delete from t where id = 1) insert into t values (1, 0);
+select * from t order by id;

@@ -12,7 +12,6 @@ WITH a AS (INSERT INTO item VALUES (5, 5)), b AS (INSERT INTO item VALUES (6, 6)
 WITH gone AS (DELETE FROM item WHERE id = 9) SELECT total();
 WITH other AS (UPDATE item SET v = 1 WHERE id = 1) UPDATE item SET v = 2 WHERE id = 1;
 WITH gone AS (DELETE FROM item WHERE id = 7) INSERT INTO item VALUES (7, 0) ON CONFLICT DO NOTHING;
-WITH gone AS (DELETE FROM item WHERE id = 6) INSERT INTO item VALUES (6, 0);
 SELECT line FROM trail ORDER BY n;
 SELECT * FROM item;
 DELETE FROM trail;

@@ -1,0 +1,91 @@
+import Metadata
+import MetadataDecisions
+import TableLocking
+
+/// The table locks that DDL takes.
+package struct DefinitionLocks {
+  private let image: Image
+
+  package init(_ image: Image) { self.image = image }
+
+  /// The table locks that commands need. They follow from the commands' events, so they include what CASCADE reaches.
+  package func locks(for commands: [Command], by principal: String) -> [TableLock] {
+    // The log will say why it refuses them.
+    guard case .success(let events) = decide(AppendRequest(principal: principal, commands: commands), image) else {
+      return []
+    }
+    return events.flatMap(locks)
+  }
+
+  private func locks(for event: Event) -> [TableLock] {
+    func lock(_ id: ObjectID?, _ mode: TableLock.Mode) -> [TableLock] { id.map { [TableLock($0, mode)] } ?? [] }
+    switch event {
+    case .tableDropped(let id), .viewDropped(let id), .sequenceDropped(let id), .columnDefaultChanged(let id, _, _):
+      return lock(id, .accessExclusive)
+    case .sequenceAltered, .sequenceValueSet: return lock(event.resetSequence, .shareRowExclusive)
+    case .viewReplaced(let view): return lock(view.id, .accessExclusive)
+    case .tabletCleared(let id, _), .tabletDropped(let id): return lock(image.tablets[id]?.tableID, .accessExclusive)
+    case .indexCreated(let index): return lock(index.tableID, .share)
+    case .indexDropped(let id): return lock(image.indexes[id]?.tableID, .accessExclusive)
+    case .tableOptionsChanged(let id, _): return lock(id, .shareUpdateExclusive)
+    case .attachment(.set(let attachment)) where attachment.trigger != nil:
+      return lock(attachment.parentID, .shareRowExclusive)
+    case .attachment(.drop(let id, let parent))
+    where image.attachments[parent]?.contains { $0.id == id && $0.isValidityMark } == true:
+      return lock(parent, .shareUpdateExclusive)
+    case .attachment(.set(let attachment)) where attachment.kind == "publication":
+      return lock(image.tables[attachment.parentID]?.id, .shareUpdateExclusive)
+    case .attachment(.drop(let id, let parent))
+    where image.attachments[parent]?.contains(where: { $0.id == id && $0.kind == "publication" }) == true:
+      return lock(image.tables[parent]?.id, .shareUpdateExclusive)
+    case .attachment(let change): return lock(change.parentID, .accessExclusive)
+    case .tableCreated(let table), .tableAltered(let table, _):
+      let old = image.tables[table.id]
+      var locks = old.map { [TableLock($0.id, table.lockMode(from: $0))] } ?? []
+      if old?.partition == nil, let parent = table.partition?.parentID {
+        locks += self.locks(forNewPartitionOf: parent)
+      }
+      for key in table.foreignKeys where old?.foreignKeys.contains(where: { $0.id == key.id }) != true {
+        locks += lock(key.referencedTableID, .shareRowExclusive)
+      }
+      return locks
+    default: return []
+    }
+  }
+
+  /// Who deletes a row to which the table refers must know all of its partitions.
+  package func locks(forNewPartitionOf parent: ObjectID) -> [TableLock] {
+    [TableLock(parent, .shareUpdateExclusive)]
+      + image.foreignKeys(of: parent).map { TableLock($0.key.referencedTableID, .shareRowExclusive) }
+  }
+
+}
+
+extension TableDefinition {
+  /// What the change from a former definition needs. Queries cannot tell if a foreign key is new, nor writes if one is
+  /// found valid.
+  fileprivate func lockMode(from old: TableDefinition) -> TableLock.Mode {
+    guard (schemaID, name, ownerID) == (old.schemaID, old.name, old.ownerID),
+      (columns, checks, partition) == (old.columns, old.checks, old.partition),
+      Set(foreignKeys.map(\.id)).isSuperset(of: old.foreignKeys.map(\.id))
+    else { return .accessExclusive }
+    var validated = old.foreignKeys
+    for place in validated.indices where foreignKeys[place].options.isValidated {
+      validated[place].options.isValidated = true
+    }
+    return validated == foreignKeys && definitionIndex == old.definitionIndex
+      ? .shareUpdateExclusive : .shareRowExclusive
+  }
+}
+
+extension Attachment {
+  /// Whether it says that a check is NOT VALID.
+  fileprivate var isValidityMark: Bool { kind == "option" && name.hasPrefix(OptionName.notValid) }
+}
+
+extension Image {
+  /// Whether other sessions can use the relation: it is committed, and not temporary.
+  package func isShared(_ relation: ObjectID) -> Bool {
+    (asTable(relation)?.schemaID ?? sequences[relation]?.schemaID).map { schemas[$0]?.session == nil } ?? false
+  }
+}

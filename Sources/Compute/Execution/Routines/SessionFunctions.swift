@@ -1,0 +1,204 @@
+import EventLoop
+import Glibc
+import LocalSQL
+import Metadata
+import MySQLValues
+import Queries
+import SQLPlan
+import SQLRoutines
+import SQLTypes
+import SessionCore
+
+/// Lets SQL functions on a worker thread call the session on the loop and wait for its answer. The loop never waits for
+/// a worker, so this cannot deadlock.
+final class SessionFunctions: LocalSessionFunctions {
+  /// Other threads only pass it on to the loop, which alone uses the session.
+  /// The session clears it when it goes; a weak reference would slow down every retain of the session.
+  nonisolated(unsafe) unowned var session: ComputeSession?
+
+  func nextValue(_ sequence: UInt32) throws(SQLError) -> Int64 {
+    try ask { (session) throws(SQLError) in
+      try await session.expressions.nextValue(session.lockCommands.take(session.expressions.sequence(sequence)).id)
+    }
+  }
+
+  func currentValue(_ sequence: UInt32) throws(SQLError) -> Int64 {
+    try ask { (session) throws(SQLError) in
+      let sequence = try session.expressions.sequence(sequence)
+      guard let value = session.state.sequences.values[sequence.id] else {
+        throw SQLError(
+          .objectNotInPrerequisiteState, "currval of sequence \"\(sequence.name)\" is not yet defined in this session")
+      }
+      return value
+    }
+  }
+
+  func lastValue() throws(SQLError) -> Int64 {
+    try ask { (session) throws(SQLError) in
+      guard let id = session.state.sequences.last, let value = session.state.sequences.values[id],
+        session.image.sequences[id] != nil
+      else {
+        throw SQLError(.objectNotInPrerequisiteState, "lastval is not yet defined in this session")
+      }
+      return value
+    }
+  }
+
+  func setValue(_ sequence: UInt32, to value: Int64, isCalled: Bool) throws(SQLError) -> Int64 {
+    try ask { (session) throws(SQLError) in
+      try session.transactions.checkWritable("setval()", on: ObjectID(rawValue: sequence))
+      let sequence = try await session.lockCommands.take(session.expressions.sequence(sequence))
+      try session.catalog.check(.update, on: sequence.id)
+      // It is no part of the transaction, whose commit is not sent yet.
+      let progress = session.commitProgress
+      defer { session.commitProgress = progress }
+      try await session.state.appendAtOnce([.setSequenceValue(sequence.id, value: value, isCalled: isCalled)])
+      session.services.sequences.discard(sequence.id)
+      // Other nodes must drop the values that they have reserved, so they hear of it as of a definition.
+      session.transaction?.definitionCount += 1
+      if isCalled { session.state.sequences.set(value, sequence.id) }
+      return value
+    }
+  }
+
+  func advisoryLock(_ function: String, _ key: [StoredValue]) throws(SQLError) -> Bool {
+    try ask { (session) throws(SQLError) in
+      try await session.state.advisoryLocks.run(function, key.compactMap(\.integerValue))
+    }
+  }
+
+  func setSetting(_ name: String, to value: String?, isLocal: Bool) throws(SQLError) -> String {
+    try ask { (session) throws(SQLError) in
+      try session.settingCommands.change(name, to: value, isLocal: isLocal)
+      return session.settingCommands.shownValue(name) ?? ""
+    }
+  }
+
+  /// Runs one of `SessionFunctionNames.general`.
+  func call(_ name: String, _ arguments: [StoredValue]) throws(SQLError) -> StoredValue {
+    try ask { (session) throws(SQLError) in
+      let (activity, pid) = (session.host.activity, arguments.first?.integerValue ?? 0)
+      switch name {
+      case "pg_trigger_depth": return .integer(Int64(session.state.routines.triggerDepth))
+      case "pg_export_snapshot": return .text(try await session.transactions.exportSnapshot())
+      case "pg_create_logical_replication_slot", "pg_drop_replication_slot", "pg_current_wal_lsn":
+        guard let slots = session.host.slots else {
+          throw SQLError(.featureNotSupported, "\(name) is not supported here")
+        }
+        return try await slots.call(name, arguments, in: session)
+      case "pg_notify":
+        try session.notifications.notify(arguments[0].textValue ?? "", arguments[1].textValue ?? "")
+        return .text("")
+      case "pg_blocking_pids":
+        let blockers = await activity.blockers(activity.all(for: session).map(\.activity))[Int32(clamping: pid)] ?? []
+        return .text("{" + blockers.map(String.init).joined(separator: ",") + "}")
+      case "pg_stat_statements_reset":
+        guard session.isSuperuser else {
+          throw SQLError(.insufficientPrivilege, "permission denied for function \(name)").caused(by: .routinePrivilege)
+        }
+        _ = await activity.all(for: session, resets: true)
+        return .text("")
+      default:
+        let isFound = try await activity.stop(pid, ends: name == "pg_terminate_backend", by: session)
+        if !isFound { session.report(.warning(.warning, "PID \(pid) is not a PostgreSQL server process")) }
+        return .boolean(isFound)
+      }
+    }
+  }
+
+  func answer(_ request: RoutineRequest, stamp: UInt64) throws(SQLError) -> (RoutineAnswer, LocalContext?) {
+    try ask { (session) throws(SQLError) in
+      (
+        try await RoutineRequests(session: session).answer(request),
+        session.state.stamp == stamp ? nil : session.state.localContext
+      )
+    }
+  }
+
+  func mysqlCall(_ arguments: [StoredValue]) throws(SQLError) -> StoredValue {
+    try ask { (session) throws(SQLError) in
+      // A trigger of MySQL's dialect may run in a session of PostgreSQL's.
+      guard session.state.dialect.programHost == nil, arguments.count > 2, arguments[0] == .text("_variable") else {
+        return try await session.state.dialect.callSessionFunction(arguments)
+      }
+      let type = SQLType(oid: UInt32(clamping: arguments[2].integerValue ?? 0))
+      let value = session.state.routines.variables[arguments[1].textValue ?? ""] ?? .null
+      return try value.converted(to: type, session.conversionContext)
+    }
+  }
+
+  func tabletSizes() throws(SQLError) -> [ShardID: [TabletID: UInt64]] {
+    try ask { (session) throws(SQLError) in await session.services.shards.tabletSizes() }
+  }
+
+  /// Runs the question on the loop and blocks this thread until the answer is there.
+  private func ask<Answer: Sendable>(
+    _ question: @escaping @LoopActor @Sendable (ComputeSession) async throws(SQLError) -> Answer
+  ) throws(SQLError) -> Answer {
+    let answer = BlockingAnswer<Answer>()
+    Task { @LoopActor [self] in
+      guard let session, !session.state.isClosed else {
+        answer.give(.failure(SQLError(.adminShutdown, "the session is closed")))
+        return
+      }
+      do throws(SQLError) {
+        answer.give(.success(try await question(session)))
+      } catch {
+        answer.give(.failure(error))
+      }
+    }
+    return try answer.wait().get()
+  }
+}
+
+extension SessionFunctions: SessionViews {
+  func rows(of relation: VirtualRelation) async -> [[StoredValue]]? {
+    guard let session else { return nil }
+    return await session.host.systemViews.rows(of: relation, for: session)
+  }
+
+  func readHistory(
+    _ key: VirtualKey?, columns: [String], _ scope: StatementScope,
+    into take: @LoopActor ([[StoredValue]]) async throws(SQLError) -> Void
+  ) async throws(SQLError) {
+    guard let session else { throw SQLError(.adminShutdown, "the session is closed") }
+    try await session.host.systemViews.readHistory(key, columns: columns, for: session, scope, into: take)
+  }
+}
+
+/// Passes one answer to a waiting thread.
+///
+/// Unchecked because `result` is only accessed under the mutex.
+private final class BlockingAnswer<Answer: Sendable>: @unchecked Sendable {
+  private let mutex: UnsafeMutablePointer<pthread_mutex_t> = .allocate(capacity: 1)
+  private let condition: UnsafeMutablePointer<pthread_cond_t> = .allocate(capacity: 1)
+  private var result: Result<Answer, SQLError>?
+
+  init() {
+    pthread_mutex_init(mutex, nil)
+    pthread_cond_init(condition, nil)
+  }
+
+  deinit {
+    pthread_cond_destroy(condition)
+    pthread_mutex_destroy(mutex)
+    condition.deallocate()
+    mutex.deallocate()
+  }
+
+  func give(_ result: Result<Answer, SQLError>) {
+    pthread_mutex_lock(mutex)
+    self.result = result
+    pthread_cond_signal(condition)
+    pthread_mutex_unlock(mutex)
+  }
+
+  func wait() -> Result<Answer, SQLError> {
+    pthread_mutex_lock(mutex)
+    defer { pthread_mutex_unlock(mutex) }
+    while true {
+      if let result { return result }
+      pthread_cond_wait(condition, mutex)
+    }
+  }
+}

@@ -1,0 +1,218 @@
+import ClusterTransactions
+import EventLoop
+import LocalSQL
+import RowStreams
+import SQLPlan
+import SQLTypes
+import SessionCore
+import SessionModel
+import ShardClient
+import SystemCatalog
+
+/// Runs a query in the compute node's SQLite, over the rows that a `FetchSchedule` asks of the shards.
+@LoopActor
+struct LocalQuery {
+  let reading: QueryExecution
+  let inputs: [BoundInput]
+  let scope: StatementScope
+
+  private var session: SessionState { reading.session }
+
+  func open(
+    _ sql: String, _ parameters: [PlanParameter], columnCount: Int
+  ) async throws(AttemptFailure) -> any BatchSource {
+    var schedule = FetchSchedule(inputs, takesChances: !reading.locksGaps)
+    let snapshot = try await snapshot(for: schedule)
+    let run = session.services.local.open(context: session.localContext, scope: scope.cancellation)
+    do throws(AttemptFailure) {
+      for input in inputs { run.create(input.table, sql: input.createSQL, columnCount: input.columnCount) }
+      try await failingAsync { () throws(SQLError) in try await loadGivenRows(&schedule, into: run) }
+      try await fetch(&schedule, at: snapshot, into: run)
+      let values = try await failingAsync { () throws(SQLError) in
+        var loaded: [Int: [[StoredValue]]] = [:]
+        let memo = CatalogMemo()
+        for (index, input) in inputs.enumerated() {
+          guard case .virtual(let relation, let columns, let key) = input.source, relation.content != .given else {
+            continue
+          }
+          loaded[index] = try await load(relation, columns, key, loaded, memo, into: input.table, run)
+        }
+        return try await reading.engine.expressions.evaluate(parameters)
+      }
+      while true {
+        run.query(sql, values: values, columnCount: columnCount)
+        guard let required = schedule.requiredRows else {
+          return LocalSource(run, columnCount: columnCount, isStepwise: reading.isStepwise)
+        }
+        let rows = try await failingAsync { () throws(SQLError) in try await result(of: run, columnCount) }
+        if rows.rowCount >= required {
+          run.close()
+          return StaticSource(rows)
+        }
+        for input in schedule.widen() { run.clear(inputs[input].table) }
+        try await fetch(&schedule, at: snapshot, into: run)
+      }
+    } catch {
+      run.close()
+      throw error
+    }
+  }
+
+  private func snapshot(for schedule: FetchSchedule) async throws(AttemptFailure) -> ClusterSnapshot? {
+    let fragments = inputs.flatMap { $0.fragments ?? [] }
+    return try await reading.snapshot(
+      for: schedule.hasRounds ? fragments.map { [$0] } : reading.grouped(fragments), scope)
+  }
+
+  private func fetch(
+    _ schedule: inout FetchSchedule, at snapshot: ClusterSnapshot?, into run: any LocalRun
+  ) async throws(AttemptFailure) {
+    func load(_ rows: FetchSchedule.Rows) async throws(SQLError) {
+      try await run.load(inputs[rows.input].table, rowCount: rows.count, values: rows.values)
+    }
+    while let fetches = schedule.beginRound() {
+      let byShard = Dictionary(grouping: fetches.indices) { fetches[$0].fragment.shardID }
+      let groups = byShard.keys.sorted().compactMap { byShard[$0] }
+      var meter =
+        scope.cancellation.shardWork == nil
+        ? nil : RoundMeter(fetches.map { $0.fragment.name(in: inputs[$0.input].table) })
+      defer { meter?.end(in: scope) }
+      let readers = try await reading.readers(groups.map { $0.map { fetches[$0].fragment } }, at: snapshot, scope)
+      defer { for reader in readers { reader.close() } }
+      do throws(SQLError) {
+        for (reader, group) in zip(readers, groups) {
+          while let rows = try await reader.next() {
+            try scope.check()
+            meter?.count(rows, ofFetch: group[rows.fragment])
+            let ready = try schedule.receive(rows.values, count: rows.rowCount, ofFetch: group[rows.fragment])
+            if let ready { try await load(ready) }
+          }
+        }
+        for rows in try schedule.endRound() { try await load(rows) }
+      } catch {
+        throw .failed(error)
+      }
+    }
+  }
+
+  /// All rows of a query with a small LIMIT.
+  private func result(of run: any LocalRun, _ columnCount: Int) async throws(SQLError) -> RowBatch {
+    var all = LocalRows()
+    while !all.areLast {
+      let rows = try await run.next(maximumRows: .max, closesAtEnd: false)
+      (all.count, all.areLast) = (all.count + rows.count, rows.areLast)
+      all.values += rows.values
+    }
+    return RowBatch(columnCount: columnCount, rowCount: all.count, values: all.values)
+  }
+
+  /// Loads the rows that the statement has itself: those of its parts, of transition tables, and those that it is writing. Their
+  /// keys narrow what is fetched.
+  private func loadGivenRows(_ schedule: inout FetchSchedule, into run: any LocalRun) async throws(SQLError) {
+    for (index, input) in inputs.enumerated() {
+      guard case .virtual(let relation, let columns, _) = input.source, relation.content == .given else { continue }
+      schedule.expectRows(of: index)
+      let source = try givenRows(relation)
+      while let batch = try await source.next() {
+        try scope.check()
+        for piece in Self.pieces(batch.rows.map { row in columns.map { row[$0] } }) {
+          try schedule.noteKeys(of: FetchSchedule.Rows(input: index, count: piece.rowCount, values: piece.values))
+          try await run.load(input.table, rowCount: piece.rowCount, values: piece.values)
+        }
+      }
+    }
+  }
+
+  private func givenRows(_ relation: VirtualRelation) throws(SQLError) -> any BatchSource {
+    if let part = scope.parts[relation.name] { return part.source() }
+    let given =
+      relation.name == RowwisePlan.givenName
+      ? session.routines.writtenRows : session.routines.statement?.tables[relation.name]
+    guard let rows = given else { throw SQLError(.internalError, "the rows of \"\(relation.name)\" are missing") }
+    // Written rows may have operands that only a later query needs.
+    let width = rows.first?.count ?? relation.columns.count
+    guard width == relation.columns.count || relation.name == RowwisePlan.givenName else {
+      throw SQLError(.objectInUse, "the columns of \"\(relation.name)\" have changed while its trigger ran")
+    }
+    return StaticSource(RowBatch(columnCount: width, rows: rows))
+  }
+
+  /// Loads a table of the system catalog or of the schema `kunlog`.
+  ///
+  /// - Parameter loaded: the rows of inputs that are loaded already, if they are few.
+  /// - Returns: its rows, if they are few.
+  private func load(
+    _ relation: VirtualRelation, _ columns: [Int], _ key: VirtualKey?, _ loaded: [Int: [[StoredValue]]],
+    _ memo: CatalogMemo,
+    into table: String, _ run: any LocalRun
+  ) async throws(SQLError) -> [[StoredValue]]? {
+    if relation.isHistory {
+      try await reading.engine.views.readHistory(
+        key, columns: columns.map { relation.columns[$0].name }, scope
+      ) {
+        (rows) async throws(SQLError) in
+        for piece in Self.pieces(rows) { try await run.load(table, rowCount: piece.rowCount, values: piece.values) }
+      }
+      return nil
+    }
+    let pieces: [(rowCount: Int, values: [UInt8])]
+    var few: [[StoredValue]]?
+    if let rows = await reading.engine.views.rows(of: relation) {
+      pieces = Self.pieces(rows.map { row in columns.map { row[$0] } })
+    } else {
+      // A large catalog takes a while, so this runs on the statement's thread.
+      let catalog = session.catalogView
+      (pieces, few) = try await run.compute {
+        let restricted = catalog.restricted(by: key) { input, column in loaded[input]?.map { $0[column] } }
+        let rows = restricted.rows(of: relation, columns: columns, memo: memo)
+        return (Self.pieces(rows), rows.count <= Self.fewRows ? rows : nil)
+      }
+    }
+    for piece in pieces {
+      try await run.load(table, rowCount: piece.rowCount, values: piece.values)
+    }
+    return few
+  }
+
+  /// Up to this many rows are used as lookup keys for the next catalog table.
+  private nonisolated static let fewRows = 2000
+
+  /// Encodes rows in pieces of a thousand.
+  private nonisolated static func pieces(_ rows: [[StoredValue]]) -> [(rowCount: Int, values: [UInt8])] {
+    stride(from: 0, to: rows.count, by: 1000).map { start in
+      let end = min(start + 1000, rows.count)
+      var encoded: [UInt8] = []
+      for row in rows[start..<end] {
+        for value in row { RowCodec.append(value, to: &encoded) }
+      }
+      return (end - start, encoded)
+    }
+  }
+}
+
+/// Measures the fetches of one round, for EXPLAIN ANALYZE.
+@LoopActor
+private struct RoundMeter {
+  private let names: [String]
+  private let start = Loop.now
+  private var work: [Explanation.Work]
+
+  init(_ names: [String]) { (self.names, work) = (names, names.map { _ in Explanation.Work() }) }
+
+  private var microseconds: Int { Int(Loop.now - start) / 1000 }
+
+  mutating func count(_ rows: ShardReader.Rows, ofFetch fetch: Int) {
+    if work[fetch].rows == 0 { work[fetch].firstMicroseconds = microseconds }
+    work[fetch].rows += rows.rowCount
+    work[fetch].sizeBytes += rows.values.count
+    work[fetch].lastMicroseconds = microseconds
+  }
+
+  func end(in scope: StatementScope) {
+    for (name, var part) in zip(names, work) {
+      part.loops = 1
+      if part.rows == 0 { (part.firstMicroseconds, part.lastMicroseconds) = (microseconds, microseconds) }
+      scope.fragmentWork[name, default: Explanation.Work()].add(part)
+    }
+  }
+}

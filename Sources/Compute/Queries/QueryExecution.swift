@@ -1,0 +1,336 @@
+import ClusterTransactions
+import EventLoop
+import Metadata
+import RowStreams
+import SQLPlan
+import SQLTypes
+import SessionCore
+import SessionModel
+import ShardClient
+import StorageModel
+
+/// Runs the plans of queries: on shards, or in the compute node's SQLite over rows from shards.
+@LoopActor
+package struct QueryExecution {
+  let engine: QueryEngine
+  package var session: SessionState { engine.session }
+  /// Set if the query must read a snapshot, even of one shard. It is left there.
+  package var note: SharedSnapshot?
+  /// Whether its fragments keep out inserts.
+  package var locksGaps = false
+  /// For SKIP LOCKED in a query that the compute node finishes: the lock that rows must admit.
+  var skipsUnless: RowLockStrength?
+  /// The snapshot that it shares with other queries, if the transaction has none.
+  package var shared: ClusterSnapshot?
+  /// See `StatementScope.searchSnapshot`.
+  package var searchSnapshot: SharedSnapshot?
+  /// See `ShardFragment.beganAt`.
+  package var beginning: ClusterSnapshot?
+  /// The session runs nothing else until the rows have been read.
+  package var isReadAtOnce = false
+  /// The compute node computes no row before the last one has been used.
+  package var isStepwise = false
+  /// Whether its functions may change the rows that it locks.
+  var callsVolatileRoutines = false
+  /// The savepoint whose later changes it does not see: see `StatementScope.startSavepoint`.
+  package var hiddenSince: UInt32?
+
+  /// Which copies of mirror tables the next query reads.
+  package var copyChoice: CopyChoice {
+    guard let transaction = session.transaction else { return .nearest(0) }
+    // Another copy may be younger than the transaction's snapshot.
+    if transaction.isRepeatableRead && transaction.isBlock || shared != nil { return .first }
+    return .nearest(Int(truncatingIfNeeded: transaction.number >> 10))
+  }
+
+  /// Where tablets were at the snapshot that a plain query reads; nil: they must be read where they are.
+  package var formerRoutes: ((TabletTarget) -> TabletTarget)? { shared?.routes ?? session.transaction?.formerRoutes }
+
+  /// Starts a query. The source delivers its rows.
+  ///
+  /// - Parameter copies: which copies of mirror tables to read; nil chooses the best.
+  package func open(
+    _ plan: QueryPlan, _ parameters: [StoredValue], _ scope: StatementScope, copies: CopyChoice? = nil
+  ) async throws(AttemptFailure) -> any BatchSource {
+    try await failingAsync { () throws(SQLError) in try await self.checkRowCounts(plan.rowCounts, parameters) }
+    let route = plan.locks == nil && plan.rowLocks == nil ? formerRoutes : nil
+    return try await open(plan.bind(parameters, reading: copies ?? copyChoice, route: route), plan, scope)
+  }
+
+  package func open(
+    _ query: BoundQuery, _ plan: QueryPlan, _ scope: StatementScope
+  ) async throws(AttemptFailure) -> any BatchSource {
+    switch query {
+    case .pushdown(let fragment):
+      return try await read([fragment], columnCount: plan.columnCount, scope)
+    case .merge(let fragments, let merge): return try await self.merge(fragments, merge, scope)
+    case .local(let inputs, let sql, let values):
+      let query = LocalQuery(reading: self, inputs: inputs, scope: scope)
+      return try await query.open(sql, values, columnCount: plan.columnCount)
+    }
+  }
+
+  func checkRowCounts(_ checks: [RowCountCheck], _ parameters: [StoredValue]) async throws(SQLError) {
+    for check in checks {
+      let value = try await engine.expressions.evaluate([check.value.bound(parameters)])[0]
+      guard let count = value.integerValue, count < 0 else { continue }
+      switch check.clause {
+      case .limit: throw SQLError(.invalidRowCountInLimitClause, "LIMIT must not be negative")
+      case .offset: throw SQLError(.invalidRowCountInResultOffsetClause, "OFFSET must not be negative")
+      }
+    }
+  }
+
+  /// Reads fragments whose order does not matter, with one request per shard.
+  package func read(
+    _ fragments: [Fragment], columnCount: Int, _ scope: StatementScope
+  ) async throws(AttemptFailure) -> any BatchSource {
+    try await source(of: readers(grouped(fragments), scope), columnCount: columnCount, scope)
+  }
+
+  private func source(of readers: [ShardReader], columnCount: Int, _ scope: StatementScope)
+    async throws(AttemptFailure) -> any BatchSource
+  {
+    // A transaction sends one request at a time to each shard.
+    if !isReadAtOnce, readers.contains(where: { !$0.request.transactionID.isEmpty }) {
+      return try await stored(readers, columnCount, scope).store.source()
+    }
+    return FragmentSource(readers, columnCount: columnCount)
+  }
+
+  /// Goes on with a query whose only request has been sent.
+  package func resume(_ reader: ShardReader, columnCount: Int, visibleColumns: Int, _ scope: StatementScope)
+    async throws(AttemptFailure)
+    -> any BatchSource
+  {
+    let request = reader.request
+    let locks = !request.fragments[0].rowLocks.isEmpty
+    let watched = locks ? session.watchForDeadlocks(request.transactionID, scope) : nil
+    defer { if let watched { session.services.deadlocks.end(watched) } }
+    do throws(AttemptFailure) {
+      try await prime(reader)
+      session.transaction?.used(request.fragments)
+      guard locks else { return try await source(of: [reader], columnCount: columnCount, scope) }
+      return try await stored([reader], columnCount, scope).store.source(firstColumns: visibleColumns)
+    } catch {
+      reader.close()
+      // The next attempt locks them in slices.
+      if locks, case .failed(let failure) = error, failure.sqlState == .programLimitExceeded { throw .snapshotLost }
+      throw error
+    }
+  }
+
+  private func merge(
+    _ fragments: [Fragment], _ plan: MergePlan, _ scope: StatementScope
+  ) async throws(AttemptFailure) -> any BatchSource {
+    let bounds = try await failingAsync { () throws(SQLError) in
+      try await engine.expressions.evaluate([plan.offset ?? .constant(.null), plan.limit ?? .constant(.null)])
+    }
+    let offset = bounds[0].integerValue ?? 0
+    let limit = bounds[1].integerValue ?? .max
+    let columnCount = plan.template.columnCount
+    guard !plan.order.isEmpty else {
+      let source = try await read(fragments, columnCount: columnCount, scope)
+      return offset > 0 || limit < .max ? LimitSource(source, offset: offset, remaining: limit) : source
+    }
+    // A transaction sends one request at a time to each shard. So its fragments cannot be read in parallel.
+    let sources: [any BatchSource]
+    if fragments.contains(where: { mustJoin($0.shardID) || !$0.rowLocks.isEmpty }) {
+      let (store, starts) = try await stored(readers(grouped(fragments), scope), columnCount, scope)
+      sources = zip(starts, starts.dropFirst() + [store.end]).map { store.source($0..<$1) }
+    } else {
+      sources = try await readers(fragments.map { [$0] }, scope).map { FragmentSource([$0], columnCount: columnCount) }
+    }
+    return MergeSource(
+      sources, visibleColumns: plan.visibleColumns, offset: offset, remaining: limit,
+      isOrderedBefore: { plan.order.isOrderedBefore($0, $1) })
+  }
+
+  /// Reads all rows, because their transaction may send other requests before it uses them. Also returns where the rows of each
+  /// fragment start.
+  private func stored(_ readers: [ShardReader], _ columnCount: Int, _ scope: StatementScope)
+    async throws(AttemptFailure) -> (store: RowStore, starts: [Int])
+  {
+    defer { for reader in readers { reader.close() } }
+    let store = RowStore(columnCount: columnCount, session)
+    return try await failingAsync { () throws(SQLError) in
+      var starts: [Int] = []
+      for reader in readers {
+        var current: Int?
+        while let rows = try await reader.next() {
+          try scope.check()
+          if exchange(&current, with: rows.fragment) != rows.fragment { starts.append(store.end) }
+          try await store.append(rows)
+        }
+      }
+      return (store, starts)
+    }
+  }
+
+  private func mustJoin(_ shard: ShardID) -> Bool {
+    guard let transaction = session.transaction else { return false }
+    // SKIP LOCKED must tell the transaction's own locks from others.
+    if transaction.mustJoin(shard) || locksGaps || skipsUnless != nil { return true }
+    // The shard then keeps its view of the snapshot for the next query.
+    return shared != nil && transaction.writesNewest && transaction.isBlock
+  }
+
+  /// Groups fragments by shard, in the order of shards.
+  func grouped(_ fragments: [Fragment]) -> [[Fragment]] {
+    guard fragments.count != 1 else { return [fragments] }
+    let byShard = Dictionary(grouping: fragments, by: \.shardID)
+    return byShard.keys.sorted().compactMap { byShard[$0] }
+  }
+
+  /// Sends a request for each group and waits until all have begun to answer.
+  func readers(
+    _ groups: [[Fragment]], _ scope: StatementScope
+  ) async throws(AttemptFailure) -> [ShardReader] {
+    try await readers(groups, at: snapshot(for: groups, scope), scope)
+  }
+
+  /// The snapshot for requests that belong to one query, unless the transaction has one. nil: they need none.
+  package func snapshot(for groups: [[Fragment]], _ scope: StatementScope) async throws(AttemptFailure)
+    -> ClusterSnapshot?
+  {
+    var snapshot = shared
+    if snapshot == nil { snapshot = try await engine.snapshot(for: groups, isNeeded: note != nil, scope) }
+    note?.snapshot = snapshot
+    return snapshot
+  }
+
+  func readers(
+    _ groups: [[Fragment]], at snapshot: ClusterSnapshot?, _ scope: StatementScope
+  ) async throws(AttemptFailure) -> [ShardReader] {
+    // A parameter may call a function that reads, so all are computed before the first request is sent.
+    var requests: [[ShardFragment]] = []
+    for group in groups {
+      requests.append([])
+      for fragment in group {
+        let values = try await failingAsync { () throws(SQLError) in
+          try await engine.expressions.evaluate(fragment.parameters)
+        }
+        requests[requests.count - 1].append(encoded(fragment, values))
+      }
+    }
+    var readers: [ShardReader] = []
+    do throws(AttemptFailure) {
+      for (group, fragments) in zip(groups, requests) {
+        readers.append(try start(fragments, on: group[0].shardID, at: snapshot, scope))
+      }
+      var staleIndex: UInt64?
+      for reader in readers {
+        do {
+          try await prime(reader)
+          session.transaction?.used(reader.request.fragments)
+        } catch {
+          // The next attempt must know which of the other shards have the transaction.
+          guard case .replan(let index) = error, !reader.request.transactionID.isEmpty else { throw error }
+          staleIndex = max(index, staleIndex ?? 0)
+        }
+      }
+      if let staleIndex { throw .replan(atLeast: staleIndex) }
+      return readers
+    } catch {
+      for reader in readers { reader.close() }
+      throw error
+    }
+  }
+
+  /// Sends one request.
+  package func start(
+    _ fragments: [ShardFragment], on shard: ShardID, at snapshot: ClusterSnapshot?, _ scope: StatementScope
+  )
+    throws(AttemptFailure) -> ShardReader
+  {
+    try session.transaction?.checkNotMoved(fragments)
+    let request = request(shard, fragments)
+    if let transaction = session.transaction {
+      try transaction.setSnapshot(of: request, snapshot, isShared: shared != nil)
+    } else {
+      (request.readAt, request.askedTerm) = (snapshot?.timestamp, snapshot?.terms[shard])
+    }
+    return ShardReader(request, shards: session.services.shards, scope: scope.cancellation)
+  }
+
+  func prime(_ reader: ShardReader) async throws(AttemptFailure) {
+    do {
+      try await reader.prime()
+    } catch {
+      switch error {
+      case .staleRoute(let index):
+        session.transaction?.refused(reader.request)
+        throw .replan(atLeast: index)
+      case .statement(let error, _)
+      where reader.request.readAt != nil && session.transaction?.snapshot == nil && shared == nil && error.losesSnapshot:
+        throw .snapshotLost
+      default: throw .failed(reader.sqlError(error))
+      }
+    }
+  }
+
+  /// A request that reads from a shard, within the transaction if necessary.
+  package func request(_ shard: ShardID, _ fragments: [ShardFragment]) -> ShardRequest {
+    let request = ShardRequest(
+      shardID: shard, metadataIndex: session.services.metadata.schemaIndex, fragments: fragments, isReadOnly: true,
+      session: session.shardSession, lockTimeoutMilliseconds: session.statementSettings.lockTimeoutMilliseconds)
+    let locks = fragments.contains { !$0.rowLocks.isEmpty || $0.locksGaps }
+    if let transaction = session.transaction, locks || mustJoin(shard) {
+      transaction.address(request, transaction.machine.header(for: shard))
+      // It may still write temporary tables.
+      request.isReadOnly = transaction.isReadOnly && session.temporary.schemaID == nil
+      if !locks, let place = hiddenSince.flatMap(request.savepoints.firstIndex) {
+        request.beforeSavepoint = UInt32(place + 1)
+      }
+      // A shard alters tablets for the transaction, which a rollback undoes like a write.
+      transaction.machine.send(
+        transaction.redefines(fragments) ? .writes : locks ? .holds : .reads, to: shard, locksRows: locks)
+    }
+    return request
+  }
+
+  /// The fragment as it is sent, with the values of its parameters.
+  package func encoded(_ fragment: Fragment, _ values: [StoredValue]) -> ShardFragment {
+    var query = ShardFragment(query: fragment)
+    bind(values, to: &query)
+    return query
+  }
+
+  package func bind(_ values: [StoredValue], to query: inout ShardFragment) {
+    (query.parameters, query.beganAt) = (RowCodec.encode(values), beginning?.timestamp)
+    (query.parameterColumns, query.parameterRows) = (values.count, values.isEmpty ? 0 : 1)
+    if let skipsUnless { (query.lockWait, query.unchangedStrength) = (.skipLocked, skipsUnless) }
+    query.locksGaps = locksGaps
+  }
+
+  /// Reads all rows of a source, however many.
+  package func store(_ source: any BatchSource, _ columnCount: Int, _ scope: StatementScope)
+    async throws(AttemptFailure)
+    -> RowStore
+  {
+    let store = RowStore(columnCount: columnCount, session)
+    try await failingAsync { () throws(SQLError) in try await store.append(all: source, scope.cancellation) }
+    return store
+  }
+
+  /// Reads all rows of a source into memory, up to `work_mem`.
+  package func drain(
+    _ source: any BatchSource, _ columnCount: Int, _ scope: StatementScope
+  ) async throws(SQLError) -> RowBatch {
+    let limit = session.settings.bytes("work_mem")
+    var rowCount = 0
+    var bytes = 0
+    var values: [StoredValue] = []
+    while let batch = try await source.next() {
+      try scope.check()
+      rowCount += batch.rowCount
+      bytes += batch.values.reduce(0) { $0 + $1.memoryBytes }
+      guard bytes <= limit else {
+        source.close()
+        throw SQLError.outOfWorkMemory(session.settings.known("work_mem"))
+      }
+      values.append(contentsOf: batch.values)
+    }
+    return RowBatch(columnCount: columnCount, rowCount: rowCount, values: values)
+  }
+}

@@ -1,0 +1,121 @@
+import EventLoop
+import PreparedStatements
+import SQLPlan
+import SQLTypes
+import SessionCore
+import ShardClient
+import WriteRequests
+import Writes
+
+/// Runs a write that a driver or a routine repeats, with one request to each shard. Each run writes at most one row, so
+/// if all together have written as many rows, each has written one. In any other case they are undone, and run one by one: then
+/// counts and errors belong to the right statement.
+@LoopActor
+package struct PipelinedWrites {
+  let runner: StatementRunner
+  package var session: SessionState { runner.session }
+  package let analyzed: AnalyzedStatement
+  package let plan: WritePlan
+
+  /// nil if the runs must go one by one.
+  package init?(_ statement: any ParsedStatement, _ runner: StatementRunner) {
+    guard let command = statement as? PreparedCommand, command.kind != .select, command.literals == nil,
+      runner.session.transaction?.hasFailed != true, let analyzed = runner.plans.shared(command),
+      case .write(let plan) = analyzed.plan,
+      analyzed.canBeBatched(in: runner.session.image)
+    else { return nil }
+    (self.runner, self.analyzed, self.plan) = (runner, analyzed, plan)
+  }
+
+  /// Whether it returns no rows, and takes values of sequences a second time only after an error.
+  package var suitsRoutines: Bool {
+    guard analyzed.columns.isEmpty else { return false }
+    if case .insert(let insert) = plan, insert.isPlain { return true }
+    return analyzed.dependencies.advancedSequences.isEmpty
+  }
+
+  /// nil: they have been undone.
+  package func run(_ runs: [[StoredValue]], _ scope: StatementScope) async throws(SQLError) -> WriteOutcome? {
+    runner.transactions.beginStatement(isLast: false)
+    guard let transaction = session.transaction else { return nil }
+    let (start, savepoint) = (AttemptStart(session), runner.transactions.setSavepoint(in: transaction))
+    var outcome: WriteOutcome?
+    do { outcome = try await write(runs, scope) } catch {
+      try scope.check()
+      // Such errors are not about a statement's values, or would come only after another wait.
+      if case .failed(let error) = error, ["08", "40", "55", "57"].contains(where: error.sqlState.rawValue.hasPrefix) {
+        throw error
+      }
+    }
+    if outcome?.affected != runs.count {
+      outcome = nil
+      try await runner.transactions.rollBack(transaction, to: savepoint)
+      try await start.restore()
+    }
+    transaction.machine.release(savepoint)
+    return outcome
+  }
+
+  private func write(_ runs: [[StoredValue]], _ scope: StatementScope) async throws(AttemptFailure) -> WriteOutcome {
+    try await runner.transactions.takeSnapshot(scope)
+    let fragments = try await failingAsync { () throws(SQLError) in
+      try runner.admission.admit(analyzed, scope)
+      var merged: [WriteFragment] = []
+      for parameters in runs {
+        for new in try await self.fragments(parameters) {
+          let last = merged.lastIndex { $0.fragment.tablets.first == new.fragment.tablets.first }
+          if let last, merged[last].fragment.sql == new.fragment.sql {
+            merged[last].rows += new.rows
+          } else {
+            merged.append(new)
+          }
+        }
+      }
+      return merged
+    }
+    var outcome = WriteOutcome(columnCount: analyzed.columns.count, checks: plan.checks)
+    try await runner.writer.shards(scope).send(fragments, &outcome)
+    outcome.offered = outcome.affected
+    let end = StatementEnd(runner.writes, scope)
+    runner.writes.finish(outcome, before: end)
+    try await failingAsync(end.run)
+    return outcome
+  }
+
+  private func fragments(_ parameters: [StoredValue]) async throws(SQLError) -> [WriteFragment] {
+    switch plan {
+    case .insert(let insert):
+      guard case .values(let rows) = insert.source else { return [] }
+      let values = try await runner.expressions.evaluate(rows[0].map { $0.bound(parameters) })
+      return try await runner.writes.routed(insert, [values], parameters)
+    case .modify(let modify): return try await runner.writes.fragments(modify.bind(parameters))
+    case .rowwise: return []
+    }
+  }
+}
+
+extension StatementRunner {
+
+  package func executeTogether(_ statement: any ParsedStatement, runs: [[StoredValue]]) async throws(SQLError)
+    -> [ShortAnswer]?
+  {
+    guard session.isReady, let command = statement as? PreparedCommand, let writes = PipelinedWrites(command, self)
+    else { return nil }
+    try session.admitStatement()
+    transactions.beginImplicitly()
+    let scope = session.begin(command, runs[0])
+    defer { finish(scope) }
+    do throws(SQLError) {
+      guard let written = try await writes.run(runs, scope) else {
+        scope.run = nil
+        return nil
+      }
+      scope.run?.calls = runs.count
+      scope.run?.outcome = writes.analyzed.outcome(rows: runs.count, firstID: nil)
+      let outcome = writes.analyzed.outcome(rows: 1, firstID: nil)
+      return runs.indices.map { run in .done(outcome, written.rows.map { (command.columns ?? [], $0.slice(run, 1)) }) }
+    } catch {
+      throw scope.reason(for: error)
+    }
+  }
+}

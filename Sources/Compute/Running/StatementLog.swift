@@ -1,0 +1,129 @@
+import EventLoop
+import FoundationEssentials
+import Logging
+import Metadata
+import OperationsWire
+import Planning
+import PreparedStatements
+import ProtocolOperations
+import SQLTree
+import SQLTypes
+import SessionCore
+import SessionModel
+
+/// Counts a session's statements for the views of statistics, and logs the slow ones.
+@LoopActor
+package final class StatementLog {
+  private static let slowLog = Logger(label: "statement")
+
+  private let session: SessionState
+  private let plans: StatementPlans
+  private let countWrite: @LoopActor (StatementOutcome, ObjectID) -> Void
+
+  package init(
+    _ session: SessionState, _ plans: StatementPlans,
+    countWrite: @escaping @LoopActor (StatementOutcome, ObjectID) -> Void
+  ) {
+    self.session = session
+    self.plans = plans
+    self.countWrite = countWrite
+  }
+
+  func ended(_ run: StatementRun) {
+    session.activity.changed = session.services.clock()
+    let milliseconds = Double(max(0, session.activity.changed - run.start)) / 1000
+    if milliseconds >= session.statementSettings.slowMilliseconds { logSlow(run, milliseconds) }
+    if milliseconds >= StatementTallies.slowMilliseconds { keepSlow(run, milliseconds) }
+    if !session.isInBlock { countTransaction(endingWith: run.outcome) }
+    guard let outcome = run.outcome else { return }
+    let (command, tallies) = (run.command, session.services.tallies)
+    let tally =
+      command.tally.flatMap { $0.isForgotten || $0.figures.user != session.user ? nil : $0 }
+      ?? tallies.tally(
+        command.shown(command.sharedText ?? command.text), user: session.user, database: session.database
+      ) {
+        writtenTable(command.tree)
+      }
+    command.tally = tally
+    for _ in 0..<run.calls {
+      tally.add(milliseconds: milliseconds / Double(run.calls), rows: outcome.rowCount / run.calls)
+    }
+    guard let id = tally.table, case let table = id.rawValue else { return }
+    countWrite(outcome, id)
+    switch outcome {
+    case .updated(let rows), .merged(let rows): tallies.tables[table, default: .init()].updated += UInt64(rows)
+    case .deleted(let rows): tallies.tables[table, default: .init()].deleted += UInt64(rows)
+    default: tallies.tables[table, default: .init()].inserted += UInt64(outcome.rowCount)
+    }
+  }
+
+  private func countTransaction(endingWith outcome: StatementOutcome?) {
+    switch outcome {
+    case nil, .command("ROLLBACK"):
+      session.services.tallies.databases[session.databaseID.rawValue, default: .init()].rollbacks += 1
+    default: session.services.tallies.databases[session.databaseID.rawValue, default: .init()].commits += 1
+    }
+  }
+
+  private func writtenTable(_ tree: Statement?) -> ObjectID? {
+    tree?.writtenRelation.flatMap { try? session.catalog.table($0).id }
+  }
+
+  private func planText(_ run: StatementRun) -> String? {
+    plans.valid(run.command).map {
+      session.planner().explain($0, parameters: run.command.literals ?? run.parameters).lines.joined(separator: "\n")
+    }
+  }
+
+  private func keepSlow(_ run: StatementRun, _ milliseconds: Double) {
+    session.services.tallies.addSlow {
+      .with {
+        ($0.user, $0.database, $0.query) = (session.user, session.database, run.command.shown(run.command.text))
+        ($0.start, $0.milliseconds) = (run.start, milliseconds)
+        // The plan of a long statement would be long too.
+        if run.command.text.utf8.count < 8192, run.parameters.count < 100 {
+          $0.plan = String((planText(run) ?? "").prefix(8192))
+        }
+      }
+    }
+  }
+
+  private func logSlow(_ run: StatementRun, _ milliseconds: Double) {
+    var fields: Logger.Metadata = [
+      "user": "\(session.user)", "database": "\(session.database)", "pid": "\(session.client?.processID ?? 0)",
+    ]
+    if milliseconds >= session.statementSettings.explainMilliseconds, let plan = planText(run) {
+      fields["plan"] = "\(plan)"
+    }
+    Self.slowLog.notice(
+      "duration: \(milliseconds) ms  statement: \(run.command.shown(run.command.text))", metadata: fields)
+  }
+
+}
+
+extension PreparedCommand {
+  /// Its text for others: at most 1024 characters, and no password.
+  package func shown(_ text: String) -> String {
+    switch tree {
+    case .createRole: "CREATE ROLE …"
+    case .alterRole: "ALTER ROLE …"
+    case .select, .insert, .update, .delete, .merge: Self.shortened(text)
+    default: Self.shortened(PasswordMask.shown(text))
+    }
+  }
+
+  private static func shortened(_ text: String) -> String {
+    text.utf8.count > 1024 ? String(text.unicodeScalars.prefix(1024)) : text
+  }
+}
+
+extension StatementOutcome {
+  package var rowCount: Int {
+    switch self {
+    case .selected(let rows), .inserted(let rows, _), .updated(let rows), .deleted(let rows), .merged(let rows),
+      .copied(let rows):
+      rows
+    case .command: 0
+    }
+  }
+}

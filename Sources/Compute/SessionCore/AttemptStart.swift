@@ -1,0 +1,31 @@
+import EventLoop
+import SQLTypes
+
+/// What a statement's functions can change in the session, as it was before an attempt. A statement that runs again by itself
+/// first returns to it, so that its functions take effect once.
+@LoopActor
+package struct AttemptStart {
+  private let session: SessionState
+  private let notifications: Int
+  private let advisoryLocks: Int
+  private let warnings: Int
+  private let restoreVariables: @LoopActor () -> Void
+
+  package init(_ session: SessionState) {
+    self.session = session
+    notifications = session.transaction?.pending.notifications.count ?? 0
+    advisoryLocks = session.usedAdvisoryLocks?.mark ?? 0
+    warnings = session.valueWarnings?.mark ?? 0
+    restoreVariables = session.dialect.saveVariables()
+  }
+
+  /// Throws 40001 if the attempt has released an advisory lock, which cannot be undone.
+  package func restore() async throws(SQLError) {
+    try await session.usedAdvisoryLocks?.release(to: advisoryLocks)
+    if let transaction = session.transaction, transaction.pending.notifications.count > notifications {
+      transaction.pending.notifications.removeSubrange(notifications...)
+    }
+    session.valueWarnings?.forget(after: warnings)
+    restoreVariables()
+  }
+}

@@ -1,0 +1,67 @@
+import EventLoop
+import Metadata
+import MySQLValues
+import PreparedStatements
+import SQLRoutines
+import SQLTypes
+
+/// How a statement's behaviour depends on the client's SQL dialect. All dialects share the trees of statements.
+@LoopActor
+package protocol Dialect {
+  /// The schema that the session has chosen with a statement, for the list of sessions; nil if there is none.
+  var chosenSchema: String? { get }
+  /// Where the session notes the keys that it generates; nil if it does not repeat statements whose keys are taken.
+  var generatedKeys: GeneratedKeys? { get }
+  /// Whether an upsert may change the same row twice.
+  var upsertsRowTwice: Bool { get }
+  /// Whether NO ACTION lets a referenced key go if another row of the statement takes it.
+  var letsKeysChangeRows: Bool { get }
+  /// Whether REPEATABLE READ is InnoDB's: see `SessionTransaction.writesNewest`.
+  var writesNewestRows: Bool { get }
+  /// Whether the functions and triggers of a statement always see its writes.
+  var readsOwnWrites: Bool { get }
+  /// Whether DDL, DO and the like fix the snapshot of their transaction.
+  var utilitiesTakeSnapshots: Bool { get }
+  /// Whether a result is sent to its end before the next statement begins.
+  var sendsWholeResults: Bool { get }
+
+  /// Whether CREATE TABLE makes one key of several equal ones.
+  var mergesEqualKeys: Bool { get }
+  /// Whether the empty name in ALTER ROLE means the current user.
+  var emptyRoleNameIsCurrentUser: Bool { get }
+  /// Whether DROP ROLE revokes the role's privileges, instead of failing because of them.
+  var dropsPrivilegesWithRole: Bool { get }
+  /// Whether a privilege depends on its grantor. If not, it counts as granted by the owner, and REVOKE always cascades.
+  var tracksGrantors: Bool { get }
+  /// Whether GRANT and REVOKE only warn about privileges that the role may not pass on.
+  var allowsPartialGrants: Bool { get }
+
+  /// Returns what gives the dialect's variables their present values again, for a statement that must run once more.
+  func saveVariables() -> @LoopActor () -> Void
+  /// Calls a function that needs the dialect's state of the session. The first argument is its name.
+  func callSessionFunction(_ arguments: [StoredValue]) async throws(SQLError) -> StoredValue
+  /// nil if the session has no variables of MySQL's dialect.
+  var programHost: (any ProgramHost)? { get }
+}
+
+/// What MySQL's stored programs need of a session of that dialect.
+@LoopActor
+package protocol ProgramHost: AnyObject {
+  /// `@name`, `@@name` or `name()`; nil if there is no such thing.
+  func variable(_ name: String) -> MySQLValue?
+  func setVariable(_ name: String, to value: MySQLValue)
+  /// - Parameter collect: takes the result of a query whose rows are not for the client.
+  func run(_ statement: TopLevelStatement, collect: (StatementResult) async throws(SQLError) -> Void)
+    async throws(SQLError) -> Int
+}
+
+/// The keys that AUTO_INCREMENT has generated in the running statement.
+@LoopActor
+package final class GeneratedKeys {
+  /// Those of rows that are not sent yet.
+  package var unsent: Set<Int64> = []
+  /// The sequence of the last rows that were sent.
+  package var sequence: ObjectID?
+
+  package init() {}
+}

@@ -1,0 +1,45 @@
+import FoundationEssentials
+import Logging
+import OperationsWire
+import PreparedStatements
+import ProtocolOperations
+import SQLTypes
+import SessionModel
+import Settings
+
+/// What a session does or did last. Times are microseconds since 1970.
+package struct SessionActivity {
+  package var start: Int64 = 0
+  package var command: PreparedCommand?
+  package var changed: Int64 = 0
+  /// A write that commits at once has a name of its own on the shard.
+  package var lastName: [UInt8]?
+}
+
+/// A client's statement while it runs.
+package struct StatementRun {
+  package var command: PreparedCommand
+  package var parameters: [StoredValue]
+  package var start: Int64
+  /// How many runs of a pipeline it stands for.
+  package var calls = 1
+  /// Set when it has succeeded.
+  package var outcome: StatementOutcome?
+}
+
+extension SessionState {
+  /// Makes a client's statement the running one.
+  package func begin(_ command: PreparedCommand, _ parameters: [StoredValue]) -> StatementScope {
+    let scope = newScope()
+    (activity.command, activity.changed) = (command, statementMicroseconds + postgresEpochMicroseconds)
+    scope.run = StatementRun(command: command, parameters: parameters, start: activity.changed)
+    self.scope = scope
+    return scope
+  }
+
+  /// Shows others a statement that waits for a table lock before it has a plan.
+  package func waitsToPlan(_ command: PreparedCommand) {
+    statementMicroseconds = services.now
+    (activity.command, activity.changed) = (command, services.clock())
+  }
+}

@@ -1,0 +1,322 @@
+import AdvisoryLocking
+import EventLoop
+import LocalSQL
+import LoopPeers
+import Metadata
+import NameLookup
+import SQLPlan
+import SQLTypes
+import SessionModel
+import Settings
+import ShardClient
+import StorageModel
+import SystemCatalog
+
+/// What all steps of a session's statements share: its role, settings and view of the catalog, its transaction and locks, and the
+/// running statement. It runs nothing itself, and leads to nothing that does.
+@LoopActor
+package final class SessionState: CatalogUser {
+  package let services: ExecutionServices
+  package var dialect: any Dialect
+  /// The authenticated role.
+  package let login: RoleDefinition
+  /// The role in whose name statements run: see SET ROLE.
+  package private(set) var user: String
+  package private(set) var roleID: ObjectID
+  package var isSuperuser: Bool {
+    let index = services.metadata.catalogIndex
+    if knownSuperuser.index != index || knownSuperuser.role != roleID {
+      knownSuperuser = (index, roleID, services.metadata.image.roles[roleID]?.isSuperuser == true)
+    }
+    return knownSuperuser.value
+  }
+  private var knownSuperuser: (index: UInt64, role: ObjectID?, value: Bool) = (0, nil, false)
+  package var knownPrivileges: KnownPrivileges = (nil, nil, [:])
+  package let database: String
+  package let databaseID: ObjectID
+  /// The same, nil for the first database, as schemas have it.
+  package var otherDatabaseID: ObjectID? { databaseID == WellKnown.firstDatabase ? nil : databaseID }
+  /// The session as the metadata log knows it.
+  package let reference: SessionReference
+  package let epoch: SessionEpoch
+  /// It has logged in while the loop was fenced, perhaps against an old catalog. So it never runs a statement.
+  package var hasStaleLogin = false
+  package var temporary = TemporaryObjects() {
+    didSet {
+      cachedInfo = nil
+      conversionIndex = nil
+      seenCatalog = SeenCatalog()
+    }
+  }
+  var seenCatalog = SeenCatalog()
+  package weak var client: (any SessionClient)?
+  package var settings = SessionSettings() {
+    didSet {
+      cachedInfo = nil
+      (cachedFormats, cachedShardSettings) = (nil, nil)
+      statementSettings = StatementSettings(settings)
+      settingsVersion += 1
+      followRole()
+      conversionIndex = nil
+    }
+  }
+  /// The role outside of SECURITY DEFINER functions. It keeps its id, because a new role may take a dropped one's name.
+  private var ownRole: (name: String, id: ObjectID)
+  private var definer: String?
+  package private(set) var statementSettings = StatementSettings(SessionSettings())
+  private var settingsVersion: UInt64 = 0
+  /// Changes whenever the search path or the role may have changed.
+  package private(set) var contextVersion: UInt64 = 0
+  private var cachedInfo: SessionInfo? { didSet { contextVersion += 1 } }
+  private var cachedFormats: ValueFormats?
+  private var cachedShardSettings: ShardSession.Settings?
+  private var cachedConversion = ConversionContext.standard
+  /// The index of the catalog that it knows; nil if it is out of date.
+  private var conversionIndex: UInt64?
+  private var conversionVersion: UInt64 = 0
+
+  /// The current transaction, implicit or a block.
+  package var transaction: SessionTransaction? {
+    didSet {
+      if (oldValue == nil) == (transaction == nil) { return }
+      if transaction == nil { services.counter.gaveBack(.transaction) } else { services.counter.took(.transaction) }
+      if transaction == nil, !unheard.isEmpty, channelsBeforeCommit == nil { deliverNotifications() }
+    }
+  }
+  package var commitProgress = CommitProgress.notSent
+  /// Remaining statements of a query of several. They run in one transaction, as in a block.
+  package var statementsLeft = 0
+  /// Set by MySQL's dialect.
+  package var valueWarnings: ValueWarnings? { didSet { conversionIndex = nil } }
+  /// Whether the running statement shares its transaction with others.
+  package var isInBlock: Bool {
+    transaction.map { $0.isBlock || $0.definesInPipeline } == true || statementsLeft > 0 || routines.depth > 0
+  }
+  package var routines = RoutineState()
+  /// LISTEN, and the notifications that wait for the end of the transaction.
+  package var channels: Set<ExactText> = []
+  /// Set while a LISTEN commits, when `channels` already has the new ones.
+  package var channelsBeforeCommit: Set<ExactText>?
+  var unheard: [(pid: Int32, item: Notification)] = []
+
+  /// The definition that runs, for errors: `CREATE TABLE`.
+  package var definitionName = ""
+  /// The same for the metadata log.
+  package var definitionStatement: SchemaStatement?
+  /// ALTER TABLE reads and rewrites all rows, without policies and triggers.
+  package var isAltering: Bool { definitionStatement != nil && definitionName == "ALTER TABLE" }
+
+  package var sequences = SessionSequences()
+  package var activity = SessionActivity()
+  /// The scope of the running statement.
+  package var scope: StatementScope?
+  package var isClosed = false
+  /// SQL functions of the local SQLite that call the session.
+  private let functions: any LocalSessionFunctions
+  package let tableLocks: SessionTableLocks
+  /// Made with the first lock.
+  private var knownAdvisoryLocks: AdvisoryLocks?
+  package var advisoryLocks: AdvisoryLocks {
+    if let knownAdvisoryLocks { return knownAdvisoryLocks }
+    let locks = AdvisoryLocks(self, services.advisoryLocks)
+    knownAdvisoryLocks = locks
+    return locks
+  }
+  /// nil if the session has never had any.
+  package var usedAdvisoryLocks: AdvisoryLocks? { knownAdvisoryLocks }
+  /// When the running statement began: microseconds since 2000-01-01 UTC.
+  package var statementMicroseconds: Int64 = 0
+
+  package init(
+    services: ExecutionServices, dialect: any Dialect, role: RoleDefinition, database: DatabaseDefinition,
+    client: any SessionClient, functions: any LocalSessionFunctions
+  ) {
+    (self.services, self.functions) = (services, functions)
+    self.dialect = dialect
+    user = role.name
+    roleID = role.id
+    (login, ownRole) = (role, (role.name, role.id))
+    self.database = database.name
+    databaseID = database.id
+    reference = services.nextSession()
+    epoch = SessionEpoch(services.loop.membership.current)
+    tableLocks = SessionTableLocks(reference, epoch, services.loop)
+    self.client = client
+  }
+
+  private func followRole() {
+    // A dropped role gets id 0, which has only the privileges of PUBLIC.
+    func id(of role: String) -> ObjectID { image.role(named: role)?.id ?? ObjectID(rawValue: 0) }
+    if case let name = settings.role ?? settings.sessionUser ?? login.name, name != ownRole.name {
+      ownRole = (name, name == login.name ? login.id : id(of: name))
+    }
+    let formerDefiner = exchange(&definer, with: settings.definer)
+    guard let definer else { return (user, roleID) = ownRole }
+    if definer != formerDefiner { (user, roleID) = (definer, id(of: definer)) }
+  }
+
+  /// Whether a statement can begin without waiting for an epoch or for overdue ON COMMIT actions.
+  package var isReady: Bool { !temporary.isOverdue && isServed }
+
+  /// The checks and the fresh state with which each statement begins, also on the short path.
+  package func admitStatement() throws(SQLError) {
+    try knownAdvisoryLocks?.check()
+    knownAdvisoryLocks?.statementBegan()
+    statementMicroseconds = services.now
+    (sequences.firstOfStatement, sequences.givenInStatement) = (nil, nil)
+    commitProgress = .notSent
+  }
+
+  /// Sends a notice unless `client_min_messages` suppresses it.
+  package func report(_ notice: SQLNotice) {
+    let threshold =
+      switch settings.known("client_min_messages") {
+      case "error": 4
+      case "warning": 3
+      case "notice": 2
+      case "log": 1
+      default: 0
+      }
+    let level =
+      switch notice.severity {
+      case .debug: 0
+      case .log: 1
+      case .notice: 2
+      case .warning: 3
+      // INFO is always sent.
+      case .info, .error, .fatal, .panic: 9
+      }
+    if level >= threshold { client?.report(notice) }
+  }
+
+  /// Sends all reported settings to the client.
+  package func reportAllSettings() {
+    for name in SettingTable.reportedNames {
+      client?.reportSetting(name: name, value: settings.known(name))
+    }
+  }
+}
+
+// MARK: What statements depend on
+
+extension SessionState {
+  /// A name for a transaction on the shards.
+  package func transactionName() -> [UInt8] {
+    activity.lastName = knownAdvisoryLocks?.transactionName() ?? services.names.next()
+    return activity.lastName ?? []
+  }
+
+  /// The catalog, with what the running transaction block has defined.
+  package var image: Image {
+    let log = services.metadata.image
+    guard let definitions = transaction?.definitions else { return visible(log) }
+    return visible(definitions.image(log))
+  }
+
+  /// Whether the session sees another catalog than others, so that it cannot share plans.
+  package var hasOwnCatalog: Bool { transaction?.definitions != nil }
+
+  package var sharedCatalogIndex: UInt64? { hasOwnCatalog ? nil : services.metadata.catalogIndex }
+
+  package var catalog: CatalogLookup { CatalogLookup(self) }
+
+  /// The session's state as planning needs it.
+  package var info: SessionInfo {
+    if let cachedInfo { return cachedInfo }
+    var info = SessionInfo(
+      user: user, database: database, searchPath: searchPath.map { $0 == "$user" ? user : $0 },
+      processID: client?.processID ?? 0,
+      timeZone: settings.known("TimeZone"), settings: settings.all)
+    info.timeZones = TimeZoneSource { TimeZones.found($0) }
+    cachedInfo = info
+    return info
+  }
+
+  /// That of `info`, without a copy of the rest.
+  package var plannedSearchPath: [String] { cachedInfo?.searchPath ?? info.searchPath }
+
+  /// The settings that affect how values are printed.
+  package var formats: ValueFormats {
+    if let cachedFormats { return cachedFormats }
+    let formats = ValueFormats(info.settings)
+    cachedFormats = formats
+    return formats
+  }
+
+  package var conversionContext: ConversionContext {
+    var (context, version) = (cachedConversion, conversionVersion)
+    update(&context, &version)
+    return context
+  }
+
+  package func update(_ context: inout ConversionContext, _ version: inout UInt64) {
+    let index = sharedCatalogIndex
+    if index == nil || index != conversionIndex {
+      cachedConversion = CatalogNames(image: image, session: info).conversion(
+        transactionTimeMicroseconds: 0, formats: formats)
+      cachedConversion.warn = valueWarnings?.add
+      (conversionIndex, conversionVersion) = (index, conversionVersion + 1)
+    }
+    if version != conversionVersion { (context, version) = (cachedConversion, conversionVersion) }
+    context.transactionTimestamp = transactionMicroseconds
+  }
+
+  package var moment: BriefExpressions.Moment { (conversionContext, statementMicroseconds) }
+
+  /// The result of now(): microseconds since 2000-01-01 UTC.
+  package var transactionMicroseconds: Int64 { transaction?.startMicroseconds ?? statementMicroseconds }
+
+  /// The session's state for functions that run on shards.
+  package var shardSession: ShardSession {
+    if cachedShardSettings?.epoch != epoch.number { cachedShardSettings = nil }
+    let shared =
+      cachedShardSettings
+      ?? ShardSession.Settings(
+        timeZone: info.timeZone, user: user,
+        sessionUser: settings.role != nil || settings.isInFunction ? settings.sessionUser ?? "" : "",
+        database: database,
+        formats: formats, workMemoryBytes: statementSettings.workMemoryBytes, epoch: epoch.number)
+    cachedShardSettings = shared
+    return ShardSession(
+      transactionTimeMicroseconds: transactionMicroseconds, statementTimeMicroseconds: statementMicroseconds, shared)
+  }
+
+  /// The catalog as the session's statements read it.
+  package var catalogView: CatalogView { CatalogView(image: image, session: info, parse: CatalogText.parse) }
+
+  /// The session's state for functions that run in the compute node's SQLite.
+  package var localContext: LocalContext {
+    let catalog = catalogView
+    let schemas = settings.searchPath.map { $0 == "$user" ? user : $0 }.filter {
+      catalog.image.schema(named: $0) != nil
+    }
+    var context = LocalContext(
+      catalog: catalog, functions: functions, sessionUser: settings.sessionUser ?? user, currentSchemas: schemas,
+      transactionTimeMicroseconds: transactionMicroseconds, statementTimeMicroseconds: statementMicroseconds,
+      transactionNumber: transaction?.number ?? 0)
+    context.stamp = stamp
+    context.warnings = valueWarnings
+    context.workMemoryBytes = statementSettings.workMemoryBytes
+    return context
+  }
+
+  /// Makes a waiting interpreter read the session again: another statement has run, at another time.
+  package func noteNewContext() { settingsVersion += 1 }
+
+  /// Changes when `localContext` does.
+  package var stamp: UInt64 { settingsVersion &+ services.metadata.catalogIndex &+ UInt64(transaction?.number ?? 0) }
+
+  /// The catalog as this session sees it, from an image of the whole cluster.
+  func visible(_ image: Image) -> Image {
+    guard temporary.schemaID != nil || image.databases.count > 1 else { return image }
+    return seenCatalog.of(image, from: databaseID, temporarySchema: temporary.schemaID)
+  }
+
+  /// The schemas searched for a name: the temporary one first, unless the setting names it.
+  package var searchPath: [String] {
+    let path = settings.searchPath
+    guard let id = temporary.schemaID, let schema = services.metadata.image.schemas[id], !path.contains("pg_temp")
+    else { return path }
+    return [schema.name] + path
+  }
+}

@@ -1,0 +1,185 @@
+import ClusterTransactions
+import Metadata
+import SQLPlan
+import SQLRoutines
+import SQLTree
+import SQLTypes
+import SessionCore
+import ShardClient
+
+/// Which snapshot a statement reads.
+extension TransactionControl {
+  /// Under REPEATABLE READ, the first statement of a block takes the snapshot of the whole block. So does a statement outside
+  /// of a block that needs more than single requests.
+  ///
+  /// - Parameter joins: the transaction is about to join a shard.
+  package func takeSnapshot(_ scope: StatementScope, joins: Bool = false) async throws(AttemptFailure) {
+    try failing { () throws(SQLError) in try followSettings() }
+    guard let transaction = session.transaction, transaction.machine.lacksSnapshot(joins: joins),
+      transaction.replicaReading == nil
+    else { return }
+    transaction.snapshot = try await failingAsync { () throws(SQLError) in
+      try await session.services.snapshots.take(scope.cancellation)
+    }
+  }
+
+  /// As in PostgreSQL, a utility statement also fixes its transaction's snapshot and isolation level, even if it reads no rows.
+  ///
+  /// - Parameter isLast: outside of a block, no statement follows in the transaction.
+  package func takeUtilitySnapshot(_ scope: StatementScope, isLast: Bool) async throws(SQLError) {
+    guard session.dialect.utilitiesTakeSnapshots, session.isInBlock || !isLast else { return }
+    if session.transaction?.isBlock == true { session.transaction?.machine.beginStatement(isLast: false) }
+    guard modes.isolation.hasOneSnapshot else { return }
+    beginImplicitly()
+    session.transaction?.machine.beginStatement(isLast: false)
+    try await withReplanning(scope) { () throws(AttemptFailure) in try await takeSnapshot(scope) }
+  }
+
+  /// Whether the next statement can send its request without `takeSnapshot` and `snapshot(for:)`.
+  package var needsNoSnapshot: Bool {
+    guard session.statementSettings.replicaReading == nil else { return false }
+    guard let transaction = session.transaction else { return true }
+    return transaction.replicaReading == nil && !transaction.machine.lacksSnapshot() && !transaction.hasTablesToKeep
+  }
+
+  /// The snapshot that a plain query shares with others although the transaction has none for all statements: under InnoDB's
+  /// REPEATABLE READ, with STABLE functions, or among the parts of a statement.
+  package func sharedSnapshot(
+    for analyzed: AnalyzedStatement, _ scope: StatementScope
+  ) async throws(SQLError) -> ClusterSnapshot? {
+    guard let transaction = session.transaction, !analyzed.dependencies.tables.isEmpty else { return nil }
+    let shared =
+      (skipsSnapshotOfQueries ? nil : transaction.snapshotOfQueries)
+      ?? session.scope?.sharedSnapshot(isNeeded: analyzed.dependencies.runsStableRoutines)
+    return try await snapshot(of: shared, scope)
+  }
+
+  /// In InnoDB, a subquery in SET, DO, IF or RETURN sees the latest committed rows, unless a SELECT has called its program.
+  private var skipsSnapshotOfQueries: Bool {
+    guard session.transaction?.snapshotOfQueries != nil else { return false }
+    let purpose = session.routines.statement?.purpose
+    if session.routines.computesClientValues { return purpose == nil || purpose == .expression }
+    guard purpose == .expression else { return false }
+    return session.scope.map { !$0.isNested || $0.isWithinWrite } ?? true
+  }
+
+  /// Such a subquery also locks the rows that it reads. That matters only if its transaction can write afterwards.
+  package var locksReadsOfExpression: Bool {
+    guard let transaction = session.transaction, transaction.mayLockGaps, transaction.replicaReading == nil else {
+      return false
+    }
+    guard !transaction.isBlock else { return skipsSnapshotOfQueries }
+    guard session.routines.statement?.purpose == .expression, let scope = session.scope else { return false }
+    return scope.isWithinWrite || scope.isNested && session.routines.computesClientValues
+  }
+
+  /// The first query that shares a snapshot takes it. nil if the transaction has one for all statements.
+  package func snapshot(of shared: SharedSnapshot?, _ scope: StatementScope) async throws(SQLError) -> ClusterSnapshot?
+  {
+    guard let shared, let transaction = session.transaction, !transaction.isRepeatableRead,
+      transaction.replicaReading == nil
+    else { return nil }
+    if shared.snapshot == nil { shared.snapshot = try await session.services.snapshots.take(scope.cancellation) }
+    return shared.snapshot
+  }
+
+  /// The image for which a plain query must be planned, because its tables were split or merged after the transaction's snapshot;
+  /// nil: the present one.
+  package func imageBeforeSplits(for analyzed: AnalyzedStatement) -> Image? {
+    guard session.transaction != nil, case .query(let plan) = analyzed.plan, plan.locks == nil, plan.rowLocks == nil,
+      analyzed.subqueryLocks.isEmpty, analyzed.parts.isEmpty
+    else { return nil }
+    return imageBeforeSplits(of: analyzed.dependencies.tables.keys)
+  }
+
+  package func imageBeforeSplits(of tables: some Sequence<ObjectID>) -> Image? {
+    guard let transaction = session.transaction, !transaction.readsNewest, !skipsSnapshotOfQueries else { return nil }
+    let snapshot = transaction.formerRoutes == nil ? transaction.querySnapshot.snapshot : transaction.snapshot
+    return snapshot?.beforeSplits(of: tables, in: session.image, isUsed: transaction.mayHaveWritten)
+  }
+
+  /// MySQL's START TRANSACTION WITH CONSISTENT SNAPSHOT.
+  package func takeQuerySnapshot() async throws(SQLError) {
+    guard session.statementSettings.replicaReading == nil else { return }
+    session.transaction?.querySnapshot.snapshot = try await newSnapshot()
+  }
+
+  /// The moment at which a statement begins that writes or locks the newest rows of several partitions; nil for others. See
+  /// `ShardFragment.beganAt`.
+  package func beginning(of fragments: [Fragment], _ scope: StatementScope) async throws(AttemptFailure)
+    -> ClusterSnapshot?
+  {
+    guard let first = fragments.first?.tablets.first?.tabletID, session.transaction?.isRepeatableRead == false,
+      fragments.contains(where: { $0.tablets.first?.tabletID != first })
+    else { return nil }
+    return try await snapshot(of: fragments, scope)
+  }
+
+  package func snapshot(of fragments: [Fragment], _ scope: StatementScope) async throws(AttemptFailure)
+    -> ClusterSnapshot
+  {
+    let tablets = Dictionary(grouping: fragments, by: \.shardID).mapValues { $0.flatMap(\.tablets).map(\.tabletID) }
+    return try await session.services.snapshots.take(of: tablets, scope.cancellation)
+  }
+
+  /// Runs statements that must also see rows which are later than the transaction's snapshot. Changing such a row fails with
+  /// 40001.
+  package func onNewestRows<Value>(_ body: () async throws(SQLError) -> Value) async throws(SQLError) -> Value {
+    guard let transaction = session.transaction else { return try await body() }
+    return try await transaction.reading(newest: true, body)
+  }
+
+  /// pg_export_snapshot().
+  package func exportSnapshot() async throws(SQLError) -> String {
+    guard let transaction = session.transaction, transaction.savepoints.isEmpty else {
+      throw SQLError(.activeSQLTransaction, "cannot export a snapshot from a subtransaction")
+    }
+    try refuseReplicaReading("export")
+    let snapshot: ClusterSnapshot
+    if let own = transaction.snapshot { snapshot = own } else { snapshot = try await newSnapshot() }
+    transaction.exportedSnapshots.append(snapshot)
+    return snapshot.name
+  }
+
+  /// SET TRANSACTION SNAPSHOT, with PostgreSQL's checks in their order.
+  package func importSnapshot(_ name: String) async throws(SQLError) {
+    if let transaction = session.transaction, transaction.machine.hasRun || !transaction.savepoints.isEmpty {
+      throw SQLError(.activeSQLTransaction, "SET TRANSACTION SNAPSHOT must be called before any query")
+    }
+    guard modes.isolation.hasOneSnapshot else {
+      throw SQLError(
+        .featureNotSupported,
+        "a snapshot-importing transaction must have isolation level SERIALIZABLE or REPEATABLE READ")
+    }
+    try refuseReplicaReading("import")
+    let snapshot = try await session.services.snapshots.find(name, before: newSnapshot())
+    beginImplicitly()
+    session.transaction?.snapshot = snapshot
+    session.transaction?.machine.beginStatement(isLast: false)
+  }
+
+  /// A new snapshot that belongs to no transaction.
+  package func keepSnapshot() async throws(SQLError) -> KeptSnapshot { KeptSnapshot(snapshot: try await newSnapshot()) }
+
+  /// The snapshot at the last record of a later image.
+  package func advance(_ kept: KeptSnapshot, to image: Image) -> KeptSnapshot {
+    KeptSnapshot(snapshot: session.services.snapshots.advance(kept.snapshot, to: image))
+  }
+
+  private func newSnapshot() async throws(SQLError) -> ClusterSnapshot {
+    try await session.inScope { (scope) throws(SQLError) in
+      try await session.services.snapshots.take(scope.cancellation)
+    }
+  }
+
+}
+
+extension Statement {
+  /// Whether `takeUtilitySnapshot` comes before it. Statements with a plan take their snapshot themselves.
+  package var beginsWithSnapshot: Bool {
+    switch self {
+    case .block, .copy, .explain, .prepare, .deallocate, .analyze, .cursor(.close): true
+    default: false
+    }
+  }
+}

@@ -1,0 +1,84 @@
+import Coordination
+import EventLoop
+import Metadata
+import PlanAdmission
+import SQLPlan
+import SQLTypes
+import SessionCore
+import ShardClient
+import TransactionSteps
+
+/// Sends a session's writes and locks to the shards.
+@LoopActor
+package final class ShardWriter {
+  package let session: SessionState
+  package let transactions: TransactionControl
+  let admission: Admission
+  /// So many of its next writes on several shards go to one after another: see `ShardWrites`.
+  var orderedWrites = 0
+
+  package init(_ session: SessionState, _ transactions: TransactionControl, _ admission: Admission) {
+    self.session = session
+    self.transactions = transactions
+    self.admission = admission
+  }
+
+  /// - Parameter lockTimeoutMilliseconds: nil uses the session's setting.
+  package func shards(_ scope: StatementScope, lockTimeoutMilliseconds: Int? = nil) -> ShardWrites {
+    ShardWrites(writer: self, scope: scope, lockTimeoutMilliseconds: lockTimeoutMilliseconds)
+  }
+
+  // MARK: Locks on tablets
+
+  /// NOWAIT waits this long for single writes, which hold a tablet for milliseconds.
+  private static let noWaitMilliseconds = 200
+
+  /// Locks tablets for writing until the end of the transaction.
+  ///
+  /// - Parameters:
+  ///   - isNoWait: throws 55P03 instead of waiting.
+  ///   - admitsRowLocks: others may go on locking rows without changing them.
+  package func lock(
+    _ tablets: [TabletTarget], _ scope: StatementScope, isNoWait: Bool = false, admitsRowLocks: Bool = false
+  ) async throws(AttemptFailure) {
+    let fragments = tablets.map { tablet in
+      WriteFragment(
+        fragment: Fragment(
+          shardID: tablet.shardID, tablets: [tablet], sql: "", parameters: [], columnCount: 0, isWrite: true),
+        rows: [[]], kind: admitsRowLocks ? .lockAgainstWrites : .tabletLock)
+    }
+    var outcome = WriteOutcome(columnCount: 0)
+    try await shards(
+      scope, lockTimeoutMilliseconds: isNoWait ? Self.noWaitMilliseconds : nil
+    ).send(fragments, &outcome)
+  }
+
+  /// The same for all tablets of a table.
+  package func lock(table: ObjectID, isNoWait: Bool = false) async throws(SQLError) {
+    try await session.inScope { (scope) throws(SQLError) in
+      try await transactions.withReplanning(scope) { () throws(AttemptFailure) in
+        try await lock(PartitionTree(table, image: session.image).leaves, scope, isNoWait: isNoWait)
+      }
+    }
+  }
+
+  /// SELECT … FOR UPDATE. The query then reads the latest rows, and they cannot change until the end of the
+  /// transaction.
+  package func lock(
+    _ locks: TabletLocks, _ parameters: [StoredValue], _ scope: StatementScope
+  ) async throws(AttemptFailure) {
+    try failing { () throws(SQLError) in try admission.check(locks) }
+    let tablets = Set(locks.relations.flatMap { $0.remaining(parameters) }).sorted { $0.tabletID < $1.tabletID }
+    guard !tablets.isEmpty else { return }
+    do {
+      try await lock(tablets, scope, isNoWait: locks.isNoWait)
+    } catch {
+      guard locks.isNoWait, case .failed(let failure) = error, failure.sqlState == .lockNotAvailable else {
+        throw error
+      }
+      let name = locks.relations.first?.name ?? ""
+      throw .failed(SQLError(.lockNotAvailable, "could not obtain lock on row in relation \"\(name)\""))
+    }
+  }
+
+}

@@ -1,0 +1,111 @@
+import Coordination
+import Metadata
+import SQLPlan
+import SQLTypes
+import StorageModel
+
+/// A fragment with its parameter rows.
+package struct WriteFragment {
+  package var fragment: Fragment
+  /// Values of ?1, ?2 … for each run. One empty row means one run without values.
+  package var rows: [[StoredValue]]
+  package var kind: ShardFragment.Kind
+  /// Whether it inserts or replaces `rows`, one per run.
+  var isInsert: Bool
+  /// See `InsertPlan.numbersRows`.
+  var isNumbered: Bool
+  /// The rows that it deletes go to another partition.
+  var movesRows: Bool
+  /// See `ShardFragment.locksGaps`.
+  package var locksGaps: Bool
+  /// See `ShardFragment.beganAt`.
+  package var beganAt: Timestamp?
+  /// The lock of a lookup. Rows that others refer to must only keep their keys.
+  package var strength: RowLockStrength
+  package var lockWait: LockWait
+
+  /// Each run changes one row, which it finds by its key.
+  var isByKey: Bool
+
+  package init(
+    fragment: Fragment, rows: [[StoredValue]], kind: ShardFragment.Kind = .change, isInsert: Bool = false,
+    isNumbered: Bool = false,
+    movesRows: Bool = false, locksGaps: Bool = false, beganAt: Timestamp? = nil, strength: RowLockStrength = .keyShare,
+    lockWait: LockWait = .block, isByKey: Bool = false
+  ) {
+    (self.fragment, self.rows, self.kind, self.isByKey) = (fragment, rows, kind, isByKey)
+    (self.isInsert, self.isNumbered, self.movesRows) = (isInsert, isNumbered, movesRows)
+    (self.locksGaps, self.beganAt, self.strength, self.lockWait) = (locksGaps, beganAt, strength, lockWait)
+  }
+
+  var isLookup: Bool { kind.changesNothing }
+  /// Whether each run writes or locks at most one row.
+  var isPerRow: Bool { isInsert || isLookup || isByKey || fragment.isKeyed }
+  var locking: WriteLocking { kind.locksTablet ? .tablet : fragment.isKeyed ? .keyedRows : .rows }
+}
+
+extension InsertPlan {
+  package var fragmentKind: ShardFragment.Kind {
+    switch onConflict {
+    case .fail: .insert
+    case .skip: .insertOrSkip
+    case .update: .upsert
+    case .replace: .change
+    }
+  }
+}
+
+extension [WriteFragment] {
+  package var rowCount: Int { reduce(0) { $0 + $1.rows.count } }
+}
+
+/// The fragments of one request, with the rows from which they were made, for errors.
+package struct WriteChunk {
+  package var shardID: ShardID
+  package var fragments: [ShardFragment] = []
+  var sources: [(fragment: WriteFragment, firstRow: Int)] = []
+}
+
+/// Splits fragments into requests of about a megabyte, which are encoded one at a time.
+package struct WriteChunks {
+  /// Approximate size of the values in one request.
+  private static let requestBytes = 1 << 20
+
+  package let fragments: [WriteFragment]
+  private let shardID: ShardID
+  private var place = 0
+  private var row = 0
+
+  package init(_ fragments: [WriteFragment], to shardID: ShardID) {
+    (self.fragments, self.shardID) = (fragments.filter { !$0.rows.isEmpty }, shardID)
+  }
+
+  package var isAtEnd: Bool { place == fragments.count }
+
+  package mutating func next() -> WriteChunk? {
+    var chunk = WriteChunk(shardID: shardID)
+    var bytes = 0
+    while !isAtEnd, bytes < Self.requestBytes {
+      let source = fragments[place]
+      let first = row
+      var parameters: [UInt8] = []
+      while row < source.rows.count, row == first || bytes + parameters.count < Self.requestBytes {
+        RowCodec.append(source.rows[row], to: &parameters)
+        row += 1
+      }
+      bytes += parameters.count
+      var fragment = ShardFragment(
+        source.kind, tablets: source.fragment.tablets.map(\.reference), sql: source.fragment.sql,
+        parameters: parameters,
+        parameterColumns: source.rows[first].count, parameterRows: row - first, locking: source.locking,
+        resultColumns: source.fragment.columnCount)
+      (fragment.movesRows, fragment.locksGaps, fragment.beganAt) = (source.movesRows, source.locksGaps, source.beganAt)
+      fragment.counting = source.fragment.counting
+      if source.isLookup { (fragment.unchangedStrength, fragment.lockWait) = (source.strength, source.lockWait) }
+      chunk.fragments.append(fragment)
+      chunk.sources.append((source, first))
+      if row == source.rows.count { (place, row) = (place + 1, 0) }
+    }
+    return chunk.fragments.isEmpty ? nil : chunk
+  }
+}

@@ -1,0 +1,85 @@
+import RowStreams
+import SQLTypes
+import SessionModel
+
+// Updated rows that are removed and inserted again: in another partition or piece, or because unique keys shift. Foreign keys see an
+// UPDATE. For a row that changes its partition, PostgreSQL's triggers see a DELETE and an INSERT too.
+extension RowwiseWrite {
+  /// Returns the changes that are complete. `reinsert` completes the others.
+  func move(_ changes: [Change]) async throws -> [Change] {
+    guard !changes.isEmpty else { return [] }
+    guard plan.conflict == nil || !changes.contains(where: \.leavesPartition) else {
+      throw SQLError(.featureNotSupported, "ON CONFLICT DO UPDATE cannot move a row to another partition")
+    }
+    guard !changes.contains(where: meetsTriggers) else {
+      var moved: [Change] = []
+      for change in changes { moved += try await moveThroughTriggers(change) }
+      return moved
+    }
+    let gone = try await sendChanges(changes, removes: true)
+    guard plan.reinsertsRows else { return try await arrive(gone) }
+    let rows = gone.map { [[$0.leaf?.storedID ?? .null], $0.old ?? [], $0.new ?? [], $0.others].flatMap(\.self) }
+    guard let width = rows.first?.count else { return [] }
+    removed = removed ?? RowStore(columnCount: width, session)
+    try await removed?.append(RowBatch(columnCount: width, rows: rows))
+    return []
+  }
+
+  func reinsert() async throws {
+    guard let removed = removed.take() else { return }
+    let (slices, leaves, width) = (removed.slices(scope.cancellation), leaves, plan.table.columns.count)
+    while let rows = try await slices.next() {
+      let changes = rows.map { row in
+        var rest = row
+        return Change(
+          event: .update, leaf: leaves[rest.removeFirst()], old: Array(rest.take(width)), new: Array(rest.take(width)),
+          others: Array(rest))
+      }
+      try await record(arrive(changes))
+    }
+  }
+
+  private func meetsTriggers(_ change: Change) -> Bool {
+    showsMove(change) && [change.departure, change.arrival].contains { !firing(rowMoment, $0).triggers.isEmpty }
+  }
+
+  private func showsMove(_ change: Change) -> Bool { change.leavesPartition && !hasMySQLTriggers }
+
+  private func moveThroughTriggers(_ given: Change) async throws -> [Change] {
+    guard given.leavesTablet else { return try await write([given]) }
+    guard given.leavesPartition else { return try await arrive(sendChanges([given], removes: true)) }
+    guard try await writes.triggers.fire([firing(rowMoment, given.departure)])[0] != nil,
+      var change = try await sendChanges([given], removes: true).first
+    else { return [] }
+    change.new = try await writes.triggers.fire([firing(rowMoment, change.arrival)])[0]
+    guard change.new == nil else { return try await arrive([change]) }
+    noteKeys(of: change.departure)
+    try await noteTriggers(of: change.departure)
+    return []
+  }
+
+  private func arrive(_ changes: [Change]) async throws -> [Change] {
+    let inserted = try await sendInserts(changes, isChecked: plan.table.partitioning != nil)
+    // The insertion of an upsert skips rows in conflict.
+    guard inserted.count == changes.count else {
+      throw SQLError(.uniqueViolation, "duplicate key value violates a unique constraint of \"\(plan.table.name)\"")
+    }
+    var arrived: [Change] = []
+    for (given, written) in zip(changes, inserted) {
+      var change = given
+      (change.new, change.destination) = (written.new, written.leaf)
+      noteKeys(of: change)
+      for part in showsMove(change) ? [change.departure, change.arrival] : [change] { try await noteTriggers(of: part) }
+      change.leaf = change.destination
+      arrived.append(change)
+    }
+    return arrived
+  }
+}
+
+extension RowwiseWrite.Change {
+  var leavesTablet: Bool { destination?.tabletID != leaf?.tabletID }
+  fileprivate var leavesPartition: Bool { destination?.tableID != leaf?.tableID }
+  fileprivate var departure: Self { Self(event: .delete, leaf: leaf, key: key, old: old) }
+  fileprivate var arrival: Self { Self(event: .insert, leaf: destination, new: new) }
+}

@@ -1,0 +1,215 @@
+import KeyConstraints
+import Queries
+import RowStreams
+import SQLPlan
+import SQLTypes
+import WriteRequests
+
+// How a rowwise write finds and changes the rows on the shards.
+extension RowwiseWrite {
+  func lockedRows(_ search: RowwisePlan.Search, _ values: [StoredValue], write: QueryExecution.Claim? = nil)
+    async throws -> RowStore
+  {
+    var queries = writes.queries
+    // ON CONFLICT and the actions of foreign keys must find the newest rows.
+    if plan.conflict == nil, session.transaction?.readsNewest == false { queries.searchSnapshot = scope.searchSnapshot }
+    if plan.isView { queries.shared = try await writes.transactions.snapshot(of: queries.searchSnapshot, scope) }
+    if let locks = search.rowLocks {
+      return try await queries.lockedRows(search.query, locks, values, scope, write: write)
+    }
+    return try await rowsOfLockedTablets(search.query, of: search, values, queries)
+  }
+
+  func rowsOfLockedTablets(
+    _ query: QueryPlan, of search: RowwisePlan.Search, _ values: [StoredValue], _ queries: QueryExecution
+  ) async throws -> RowStore {
+    try await writes.writer.lock(search.relation?.remaining(values) ?? [], scope)
+    let isMirror = search.relation?.tablets.first?.copies.isEmpty == false
+    let source = try await queries.open(query, values, scope, copies: isMirror ? .first : nil)
+    return try await queries.store(source, query.columnCount, scope)
+  }
+
+  /// MERGE chooses all actions before it writes. If it changes only one row, that row might as well have been the last.
+  func refuseEarlyCalls(of search: RowwisePlan.Search, _ found: RowStore) async throws {
+    var count = 0
+    try await forEachSlice(of: found, search) { count += $0.count { !$0.event.isEmpty } }
+    let writes = WritePlan.rowwise(plan).writes
+    guard count > 1, try await session.interpreting({ try $0.maySee(writes, from: search.earlyRoutines) }) else {
+      return
+    }
+    throw SQLError(
+      .featureNotSupported,
+      "MERGE of several rows is not supported if a condition calls a volatile function that may read \"\(plan.table.name)\"",
+      hint: "Declare the function STABLE, or use UPDATE and INSERT.")
+  }
+
+  /// The same for MySQL's LIMIT, which needs the whole condition in the search.
+  func refuseEarlyReads(_ found: RowStore) throws(SQLError) {
+    guard scope.usedByRoutines.take()?.contains(plan.table.id) == true, found.rowCount > 1 else { return }
+    throw SQLError(
+      .featureNotSupported,
+      "changing several rows with LIMIT is not supported if a function in WHERE reads \"\(plan.table.name)\"",
+      hint: "Use LIMIT 1, or select the keys first.")
+  }
+
+  /// The tablets that the search can find, by their ids.
+  package var leaves: [StoredValue: TabletTarget] {
+    Dictionary((plan.search?.relation?.tablets ?? []).map { ($0.storedID, $0) }) { first, _ in first }
+  }
+
+  /// The changes that a search has found. Those that no action takes have no event.
+  func forEachSlice(of found: RowStore, _ search: RowwisePlan.Search, _ body: ([Change]) async throws -> Void)
+    async throws
+  {
+    let (slices, leaves) = (found.slices(scope.cancellation), leaves)
+    var last: ArraySlice<StoredValue>?
+    let isFilteredLate = search.actions[0].late?.isFilter == true
+    while let rows = try await slices.next() {
+      var changes: [Change] = []
+      for var rest in rows {
+        let identity = rest.take(1 + search.keyCount)
+        let action = rest.removeFirst().integerValue.map { Int($0) }
+        let event = action.map { search.actions[$0].event } ?? []
+        var old = [StoredValue](repeating: .null, count: plan.table.columns.count)
+        for column in search.oldColumns { old[column] = rest.removeFirst() }
+        var new = old
+        for column in search.newColumns { new[column] = rest.removeFirst() }
+        var change = Change(event: event, new: new, others: Array(rest.prefix(search.otherCount)), action: action)
+        if event == .insert {
+          if action.flatMap({ search.actions[$0].late }) == nil { change.leaf = try leaf(for: new) }
+          changes.append(change)
+        } else if plan.isView || event.isEmpty || isFilteredLate || exchange(&last, with: identity) != identity {
+          (change.leaf, change.key, change.old) = (
+            identity.first.flatMap { leaves[$0] }, Array(identity.dropFirst()), old
+          )
+          if event != .update { change.new = nil }
+          if plan.conflict != nil || !end.tracked.skips(change) { changes.append(change) }
+        } else if search.isMerge {
+          throw Self.mergedTwice
+        }
+      }
+      try await body(changes)
+      if rows.count >= session.services.batches.sliceRows { await writes.nextTurn() }
+    }
+  }
+
+  func leaf(for row: [StoredValue]) throws -> TabletTarget? {
+    try plan.insertion.map { $0.router.tree.leaves[try $0.router.leaf(for: row)] }
+  }
+
+  /// Returns the rows that were inserted. ON CONFLICT also applies to those whose value another piece has.
+  func insertUnlessInConflict(_ changes: [Change]) async throws -> [Change] {
+    guard let insertion = plan.insertion, !insertion.guardedKeys.isEmpty,
+      try await UniqueKeyChecks(writes.keyAccess(scope)).mayConflict(changes.compactMap(\.new), insertion)
+    else {
+      let written = try await sendInserts(changes)
+      outcome.offered += changes.count
+      return written
+    }
+    guard changes.count > 1 else {
+      outcome.offered += 1
+      return []
+    }
+    let half = changes.count / 2
+    return try await insertUnlessInConflict(Array(changes[..<half])) + insertUnlessInConflict(Array(changes[half...]))
+  }
+
+  /// - Parameter isChecked: false for rows that come back to their table, and are checked as updated ones.
+  func sendInserts(_ changes: [Change], isChecked: Bool = true) async throws -> [Change] {
+    guard let insertion = plan.insertion else { return [] }
+    let fragments = try await writes.routed(insertion, changes.compactMap(\.new), parameters)
+    var sent = WriteOutcome(columnCount: plan.table.columns.count, checks: insertion.checks)
+    if isChecked, let known = keys.removeValue(forKey: .insert) { sent.keys = known }
+    try await send(fragments, &sent)
+    if isChecked { keys[.insert] = sent.keys }
+    return try (sent.rows?.rows ?? []).map { Change(event: .insert, leaf: try leaf(for: $0), new: $0) }
+  }
+
+  /// Returns the changes as they were written.
+  ///
+  /// - Parameter removes: deletes the rows of updates, which are about to be inserted again.
+  func sendChanges(_ changes: [Change], removes: Bool = false) async throws -> [Change] {
+    guard let event = changes.first?.event, let keyed = plan.changes[removes ? .delete : event] else { return [] }
+    var fragments: [WriteFragment] = []
+    // Who waits for a row that stays in its tablet will find it there again.
+    let groups = Dictionary(grouping: changes.indices) {
+      [changes[$0].leaf?.tabletID.rawValue ?? 0, removes && changes[$0].leavesTablet ? 1 : 0]
+    }
+    for (group, places) in groups.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
+      guard let leaf = changes[places[0]].leaf else { throw SQLError.heldMovingTable }
+      let fragment = keyed.fragment(leaf, parameters)
+      let common = try await writes.expressions.evaluate(fragment.parameters)
+      let rows = places.map { place in
+        var row = changes[place].key
+        for column in keyed.oldColumns { row.append(changes[place].old?[column] ?? .null) }
+        for column in keyed.newColumns { row.append(changes[place].new?[column] ?? .null) }
+        if keyed.returnedColumns != nil { row.append(.integer(Int64(place))) }
+        return row + common
+      }
+      fragments += fragment.forAllCopies.map {
+        WriteFragment(fragment: $0, rows: rows, movesRows: group[1] == 1, isByKey: true)
+      }
+    }
+    var sent = WriteOutcome(columnCount: fragments[0].fragment.columnCount)
+    try await send(fragments, &sent)
+    guard sent.affected == changes.count || plan.isOneOfSeveral else {
+      throw SQLError(
+        SQLState(rawValue: "27000"),
+        "tuple to be \(event == .update ? "updated" : "deleted") was already modified by an operation triggered by the current command",
+        hint: "Change other rows in an AFTER trigger.")
+    }
+    guard let columns = keyed.returnedColumns, let returned = sent.rows else { return changes }
+    var written = [Change?](repeating: nil, count: changes.count)
+    for index in 0..<returned.rowCount {
+      let place = Int(returned[index].last?.integerValue ?? 0)
+      written[place] = changes[place]
+      for (column, value) in zip(columns, returned[index]) { written[place]?.new?[column] = value }
+    }
+    return written.compactMap(\.self)
+  }
+
+  private func send(_ fragments: [WriteFragment], _ outcome: inout WriteOutcome) async throws {
+    try await writes.writer.shards(scope).send(fragments, &outcome)
+    session.routines.effects += 1
+  }
+
+  /// ON CONFLICT DO UPDATE, and REPLACE. Others may delete the row in the way before it is locked.
+  func upsert(_ proposed: Change) async throws {
+    guard let (search, count) = plan.conflict, let new = proposed.new else { return }
+    var misses = 0
+    while misses < 20 {
+      let inserted = try await write([proposed])
+      guard inserted.isEmpty else { return try await record(inserted) }
+      var first: Change?
+      let values = Array(parameters.prefix(count)) + new
+      try await forEachSlice(of: lockedRows(search, values), search) { first = first ?? $0.first }
+      first?.parameters = values
+      guard let found = first else {
+        misses += 1
+        continue
+      }
+      if found.event == .delete {
+        let before = outcome.affected
+        try await apply([found])
+        try await finishRows(withKeys: true)
+        // A trigger can keep the row.
+        if outcome.affected == before { misses += 1 }
+        continue
+      }
+      guard session.dialect.upsertsRowTwice || found.old.map(upserted.contains) != true && !end.tracked.skips(found)
+      else {
+        throw SQLError(.cardinalityViolation, "ON CONFLICT DO UPDATE command cannot affect row a second time")
+      }
+      return try await apply(found.event.isEmpty ? [] : [found])
+    }
+    throw SQLError(.serializationFailure, "could not serialize access due to concurrent update")
+  }
+}
+
+extension ArraySlice {
+  /// Removes the first elements and returns them.
+  package mutating func take(_ count: Int) -> ArraySlice {
+    defer { self = dropFirst(count) }
+    return prefix(count)
+  }
+}

@@ -1,0 +1,437 @@
+import EventLoop
+import KeyConstraints
+import Metadata
+import Queries
+import RowStreams
+import SQLPlan
+import SQLRoutines
+import SQLTypes
+import SessionCore
+import ShardClient
+import WriteRequests
+
+/// Runs a `RowwisePlan`. Rows go to the shards in batches, unless a trigger or a function could tell the difference.
+@LoopActor
+package final class RowwiseWrite {
+  package struct Change {
+    var event: Trigger.Kind
+    /// nil for a view.
+    var leaf: TabletTarget?
+    var key: [StoredValue] = []
+    var old: [StoredValue]?
+    var new: [StoredValue]?
+    /// What RETURNING and `LateValues` need besides the row.
+    var others: [StoredValue] = []
+    /// Set if an updated row is removed and inserted again.
+    var destination: TabletTarget?
+    /// The search's action for the row; nil if no search has found it.
+    var action: Int?
+    /// For ON CONFLICT: the statement's parameters and the proposed row.
+    var parameters: [StoredValue]?
+
+    /// The tablet and the key.
+    var identity: [StoredValue] { [leaf?.storedID ?? .null] + key }
+  }
+
+  let writes: WriteExecution
+  package var session: SessionState { writes.session }
+  package let plan: RowwisePlan
+  package let parameters: [StoredValue]
+  /// It holds this write while its triggers wait.
+  package unowned let end: StatementEnd
+  package var scope: StatementScope { end.scope }
+  package var outcome: WriteOutcome
+  /// What foreign keys have to check, by event.
+  package var keys: [Trigger.Kind: CheckedKeys] = [:]
+  /// The rows that INSERT … ON CONFLICT has written.
+  var upserted: Set<[StoredValue]> = []
+  /// Their values of AUTO_INCREMENT.
+  private var writtenKeys: [StoredValue] = []
+  /// The rows of the search, locked.
+  private var found: RowStore?
+  /// Rows that `reinsertsRows` has removed.
+  var removed: RowStore?
+  /// The rows of the search, until the first change that may need the key of another one.
+  var keyHolders: (rows: RowStore, events: Trigger.Kind)?
+  /// nil if no row may wait for another one's key.
+  var shifts: ShiftOrder?
+  /// The tablet and key of the last row that has met the condition of `LateValues`.
+  private var lastFiltered: [StoredValue] = []
+  package private(set) var batchRows: Int
+  private var armed: [[UInt32]: [ArmedTrigger]] = [:]
+  var after: AfterRows?
+  /// nil if no trigger has a transition table.
+  var transitions: [Trigger.Kind: StatementEnd.Transition]?
+  /// For the rows that stay in memory: those of transition tables, deferrable triggers and ON CONFLICT.
+  private var roomBytes: Int
+  lazy var hasTriggers = ([plan.table] + session.image.leaves(of: plan.table.id)).contains {
+    !session.image.triggers(of: $0.id).isEmpty
+  }
+
+  /// Whether the table has triggers of MySQL's dialect. They see no generated key before an insert, and a row's AFTER triggers
+  /// run before the next row begins.
+  lazy var hasMySQLTriggers = session.image.triggers(of: plan.table.id).contains {
+    session.image.mysqlOrder(of: $0) != nil
+  }
+
+  /// Whether the action of a foreign key could change rows that the statement has found, or miss that it is about to delete them.
+  lazy var keepsKeysForEnd =
+    plan.isOneOfSeveral || session.image.references(to: plan.table.id).contains { $0.table.id == plan.table.id }
+
+  /// If not, `ShiftOrder` sorts the rows whose keys shift.
+  private lazy var mayReinsert = !Publications(of: session.databaseID, session.image).tellsUpdates(of: plan.table.id)
+
+  var tableEvents: [StatementEnd.TableEvent] { plan.events.map { .init(table: plan.table.id, event: $0) } }
+  var rowMoment: Trigger.Kind { [.row, plan.isView ? .instead : .before] }
+
+  package init(
+    _ plan: RowwisePlan, _ parameters: [StoredValue], columnCount: Int, _ writes: WriteExecution,
+    _ end: StatementEnd
+  ) {
+    (self.plan, self.parameters, self.writes, self.end) = (plan, parameters, writes, end)
+    let session = writes.session
+    (outcome, roomBytes) = (WriteOutcome(returning: columnCount, session), session.statementSettings.workMemoryBytes)
+    batchRows = plan.isStepwise ? 1 : session.services.batches.sliceRows
+  }
+
+  /// Comes between `begin` and `finish`.
+  package func run() async throws {
+    switch plan.source {
+    case .search(let search):
+      guard let found = found.take() else { return }
+      try refuseEarlyReads(found)
+      if let delete = CascadingDelete(self, search, found) { return try await delete.run() }
+      if !search.earlyRoutines.isEmpty { try await refuseEarlyCalls(of: search, found) }
+      try await applyAll(found, search)
+      try await reinsert()
+    case .rows(.values(let rows), let automatic):
+      for group in plan.isStepwise ? rows.map({ [$0] }) : [rows] {
+        try await insert(writes.completed(group.map { $0.map { $0.bound(parameters) } }))
+      }
+      if let automatic, automatic.isReturned { writes.note(writtenKeys: writtenKeys, outcome, automatic) }
+    case .rows(.query(let query, let slots), _):
+      var queries = writes.queries
+      queries.isStepwise = plan.isStepwise
+      let source = try await queries.openForInsert(query, parameters, scope)
+      defer { source.close() }
+      let slices = RowSlices(source, scope.cancellation, size: batchRows)
+      while let rows = try await slices.next() {
+        try await insert(writes.completed(rows.map { row in slots.map { $0.parameter(row, parameters) } }))
+        if plan.isStepwise { (source as? LocalSource)?.enter(session.localContext) }
+      }
+    case .rows(.rows, _): break
+    }
+  }
+
+  package func begin() async throws {
+    let id = plan.table.id
+    if session.image.triggers(of: id).compactMap(\.trigger).contains(where: { !($0.oldTable + $0.newTable).isEmpty }) {
+      transitions = [:]
+    }
+    if scope.hasParts { try refuseOtherUpdateTriggers() }
+    let firings = tableEvents.filter { !end.hasBegun($0) }.map { Firing(triggers(.before, $0.event, on: id)) }
+    guard case .search(let search) = plan.source else {
+      try await writes.triggers.fire(firings)
+      if let insertion = plan.insertion { try await writes.lockMirror(insertion, scope) }
+      return
+    }
+    if firings.contains(where: { !$0.triggers.isEmpty }), let rows = try await fire(firings, before: search) {
+      return found = rows
+    }
+    if let insertion = plan.insertion { try await writes.lockMirror(insertion, scope) }
+    var isWritten = false
+    let write: QueryExecution.Claim = { [self] (rows) throws(AttemptFailure) in
+      isWritten = try await tryWriting(rows)
+      return isWritten
+    }
+    let rows = try await lockedRows(search, parameters, write: plan.isRepeatable ? write : nil)
+    found = isWritten ? nil : rows
+  }
+
+  /// Fires BEFORE STATEMENT triggers. If they write a table that the search reads, returns what it finds without their writes. A
+  /// search that locks rows would see those, so the tablets are locked instead.
+  private func fire(_ firings: [Firing], before search: RowwisePlan.Search) async throws -> RowStore? {
+    guard let transaction = session.transaction else { return nil }
+    let (savepoint, earlier) = (
+      writes.transactions.setSavepoint(in: transaction), exchange(&scope.changedByRoutines, with: [])
+    )
+    var (queries, query) = (writes.queries, search.query)
+    (queries.hiddenSince, query.rowLocks) = (savepoint.number, nil)
+    try await writes.triggers.fire(firings)
+    let changed = Set(scope.changedByRoutines.flatMap { $0.affectedTables(in: session.image) })
+    scope.changedByRoutines.formUnion(earlier)
+    let rows =
+      query.relations.contains { changed.contains($0.tableID) }
+      ? try await rowsOfLockedTablets(query, of: search, parameters, queries) : nil
+    transaction.machine.release(savepoint)
+    return rows
+  }
+
+  /// Changes rows that are not locked yet. false: one is gone, or its former values may be the cause of an error.
+  private func tryWriting(_ rows: RowStore) async throws(AttemptFailure) -> Bool {
+    found = rows
+    do { try await run() } catch {
+      (outcome, keys) = (WriteOutcome(returning: outcome.rows?.columnCount ?? 0, session), [:])
+      let failure = AttemptFailure(error)
+      guard case .failed(let cause) = failure, ["22", "23", "27"].contains(where: cause.sqlState.rawValue.hasPrefix)
+      else { throw failure }
+      return false
+    }
+    return true
+  }
+
+  /// Inserts complete rows.
+  package func insert(_ given: [[StoredValue]]) async throws {
+    var rows = given
+    if case .rows(_, let automatic?) = plan.source {
+      if !hasMySQLTriggers { try await writes.number(&rows, automatic) }
+      for place in rows.indices where automatic.replacesZero && rows[place][automatic.column].isNull {
+        rows[place][automatic.column] = .integer(0)
+      }
+    }
+    let changes = try rows.map { Change(event: .insert, leaf: hasMySQLTriggers ? nil : try leaf(for: $0), new: $0) }
+    guard plan.conflict != nil else { return try await apply(changes) }
+    if changes.count >= session.services.batches.triedRows, !hasTriggers, !plan.isStepwise,
+      try await insertIfAllAreNew(changes)
+    {
+      return
+    }
+    for change in changes {
+      for proposed in try await admit([change]) { try await upsert(proposed) }
+      try await finishRowForMySQL()
+    }
+  }
+
+  /// If no row meets a conflict, nobody can tell that they were inserted together. false: nothing was done.
+  private func insertIfAllAreNew(_ changes: [Change]) async throws -> Bool {
+    guard let transaction = session.transaction else { return false }
+    let before = (keys: keys, offered: outcome.offered, unsent: session.dialect.generatedKeys?.unsent ?? [])
+    let savepoint = writes.transactions.setSavepoint(in: transaction)
+    var inserted: [Change] = []
+    do { inserted = try await write(admit(changes)) } catch {
+      // The update of an earlier row may take away what this one has met.
+      guard case .failed(let cause) = AttemptFailure(error), cause.sqlState.rawValue.hasPrefix("23") else {
+        throw error
+      }
+    }
+    let areNew = inserted.count == changes.count
+    if !areNew {
+      try await writes.transactions.rollBack(transaction, to: savepoint)
+      (keys, outcome.offered) = (before.keys, before.offered)
+      session.dialect.generatedKeys?.unsent = before.unsent
+    }
+    transaction.machine.release(savepoint)
+    if areNew { try await record(inserted) }
+    return areNew
+  }
+
+  // MARK: The way of a row
+
+  /// Carries out changes of one event.
+  package func apply(_ given: [Change]) async throws {
+    if plan.isStepwise, given.count > 1 {
+      for change in given { try await apply([change]) }
+      return
+    }
+    let changes = try await passRules(withLateValues(given), areWritten: false)
+    guard let event = changes.first?.event else { return }
+    if changes.count > 1, batchRows > 1, try await triggersTellBatches(changes) { batchRows = 1 }
+    for start in stride(from: 0, to: changes.count, by: batchRows) {
+      var admitted = try await admit(Array(changes[start...].prefix(batchRows)))
+      let reinserts = plan.reinsertsRows && batchRows > 1 && mayReinsert
+      for place in admitted.indices where event == .update {
+        guard let leaf = try admitted[place].new.flatMap(leaf) else { continue }
+        if reinserts || !mayStay(admitted[place], ratherThanIn: leaf) { admitted[place].destination = leaf }
+      }
+      if reinserts || shifts == nil { try await store(admitted) } else { try await storeInShiftOrder(admitted) }
+      if batchRows == 1 { try await finishRowForMySQL() }
+    }
+  }
+
+  /// Writes admitted changes of one event.
+  package func store(_ changes: [Change]) async throws {
+    try await record(write(changes.filter { $0.destination == nil }) + move(changes.filter { $0.destination != nil }))
+  }
+
+  private func triggersTellBatches(_ changes: [Change]) async throws -> Bool {
+    let (tables, event) = (Set(changes.map { $0.leaf?.tableID }), changes[0].event)
+    if tables.contains(where: { triggers(.row, event, on: $0).contains(where: \.conditionMayRead) }) { return true }
+    let before = tables.flatMap { triggers(rowMoment, event, on: $0) }
+    let after = hasMySQLTriggers ? tables.flatMap { triggers(.row, event, on: $0) } : []
+    guard !plan.isView, case let all = before + after, !all.isEmpty else { return false }
+    // MySQL's triggers also share user variables.
+    if !before.isEmpty, !after.isEmpty { return true }
+    return try await !session.interpreting { try $0.seeOnlyTheirRow(all) }
+  }
+
+  private func withLateValues(_ given: [Change]) async throws -> [Change] {
+    guard var change = given.first, let late = change.action.flatMap({ plan.search?.actions[$0].late })
+    else { return given }
+    // A join may find a row several times, of which the first that meets the condition counts.
+    guard !late.isFilter || plan.isView || change.identity != lastFiltered,
+      let values = try await rows(late.query, over: self.given([change], areOld: change.old != nil), change.parameters)
+        .first
+    else { return [] }
+    lastFiltered = change.identity
+    for (column, value) in zip(late.columns, values) { change.new?[column] = value }
+    if change.event == .insert { change.leaf = try change.new.flatMap(leaf) }
+    return [change]
+  }
+
+  private func mayStay(_ change: Change, ratherThanIn leaf: TabletTarget) -> Bool {
+    leaf.tabletID == change.leaf?.tabletID
+      || leaf.tableID == change.leaf?.tableID && session.image.pieceKey(of: leaf.tableID) == nil
+  }
+
+  /// The changes that policies and BEFORE triggers let pass.
+  private func admit(_ changes: [Change]) async throws -> [Change] {
+    try await check(.old, changes)
+    var admitted = try await passTriggers(changes)
+    if hasMySQLTriggers, changes.first?.event == .insert {
+      var rows = admitted.compactMap(\.new)
+      if case .rows(_, let automatic?) = plan.source { try await writes.number(&rows, automatic) }
+      for (place, row) in rows.enumerated() { (admitted[place].new, admitted[place].leaf) = (row, try leaf(for: row)) }
+    }
+    try await check(.new, admitted)
+    return admitted
+  }
+
+  private func passTriggers(_ changes: [Change]) async throws -> [Change] {
+    let rows = try await writes.triggers.fire(changes.map { firing(rowMoment, $0) })
+    let times = try await writes.expressions.evaluate(plan.updateTimes.map { $0.value.bound(parameters) })
+    return zip(changes, rows).compactMap { given, row in
+      guard let row else { return nil }
+      var change = given
+      if change.new != nil { change.new = stamped(row, of: given, times) }
+      return change
+    }
+  }
+
+  /// ON UPDATE CURRENT_TIMESTAMP follows the row as functions and BEFORE triggers have left it, unless they have set the column.
+  private func stamped(_ row: [StoredValue], of change: Change, _ times: [StoredValue]) -> [StoredValue] {
+    guard !times.isEmpty, let old = change.old, let proposed = change.new, plan.search?.oldColumns.count == row.count
+    else { return row }
+    var (stamped, rest) = (row, row)
+    let stamps = zip(plan.updateTimes.map(\.column), times).filter { row[$0.0] == proposed[$0.0] }
+    for (column, _) in stamps { rest[column] = old[column] }
+    for (column, time) in stamps { stamped[column] = rest == old ? old[column] : time }
+    return stamped
+  }
+
+  /// Sends changes of one event, and notes their AFTER triggers. Returns them as they were written.
+  package func write(_ changes: [Change]) async throws -> [Change] {
+    guard !plan.isView, !changes.isEmpty else { return changes }
+    let written = try await changes[0].event == .insert ? insertUnlessInConflict(changes) : sendChanges(changes)
+    for change in written {
+      noteKeys(of: change)
+      try await noteTriggers(of: change)
+    }
+    return written
+  }
+
+  /// Tablets return what foreign keys need of inserted rows.
+  func noteKeys(of change: Change) {
+    guard let checks = plan.changes[change.event]?.checks, let old = change.old else { return }
+    keys[change.event, default: CheckedKeys(checks)].add(checks.values(of: change.new ?? old, old: old)[...])
+  }
+
+  func noteTriggers(of change: Change) async throws {
+    let tableID = change.leaf?.tableID ?? plan.table.id
+    let armed = triggers(.row, change.event, on: tableID)
+    guard !armed.isEmpty else { return }
+    if after == nil { after = AfterRows(columnCount: plan.table.columns.count, session) }
+    var row = AfterRows.Row(event: change.event, tableID: tableID, old: change.old, new: change.new)
+    if armed.contains(where: \.isDecidedAtWrite) {
+      let firing = Firing(armed, old: change.old, new: change.new)
+      row.skipped = try await session.interpreting { try $0.skippedTriggers(of: firing) }
+    }
+    after?.append(row)
+    if armed.contains(where: \.trigger.isDeferrable) { try keep(change) }
+  }
+
+  /// Counts written rows, and keeps what the end of the statement needs of them.
+  func record(_ changes: [Change]) async throws {
+    try await after?.flush()
+    guard !changes.isEmpty else { return }
+    try await check(.written, changes)
+    _ = try await passRules(changes, areWritten: true)
+    if case .rows(_, let automatic?) = plan.source, automatic.isReturned {
+      writtenKeys += changes.compactMap { $0.new?[automatic.column] }
+    }
+    for change in changes {
+      let counting = change.event == .update ? plan.counting : nil
+      outcome.affected += counting.map { Int(change.old == change.new ? $0.unchanged : $0.changed) } ?? 1
+    }
+    for change in changes where transitions != nil || plan.conflict != nil || plan.tracksRows {
+      try keep(change)
+      if plan.tracksRows { end.tracked.add(change) }
+      if let old = change.old { transitions?[change.event, default: ([], [])].old.append(old) }
+      if let new = change.new { transitions?[change.event, default: ([], [])].new.append(new) }
+      if let new = change.new, plan.conflict != nil { upserted.insert(new) }
+    }
+    // REPLACE returns only the new rows.
+    switch changes[0].event == .delete && plan.conflict != nil ? nil : plan.returning {
+    case .values(let slots)?:
+      let rows = given(changes).map { row in slots.map { $0.parameter(row[...], parameters) } }
+      for row in try await writes.completed(rows) { outcome.rows?.append(row) }
+    case .query(let query)?: for row in try await rows(query, over: given(changes)) { outcome.rows?.append(row) }
+    case nil: break
+    }
+    var stored = exchange(&outcome, with: WriteOutcome(columnCount: 0))
+    defer { outcome = stored }
+    try await stored.storeRows()
+  }
+
+  private func keep(_ change: Change) throws {
+    roomBytes -= [change.old ?? [], change.new ?? []].joined().reduce(0) { $0 + $1.memoryBytes }
+    guard roomBytes >= 0 else { throw SQLError.outOfWorkMemory(session.settings.known("work_mem")) }
+  }
+
+  func firing(_ moment: Trigger.Kind, _ change: Change) -> Firing {
+    Firing(triggers(moment, change.event, on: change.leaf?.tableID), old: change.old, new: change.new)
+  }
+
+  package func triggers(_ moment: Trigger.Kind, _ event: Trigger.Kind, on leaf: ObjectID?) -> [ArmedTrigger] {
+    guard hasTriggers, moment.contains(.row) || !plan.isHeir else { return [] }
+    let key = [moment.union(event).rawValue, (leaf ?? plan.table.id).rawValue]
+    if let known = armed[key] { return known }
+    let columns = Set(plan.search?.actions.filter { $0.event == .update }.flatMap(\.columns) ?? [])
+    armed[key] = writes.triggers.armed(
+      moment, event, on: leaf ?? plan.table.id, columns: columns,
+      rowType: .record(of: plan.table.columns.map { .init(name: $0.name, type: $0.type) }))
+    return armed[key] ?? []
+  }
+
+  // MARK: Queries over the rows
+
+  private func check(_ moment: RowwisePlan.Check.Moment, _ changes: [Change]) async throws {
+    for check in plan.checks where check.moment == moment && check.event == changes.first?.event {
+      guard try await rows(check.query, over: given(changes, areOld: moment == .old)).isEmpty else { throw check.error }
+    }
+  }
+
+  private func given(_ changes: [Change], areOld: Bool = false) -> [[StoredValue]] {
+    changes.map { change in
+      let hidden = repeatElement(
+        StoredValue.integer(Int64(change.leaf?.tableID.rawValue ?? 0)), count: plan.hiddenCount)
+      let row: [StoredValue] = (areOld ? nil : change.new) ?? change.old ?? []
+      return row + hidden + change.others
+    }
+  }
+
+  /// Its subqueries see the rows from before the statement.
+  private func rows(_ query: QueryPlan, over given: [[StoredValue]], _ values: [StoredValue]? = nil) async throws
+    -> [[StoredValue]]
+  {
+    let outer = exchange(&session.routines.writtenRows, with: given)
+    defer { session.routines.writtenRows = outer }
+    var queries = writes.queries
+    queries.hiddenSince = scope.startSavepoint
+    if scope.startSavepoint != nil, !query.relations.isEmpty {
+      let isOneOfSeveral = plan.conflict != nil || given.count >= batchRows
+      queries.shared = try await writes.transactions.snapshot(
+        of: scope.sharedSnapshot(isNeeded: isOneOfSeveral), scope)
+    }
+    return try await queries.drain(queries.open(query, values ?? parameters, scope), query.columnCount, scope).rows
+  }
+}

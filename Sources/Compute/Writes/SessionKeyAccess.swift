@@ -1,0 +1,115 @@
+import EventLoop
+import KeyConstraints
+import Metadata
+import Planning
+import SQLPlan
+import SQLTypes
+import SessionCore
+import ShardClient
+import TableLocking
+import WriteRequests
+
+/// Runs the checks of keys as steps of a session's statement.
+@LoopActor
+struct SessionKeyAccess: KeyAccess {
+  let writes: WriteExecution
+  var session: SessionState { writes.session }
+  let scope: StatementScope
+
+  var image: Image { session.image }
+  var batchSize: Int { session.services.batches.keys }
+  var isRepeatableRead: Bool { session.transaction?.isRepeatableRead == true }
+  var letsKeysChangeRows: Bool { session.dialect.letsKeysChangeRows || session.isAltering }
+  var deferred: DeferredReferences? { session.transaction?.references }
+
+  func changeDeferred(_ change: (inout DeferredReferences) -> Void) {
+    if let transaction = session.transaction { change(&transaction.references) }
+  }
+
+  func checksReferences(of table: ObjectID) -> Bool { writes.checksReferences(of: table) }
+
+  func detail(for table: TableDefinition) -> ViolationDetail? {
+    guard session.catalog.mayShowRows(of: table) else { return nil }
+    return ViolationDetail(table: table, image: image, context: session.conversionContext)
+  }
+
+  func evaluate(_ rows: [[PlanParameter]]) async throws(SQLError) -> [[StoredValue]] {
+    try await writes.completed(rows)
+  }
+
+  func rows(of query: BoundKeyStatement) async throws(SQLError) -> [[StoredValue]] {
+    do {
+      return try await writes.internalStatements.rows(of: InternalStatement(query), scope).rows
+    } catch {
+      guard error.cause == .droppedConstraint else { throw error }
+      return []
+    }
+  }
+
+  func newestRows(of query: BoundKeyStatement) async throws(SQLError) -> [[StoredValue]] {
+    try await writes.transactions.onNewestRows { () throws(SQLError) in try await rows(of: query) }
+  }
+
+  func write(_ statement: BoundKeyStatement) async throws(SQLError) -> Int {
+    try await writes.internalStatements.write(InternalStatement(statement), scope)
+  }
+
+  func lockReferenced(_ keys: [[StoredValue]], by key: ForeignKeyDefinition) async throws(SQLError) -> Set<
+    [StoredValue]
+  > {
+    try await writes.lockCommands.take([TableLock(key.referencedTableID, .rowShare)])
+    return try await writes.transactions.withReplanning(scope) { () throws(AttemptFailure) in
+      guard let lookup = writes.keyLookup(key, .find) else { return Set<[StoredValue]>() }
+      let fragments = lookup.fragments(keys, near: session.transaction?.shards.joined ?? []).map { part in
+        WriteFragment(fragment: part.fragment, rows: part.rows.map { keys[$0] }, kind: .rowLocks)
+      }
+      var outcome = WriteOutcome(columnCount: key.columns.count)
+      try await writes.writer.shards(scope).send(fragments, &outcome)
+      return Set(outcome.rows?.rows ?? [])
+    }
+  }
+
+  func lockValues(_ hashes: [UInt64], in table: TableDefinition) async throws(SQLError) {
+    try await writes.transactions.onNewestRows { () throws(SQLError) in
+      try await writes.transactions.withReplanning(scope) { () throws(AttemptFailure) in
+        var outcome = WriteOutcome(columnCount: 0)
+        try await writes.writer.shards(scope).send(homes(of: hashes, in: table), &outcome)
+      }
+    }
+  }
+
+  private func homes(of hashes: [UInt64], in table: TableDefinition) -> [WriteFragment] {
+    let image = session.image
+    return PartitionTree(table.id, image: image).leaves.map { leaf in
+      let piece = image.tablets[leaf.tabletID]?.piece
+      return WriteFragment(
+        fragment: Fragment(
+          shardID: leaf.shardID, tablets: [leaf], sql: "", parameters: [], columnCount: 0, isWrite: true),
+        rows: hashes.filter { piece?.holds(hash: $0) ?? true }.map { [.integer(Int64(bitPattern: $0))] },
+        kind: .valueLocks)
+    }.filter { !$0.rows.isEmpty }
+  }
+}
+
+extension WriteExecution {
+  func keyAccess(_ scope: StatementScope) -> SessionKeyAccess { SessionKeyAccess(writes: self, scope: scope) }
+
+  /// Whether neither the session nor the table has turned off the checks of foreign keys.
+  func checksReferences(of table: ObjectID) -> Bool {
+    checksForeignKeys && !session.statementSettings.isReplica
+      && session.image.option(OptionName.uncheckedReferences, of: table) == nil
+  }
+
+  func keyLookup(_ key: ForeignKeyDefinition, _ purpose: KeyLookup.Purpose) -> KeyLookup? {
+    session.services.keyLookups.lookup(
+      key, purpose, catalogIndex: session.sharedCatalogIndex, image: session.image)
+  }
+
+  /// Runs the deferred checks of these constraints; nil for all.
+  package func checkDeferredKeys(_ constraints: [ObjectID]? = nil) async throws(SQLError) {
+    guard session.transaction?.references.isEmpty == false else { return }
+    try await session.inScope { (scope) throws(SQLError) in
+      try await ForeignKeyChecks(keyAccess(scope)).checkDeferred(constraints)
+    }
+  }
+}

@@ -1,0 +1,106 @@
+import Metadata
+import Planning
+import SQLPlan
+import SQLTypes
+import WriteRequests
+
+extension WriteExecution {
+  /// Gives the rows their values of AUTO_INCREMENT. Neighbours get consecutive ones, on which drivers rely.
+  package func number(_ rows: inout [[StoredValue]], _ automatic: InsertPlan.AutoIncrement) async throws(SQLError) {
+    let (sequences, user) = (session.services.sequences, session.principal)
+    let (id, column) = (automatic.sequence, automatic.column)
+    var start = 0
+    while start < rows.count {
+      let isOpen = automatic.needsValue(rows[start])
+      let run = rows[start...].prefix { automatic.needsValue($0) == isOpen }.indices
+      start = run.upperBound
+      guard isOpen else {
+        try await advance(id, past: run.compactMap { rows[$0][column].integerValue }.max() ?? 0)
+        session.sequences.givenInStatement = rows[start - 1][column].integerValue
+        continue
+      }
+      if let check = automatic.check,
+        !sequences.caughtUp.contains(id) || check.missesOtherPartitions && sequences.available(id) < run.count
+      {
+        try await advance(id, past: highestValue(column, of: check.tableID))
+        sequences.caughtUp.insert(id)
+      }
+      while sequences.available(id) < run.count {
+        try await session.waiting { () throws(SQLError) in
+          try await sequences.extend(id, principal: user, demand: Int64(run.count))
+        }
+      }
+      for place in run {
+        guard let value = sequences.cached(id) else { break }
+        rows[place][column] = .integer(value)
+        session.sequences.gave(value, id)
+        if session.sequences.firstOfStatement == nil { session.sequences.firstOfStatement = value }
+        if automatic.check != nil { session.dialect.generatedKeys?.unsent.insert(value) }
+      }
+    }
+  }
+
+  /// What `number` and `markingGenerated` would make of one row; nil if they would have to wait. A generated value is not used up.
+  func numberedAtOnce(_ given: [StoredValue], _ automatic: InsertPlan.AutoIncrement) -> [StoredValue]? {
+    let (sequences, id, isGenerated) = (session.services.sequences, automatic.sequence, automatic.needsValue(given))
+    var row = given
+    if isGenerated {
+      guard automatic.check == nil || sequences.caughtUp.contains(id), let value = sequences.upcoming(id) else {
+        return nil
+      }
+      row[automatic.column] = .integer(value)
+    } else if sequences.pass(row[automatic.column].integerValue ?? 0, id) != nil {
+      return nil
+    }
+    guard automatic.check != nil else { return row }
+    session.dialect.generatedKeys?.sequence = id
+    return row + [.boolean(isGenerated && session.dialect.generatedKeys != nil)]
+  }
+
+  /// Makes the next value of a sequence at this node higher than this one.
+  private func advance(_ id: ObjectID, past value: Int64) async throws(SQLError) {
+    let (sequences, user) = (session.services.sequences, session.principal)
+    while let missing = sequences.pass(value, id) {
+      try await session.waiting { () throws(SQLError) in
+        try await sequences.extend(id, principal: user, demand: missing)
+      }
+    }
+  }
+
+  /// The highest value of an integer column, whatever the role may read; 0 without rows.
+  func highestValue(_ column: Int, of id: ObjectID) async throws(SQLError) -> Int64 {
+    guard let table = session.image.tables[id], let schema = session.image.schemas[table.schemaID] else { return 0 }
+    let names = [table.columns[column].name, schema.name, table.name].map(TextFunctions.quoteIdentifier)
+    let sql = "SELECT pg_catalog.max(\(names[0])) FROM \(names[1]).\(names[2])"
+    return try await transactions.onNewestRows { () throws(SQLError) in
+      try await session.inScope { scope throws(SQLError) in
+        try await internalStatements.rows(of: InternalStatement(sql), scope).values.first?.integerValue ?? 0
+      }
+    }
+  }
+
+  /// The rows, each followed by whether its value of AUTO_INCREMENT was generated, if the tablets check that.
+  func markingGenerated(_ rows: [[StoredValue]], _ automatic: InsertPlan.AutoIncrement?) -> [[StoredValue]] {
+    guard let automatic, automatic.check != nil else { return rows }
+    let keys = session.dialect.generatedKeys
+    keys?.sequence = automatic.sequence
+    return rows.map { row in
+      row + [.boolean(row[automatic.column].integerValue.flatMap { keys?.unsent.remove($0) } != nil)]
+    }
+  }
+
+  /// Notes the keys of the written rows for the client. A new value counts only if its row was inserted.
+  func note(writtenKeys values: [StoredValue], _ outcome: WriteOutcome, _ automatic: InsertPlan.AutoIncrement) {
+    let keys = values.compactMap(\.integerValue)
+    let (first, last) = (
+      session.sequences.firstOfStatement ?? .max, session.sequences.values[automatic.sequence] ?? .min
+    )
+    session.sequences.firstOfStatement =
+      keys.filter { $0 >= first && $0 <= last }.min() ?? (automatic.remembersExisting ? keys.last : nil)
+    session.sequences.givenInStatement = outcome.affected > 0 ? keys.last : nil
+  }
+}
+
+extension InsertPlan.AutoIncrement {
+  func needsValue(_ row: [StoredValue]) -> Bool { row[column].isNull || replacesZero && row[column] == .integer(0) }
+}

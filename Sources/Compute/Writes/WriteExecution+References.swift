@@ -1,0 +1,86 @@
+import KeyConstraints
+import SQLPlan
+import SQLTypes
+import SessionCore
+import ShardClient
+import TableLocking
+import WriteRequests
+
+/// INSERT of a few rows that refer to rows on their own shard: one request inserts them and locks what they refer to.
+extension WriteExecution {
+  private static let maximumRows = 100
+  /// So that there is one request (`WriteChunks`).
+  private static let maximumBytes = 256 << 10
+
+  /// Inserts the rows as a transaction of its own. false: that is not possible, or a referenced row seems to be missing.
+  /// Then nothing was done.
+  func insertWithReferences(
+    _ fragments: [WriteFragment], _ rows: [[StoredValue]], _ plan: InsertPlan, _ outcome: inout WriteOutcome,
+    _ scope: StatementScope
+  ) async throws(AttemptFailure) -> Bool {
+    guard plan.checks != nil, checksForeignKeys, session.transaction?.shards.joined.isEmpty == true,
+      let lookups = lookups(fragments, rows, plan, for: [.lock, .require])
+    else { return false }
+    var tried = outcome
+    do throws(AttemptFailure) {
+      try await writer.shards(scope).send(fragments + lookups, &tried, mayCommit: true)
+    } catch {
+      // The steps find out which key is missing, or find it with a transaction that has just committed.
+      guard case .failed(let failure) = error, failure.sqlState == .foreignKeyViolation else { throw error }
+      return false
+    }
+    outcome = tried
+    outcome.keys = nil
+    return true
+  }
+
+  /// The fragments that lock the referenced rows within a transaction; nil if `ForeignKeyChecks` must decide when and whether to.
+  func referenceLocks(_ fragments: [WriteFragment], _ rows: [[StoredValue]], _ plan: InsertPlan) -> [WriteFragment]? {
+    guard let checks = plan.checks, let transaction = session.transaction,
+      checksReferences(of: checks.tableID),
+      !checks.referencing.contains(where: { transaction.references.defers($0.reference.key) }),
+      let lookups = lookups(fragments, rows, plan, for: [.lock]),
+      checks.referencing.allSatisfy({
+        lockCommands.takesAtOnce(TableLock($0.reference.key.referencedTableID, .rowShare))
+      })
+    else { return nil }
+    return lookups
+  }
+
+  /// The fragments that lock the referenced rows; nil if more must be done.
+  private func lookups(
+    _ fragments: [WriteFragment], _ rows: [[StoredValue]], _ plan: InsertPlan, for purposes: [KeyLookup.Purpose]
+  ) -> [WriteFragment]? {
+    guard let checks = plan.checks, checks.distinct.isEmpty, plan.isPlain, rows.count <= Self.maximumRows,
+      rows.joined().reduce(0, { $0 + $1.memoryBytes }) <= Self.maximumBytes,
+      let shard = fragments.first?.fragment.shardID, fragments.allSatisfy({ $0.fragment.shardID == shard })
+    else { return nil }
+    var lookups: [WriteFragment] = []
+    for check in checks.referencing {
+      let key = check.reference.key
+      // The tablet may change values to fit `char(3)` and the like.
+      guard key.columns.allSatisfy({ plan.columnTypes[$0 - 1].modifier < 0 }) else { return nil }
+      var needed = KeySet()
+      for row in rows {
+        let values = key.columns.map { row[$0 - 1] }
+        if !values.contains(.null) {
+          needed.insert(values)
+        } else if key.options.isMatchFull, values.contains(where: { !$0.isNull }) {
+          return nil
+        }
+      }
+      guard !needed.keys.isEmpty else { continue }
+      for purpose in purposes {
+        guard let lookup = keyLookup(key, purpose) else { return nil }
+        let parts = lookup.fragments(needed.keys, near: [shard])
+        guard parts.allSatisfy({ $0.fragment.shardID == shard }),
+          parts.reduce(0, { $0 + $1.rows.count }) == needed.keys.count
+        else { return nil }
+        lookups += parts.map { part in
+          WriteFragment(fragment: part.fragment, rows: part.rows.map { needed.keys[$0] }, kind: .rowLocks)
+        }
+      }
+    }
+    return lookups
+  }
+}

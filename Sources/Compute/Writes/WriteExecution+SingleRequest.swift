@@ -1,0 +1,90 @@
+import Metadata
+import PreparedStatements
+import SQLPlan
+import SQLTypes
+import WriteRequests
+
+/// A write that needs one request, and no waiting before it.
+package struct SingleRequest {
+  package let chunk: WriteChunk
+  package var checks: ReferenceChecks?
+  /// See `WriteOutcome`.
+  package var offered = 0
+  package var lookups: Int?
+}
+
+extension WriteExecution {
+  private static let maximumRows = 16
+
+  /// nil: `write` has to do it, and nothing was done.
+  ///
+  /// - Parameter commits: the statement is a transaction of its own.
+  package func singleRequest(
+    of plan: WritePlan, _ parameters: [StoredValue], _ routes: PreparedRoutes, commits: Bool, returnsRows: Bool
+  )
+    -> SingleRequest?
+  {
+    switch plan {
+    case .modify(let modify):
+      // Any number of rows could come, which must be safe before a commit.
+      guard !(commits && returnsRows),
+        let route = routes.route(for: parameters)
+          ?? modify.bind(parameters).only.map({ routes.keep($0, for: parameters) }),
+        let values = expressions.evaluateAtOnce(routes.parameters, with: parameters)
+      else { return nil }
+      return chunk([change(route.fragment, values)]).map { SingleRequest(chunk: $0) }
+    case .insert(let insert): return commits && insert.checks != nil ? nil : singleRequest(of: insert, parameters)
+    case .rowwise: return nil
+    }
+  }
+
+  private func singleRequest(of plan: InsertPlan, _ parameters: [StoredValue]) -> SingleRequest? {
+    guard case .values(let given) = plan.source, given.count <= Self.maximumRows, plan.isPlain, !plan.numbersRows,
+      plan.autoIncrement == nil || given.count == 1, plan.arbiter == nil
+    else { return nil }
+    // A serial column's value is only looked at, until it is certain that it is used.
+    var sequence: ObjectID?
+    var rows: [[StoredValue]] = []
+    for row in given {
+      let values = expressions.evaluateAtOnce(row, with: parameters) { id in
+        guard exchange(&sequence, with: id) == nil, (try? admission.checkNextValue(id)) != nil else {
+          return nil
+        }
+        return session.services.sequences.upcoming(id)
+      }
+      guard let values else { return nil }
+      rows.append(values)
+    }
+    var isGenerated = false
+    if let automatic = plan.autoIncrement {
+      isGenerated = automatic.needsValue(rows[0])
+      guard sequence == nil, let row = numberedAtOnce(rows[0], automatic) else { return nil }
+      (rows[0], sequence) = (row, isGenerated ? automatic.sequence : nil)
+    }
+    guard let groups = try? plan.route(rows, parameters: parameters), groups.count == 1,
+      let common = expressions.evaluateAtOnce(groups[0].fragment.parameters)
+    else { return nil }
+    let inserts = [
+      WriteFragment(
+        fragment: groups[0].fragment, rows: common.isEmpty ? rows : rows.map { $0 + common }, kind: .insert,
+        isInsert: true)
+    ]
+    let lookups = plan.checks == nil ? [] : referenceLocks(inserts, rows, plan)
+    guard let lookups, let chunk = chunk(inserts + lookups) else { return nil }
+    if let sequence, let value = session.services.sequences.cached(sequence) { session.sequences.gave(value, sequence) }
+    if let automatic = plan.autoIncrement, case let value = rows[0][automatic.column].integerValue {
+      if isGenerated { session.sequences.firstOfStatement = value } else { session.sequences.givenInStatement = value }
+    }
+    return SingleRequest(chunk: chunk, checks: plan.checks, offered: rows.count, lookups: lookups.rowCount)
+  }
+
+  private func chunk(_ fragments: [WriteFragment]) -> WriteChunk? {
+    var chunks = WriteChunks(fragments, to: fragments[0].fragment.shardID)
+    let chunk = chunks.next()
+    return chunks.isAtEnd ? chunk : nil
+  }
+}
+
+extension [Fragment] {
+  fileprivate var only: Fragment? { count == 1 ? first : nil }
+}

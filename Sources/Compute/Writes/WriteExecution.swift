@@ -1,0 +1,171 @@
+import ClusterTransactions
+import Coordination
+import EventLoop
+import PlanAdmission
+import Planning
+import Queries
+import SQLPlan
+import SQLRoutines
+import SQLTypes
+import SessionCore
+import ShardClient
+import TransactionSteps
+import WriteRequests
+
+/// Runs the plans of writes. Either the tablets do all the work, or the compute node sees each row (`RowwiseWrite`). Both send
+/// their fragments by `ShardWrites`.
+@LoopActor
+package final class WriteExecution {
+  package let session: SessionState
+  package let transactions: TransactionControl
+  let lockCommands: TableLockCommands
+  let admission: Admission
+  package let plans: StatementPlans
+  package let expressions: ExpressionEvaluation
+  let queries: QueryExecution
+  let writer: ShardWriter
+  /// MySQL's `foreign_key_checks`.
+  package var checksForeignKeys = true
+  /// The rows that the last INSERT has not written, because others were in their way.
+  package var skippedRows = 0
+  package var triggers: Triggers { Triggers(session: session) }
+  package var internalStatements: InternalStatements { InternalStatements(writes: self) }
+
+  package init(
+    _ session: SessionState, _ transactions: TransactionControl, _ lockCommands: TableLockCommands,
+    _ admission: Admission, _ plans: StatementPlans, _ expressions: ExpressionEvaluation, _ queries: QueryExecution,
+    _ writer: ShardWriter
+  ) {
+    self.session = session
+    self.transactions = transactions
+    self.lockCommands = lockCommands
+    self.admission = admission
+    self.plans = plans
+    self.expressions = expressions
+    self.queries = queries
+    self.writer = writer
+  }
+
+  /// Runs an admitted plan. The checks of its keys and its AFTER triggers wait for the end.
+  ///
+  /// - Parameter mayCommit: whether the statement is a transaction of its own, so that it can commit at once.
+  package func write(
+    _ analyzed: AnalyzedStatement, _ usual: WritePlan, _ parameters: [StoredValue], _ end: StatementEnd, mayCommit: Bool
+  ) async throws(AttemptFailure) -> WriteOutcome {
+    for locks in analyzed.subqueryLocks { try await writer.lock(locks, parameters, end.scope) }
+    var plan = usual
+    if analyzed.stepwise != nil || analyzed.numbersRowsOnComputeNode {
+      plan = try await failingAsync { () throws(SQLError) in try await choose(usual, of: analyzed) }
+    }
+    var outcome = WriteOutcome(returning: analyzed.columns.count, checks: plan.checks, session)
+    switch plan {
+    case .insert(let insert): try await self.insert(insert, parameters, &outcome, end, mayCommit: mayCommit)
+    case .rowwise(let rowwise): outcome = try await write(rowwise, parameters, analyzed.columns.count, end)
+    case .modify(let modify):
+      do throws(AttemptFailure) {
+        try await write(modify, parameters, &outcome, end.scope, mayCommit: mayCommit)
+      } catch {
+        guard case .rowwise(let reinsertion)? = modify.reinsertion, case .failed(let failure) = error,
+          failure.sqlState == .uniqueViolation
+        else { throw error }
+        // The shard has undone the statement, which wrote a single tablet.
+        outcome = try await write(reinsertion, parameters, analyzed.columns.count, end)
+      }
+    }
+    finish(outcome, before: end)
+    return outcome
+  }
+
+  /// The stepwise plan if the statement's functions or triggers could tell the difference.
+  package func choose(_ usual: WritePlan, of analyzed: AnalyzedStatement) async throws(SQLError) -> WritePlan {
+    if let stepwise = analyzed.stepwise {
+      // The calls in RETURNING take turns with those that compute the rows.
+      let (functions, hasReturning) = (analyzed.dependencies.volatileRoutines, !analyzed.columns.isEmpty)
+      let setters =
+        analyzed.dependencies.readsSettings
+        ? functions.union(TriggersOfWrites(stepwise.writes, in: session.image).functionsBetweenRows) : []
+      let needsSteps = try await session.interpreting {
+        try $0.maySee(stepwise.writes, from: functions) || hasReturning && $0.mayWrite(functions)
+          || $0.mayChangeSettings(setters)
+      }
+      if needsSteps { return stepwise }
+    }
+    guard analyzed.numbersRowsOnComputeNode, case .rowwise(var plan) = usual,
+      case let triggers = TriggersOfWrites(usual.writes, in: session.image).functionsBetweenRows, !triggers.isEmpty,
+      try await session.interpreting({ try $0.mayUseSequences(triggers) })
+    else { return usual }
+    plan.isStepwise = true
+    return .rowwise(plan)
+  }
+
+  /// Notes what is left once the tablets have the rows.
+  package func finish(_ outcome: WriteOutcome, before end: StatementEnd) {
+    if let keys = outcome.uncheckedKeys { end.add(keys) }
+    skippedRows = outcome.offered - outcome.affected
+  }
+
+  private func write(
+    _ plan: ModifyPlan, _ parameters: [StoredValue], _ outcome: inout WriteOutcome, _ scope: StatementScope,
+    mayCommit: Bool
+  ) async throws(AttemptFailure) {
+    let bound = plan.bind(parameters)
+    let beginning = try await transactions.beginning(of: bound, scope)
+    defer { extendLifetime(beginning) }
+    let fragments = try await failingAsync { () throws(SQLError) in try await self.fragments(bound, beginning) }
+    try await writer.shards(scope).send(fragments, &outcome, mayCommit: mayCommit && plan.checks == nil)
+  }
+
+  /// The fragments of an UPDATE or DELETE, with the values of their parameters.
+  package func fragments(_ bound: [Fragment], _ beginning: ClusterSnapshot? = nil) async throws(SQLError)
+    -> [WriteFragment]
+  {
+    var list: [WriteFragment] = []
+    for fragment in bound {
+      list.append(change(fragment, try await expressions.evaluate(fragment.parameters), beginning))
+    }
+    return list
+  }
+
+  package func change(_ fragment: Fragment, _ values: [StoredValue], _ beginning: ClusterSnapshot? = nil)
+    -> WriteFragment
+  {
+    WriteFragment(
+      fragment: fragment, rows: [values], locksGaps: session.transaction?.locksGaps == true,
+      beganAt: beginning?.timestamp)
+  }
+
+  /// The rows of all tables are found before any is changed.
+  private func write(_ plan: RowwisePlan, _ parameters: [StoredValue], _ columnCount: Int, _ end: StatementEnd)
+    async throws(AttemptFailure) -> WriteOutcome
+  {
+    let writes = ([plan] + plan.companions).map {
+      RowwiseWrite($0, parameters, columnCount: columnCount, self, end)
+    }
+    do {
+      for write in writes { try await write.begin() }
+      for write in writes { try await write.run() }
+      if writes.contains(where: { $0.plan.isHeir && $0.outcome.affected > 0 }) {
+        try writes[0].refuseTransitionTables()
+      }
+    } catch {
+      throw AttemptFailure(error)
+    }
+    for write in writes { write.finish() }
+    var outcome = writes[0].outcome
+    for other in writes.dropFirst() {
+      try await failingAsync { () throws(SQLError) in try await outcome.add(other.outcome) }
+    }
+    return outcome
+  }
+
+}
+
+extension AnalyzedStatement {
+  /// Whether it is a rowwise INSERT or COPY that may call `nextval` for several rows.
+  fileprivate var numbersRowsOnComputeNode: Bool {
+    guard !dependencies.advancedSequences.isEmpty, case .write(.rowwise(let plan)) = plan,
+      case .rows(let source, nil) = plan.source
+    else { return false }
+    return if case .values(let rows) = source { rows.count > 1 } else { true }
+  }
+}
