@@ -32,7 +32,6 @@ final class ChangeStream {
   private static let keepaliveNanoseconds: UInt64 = 10_000_000_000
   /// A client that is silent for this long is taken to be gone.
   private static let silenceNanoseconds: UInt64 = 60_000_000_000
-  private static let epochMicroseconds: Int64 = 946_684_800_000_000
 
   private let name: String
   private let slots: ReplicationSlots
@@ -94,7 +93,7 @@ final class ChangeStream {
   // MARK: Sending
 
   private func send(_ commit: CommitMerger.Commit) async throws(SQLError) {
-    let (isWanted, time) = (commit.lsn >= startLSN, commit.time - Self.epochMicroseconds)
+    let (isWanted, time) = (commit.lsn >= startLSN, commit.time - CivilCalendar.unixEpochMicroseconds)
     // Clients tell the changes of a transaction apart by their LSNs.
     var (lsn, hasBegun) = (commit.changesEnd - min(commit.changesEnd, commit.lengthBytes + 2), false)
     func add(_ messages: ArraySlice<EncodedMessage>) {

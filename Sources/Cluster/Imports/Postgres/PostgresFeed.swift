@@ -63,7 +63,7 @@ final class PostgresFeed: ChangeFeed {
 
   private func tell(wantsReply: Bool) throws {
     last.told = nowMilliseconds
-    let clock = (Int64(time(nil)) - 946_684_800) * 1_000_000
+    let clock = Int64(time(nil)) * 1_000_000 - CivilCalendar.unixEpochMicroseconds
     try connection.send(ReplicationFrame.status(flushedLSN: confirmed, wantsReply: wantsReply).bytes(at: clock))
   }
 

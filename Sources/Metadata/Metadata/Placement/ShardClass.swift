@@ -73,8 +73,6 @@ package struct ShardClassifier {
 
   /// Partitions already on cold shards may stay there this long before their time: the clocks of managers differ.
   private static let toleranceMicroseconds: Int64 = 3_600_000_000
-  /// From 1970-01-01 to 2000-01-01.
-  private static let epochMicroseconds: Int64 = 946_684_800_000_000
 
   private let image: Image
   /// In microseconds since 2000-01-01.
@@ -85,7 +83,7 @@ package struct ShardClassifier {
   /// - Parameter timeMicroseconds: the moment, since 1970-01-01 UTC.
   package init(_ image: Image, timeMicroseconds: Int64) {
     self.image = image
-    now = timeMicroseconds - Self.epochMicroseconds
+    now = timeMicroseconds - CivilCalendar.unixEpochMicroseconds
   }
 
   /// - Parameter isCold: the table is on a shard of the class `cold`.
