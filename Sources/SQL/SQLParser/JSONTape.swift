@@ -29,7 +29,7 @@ final class JSONTape {
     while json[length] != 0 { length += 1 }
     count = length
     bytes = UnsafeRawPointer(json).assumingMemoryBound(to: UInt8.self)
-    tokens.reserveCapacity(length / 8 + 8)
+    tokens.reserveCapacity(length / 6 + 8)
     isValid = count < Int(UInt32.max) && scan()
   }
 
@@ -92,10 +92,17 @@ final class JSONTape {
     return nil
   }
 
+  private static func endsWord(_ byte: UInt8) -> Bool {
+    switch Unicode.Scalar(byte) {
+    case ",", "}", "]", ":", " ", "\n": true
+    default: false
+    }
+  }
+
   /// A number, true, false or null.
   private func scanWord(from start: Int) -> Int {
     var at = start
-    while at < count, !",}]: \n".utf8.contains(bytes[at]) { at += 1 }
+    while at < count, !Self.endsWord(bytes[at]) { at += 1 }
     switch bytes[start] {
     case UInt8(ascii: "t"): append(.yes, start: start, length: at - start)
     case UInt8(ascii: "f"): append(.no, start: start, length: at - start)

@@ -45,9 +45,11 @@ package enum FunctionImplementation: Sendable, Hashable {
       return FunctionImplementation.sqlite(name).pieces(arguments: pairs, types: [], text: text)
     case .inline(let template):
       let parts = template.split(separator: "$", omittingEmptySubsequences: false)
-      var pieces = [text(String(parts[0]))]
+      var pieces: [Piece] = []
+      pieces.reserveCapacity(2 * parts.count)
+      pieces.append(text(String(parts[0])))
       for part in parts.dropFirst() {
-        let digits = part.prefix { $0.isWholeNumber }
+        let digits = Substring(part.utf8.prefix { (0x30...0x39).contains($0) })
         if let number = Int(digits), number >= 1, number <= arguments.count { pieces.append(arguments[number - 1]) }
         pieces.append(text(String(part[digits.endIndex...])))
       }

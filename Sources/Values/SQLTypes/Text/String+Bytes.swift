@@ -89,14 +89,7 @@ package protocol ByteSearchable: StringProtocol where SubSequence == Substring {
 extension ByteSearchable {
   /// The first place with these bytes.
   package func firstRange(of part: some StringProtocol) -> Range<String.Index>? {
-    let bytes = self[...].utf8
-    guard let first = part.utf8.first else { return startIndex..<startIndex }
-    var start = bytes.startIndex
-    while let found = bytes[start...].firstIndex(of: first) {
-      if bytes[found...].starts(with: part.utf8) { return found..<bytes.index(found, offsetBy: part.utf8.count) }
-      start = bytes.index(after: found)
-    }
-    return nil
+    self[...].search(String(part))
   }
 
   /// The places with these bytes that do not overlap, at most `limit`; none for an empty text.
@@ -111,19 +104,19 @@ extension ByteSearchable {
   }
 
   /// The first place with these bytes. Use `firstRange(of:)` for what follows them.
-  package func firstIndex(of part: String) -> String.Index? { firstRange(of: part)?.lowerBound }
+  package func firstIndex(of part: String) -> String.Index? { self[...].search(part)?.lowerBound }
 
   /// The last place with these bytes.
   package func lastIndex(of part: String) -> String.Index? { ranges(of: part).last?.lowerBound }
 
   /// Whether it has these bytes somewhere.
-  package func contains(_ part: String) -> Bool { firstRange(of: part) != nil }
+  package func contains(_ part: String) -> Bool { self[...].search(part) != nil }
 
   /// The parts between the places with these bytes.
   package func split(separator: String, maxSplits: Int = .max, omittingEmptySubsequences: Bool = true) -> [Substring] {
     var parts: [Substring] = []
     var rest = self[...]
-    while parts.count < maxSplits, !separator.isEmpty, let found = rest.firstRange(of: separator) {
+    while parts.count < maxSplits, !separator.isEmpty, let found = rest.search(separator) {
       let part = rest[..<found.lowerBound]
       if !part.isEmpty || !omittingEmptySubsequences { parts.append(part) }
       rest = rest[found.upperBound...]
@@ -146,6 +139,24 @@ extension String: ByteSearchable {
 }
 
 extension Substring: ByteSearchable {
+  /// Not generic, because other targets would run it unspecialized.
+  fileprivate func search(_ part: String) -> Range<String.Index>? {
+    var (text, part) = (self, part)
+    let offset = text.withUTF8 { text in
+      part.withUTF8 { part -> Int? in
+        guard let first = part.first else { return 0 }
+        guard part.count <= text.count else { return nil }
+        for place in 0...(text.count - part.count) where text[place] == first {
+          if haveSameBytes(UnsafeBufferPointer(rebasing: text[place..<(place + part.count)]), part) { return place }
+        }
+        return nil
+      }
+    }
+    guard let offset else { return nil }
+    let start = utf8.index(startIndex, offsetBy: offset)
+    return start..<utf8.index(start, offsetBy: part.utf8.count)
+  }
+
   /// Whether it begins with these bytes.
   package func hasPrefix(_ prefix: String) -> Bool { utf8.starts(with: prefix.utf8) }
 
