@@ -13,9 +13,9 @@ struct QueryWalker {
   func walk(_ query: Query) {
     onQuery(query)
     for table in query.commonTables { walk(table.query) }
-    for expression in query.ownExpressions { walk(expression) }
+    query.forEachOwnExpression { walk($0) }
     switch query.body {
-    case .select(let select): for id in select.from.flatMap(\.relations) { walk(relation: id) }
+    case .select(let select): for node in select.from { node.forEachRelation { walk(relation: $0) } }
     case .values: break
     case .setOperation(_, _, let left, let right):
       walk(left)

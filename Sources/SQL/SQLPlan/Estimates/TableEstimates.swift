@@ -3,25 +3,27 @@ import SQLTypes
 
 /// Guesses how many rows of a table meet conditions, from its statistics and indexes. Values play no part, so one plan serves
 /// all parameters.
-struct TableEstimates {
+final class TableEstimates {
   /// For a table that was never analysed.
   private static let usualRows = 1000.0
 
   private let id: Int
   private let columns: [ColumnDefinition]
   private let statistics: TableStatistics?
+  private let allIndexes: [IndexDefinition]
   let indexes: [IndexDefinition]
   /// The key in whose order the rows are stored.
-  let rowKey: IndexDefinition?
+  var rowKey: IndexDefinition? { allIndexes.first { $0.isRowKey } }
 
-  init?(_ id: Int, _ rangeTable: RangeTable, _ image: Image) {
+  convenience init?(_ id: Int, _ rangeTable: RangeTable, _ image: Image) {
     guard case .table(let table) = rangeTable[id].source else { return nil }
     self.init(table, id, image)
   }
 
   init(_ table: TableDefinition, _ id: Int, _ image: Image) {
     (self.id, columns, statistics) = (id, table.columns, image.statistics(of: table.id))
-    (indexes, rowKey) = (image.indexes(of: table.id).filter(\.servesAllRows), image.rowKey(of: table.id))
+    allIndexes = image.indexes(of: table.id)
+    indexes = allIndexes.allSatisfy { $0.servesAllRows } ? allIndexes : allIndexes.filter { $0.servesAllRows }
   }
 
   /// A table that was empty has probably been filled since.
@@ -63,8 +65,8 @@ struct TableEstimates {
     case .inList(let value, let items, false): pairs = [(value, items)]
     default: break
     }
-    for (value, others) in pairs where others.allSatisfy(\.relations.isEmpty) {
-      if let column = column(value) { return (column, others.count) }
+    for (value, others) in pairs {
+      if let column = column(value), others.allSatisfy({ $0.relations.isEmpty }) { return (column, others.count) }
     }
     return nil
   }

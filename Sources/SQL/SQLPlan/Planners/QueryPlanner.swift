@@ -3,7 +3,9 @@ import SQLTree
 import SQLTypes
 
 /// Plans a resolved query over the tablets: rules rewrite it, and what shards can run becomes islands.
-struct QueryPlanner {
+///
+/// An object, because each closure that uses it would copy all its fields.
+final class QueryPlanner {
   private let rangeTable: RangeTable
   private let image: Image
   private let rules: Set<Rule>
@@ -19,7 +21,8 @@ struct QueryPlanner {
     if rules.contains(.trimColumns) { query = TrimColumns(rewriter: rewriter).apply(to: query) }
     if rules.contains(.factorOr) { query = rewriter.rewrite(query) { query, _ in FactorOr.apply(to: query) } }
     if rules.contains(.compareDates) {
-      query = rewriter.rewrite(query) { query, _ in CompareDates.apply(to: query, planner.functions) }
+      let functions = planner.functions
+      query = rewriter.rewrite(query) { query, _ in CompareDates.apply(to: query, functions) }
     }
     if rules.contains(.reduceOuterJoins) {
       query = rewriter.rewrite(query) { query, _ in ReduceOuterJoins(rewriter: rewriter).apply(to: query) }

@@ -26,6 +26,9 @@ final class Rewriter {
       for id in query.ownRelations where !rangeTable[id].isIsland && visited.insert(id).inserted {
         if case .subquery(let inner) = rangeTable[id].source { rangeTable.replace(id, .subquery(nested(inner))) }
       }
+      var hasSubquery = false
+      query.forEachOwnExpression { hasSubquery = hasSubquery || $0.hasSubquery }
+      guard hasSubquery else { return query.mapParts(nested) }
       return query.mapParts(nested).mapExpressions { $0.hasSubquery ? $0.mapQueries(nested) : $0 }
     }
     return below(rule(root, true) ?? root)

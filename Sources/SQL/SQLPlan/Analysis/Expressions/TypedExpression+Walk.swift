@@ -8,6 +8,7 @@ extension TypedExpression {
     case .constant, .parameter, .column, .nextValue: return []
     case .call(let call): return call.arguments
     case .aggregate(let call):
+      if call.orderBy.isEmpty, call.filter == nil { return call.arguments }
       return call.arguments + call.orderBy.map(\.expression) + (call.filter.map { [$0] } ?? [])
     case .window(let call):
       return call.arguments + (call.filter.map { [$0] } ?? []) + call.partitionBy + call.orderBy.map(\.expression)
@@ -82,7 +83,11 @@ extension TypedExpression {
   /// Visits the expression and everything in it; with `intoQueries`, also the queries in subqueries.
   func visit(intoQueries: Bool = true, _ body: (TypedExpression) -> Void) {
     body(self)
-    for child in children { child.visit(intoQueries: intoQueries, body) }
+    // Most are leaves.
+    switch self {
+    case .constant, .parameter, .column: return
+    default: for child in children { child.visit(intoQueries: intoQueries, body) }
+    }
     if intoQueries, case .subquery(let subquery) = self { subquery.query.visit(body) }
   }
 
@@ -127,7 +132,7 @@ extension Query {
   /// Visits all its expressions, including those of nested queries.
   func visit(_ body: (TypedExpression) -> Void) {
     for table in commonTables { table.query.visit(body) }
-    for expression in ownExpressions { expression.visit(body) }
+    forEachOwnExpression { $0.visit(body) }
     if case .setOperation(_, _, let left, let right) = self.body {
       left.visit(body)
       right.visit(body)
@@ -137,32 +142,59 @@ extension Query {
   /// Its expressions except those of nested queries.
   var ownExpressions: [TypedExpression] {
     var all: [TypedExpression] = []
+    forEachOwnExpression { all.append($0) }
+    return all
+  }
+
+  /// The same without an array.
+  func forEachOwnExpression(_ action: (TypedExpression) -> Void) {
     switch body {
     case .select(let select):
-      all += select.targets
-      if case .on(let keys) = select.distinct { all += keys }
-      all += select.from.flatMap(\.conditions)
-      all += [select.condition, select.having].compactMap { $0 }
-      all += select.groupBy
-    case .values(let rows): all += rows.flatMap { $0 }
+      for target in select.targets { action(target) }
+      if case .on(let keys) = select.distinct { for key in keys { action(key) } }
+      for node in select.from { node.forEachCondition(action) }
+      if let condition = select.condition { action(condition) }
+      if let having = select.having { action(having) }
+      for key in select.groupBy { action(key) }
+    case .values(let rows): for row in rows { for value in row { action(value) } }
     case .setOperation: break
     }
-    return all + orderBy.map(\.expression) + [limit, offset].compactMap { $0 }
+    for key in orderBy { action(key.expression) }
+    if let limit { action(limit) }
+    if let offset { action(offset) }
   }
 }
 
 extension FromNode {
   /// The conditions of its joins.
   var conditions: [TypedExpression] {
-    guard case .join(_, let left, let right, let condition) = self else { return [] }
-    return left.conditions + right.conditions + (condition.map { [$0] } ?? [])
+    var all: [TypedExpression] = []
+    forEachCondition { all.append($0) }
+    return all
+  }
+
+  fileprivate func forEachCondition(_ action: (TypedExpression) -> Void) {
+    guard case .join(_, let left, let right, let condition) = self else { return }
+    left.forEachCondition(action)
+    right.forEachCondition(action)
+    if let condition { action(condition) }
   }
 
   /// Its relations, from left to right.
   var relations: [Int] {
+    var all: [Int] = []
+    all.reserveCapacity(4)
+    forEachRelation { all.append($0) }
+    return all
+  }
+
+  /// The same without an array.
+  func forEachRelation(_ action: (Int) -> Void) {
     switch self {
-    case .relation(let id): [id]
-    case .join(_, let left, let right, _): left.relations + right.relations
+    case .relation(let id): action(id)
+    case .join(_, let left, let right, _):
+      left.forEachRelation(action)
+      right.forEachRelation(action)
     }
   }
 
