@@ -1,11 +1,11 @@
 /// Writes protobuf's wire format, for very frequent messages: the same bytes as the generated code, with fields in
 /// ascending order and empty ones omitted.
-struct WireWriter {
-  private(set) var bytes: [UInt8] = []
+package struct WireWriter {
+  package private(set) var bytes: [UInt8] = []
 
-  init(capacity: Int) { bytes.reserveCapacity(capacity) }
+  package init(capacity: Int) { bytes.reserveCapacity(capacity) }
 
-  mutating func varint(_ value: UInt64) {
+  package mutating func varint(_ value: UInt64) {
     var rest = value
     while rest >= 0x80 {
       bytes.append(UInt8(truncatingIfNeeded: rest) | 0x80)
@@ -15,7 +15,7 @@ struct WireWriter {
   }
 
   /// A field of type uint64 or int64.
-  mutating func integer(_ field: UInt64, _ value: UInt64) {
+  package mutating func integer(_ field: UInt64, _ value: UInt64) {
     guard value != 0 else { return }
     varint(field << 3)
     varint(value)
@@ -30,13 +30,13 @@ struct WireWriter {
     }
   }
 
-  mutating func array(_ field: UInt64, _ value: [UInt8]) {
+  package mutating func array(_ field: UInt64, _ value: [UInt8]) {
     guard !value.isEmpty else { return }
     message(field, value)
   }
 
   /// An encoded message; written even if it is empty.
-  mutating func message(_ field: UInt64, _ encoded: [UInt8]) {
+  package mutating func message(_ field: UInt64, _ encoded: [UInt8]) {
     begin(field, lengthBytes: encoded.count)
     bytes.append(contentsOf: encoded)
   }
@@ -48,7 +48,7 @@ struct WireWriter {
   }
 
   /// A message whose length is known only afterwards; written even if it is empty.
-  mutating func nested<Failure: Error>(
+  package mutating func nested<Failure: Error>(
     _ field: UInt64, _ write: (inout WireWriter) throws(Failure) -> Void
   ) throws(Failure) {
     varint(field << 3 | 2)
@@ -73,7 +73,7 @@ struct WireWriter {
     text.withUTF8 { bytes.append(contentsOf: $0) }
   }
 
-  mutating func append(_ raw: UnsafeRawBufferPointer) { bytes.append(contentsOf: raw) }
+  package mutating func append(_ raw: UnsafeRawBufferPointer) { bytes.append(contentsOf: raw) }
 
   static func size(of value: UInt64) -> Int { max(1, (70 - value.leadingZeroBitCount) / 7) }
 

@@ -1,9 +1,10 @@
+import MetadataWire
 import ProtocolStorage
 import StorageEngine
 import SwiftProtobuf
 
 // The parts of a transaction make up one `TransactionEntry`. It may be larger than the memory, and than protobuf's library
-// allows. So the fields that hold the changes are framed here, and the library encodes the rest.
+// allows. So the fields that hold the changes are framed here.
 extension ShardEntry {
   /// The number of `TransactionEntry.changesets`, and of `LoggedChangeset.changes`.
   private static let largeField: UInt64 = 2
@@ -11,7 +12,9 @@ extension ShardEntry {
 
   /// Encodes transactions, to be cut into pieces.
   package static func encoded(_ body: Body) throws -> LargeBytes {
-    var all = LargeBytes(try message(body.members, [], body.preparation).serializedBytes())
+    var writer = WireWriter(capacity: 128)
+    try writer.transactions(body.members, [], body.preparation)
+    var all = LargeBytes(writer.bytes)
     for var changeset in body.changesets {
       let changes = exchange(&changeset.bytes, with: [])
       var inner = LargeBytes(try message(changeset).serializedBytes())

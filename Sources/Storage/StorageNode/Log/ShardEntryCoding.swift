@@ -1,6 +1,7 @@
 import Coordination
 import FoundationEssentials
 import Metadata
+import MetadataWire
 import ProtocolStorage
 import SQLTypes
 import StorageEngine
@@ -99,17 +100,36 @@ package struct DamagedEntry: Error, CustomStringConvertible {
 extension ShardEntry {
   /// Encodes the entry, see proto/kunlog/storage/v1/shard_log.proto.
   package func encoded() throws -> [UInt8] {
-    var bytes: [UInt8] = []
-    for number in [origin.nodeID, origin.life, origin.sequence] {
-      withUnsafeBytes(of: number.littleEndian) { bytes.append(contentsOf: $0) }
+    var writer = WireWriter(capacity: 96 + payloadBytes)
+    withUnsafeBytes(of: (origin.nodeID.littleEndian, origin.life.littleEndian, origin.sequence.littleEndian)) {
+      writer.append($0)
     }
-    let message = try Kunlog_Storage_V1_ShardEntry.with {
-      ($0.timeMicroseconds, $0.metadataIndex) = (timeMicroseconds, metadataIndex)
-      if let timestamp { $0.timestamp = timestamp.wire }
-      if let oldestSnapshot { $0.oldestSnapshot = oldestSnapshot.wire }
+    if case .transactions(let members, let changesets, let preparation) = kind {
+      try writer.nested(1) { try $0.transactions(members, changesets, preparation) }
+    } else {
+      try (otherKind().serializedBytes() as [UInt8]).withUnsafeBytes { writer.append($0) }
+    }
+    writer.integer(8, UInt64(bitPattern: timeMicroseconds))
+    writer.integer(9, metadataIndex)
+    writer.timestamp(10, timestamp)
+    writer.timestamp(11, oldestSnapshot)
+    return writer.bytes
+  }
+
+  /// Reserved at once: an array that grows doubles its memory, and the log's cache keeps the entry.
+  private var payloadBytes: Int {
+    switch kind {
+    case .transactions(let members, let changesets, _): changesets.reduce(64 * members.count) { $0 + 24 + $1.bytes.count }
+    case .part(_, _, let piece, _): piece.count
+    default: 0
+    }
+  }
+
+  /// A message with only the entry's kind.
+  private func otherKind() -> Kunlog_Storage_V1_ShardEntry {
+    .with {
       switch kind {
-      case .transactions(let members, let changesets, let preparation):
-        $0.transaction = try Self.message(members, changesets, preparation)
+      case .transactions: preconditionFailure("transactions are written by hand")
       case .finish(let id, let outcome, let decisionIndex):
         $0.finish.globalTransaction = id.storageWire
         $0.finish.commit = outcome == .commit
@@ -131,8 +151,6 @@ extension ShardEntry {
         $0.schema.changes = changes.map(TabletChangeCoding.message)
       }
     }
-    bytes += try message.serializedBytes() as [UInt8]
-    return bytes
   }
 
   /// Decodes the origin only.
@@ -200,22 +218,6 @@ extension ShardEntry {
     }
   }
 
-  static func message(
-    _ members: [Member], _ changesets: [TabletChangeset], _ preparation: Preparation?
-  ) throws -> Kunlog_Storage_V1_TransactionEntry {
-    try .with {
-      $0.transactions = members.map { member in
-        .with {
-          $0.transactionID = Data(member.id.bytes)
-          $0.affected = member.affected
-          ($0.epoch, $0.slot, $0.sequence) = (member.epoch, member.ticket?.slot ?? 0, member.ticket?.sequence ?? 0)
-        }
-      }
-      $0.changesets = try changesets.map(message)
-      if let preparation { $0.preparation = message(preparation) }
-    }
-  }
-
   static func body(of entry: Kunlog_Storage_V1_TransactionEntry) throws -> Body {
     Body(
       members: entry.transactions.map {
@@ -257,6 +259,43 @@ extension ShardEntry {
     Preparation(
       id: GlobalTransactionID(wire: message.globalTransaction),
       participants: message.participants.map { ShardID(rawValue: $0) }, timeMicroseconds: message.timeMicroseconds)
+  }
+}
+
+// Every commit writes these fields, and the generated code is slow.
+extension WireWriter {
+  /// The fields of a `TransactionEntry`.
+  mutating func transactions(
+    _ members: [ShardEntry.Member], _ changesets: [TabletChangeset], _ preparation: ShardEntry.Preparation?
+  ) throws {
+    for member in members {
+      nested(1) { writer in
+        writer.array(1, member.id.bytes)
+        if !member.affected.isEmpty { writer.nested(2) { for count in member.affected { $0.varint(count) } } }
+        writer.integer(3, member.epoch)
+        writer.integer(4, UInt64(member.ticket?.slot ?? 0))
+        writer.integer(5, member.ticket?.sequence ?? 0)
+      }
+    }
+    for changeset in changesets {
+      guard changeset.definitions.isEmpty, let changes = changeset.bytes.inMemory else {
+        message(2, try ShardEntry.message(changeset).serializedBytes())
+        continue
+      }
+      nested(2) { writer in
+        writer.integer(1, changeset.tabletID.rawValue)
+        writer.array(2, changes)
+      }
+    }
+    if let preparation { message(3, try ShardEntry.message(preparation).serializedBytes()) }
+  }
+
+  fileprivate mutating func timestamp(_ field: UInt64, _ timestamp: Timestamp?) {
+    guard let timestamp else { return }
+    nested(field) { writer in
+      writer.integer(1, timestamp.metadataIndex)
+      writer.integer(2, timestamp.microseconds)
+    }
   }
 }
 
