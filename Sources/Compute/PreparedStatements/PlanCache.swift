@@ -11,8 +11,27 @@ import SessionModel
 @LoopActor
 package final class PlanCache {
   private enum Key: Hashable {
-    case text(ExactText)
+    case text(Text)
     indirect case key(KeyStatement)
+  }
+
+  /// A final semicolon does not count. A simple query is looked up with it, and split and planned without it.
+  private struct Text: Hashable {
+    let written: String
+
+    private var semicolons: Int { written.utf8.last == UInt8(ascii: ";") ? 1 : 0 }
+    private var trimmed: String { String(Substring(written.utf8.dropLast(semicolons))) }
+
+    static func == (left: Text, right: Text) -> Bool {
+      left.semicolons == right.semicolons ? left.written == right.written : left.trimmed == right.trimmed
+    }
+
+    func hash(into hasher: inout Hasher) {
+      var text = written
+      text.withUTF8 {
+        hasher.combine(QuickHash.of(UnsafeRawBufferPointer(start: $0.baseAddress, count: $0.count - semicolons), seed: 0))
+      }
+    }
   }
 
   /// What a plan depends on besides its text and the catalog.
@@ -76,7 +95,7 @@ package final class PlanCache {
 
   /// The cached plan if it is still valid. Most texts with literals are unknown, which needs no context.
   package func plan(_ text: String, _ context: @autoclosure () -> Context, image: @autoclosure () -> Image) -> Entry? {
-    plan(Key.text(ExactText(text)), context, image)
+    plan(Key.text(Text(written: text)), context, image)
   }
 
   package func plan(_ statement: KeyStatement, _ context: Context, image: Image) -> Entry? {
@@ -105,7 +124,7 @@ package final class PlanCache {
   }
 
   package func insert(_ text: String, _ entry: Entry) {
-    if text.utf8.count <= Self.maximumTextBytes { insert(Key.text(ExactText(text)), entry) }
+    if text.utf8.count <= Self.maximumTextBytes { insert(Key.text(Text(written: text)), entry) }
   }
 
   package func insert(_ statement: KeyStatement, _ entry: Entry) { insert(Key.key(statement), entry) }
