@@ -146,6 +146,9 @@ package struct CommitParticipant: Sendable, Equatable {
     !byTablet.isEmpty && tablets.contains { byTablet[$0] != nil }
   }
 
+  /// Whether `isUnsettled` holds for any tablet.
+  package var hasUnsettled: Bool { !byTablet.isEmpty }
+
   package mutating func step(_ input: Input, now: UInt64) -> [Effect] {
     switch input {
     case .prepared(let id, let participants, let tablets, let mayShow):

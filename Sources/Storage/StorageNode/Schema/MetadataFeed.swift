@@ -8,6 +8,10 @@ import ReplicationGroup
 package protocol MetadataFeed: AnyObject {
   /// The metadata as of the last record received, with the tablets of transactions that are still open.
   var image: Image { get }
+  /// `image.index`, without a copy of the image.
+  var index: UInt64 { get }
+  /// `image.tablets[tablet]`, likewise.
+  func route(of tablet: TabletID) -> TabletDefinition?
   /// What a tablet becomes for the transaction that has defined its table anew; nil if no transaction has. See
   /// `Image.redefinition`.
   func redefinition(of tablet: TabletID, at index: UInt64) -> (table: TableDefinition, indexes: [IndexDefinition])?
@@ -29,6 +33,8 @@ package protocol MetadataFeed: AnyObject {
 }
 
 extension MetadataFeed {
+  package var index: UInt64 { image.index }
+  package func route(of tablet: TabletID) -> TabletDefinition? { image.tablets[tablet] }
   package func isOutdated(_ index: UInt64, of tablet: TabletID) -> Bool { false }
 }
 
@@ -43,6 +49,17 @@ package final class FollowedMetadata: MetadataFeed {
   private var catalog = ShardCatalog()
   /// Whether `catalog` keeps an image. Every request asks for the image, and using `catalog` costs it several large copies.
   private var usesCatalog = false
+  /// The last answer of `route`. A request asks more than once, and the next one often has the same tablet.
+  private var lastRoute: (index: UInt64, tablet: TabletID, route: TabletDefinition?)?
+
+  package var index: UInt64 { client.image.index }
+
+  package func route(of tablet: TabletID) -> TabletDefinition? {
+    if let lastRoute, lastRoute.tablet == tablet, lastRoute.index == index { return lastRoute.route }
+    let route = image.tablets[tablet]
+    lastRoute = (index, tablet, route)
+    return route
+  }
 
   package var image: Image {
     let image = client.image

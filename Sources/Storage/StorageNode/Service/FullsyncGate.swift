@@ -59,7 +59,7 @@ final class FullsyncGate {
   private func isConfirmed(_ index: UInt64) -> Bool {
     // A node that has just started does not know the level yet.
     index == 0
-      || feed.image.index > 0 && (fullsync.level == 0 || replica.followerCount(having: index) >= fullsync.level)
+      || feed.index > 0 && (fullsync.level == 0 || replica.followerCount(having: index) >= fullsync.level)
   }
 
   private func readSettings() {

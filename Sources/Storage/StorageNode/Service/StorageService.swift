@@ -64,7 +64,7 @@ final class StorageService {
       logger: logger)
     fullsync = FullsyncGate(configuration.shardID, feed: feed, replica: replica)
     clock = machine.clock
-    clock.metadataIndex = { max(feed.image.index, machine.state.decisionIndex) }
+    clock.metadataIndex = { max(feed.index, machine.state.decisionIndex) }
     epochs = ShardEpochs(feed: feed, machine: machine, replica: replica)
     transactions = OpenTransactions(engine: machine.engine)
     prepared = PreparedTransactions(machine: machine, feed: feed, replica: replica, open: transactions)

@@ -58,7 +58,7 @@ extension ExecuteCall {
       // The snapshot holds for all tablets, also for those that later requests read.
       try await awaitCommits(on: nil)
     } else {
-      try await awaitCommits(on: readTablets)
+      if service.hasUnsettled(readTablets) { try await awaitCommits(on: readTablets) }
       if fragments.count > 1, fragments.allSatisfy({ !$0.isWrite && $0.rowLocks.isEmpty }) { snapshot = .present }
     }
     service.engine.setSnapshot(snapshot, readsNewest: request.readsNewest, of: id)

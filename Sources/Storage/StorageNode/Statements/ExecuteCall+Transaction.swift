@@ -16,7 +16,7 @@ extension ExecuteCall {
         // Requests that only read do not name the savepoints, unless they alter a tablet.
         let namesSavepoints =
           request.rollbackToSavepoint > 0 || fragments.contains { $0.isWrite || !$0.rowLocks.isEmpty }
-          || fragments.contains { $0.tablets.contains { TableDefinition.isProvisional($0.definitionIndex) } }
+          || namesOwnDefinition
         try service.engine.setSavepoints(namesSavepoints ? request.savepoints : nil, in: id)
       } catch {
         throw EngineFailure(error: error)
@@ -24,6 +24,11 @@ extension ExecuteCall {
     } catch {
       throw .failure(Failures.message(error, fragment: 0))
     }
+  }
+
+  /// Whether a fragment was planned for a definition that its transaction has made.
+  var namesOwnDefinition: Bool {
+    fragments.contains { $0.tablets.contains { TableDefinition.isProvisional($0.definitionIndex) } }
   }
 
   /// Gives tablets the definitions that the transaction has made of their tables.

@@ -94,7 +94,7 @@ final class ExecuteCall {
   }
 
   func run() async {
-    let hold = Array(request.snapshot.hold)
+    let hold = request.hasSnapshot ? Array(request.snapshot.hold) : []
     defer { if !hold.isEmpty { service.prepared.release(hold) } }
     let leadership = service.machine.leadership
     do throws(Stop) {
@@ -253,9 +253,12 @@ final class ExecuteCall {
   }
 
   func checkRoutes() throws(Stop) {
-    for tablet in fragments.lazy.flatMap(\.tablets) where !tablet.isFormer {
-      if let stop = service.obstacle(to: tablet) { throw stop }
+    for place in fragments.indices {
+      for tablet in fragments[place].tablets where !tablet.isFormer {
+        if let stop = service.obstacle(to: tablet) { throw stop }
+      }
     }
+    guard request.hasSnapshot else { return }
     let image = service.feed.image
     for reference in request.snapshot.tablets {
       let tablet = TabletID(rawValue: reference.tabletID)
@@ -439,7 +442,7 @@ final class ExecuteCall {
       try checkEpoch()
       try checkRoutes()
     }
-    try await define()
+    if namesOwnDefinition { try await define() }
     for (place, fragment) in fragments.enumerated() {
       do throws(EngineFailure) {
         // The row may belong to a prepared transaction that is committed but not yet applied here. That can happen
@@ -495,7 +498,7 @@ final class ExecuteCall {
     fragment.isWrite && fragment.locking == .keyedRows && (fragment.parameterRows <= 1 || fragment.kind == .insert)
   }
 
-  private static func written(_ fragment: ShardFragment) -> [TabletID] { Array(fragment.tabletIDs.prefix(1)) }
+  private static func written(_ fragment: ShardFragment) -> [TabletID] { fragment.tablets.first.map { [$0.id] } ?? [] }
 
   /// Reads must not miss what a newer leader has committed.
   func confirmLeadership() async throws(Stop) {

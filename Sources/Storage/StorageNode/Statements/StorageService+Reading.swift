@@ -25,7 +25,9 @@ extension StorageService {
 
   /// Whether the newest rows of the tablets may lack a commit that somebody has seen: one of a prepared transaction, or one that
   /// a snapshot contains although it is still being logged.
-  func hasUnsettled(_ tablets: [TabletID]) -> Bool { clock.hasUnsettled(tablets) || prepared.hasUnsettled(tablets) }
+  func hasUnsettled(_ tablets: @autoclosure () -> [TabletID]) -> Bool {
+    clock.hasUnsettled(tablets()) || prepared.hasUnsettled(tablets())
+  }
 
   /// Waits for those commits. False if there were none.
   ///
@@ -39,18 +41,19 @@ extension StorageService {
   /// Why a request cannot use a tablet as it was planned; nil if it can, or if the tablet is about to get the definition
   /// that was planned for.
   func obstacle(to reference: ShardFragment.Tablet) -> ExecuteCall.Stop? {
-    let (image, tablet) = (feed.image, reference.id)
-    guard let route = image.tablets[tablet], route.isHeld(by: configuration.shardID), route.epoch <= reference.epoch
-    else { return .staleRoute(tablet, requiredIndex: image.index) }
+    let tablet = reference.id
+    guard let route = feed.route(of: tablet), route.isHeld(by: configuration.shardID), route.epoch <= reference.epoch
+    else { return .staleRoute(tablet, requiredIndex: feed.index) }
     guard let summary = engine.tablets[tablet] else {
       // It is just being created or dropped, and the shard has not caught up with the metadata.
-      return .staleRoute(tablet, requiredIndex: image.index)
+      return .staleRoute(tablet, requiredIndex: feed.index)
     }
     guard summary.definitionIndex <= reference.definitionIndex else {
       // The table was altered since the request was planned.
-      return .staleRoute(tablet, requiredIndex: max(image.index, summary.definitionIndex))
+      return .staleRoute(tablet, requiredIndex: max(feed.index, summary.definitionIndex))
     }
     guard !summary.isUsable else { return nil }
+    let image = feed.image
     let table = image.tables[route.tableID]?.name ?? "\(route.tableID)"
     let error = summary.refusal(of: table) { image.indexes[$0]?.name }
     return .failure(Failures.message(error ?? SQLError(.internalError, "table \"\(table)\" cannot be used")))

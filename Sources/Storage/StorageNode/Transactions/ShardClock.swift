@@ -67,9 +67,9 @@ final class ShardClock {
   /// Whether such a commit is not applied yet.
   ///
   /// - Parameter tablets: nil: all.
-  func hasUnsettled(_ tablets: [TabletID]?) -> Bool {
+  func hasUnsettled(_ tablets: @autoclosure () -> [TabletID]?) -> Bool {
     guard let openSnapshot else { return false }
-    return clock.close(tablets, at: openSnapshot) != nil
+    return clock.close(tablets(), at: openSnapshot) != nil
   }
 
   /// Waits for those commits. False if there were none.
