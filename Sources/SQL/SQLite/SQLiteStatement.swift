@@ -90,6 +90,7 @@ package final class SQLiteStatement {
 
   /// Appends the current row in the encoding of ``RowCodec``.
   package func appendRow(to bytes: inout [UInt8]) {
+    if bytes.isEmpty { bytes.reserveCapacity(96) }
     for index in 0..<sqlite3_data_count(handle) { EncodedValue.append(column: index, of: handle, to: &bytes) }
   }
 

@@ -47,6 +47,7 @@ struct ShardLogTests {
       .part(transaction: 9, number: 3, piece: [0, 1, 255], isLast: false),
       .part(transaction: 9, number: 4, piece: [], isLast: true), .abandoned(transaction: 9), .mark(77),
       .schema(metadataIndex: 0, [.dropConflicts(TabletID(rawValue: 3), count: 2)]),
+      .transactions([], [TabletChangeset(tabletID: TabletID(rawValue: 300), bytes: .init(Array(repeating: 7, count: 20_000)))]),
       .roster(roster), .cancellation(ticket),
       .transactions(
         [
@@ -55,7 +56,9 @@ struct ShardLogTests {
         ], [TabletChangeset(tabletID: TabletID(rawValue: 7), bytes: [1])]),
     ]
     for kind in kinds {
-      let entry = ShardEntry(origin: ShardEntry.Origin(nodeID: 5, life: .max, sequence: 6), kind: kind)
+      var entry = ShardEntry(origin: ShardEntry.Origin(nodeID: 5, life: .max, sequence: 6), kind: kind)
+      (entry.timeMicroseconds, entry.metadataIndex) = (-1, 300)
+      (entry.timestamp, entry.oldestSnapshot) = (.init(metadataIndex: 4, microseconds: 1 << 50), .zero)
       let bytes = try entry.encoded()
       #expect(try ShardEntry.origin(of: bytes) == entry.origin)
       #expect(try ShardEntry(encoded: bytes) == entry)

@@ -11,6 +11,9 @@ final class ConnectionPool {
     var tablet: TabletID
     /// `Fork.schema` of each fork; empty: the tablet's file.
     var schemas: [UInt64]
+
+    /// One word, because each statement hashes a key twice.
+    func hash(into hasher: inout Hasher) { hasher.combine(schemas.reduce(tablet.rawValue) { $0 &* 1_000_003 &+ $1 }) }
   }
 
   private let workers: WorkerPool

@@ -7,7 +7,7 @@ import TabletSQL
 /// What the writes of a tablet lock: rows, and the values of unique indexes.
 ///
 /// A row is named by its stored key, a value of a unique index by the index and the value (`UniqueIndex`).
-struct RowLocking: Sendable {
+final class RowLocking: Sendable {
   typealias Row = TabletLocks.Row
   typealias RowKey = TabletLocks.RowKey
 
@@ -56,7 +56,7 @@ struct RowLocking: Sendable {
         return
       }
       let isChanged = { (column: Int) in bytes[new[column].lowerBound] != ChangeFormat.unchangedTag }
-      let written = old.indices.map { isChanged($0) ? new[$0] : old[$0] }
+      var written: [Range<Int>] { old.indices.map { isChanged($0) ? new[$0] : old[$0] } }
       var strength = key.contains(where: isChanged) ? RowLockStrength.update : .noKeyUpdate
       for index in uniqueIndexes where index.inputs.contains(where: isChanged) {
         // Other rows can refer to the values.

@@ -30,7 +30,9 @@ extension SQLiteEngine {
     // No schema change comes while it may change rows.
     try checkDefinitions(fragment, transaction)
     guard !fragment.kind.locksTablet else { return 0 }
-    try await spillChanges(of: transaction)
+    if transaction.views.values.reduce(0, { $0 + $1.own.memoryBytes }) > spill.thresholdBytes {
+      try await spillChanges(of: transaction)
+    }
     let (view, history) = (transaction.view(of: tablet), try history(of: tablet))
     view.setSavepoints(transaction.savepoints)
     history.watchers += 1
@@ -77,12 +79,14 @@ extension SQLiteEngine {
       var areAsRun = true
       if !hasLockedWhole(history.tablet, transaction) {
         // The row that was in the way may be about to go.
-        if try await obstacles.waitForWriter(of: written.obstacles, history.tablet) { continue }
-        if try await hasChanged(written.obstacles, history, seen: seen, transaction, mindsMoves: false) { continue }
-        areAsRun = try await written.number(history, transaction, self)
+        if !written.obstacles.isEmpty {
+          if try await obstacles.waitForWriter(of: written.obstacles, history.tablet) { continue }
+          if try await hasChanged(written.obstacles, history, seen: seen, transaction, mindsMoves: false) { continue }
+        }
+        if written.newHiddenKeys != nil { areAsRun = try await written.number(history, transaction, self) }
         // Who holds a gap may want to insert the same key, so new rows wait before they are locked.
         var lastGap = 0
-        if try await gaps.waitForGap(of: written, history.tablet, after: &lastGap) { continue }
+        if written.hasInserted, try await gaps.waitForGap(of: written, history.tablet, after: &lastGap) { continue }
         do throws(EngineFailure) {
           guard try await claim(written, by: fragment, history, seen: seen, transaction, isRepeated: isRepeated) else {
             continue
@@ -96,7 +100,7 @@ extension SQLiteEngine {
         {
           continue
         }
-        if try await gaps.waitForGap(of: written, history.tablet, after: &lastGap) { continue }
+        if written.hasInserted, try await gaps.waitForGap(of: written, history.tablet, after: &lastGap) { continue }
       }
       view.keep(written, areAsRun: areAsRun, seen: history.last)
       if written.hasLocks { view.holdsLocks = true }
@@ -139,8 +143,8 @@ extension SQLiteEngine {
     _ fragment: ShardFragment, _ transaction: EngineTransaction, _ session: ShardSession
   ) async throws(EngineFailure) -> (Result<ForkWrite, ForkWrite.Failure>, Moment) {
     let tablet = fragment.tablets[0].id
-    let others = fragment.distinctTablets.filter { $0 != tablet }
-    let (forks, seen) = try await forks(of: [tablet] + others, transaction, isWrite: true)
+    let names = fragment.tablets.count == 1 ? [tablet] : [tablet] + fragment.distinctTablets.filter { $0 != tablet }
+    let (forks, seen) = try await forks(of: names, transaction, isWrite: true)
     let connection = try await pool.take(.writer, forks)
     defer { pool.give(connection) }
     let locksRows = !hasLockedWhole(tablet, transaction)
@@ -158,9 +162,8 @@ extension SQLiteEngine {
     return (outcome, seen[0])
   }
 
-  /// Moves the transaction's changes to the disk, if it has many in memory.
+  /// Moves the transaction's changes to the disk.
   private func spillChanges(of transaction: EngineTransaction) async throws(EngineFailure) {
-    guard transaction.views.values.reduce(0, { $0 + $1.own.memoryBytes }) > spill.thresholdBytes else { return }
     for view in transaction.views.values where view.own.memoryBytes > 0 {
       let result = await workers.run { [changes = view.own.all, spill] in
         Result { () throws(SQLError) in try changes.spilled(to: spill) }

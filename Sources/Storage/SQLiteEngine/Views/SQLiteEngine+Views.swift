@@ -112,7 +112,7 @@ extension SQLiteEngine {
       }
       let seen = histories.map(\.applied)
       for (place, view, update) in updates {
-        do throws(EngineFailure) { try await apply(update, of: view, transaction) } catch {
+        do throws(EngineFailure) { if !update.steps.isEmpty { try await apply(update, of: view, transaction) } } catch {
           guard transaction.stop == nil, error.constraint != nil || error.error.sqlState == .internalError else {
             throw error
           }
