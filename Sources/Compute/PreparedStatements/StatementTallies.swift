@@ -44,6 +44,8 @@ package final class StatementTallies {
   package var all: [NodeActivity.Statement] { statements.values.map(\.figures) }
 
   package func tally(_ query: String, user: String, database: String, table: () -> ObjectID?) -> Tally {
+    // A simple query has its semicolon only if its plan was known.
+    let query = query.hasSuffix(";") ? String(Substring(query.utf8.dropLast())) : query
     if let known = statements[[query, user, database].map(ExactText.init)] { return known }
     if statements.count >= Self.maximum { forget(Self.maximum / 10) }
     let tally = Tally()
