@@ -44,8 +44,8 @@ package struct CatalogView: Sendable {
   }
 
   /// The ids to list, in order. They are sorted rather than the definitions, of which there may be very many.
-  private func listed(_ all: some Collection<ObjectID>) -> [ObjectID] {
-    let sorted = only?.sorted() ?? all.sorted()
+  private func listed<All: Collection<ObjectID>>(_ all: @autoclosure () -> All) -> [ObjectID] {
+    let sorted = only?.sorted() ?? all().sorted()
     return reader == nil ? sorted : sorted.filter { isShown(image.indexes[$0]?.tableID ?? $0) }
   }
 
@@ -123,7 +123,7 @@ package struct CatalogView: Sendable {
   var functions: [FunctionDefinition] { image.functions.values.filter { isSeen($0.schemaID) }.sorted { $0.id < $1.id } }
 
   var definedTypes: [TypeDefinition] {
-    image.types.values.filter { image.schemas[$0.schemaID] != nil }.sorted { $0.id < $1.id }
+    image.types.isEmpty ? [] : image.types.values.filter { image.schemas[$0.schemaID] != nil }.sorted { $0.id < $1.id }
   }
 
   /// Composite types, which are relations too, with the type's oid.
