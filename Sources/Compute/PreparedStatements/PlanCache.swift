@@ -29,7 +29,8 @@ package final class PlanCache {
     func hash(into hasher: inout Hasher) {
       var text = written
       text.withUTF8 {
-        hasher.combine(QuickHash.of(UnsafeRawBufferPointer(start: $0.baseAddress, count: $0.count - semicolons), seed: 0))
+        hasher.combine(
+          QuickHash.of(UnsafeRawBufferPointer(start: $0.baseAddress, count: $0.count - semicolons), seed: 0))
       }
     }
   }

@@ -47,7 +47,8 @@ struct ShardLogTests {
       .part(transaction: 9, number: 3, piece: [0, 1, 255], isLast: false),
       .part(transaction: 9, number: 4, piece: [], isLast: true), .abandoned(transaction: 9), .mark(77),
       .schema(metadataIndex: 0, [.dropConflicts(TabletID(rawValue: 3), count: 2)]),
-      .transactions([], [TabletChangeset(tabletID: TabletID(rawValue: 300), bytes: .init(Array(repeating: 7, count: 20_000)))]),
+      .transactions(
+        [], [TabletChangeset(tabletID: TabletID(rawValue: 300), bytes: .init(Array(repeating: 7, count: 20_000)))]),
       .roster(roster), .cancellation(ticket),
       .transactions(
         [

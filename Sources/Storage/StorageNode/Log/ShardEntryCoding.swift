@@ -119,7 +119,8 @@ extension ShardEntry {
   /// Reserved at once: an array that grows doubles its memory, and the log's cache keeps the entry.
   private var payloadBytes: Int {
     switch kind {
-    case .transactions(let members, let changesets, _): changesets.reduce(64 * members.count) { $0 + 24 + $1.bytes.count }
+    case .transactions(let members, let changesets, _):
+      changesets.reduce(64 * members.count) { $0 + 24 + $1.bytes.count }
     case .part(_, _, let piece, _): piece.count
     default: 0
     }

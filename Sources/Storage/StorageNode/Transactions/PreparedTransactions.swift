@@ -109,7 +109,9 @@ final class PreparedTransactions {
   }
 
   /// Whether a transaction is prepared on one of the tablets.
-  func hasUnsettled(_ tablets: @autoclosure () -> [TabletID]) -> Bool { participant.hasUnsettled && participant.isUnsettled(tablets()) }
+  func hasUnsettled(_ tablets: @autoclosure () -> [TabletID]) -> Bool {
+    participant.hasUnsettled && participant.isUnsettled(tablets())
+  }
 
   /// Waits for the transactions that are prepared on the tablets right now. Their commit may already be acknowledged,
   /// so a read must see it. False if there were none.
