@@ -87,7 +87,8 @@ package struct ForeignKeyChecks {
   ) async throws(SQLError) {
     let missing = try await missing(keys, reference.key)
     // The rows may have been changed since, or deleted.
-    guard !missing.isEmpty, let key = try await used(missing, reference).first,
+    guard !missing.isEmpty,
+      let key = checksOverwrittenRows(reference) ? missing.first : try await used(missing, reference).first,
       let table = access.image.tables[reference.tableID]
     else { return }
     let other = access.image.tables[reference.key.referencedTableID]?.name ?? ""
@@ -95,6 +96,19 @@ package struct ForeignKeyChecks {
       "insert or update on table \"\(table.name)\" violates foreign key constraint \"\(reference.key.name)\"",
       detail: shown(key, reference.key.columns, of: table).map { "\($0) is not present in table \"\(other)\"." },
       reference)
+  }
+
+  /// MySQL checks a row before a later one of the upsert or REPLACE overwrites it. A key that is missing now was missing then,
+  /// unless the statement or its cascades can change the referenced table.
+  private func checksOverwrittenRows(_ reference: Reference) -> Bool {
+    guard !reference.key.options.isDeferrable, let writes = access.writesOfMySQLInsert,
+      writes.first?.table == reference.tableID
+    else { return false }
+    var (reached, pending) = (Set<ObjectID>(), writes.flatMap { $0.affectedTables(in: access.image) })
+    while let table = pending.popLast() {
+      if reached.insert(table).inserted { pending += access.image.references(to: table).map(\.table.id) }
+    }
+    return !reached.contains(reference.key.referencedTableID)
   }
 
   /// Throws 23503 if rows refer to one of these keys, unless it exists again.

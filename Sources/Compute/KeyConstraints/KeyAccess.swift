@@ -13,6 +13,8 @@ package protocol KeyAccess {
   var isRepeatableRead: Bool { get }
   /// Whether NO ACTION accepts that another row has taken over a referenced key.
   var letsKeysChangeRows: Bool { get }
+  /// For an INSERT of MySQL's dialect, which may overwrite its own rows: what it and its routines write. Otherwise nil.
+  var writesOfMySQLInsert: [PlannedWrite]? { get }
   /// nil outside a transaction.
   var deferred: DeferredReferences? { get }
 

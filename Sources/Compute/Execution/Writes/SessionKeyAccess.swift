@@ -19,6 +19,11 @@ struct SessionKeyAccess: KeyAccess {
   var letsKeysChangeRows: Bool { session.dialect.letsKeysChangeRows || session.isAltering }
   var deferred: DeferredReferences? { session.transaction?.references }
 
+  var writesOfMySQLInsert: [PlannedWrite]? {
+    guard session.dialect.upsertsRowTwice, let running = scope.running, running.command == .insert else { return nil }
+    return running.writes + scope.changedByRoutines
+  }
+
   func changeDeferred(_ change: (inout DeferredReferences) -> Void) {
     if let transaction = session.transaction { change(&transaction.references) }
   }
