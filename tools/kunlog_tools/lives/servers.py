@@ -27,6 +27,8 @@ TIMEOUT_SECONDS = 40
 DATABASE = "lives"
 # The role to which policies apply.
 ROLE = "lives_user"
+FLOAT_COLUMNS = """
+  SELECT table_name, column_name FROM information_schema.columns WHERE table_schema = database() AND data_type = 'float'"""
 
 
 class Server(ABC):
@@ -283,6 +285,12 @@ class MySQLServer(Server):
 
     def tables(self) -> list[str]:
         return sorted(str(name) for (name,) in self.rows("SHOW TABLES"))
+
+    def round_floats(self, schema: str) -> None:
+        """Leaves each float with the six digits that it has in a dump."""
+        self.enter(schema)
+        for table, column in self.rows(f"{FLOAT_COLUMNS} AND is_generated = 'NEVER'"):
+            self.rows(f"UPDATE {table} SET `{column}` = concat(`{column}`) WHERE `{column}` <> CAST(concat(`{column}`) AS FLOAT)")
 
     def dump(self, schemas: list[str]) -> bytes:
         options = ["--default-character-set=utf8mb4", "--routines"]

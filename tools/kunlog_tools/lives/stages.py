@@ -137,6 +137,8 @@ class Stages:
         dump = self.pair.kunlog.dump(schemas)
         for schema in schemas:
             self.pair.kunlog.drop(schema)
+            if isinstance(self.pair.reference, MySQLServer):
+                self.pair.reference.round_floats(schema)
         self.pair.kunlog.load(loadable(dump))
         yield "after loading a dump"
 
