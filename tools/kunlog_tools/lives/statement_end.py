@@ -18,6 +18,8 @@ from .servers import MySQLServer, PostgreSQLServer, Server
 from .steps import Step, tokens
 
 DUPLICATE_KEY = ("23505", "1062", "1761")
+# A type such as json cannot be sorted, and so is in no key.
+NO_ORDERING_OPERATOR = "42883"
 # Leaves PostgreSQL one cheap plan: it reads the sorted rows, and finds each by its ctid.
 PLAN = "SET LOCAL enable_seqscan = off; SET LOCAL jit = off; "
 IMMEDIATE_LINK = re.compile(r"ALTER TABLE g\d ADD CONSTRAINT \w+_immediate FOREIGN KEY .*")
@@ -53,7 +55,8 @@ def run_in_any_order(reference: Server, step: Step) -> Answer:
         if answer.sqlstate in DUPLICATE_KEY:
             if not is_mysql:
                 reference.run(Step("ROLLBACK TO shift", step.session))
-            answer = reference.run(Step(sql, step.session))
+            attempt = reference.run(Step(sql, step.session))
+            answer = answer if attempt.sqlstate == NO_ORDERING_OPERATOR else attempt
     return answer
 
 
