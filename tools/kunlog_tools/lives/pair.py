@@ -94,7 +94,7 @@ class Pair:
         """Resets the sessions, and gives the steps that read all rows."""
         for server in (self.reference, self.kunlog):
             server.enter(schema)
-        return [Step(f"SELECT * FROM {table}") for table in self.reference.tables()]
+        return [Step(sql) for sql in self.reference.reads()]
 
     def drop(self, schema: str) -> None:
         for server in (self.reference, self.kunlog):

@@ -63,6 +63,10 @@ class Server(ABC):
     @abstractmethod
     def load(self, dump: bytes) -> None: ...
 
+    def reads(self) -> list[str]:
+        """The queries that show all rows of the current schema."""
+        return [f"SELECT * FROM {table}" for table in self.tables()]
+
     def has_failed_block(self, session: int) -> bool:
         return False
 
@@ -285,6 +289,11 @@ class MySQLServer(Server):
 
     def tables(self) -> list[str]:
         return sorted(str(name) for (name,) in self.rows("SHOW TABLES"))
+
+    def reads(self) -> list[str]:
+        """A float shows only six digits, and all of them as a double."""
+        floats = sorted(self.rows(FLOAT_COLUMNS), key=repr)
+        return super().reads() + [f"SELECT `{column}` + 0e0 AS exact FROM {table}" for table, column in floats]
 
     def round_floats(self, schema: str) -> None:
         """Leaves each float with the six digits that it has in a dump."""
