@@ -2,6 +2,7 @@ import ClusterTransactions
 import EventLoop
 import Metadata
 import SQLPlan
+import SQLTree
 import SQLTypes
 import ShardClient
 import StorageModel
@@ -20,6 +21,18 @@ extension TransactionControl {
     transaction.snapshot = try await failingAsync { () throws(SQLError) in
       try await session.services.snapshots.take(scope.cancellation)
     }
+  }
+
+  /// As in PostgreSQL, a utility statement also fixes its transaction's snapshot and isolation level, even if it reads no rows.
+  ///
+  /// - Parameter isLast: outside of a block, no statement follows in the transaction.
+  func takeUtilitySnapshot(_ scope: StatementScope, isLast: Bool) async throws(SQLError) {
+    guard session.dialect.programHost == nil, session.isInBlock || !isLast else { return }
+    if session.transaction?.isBlock == true { session.transaction?.machine.beginStatement(isLast: false) }
+    guard modes.isolation.hasOneSnapshot else { return }
+    beginImplicitly()
+    session.transaction?.machine.beginStatement(isLast: false)
+    try await session.withReplanning(scope) { () throws(AttemptFailure) in try await takeSnapshot(scope) }
   }
 
   /// Whether the next statement can send its request without `takeSnapshot` and `snapshot(for:)`.
@@ -48,6 +61,16 @@ extension TransactionControl {
     if session.routines.computesClientValues { return purpose == nil || purpose == .expression }
     guard purpose == .expression else { return false }
     return session.scope.map { !$0.isNested || $0.isWithinWrite } ?? true
+  }
+
+  /// Such a subquery also locks the rows that it reads. That matters only if its transaction can write afterwards.
+  var locksReadsOfExpression: Bool {
+    guard let transaction = session.transaction, transaction.mayLockGaps, transaction.replicaReading == nil else {
+      return false
+    }
+    guard !transaction.isBlock else { return skipsSnapshotOfQueries }
+    guard session.routines.statement?.purpose == .expression, let scope = session.scope else { return false }
+    return scope.isWithinWrite || scope.isNested && session.routines.computesClientValues
   }
 
   /// The first query that shares a snapshot takes it. nil if the transaction has one for all statements.
@@ -187,5 +210,15 @@ extension TransactionControl {
       transaction.used(request.fragments)
     }
     transaction.announcedTables = []
+  }
+}
+
+extension Statement {
+  /// Whether `takeUtilitySnapshot` comes before it. Statements with a plan take their snapshot themselves.
+  var beginsWithSnapshot: Bool {
+    switch self {
+    case .block, .copy, .explain, .prepare, .deallocate, .analyze, .cursor(.close): true
+    default: false
+    }
   }
 }

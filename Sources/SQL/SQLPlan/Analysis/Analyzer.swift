@@ -13,6 +13,10 @@ final class Analyzer: AnalyzerPart {
   var mysql: MySQLMode?
   /// The types of the user variables that the statement has assigned so far, by their names as literals.
   var variableTypes: [TypedExpression: SQLType] = [:]
+  var variableUses = VariableUses()
+  var changing = ChangingValues()
+  /// See `RowwisePlanner.rowCondition`.
+  var isInRowCondition = false
   /// What `MySQLTable.declared` says for each column. Every value of an INSERT asks for it.
   var declaredTypes: [ObjectID: [MySQLType?]] = [:]
   var rangeTable = RangeTable()
@@ -73,6 +77,8 @@ final class Analyzer: AnalyzerPart {
   var isStepwise = false
   /// Set if one part of an INSERT reads a sequence that another part advances.
   var needsSteps = false
+  /// Set if the search of a write may change settings. Its new values must then read them in the search too.
+  var searchChangesSettings = false
   /// The sequences whose `currval` a select list or RETURNING reads; nil stands for any sequence.
   var readSequences: Set<ObjectID?> = []
   /// By table: the columns with ON UPDATE CURRENT_TIMESTAMP that the statement does not assign, and their new value.

@@ -152,7 +152,8 @@ struct InsertPlanner {
       body: .values(typedRows), columns: table.columns.map { Query.Column(name: $0.name, type: $0.type) },
       outputRelation: -1)
     return .query(
-      try LockPlanner(analyzer: analyzer).plan(query, locking: []), slots: table.columns.indices.map { .source($0) })
+      try LockPlanner(analyzer: analyzer).planWithReadLocks(query, locking: []),
+      slots: table.columns.indices.map { .source($0) })
   }
 
   /// A value of VALUES. In MySQL's dialect it may name columns: they have the values before it, or their defaults.
@@ -278,6 +279,9 @@ struct InsertPlanner {
         ).warningOfFits
         query.columns[index].type = column.type
       }
+      if analyzer.isStepwise, !body.isGrouped, !body.hasWindows, query.orderBy.isEmpty {
+        body.targets = body.targets.map(\.rereadingSettings)
+      }
       query.body = .select(body)
     } else {
       query = try wrap(query, targets, locations)
@@ -296,7 +300,8 @@ struct InsertPlanner {
     }
     if slots.contains(where: \.mayUseSequence), query.usesSequence(analyzer.rangeTable) { analyzer.needsSteps = true }
     return .query(
-      try LockPlanner(analyzer: analyzer).plan(query, locking: plain.locking.isEmpty ? select.locking : []),
+      try LockPlanner(analyzer: analyzer).planWithReadLocks(
+        query, locking: plain.locking.isEmpty ? select.locking : []),
       slots: slots)
   }
 

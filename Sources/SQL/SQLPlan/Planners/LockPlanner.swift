@@ -29,6 +29,14 @@ struct LockPlanner {
     return plan
   }
 
+  /// The same with `QueryPlan.readLocks`.
+  func planWithReadLocks(_ query: Query, locking clauses: [LockingClause]) throws(SQLError) -> QueryPlan {
+    let readLocks = try ReadLockPlanner.plan(query, analyzer, locked: clauses.isEmpty ? [] : query.ownRelations)
+    var plan = try plan(query, locking: clauses)
+    plan.readLocks = readLocks
+    return plan
+  }
+
   /// Adds what identifies the locked rows to a query's columns. nil if some rows cannot be locked one by one.
   private func rowLocks(_ clauses: [LockingClause], _ query: inout Query) throws(SQLError) -> RowLocks? {
     // MySQL's dialect also locks for queries whose rows are not those of tables.
@@ -127,11 +135,11 @@ struct LockPlanner {
   func rowLock(
     _ id: Int, _ table: TableDefinition, _ strength: RowLockStrength, tabletColumn: Int, keyColumns: [Int]
   ) -> RowLocks.Target {
-    let key = commonKey(of: table)?.parts.map { table.columns[$0.column - 1].name }
+    let key = commonKey(of: table)?.parts.map { table.columns[$0.column - 1].name } ?? [RangeTable.rowColumn]
     return RowLocks.Target(
       relation: id, strength: strength, tabletColumn: tabletColumn, keyColumns: keyColumns,
-      lookup: KeyLookup.template(
-        table, key ?? [RangeTable.rowColumn], image: planner.image))
+      lookup: KeyLookup.template(table, key, image: planner.image),
+      read: KeyLookup.template(table, key, image: planner.image, .read))
   }
 
   /// Given a tablet and a key: whether no other transaction has locked the row.

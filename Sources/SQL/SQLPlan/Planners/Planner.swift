@@ -60,12 +60,12 @@ package struct Planner: Sendable {
   func analyzePlan(_ statement: Statement, text: String, parameterTypes: [SQLType]) throws(SQLError)
     -> AnalyzedStatement
   {
-    var needsSteps = false
+    var (needsSteps, variableUses, changing) = (false, VariableUses(), ChangingValues())
     func attempt(byRow: Bool, isStepwise: Bool = false) throws(SQLError) -> AnalyzedStatement {
       earlierRows?.beginAnalysis()
       let analyzer = Analyzer(planner: self, text: text, parameterTypes: parameterTypes)
-      analyzer.isStepwise = isStepwise
-      defer { needsSteps = analyzer.needsSteps }
+      (analyzer.isStepwise, analyzer.changing) = (isStepwise, changing)
+      defer { (needsSteps, variableUses) = (analyzer.needsSteps, analyzer.variableUses) }
       let analyzed = try analyze(statement, analyzer, byRow: byRow)
       if analyzed.command == .insert, !analyzed.plan.insertsOneRow,
         analyzed.dependencies.advancedSequences.contains(where: { !analyzer.readSequences.isDisjoint(with: [$0, nil]) })
@@ -74,24 +74,31 @@ package struct Planner: Sendable {
       }
       return analyzed
     }
-    guard statement.writtenRelation != nil, image.featureLevel >= FeatureLevel.rowLocks else {
-      return try attempt(byRow: false)
+    let mayGoByRow = statement.writtenRelation != nil && image.featureLevel >= FeatureLevel.rowLocks
+    func usualPlan() throws(SQLError) -> AnalyzedStatement {
+      do { return try attempt(byRow: false) } catch {
+        // The compute node can do much of what tablets cannot, such as a subquery in RETURNING or ON CONFLICT.
+        guard mayGoByRow, error.sqlState == .featureNotSupported || error.sqlState == .undefinedTable,
+          let plan = try? attempt(byRow: true)
+        else { throw error }
+        return plan
+      }
     }
-    var analyzed: AnalyzedStatement
-    do { analyzed = try attempt(byRow: false) } catch {
-      // The compute node can do much of what tablets cannot, such as a subquery in RETURNING or ON CONFLICT.
-      guard error.sqlState == .featureNotSupported || error.sqlState == .undefinedTable,
-        let plan = try? attempt(byRow: true)
-      else { throw error }
-      analyzed = plan
+    var analyzed = try usualPlan()
+    if statement.mysqlMode != nil {
+      let isInTurn = mayGoByRow && analyzed.writesInTurnInMySQL(statement)
+      changing = ChangingValues(of: analyzed, variableUses, writesInTurn: isInTurn, in: image)
+      if changing != ChangingValues() { analyzed = try usualPlan() }
+      if changing.needsSteps || analyzed.readsEarlierRows(statement) { needsSteps = true }
     }
+    guard mayGoByRow else { return analyzed }
     if needsSteps { return try attempt(byRow: true, isStepwise: true) }
     if analyzed.writes.contains(where: { trackedTables.contains($0.table) })
       || searchesBeforeWriting && !analyzed.searchedTables.isEmpty
     {
       analyzed = try attempt(byRow: true)
     }
-    guard !analyzed.dependencies.volatileRoutines.isEmpty, !analyzed.plan.insertsOneRow,
+    guard analyzed.mayNeedSteps(in: image), !analyzed.plan.insertsOneRow,
       !analyzed.readsAllFirstInMySQL(statement)
     else { return analyzed }
     earlierRows?.keepAnalysis()
@@ -125,7 +132,13 @@ package struct Planner: Sendable {
       plain.locking = []
       let query = try analyzer.analyzeQuery(plain, parent: Scope(parent: nil))
       try analyzer.checkParameters()
-      plan = .query(try LockPlanner(analyzer: analyzer).plan(query.withColumn, locking: select.locking))
+      let locks = LockPlanner(analyzer: analyzer)
+      // SET, DO, IF and RETURN compute their values by a SELECT without FROM.
+      if case .select(let body) = query.body, body.from.isEmpty {
+        plan = .query(try locks.planWithReadLocks(query.withColumn, locking: select.locking))
+      } else {
+        plan = .query(try locks.plan(query.withColumn, locking: select.locking))
+      }
       isVolatile = query.isVolatile(analyzer.rangeTable)
       columns = query.columns
     case .insert(let insert):
@@ -133,7 +146,7 @@ package struct Planner: Sendable {
       let isReferenced = try analyzer.writes.replacesReferenced(insert)
       if try analyzer.writes.isRowwise(insert.table, events) || byRow || isReferenced {
         let planner = try RowwisePlanner(insert.table, alias: insert.alias, insert.with, .insert, analyzer)
-        plan = .write(.rowwise(try planner.plan(insert)))
+        plan = .write(.rowwise(try planner.separatingRows(of: insert, planner.plan(insert))))
         columns = planner.returning.columns
       } else {
         let (insertion, returning) = try InsertPlanner(insert, analyzer).plan()
@@ -169,7 +182,7 @@ package struct Planner: Sendable {
     _ table: RelationName, columns: [String], text: String
   ) throws(SQLError) -> (analyzed: AnalyzedStatement, columns: [OutputColumn]) {
     let (analyzed, outputs) = try planCopyFrom(table, columns: columns, text: text, isStepwise: false)
-    guard !analyzed.dependencies.volatileRoutines.isEmpty, image.featureLevel >= FeatureLevel.rowLocks,
+    guard analyzed.mayNeedSteps(in: image), image.featureLevel >= FeatureLevel.rowLocks,
       case .write(let stepwise) = try planCopyFrom(table, columns: columns, text: text, isStepwise: true).0.plan
     else { return (analyzed, outputs) }
     return (analyzed.with(stepwise: stepwise), outputs)
@@ -226,6 +239,16 @@ extension Plan {
 }
 
 extension AnalyzedStatement {
+  /// Whether a row's values may depend on what functions or triggers have done for earlier rows.
+  fileprivate func mayNeedSteps(in image: Image) -> Bool {
+    guard dependencies.volatileRoutines.isEmpty else { return true }
+    guard dependencies.readsSettings, case .write(.rowwise(let plan)) = plan,
+      plan.events != [.delete] || !columns.isEmpty
+    else { return false }
+    return writes.flatMap { $0.affectedTables(in: image) }.flatMap { image.triggers(of: $0) }.compactMap(\.trigger)
+      .contains { $0.kind.contains(.row) && $0.kind.moment != .row }
+  }
+
   /// MySQL computes all rows before it writes one, if a change joins tables or an INSERT reads its own table.
   fileprivate func readsAllFirstInMySQL(_ statement: Statement) -> Bool {
     switch statement {
@@ -235,6 +258,18 @@ extension AnalyzedStatement {
       guard statement.mysqlMode != nil, case .query(let query, _)? = plan.insertedRows else { return false }
       return query.relations.contains { read in writes.contains { $0.table == read.tableID } }
     }
+  }
+
+  /// Whether MySQL may write a row or run a trigger before it has computed all values.
+  fileprivate func writesInTurnInMySQL(_ statement: Statement) -> Bool {
+    if readsEarlierRows(statement) { return true }
+    return !readsAllFirstInMySQL(statement) && (!plan.insertsOneRow || writes.contains { $0.events != .insert })
+  }
+
+  fileprivate func readsEarlierRows(_ statement: Statement) -> Bool {
+    guard case .insert(let insert) = statement, let table = writes.first?.table else { return false }
+    // `separatingRows` may have made several writes of it already.
+    return writes.count > 1 || plan.source.map { insert.readsEarlierRows($0, of: table) } == true
   }
 
   fileprivate func with(stepwise: WritePlan) -> AnalyzedStatement {

@@ -15,7 +15,7 @@ package final class AnalyzedStatement: Sendable {
   /// Columns of the result; empty for writes without RETURNING.
   package let columns: [OutputColumn]
   package let plan: Plan
-  /// What runs before `plan`, in this order.
+  /// What runs before and after `plan`, in this order.
   package let parts: [StatementPart]
   /// What the parts and the plan change.
   package let writes: [PlannedWrite]
@@ -263,6 +263,8 @@ package struct QueryPlan: Sendable {
   package var rowLocks: RowLocks?
   /// For MySQL's locking queries with groups or DISTINCT: the query, if any, that locks the rows which they are made from.
   package var examinedRows: [QueryPlan] = []
+  /// What to lock first under InnoDB's REPEATABLE READ, if the query is part of a write or computes an expression.
+  package var readLocks: [ReadLock] = []
   var estimate = RowEstimate()
   package init(
     relations: [RelationAccess], pushdown: SQLTemplate?, distributed: [DistributedPlan], columnCount: Int,
@@ -473,6 +475,15 @@ package struct RowLocks: Sendable {
     package var keyColumns: [Int]
     /// Locks rows by their keys.
     var lookup: SQLTemplate
+    /// Reads a row by its key.
+    var read: SQLTemplate
+
+    /// The query for all columns of one row.
+    package func read(_ key: [StoredValue], in tablet: TabletTarget) -> Fragment {
+      var fragment = read.fragment([tablet], [])
+      fragment.parameters = key.map { .constant($0) }
+      return fragment
+    }
 
     /// The fragment that locks rows of a tablet, whose keys are its parameter rows. It returns the keys that it found.
     package func lookup(in tablet: TabletTarget) -> Fragment {

@@ -6,9 +6,27 @@ package struct PlannedWrite: Sendable, Hashable {
   /// Some of `insert`, `update` and `delete`.
   package var events: Trigger.Kind
 
+  package init(table: ObjectID, events: Trigger.Kind) { (self.table, self.events) = (table, events) }
+
   /// The table, its partitions, and the tables of which it is a partition.
   package func affectedTables(in image: Image) -> Set<ObjectID> {
     Set(image.family(of: table).map(\.id)).union(sequence(first: table) { image.tables[$0]?.partition?.parentID })
+  }
+
+  /// What the actions of foreign keys may change after these writes, directly or through other actions.
+  package static func actions(following writes: [PlannedWrite], in image: Image) -> [PlannedWrite] {
+    var (pending, found) = (writes.filter { $0.events != .insert }, [PlannedWrite]())
+    while let write = pending.popLast() {
+      for (table, key) in image.references(to: write.table) + image.references(below: write.table) {
+        let next = PlannedWrite(table: table.id, events: [.update, .delete])
+        guard [key.options.onDelete, key.options.onUpdate].contains(where: { $0 != .noAction && $0 != .restrict }),
+          !found.contains(next)
+        else { continue }
+        found.append(next)
+        pending.append(next)
+      }
+    }
+    return found
   }
 }
 
@@ -57,12 +75,18 @@ extension AnalyzedStatement {
   }
 
   /// Whether one of its plans searches for rows to lock or change, and another reads tables too. The searches must then start from
-  /// the statement's snapshot. SKIP LOCKED promises no consistent view, so such a statement needs none.
+  /// the statement's snapshot.
   package var searchesInParts: Bool {
-    let all = parts.map(\.statement) + [self]
-    return all.contains { !$0.searchedTables.isEmpty }
-      && !all.contains { $0.plan.source?.rowLocks?.wait == .skipLocked }
-      && all.count { !$0.searchedTables.isEmpty || $0.plan.source?.relations.isEmpty == false } > 1
+    let readers = (parts.map(\.statement) + [self]).filter {
+      !$0.searchedTables.isEmpty || $0.plan.source?.relations.isEmpty == false
+    }
+    guard readers.count > 1, readers.contains(where: { !$0.searchedTables.isEmpty }) else { return false }
+    // A queue's worker locks rows with SKIP LOCKED and then changes that table. The locked rows stay as they are, and a
+    // snapshot would make all workers compete for the same ones.
+    let takesJobs =
+      readers.count == 2 && readers[0].plan.source?.rowLocks?.wait == .skipLocked && !readers[1].plan.writes.isEmpty
+      && readers[1].searchedTables.count == 1 && readers[0].searchedTables.contains(readers[1].searchedTables[0])
+    return !takesJobs
   }
 
   /// Whether a query or a STABLE function may run after one of its writes, or after one that its triggers or functions make.

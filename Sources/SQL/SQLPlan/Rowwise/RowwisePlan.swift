@@ -5,7 +5,8 @@ import SQLTypes
 /// policies, and changes them by key.
 package struct RowwisePlan: Sendable {
   /// A query for the rows to change. Its columns: tablet, key, number of the action, `oldColumns`, `newColumns`, what RETURNING
-  /// and `LateValues` need besides the row, and what their locks need. If a join finds a row several times, these come one after another.
+  /// and `LateValues` need besides the row, and what their locks need. If a join finds a row several times, these come one after another,
+  /// unless it `keepsSourceOrder`.
   package struct Search: Sendable {
     package var query: QueryPlan
     /// nil for a view.
@@ -20,10 +21,15 @@ package struct RowwisePlan: Sendable {
     package var actions: [(event: Trigger.Kind, columns: Set<ExactText>, late: LateValues?)]
     /// A row that is found twice is an error then.
     package var isMerge = false
+    /// Set for a MERGE whose triggers or functions may tell the order of its rows.
+    package var keepsSourceOrder = false
     /// The VOLATILE routines that the conditions of a stepwise MERGE call before the first row is written.
     package var earlyRoutines: Set<ObjectID> = []
     /// The rows to lock; nil: whole tablets are locked before.
     package var rowLocks: RowLocks?
+    /// Set for MySQL's DELETE if the cascade of one row may remove another one that it has found.
+    package var cascadesToItself = false
+    package var isLimited = false
   }
 
   /// New values that the search leaves NULL. The query computes them from a given row.
@@ -93,13 +99,13 @@ package struct RowwisePlan: Sendable {
   package var updateTimes: [(column: Int, value: PlanParameter)] = []
   /// Each row is written before the next one is computed.
   package var isStepwise = false
-  /// See `Image.conditionMayRead`.
+  /// See `Attachment.conditionMayRead`.
   var hasReadingCondition = false
   /// Several parts of the statement write the table. As in PostgreSQL, each leaves the rows alone that earlier ones have written.
   package var tracksRows = false
   /// The statement names a table from which this one inherits, so its rules and statement triggers do not run.
   package var isHeir = false
-  /// The other tables of MySQL's UPDATE or DELETE, or those that inherit from this one.
+  /// The other tables of MySQL's UPDATE or DELETE, those that inherit from this one, or the later rows of `separatingRows`.
   package var companions: [RowwisePlan] = []
   /// Such a statement can name a row twice. If the first change is in the way of the second, that one is skipped.
   package var isOneOfSeveral = false
