@@ -152,7 +152,7 @@ enum CastTable {
     bool citext assignment pg_out(16, $1, -1)
     cidr text assignment pg_inet_text
     macaddr macaddr8 implicit CAST(substr($1, 1, 3) || x'fffe' || substr($1, 4) AS BLOB)
-    macaddr8 macaddr assignment pg_macaddr8_to_macaddr
+    macaddr8 macaddr implicit pg_macaddr8_to_macaddr
     json jsonb assignment pg_in(3802, $1, -1)
     jsonb json assignment $1
     jsonb bool explicit pg_jsonb_to_bool
