@@ -23,6 +23,10 @@ extension RowwiseWrite {
       (shifts, keyHolders) = (ShiftOrder(plan.table, session.image), (found, isGrouped ? .update : [.update, .delete]))
     }
     defer { (shifts, keyHolders) = (nil, nil) }
+    if plan.reinsertsRows, subscribersNeedUpdates, mayReinsert {
+      try await noteHeldKeys()
+      reinsertsOnlySwaps = found.rowCount == 1 || shifts?.knowsAllKeys == true
+    }
     if isGrouped {
       for event in [Trigger.Kind.delete, .update, .insert] where plan.events.contains(event) {
         try await forEachSlice(of: found, search) { try await apply($0.filter { $0.event == event }) }
@@ -33,8 +37,23 @@ extension RowwiseWrite {
         for run in runs(of: changes.filter { !$0.event.isEmpty }) { try await apply(run) }
       }
     }
+    var waiting = shifts?.stillWaiting ?? []
+    for place in waiting.indices where reinsertsOnlySwaps && batchRows > 1 {
+      waiting[place].destination = try waiting[place].new.flatMap(leaf)
+    }
     // The tablets report the duplicate keys.
-    for run in runs(of: shifts?.stillWaiting ?? []) { try await store(run) }
+    for run in runs(of: waiting) { try await store(run) }
+  }
+
+  /// A subscriber would gain the reinserted rows that it lacks, and lose the values of its own columns. But a stream keeps no
+  /// order between the updates of different pieces.
+  private var subscribersNeedUpdates: Bool {
+    let tables = session.image.leaves(of: plan.table.id)
+    guard !tables.contains(where: { session.image.isSplit($0.id) }) else { return false }
+    let publications = Publications(of: session.databaseID, session.image)
+    return publications.all.contains { publication in
+      tables.contains { publications.target(of: $0, in: publication) != nil }
+    }
   }
 
   func storeInShiftOrder(_ changes: [Change]) async throws {

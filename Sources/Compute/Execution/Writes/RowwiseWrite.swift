@@ -76,7 +76,9 @@ final class RowwiseWrite {
     plan.isOneOfSeveral || session.image.references(to: plan.table.id).contains { $0.table.id == plan.table.id }
 
   /// If not, `ShiftOrder` sorts the rows whose keys shift.
-  private lazy var mayReinsert = !Publications(of: session.databaseID, session.image).tellsUpdates(of: plan.table.id)
+  lazy var mayReinsert = !Publications(of: session.databaseID, session.image).tellsUpdates(of: plan.table.id)
+  /// Whether only the rows that `ShiftOrder` cannot sort are reinserted.
+  var reinsertsOnlySwaps = false
 
   var tableEvents: [StatementEnd.TableEvent] { plan.events.map { .init(table: plan.table.id, event: $0) } }
   var rowMoment: Trigger.Kind { [.row, plan.isView ? .instead : .before] }
@@ -234,7 +236,7 @@ final class RowwiseWrite {
     if changes.count > 1, batchRows > 1, try await triggersTellBatches(changes) { batchRows = 1 }
     for start in stride(from: 0, to: changes.count, by: batchRows) {
       var admitted = try await admit(Array(changes[start...].prefix(batchRows)))
-      let reinserts = plan.reinsertsRows && batchRows > 1 && mayReinsert
+      let reinserts = plan.reinsertsRows && batchRows > 1 && mayReinsert && !reinsertsOnlySwaps
       for place in admitted.indices where event == .update {
         guard let leaf = try admitted[place].new.flatMap(leaf) else { continue }
         if reinserts || !mayStay(admitted[place], ratherThanIn: leaf) { admitted[place].destination = leaf }

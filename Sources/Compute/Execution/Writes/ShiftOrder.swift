@@ -21,6 +21,8 @@ struct ShiftOrder {
   private var count = 0
   /// Whether a row has asked for the old key of another one, so that the order of the writes matters.
   private(set) var passesKeys = false
+  /// Whether the table and its partitions have no other unique keys.
+  let knowsAllKeys: Bool
 
   /// nil if the table has no such keys.
   init?(_ table: TableDefinition, _ image: Image) {
@@ -30,6 +32,8 @@ struct ShiftOrder {
         && index.parts.allSatisfy { $0.expression == nil && !table.columns[$0.column - 1].isGenerated }
     }.map { index in (index.parts.map { $0.column - 1 }, index.options.nullsAreEqual) }
     if indexes.isEmpty { return nil }
+    let all = image.indexes(ofFamily: table.id).filter { $0.tableID == table.id || $0.parentID == nil }
+    knowsAllKeys = all.count(where: \.isAlwaysUnique) == indexes.count
   }
 
   /// The changes whose keys have not become free, in their original order.
