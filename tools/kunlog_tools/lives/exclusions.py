@@ -1,7 +1,8 @@
 """Everything that the check does not hold against Kunlog, each with its reason. Add only what the docs list.
 
-No exclusion leaves the servers with different rows: each covers a step that at least one server refuses, and that takes effect on
-neither. The life goes on, so later steps compare the rows.
+No `Exclusion` leaves the servers with different rows: each covers a step that at least one server refuses, and that takes effect on
+neither. The life goes on, so later steps compare the rows. Some of the constants and functions do avoid cases in which rows would
+differ; docs/testing/lives.md lists them.
 """
 
 import re
