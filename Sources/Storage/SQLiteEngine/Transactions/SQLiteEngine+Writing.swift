@@ -30,9 +30,7 @@ extension SQLiteEngine {
     // No schema change comes while it may change rows.
     try checkDefinitions(fragment, transaction)
     guard !fragment.kind.locksTablet else { return 0 }
-    if transaction.views.values.reduce(0, { $0 + $1.own.memoryBytes }) > spill.thresholdBytes {
-      try await spillChanges(of: transaction)
-    }
+    if transaction.memoryBytes > spill.thresholdBytes { try await spillChanges(of: transaction) }
     let (view, history) = (transaction.view(of: tablet), try history(of: tablet))
     view.setSavepoints(transaction.savepoints)
     history.watchers += 1
@@ -219,4 +217,9 @@ extension EngineFailure {
     case .notNull, .check, nil: false
     }
   }
+}
+
+extension EngineTransaction {
+  /// The size of its changes that are not on the disk.
+  fileprivate var memoryBytes: Int { views.values.reduce(0) { $0 + $1.own.memoryBytes } }
 }
