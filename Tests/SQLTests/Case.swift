@@ -40,6 +40,15 @@ struct Case: Sendable, CustomTestStringConvertible {
       }
   }
 
+  /// With KUNLOG_SQL_SHARE, the layouts of a file take the two protocols in turns.
+  static func share(isPrepared: Bool) -> [Case] {
+    guard let share = ProcessInfo.processInfo.environment["KUNLOG_SQL_SHARE"].flatMap({ Int($0) }) else {
+      return selected
+    }
+    return selected.enumerated().filter { $1.folder == .kunlog || ($0 + share).isMultiple(of: 2) == isPrepared }.map(
+      \.element)
+  }
+
   /// Each file in the wrappers that KUNLOG_SQL_WRAPPERS names, or in one that KUNLOG_SQL_SHARE chooses.
   static let wrapped = selected.filter { $0.folder != .kunlog && $0.layout == .spread }.enumerated().flatMap {
     place, file in

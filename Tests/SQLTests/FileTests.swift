@@ -2,10 +2,10 @@ import Testing
 
 /// The files of Files/ on clusters in this process. tools/test-sql runs the tests side by side.
 struct FileTests {
-  @Test(arguments: Case.selected)
+  @Test(arguments: Case.share(isPrepared: false))
   func simple(_ file: Case) async throws { try await check(file, isPrepared: false) }
 
-  @Test(arguments: Case.selected)
+  @Test(arguments: Case.share(isPrepared: true))
   func prepared(_ file: Case) async throws { try await check(file, isPrepared: true) }
 
   @Test(arguments: Case.wrapped)

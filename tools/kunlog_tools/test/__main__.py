@@ -195,6 +195,7 @@ def check_assertions(result: Run) -> None:
     """The tests that run in process, and one cluster under faults, on a debug build."""
     for name in ("KUNLOG_LONG_TESTS", "KUNLOG_SQL_WRAPPERS"):
         os.environ.pop(name, None)
+    os.environ["KUNLOG_SQL_SHARE"] = str(shares.number_of_commit())
     program = build("--debug")
     os.environ["KUNLOG_PROGRAM"] = str(program)
     result.stages(only(targets(program.with_name(TEST_PROGRAM)), set(test_targets()) - WITH_PROCESSES), is_debug=True)
