@@ -61,9 +61,10 @@ struct Case: Sendable, CustomTestStringConvertible {
       : Wrapper.allCases.filter { named == ["all"] || named.contains($0.rawValue) }
     let requests = named.isEmpty ? [1 + share % staleRequests] : Array(1...staleRequests)
     return chosen.filter { file.folder == .postgresql || $0.keepsText }.flatMap { wrapper in
-      (wrapper == .staleRoutes ? requests.map(Optional.some) : [nil]).map {
-        Case(folder: file.folder, name: file.name, layout: wrapper.layout, wrapper: wrapper, staleRequest: $0)
-      }
+      (wrapper == .staleRoutes ? requests.map(Optional.some) : [wrapper == .afterWrite ? Detour.secondAfterWrite : nil])
+        .map {
+          Case(folder: file.folder, name: file.name, layout: wrapper.layout, wrapper: wrapper, staleRequest: $0)
+        }
     }
   }
 
@@ -86,7 +87,7 @@ struct Case: Sendable, CustomTestStringConvertible {
   func onCluster<Value: Sendable>(
     isPrepared: Bool, _ body: @escaping @Sendable (Sessions) throws -> Value
   ) async throws -> Value {
-    let cluster = try await TestCluster(shards: layout.shards, hasSmallBatches: wrapper == .smallBatches)
+    let cluster = try await TestCluster(shards: layout.shards, hasSmallBatches: wrapper?.hasSmallBatches == true)
     let node = cluster.computeNodes[0].configuration
     let address = Address(host: TestAddress.host, port: folder == .mysql ? node.mysql?.port ?? 0 : node.postgresPort)
     let splitter = layout == .pieces ? try await Splitter(cluster) : nil
@@ -124,7 +125,7 @@ struct Case: Sendable, CustomTestStringConvertible {
         do throws(ClientFailure) {
           let found = try sessions.run(
             statement, in: statement.staysUnwrapped || difference != nil ? nil : wrapper.map { ($0, expected) })
-          if wrapper == .smallBatches, statement.staysUnwrapped, found.isError == expected.isError { continue }
+          if wrapper?.hasSmallBatches == true, statement.staysUnwrapped, found.isError == expected.isError { continue }
           if difference != nil, found.matches(statement.answer) {
             fail(found.lines, ": the difference is gone; remove its lines")
           } else if !found.matches(expected) {

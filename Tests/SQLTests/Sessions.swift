@@ -42,7 +42,9 @@ final class Sessions {
     }
     if let (wrapper, expected) = wrapper {
       if let answer = try wrapper.run(statement, expected: expected, on: client) { return answer }
-      if waiting == 0, let answer = try detour?.run(statement, expected: expected, on: client) { return answer }
+      if waiting == 0, let answer = try detour?.run(statement, in: wrapper, expected: expected, on: client) {
+        return answer
+      }
     }
     return try client.run(
       statement.text, copyLines: statement.copyLines, isPrepared: isPrepared && !statement.isJoined,

@@ -12,15 +12,20 @@ enum Wrapper: String, CaseIterable {
   case smallBatches = "small-batches"
   /// As it is, but a shard says that one of its routes is stale: see `Detour`.
   case staleRoutes = "stale-routes"
+  /// A write runs by EXECUTE, after another write of the same message, and meets a stale route. Both must commit, or neither.
+  case afterWrite = "after-write"
   /// As it is, in the layout of this name.
   case pieces
 
   /// Whether it leaves the statement's text as it is, and so suits both dialects.
-  var keepsText: Bool { layout != .spread }
+  var keepsText: Bool { layout != .spread && self != .afterWrite }
+
+  /// COPY and cursors read rows in ways of their own, so they must also get spilled ones.
+  var hasSmallBatches: Bool { [.smallBatches, .copy, .cursor].contains(self) }
 
   var layout: Layout {
     switch self {
-    case .smallBatches, .staleRoutes: .partitions
+    case .smallBatches, .staleRoutes, .afterWrite: .partitions
     case .pieces: .pieces
     default: .spread
     }
@@ -67,7 +72,7 @@ enum Wrapper: String, CaseIterable {
       return rows.isError ? rows : Answer(lines: rows.lines.dropLast())
     case .function:
       return try client.run("DO $wrapper$ BEGIN EXECUTE $wrapped$\(sql)$wrapped$; END $wrapper$").error(or: expected)
-    case .smallBatches, .staleRoutes, .pieces: return nil
+    case .smallBatches, .staleRoutes, .afterWrite, .pieces: return nil
     case .message:
       let all = try client.run("SELECT; \(sql); SELECT", like: sql)
       let inner = Answer(lines: Array(all.lines.dropFirst(2).dropLast(all.isError ? 0 : 2)))
@@ -86,7 +91,7 @@ extension SQLFile.Statement {
 
 extension Answer {
   /// A syntax error, a parameter without a value, or a failed block, which a wrapper meets at another step.
-  fileprivate var isErrorOfText: Bool {
+  var isErrorOfText: Bool {
     ["42601", "42P02", "25P02"].contains { lines.last?.hasPrefix("ERROR \($0)") == true }
   }
 
