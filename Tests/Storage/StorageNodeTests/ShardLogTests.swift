@@ -1,5 +1,6 @@
 import Coordination
 import Metadata
+import ProtocolStorage
 import SQLTypes
 import StorageEngine
 import StorageNode
@@ -63,6 +64,10 @@ struct ShardLogTests {
       let bytes = try entry.encoded()
       #expect(try ShardEntry.origin(of: bytes) == entry.origin)
       #expect(try ShardEntry(encoded: bytes) == entry)
+      guard case .transactions = kind else { continue }
+      // These are written by hand, behind the three numbers of the origin.
+      let message = Array(bytes.dropFirst(24))
+      #expect(try Kunlog_Storage_V1_ShardEntry(serializedBytes: message).serializedBytes() == message)
     }
   }
 

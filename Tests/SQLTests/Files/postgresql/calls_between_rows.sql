@@ -207,7 +207,6 @@ create function sc(x int) returns int language plpgsql stable as
 create function w(x int) returns int language plpgsql as
   $$ begin update t set v=v+1; return 1; end $$;
 --> CREATE FUNCTION
--- unwrapped: in a cursor, the STABLE function sees the writes
 select w(id),sc(id) from t;
 --> [w int4 | sc int4]
 --> 1 | 60
