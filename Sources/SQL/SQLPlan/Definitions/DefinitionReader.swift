@@ -97,13 +97,22 @@ extension DefinitionWriter {
 }
 
 extension TypedExpression {
-  /// Without what the printed form can change, but not the meaning: the nesting of AND in AND and of OR in OR, and
-  /// whether a text is called `varchar`.
+  /// Without what the printed form can change, but not the meaning: the nesting of AND in AND and of OR in OR,
+  /// whether IN is spelled as single comparisons, and whether a text is called `varchar`.
   var flattened: TypedExpression {
     let inner = mapChildren { $0.flattened }
     switch inner {
     case .and(let items): return .and(items.flatMap { if case .and(let more) = $0 { more } else { [$0] } })
     case .or(let items): return .or(items.flatMap { if case .or(let more) = $0 { more } else { [$0] } })
+    case .inList(let value, let items, let isNegated) where items.count > 1:
+      let tests = items.map { TypedExpression.inList(value, [$0], isNegated: isNegated) }
+      return isNegated ? .and(tests) : .or(tests)
+    case .call(let call)
+    where ["=", "<>"].contains(call.signature.name) && call.arguments.count == 2 && !call.isRoutine:
+      let (value, item) = (call.arguments[0], call.arguments[1])
+      // An ARRAY of arrays has their elements, so ANY would mean something else.
+      guard value.type.oid == item.type.oid, !value.type.isArray, item.relations.isEmpty else { return inner }
+      return .inList(value, [item], isNegated: call.signature.name == "<>")
     case .subquery(var subquery):
       // Compared by itself.
       subquery.query = Query(body: .values([]), columns: [])
