@@ -43,7 +43,9 @@ struct PublicationCommands {
     publication.hasAllTables = hasAllTables
     var attachment = Attachment(of: session.databaseID, name: name, .publication(publication))
     attachment.dependencies = [session.roleID]
-    return try ([attachment] + attachments(members, of: attachment)).map(Self.set)
+    let added = try attachments(members, of: attachment)
+    try checkColumnLists(adding: added)
+    return ([attachment] + added).map(Self.set)
   }
 
   private func change(_ old: Attachment, _ action: PublicationStatement.Action) throws(SQLError) -> [Command] {
@@ -67,9 +69,13 @@ struct PublicationCommands {
         renamed.name = name
         return Self.set(renamed)
       }
-    case .set(let members): return try present.map(Self.drop) + attachments(members, of: old).map(Self.set)
+    case .set(let members):
+      let added = try attachments(members, of: old)
+      try checkColumnLists(adding: added)
+      return present.map(Self.drop) + added.map(Self.set)
     case .add(let members):
       let added = try attachments(members, of: old)
+      try checkColumnLists(adding: added, to: present)
       if let known = present.first(where: { member in added.contains { $0.parentID == member.parentID } }) {
         throw SQLError(.duplicateObject, "\(name(of: known)) is already member of publication \"\(old.name)\"")
       }
@@ -123,6 +129,16 @@ struct PublicationCommands {
   }
 
   // MARK: Tables and schemas
+
+  /// A schema publishes all columns of its tables, so a publication cannot have both schemas and column lists.
+  private func checkColumnLists(adding added: [Attachment], to present: [Attachment] = []) throws(SQLError) {
+    let isSchema = { (member: Attachment) in session.image.schemas[member.parentID] != nil }
+    let tables = added.contains(where: isSchema) ? added + present : present.contains(where: isSchema) ? added : []
+    guard let listed = tables.first(where: { $0.membership?.attributes.isEmpty == false }) else { return }
+    throw SQLError(
+      .invalidParameterValue, "cannot use column list for \(name(of: listed)) in publication \"\(listed.name)\"",
+      detail: "A publication with TABLES IN SCHEMA cannot have column lists.")
+  }
 
   private func attachments(_ members: [PublicationStatement.Member], of publication: Attachment) throws(SQLError)
     -> [Attachment]
