@@ -327,9 +327,9 @@ let package = Package(
         target(
           "Planning",
           [
-            "Cursors", "EventLoop", "KeyConstraints", "LocalSQL", "Metadata", "MySQLParser", "PlanAdmission",
-            "PreparedStatements", "SQLParser", "SQLPlan", "SQLTree", "SQLTypes", "SessionCore", "SessionModel",
-            "Settings", "TransactionSteps",
+            "Cursors", "EventLoop", "KeyConstraints", "LocalSQL", "Metadata", "MetadataDecisions", "MySQLParser",
+            "PlanAdmission", "PreparedStatements", "SQLParser", "SQLPlan", "SQLTree", "SQLTypes", "SessionCore",
+            "SessionModel", "Settings", "TransactionSteps",
           ]),
         target(
           "WriteRequests",

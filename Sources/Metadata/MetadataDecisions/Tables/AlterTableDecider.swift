@@ -206,7 +206,8 @@ struct AlterTableDecider {
     let position = try column(name, of: table)
     try checkIsNotInherited("rename", name, table)
     for key in decision.family(of: table.id).compactMap({ decision.image.tables[$0]?.partitioning })
-    where !key.expressions.isEmpty && key.columns.contains(position) {
+    where key.columns.contains(position) && key.expressions.contains(where: { ExpressionNames($0.expression).isMySQL })
+    {
       throw Rejection(
         .featureNotSupported,
         "renaming column \"\(name)\", which an expression of a partition key reads, is not supported")
@@ -218,7 +219,20 @@ struct AlterTableDecider {
     var changed = table
     changed.columns[position - 1].name = newName
     try TableDecider(decision).checkColumns(changed)
-    try alterFamily(of: table.id, changesTablets: true) { $0.columns[position - 1].name = newName }
+    try alterFamily(of: table.id, changesTablets: true) { member in
+      member.columns[position - 1].name = newName
+      guard let key = member.partitioning, key.columns.contains(position) else { return }
+      member.partitioning?.expressions = key.expressions.map { Self.renaming(name, to: newName, in: $0) }
+    }
+  }
+
+  /// The engine's SQL has all columns in quotes.
+  private static func renaming(_ name: String, to newName: String, in key: IndexExpression) -> IndexExpression {
+    let (written, stored) = (ExpressionNames(key.expression), ExpressionNames(key.storageExpression))
+    return IndexExpression(
+      expression: written.renaming(to: TextFunctions.quoteIdentifier(newName)) { found, _ in found == name },
+      storageExpression: stored.renaming(to: newName.quoted(with: "\"")) { $1 == name.quoted(with: "\"") },
+      type: key.type)
   }
 
   private func setDefault(
