@@ -127,12 +127,24 @@ struct ReadLockPlanner {
   }
 
   private mutating func visit(_ subquery: TypedSubquery, within loops: Loops) throws(SQLError) {
-    try visit(subquery.query, within: loops) { values in
+    var query = subquery.query
+    if case .exists = subquery.kind, stopsAtFirstKey(query) { query.limit = .constant(.integer(1), .int8) }
+    try visit(query, within: loops) { values in
       guard case .compare(let tests, let operators, isAll: false) = subquery.kind else { return [] }
       return zip(operators, zip(tests, values)).map {
         .call(.init(signature: $0, arguments: [$1.0, $1.1], type: .bool))
       }
     }
+  }
+
+  /// Whether the first row that an index leads to settles EXISTS. With other conditions, the rows that fail them need locks too.
+  private func stopsAtFirstKey(_ query: Query) -> Bool {
+    guard query.limit == nil, case .select(let select) = query.body, !select.isGrouped, query.ownRelations.count == 1,
+      let id = query.ownRelations.first, let table = table(id)
+    else { return false }
+    let used = select.condition.map { columns($0, of: id) } ?? []
+    return used.isEmpty
+      || planner.image.indexes(of: table.id).contains { Set($0.parts.prefix(used.count).map { $0.column - 1 }) == used }
   }
 
   private func subqueries(of query: Query) -> [TypedSubquery] {
