@@ -23,7 +23,9 @@ struct ChangingValues: Equatable {
 
 extension ChangingValues {
   /// - Parameter writesInTurn: whether MySQL writes a row of the statement before it computes the next one.
-  init(of analyzed: AnalyzedStatement, _ uses: VariableUses, writesInTurn: Bool, in image: Image) {
+  init(
+    of statement: Statement, _ analyzed: AnalyzedStatement, _ uses: VariableUses, writesInTurn: Bool, in image: Image
+  ) {
     self.init()
     let called = analyzed.dependencies.called
     let deterministic = called.filter { image.functions[$0].map { $0.isMySQL && $0.volatility == .stable } == true }
@@ -32,15 +34,33 @@ extension ChangingValues {
     let triggers = ProgramReach(of: image.triggerFunctions(of: written), in: image)
     let calls = ProgramReach(of: called, in: image)
     let assigned = triggers.assignedVariables.union(calls.assignedVariables)
-    let changed = triggers.writtenTables.union(calls.writtenTables).union(written)
+    let changed = triggers.writtenTables.union(calls.writtenTables)
+    let columns = Self.changedColumns(of: statement, written, in: image)
     variables = uses.read.intersection(assigned)
     functions = deterministic.filter {
       let own = ProgramReach(of: [$0], in: image)
+      if !own.tables.isDisjoint(with: written), columns?.contains(where: own.mayRead(column:)) != false { return true }
       return !own.tables.isDisjoint(with: changed) || !own.variables.isDisjoint(with: assigned.union(uses.assigned))
     }
     needsSteps =
       !uses.read.isDisjoint(with: triggers.assignedVariables) || !uses.assigned.isDisjoint(with: triggers.variables)
       || writesInTurn && analyzed.command == .insert && !uses.inUpdate.isDisjoint(with: uses.assigned.union(variables))
+  }
+
+  /// All columns that an UPDATE of one table may change; nil if they are not known.
+  private static func changedColumns(of statement: Statement, _ written: [ObjectID], in image: Image) -> [String]? {
+    guard case .update(let update) = statement, update.from.isEmpty, written.count == 1,
+      let table = image.tables[written[0]], table.name == update.table.name,
+      image.attachments[table.id]?.isEmpty != false
+    else { return nil }
+    let assigned = Set(update.assignments.flatMap(\.targets).map { $0.column.lowercased() })
+    let keys = image.references(to: table.id).flatMap(\.key.referencedColumns).map { table.columns[$0 - 1] }
+    guard assigned.isDisjoint(with: keys.map { $0.name.lowercased() }) else { return nil }
+    let seen = MySQLTable(table, image)
+    let following = table.columns.indices.filter {
+      table.columns[$0].isGenerated || seen.declared($0)?.followsUpdates == true
+    }
+    return assigned.sorted() + following.map { table.columns[$0].name }
   }
 }
 
@@ -57,26 +77,44 @@ extension Analyzer {
 }
 
 extension RowwisePlanner {
-  /// The WHERE of UPDATE or DELETE. Conditions without columns, and those that an index serves, keep their first values.
+  /// The WHERE of UPDATE or DELETE. MySQL searches an index with the first values, and tests each row with the present ones.
   func rowCondition(_ condition: Expression) throws(SQLError) -> TypedExpression {
     let fixed = try test(condition, scope)
     guard analyzer.changing != ChangingValues() else { return fixed }
     analyzer.isInRowCondition = true
     defer { analyzer.isInRowCondition = false }
+    let routines = analyzer.dependencies.volatileRoutines
     let changing = try test(condition, scope)
     guard changing.conjuncts.count == fixed.conjuncts.count else { return fixed }
-    let keys = analyzer.planner.image.indexes(of: table.id).flatMap(\.parts).map { $0.column - 1 }
-    return analyzer.typing.conjunction(
-      zip(fixed.conjuncts, changing.conjuncts).map { first, later in
-        let isComputedOnce = first.children.allSatisfy {
-          if case .column(target.relation, let index, _) = $0.unwrapped {
-            keys.contains(index)
-          } else {
-            $0.relations.isEmpty
-          }
-        }
-        return isComputedOnce || first.hasSubquery ? first : later
-      })
+    let conjuncts = zip(fixed.conjuncts, changing.conjuncts).flatMap { first, later -> [TypedExpression] in
+      if isComputedOnce(first) || !later.usesVariable && !later.isVolatile { return [first] }
+      return isServedByIndex(first) && !first.isVolatile ? [first, later] : [later]
+    }
+    if conjuncts == fixed.conjuncts { analyzer.dependencies.volatileRoutines = routines }
+    return analyzer.typing.conjunction(conjuncts)
+  }
+
+  private func isComputedOnce(_ condition: TypedExpression) -> Bool {
+    if condition.relations.isEmpty || condition.hasSubquery { return true }
+    switch condition {
+    case .inList(let value, let items, _):
+      guard case .column = value.unwrapped else { return false }
+      return items.allSatisfy(\.relations.isEmpty)
+    case .call(let call): return call.signature.name == "=" && isServedByIndex(condition)
+    default: return false
+    }
+  }
+
+  private func isServedByIndex(_ condition: TypedExpression) -> Bool {
+    switch condition {
+    case .and(let parts), .or(let parts): return parts.allSatisfy(isServedByIndex)
+    default:
+      let operands = condition.children.filter { !$0.relations.isEmpty }
+      guard operands.count == 1, case .column(target.relation, let index, _) = operands[0].unwrapped else {
+        return false
+      }
+      return analyzer.planner.image.indexes(of: table.id).flatMap(\.parts).contains { $0.column == index + 1 }
+    }
   }
 
   /// In MySQL, a subquery in VALUES sees the earlier rows of its INSERT. So each row becomes a write of its own.

@@ -7,6 +7,8 @@ struct ProgramReach {
   private(set) var assignedVariables: Set<String> = []
   private(set) var tables: Set<ObjectID> = []
   private(set) var writtenTables: Set<ObjectID> = []
+  /// In lower case; nil if a view, `*` or NATURAL may read columns without naming them.
+  private var words: Set<String>? = []
 
   private static let writingWords: Set = ["insert", "update", "delete", "replace"]
 
@@ -16,15 +18,27 @@ struct ProgramReach {
     while let id = pending.popLast() {
       var next = image.views[id]?.dependencies ?? []
       if image.tables[id] != nil { tables.insert(id) }
+      if image.views[id] != nil || image.functions[id]?.isMySQL == false { words = nil }
       for statement in image.functions[id]?.body.split(separator: ";") ?? [] { next += read(statement, image) }
       pending += next.filter { seen.insert($0).inserted }
     }
   }
 
+  func mayRead(column: String) -> Bool {
+    words?.isSuperset(of: Self.names(in: column[...]).map { $0.lowercased() }) != false
+  }
+
+  private static func names(in text: Substring) -> [Substring] {
+    text.split { !$0.isLetter && !$0.isNumber && !"_$@".contains($0) }
+  }
+
   /// Returns the functions and relations that the statement leads to.
   private mutating func read(_ statement: Substring, _ image: Image) -> [ObjectID] {
-    let names = statement.split { !$0.isLetter && !$0.isNumber && !"_$@".contains($0) }
+    let names = Self.names(in: statement)
     let lowered = names.map { $0.lowercased() }
+    words?.formUnion(lowered)
+    let hasStar = zip(statement, statement.dropFirst()).contains { $0 != "(" && $1 == "*" }
+    if hasStar && lowered.contains("from") || lowered.contains("natural") { words = nil }
     var isAmongTargets = false
     for (place, word) in lowered.enumerated() {
       if word == "call" || word == "into" && lowered[..<place].contains("select") { isAmongTargets = true }

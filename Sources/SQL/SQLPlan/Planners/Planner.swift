@@ -87,7 +87,7 @@ package struct Planner: Sendable {
     var analyzed = try usualPlan()
     if statement.mysqlMode != nil {
       let isInTurn = mayGoByRow && analyzed.writesInTurnInMySQL(statement)
-      changing = ChangingValues(of: analyzed, variableUses, writesInTurn: isInTurn, in: image)
+      changing = ChangingValues(of: statement, analyzed, variableUses, writesInTurn: isInTurn, in: image)
       if changing != ChangingValues() { analyzed = try usualPlan() }
       if changing.needsSteps || analyzed.readsEarlierRows(statement) { needsSteps = true }
     }

@@ -84,7 +84,13 @@ extension RowwisePlanner {
 
   /// Those that it may call for each row, also through STABLE ones.
   func volatileRoutines(in value: TypedExpression) -> Set<ObjectID> {
-    analyzer.dependencies.volatileRoutines.intersection(calls(in: value).flatMap(routines(reachedFrom:)).map(\.id))
+    // A function of `ChangingValues` is volatile only in some of its calls.
+    let reached = calls(in: value).flatMap { call in
+      routines(reachedFrom: call).map(\.id).filter {
+        call.signature.volatility == .volatile || !analyzer.changing.functions.contains($0)
+      }
+    }
+    return analyzer.dependencies.volatileRoutines.intersection(reached)
   }
 
   private func routines(reachedFrom call: TypedExpression.Call) -> [FunctionDefinition] {
