@@ -72,7 +72,7 @@ package struct CursorCommands {
     within parent: StatementScope
   ) async throws(SQLError) -> String? {
     guard case .select(let tree)? = query.tree, let analyzed = query.analyzed, analyzed.writes.isEmpty,
-      !analyzed.columns.isEmpty,
+      !analyzed.columns.isEmpty, !tree.onlyScansFunction,
       case .query(let plan) = analyzed.plan,
       plan.rowLocks != nil || !analyzed.dependencies.volatileRoutines.isEmpty
         || !analyzed.dependencies.advancedSequences.isEmpty
@@ -143,7 +143,16 @@ package struct CursorCommands {
     guard analyzed.dependencies.runsStableRoutines else { return true }
     return try await !session.interpreting { try $0.stableRoutinesMayRead(analyzed.dependencies) }
   }
+}
 
+extension SelectStatement {
+  /// Whether it only returns columns of a function in FROM, which runs to its end before the first row.
+  fileprivate var onlyScansFunction: Bool {
+    guard case .select(let core) = body, core.from.count == 1, case .function = core.from[0], core.condition == nil,
+      core.having == nil
+    else { return false }
+    return core.targets.allSatisfy { if case .column = $0.expression { true } else { false } }
+  }
 }
 
 /// The rows that one FETCH returns.
