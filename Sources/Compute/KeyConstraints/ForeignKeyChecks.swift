@@ -56,6 +56,18 @@ package struct ForeignKeyChecks {
     return keys.needing(rest)
   }
 
+  /// The numbers, from 1, of the rows to which rows of these tables may refer.
+  package func referencedRows(of keys: CheckedKeys, from tables: Set<ObjectID>) async throws(SQLError) -> Set<Int> {
+    var rows: Set<Int> = []
+    for (reference, changes) in groups(of: keys) where tables.contains(reference.tableID) {
+      let found = Set(try await used(changes.map(\.old), reference))
+      // A referring row may spell the key differently, as in another letter case.
+      let areExact = found.isSubset(of: changes.map(\.old))
+      rows.formUnion(changes.filter { !areExact || found.contains($0.old) }.map(\.row))
+    }
+    return rows
+  }
+
   /// The deleted keys and the changed keys for each foreign key that still exists.
   func groups(of keys: CheckedKeys) -> [(Reference, [CheckedKeys.Change])] {
     zip(keys.checks.referenced, keys.changes).flatMap { check, changes -> [(Reference, [CheckedKeys.Change])] in

@@ -1,4 +1,6 @@
 import EventLoop
+import KeyConstraints
+import Metadata
 import RowStreams
 import SQLPlan
 import WriteRequests
@@ -7,7 +9,9 @@ import WriteRequests
 /// the rows that this removes: they do not count, are not returned, and fire no triggers.
 @LoopActor
 struct CascadingDelete {
-  /// Each row takes several requests. If only the count could tell, more rows than this are deleted together.
+  private typealias Changes = ArraySlice<RowwiseWrite.Change>
+
+  /// Each row with children takes several requests. If only the count could tell, more rows than this are deleted together.
   private static let maximumCountedRows = 1000
 
   private let write: RowwiseWrite
@@ -28,10 +32,11 @@ struct CascadingDelete {
     while rows.rowCount > 0 {
       let before = remaining
       try await write.forEachSlice(of: rows, search) { changes in
-        for change in changes where remaining > 0 {
-          guard try await exists(change) else { continue }
-          remaining -= 1
-          try await write.apply([change])
+        for batch in try await batches(of: changes) where remaining > 0 {
+          let present = try await existing(batch).prefix(remaining)
+          guard !present.isEmpty else { continue }
+          remaining -= present.count
+          try await write.apply(Array(present))
           try await write.finishRows(withKeys: true)
         }
       }
@@ -41,12 +46,38 @@ struct CascadingDelete {
     }
   }
 
-  private func exists(_ change: RowwiseWrite.Change) async throws -> Bool {
-    guard let target = search.rowLocks?.targets.first, let leaf = change.leaf else { return true }
-    let lookup = WriteFragment(
-      fragment: target.lookup(in: leaf), rows: [change.key], kind: .rowLocks, strength: target.strength)
+  /// In each batch, only the last row's cascade can lead back to the table.
+  private func batches(of changes: [RowwiseWrite.Change]) async throws -> [Changes] {
+    guard !write.hasTriggers, !write.plan.isStepwise, let checks = write.plan.changes[.delete]?.checks else {
+      return changes.map { [$0] }
+    }
+    var keys = CheckedKeys(checks)
+    for old in changes.compactMap(\.old) { keys.add(checks.values(of: old, old: old)[...]) }
+    let leadingBack = checks.referenced.map(\.reference.tableID).filter { child in
+      PlannedWrite.actions(following: [PlannedWrite(table: child, events: .delete)], in: write.session.image)
+        .contains { $0.table == write.plan.table.id }
+    }
+    let parents = try await ForeignKeyChecks(write.writes.keyAccess(write.scope))
+      .referencedRows(of: keys, from: Set(leadingBack))
+    let bounds = parents.union([0, changes.count]).sorted()
+    return zip(bounds, bounds.dropFirst()).map { changes[$0..<$1] }
+  }
+
+  /// Tablets only count the rows that they find, so a batch that has lost some is halved.
+  private func existing(_ changes: Changes) async throws -> Changes {
+    guard let target = search.rowLocks?.targets.first else { return changes }
+    let byTablet = Dictionary(grouping: changes) { $0.leaf?.tabletID.rawValue ?? 0 }.sorted { $0.key < $1.key }
+    let lookups = byTablet.compactMap { _, group in
+      group[0].leaf.map {
+        WriteFragment(
+          fragment: target.lookup(in: $0), rows: group.map(\.key), kind: .rowLocks, strength: target.strength)
+      }
+    }
     var outcome = WriteOutcome(columnCount: 0)
-    try await write.writes.writer.shards(write.scope).send([lookup], &outcome)
-    return outcome.lookedUp > 0
+    try await write.writes.writer.shards(write.scope).send(lookups, &outcome)
+    if outcome.lookedUp == 0 { return [] }
+    if outcome.lookedUp >= changes.count { return changes }
+    let first = try await existing(changes.prefix(changes.count / 2))
+    return try await first + existing(changes.dropFirst(changes.count / 2))
   }
 }
