@@ -117,9 +117,9 @@ struct MemberReplace: AsyncParsableCommand {
     commandName: "replace",
     abstract: "Replace a meta node atomically, once the new node has caught up.",
     discussion: """
-      Start the new node first, with an empty directory: kunlog meta --join --data DIR --node-id ID --listen \
-      HOST:PORT …
-      The old node may be down, as long as a majority of the voters is up. If the old node is the leader, it hands \
+      First start the new node in an empty directory, with \
+      `kunlog meta --join --data DIR --node-id ID --listen HOST:PORT`.
+      The old node may be down, as long as most of the meta nodes are up. If the old node is the leader, it hands \
       over leadership first.
       """)
 

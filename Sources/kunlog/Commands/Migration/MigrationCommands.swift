@@ -244,7 +244,7 @@ struct MigrationChange: ParsableArguments {
 struct MigrationPause: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "pause",
-    abstract: "Pause a schema change, or a move before its next step. A move's cutover cannot be paused.")
+    abstract: "Pause a schema change or a table move. A move first finishes its current phase, such as the cutover.")
 
   @OptionGroup var change: MigrationChange
 
