@@ -69,14 +69,15 @@ package struct CursorCommands {
   /// - Parameter firstRows: how many rows the loop fetches before its first iteration.
   package func openLoop(
     over query: PreparedCommand, _ parameters: [StoredValue], firstRows: Int, _ scope: StatementScope,
-    within parent: StatementScope
+    within parent: StatementScope, bodyMayTell: (PlanDependencies, _ locksRows: Bool) async throws(SQLError) -> Bool
   ) async throws(SQLError) -> String? {
     guard case .select(let tree)? = query.tree, let analyzed = query.analyzed, analyzed.writes.isEmpty,
       !analyzed.columns.isEmpty, !tree.onlyScansFunction,
       case .query(let plan) = analyzed.plan,
       plan.rowLocks != nil || !analyzed.dependencies.volatileRoutines.isEmpty
         || !analyzed.dependencies.advancedSequences.isEmpty
-        || analyzed.isVolatile && !Mentions(query.text, in: session.image).state.isEmpty
+        || analyzed.isVolatile && !Mentions(query.text, in: session.image).state.isEmpty,
+      try await bodyMayTell(analyzed.dependencies, plan.rowLocks != nil)
     else { return nil }
     if session.temporary.isOverdue {
       try await runner.transactionCommands.catalogWriter.temporaryObjects.catchUp(before: .select(tree))

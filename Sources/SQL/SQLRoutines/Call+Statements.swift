@@ -58,13 +58,16 @@ extension Call {
     }
   }
 
-  func run(_ source: Program.Source, keeping rows: Int = .max, purpose: NestedStatement.Purpose = .statement)
+  func run(
+    _ source: Program.Source, keeping rows: Int = .max, purpose: NestedStatement.Purpose = .statement,
+    loopBody: LoopBody? = nil
+  )
     throws(SQLError)
     -> RoutineAnswer
   {
     var answer = RoutineAnswer()
     for var statement in try statements(source) {
-      (statement.keptRows, statement.purpose) = (rows, purpose)
+      (statement.keptRows, statement.purpose, statement.loopBody) = (rows, purpose, loopBody)
       answer = try run(statement)
     }
     return answer
@@ -185,7 +188,10 @@ extension Call {
   /// Runs a FOR loop over a query or a bound cursor.
   ///
   /// - Parameter body: returns whether the loop goes on. If it throws, the rollback closes the loop's cursor.
-  func forEachRow(of source: Program.Source, into targets: [Program.Target], _ body: () throws(SQLError) -> Bool)
+  func forEachRow(
+    of source: Program.Source, into targets: [Program.Target], steps: [Program.Step],
+    _ body: () throws(SQLError) -> Bool
+  )
     throws(SQLError)
   {
     var (isFirst, goesOn) = (true, true)
@@ -201,7 +207,11 @@ extension Call {
       }
     }
     let mayPrefetch = if case .cursor = source { false } else { true }
-    let answer = try run(source, purpose: .loop(mayPrefetch: mayPrefetch))
+    let isRecord = targets.count == 1 && targets[0].field == nil && isOpen[targets[0].slot]
+    let loopBody = LoopBody(
+      program: routine.program, steps: steps, record: isRecord ? targets[0].slot : nil,
+      isGuarded: interpreter.calls.contains { $0.guardedBlocks > 0 })
+    let answer = try run(source, purpose: .loop(mayPrefetch: mayPrefetch), loopBody: loopBody)
     guard let cursor = answer.cursor else { return try iterate(answer) }
     while goesOn {
       let count = isFirst ? cursor.firstRows : cursor.laterRows

@@ -131,7 +131,7 @@ extension Call {
       }
     case .rows(let targets, let source):
       if case .cursor = source { (isOpen[targets[0].slot], variables[targets[0].slot]) = (true, Value(.null, .record)) }
-      try forEachRow(of: source, into: targets, round)
+      try forEachRow(of: source, into: targets, steps: body, round)
     case .elements(let targets, let sql, let slice):
       for element in try elements(of: value(sql), slice: slice) {
         try targets.count == 1 ? assign(element, to: targets[0]) : assign(row: element, to: targets)

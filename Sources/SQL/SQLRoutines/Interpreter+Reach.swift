@@ -38,9 +38,13 @@ extension Interpreter {
     }
     // MySQL's programs also share user variables.
     if [own, others].allSatisfy({ $0.contains { planner.image.functions[$0.id]?.isMySQL == true } }) { return true }
-    let (ownState, otherState) = (try state(of: own), try state(of: others))
-    if !ownState.isEmpty, !otherState.isEmpty, ownState.union(otherState).contains(.changes) { return true }
-    return own.contains { use in
+    if try state(of: own).conflicts(with: state(of: others)) { return true }
+    return shareTable(own, others)
+  }
+
+  /// Whether one side writes a table that the other uses.
+  func shareTable(_ own: Set<Use>, _ others: Set<Use>) -> Bool {
+    own.contains { use in
       planner.image.tables[use.id] != nil
         && (others.contains(Use(id: use.id, writes: true))
           || use.writes && others.contains(Use(id: use.id, writes: false)))
@@ -76,7 +80,7 @@ extension Interpreter {
     return try state(of: uses).contains(.changesSequence)
   }
 
-  private func state(of uses: Set<Use>) throws(SQLError) -> Mentions.State {
+  func state(of uses: Set<Use>) throws(SQLError) -> Mentions.State {
     var state: Mentions.State = []
     for use in uses where planner.image.functions[use.id]?.body.isEmpty == false {
       state.formUnion(mentions(of: try routine(use.id)).state)
@@ -89,8 +93,12 @@ extension Interpreter {
   }
 
   /// All that the functions may use; nil if it cannot be known.
-  private func reach(of functions: Set<ObjectID>) throws(SQLError) -> Set<Use>? {
-    var pending = functions.map { Use(id: $0, writes: false) }
+  func reach(of functions: Set<ObjectID>) throws(SQLError) -> Set<Use>? {
+    try reach(from: functions.map { Use(id: $0, writes: false) })
+  }
+
+  func reach(from first: [Use]) throws(SQLError) -> Set<Use>? {
+    var pending = first
     var seen = Set(pending)
     while let use = pending.popLast() {
       guard let next = try uses(following: use) else { return nil }
@@ -100,13 +108,13 @@ extension Interpreter {
   }
 
   /// A function that may be called, or a relation that may be read or written.
-  private struct Use: Hashable {
+  struct Use: Hashable {
     var id: ObjectID
     var writes: Bool
   }
 
   /// nil if it cannot be known.
-  private func uses(following use: Use) throws(SQLError) -> [Use]? {
+  func uses(following use: Use) throws(SQLError) -> [Use]? {
     let image = planner.image
     if let function = image.functions[use.id] { return function.body.isEmpty ? [] : try uses(of: function) }
     let attachments = image.attachments[use.id] ?? []
@@ -128,7 +136,7 @@ extension Interpreter {
     expressions.flatMap { Mentions($0, in: planner.image).functions }.map { Use(id: $0.id, writes: false) }
   }
 
-  private func defaultExpression(of column: ColumnDefinition) -> String? {
+  func defaultExpression(of column: ColumnDefinition) -> String? {
     var (expression, type) = (column.defaultExpression, column.type)
     while expression == nil, case .domain(let domain)? = planner.image.types[ObjectID(rawValue: type.oid)]?.kind {
       (expression, type) = (domain.defaultExpression, domain.base)
@@ -148,6 +156,10 @@ extension Interpreter {
     guard !function.isMySQL else { return nil }
     return called + mentions.relations.map { Use(id: $0, writes: !words.isDisjoint(with: Self.writingWords)) }
   }
+}
+
+extension Mentions.State {
+  func conflicts(with other: Self) -> Bool { !isEmpty && !other.isEmpty && union(other).contains(.changes) }
 }
 
 extension Program {
@@ -170,7 +182,7 @@ extension Program {
     }
   }
 
-  private static func isUnknown(_ tree: Statement) -> Bool {
+  static func isUnknown(_ tree: Statement) -> Bool {
     switch tree {
     case .select, .insert, .update, .delete, .merge, .call, .notify: false
     default: true

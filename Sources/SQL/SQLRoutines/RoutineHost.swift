@@ -54,6 +54,8 @@ package struct NestedStatement: Sendable {
   /// Whether only procedures have led to it.
   package var mayCommit = false
   package var sight = Sight.own
+  /// Set for the query of a FOR loop.
+  package var loopBody: LoopBody?
 
   /// Why the routine runs it.
   package enum Purpose: Sendable, Equatable {

@@ -3,6 +3,7 @@ import MySQLValues
 import PreparedStatements
 import RowStreams
 import Running
+import SQLPlan
 import SQLRoutines
 import SQLTree
 import SQLTypes
@@ -172,7 +173,8 @@ struct RoutineRequests {
         let mayCommit = outer.mayCommit && statement.mayCommit && !session.state.settings.isInFunction
         let (first, later) = mayPrefetch && !mayCommit ? (10, 50) : (1, 1)
         if let name = try await CursorCommands(session.runner).openLoop(
-          over: command, statement.values, firstRows: first, scope, within: parent)
+          over: command, statement.values, firstRows: first, scope, within: parent,
+          bodyMayTell: { (needs, locks) throws(SQLError) in try await loopMayTell(statement, needs, locksRows: locks) })
         {
           answer.cursor = (name, first, later)
           return answer
@@ -188,6 +190,15 @@ struct RoutineRequests {
       }
       return answer
     } catch { throw scope.reason(for: error) }
+  }
+
+  private func loopMayTell(_ query: NestedStatement, _ dependencies: PlanDependencies, locksRows: Bool)
+    async throws(SQLError) -> Bool
+  {
+    guard let body = query.loopBody else { return true }
+    return try await session.state.interpreting {
+      try $0.mayTellEarlyRows(body, of: query, dependencies, locksRows: locksRows)
+    }
   }
 
   private func prepared(_ tree: Statement, text: String) async throws(SQLError) -> PreparedCommand {
