@@ -104,12 +104,15 @@ final class RowwisePlanner {
     }
     let needsUnmatched = !merge.clauses.allSatisfy(\.isMatched)
     if analyzer.isStepwise || hasRowTriggers { keepsSourceOrder = keepOrder(of: source) || needsUnmatched }
+    // An inner join can index either side, so its rows are sorted afterwards.
+    let order = keepsSourceOrder && !needsUnmatched && !analyzer.isStepwise ? numberRows(of: source) : []
     // SQLite never changes the sides of a LEFT JOIN.
     let join = FromNode.join(
-      needsUnmatched || keepsSourceOrder ? .left : .inner, source, .relation(target.relation), condition: match)
+      needsUnmatched || keepsSourceOrder && order.isEmpty ? .left : .inner, source, .relation(target.relation),
+      condition: match)
     let early = analyzer.isStepwise ? volatileRoutines(in: .and([match] + actions.compactMap(\.condition))) : []
     if !early.isEmpty { analyzer.searchChangesSettings = true }
-    var search = try search(actions, from: [join], where: nil)
+    var search = try search(actions, from: [join], where: nil, order: order)
     (search.isMerge, search.keepsSourceOrder, search.earlyRoutines) = (true, keepsSourceOrder, early)
     return try complete(.search(search), checksOldRows: true)
   }
@@ -129,6 +132,25 @@ final class RowwisePlanner {
     query.offset = query.offset ?? .constant(.integer(0), .int8)
     analyzer.rangeTable.replace(id, .subquery(query))
     return true
+  }
+
+  /// Gives a subquery a hidden column with the numbers of its rows, and returns the order by it.
+  private func numberRows(of source: FromNode) -> [SortKey] {
+    guard case .relation(let id) = source, case .subquery(let query) = analyzer.rangeTable[id].source,
+      query.columns.count == analyzer.rangeTable[id].columns.count,
+      let signature = FunctionCatalog.planning.functions(named: "row_number").first
+    else { return [] }
+    let sorted = analyzer.rangeTable.add(query, name: "*SOURCE*")
+    let columns = query.columns.enumerated().map { TypedExpression.column(relation: sorted, index: $0, $1.type) }
+    let number = TypedExpression.WindowCall(
+      signature: signature, arguments: [], isStar: false, filter: nil, partitionBy: [], orderBy: [], frame: nil,
+      type: .int8)
+    let select = Select(targets: columns + [.window(number)], from: [.relation(sorted)], hasWindows: true)
+    analyzer.rangeTable.replace(id, .subquery(Query(select)))
+    analyzer.rangeTable.extend(id, with: [.init(name: "*NUMBER*", type: .int8)])
+    return [
+      SortKey(expression: .column(relation: id, index: columns.count, .int8), isDescending: false, nullsFirst: true)
+    ]
   }
 
   func plan(_ insert: InsertStatement, isCopy: Bool = false) throws(SQLError) -> RowwisePlan {
