@@ -14,11 +14,12 @@ extension RowwiseWrite {
 
   /// MERGE groups its rows by event, for larger batches, unless a trigger or function could tell.
   func applyAll(_ found: RowStore, _ search: RowwisePlan.Search) async throws {
-    var isGrouped = true
+    var order = EventOrder.hidden
     if search.keepsSourceOrder, found.rowCount > 1 {
       try await refuseRepeatedRows(found, search)
-      isGrouped = try await !routinesTellOrderOfEvents()
+      order = try await eventOrder()
     }
+    let isGrouped = order == .hidden
     if mayShiftKeys(found, search) {
       (shifts, keyHolders) = (ShiftOrder(plan.table, session.image), (found, isGrouped ? .update : [.update, .delete]))
     }
@@ -34,6 +35,7 @@ extension RowwiseWrite {
     } else {
       try await noteHeldKeys()
       try await forEachSlice(of: found, search) { changes in
+        if order == .seenAfterwards { return try await applyByEvent(changes) }
         for run in runs(of: changes.filter { !$0.event.isEmpty }) { try await apply(run) }
       }
     }
@@ -82,18 +84,36 @@ extension RowwiseWrite {
     }
   }
 
-  private func routinesTellOrderOfEvents() async throws -> Bool {
-    guard plan.events.count > 1 else { return false }
+  /// Writes one batch for each event, and queues the AFTER triggers in the given order.
+  private func applyByEvent(_ given: [Change]) async throws {
+    var changes = given
+    for place in changes.indices { changes[place].position = place }
+    unsortedAfter = []
+    defer { unsortedAfter = nil }
+    for event in [Trigger.Kind.delete, .update, .insert] { try await apply(changes.filter { $0.event == event }) }
+    for (_, row) in (unsortedAfter ?? []).sorted(by: { $0.position < $1.position }) { after?.append(row) }
+    try await after?.flush()
+  }
+
+  /// When triggers or functions can tell the order of a MERGE's events.
+  private enum EventOrder { case hidden, seenAfterwards, seenBetweenRows }
+
+  private func eventOrder() async throws -> EventOrder {
+    guard plan.events.count > 1 else { return .hidden }
     let tables = session.image.family(of: plan.table.id).map(\.id)
     func armed(_ moment: Trigger.Kind) -> [ArmedTrigger] {
       tables.flatMap { table in plan.events.flatMap { triggers(moment, $0, on: table) } }
     }
-    guard !plan.isStepwise, armed(.row).isEmpty else { return true }
+    let later = armed(.row)
+    guard !plan.isStepwise, !later.contains(where: \.isDecidedAtWrite),
+      later.isEmpty || !plan.reinsertsRows && !hasMySQLTriggers
+    else { return .seenBetweenRows }
     let before = armed(rowMoment)
     let functions = Set(before.map(\.trigger.functionID))
-    return try await session.interpreting {
+    let isSeen = try await session.interpreting {
       try !$0.seeOnlyTheirRow(before) || $0.mayUseSequences(functions) || $0.mayChangeSettings(functions)
     }
+    return isSeen ? .seenBetweenRows : later.isEmpty ? .hidden : .seenAfterwards
   }
 
   /// In the order of the source, the matches of one row need not be neighbours.

@@ -43,9 +43,11 @@ extension RowwiseWrite {
       hint: "Declare the function STABLE, or use UPDATE and INSERT.")
   }
 
-  /// The same for MySQL's LIMIT, which needs the whole condition in the search.
+  /// The same for MySQL's LIMIT, if the search applies it.
   func refuseEarlyReads(_ found: RowStore) throws(SQLError) {
-    guard scope.usedByRoutines.take()?.contains(plan.table.id) == true, found.rowCount > 1 else { return }
+    guard scope.usedByRoutines.take()?.contains(plan.table.id) == true, found.rowCount > 1,
+      plan.search?.lateLimit == nil
+    else { return }
     throw SQLError(
       .featureNotSupported,
       "changing several rows with LIMIT is not supported if a function in WHERE reads \"\(plan.table.name)\"",
@@ -122,7 +124,14 @@ extension RowwiseWrite {
     if isChecked, let known = keys.removeValue(forKey: .insert) { sent.keys = known }
     try await send(fragments, &sent)
     if isChecked { keys[.insert] = sent.keys }
-    return try (sent.rows?.rows ?? []).map { Change(event: .insert, leaf: try leaf(for: $0), new: $0) }
+    var written = try (sent.rows?.rows ?? []).map { Change(event: .insert, leaf: try leaf(for: $0), new: $0) }
+    guard unsortedAfter != nil else { return written }
+    // Each tablet returns its rows in the order in which they were sent.
+    var given = try Dictionary(grouping: changes.reversed()) { try $0.new.flatMap(leaf)?.storedID }
+    for place in written.indices {
+      written[place].position = given[written[place].leaf?.storedID]?.popLast()?.position ?? 0
+    }
+    return written
   }
 
   /// Returns the changes as they were written.

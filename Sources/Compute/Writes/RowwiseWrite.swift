@@ -28,6 +28,8 @@ package final class RowwiseWrite {
     var action: Int?
     /// For ON CONFLICT: the statement's parameters and the proposed row.
     var parameters: [StoredValue]?
+    /// Its place in the source of MERGE: see `unsortedAfter`.
+    var position = 0
 
     /// The tablet and the key.
     var identity: [StoredValue] { [leaf?.storedID ?? .null] + key }
@@ -57,9 +59,13 @@ package final class RowwiseWrite {
   var shifts: ShiftOrder?
   /// The tablet and key of the last row that has met the condition of `LateValues`.
   private var lastFiltered: [StoredValue] = []
+  /// The number of rows that have met it.
+  private var filteredCount: Int64 = 0
   package private(set) var batchRows: Int
   private var armed: [[UInt32]: [ArmedTrigger]] = [:]
   var after: AfterRows?
+  /// Set while MERGE writes a slice out of order: the rows that wait for `after`.
+  var unsortedAfter: [(position: Int, row: AfterRows.Row)]?
   /// nil if no trigger has a transition table.
   var transitions: [Trigger.Kind: StatementEnd.Transition]?
   /// For the rows that stay in memory: those of transition tables, deferrable triggers and ON CONFLICT.
@@ -269,12 +275,16 @@ package final class RowwiseWrite {
   private func withLateValues(_ given: [Change]) async throws -> [Change] {
     guard var change = given.first, let late = change.action.flatMap({ plan.search?.actions[$0].late })
     else { return given }
+    if let limit = plan.search?.lateLimit.flatMap({ change.others[$0].integerValue }), filteredCount >= limit {
+      return []
+    }
     // A join may find a row several times, of which the first that meets the condition counts.
     guard !late.isFilter || plan.isView || change.identity != lastFiltered,
       let values = try await rows(late.query, over: self.given([change], areOld: change.old != nil), change.parameters)
         .first
     else { return [] }
     lastFiltered = change.identity
+    filteredCount += 1
     for (column, value) in zip(late.columns, values) { change.new?[column] = value }
     if change.event == .insert { change.leaf = try change.new.flatMap(leaf) }
     return [change]
@@ -347,7 +357,7 @@ package final class RowwiseWrite {
       let firing = Firing(armed, old: change.old, new: change.new)
       row.skipped = try await session.interpreting { try $0.skippedTriggers(of: firing) }
     }
-    after?.append(row)
+    if unsortedAfter == nil { after?.append(row) } else { unsortedAfter?.append((change.position, row)) }
     if armed.contains(where: \.trigger.isDeferrable) { try keep(change) }
   }
 

@@ -136,6 +136,20 @@ struct ModifyPlanner {
 
   // MARK: - Row by row
 
+  /// Whether a function in WHERE sees the earlier writes, so that the search cannot apply LIMIT. MySQL tests rows between its writes
+  /// unless it has to sort them.
+  private var countsRowsLate: Bool {
+    guard analyzer.isStepwise, let condition, !cascadesToItself, !rows.target.isView, rows.target.named.id == table.id
+    else { return false }
+    if case .constant(.integer(...1), _)? = limit?.unwrapped { return false }
+    let image = analyzer.planner.image
+    let key = (image.primaryKey(of: table.id)?.parts ?? []).map { analyzer.writes.column($0.column - 1, of: target) }
+    let followsKey =
+      key.starts(with: orderBy.map(\.expression.unwrapped)) && Set(orderBy.map(\.isDescending)).count == 1
+    return (orderBy.isEmpty || action.event == .delete && followsKey)
+      && ProgramReach(of: rows.volatileRoutines(in: condition), in: image).tables.contains(table.id)
+  }
+
   /// - Parameter isOneOfSeveral: MySQL's statement changes other tables too.
   func rowwise(isOneOfSeveral: Bool = false) throws(SQLError) -> RowwisePlan {
     let joined = Set(from.flatMap(\.relations)).subtracting([target])
@@ -148,8 +162,13 @@ struct ModifyPlanner {
     }
     let commands = [action.event == .delete ? "delete" : "update"] + (rows.reads ? ["select"] : [])
     var (action, own) = (action, condition ?? .constant(.boolean(true), .bool))
+    var lateLimit: Int?
+    if let limit, countsRowsLate {
+      lateLimit = rows.others.count
+      rows.others.append(limit)
+    }
     // MySQL's ORDER BY and LIMIT take the rows that meet the whole condition.
-    if limit == nil, orderBy.isEmpty { own = rows.postpone(own, to: &action) }
+    if limit == nil && orderBy.isEmpty || lateLimit != nil { own = rows.postpone(own, to: &action) }
     var test = try rows.visible(own, for: commands)
     if limit == nil, orderBy.isEmpty { test = rows.postponeVisibility(test, to: &action) }
     var items = [.relation(target)] + from
@@ -162,11 +181,15 @@ struct ModifyPlanner {
     let locked = analyzer.mysql == nil ? [] : joined.sorted().map { (relation: $0, strength: strength) }
     action.values = action.values.mapValues(\.warningOfFits)
     // With triggers, keys are checked row by row. MySQL shifts them, and cascades, in the order of the primary key.
-    let isInKeyOrder = analyzer.mysql != nil && (isWatched && rows.reinsertsRows || cascadesToItself) && orderBy.isEmpty
+    let isInKeyOrder =
+      analyzer.mysql != nil && (isWatched && rows.reinsertsRows || cascadesToItself || lateLimit != nil)
+      && orderBy.isEmpty
     let order =
       isInKeyOrder
       ? rows.identity.dropFirst().map { SortKey(expression: $0, isDescending: false, nullsFirst: true) } : orderBy
-    var search = try rows.search([action], from: items, where: test, order: order, limit: limit, locking: locked)
+    var search = try rows.search(
+      [action], from: items, where: test, order: order, limit: lateLimit == nil ? limit : nil, locking: locked)
+    search.lateLimit = lateLimit
     (search.cascadesToItself, search.isLimited) = (cascadesToItself && !isOneOfSeveral, limit != nil)
     var plan = try rows.complete(.search(search))
     if search.cascadesToItself { plan.isRepeatable = false }

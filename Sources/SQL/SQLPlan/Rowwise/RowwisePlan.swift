@@ -30,6 +30,8 @@ package struct RowwisePlan: Sendable {
     /// Set for MySQL's DELETE if the cascade of one row may remove another one that it has found.
     package var cascadesToItself = false
     package var isLimited = false
+    /// Set if LIMIT counts the rows that pass `LateValues`: its index among a row's other values.
+    package var lateLimit: Int?
   }
 
   /// New values that the search leaves NULL. The query computes them from a given row.

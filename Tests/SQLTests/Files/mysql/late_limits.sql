@@ -1,0 +1,27 @@
+-- LIMIT counts the rows that meet a condition which sees the earlier writes.
+CREATE TABLE t (id int PRIMARY KEY, g int);
+CREATE FUNCTION f(x int) RETURNS int DETERMINISTIC RETURN (SELECT count(*) FROM t WHERE g = x);
+REPLACE INTO t VALUES (1, 4), (2, 4), (3, 3), (4, 4), (5, 4), (6, 3);
+DELETE FROM t WHERE g = f(4) LIMIT 0;
+SELECT * FROM t;
+REPLACE INTO t VALUES (1, 4), (2, 4), (3, 3), (4, 4), (5, 4), (6, 3);
+DELETE FROM t WHERE g = f(4) LIMIT 1;
+SELECT * FROM t;
+REPLACE INTO t VALUES (1, 4), (2, 4), (3, 3), (4, 4), (5, 4), (6, 3);
+DELETE FROM t WHERE g = f(4) LIMIT 2;
+SELECT * FROM t;
+REPLACE INTO t VALUES (1, 4), (2, 4), (3, 3), (4, 4), (5, 4), (6, 3);
+DELETE FROM t WHERE g = f(4) LIMIT 5;
+SELECT * FROM t;
+REPLACE INTO t VALUES (1, 4), (2, 4), (3, 3), (4, 4), (5, 4), (6, 3);
+DELETE FROM t WHERE g = f(4) ORDER BY id LIMIT 2;
+SELECT * FROM t;
+REPLACE INTO t VALUES (1, 4), (2, 4), (3, 3), (4, 4), (5, 4), (6, 3);
+DELETE FROM t WHERE g = f(4) ORDER BY id DESC LIMIT 2;
+SELECT * FROM t;
+REPLACE INTO t VALUES (1, 4), (2, 4), (3, 3), (4, 4), (5, 4), (6, 3);
+DELETE FROM t WHERE g = f(4) LIMIT 2 RETURNING id, 2;
+SELECT * FROM t;
+REPLACE INTO t VALUES (1, 4), (2, 4), (3, 3), (4, 4), (5, 4), (6, 3);
+UPDATE t SET g = 3 WHERE g = f(4) LIMIT 2;
+SELECT * FROM t;
