@@ -87,20 +87,27 @@ extension RowwisePlanner {
     let changing = try test(condition, scope)
     guard changing.conjuncts.count == fixed.conjuncts.count else { return fixed }
     let conjuncts = zip(fixed.conjuncts, changing.conjuncts).flatMap { first, later -> [TypedExpression] in
-      if isComputedOnce(first) || !later.usesVariable && !later.isVolatile { return [first] }
+      if isComputedOnce(first, later) || !later.usesVariable && !later.isVolatile { return [first] }
       return isServedByIndex(first) && !first.isVolatile ? [first, later] : [later]
     }
     if conjuncts == fixed.conjuncts { analyzer.dependencies.volatileRoutines = routines }
     return analyzer.typing.conjunction(conjuncts)
   }
 
-  private func isComputedOnce(_ condition: TypedExpression) -> Bool {
+  private func isComputedOnce(_ condition: TypedExpression, _ later: TypedExpression) -> Bool {
     if condition.relations.isEmpty || condition.hasSubquery { return true }
     switch condition {
     case .inList(let value, let items, _):
       guard case .column = value.unwrapped else { return false }
       return items.allSatisfy(\.relations.isEmpty)
-    case .call(let call): return call.signature.name == "=" && isServedByIndex(condition)
+    case .call(let call):
+      guard call.signature.name == "=", isServedByIndex(condition) else { return false }
+      // A function is called again for each further row that the index finds.
+      return later.usesVariable
+        || analyzer.planner.image.indexes(of: table.id).contains { index in
+          index.isUnique && index.parts.count == 1 && index.parts[0].expression == nil
+            && call.arguments.map(\.unwrapped).contains(row[index.parts[0].column - 1])
+        }
     default: return false
     }
   }

@@ -25,3 +25,8 @@ SELECT * FROM t;
 REPLACE INTO t VALUES (1, 4), (2, 4), (3, 3), (4, 4), (5, 4), (6, 3);
 UPDATE t SET g = 3 WHERE g = f(4) LIMIT 2;
 SELECT * FROM t;
+-- The rows that an index finds are tested again.
+CREATE INDEX by_g ON t (g);
+REPLACE INTO t VALUES (1, 4), (2, 4), (3, 9), (4, 4), (5, 4), (6, 9);
+DELETE FROM t WHERE g = f(4) LIMIT 3;
+SELECT * FROM t;
