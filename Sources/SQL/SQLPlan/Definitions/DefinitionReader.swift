@@ -98,7 +98,7 @@ extension DefinitionWriter {
 
 extension TypedExpression {
   /// Without what the printed form can change, but not the meaning: the nesting of AND in AND and of OR in OR,
-  /// whether IN is spelled as single comparisons, and whether a text is called `varchar`.
+  /// whether IN is spelled as single comparisons, and whether a text is called `varchar` or an address `cidr`.
   var flattened: TypedExpression {
     let inner = mapChildren { $0.flattened }
     switch inner {
@@ -110,22 +110,22 @@ extension TypedExpression {
     case .call(let call)
     where ["=", "<>"].contains(call.signature.name) && call.arguments.count == 2 && !call.isRoutine:
       let (value, item) = (call.arguments[0], call.arguments[1])
-      // An ARRAY of arrays has their elements, so ANY would mean something else.
-      guard value.type.oid == item.type.oid, !value.type.isArray, item.relations.isEmpty else { return inner }
+      guard value.comparedOID == item.comparedOID, item.relations.isEmpty else { return inner }
       return .inList(value, [item], isNegated: call.signature.name == "<>")
     case .subquery(var subquery):
       // Compared by itself.
       subquery.query = Query(body: .values([]), columns: [])
       return .subquery(subquery)
-    case .constant(let value, let type) where type.oid == SQLType.varchar.oid: return .constant(value, .text)
+    case .constant(let value, let type): return .constant(value, type.comparedAs ?? type)
     case .call(let call) where call.signature.implementation == .inline("$1") && call.arguments.count == 1:
-      let isText = [call.type, call.arguments[0].type].allSatisfy {
-        [SQLType.text.oid, SQLType.varchar.oid].contains($0.oid)
-      }
-      return isText ? call.arguments[0] : inner
+      let source = call.arguments[0]
+      let isRelabeled = [SQLType.text.oid, SQLType.inet.oid].contains(source.comparedOID)
+      return isRelabeled && source.comparedOID == inner.comparedOID ? source : inner
     default: return inner
     }
   }
+
+  private var comparedOID: UInt32 { (type.comparedAs ?? type).oid }
 }
 
 /// What two queries have in common if they mean the same: everything but the nesting of conditions.

@@ -175,20 +175,26 @@ struct DefinitionWriter {
   private mutating func membership(
     _ value: TypedExpression, _ items: [TypedExpression], isNegated: Bool
   ) throws(SQLError) {
-    guard items.count > 1 else { return try binary(value, isNegated ? "<>" : "=", items[0]) }
-    let isVarchar = value.type.oid == SQLType.varchar.oid
-    open()
-    if isVarchar {
-      text += isPretty ? "" : "("
-      try operand(value, .other)
-      text += isPretty ? "::text" : ")::text"
-    } else {
-      try operand(withoutDomain(value), .other)
+    let compared = value.type.comparedAs
+    let relabeled = ([value] + items).map { item in compared.map { analyzer.typing.retyped(item, $0) } ?? item }
+    guard items.count > 1 else { return try binary(relabeled[0], isNegated ? "<>" : "=", relabeled[1]) }
+    // An ARRAY of arrays has their elements, so ANY would mean something else.
+    guard !value.type.isArray else {
+      let tests = items.map { TypedExpression.inList(value, [$0], isNegated: isNegated) }
+      return try write(isNegated ? .and(tests) : .or(tests))
     }
+    open()
+    try operand(withoutDomain(relabeled[0]), .other)
     text += isNegated ? " <> ALL (" : " = ANY ("
-    text += isVarchar && !isPretty ? "(ARRAY[" : "ARRAY["
+    if compared != nil { open() }
+    text += "ARRAY["
     try list(items)
-    text += isVarchar ? (isPretty ? "]::text[])" : "])::text[])") : "])"
+    text += "]"
+    if let compared {
+      close()
+      text += "::\(compared.displayName)[]"
+    }
+    text += ")"
     close()
   }
 
@@ -218,5 +224,18 @@ struct DefinitionWriter {
     let (sums, products) = (["+", "-"], ["*", "/", "%"])
     if products.contains(inner) { return sums.contains(outer) || products.contains(outer) && isLeft }
     return sums.contains(inner) && sums.contains(outer) && isLeft
+  }
+}
+
+extension SQLType {
+  private static let cidrOID: UInt32 = 650
+
+  /// The type whose operators compare this type's values; nil if it has its own.
+  var comparedAs: SQLType? {
+    switch oid {
+    case SQLType.varchar.oid: .text
+    case Self.cidrOID: .inet
+    default: nil
+    }
   }
 }
