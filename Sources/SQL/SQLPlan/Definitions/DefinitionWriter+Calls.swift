@@ -45,6 +45,7 @@ extension DefinitionWriter {
     default: break
     }
     guard !call.isRoutine, !Self.ofThePlanner.contains(call.signature.name) else { throw Self.unwritable }
+    if call.checksDomain { return try cast(call.arguments[0], toTypeNamed: Quoting.name(call.signature.name)) }
     if let source = castSource(call) { return try cast(source, to: call.type) }
     if call.arguments.isEmpty, Self.keywords.contains(call.signature.name) {
       text += call.signature.name.uppercased()
@@ -80,7 +81,7 @@ extension DefinitionWriter {
 
   /// The operand of a cast; nil for other functions.
   func castSource(_ call: TypedExpression.Call) -> TypedExpression? {
-    if call.isCast { return call.arguments[0] }
+    if call.isCast || call.checksDomain { return call.arguments[0] }
     guard call.signature.kind == .function, call.signature.name == call.type.entry?.name else { return nil }
     // A change of length or precision, perhaps of a value that was cast before.
     guard call.arguments.count == 3, call.type.modifier >= 0 else { return nil }
@@ -97,10 +98,14 @@ extension DefinitionWriter {
       text += Quoting.literal(literal) + "::" + Self.name(of: type)
       return
     }
+    try cast(value, toTypeNamed: Self.name(of: type))
+  }
+
+  private mutating func cast(_ value: TypedExpression, toTypeNamed name: String) throws(SQLError) {
     open()
     try operand(value, .other)
     close()
-    text += "::" + Self.name(of: type)
+    text += "::" + name
   }
 
   /// Operators between types of one family exist, so that PostgreSQL needs no cast there.
@@ -212,4 +217,9 @@ extension DefinitionWriter {
     try write(expression)
     text += ")"
   }
+}
+
+extension TypedExpression.Call {
+  /// Whether it is a cast to a domain with constraints. The call has the domain's name, but its base type.
+  fileprivate var checksDomain: Bool { signature.implementation == .sqlite("pg_domain") }
 }
