@@ -51,6 +51,13 @@ MAY_KEEP_NULL = " /* may keep NULL */"
 LAX_LIVES = 0.4
 # Ends a write of a table whose trigger computes a column from its former value.
 TRIGGER_COMPUTES = " /* a trigger computes a column */"
+# sql.md, Shifting unique keys: finds a table's keys that MERGE, or an UPDATE whose trigger sets them, checks row by row.
+ROWWISE_KEYS = """
+SELECT 1 FROM pg_index JOIN pg_class c ON c.oid = indrelid WHERE c.oid = '{table}'::regclass AND indisunique AND (
+  indpred IS NOT NULL OR indexprs IS NOT NULL OR relkind = 'r' AND relhassubclass
+  OR EXISTS (SELECT FROM pg_attribute WHERE attrelid = c.oid AND attnum = ANY (indkey) AND attgenerated <> ''))"""
+# Ends these statements if their table has such a key.
+HAS_ROWWISE_KEY = " /* a key is checked row by row */"
 # Ends a MODIFY from a float or double to a bigint.
 FLOAT_TO_BIGINT = " /* float to bigint */"
 # sql.md: PostgreSQL reads the literals of a function once in a session. So triggers with literals have their own settings.
@@ -88,8 +95,9 @@ REFUSALS = [
     Exclusion(
         "sql.md, Types: keys of types with several texts for one value; arrays as partition keys",
         kunlog="^0A000: .*(keys of|unique indexes over) type"),
-    Exclusion("sql.md: MERGE checks shifted keys row by row", r"^MERGE .*SET (.*, )?(\S+) = [^,]*\2", kunlog="^23505: "),
-    Exclusion("the same if a trigger computes them", re.escape(TRIGGER_COMPUTES), kunlog="^23505: "),
+    Exclusion(
+        "sql.md, Shifting unique keys: MERGE and triggers cannot shift some kinds of keys",
+        rf"(^MERGE .*SET (.*, )?(\S+) = [^,]*\3.*|{re.escape(TRIGGER_COMPUTES)}){re.escape(HAS_ROWWISE_KEY)}", kunlog="^23505: "),
     Exclusion("MariaDB wants no value for a column that ON DUPLICATE KEY UPDATE assigns", "ON DUPLICATE KEY", kunlog="^1364: "),
     Exclusion("mysql.md, refused: a new NOT NULL date without a default", r"ADD COLUMN .* date\S* NOT NULL", kunlog="^1048: "),
     Exclusion("mysql.md: NULL for a NOT NULL timestamp", "^ALTER .* timestamp", kunlog="^(1048|1138): "),

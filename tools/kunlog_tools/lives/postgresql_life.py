@@ -101,7 +101,11 @@ class PostgreSQLLife(Life):
     # Writes.
 
     def mark(self, table: Table) -> str:
-        return exclusions.TRIGGER_COMPUTES * any(column.name in self.pinned for column in table.columns)
+        is_computed = any(column.name in self.pinned for column in table.columns)
+        return exclusions.TRIGGER_COMPUTES + self.key_mark(table) if is_computed else ""
+
+    def key_mark(self, table: Table) -> str:
+        return exclusions.HAS_ROWWISE_KEY if self.ask(exclusions.ROWWISE_KEYS.format(table=table.name)) else ""
 
     def update(self, table: Table) -> Iterator[str]:
         yield f"UPDATE {table.name} SET {self.assignments(table)}{self.where(table)}{self.returning()}{self.mark(table)}"
@@ -128,7 +132,8 @@ class PostgreSQLLife(Life):
             matched = "DELETE" if self.happens(0.2) else f"UPDATE SET {self.assignments(table)}"
             yield (
                 f"MERGE INTO {table.name} USING (SELECT CAST({self.value(table, key, 0.6)} AS {key.type.name}) AS k) s"
-                f" ON {key.name} = s.k WHEN MATCHED THEN {matched} WHEN NOT MATCHED THEN INSERT {self.new_rows(table, 1)[1]}")
+                f" ON {key.name} = s.k WHEN MATCHED THEN {matched} WHEN NOT MATCHED THEN INSERT {self.new_rows(table, 1)[1]}"
+                + self.key_mark(table))
 
     def update_from(self, table: Table) -> Iterator[str]:
         column = self.chance.choice(table.writable)
