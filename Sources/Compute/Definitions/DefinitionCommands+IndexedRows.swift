@@ -60,12 +60,11 @@ struct IndexTrial {
       part.expression.map { "(\(text($0)))" } ?? TabletSchema.quoted(table.columns[part.column - 1].name)
     }
     let list = names.joined(separator: ", ")
-    let tests = (options.nullsAreEqual ? [] : names.map(NullTest.isNotNull)) + ["(\(condition ?? "true"))"]
-    guard !options.isExclusion else {
-      return conflict(names, in: "\(rows) WHERE \(tests.joined(separator: " AND "))")
-    }
-    return
-      "SELECT \(list) FROM \(rows) WHERE \(tests.joined(separator: " AND ")) GROUP BY \(list) HAVING count(*) > 1 LIMIT 1"
+    let hasKey = options.nullsAreEqual ? "true" : names.map(NullTest.isNotNull).joined(separator: " AND ")
+    // A key's expression may fail for rows outside a partial index, and AND has no order of evaluation.
+    let test = condition.map { "(\($0)) AND CASE WHEN (\($0)) THEN \(hasKey) END" } ?? hasKey
+    guard !options.isExclusion else { return conflict(names, in: "\(rows) WHERE \(test)") }
+    return "SELECT \(list) FROM \(rows) WHERE \(test) GROUP BY \(list) HAVING count(*) > 1 LIMIT 1"
   }
 
   private func conflict(_ operands: [String], in rows: String) -> String {
