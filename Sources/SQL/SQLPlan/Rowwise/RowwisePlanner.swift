@@ -233,7 +233,8 @@ final class RowwisePlanner {
             ? .or([isEqual, .and([key, other].map { .isNull($0, isNegated: false) })]) : isEqual
         }
         if let text = index.options.condition?.expression {
-          tests.append(try test(analyzer.parseExpression(text), own))
+          // A scan must test this first: a key's expression may fail for rows outside the index.
+          tests.insert(try test(analyzer.parseExpression(text), own), at: 0)
         }
         return analyzer.typing.conjunction(tests)
       }

@@ -14,3 +14,6 @@ INSERT INTO booking VALUES (3, 8, 2), (4, 3, 5);
 INSERT INTO booking VALUES (5, 2, 4);
 INSERT INTO booking VALUES (5, 2, 4), (6, 7, 0) ON CONFLICT DO NOTHING;
 SELECT * FROM booking;
+DELETE FROM share WHERE id > 2;
+CREATE UNIQUE INDEX ON share ((100 / parts)) NULLS NOT DISTINCT WHERE parts <> 0;
+INSERT INTO share VALUES (6, 4, 'c'), (7, 0, 'c') ON CONFLICT ((100 / parts)) WHERE parts <> 0 DO UPDATE SET name = 'd' RETURNING *;
