@@ -124,7 +124,9 @@ extension RowwisePlanner {
     for event in Set(events) where event != .insert && !target.isView {
       plan.changes[event] = try change(event, plan.search!)
     }
-    for event in plan.events { plan.checks += try checks(event, ofOldRows: checksOldRows) }
+    for event in plan.events {
+      plan.checks += try checks(event, ofOldRows: checksOldRows, isMerge: plan.search?.isMerge == true)
+    }
     plan.isRepeatable = neededColumns != nil && !isOneOfSeveral && plan.search?.rowLocks?.targets.count == 1
     guard !returning.values.isEmpty else { return plan }
     try refuseRules(Trigger.Kind(plan.events), only: .instead, in: "RETURNING")
@@ -145,7 +147,7 @@ extension RowwisePlanner {
     return plan
   }
 
-  private func checks(_ event: Trigger.Kind, ofOldRows: Bool) throws(SQLError) -> [RowwisePlan.Check] {
+  private func checks(_ event: Trigger.Kind, ofOldRows: Bool, isMerge: Bool) throws(SQLError) -> [RowwisePlan.Check] {
     var tests: [(RowwisePlan.Check.Moment, TypedExpression, SQLError)] = []
     let command = event.events[0].lowercased()
     if let policies = target.policies {
@@ -155,9 +157,11 @@ extension RowwisePlanner {
       // Generated columns have their values only in the tablet.
       let moment: RowwisePlan.Check.Moment = table.columns.contains(where: \.isGenerated) ? .written : .new
       if event != .delete {
+        // MERGE never reads the rows that it inserts.
+        let readsNewRows = reads && !(isMerge && event == .insert)
         tests.append(
           (
-            moment, try allowed(policies, for: [command] + (reads ? ["select"] : []), isCheck: true),
+            moment, try allowed(policies, for: [command] + (readsNewRows ? ["select"] : []), isCheck: true),
             policyViolation(.new)
           ))
       }
