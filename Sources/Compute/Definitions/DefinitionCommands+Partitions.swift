@@ -43,7 +43,6 @@ extension DefinitionCommands {
     for (name, type) in expressions.isEmpty
       ? named.map({ ($0.name, $0.type) }) : expressions.map({ ($0.expression, $0.type) })
     {
-      if clause.strategy == .hash { try OperatorClasses.requireHash(of: type) }
       guard clause.strategy != .range || type.withoutDomain.collation?.isByCodePoint != false else {
         throw SQLError(
           .featureNotSupported, "range partitions in the order of a language are not supported",

@@ -83,19 +83,6 @@ enum OperatorClasses {
     }
   }
 
-  /// Refuses a key of hash partitions whose type PostgreSQL can order but not hash (42704).
-  static func requireHash(of type: SQLType) throws(SQLError) {
-    let unhashed: [SQLType] = [.bit, .varbit, .money, .tsvector, .tsquery]
-    if unhashed.contains(where: { $0.oid == type.withoutDomain.oid }) { throw missingClass(of: type, method: "hash") }
-  }
-
-  private static func missingClass(of type: SQLType, method: String) -> SQLError {
-    SQLError(
-      .undefinedObject,
-      "data type \(type.base.displayName) has no default operator class for access method \"\(method)\"",
-      hint: "You must specify an operator class for the index or define a default operator class for the data type.")
-  }
-
   /// Checks the class that an index's key names.
   ///
   /// - Parameter takesScalars: whether btree_gin or btree_gist is there for the method.
@@ -107,7 +94,13 @@ enum OperatorClasses {
     let scalar = takesScalars ? orderedClass(type).map { method == "gist" ? "gist_" + $0 : $0 } : nil
     let standard = standard(type, method: method) ?? scalar
     guard let name else {
-      guard standard != nil else { throw missingClass(of: type, method: method) }
+      guard standard != nil else {
+        throw SQLError(
+          .undefinedObject,
+          "data type \(type.base.displayName) has no default operator class for access method \"\(method)\"",
+          hint: "You must specify an operator class for the index or define a default operator class for the data type."
+        )
+      }
       return nil
     }
     if name == standard { return nil }
