@@ -178,6 +178,11 @@ def converts_generated(family: str) -> bool:
     return family in ("integer", "text")
 
 
+def can_be_hashed(family: str) -> bool:
+    """Only Kunlog has hash partitions by these types, so there would be no rows to compare."""
+    return family not in ("bits", "money", "tsvector")
+
+
 def as_default(value: str) -> str:
     """sql.md: -0 is stored as 0. A default of -0 would still become the text -0 after ALTER TYPE."""
     return value.replace("'-0e0'", "'0e0'")

@@ -213,6 +213,8 @@ class PostgreSQLLife(Life):
             ("HASH", [f"FOR VALUES WITH (MODULUS 2, REMAINDER {remainder})" for remainder in range(2)]),
             ("RANGE", [f"FOR VALUES FROM (MINVALUE) TO ({value})", "DEFAULT"]),
             ("LIST", [f"FOR VALUES IN ({value}, {other})", "DEFAULT"])])
+        if method == "HASH" and not exclusions.can_be_hashed(key.type.family):
+            method, bounds = "LIST", [f"FOR VALUES IN ({value})", "DEFAULT"]
         is_computed = not any(part.startswith("PRIMARY KEY") for part in parts) and self.happens(0.5)
         by = f"(coalesce({key.name}, {other}))" if is_computed and key.type.family == "integer" else key.name
         yield f"CREATE TABLE {table.name} ({', '.join(parts)}) PARTITION BY {method} ({by})"
