@@ -141,8 +141,6 @@ create function f(x int) returns int begin return (select sum(v) from t); end;
 --> OK
 update t set v=v+1 where f(id)=60 limit 2;
 --> OK, 1 affected
--- differs: LIMIT needs the whole condition before the first write, so the statement is refused
---< ERROR 1235 42000: changing several rows with LIMIT is not supported if a function in WHERE reads "t". Use LIMIT 1, or select the keys firs
 
 -- The same holds for DELETE.
 CREATE DATABASE case6;
@@ -157,5 +155,3 @@ create function f(x int) returns int begin return (select sum(v) from t); end;
 --> OK
 delete from t where f(id)=60 limit 2;
 --> OK, 1 affected
--- differs: LIMIT needs the whole condition before the first write, so the statement is refused
---< ERROR 1235 42000: changing several rows with LIMIT is not supported if a function in WHERE reads "t". Use LIMIT 1, or select the keys firs

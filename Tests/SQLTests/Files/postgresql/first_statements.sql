@@ -146,3 +146,4 @@ select pg_advisory_unlock(7);
 select * from u;
 --> [id int4 | v int4]
 --> 4 | 4
+SELECT pg_sleep(0)::text AS slept, pg_advisory_xact_lock(8)::varchar(3) AS locked;

@@ -196,6 +196,10 @@ struct TypeResolver: AnalyzerPart {
   func cast(
     _ expression: TypedExpression, to target: SQLType, at location: SourceLocation
   ) throws(SQLError) -> TypedExpression {
+    // Drivers that cannot read `void` cast it, as in `pg_advisory_lock(1)::text`. Its value is the empty text.
+    if expression.type == .void, target.category == .string {
+      return try cast(call("text", [expression], .text, .inline("$1")), to: target, at: location)
+    }
     guard canCoerce(expression.type, target, .explicit) else {
       throw failure(
         .cannotCoerce, "cannot cast type \(expression.type.displayName) to \(target.base.displayName)", at: location)
