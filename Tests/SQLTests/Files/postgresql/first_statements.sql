@@ -147,3 +147,5 @@ select * from u;
 --> [id int4 | v int4]
 --> 4 | 4
 SELECT pg_sleep(0)::text AS slept, pg_advisory_xact_lock(8)::varchar(3) AS locked;
+--> [slept text | locked varchar(3)]
+--> "" | ""
