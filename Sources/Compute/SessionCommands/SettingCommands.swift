@@ -35,6 +35,7 @@ package struct SettingCommands {
       }
       return result
     case .resetAll:
+      session.settingChanges += 1
       session.settings.resetAll(isInTransaction: session.transaction != nil)
       session.reportAllSettings()
       return .done(.command("RESET"))
@@ -70,6 +71,7 @@ package struct SettingCommands {
   /// Changes a setting (nil resets it) and tells the client if it is a reported one.
   package func change(_ name: String, to value: String?, isLocal: Bool) throws(SQLError) {
     try checkIsOfSessions(name)
+    session.settingChanges += 1
     if ["role", "session_authorization"].contains(name.lowercased()) {
       return try become(value, isSessionUser: name.lowercased() != "role", isLocal: isLocal)
     }

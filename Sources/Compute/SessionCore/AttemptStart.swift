@@ -1,5 +1,6 @@
 import EventLoop
 import SQLTypes
+import Settings
 
 /// What a statement's functions can change in the session, as it was before an attempt. A statement that runs again by itself
 /// first returns to it, so that its functions take effect once.
@@ -9,6 +10,7 @@ package struct AttemptStart {
   private let notifications: Int
   private let advisoryLocks: Int
   private let warnings: Int
+  private let settings: (values: SessionSettings, changes: Int)
   private let restoreVariables: @LoopActor () -> Void
 
   package init(_ session: SessionState) {
@@ -16,6 +18,7 @@ package struct AttemptStart {
     notifications = session.transaction?.pending.notifications.count ?? 0
     advisoryLocks = session.usedAdvisoryLocks?.mark ?? 0
     warnings = session.valueWarnings?.mark ?? 0
+    settings = (session.settings, session.settingChanges)
     restoreVariables = session.dialect.saveVariables()
   }
 
@@ -27,5 +30,8 @@ package struct AttemptStart {
     }
     session.valueWarnings?.forget(after: warnings)
     restoreVariables()
+    guard session.settingChanges != settings.changes else { return }
+    session.settings.restore(settings.values)
+    session.reportAllSettings()
   }
 }

@@ -64,6 +64,8 @@ package final class SessionState: CatalogUser {
   private var ownRole: (name: String, id: ObjectID)
   private var definer: String?
   package private(set) var statementSettings = StatementSettings(SessionSettings())
+  /// Counts SET, RESET and `set_config`.
+  package var settingChanges = 0
   private var settingsVersion: UInt64 = 0
   /// Changes whenever the search path or the role may have changed.
   package private(set) var contextVersion: UInt64 = 0
