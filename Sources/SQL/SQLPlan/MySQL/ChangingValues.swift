@@ -86,11 +86,13 @@ extension RowwisePlanner {
     let routines = analyzer.dependencies.volatileRoutines
     let changing = try test(condition, scope)
     guard changing.conjuncts.count == fixed.conjuncts.count else { return fixed }
+    var hasLateTest = false
     let conjuncts = zip(fixed.conjuncts, changing.conjuncts).flatMap { first, later -> [TypedExpression] in
       if isComputedOnce(first, later) || !later.usesVariable && !later.isVolatile { return [first] }
+      hasLateTest = true
       return isServedByIndex(first) && !first.isVolatile ? [first, later] : [later]
     }
-    if conjuncts == fixed.conjuncts { analyzer.dependencies.volatileRoutines = routines }
+    if !hasLateTest { analyzer.dependencies.volatileRoutines = routines }
     return analyzer.typing.conjunction(conjuncts)
   }
 
