@@ -67,6 +67,8 @@ CASCADES_TO_ITSELF = " /* may cascade to itself */"
 # Begins the name of a foreign key that RESTRICTs a row which another path of the same statement may remove first.
 CONTESTED = "contested"
 CONTESTED_ERROR = rf"^(23503: update or delete|1451: ).*{CONTESTED}"
+# Begins the name of a cascading foreign key whose rows get a new primary key by another cascade.
+REKEYED = "rekeyed"
 FIRST_EXTENSION_TYPE = 14000
 SUCCESS = r"^(?!\w+: )"
 POSTGRESQL_BAD_ROW = r"^(2[123]...: |42501: new row violates)"
@@ -140,6 +142,7 @@ REFERENCE_REFUSALS = [
         "PostgreSQL cannot check a foreign key over arrays of some types",
         reference='^(42883: .* (anyarray pg_catalog.=|pg_catalog.= anyarray)|42804: .* of "anyarray" argument)'),
     Exclusion("mysql.md, foreign keys: checked at the end of the statement", r"\), \(.* ON DUPLICATE KEY", "^1451: ", SUCCESS),
+    Exclusion("the same between two cascades to one row", r"^UPDATE \w+ SET .*\b(id|u) = ", f"^1452: .*`{REKEYED}", SUCCESS),
     Exclusion("sql.md: rows come in any order, so RESTRICT may come before the cascade on another path", "", CONTESTED_ERROR),
     Exclusion(
         "mysql.md, stored programs: a table can cascade to itself. InnoDB refuses an update that returns to its table",

@@ -4,7 +4,7 @@ import random
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from .exclusions import CASCADES_TO_ITSELF, CONTESTED
+from .exclusions import CASCADES_TO_ITSELF, CONTESTED, REKEYED
 from .servers import MySQLServer, Server
 
 # Pairs of a child and its parent, by the tables' numbers.
@@ -90,6 +90,11 @@ class Graph:
         has_other_path = self.is_in_cycle(link.child) or sum(other.child == link.child for other in self.links) > 1
         return has_other_path and bool(refusing & {link.on_delete, link.on_update})
 
+    def is_rekeyed(self, link: Link) -> bool:
+        """Whether InnoDB may check the link before its own cascade has run, because another one changes the child's primary key."""
+        others = [other for other in self.links if other is not link and (other.child, other.column) == (link.child, "id")]
+        return self.is_mysql and link.on_update in ("CASCADE", "SET NULL") and any(one.on_update == "CASCADE" for one in others)
+
     def placement(self, *others: str) -> str:
         shard = self.chance.choice(["1", "2", *others])
         return f" /*kunlog SHARD = {shard} */" if self.is_mysql else f" /*kunlog WITH (shard = {shard}) */"
@@ -106,7 +111,8 @@ class Graph:
                 yield head + (self.placement() if self.is_mysql else self.placement("1", "2", "all"))
         for number, link in enumerate(self.links, 1):
             is_deferred = not self.is_mysql and self.happens(0.15)
-            name = f"{CONTESTED if self.is_contested(link) else 'k'}{number}_{'deferred' if is_deferred else 'immediate'}"
+            prefix = REKEYED * self.is_rekeyed(link) + CONTESTED * self.is_contested(link)
+            name = f"{prefix or 'k'}{number}_{'deferred' if is_deferred else 'immediate'}"
             yield (
                 f"ALTER TABLE {link.child} ADD CONSTRAINT {name} FOREIGN KEY ({link.column}) REFERENCES {link.parent}"
                 f" ({link.key}) ON DELETE {link.on_delete} ON UPDATE {link.on_update}{' INITIALLY DEFERRED' * is_deferred}")
