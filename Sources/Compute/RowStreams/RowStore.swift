@@ -17,6 +17,9 @@ package final class RowStore {
   /// How many rows its users append or read at a time.
   package let sliceRows: Int
   package private(set) var rowCount = 0
+  /// About what all rows would take in memory.
+  package var sizeBytes: Int { limitBytes - max(0, roomBytes) + spilledBytes }
+  private var spilledBytes = 0
   private let thread: WorkerThread
   private var pieces: [Piece] = []
   /// The number of each piece's first row.
@@ -71,6 +74,7 @@ package final class RowStore {
     let file = file ?? SpillFile(thread, contents: "the rows of a large query")
     self.file = file
     let range = try await file.append(bytes)
+    spilledBytes += bytes.count + count * columnCount * MemoryLayout<StoredValue>.stride
     pieces.append(.file(rowCount: count, range))
     starts.append(rowCount)
     rowCount += count

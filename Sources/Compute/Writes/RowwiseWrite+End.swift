@@ -65,7 +65,8 @@ extension RowwiseWrite {
   /// Whether the AFTER triggers of a DELETE can tell for which rows the actions of foreign keys have run. With NO ACTION they
   /// must wait for its check, which follows all actions.
   func triggersTakeTurnsWithActions() async throws(SQLError) -> Bool {
-    guard !scope.hasParts, plan.events == [.delete], !plan.isHeir, plan.companions.isEmpty, after != nil,
+    guard !scope.hasParts || scope.running?.writes.count == 1, plan.events == [.delete], !plan.isHeir,
+      plan.companions.isEmpty, after != nil,
       !hasMySQLTriggers, case let armed = triggers(.row, .delete, on: nil), !armed.isEmpty,
       session.image.references(to: plan.table.id).allSatisfy({ $0.key.options.onDelete != .noAction })
     else { return false }

@@ -12,6 +12,9 @@ extension RowwiseWrite {
   /// `refuseRepeatedRows` keeps about this many keys in memory.
   private static let rowsPerPass = 250_000
 
+  /// `ShiftOrder` may need this many times the memory of its rows.
+  private static let shiftOverhead = 8
+
   /// MERGE groups its rows by event, for larger batches, unless a trigger or function could tell.
   func applyAll(_ found: RowStore, _ search: RowwisePlan.Search) async throws {
     var order = EventOrder.hidden
@@ -66,7 +69,8 @@ extension RowwiseWrite {
 
   /// MySQL checks keys row by row if it runs triggers between the rows.
   private func mayShiftKeys(_ found: RowStore, _ search: RowwisePlan.Search) -> Bool {
-    found.rowCount > 1 && found.isInMemory && search.oldColumns.count == plan.table.columns.count && !plan.isView
+    found.rowCount > 1 && found.sizeBytes <= session.statementSettings.workMemoryBytes / Self.shiftOverhead
+      && search.oldColumns.count == plan.table.columns.count && !plan.isView
       && (plan.events.contains(.update) || plan.events.count > 1) && !plan.isStepwise && !hasMySQLTriggers
       && !plan.isOneOfSeveral
   }

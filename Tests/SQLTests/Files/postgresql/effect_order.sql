@@ -8,7 +8,7 @@ INSERT INTO item VALUES (1, 10), (2, 20), (3, 30);
 CREATE FUNCTION total() RETURNS int LANGUAGE plpgsql AS $$ BEGIN RETURN (SELECT sum(v) FROM item); END $$;
 --> CREATE FUNCTION
 CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS $$
-  BEGIN INSERT INTO trail (line) VALUES (tg_op || ' ' || coalesce(new.id, old.id)); RETURN NULL; END $$;
+  BEGIN INSERT INTO trail (line) VALUES (tg_op || ' of ' || coalesce(new.id, old.id)); RETURN NULL; END $$;
 --> CREATE FUNCTION
 CREATE TRIGGER note AFTER INSERT OR UPDATE OR DELETE ON item FOR EACH ROW EXECUTE FUNCTION note();
 --> CREATE TRIGGER
