@@ -25,14 +25,14 @@ WITH gone AS (DELETE FROM item WHERE id = 7) INSERT INTO item VALUES (7, 0) ON C
 --> INSERT 0 0
 SELECT line FROM trail ORDER BY n;
 --> [line text]
---> INSERT 9
---> INSERT 8
---> INSERT 6
---> INSERT 7
---> INSERT 5
---> DELETE 9
---> UPDATE 1
---> DELETE 7
+--> INSERT of 9
+--> INSERT of 8
+--> INSERT of 6
+--> INSERT of 7
+--> INSERT of 5
+--> DELETE of 9
+--> UPDATE of 1
+--> DELETE of 7
 SELECT * FROM item;
 --> [id int4 | v int4]
 --> 1 | 2
@@ -58,15 +58,15 @@ MERGE INTO item USING (VALUES (1), (2), (1)) s (k) ON id = k WHEN MATCHED THEN U
 --> ERROR 21000: MERGE command cannot affect row a second time
 SELECT line FROM trail ORDER BY n;
 --> [line text]
---> INSERT 4
---> UPDATE 3
---> DELETE 8
---> INSERT 0
---> UPDATE 1
---> UPDATE 2
---> UPDATE 1
---> UPDATE 0
---> INSERT -1
+--> INSERT of 4
+--> UPDATE of 3
+--> DELETE of 8
+--> INSERT of 0
+--> UPDATE of 1
+--> UPDATE of 2
+--> UPDATE of 1
+--> UPDATE of 0
+--> INSERT of -1
 SELECT * FROM item;
 --> [id int4 | v int4]
 --> -1 | 197
