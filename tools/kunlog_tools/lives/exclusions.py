@@ -152,6 +152,7 @@ REFERENCE_REFUSALS = [
     Exclusion("the same in an UPDATE", "^UPDATE ", "^(22...|23514): ", "^UPDATE 0"),
     Exclusion(
         "mysql.md, Comparisons: a text that is no number", "", "^1292: Truncated incorrect (DOUBLE|DECIMAL|INTEGER)", SUCCESS),
+    Exclusion("the same for a text that is too large for a decimal", "", "^1916: Got overflow when converting '' to DEC", SUCCESS),
     Exclusion("mysql.md, accepted: a check that compares a text with bytes that are none", "^ALTER ", "^1300: ", SUCCESS),
     Exclusion(
         "mysql.md, accepted: dropping the index of a foreign key, and MODIFY of its column",
