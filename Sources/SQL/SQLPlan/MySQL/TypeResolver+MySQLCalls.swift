@@ -53,6 +53,10 @@ extension TypeResolver {
     else {
       throw SQLError(mysql: 1582, "Incorrect parameter count in the call to native function '\(name)'")
     }
+    // Bytes have no letter case.
+    if ["lower", "lcase", "upper", "ucase"].contains(name), areBinary(arguments) {
+      return try converted(arguments[0], to: .bytea)
+    }
     let isBinary = areBinary(zip(letters, arguments).filter { $0.0 == "s" }.map(\.1))
     let collation = isBinary ? nil : try mysqlCollation(arguments)
     var values: [TypedExpression] = function.needsCollation ? [.integer(collation?.argument ?? 0)] : []
