@@ -58,7 +58,6 @@ package struct DefinitionLocks {
     [TableLock(parent, .shareUpdateExclusive)]
       + image.foreignKeys(of: parent).map { TableLock($0.key.referencedTableID, .shareRowExclusive) }
   }
-
 }
 
 extension TableDefinition {

@@ -98,7 +98,6 @@ package final class StatementLog {
     Self.slowLog.notice(
       "duration: \(milliseconds) ms  statement: \(run.command.shown(run.command.text))", metadata: fields)
   }
-
 }
 
 extension PreparedCommand {

@@ -267,5 +267,4 @@ package struct SettingCommands {
     default: return .done(.command("DISCARD \(target.uppercased())"))
     }
   }
-
 }

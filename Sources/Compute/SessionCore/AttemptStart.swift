@@ -1,4 +1,5 @@
 import EventLoop
+import MySQLValues
 import SQLTypes
 import Settings
 
@@ -10,6 +11,7 @@ package struct AttemptStart {
   private let notifications: Int
   private let advisoryLocks: Int
   private let warnings: Int
+  private let triggerVariables: [ExactText: MySQLValue]
   private let settings: (values: SessionSettings, changes: Int)
   private let restoreVariables: @LoopActor () -> Void
 
@@ -19,6 +21,7 @@ package struct AttemptStart {
     advisoryLocks = session.usedAdvisoryLocks?.mark ?? 0
     warnings = session.valueWarnings?.mark ?? 0
     settings = (session.settings, session.settingChanges)
+    triggerVariables = session.routines.variables
     restoreVariables = session.dialect.saveVariables()
   }
 
@@ -29,6 +32,7 @@ package struct AttemptStart {
       transaction.pending.notifications.removeSubrange(notifications...)
     }
     session.valueWarnings?.forget(after: warnings)
+    session.routines.variables = triggerVariables
     restoreVariables()
     guard session.settingChanges != settings.changes else { return }
     session.settings.restore(settings.values)

@@ -106,7 +106,6 @@ package final class Notifications {
     _ = await firstAnswer(
       withinMilliseconds: Fences.patienceMilliseconds, of: [{ @LoopActor @Sendable in await delivery.value }])
   }
-
 }
 
 extension Notification {

@@ -108,5 +108,4 @@ extension TransactionControl {
     }
     return transaction
   }
-
 }

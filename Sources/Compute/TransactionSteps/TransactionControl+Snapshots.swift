@@ -171,7 +171,6 @@ extension TransactionControl {
       try await session.services.snapshots.take(scope.cancellation)
     }
   }
-
 }
 
 extension Statement {

@@ -210,7 +210,6 @@ package final class TransactionControl {
     case .cancelled: return SQLError(.queryCanceled, "canceling statement due to user request")
     }
   }
-
 }
 
 extension SQLNotice {

@@ -80,5 +80,4 @@ package final class ShardWriter {
       throw .failed(SQLError(.lockNotAvailable, "could not obtain lock on row in relation \"\(name)\""))
     }
   }
-
 }

@@ -157,7 +157,6 @@ package final class WriteExecution {
     }
     return outcome
   }
-
 }
 
 extension AnalyzedStatement {
