@@ -207,9 +207,10 @@ extension Call {
       }
     }
     let mayPrefetch = if case .cursor = source { false } else { true }
-    let isRecord = targets.count == 1 && targets[0].field == nil && isOpen[targets[0].slot]
+    let whole = targets.allSatisfy { $0.field == nil } ? targets.map(\.slot) : []
     let loopBody = LoopBody(
-      program: routine.program, steps: steps, record: isRecord ? targets[0].slot : nil,
+      program: routine.program, steps: steps,
+      targets: whole.map { ($0, isOpen[$0] && whole.count == 1 ? nil : variables[$0].type) },
       isGuarded: interpreter.calls.contains { $0.guardedBlocks > 0 })
     let answer = try run(source, purpose: .loop(mayPrefetch: mayPrefetch), loopBody: loopBody)
     guard let cursor = answer.cursor else { return try iterate(answer) }

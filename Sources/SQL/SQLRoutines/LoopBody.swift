@@ -7,8 +7,8 @@ import SQLTypes
 package struct LoopBody: Sendable {
   let program: Program
   let steps: [Program.Step]
-  /// The loop's variable, if it is a record that takes the query's columns.
-  let record: Int?
+  /// The loop's variables. A record that takes the query's columns has no type. Empty if the loop assigns a field.
+  let targets: [(slot: Int, type: SQLType?)]
   /// Whether a handler around the loop could see how far it came before an error.
   let isGuarded: Bool
 }
@@ -65,15 +65,17 @@ private struct LoopEffects {
   }
 }
 
-/// The table row that a loop's record stands for. No later iteration has the same one.
+/// The table row that a loop's variables stand for. No later iteration has the same one.
 private struct LoopRow {
   let table: TableDefinition
   private let name: RelationName
   private let key: [String]
-  private let record: Int
+  /// The variables that have the values of columns: one with a field for each, or one for each column by its name.
+  private var record: Int?
+  private var scalars: [String: Int] = [:]
 
   /// nil unless the query returns plain columns of one table.
-  init?(_ query: Statement, _ dependencies: PlanDependencies, record: Int, in image: Image) {
+  init?(_ query: Statement, _ dependencies: PlanDependencies, _ body: LoopBody, in image: Image) {
     guard case .select(let select) = query, select.with == nil, case .select(let core) = select.body,
       core.from.count == 1, case .table(let name, let alias) = core.from[0], alias?.columnNames.isEmpty != false,
       core.targets.allSatisfy({ if case .column = $0.expression { $0.alias == nil } else { false } }),
@@ -87,11 +89,33 @@ private struct LoopRow {
     for case .column(let path, let isStar, _) in core.targets.map(\.expression) {
       guard path.dropLast(isStar ? 0 : 1).allSatisfy({ $0 == alias?.name ?? name.name }) else { return nil }
     }
-    (self.table, self.name, self.record) = (table, name, record)
+    (self.table, self.name) = (table, name)
     key = index.parts.map { table.columns[$0.column - 1].name }
+    var selected: [ColumnDefinition?] = []
+    for case .column(let path, let isStar, _) in core.targets.map(\.expression) {
+      selected += isStar ? table.columns : [table.columns.first { $0.name == path[path.count - 1] }]
+    }
+    for (target, column) in zip(body.targets, selected) {
+      guard let type = target.type, !Self.hasFields(type, like: selected) else {
+        record = target.slot
+        return
+      }
+      if let column, Self.keepsValue(of: column, type) { scalars[column.name] = target.slot }
+    }
   }
 
-  /// Whether it is an UPDATE or DELETE with `WHERE key = record.key`.
+  private static func hasFields(_ type: SQLType, like columns: [ColumnDefinition?]) -> Bool {
+    type.composite?.attributes.elementsEqual(columns) { field, column in
+      column.map { $0.name == field.name && keepsValue(of: $0, field.type) } == true
+    } == true
+  }
+
+  /// A rounded key could be that of another row.
+  private static func keepsValue(of column: ColumnDefinition, _ type: SQLType) -> Bool {
+    type == column.type || type == column.type.base || Set([type, column.type]).isSubset(of: [.int2, .int4, .int8])
+  }
+
+  /// Whether it is an UPDATE or DELETE with `WHERE key = record.key` or `WHERE key = variable`.
   func isOnlyTarget(of sql: Program.SQL) -> Bool {
     let condition: Expression?
     switch sql.tree {
@@ -106,9 +130,13 @@ private struct LoopRow {
     let conjuncts = if case .and(let parts, _) = condition { parts } else { [condition] }
     var fixed: Set<String> = []
     for case .binary(["="], .column(let left, false, _)?, .column(let right, false, _), _) in conjuncts {
-      for (column, field) in [(left, right), (right, left)] where field.count == 2 && column.last == field[1] {
-        let isColumn = !sql.names.contains { $0.name == column[0] || $0.label == column[0] }
-        if isColumn, slot(field[0]) == record { fixed.insert(field[1]) }
+      for (column, value) in [(left, right), (right, left)] {
+        guard let name = column.last, let slot = slot(value[0]),
+          !sql.names.contains(where: { $0.name == column[0] || $0.label == column[0] })
+        else { continue }
+        if value.count == 1 ? scalars[name] == slot : slot == record && value.count == 2 && value[1] == name {
+          fixed.insert(name)
+        }
       }
     }
     return fixed.isSuperset(of: key)
@@ -139,8 +167,9 @@ extension Interpreter {
     }
     guard locksRows else { return false }
     var row: LoopRow?
-    if let record = body.record, !effects.assigned.contains(record), body.program.conflict == .error {
-      row = LoopRow(query.tree, dependencies, record: record, in: image)
+    let slots = Set(body.targets.map(\.slot))
+    if slots.count == body.targets.count, slots.isDisjoint(with: effects.assigned), body.program.conflict == .error {
+      row = LoopRow(query.tree, dependencies, body, in: image)
     }
     return try reach(of: effects, besides: row)?.contains { $0.writes && dependencies.tables[$0.id] != nil } ?? true
   }

@@ -92,3 +92,28 @@ SELECT * FROM seen WHERE n < 0;
 --> -1
 --> -3
 --> -5
+-- Scalar variables and %ROWTYPE also name the loop's own row, unless they hold another column or a rounded key.
+CREATE TABLE lap (id numeric PRIMARY KEY, next numeric, v int DEFAULT 0);
+--> CREATE TABLE
+INSERT INTO lap VALUES (0.6, 1), (1, 2), (2, 0.6);
+--> INSERT 0 3
+DO $$ DECLARE k numeric; BEGIN
+  FOR k IN SELECT id FROM lap ORDER BY id FOR UPDATE LOOP UPDATE lap SET v = v + 1 WHERE id = k; END LOOP; END $$;
+--> DO
+DO $$ DECLARE r lap%ROWTYPE; BEGIN
+  FOR r IN SELECT * FROM lap ORDER BY id FOR UPDATE LOOP UPDATE lap SET v = v + 10 WHERE id = r.id; END LOOP; END $$;
+--> DO
+DO $$ DECLARE k int; BEGIN
+  FOR k IN SELECT id FROM lap ORDER BY id FOR UPDATE LOOP UPDATE lap SET v = v + 100 WHERE id = k; END LOOP; END $$;
+--> DO
+DO $$ DECLARE k numeric; n numeric; BEGIN
+  FOR k, n IN SELECT id, next FROM lap ORDER BY id FOR UPDATE LOOP UPDATE lap SET v = v + 1000 WHERE id = n; END LOOP; END $$;
+--> DO
+DO $$ DECLARE r lap%ROWTYPE; BEGIN
+  FOR r IN SELECT next, id, v FROM lap ORDER BY id FOR UPDATE LOOP UPDATE lap SET v = v + 10000 WHERE id = r.id; END LOOP; END $$;
+--> DO
+SELECT id, v FROM lap ORDER BY id;
+--> [id numeric | v int4]
+--> 0.6 | 11011
+--> 1 | 11111
+--> 2 | 111
