@@ -4,7 +4,7 @@ import random
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from .exclusions import CASCADES_TO_ITSELF, CONTESTED, REKEYED
+from .exclusions import CASCADES_TO_ITSELF, CONTESTED, MAY_KEEP_NULL, REKEYED
 from .servers import MySQLServer, Server
 
 # Pairs of a child and its parent, by the tables' numbers.
@@ -189,7 +189,8 @@ class Graph:
         row[0] = str(self.stored_value(table, "id"))
         target = f"INTO {table} VALUES {rows_text([row])}"
         if self.is_mysql:
-            return self.chance.choice([f"REPLACE {target}", f"INSERT {target} ON DUPLICATE KEY UPDATE {column} = VALUES({column})"])
+            update = f"{column} = VALUES({column})" + MAY_KEEP_NULL * (row[COLUMNS.index(column)] == "NULL")
+            return self.chance.choice([f"REPLACE {target}", f"INSERT {target} ON DUPLICATE KEY UPDATE {update}"])
         return f"INSERT {target} ON CONFLICT (id) DO UPDATE SET {column} = excluded.{column}"
 
     def merge(self, table: str) -> str:
