@@ -60,8 +60,9 @@ package struct PartitioningText {
     let type = type ?? .text
     guard type.oid != SQLType.bool.oid else { return value == .boolean(false) ? "false" : "true" }
     let text = names.text(of: value, type)
-    // NaN and Infinity need quotes.
-    let isNumber = TypeTable.entry(oid: type.oid)?.category == .numeric && text.last?.isNumber == true
+    // NaN and Infinity need quotes, and so do `money` and `regclass`, although their category is numeric.
+    let numbers: [SQLType] = [.int2, .int4, .int8, .numeric, .float4, .float8]
+    let isNumber = numbers.contains { $0.oid == type.oid } && text.last?.isNumber == true
     return isNumber ? text : Quoting.literal(text)
   }
 
