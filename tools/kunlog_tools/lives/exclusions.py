@@ -92,6 +92,7 @@ REFUSALS = [
     Exclusion(
         "sql.md and mysql.md, refused: an upsert that moves a row to another partition",
         kunlog="^(0A000|1235): ON CONFLICT DO UPDATE cannot move a row to another partition"),
+    Exclusion("mysql.md, refused: an index on json", "^ALTER ", kunlog="^1091: data type json has no default operator class"),
     Exclusion("mysql.md, refused: dropping a referenced key", " DROP (INDEX|PRIMARY)", kunlog="^1451: cannot drop .* depends on"),
     Exclusion("placement.md: a mirror table has a primary key", kunlog="^0A000: mirror tables without a primary key"),
     Exclusion(
