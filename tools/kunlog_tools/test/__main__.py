@@ -37,6 +37,8 @@ BACKGROUND = [
 ALONE = {"ClusterTests", "long"}
 # The part `assertions` leaves these out, because they take too long with unoptimized nodes. check-sessions runs such nodes.
 WITH_PROCESSES = {"ClusterTests", "MetaFaultTests"}
+# Without the optimizer, the large tests of these keep the shared event loop busy until others miss their deadlines.
+ONE_AT_A_TIME = {"MetadataServiceTests", "SQLTests"}
 
 
 def scripts(program: str) -> Checks:
@@ -198,7 +200,10 @@ def check_assertions(result: Run) -> None:
     os.environ["KUNLOG_SQL_SHARE"] = str(shares.number_of_commit())
     program = build("--debug")
     os.environ["KUNLOG_PROGRAM"] = str(program)
-    result.stages(only(targets(program.with_name(TEST_PROGRAM)), set(test_targets()) - WITH_PROCESSES), is_debug=True)
+    checks = only(targets(program.with_name(TEST_PROGRAM)), set(test_targets()) - WITH_PROCESSES)
+    for name in ONE_AT_A_TIME:
+        checks[name] = ["env", "SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=1", *checks[name]]
+    result.stages(checks, is_debug=True)
     result.lane(only(scripts(str(program)), {"check-sessions"}), ".debug")
 
 
