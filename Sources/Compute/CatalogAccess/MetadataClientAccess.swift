@@ -178,7 +178,3 @@ extension MetadataError {
     }
   }
 }
-
-extension Attachment {
-  package var isStatistics: Bool { option != nil && name == OptionName.statistics }
-}

@@ -17,6 +17,17 @@ package struct DefinitionLocks {
     return events.flatMap(locks)
   }
 
+  private func locks(for change: AttachmentChange) -> [TableLock] {
+    let parent = change.parentID
+    let given: Attachment? = if case .set(let attachment) = change { attachment } else { nil }
+    switch (given ?? image.attachments[parent]?.first { $0.id == change.id })?.content {
+    case .trigger where given != nil: return [TableLock(parent, .shareRowExclusive)]
+    case .property(.unvalidatedCheck) where given == nil: return [TableLock(parent, .shareUpdateExclusive)]
+    case .publication, .membership: return image.tables[parent] == nil ? [] : [TableLock(parent, .shareUpdateExclusive)]
+    default: return [TableLock(parent, .accessExclusive)]
+    }
+  }
+
   private func locks(for event: Event) -> [TableLock] {
     func lock(_ id: ObjectID?, _ mode: TableLock.Mode) -> [TableLock] { id.map { [TableLock($0, mode)] } ?? [] }
     switch event {
@@ -28,17 +39,7 @@ package struct DefinitionLocks {
     case .indexCreated(let index): return lock(index.tableID, .share)
     case .indexDropped(let id): return lock(image.indexes[id]?.tableID, .accessExclusive)
     case .tableOptionsChanged(let id, _): return lock(id, .shareUpdateExclusive)
-    case .attachment(.set(let attachment)) where attachment.trigger != nil:
-      return lock(attachment.parentID, .shareRowExclusive)
-    case .attachment(.drop(let id, let parent))
-    where image.attachments[parent]?.contains { $0.id == id && $0.isValidityMark } == true:
-      return lock(parent, .shareUpdateExclusive)
-    case .attachment(.set(let attachment)) where attachment.kind == "publication":
-      return lock(image.tables[attachment.parentID]?.id, .shareUpdateExclusive)
-    case .attachment(.drop(let id, let parent))
-    where image.attachments[parent]?.contains(where: { $0.id == id && $0.kind == "publication" }) == true:
-      return lock(image.tables[parent]?.id, .shareUpdateExclusive)
-    case .attachment(let change): return lock(change.parentID, .accessExclusive)
+    case .attachment(let change): return locks(for: change)
     case .tableCreated(let table), .tableAltered(let table, _):
       let old = image.tables[table.id]
       var locks = old.map { [TableLock($0.id, table.lockMode(from: $0))] } ?? []
@@ -75,11 +76,6 @@ extension TableDefinition {
     return validated == foreignKeys && definitionIndex == old.definitionIndex
       ? .shareUpdateExclusive : .shareRowExclusive
   }
-}
-
-extension Attachment {
-  /// Whether it says that a check is NOT VALID.
-  fileprivate var isValidityMark: Bool { kind == "option" && name.hasPrefix(OptionName.notValid) }
 }
 
 extension Image {

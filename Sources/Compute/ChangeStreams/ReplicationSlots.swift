@@ -38,7 +38,9 @@ package final class ReplicationSlots: SlotFunctions {
 
   /// Throws unless the session may read all changes of its database.
   package static func checkMayReplicate(_ session: ComputeSession) throws(SQLError) {
-    guard !session.isSuperuser, session.image.option(OptionName.replicates, of: session.roleID) == nil else { return }
+    guard !session.isSuperuser, !session.image.properties(of: session.roleID).contains(.role(.replicates)) else {
+      return
+    }
     throw SQLError(.insufficientPrivilege, "must be superuser or replication role to use replication slots")
   }
 

@@ -78,14 +78,13 @@ struct AttachmentCommands {
           hint: "Write TRIGGER USER.")
       }
       return image.family(of: table.id).flatMap {
-        image.setting(OptionName.uncheckedReferences, of: $0.id, to: areChecked || !hasKeys ? nil : "on")
+        image.properties(of: $0.id).setting(.uncheckedReferences, !areChecked && hasKeys)
       }
     case .rowSecurity(let isForced, let isOn):
-      return image.setting(
-        isForced ? OptionName.forcedRowSecurity : OptionName.rowSecurity, of: table.id, to: isOn ? "on" : nil)
+      return image.properties(of: table.id).setting(.rowSecurity(isForced ? .forced : .enabled), isOn)
     case .viewOptions(let options, resets: true):
       return options.filter { Self.viewOptions.contains($0.name) }.flatMap {
-        image.setting($0.name, of: table.id, to: nil)
+        image.properties(of: table.id).setting(option: $0.name, to: nil)
       }
     case .viewOptions(let options, _): return try self.options(options, ofView: table.id, keepsOthers: true)
     case .viewDefault(let column, let value):
@@ -95,7 +94,8 @@ struct AttachmentCommands {
       let stored = try value.map { (value) throws(SQLError) in
         try planner.normalizedDefault(value, column: column, type: table.columns[number - 1].type, text: text)
       }
-      return image.setting(OptionName.columnDefault + column, of: table.id, to: stored)
+      return image.properties(of: table.id).setting(
+        .viewDefault(column: column, expression: stored ?? ""), stored != nil)
     }
   }
 
@@ -159,7 +159,7 @@ struct AttachmentCommands {
       }
     }
     return Self.viewOptions.filter { !keepsOthers || values[$0] != nil }.flatMap {
-      session.image.setting($0, of: id, to: values[$0])
+      session.image.properties(of: id).setting(option: $0, to: values[$0])
     }
   }
 

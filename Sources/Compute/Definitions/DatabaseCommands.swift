@@ -47,12 +47,13 @@ struct DatabaseCommands {
     let language = order.flatMap {
       session.image.featureLevel >= FeatureLevel.applications ? Planner.collation($0, true) : nil
     }
-    let options = [
-      (OptionName.characterClasses, classes), (OptionName.locale, language == nil ? nil : order),
-      (OptionName.language, language.map { "\($0.oid)" }),
+    let locale: [DatabaseLocale?] = [
+      classes.map { .characterClasses($0) }, language == nil ? nil : order.map { .collate($0) },
+      language.map { .collation($0.oid) },
     ]
     try await session.append(
-      [.createDatabase(name: name, ownerID: owner)] + options.flatMap { session.image.setting($0, of: nil, to: $1) })
+      [.createDatabase(name: name, ownerID: owner)]
+        + locale.compactMap { $0 }.flatMap { session.image.properties(of: nil).setting(.locale($0)) })
     if language != nil {
       session.report(
         .notice("no index speeds up the order of texts in database \"\(name)\", except with COLLATE \"C\""))

@@ -117,9 +117,10 @@ extension DefinitionCommands {
     let (image, id) = (session.image, relation.id)
     try await session.append(
       [.alterTable(id, [.renameConstraint(constraint, to: newName)])]
-        + image.marking(check: newName, of: id, isValid: image.option(OptionName.notValid + constraint, of: id) == nil)
         + image.marking(
-          check: newName, of: id, isInherited: image.option(OptionName.ownCheck + constraint, of: id) == nil))
+          check: newName, of: id, isValid: !image.properties(of: id).contains(.unvalidatedCheck(constraint)))
+        + image.marking(
+          check: newName, of: id, isInherited: !image.properties(of: id).contains(.inheritance(.ownCheck(constraint)))))
   }
 
   private func renameColumn(

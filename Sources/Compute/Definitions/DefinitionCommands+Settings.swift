@@ -21,10 +21,9 @@ extension DefinitionCommands {
     } else if !session.isSuperuser {
       throw SQLError(.insufficientPrivilege, "must be superuser to change settings for everybody")
     }
-    let commands = try session.settingCommands.stored(
-      statement, among: session.image.attachments[id]?.map(\.name) ?? []
-    ).flatMap {
-      session.image.setting($0, of: id, to: $1)
+    let properties = session.image.properties(of: id)
+    let commands = try session.settingCommands.stored(statement, among: properties.settings.map(\.name)).flatMap {
+      properties.setting(.setting(name: $0, value: $1 ?? ""), $1 != nil)
     }
     if !commands.isEmpty { try await session.append(commands) }
   }

@@ -187,7 +187,7 @@ struct DefinitionCommands {
     let statistics = Set(ids.flatMap(session.image.family).map(\.id)).sorted().flatMap { id -> [Command] in
       guard var emptied = session.image.statistics(of: id), emptied.rowCount > 0 else { return [] }
       (emptied.rowCount, emptied.columns) = (0, [])
-      return session.image.setting(OptionName.statistics, of: id, to: emptied.text)
+      return session.image.properties(of: id).setting(.statistics(emptied))
     }
     try await session.append([.truncateTables(ids, restartsSequences: restartIdentity)] + statistics)
     try await session.writes.triggers.fire([Firing(after)])

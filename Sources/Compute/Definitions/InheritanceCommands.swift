@@ -127,9 +127,8 @@ struct InheritanceCommands {
     let numbers = table.columns.indices.filter { place in
       let name = table.columns[place].name
       return names.contains(name) || !image.inheritance.isLocal(column: name, of: table)
-    }.map { String(table.attributeNumber(ofColumn: $0 + 1)) }
-    let commands = image.setting(
-      OptionName.inheritedColumns, of: id, to: numbers.isEmpty ? nil : numbers.joined(separator: " "))
+    }.map { table.attributeNumber(ofColumn: $0 + 1) }
+    let commands = image.properties(of: id).setting(.inheritance(.inheritedColumns(numbers)), !numbers.isEmpty)
     if !commands.isEmpty { try await session.append(commands) }
   }
 
@@ -222,7 +221,7 @@ struct InheritanceCommands {
     }
     guard isThere != true, let expression = try TableAlteration.expression(check.expression) else { return }
     var constraint = ConstraintDeclaration(name: check.name, kind: .check(expression))
-    constraint.isNotValid = image.option(OptionName.notValid + check.name, of: parent.id) != nil
+    constraint.isNotValid = image.properties(of: parent.id).contains(.unvalidatedCheck(check.name))
     try await run(id, .addConstraint(constraint))
   }
 

@@ -79,7 +79,7 @@ struct RoleCommands {
       try checkSuperuser("must be superuser to alter superuser roles or change superuser attribute")
     }
     // Whoever can log in as such a role reads all published changes. SET ROLE does not make its password one's own.
-    if session.image.option(OptionName.replicates, of: role.id) != nil,
+    if session.image.properties(of: role.id).contains(.role(.replicates)),
       role.id != session.state.login.id || options.contains(where: { $0.name != "password" })
     {
       try checkSuperuser("must be superuser to alter replication roles or change replication attribute")
@@ -98,24 +98,25 @@ struct RoleCommands {
   /// VALID UNTIL, BYPASSRLS, REPLICATION and NOINHERIT.
   private func attachments(_ options: [DefinitionOption], of role: ObjectID?) throws(SQLError) -> [Command] {
     var commands: [Command] = []
-    for (word, name, option) in [
-      ("bypassrls", "bypassrls", OptionName.bypassesRowSecurity),
-      ("isreplication", "replication", OptionName.replicates),
+    let properties = session.image.properties(of: role)
+    for (word, name, attribute) in [
+      ("bypassrls", "bypassrls", RoleAttribute.bypassesRowSecurity),
+      ("isreplication", "replication", .replicates),
     ] where session.image.featureLevel >= FeatureLevel.routines {
       guard let flag = options.first(where: { $0.name == word }) else { continue }
-      let change = session.image.setting(option, of: role, to: flag.text == "true" ? "on" : nil)
+      let change = properties.setting(.role(attribute), flag.text == "true")
       if !change.isEmpty { try checkSuperuser("must be superuser to change \(name) attribute") }
       commands += change
     }
     if let flag = options.first(where: { $0.name == "inherit" }) {
       try checkMayChangeRoles()
       if flag.text != "true" { try session.requireLevel(FeatureLevel.grantors, for: "NOINHERIT") }
-      commands += session.image.setting(OptionName.noInherit, of: role, to: flag.text == "true" ? nil : "on")
+      commands += properties.setting(.role(.noInherit), flag.text != "true")
     }
     guard let limit = options.first(where: { $0.name == "validUntil" }) else { return commands }
     try checkMayChangeRoles()
     let time = try TypeInput.parse(limit.text, as: .timestamptz, context: session.conversionContext)
-    return commands + session.image.setting(OptionName.validUntil, of: role, to: time.integerValue?.description)
+    return commands + properties.setting(.role(.validUntil(time.integerValue ?? .max)))
   }
 
   func drop(_ names: [String], ifExists: Bool) async throws(SQLError) {

@@ -146,8 +146,8 @@ struct RoutineCommands {
       }
     }
     for statement in definition.settings {
-      for (name, value) in try session.settingCommands.stored(statement, among: Array(function.traits.keys)) {
-        function.traits[name] = value
+      for (name, value) in try session.settingCommands.stored(statement, among: function.settings.map(\.name)) {
+        function[setting: name] = value
       }
     }
   }

@@ -13,7 +13,9 @@ extension TableAlteration {
       case "i": .index(try identityIndex(name))
       default: .primaryKey
       }
-    for command in after.setting(OptionName.replicaIdentity, of: id, to: identity.option) { try add(command) }
+    for command in after.properties(of: id).setting(.replicaIdentity(identity), identity != .primaryKey) {
+      try add(command)
+    }
   }
 
   private func identityIndex(_ name: String) throws(SQLError) -> ObjectID {

@@ -231,13 +231,13 @@ extension Image {
   /// The commands that record whether all rows satisfy a check. A dump must add one that is NOT VALID after the rows.
   func marking(check name: String, of table: ObjectID, isValid: Bool) -> [Command] {
     guard featureLevel >= FeatureLevel.routines else { return [] }
-    return setting(OptionName.notValid + name, of: table, to: isValid ? nil : "true")
+    return properties(of: table).setting(.unvalidatedCheck(name), !isValid)
   }
 
   /// The same for NO INHERIT.
   func marking(check name: String, of table: ObjectID, isInherited: Bool) -> [Command] {
     guard featureLevel >= FeatureLevel.routines else { return [] }
-    return setting(OptionName.ownCheck + name, of: table, to: isInherited ? nil : "true")
+    return properties(of: table).setting(.inheritance(.ownCheck(name)), !isInherited)
   }
 }
 

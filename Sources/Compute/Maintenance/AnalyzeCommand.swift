@@ -33,7 +33,7 @@ struct AnalyzeCommand {
       if let statistics = try await sample(id, isAutomatic: isAutomatic),
         !isAutomatic || session.image.statistics(of: id)?.differMuch(from: statistics) != false
       {
-        commands += session.image.setting(OptionName.statistics, of: id, to: statistics.text)
+        commands += session.image.properties(of: id).setting(.statistics(statistics))
       }
       guard !commands.isEmpty, commands.count == Self.tablesPerRecord || place == tables.count - 1 else { continue }
       try await record(exchange(&commands, with: []))

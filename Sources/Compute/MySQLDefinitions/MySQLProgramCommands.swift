@@ -159,7 +159,7 @@ struct MySQLProgramCommands {
       "kind": definition.kind == .procedure || definition.kind == .event ? "procedure" : "function",
     ]
     function.traits["security"] = definition.isInvoker == true ? nil : "definer"
-    function.traits[OptionName.setting + "search_path"] = MySQLQuoting.name(
+    function[setting: "search_path"] = MySQLQuoting.name(
       session.image.schemas[schema]?.name ?? "", quote: "\"")
     if definition.kind == .event { function.mysqlTimeZone = backend.variables.text("time_zone") }
     let program = try function.program()

@@ -6,16 +6,9 @@ package struct ClaimedRuns {
   /// Beyond this number, the times between the two earliest ranges count as claimed.
   private static let maximumRanges = 8
 
-  private var ranges: [ClosedRange<Int64>]
+  package private(set) var ranges: [ClosedRange<Int64>]
 
-  package init(_ text: String) {
-    ranges = text.split(separator: " ").compactMap { range in
-      let bounds = range.split(separator: ":").compactMap { Int64($0) }
-      return bounds.min().map { $0...(bounds.max() ?? $0) }
-    }
-  }
-
-  package var text: String { ranges.map { "\($0.lowerBound):\($0.upperBound)" }.joined(separator: " ") }
+  package init(_ ranges: [ClosedRange<Int64>]) { self.ranges = ranges }
 
   /// False if the time was claimed before.
   ///

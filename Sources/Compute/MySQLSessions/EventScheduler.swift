@@ -27,8 +27,6 @@ final class EventScheduler: SessionClient {
   private static let pollMilliseconds = 200
   /// No function of SQL has a key of three numbers.
   private static let lockKey: [Int64] = [0, 0, 1]
-  /// An option of the event's function: the text of its `ClaimedRuns`.
-  private static let claimOption = "claimed run"
   /// Repetitions at shorter intervals would fill the log. They keep their rate by the clock of the scheduler that acts.
   private static let claimedIntervalMicroseconds: Int64 = 60_000_000
 
@@ -100,10 +98,11 @@ final class EventScheduler: SessionClient {
     guard let due = event.due else { return false }
     let isFrequent = next(of: event, after: due).map { $0 - due < Self.claimedIntervalMicroseconds } == true
     guard !isFrequent || due == next(of: event, after: .min / 2) else { return true }
-    var claimed = ClaimedRuns(logins.factory.image.option(Self.claimOption, of: event.function.id) ?? "")
+    let properties = logins.factory.image.properties(of: event.function.id)
+    var claimed = ClaimedRuns(properties.claimedRuns)
     guard claimed.claim(due, next: { next(of: event, after: $0) }) else { return false }
-    let claim = Attachment(of: event.function.id, name: Self.claimOption, .option(claimed.text))
-    do { return try await !session.state.appendAtOnce([.attachment(.set(claim))]).isEmpty } catch {
+    let claim = properties.setting(.claimedRuns(claimed.ranges))
+    do { return try await !session.state.appendAtOnce(claim).isEmpty } catch {
       if events[event.function.id]?.function == event.function { events[event.function.id] = event }
       throw error
     }

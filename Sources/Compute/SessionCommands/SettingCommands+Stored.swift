@@ -5,7 +5,7 @@ import Settings
 
 // Settings that the catalog keeps for a function, a role, a database or the cluster.
 extension SettingCommands {
-  /// The options that a SET or RESET changes; nil removes one.
+  /// The settings that a SET or RESET changes; nil removes one.
   package func stored(_ statement: Statement, among known: [String]) throws(SQLError) -> [(
     name: String, value: String?
   )] {
@@ -14,7 +14,7 @@ extension SettingCommands {
       case .set(let name, let values, _): [(name, values.isEmpty ? nil : try text(values, name))]
       case .reset(let name): [(name, nil)]
       case .resetAll:
-        known.filter { $0.hasPrefix(OptionName.setting) }.map { (String($0.dropFirst(OptionName.setting.count)), nil) }
+        known.map { ($0, nil) }
       default: throw SQLError(.featureNotSupported, "this form of SET cannot be stored")
       }
     var trial = session.settings
@@ -25,7 +25,7 @@ extension SettingCommands {
       try checkMaySet(name, to: value)
       if let value { try trial.setDefault(name, to: value) }
     }
-    return changes.map { (OptionName.setting + $0.lowercased(), $1) }
+    return changes.map { ($0.lowercased(), $1) }
   }
 
   /// Throws for a setting that only has an effect on the whole cluster.
@@ -37,7 +37,9 @@ extension SettingCommands {
 
   /// At the start of a session. A value that is not valid any more must not keep it from starting.
   package func takeStored() {
-    for (name, value) in [WellKnown.catalogSchema, session.databaseID, session.roleID].flatMap(session.image.settings) {
+    for (name, value) in [WellKnown.catalogSchema, session.databaseID, session.roleID].flatMap({
+      session.image.properties(of: $0).settings
+    }) {
       try? session.settings.setDefault(name, to: value)
     }
   }

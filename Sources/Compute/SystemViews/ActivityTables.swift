@@ -105,7 +105,8 @@ struct ActivityTables {
     return image.tables.values.sorted { $0.id < $1.id }.flatMap { table -> [Row] in
       guard let schema = image.schemas[table.schemaID], let statistics = image.statistics(of: table.id),
         statistics.rowCount > 0, (try? session.catalog.check(.select, on: table.id)) != nil,
-        image.option(OptionName.rowSecurity, of: table.id) == nil || image.acts(session.roleID, as: table.ownerID)
+        !image.properties(of: table.id).contains(.rowSecurity(.enabled))
+          || image.acts(session.roleID, as: table.ownerID)
       else { return [] }
       let rows = Double(statistics.rowCount)
       return statistics.columns.filter { table.columnNumber($0.name) != nil }.map { column in

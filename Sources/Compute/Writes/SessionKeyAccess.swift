@@ -102,7 +102,7 @@ extension WriteExecution {
   /// Whether neither the session nor the table has turned off the checks of foreign keys.
   func checksReferences(of table: ObjectID) -> Bool {
     checksForeignKeys && !session.statementSettings.isReplica
-      && session.image.option(OptionName.uncheckedReferences, of: table) == nil
+      && !session.image.properties(of: table).contains(.uncheckedReferences)
   }
 
   func keyLookup(_ key: ForeignKeyDefinition, _ purpose: KeyLookup.Purpose) -> KeyLookup? {

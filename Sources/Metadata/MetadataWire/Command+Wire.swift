@@ -222,7 +222,7 @@ extension Command {
         SessionReference(wire: command.session), ownerID: ObjectID(rawValue: command.ownerID),
         databaseID: ObjectID(rawValue: command.databaseID))
     case .setComment(let comment): .setComment(Comment(wire: comment))
-    case .setAttachment(let change): .attachment(AttachmentChange(wire: change))
+    case .setAttachment(let given): .attachment(.set(try Attachment(wire: given)))
     case .dropAttachment(let change): .attachment(AttachmentChange(wire: change))
     case .dropSchema(let command):
       .dropSchema(ObjectID(rawValue: command.schemaID), isCascade: command.cascade)

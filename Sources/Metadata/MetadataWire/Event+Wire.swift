@@ -225,7 +225,14 @@ extension Event {
     case .databaseAltered(let database): .databaseAltered(DatabaseDefinition(wire: database))
     case .databaseDropped(let event): .databaseDropped(ObjectID(rawValue: event.databaseID))
     case .commentChanged(let comment): .commentChanged(Comment(wire: comment))
-    case .attachmentSet(let change): .attachment(AttachmentChange(wire: change))
+    case .attachmentSet(let given): .attachment(.set(try Attachment(wire: given)))
+    case .rowSecuritySet(let given), .roleAttributeSet(let given), .inheritanceSet(let given),
+      .statisticsSet(let given), .publicationSet(let given), .publicationMemberSet(let given), .propertySet(let given):
+      .attachment(.set(try Attachment(wire: given, isTyped: true)))
+    case .rowSecurityDropped(let given), .roleAttributeDropped(let given), .inheritanceDropped(let given),
+      .statisticsDropped(let given), .publicationDropped(let given), .publicationMemberDropped(let given),
+      .propertyDropped(let given):
+      .attachment(.dropped(try Attachment(wire: given, isTyped: true)))
     case .attachmentDropped(let change): .attachment(AttachmentChange(wire: change))
     case .schemaCreated(let schema): .schemaCreated(SchemaDefinition(wire: schema))
     case .schemaDropped(let event): .schemaDropped(ObjectID(rawValue: event.schemaID))

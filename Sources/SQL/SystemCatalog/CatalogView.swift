@@ -62,7 +62,7 @@ package struct CatalogView: Sendable {
   }
 
   func isRowSecurityActive(_ id: ObjectID) -> Bool {
-    guard let table = image.tables[id], image.option(OptionName.rowSecurity, of: id) != nil else { return false }
+    guard let table = image.tables[id], image.properties(of: id).contains(.rowSecurity(.enabled)) else { return false }
     return RoleStanding(image.role(named: session.user)?.id ?? id, image).isBound(by: table, image)
   }
 
@@ -86,7 +86,7 @@ package struct CatalogView: Sendable {
   }
 
   func isValidated(_ check: CheckDefinition, of table: TableDefinition) -> Bool {
-    guard image.option(OptionName.notValid + check.name, of: table.id) == nil else { return false }
+    guard !image.properties(of: table.id).contains(.unvalidatedCheck(check.name)) else { return false }
     return table.partition.flatMap { image.tables[$0.parentID] }.map { isValidated(check, of: $0) } ?? true
   }
 

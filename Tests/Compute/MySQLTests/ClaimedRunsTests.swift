@@ -2,14 +2,10 @@ import MySQLSessions
 import Testing
 
 @Suite struct ClaimedRunsTests {
-  /// The times that run, of an event that is due every 10. Each claim is made from the text of the one before.
+  /// The times that run, of an event that is due every 10.
   private func runs(_ times: [Int64]) -> [Int64] {
-    var text = ""
-    return times.filter { time in
-      var claimed = ClaimedRuns(text)
-      defer { text = claimed.text }
-      return claimed.claim(time) { $0 + 10 }
-    }
+    var claimed = ClaimedRuns([])
+    return times.filter { claimed.claim($0) { $0 + 10 } }
   }
 
   @Test func `A time that comes again does not run again`() {

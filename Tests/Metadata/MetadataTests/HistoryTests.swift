@@ -120,7 +120,7 @@ import Testing
     try fixture.append(.function(.create(sqlFunction("f"), orReplace: false)))
     try fixture.append(.function(.create(sqlFunction("g"), orReplace: false)))
     let gone = try #require(fixture.image.functionNames[sqlFunction("g").key])
-    try fixture.append(.attachment(.set(.init(of: WellKnown.firstRole, name: "set a.b", .option("c")))))
+    try fixture.append(.attachment(.set(.init(of: WellKnown.firstRole, .setting(name: "a.b", value: "c")))))
     try fixture.append(.privilege(.grant(nil, on: [gone], to: [nil], withGrantOption: false)))
     try fixture.append(
       .function(.create(sqlFunction("f", body: "SELECT 2"), orReplace: true)), .function(.drop([gone])))

@@ -55,7 +55,7 @@ package final class SessionFactory: SessionBackendFactory {
   /// The verifiers of both protocols.
   package func verifier(user: String) -> String? {
     guard let role = image.role(named: user),
-      image.option(OptionName.validUntil, of: role.id).flatMap({ Int64($0) }) ?? .max > services.now
+      image.properties(of: role.id).validUntil ?? .max > services.now
     else { return nil }
     return role.verifier
   }
@@ -112,10 +112,10 @@ package final class SessionFactory: SessionBackendFactory {
     try session.state.settings.setDefault("is_superuser", to: role.isSuperuser ? "on" : "off", isTrusted: true)
     try session.state.settings.setDefault("session_authorization", to: user, isTrusted: true)
     try session.state.settings.setDefault("max_connections", to: "\(maximumSessions)", isTrusted: true)
-    for (name, option) in [("lc_collate", OptionName.locale), ("lc_ctype", OptionName.characterClasses)] {
-      if let locale = image.option(option, of: opened.id) {
-        try session.state.settings.setDefault(name, to: locale, isTrusted: true)
-      }
+    let properties = image.properties(of: opened.id)
+    for case (let name, let locale?) in [("lc_collate", properties.collate), ("lc_ctype", properties.characterClasses)]
+    {
+      try session.state.settings.setDefault(name, to: locale, isTrusted: true)
     }
     session.settingCommands.takeStored()
     for (name, value) in parameters {

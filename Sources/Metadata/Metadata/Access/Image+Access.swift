@@ -23,7 +23,7 @@ extension Image {
   /// Those whose privileges it has without SET ROLE: a NOINHERIT role gets none from its memberships, nor passes them on.
   package func inheritedRoles(of id: ObjectID) -> [ObjectID] { roles(of: id, through: inherits) }
 
-  package func inherits(_ role: ObjectID) -> Bool { option(OptionName.noInherit, of: role) == nil }
+  package func inherits(_ role: ObjectID) -> Bool { !properties(of: role).contains(.role(.noInherit)) }
 
   private func roles(of id: ObjectID, through isFollowed: (ObjectID) -> Bool) -> [ObjectID] {
     func held(_ role: ObjectID) -> [RoleMembership] {

@@ -1,14 +1,27 @@
-/// A trigger, rule, policy, publication or option of an object, with which it is dropped. Only compute nodes act on it.
+/// A trigger, rule, policy, publication, property or option of an object, with which it is dropped. Only compute nodes act on it.
 package struct Attachment: Sendable, Hashable {
   package enum Content: Sendable, Hashable {
     case trigger(Trigger)
     case policy(Policy)
+    case property(Property)
+    /// Of a view's `WITH (…)`.
     case option(String)
     case publication(Publication)
     case membership(Publication.Membership)
   }
 
-  /// In a command, 0 asks for a new one; an option then takes the place of one with its name.
+  /// The groups of attachments that have events of their own, such as `RowSecuritySet` and `RowSecurityDropped`.
+  package enum Topic: String, Sendable, CaseIterable {
+    case rowSecurity = "RowSecurity"
+    case roleAttribute = "RoleAttribute"
+    case inheritance = "Inheritance"
+    case statistics = "Statistics"
+    case publication = "Publication"
+    case publicationMember = "PublicationMember"
+    case property = "Property"
+  }
+
+  /// In a command, 0 asks for a new one; a property or option then takes the place of one with its name.
   package var id = ObjectID(rawValue: 0)
   /// In a command, 0 is the view, role or database that the same request creates.
   package var parentID: ObjectID
@@ -17,6 +30,13 @@ package struct Attachment: Sendable, Hashable {
   /// Other objects, and columns of the parent, that it needs.
   package var dependencies: [ObjectID] = []
   package var columns: [String] = []
+  /// Whether it is recorded as an event of its `topic`. See `written(at:)`.
+  package var isTyped = false
+
+  package init(of parentID: ObjectID?, _ property: Property) {
+    self.init(of: parentID, name: property.name, .property(property))
+    dependencies = property.relative.map { [$0] } ?? []
+  }
 
   package init(of parentID: ObjectID?, name: String, _ content: Content) {
     (self.parentID, self.name, self.content) = (parentID ?? ObjectID(rawValue: 0), name, content)
@@ -25,13 +45,31 @@ package struct Attachment: Sendable, Hashable {
   package var trigger: Trigger? { if case .trigger(let trigger) = content { trigger } else { nil } }
   package var rule: Trigger? { trigger.flatMap { $0.kind.contains(.rule) ? $0 : nil } }
   package var policy: Policy? { if case .policy(let policy) = content { policy } else { nil } }
+  package var property: Property? { if case .property(let value) = content { value } else { nil } }
+  package var isStatistics: Bool { topic == .statistics }
   package var option: String? { if case .option(let value) = content { value } else { nil } }
+
+  /// Whether SQL creates and drops it by name, unlike a property or an option.
+  package var isObject: Bool { property == nil && option == nil }
+
+  package var topic: Topic? {
+    switch content {
+    case .trigger, .policy, .option: nil
+    case .publication: .publication
+    case .membership: .publicationMember
+    case .property(.rowSecurity): .rowSecurity
+    case .property(.role): .roleAttribute
+    case .property(.inheritance): .inheritance
+    case .property(.statistics): .statistics
+    case .property: .property
+    }
+  }
 
   package var kind: String {
     switch content {
     case .trigger: rule == nil ? "trigger" : "rule"
     case .policy: "policy"
-    case .option: "option"
+    case .property, .option: "option"
     case .publication, .membership: "publication"
     }
   }
@@ -104,68 +142,50 @@ package struct Policy: Sendable, Hashable {
   package init(command: String, isPermissive: Bool) { (self.command, self.isPermissive) = (command, isPermissive) }
 }
 
-/// The names of options that SQL does not spell itself.
-package enum OptionName {
-  package static let rowSecurity = "row security"
-  package static let forcedRowSecurity = "forced row security"
-  package static let bypassesRowSecurity = "bypass row security"
-  package static let noInherit = "no inherit"
-  package static let replicates = "replication"
-  /// See `ReplicaIdentity.option`.
-  package static let replicaIdentity = "replica identity"
-  /// Microseconds since 2000-01-01.
-  package static let validUntil = "valid until"
-  /// Followed by a setting's name. Those of the whole cluster belong to `pg_catalog`.
-  package static let setting = "set "
-  /// Followed by the name of a view's column.
-  package static let columnDefault = "default "
-  /// Followed by the name of a table's check that was added as NOT VALID, and has not been validated since.
-  package static let notValid = "not valid "
-  /// Followed by the name of a table's check that is NO INHERIT.
-  package static let ownCheck = "own check "
-  /// Followed by a table's id, on the table that inherits from it. The value orders the parents.
-  package static let parent = "parent "
-  /// Followed by a table's id, on the table from which it inherits.
-  package static let child = "child "
-  /// The attribute numbers of the columns that a table has only because its parents have them.
-  package static let inheritedColumns = "inherited columns"
-  /// DISABLE TRIGGER ALL: writes to the table check no foreign keys.
-  package static let uncheckedReferences = "unchecked references"
-  /// Of a database that orders texts as a language does: its locale as it was given, and the oid of the collation.
-  package static let locale = "lc_collate"
-  package static let language = "language"
-  /// Of a database whose LC_CTYPE is `C` or `POSIX`.
-  package static let characterClasses = "lc_ctype"
-  /// `TableStatistics`.
-  package static let statistics = "statistics"
-}
-
 /// Both the command and its event (attachment.proto).
 package enum AttachmentChange: Sendable, Hashable {
   case set(Attachment)
   case drop(ObjectID, parentID: ObjectID)
+  /// The event for `drop` of an attachment with a topic. Since feature level 19.
+  case dropped(Attachment)
+
+  package var id: ObjectID {
+    switch self {
+    case .set(let attachment), .dropped(let attachment): attachment.id
+    case .drop(let id, _): id
+    }
+  }
 
   package var parentID: ObjectID {
     switch self {
-    case .set(let attachment): attachment.parentID
+    case .set(let attachment), .dropped(let attachment): attachment.parentID
     case .drop(_, let parentID): parentID
     }
+  }
+
+  /// nil for `AttachmentSet` and `AttachmentDropped`.
+  package var topic: Attachment.Topic? {
+    switch self {
+    case .set(let attachment), .dropped(let attachment): attachment.isTyped ? attachment.topic : nil
+    case .drop: nil
+    }
+  }
+
+  /// See `Event.kind`.
+  package var kind: String {
+    let noun = topic?.rawValue ?? "Attachment"
+    if case .set = self { return noun + "Set" }
+    return noun + "Dropped"
+  }
+
+  package static let kinds = (["Attachment"] + Attachment.Topic.allCases.map(\.rawValue)).flatMap {
+    [$0 + "Set", $0 + "Dropped"]
   }
 }
 
 extension Image {
   package func attachment(_ kind: String, named name: String, of parent: ObjectID) -> Attachment? {
     attachments[parent]?.first { $0.name == name && $0.kind == kind }
-  }
-
-  package func option(_ name: String, of parent: ObjectID) -> String? {
-    attachment("option", named: name, of: parent)?.option
-  }
-
-  package func settings(of parent: ObjectID) -> [(name: String, value: String)] {
-    (attachments[parent] ?? []).filter { $0.name.hasPrefix(OptionName.setting) }.map {
-      (String($0.name.dropFirst(OptionName.setting.count)), $0.option ?? "")
-    }
   }
 
   /// A table, or a view as if it were one.
@@ -176,7 +196,7 @@ extension Image {
       id: view.id, schemaID: view.schemaID, name: view.name, ownerID: view.ownerID,
       columns: view.columns.map {
         ColumnDefinition(
-          name: $0.name, type: $0.type, defaultExpression: option(OptionName.columnDefault + $0.name, of: view.id))
+          name: $0.name, type: $0.type, defaultExpression: properties(of: view.id).viewDefault(of: $0.name))
       })
   }
 
@@ -189,26 +209,15 @@ extension Image {
   /// By id.
   package var allAttachments: [Attachment] { attachments.values.flatMap { $0 }.sorted { $0.id < $1.id } }
 
-  /// The command that sets or removes an option; none if it is as wanted.
-  package func setting(_ name: String, of parent: ObjectID?, to value: String?) -> [Command] {
-    let known = parent.flatMap { attachment("option", named: name, of: $0) }
-    guard known?.option != value else { return [] }
-    return [
-      .attachment(
-        value.map { .set(Attachment(of: parent, name: name, .option($0))) }
-          ?? .drop(known!.id, parentID: known!.parentID))
-    ]
-  }
-
   mutating func apply(_ change: AttachmentChange) {
     var list = attachments[change.parentID] ?? []
     switch change {
     case .set(let attachment):
       list = (list.filter { $0.id != attachment.id } + [attachment]).sorted { ($0.name, $0.id) < ($1.name, $1.id) }
       reserve(attachment.id)
-    case .drop(let id, _):
-      list.removeAll { $0.id == id }
-      comments[id] = nil
+    case .drop, .dropped:
+      list.removeAll { $0.id == change.id }
+      comments[change.id] = nil
     }
     attachments[change.parentID] = list.isEmpty ? nil : list
   }
@@ -224,7 +233,7 @@ extension Image {
     let gone = older.allAttachments.filter { old in
       exists(old.parentID) && attachments[old.parentID]?.contains { $0.id == old.id } != true
     }
-    return gone.map { .attachment(.drop($0.id, parentID: $0.parentID)) }
+    return gone.map { $0.removal(at: featureLevel) }
       + allAttachments.filter { older.attachments[$0.parentID]?.contains($0) != true }.map { .attachment(.set($0)) }
   }
 }

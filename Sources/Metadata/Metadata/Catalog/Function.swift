@@ -49,8 +49,8 @@ package struct FunctionDefinition: Sendable, Hashable {
   package var isMySQL: Bool { traits["language"] == "mysql" }
   /// The `time_zone` of one of MySQL's events. It is kept as a setting, which dumps have too.
   package var mysqlTimeZone: String {
-    get { traits[OptionName.setting + "kunlog.time_zone"] ?? "SYSTEM" }
-    set { traits[OptionName.setting + "kunlog.time_zone"] = newValue }
+    get { self[setting: "kunlog.time_zone"] ?? "SYSTEM" }
+    set { self[setting: "kunlog.time_zone"] = newValue }
   }
   package var isProcedure: Bool { traits["kind"] == "procedure" }
   /// Its body folds the collected rows: see `Planner.define(aggregate:)`. Since feature level 15.
@@ -66,7 +66,7 @@ package struct FunctionDefinition: Sendable, Hashable {
   package var isSecurityDefiner: Bool { traits["security"] == "definer" }
   /// Its SET clauses.
   package var settings: [(name: String, value: String)] {
-    traits.filter { $0.key.hasPrefix(OptionName.setting) }.map { (String($0.dropFirst(OptionName.setting.count)), $1) }
+    traits.filter { $0.key.hasPrefix(Self.settingPrefix) }.map { (String($0.dropFirst(Self.settingPrefix.count)), $1) }
       .sorted { $0 < $1 }
   }
   package var inputs: [Argument] { arguments.filter(\.isInput) }
@@ -171,5 +171,15 @@ extension Image {
   /// In all schemas, by id.
   package func functions(named name: String) -> [FunctionDefinition] {
     functionsOfName[name]?.compactMap { functions[$0] } ?? []
+  }
+}
+
+extension FunctionDefinition {
+  private static let settingPrefix = "set "
+
+  /// The value of one of its SET clauses.
+  package subscript(setting name: String) -> String? {
+    get { traits[Self.settingPrefix + name] }
+    set { traits[Self.settingPrefix + name] = newValue }
   }
 }

@@ -1,12 +1,25 @@
-/// INHERITS. Both tables have an option that names the other, so that plans for either notice a change.
+/// INHERITS. Both tables have a property that names the other, so that plans for either notice a change.
 package struct Inheritance {
+  package enum Fact: Sendable, Hashable {
+    /// On the child table. The position orders its parents.
+    case parent(ObjectID, position: Int)
+    /// On the parent table.
+    case child(ObjectID, position: Int)
+    /// The attribute numbers of the columns that a table has only because its parents have them.
+    case inheritedColumns([Int])
+    /// The name of a check that is NO INHERIT.
+    case ownCheck(String)
+  }
+
+  private typealias Link = (table: ObjectID, position: Int)
+
   fileprivate let image: Image
 
   /// The tables from which a table inherits directly, in their order.
-  package func parents(of id: ObjectID) -> [TableDefinition] { relatives(OptionName.parent, of: id) }
+  package func parents(of id: ObjectID) -> [TableDefinition] { tables(parentLinks(of: id)) }
 
   /// The tables that inherit from it directly.
-  package func children(of id: ObjectID) -> [TableDefinition] { relatives(OptionName.child, of: id) }
+  package func children(of id: ObjectID) -> [TableDefinition] { tables(childLinks(of: id)) }
 
   /// All tables that inherit from it, each once and behind its parents among them.
   package func descendants(of id: ObjectID) -> [TableDefinition] {
@@ -37,32 +50,40 @@ package struct Inheritance {
     return !inheritedColumns(of: table.id).contains(table.attributeNumber(ofColumn: number))
   }
 
-  /// See `OptionName.inheritedColumns`.
+  /// See `Fact.inheritedColumns`.
   package func inheritedColumns(of id: ObjectID) -> [Int] {
-    (image.option(OptionName.inheritedColumns, of: id) ?? "").split(separator: " ").compactMap { Int($0) }
+    image.properties(of: id).first {
+      if case .inheritance(.inheritedColumns(let numbers)) = $0 { numbers } else { nil }
+    } ?? []
   }
 
   /// The checks that the table's children have too.
   package func inheritedChecks(of table: TableDefinition) -> [CheckDefinition] {
-    table.checks.filter { image.option(OptionName.ownCheck + $0.name, of: table.id) == nil }
+    table.checks.filter { !image.properties(of: table.id).contains(.inheritance(.ownCheck($0.name))) }
   }
 
   /// The commands that make a table the last parent of another, or end that.
   package func inheriting(_ child: ObjectID, from parent: ObjectID, _ isOn: Bool) -> [Command] {
-    [(child, OptionName.parent, parent), (parent, OptionName.child, child)].flatMap { own, prefix, other -> [Command] in
-      guard isOn else { return image.setting(prefix + "\(other)", of: own, to: nil) }
-      let last =
-        image.attachments[own]?.filter { $0.name.hasPrefix(prefix) }.compactMap { Int($0.option ?? "") }.max() ?? 0
-      var option = Attachment(of: own, name: prefix + "\(other)", .option("\(last + 1)"))
-      option.dependencies = [other]
-      return [.attachment(.set(option))]
+    func next(_ links: [Link]) -> Int { (links.map(\.position).max() ?? 0) &+ 1 }
+    return image.properties(of: child).setting(
+      .inheritance(.parent(parent, position: next(parentLinks(of: child)))), isOn)
+      + image.properties(of: parent).setting(.inheritance(.child(child, position: next(childLinks(of: parent)))), isOn)
+  }
+
+  private func parentLinks(of id: ObjectID) -> [Link] {
+    image.properties(of: id).all.compactMap {
+      if case .inheritance(.parent(let id, let position)) = $0 { (id, position) } else { nil }
     }
   }
 
-  private func relatives(_ prefix: String, of id: ObjectID) -> [TableDefinition] {
-    (image.attachments[id] ?? []).filter { $0.option != nil && $0.name.hasPrefix(prefix) }
-      .sorted { Int($0.option ?? "") ?? 0 < Int($1.option ?? "") ?? 0 }
-      .compactMap { $0.dependencies.first.flatMap { image.tables[$0] } }
+  private func childLinks(of id: ObjectID) -> [Link] {
+    image.properties(of: id).all.compactMap {
+      if case .inheritance(.child(let id, let position)) = $0 { (id, position) } else { nil }
+    }
+  }
+
+  private func tables(_ links: [Link]) -> [TableDefinition] {
+    links.sorted { $0.position < $1.position }.compactMap { image.tables[$0.table] }
   }
 }
 

@@ -1,4 +1,4 @@
-/// What ANALYZE has found out about a table, with its partitions. It is an option of the table.
+/// What ANALYZE has found out about a table, with its partitions.
 ///
 /// It has counts only: the metadata log never forgets, so values of rows stay out of it.
 package struct TableStatistics: Sendable, Hashable {
@@ -22,47 +22,14 @@ package struct TableStatistics: Sendable, Hashable {
   package var isAutomatic: Bool
   package var columns: [Column]
 
-  /// An option has at most 8,192 bytes. Later columns are left out.
-  private static let maximumBytes = 8000
-
   package init(rowCount: Int, timeMicroseconds: Int, isAutomatic: Bool, columns: [Column]) {
     (self.rowCount, self.timeMicroseconds) = (rowCount, timeMicroseconds)
     (self.isAutomatic, self.columns) = (isAutomatic, columns)
   }
 
-  /// A line with the rows, the time and `automatic` or `manual`. Then one for each column: its three numbers and its name.
-  package var text: String {
-    var text = "\(rowCount) \(timeMicroseconds) \(isAutomatic ? "automatic" : "manual")"
-    for column in columns where !column.name.utf8.contains(10) {
-      let line = "\n\(column.distinctCount) \(column.nullCount) \(column.widthBytes) \(column.name)"
-      if text.utf8.count + line.utf8.count <= Self.maximumBytes { text += line }
-    }
-    return text
-  }
-
-  /// nil for another text.
-  package init?(text: String) {
-    let lines = text.utf8.split(separator: 10).map {
-      $0.split(separator: 32, maxSplits: 3, omittingEmptySubsequences: false).map {
-        String(decoding: $0, as: UTF8.self)
-      }
-    }
-    func count(_ text: String) -> Int? { Int(text).flatMap { $0 >= 0 ? $0 : nil } }
-    guard let head = lines.first, head.count == 3, let rows = count(head[0]), let time = Int(head[1]) else {
-      return nil
-    }
-    self.init(rowCount: rows, timeMicroseconds: time, isAutomatic: head[2] == "automatic", columns: [])
-    for line in lines.dropFirst() {
-      guard line.count == 4, let distinct = count(line[0]), let nulls = count(line[1]), let width = count(line[2])
-      else { return nil }
-      columns.append(Column(name: line[3], distinctCount: distinct, nullCount: nulls, widthBytes: width))
-    }
-  }
 }
 
 extension Image {
   /// nil if the table was never analysed.
-  package func statistics(of table: ObjectID) -> TableStatistics? {
-    option(OptionName.statistics, of: table).flatMap(TableStatistics.init(text:))
-  }
+  package func statistics(of table: ObjectID) -> TableStatistics? { properties(of: table).statistics }
 }

@@ -119,7 +119,7 @@ extension Command {
     case .createTemporarySchema: .createTemporarySchema
     case .setComment: .setComment
     case .attachment(.set): .setAttachment
-    case .attachment(.drop): .dropAttachment
+    case .attachment(.drop), .attachment(.dropped): .dropAttachment
     case .function(.alter): .alterFunction
     case .createTable: .createTable
     case .dropTables: .dropTables

@@ -165,7 +165,9 @@ extension ImageTree {
 
   private func objectEntries(_ id: ObjectID) -> [ImageEntry] {
     var entries = [ImageEntry("id", .number(id.rawValue)), ImageEntry("version", .number(image.versions[id] ?? 0))]
-    entries += (image.attachments[id] ?? []).map { ImageEntry("\($0.kind) \($0.name)", .text($0.option ?? "\($0.id)")) }
+    entries += (image.attachments[id] ?? []).map {
+      ImageEntry("\($0.kind) \($0.name)", .text($0.option ?? $0.property?.optionText ?? "\($0.id)"))
+    }
     if let text = image.comment(on: id) { entries.append(ImageEntry("comment", .text(text))) }
     if let list = image.grants[id] {
       entries.append(

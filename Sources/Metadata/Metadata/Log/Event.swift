@@ -134,6 +134,7 @@ extension Event {
     case .databaseDropped, .commentChanged: FeatureLevel.comments
     case .type: FeatureLevel.userTypes
     case .stream: FeatureLevel.streams
+    case .attachment(let change) where change.topic != nil: FeatureLevel.typedProperties
     case .attachment(.set(let attachment)) where attachment.kind == "publication": FeatureLevel.streams
     case .attachment(.set(let attachment)) where attachment.rule != nil: FeatureLevel.applications
     case .tableCreated(let table) where table.partitioning?.expressions.isEmpty == false: FeatureLevel.applications
@@ -177,8 +178,7 @@ extension Event {
     case .databaseAltered: "DatabaseAltered"
     case .databaseDropped: "DatabaseDropped"
     case .commentChanged: "CommentChanged"
-    case .attachment(.set): "AttachmentSet"
-    case .attachment(.drop): "AttachmentDropped"
+    case .attachment(let change): change.kind
     case .schemaCreated: "SchemaCreated"
     case .schemaDropped: "SchemaDropped"
     case .tableCreated: "TableCreated"
@@ -223,13 +223,13 @@ extension Event {
   package static let kinds =
     plainKinds + TransactionEvent.kinds + ManagerEvent.kinds + MigrationEvent.kinds + PrivilegeEvent.kinds
     + MaterializedViewEvent.kinds + FunctionEvent.kinds + TypeEvent.kinds + SchemaChangeEvent.kinds
-    + ShardEvent.kinds + NodeEvent.kinds + StreamEvent.kinds
+    + ShardEvent.kinds + NodeEvent.kinds + StreamEvent.kinds + AttachmentChange.kinds
 
   private static let plainKinds = [
     "ClusterCreated", "FeatureLevelRaised", "SettingChanged", "ClusterRestored", "NodeRegistered", "NodeAddressChanged",
     "NodeRemoved",
     "ShardCreated", "ReplicaAdded", "ReplicaRemoved", "DatabaseCreated", "DatabaseAltered", "DatabaseDropped",
-    "AttachmentSet", "AttachmentDropped", "CommentChanged", "SchemaCreated", "SchemaDropped",
+    "CommentChanged", "SchemaCreated", "SchemaDropped",
     "TableCreated", "TableDropped", "TableOptionsChanged",
     "ColumnDefaultChanged", "TableAltered", "IndexAltered", "SchemaAltered", "IndexCreated", "IndexDropped",
     "SequenceCreated",

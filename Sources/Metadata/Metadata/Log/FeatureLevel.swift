@@ -3,7 +3,7 @@ import SQLTypes
 /// Gates event types: a cluster's level is raised only when every process supports the events of the new level.
 package enum FeatureLevel {
   /// The newest level implemented by this program.
-  package static let newest: UInt32 = 18
+  package static let newest: UInt32 = 19
   /// The level that this process supports: the newest, unless it was told to behave like an older program.
   ///
   /// Unsafe: set by a process's main function before other threads exist, and only read afterwards.
@@ -83,6 +83,8 @@ package enum FeatureLevel {
   package static let transactionalDefinitions: UInt32 = 4
   /// Read leases grow with the round trip. An older program would not wait them out after a restart.
   package static let longLeases: UInt32 = 18
+  /// Properties and publications have events of their own (`Attachment.Topic`).
+  package static let typedProperties: UInt32 = 19
 }
 
 extension Image {

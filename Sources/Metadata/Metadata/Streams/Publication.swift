@@ -36,11 +36,8 @@ package enum ReplicaIdentity: Sendable, Hashable {
     }
   }
 
-  /// The value of `OptionName.replicaIdentity`.
-  package var option: String? {
-    if case .index(let id) = self { return id.description }
-    return self == .primaryKey ? nil : letter
-  }
+  /// An identity without an index.
+  package init(letter: String) { self = letter == "d" ? .primaryKey : letter == "f" ? .full : .nothing }
 }
 
 extension Attachment {
@@ -99,8 +96,7 @@ package struct Publications: Sendable {
   }
 
   package func identity(of table: ObjectID) -> ReplicaIdentity {
-    guard let option = image.option(OptionName.replicaIdentity, of: table) else { return .primaryKey }
-    return UInt32(option).map { .index(ObjectID(rawValue: $0)) } ?? (option == "f" ? .full : .nothing)
+    image.properties(of: table).replicaIdentity
   }
 
   /// The index whose columns identify rows; nil if there is none.

@@ -66,7 +66,7 @@ package struct StreamPosition: Sendable, Hashable {
 extension ReplicationSlot {
   /// How much of its log a shard keeps for a slot.
   package static func limitBytes(in image: Image) -> Int {
-    let text = image.option(OptionName.setting + limitName, of: WellKnown.catalogSchema) ?? ""
+    let text = image.properties(of: WellKnown.catalogSchema).settings.first { $0.name == limitName }?.value ?? ""
     let digits = text.prefix { $0.isNumber }
     guard let number = Int(digits), number <= limitBytes else { return limitBytes }
     let shift = ["B": 0, "kB": 10, "GB": 30][String(text.dropFirst(digits.count).drop { $0 == " " })] ?? 20

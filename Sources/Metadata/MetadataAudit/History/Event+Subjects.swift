@@ -25,7 +25,7 @@ extension Event {
     case .node(let event): [.node(event.nodeID)]
     case .databaseCreated(let database), .databaseAltered(let database): [.object(database.id)]
     case .databaseDropped(let id): [.object(id)]
-    case .attachment(.set(let part)):
+    case .attachment(.set(let part)), .attachment(.dropped(let part)):
       (part.trigger != nil || part.policy != nil ? [.object(part.id)] : []) + [.object(part.parentID)]
     case .attachment(.drop(let id, let parent)): [.object(id), .object(parent)]
     case .commentChanged(let comment): [.object(comment.objectID)]

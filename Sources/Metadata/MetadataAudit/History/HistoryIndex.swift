@@ -77,7 +77,7 @@ package struct HistoryIndex: Sendable {
     keys.reserveCapacity(8)
     keys.append(.principal(record.shownPrincipal))
     for (ordinal, event) in record.events.enumerated() {
-      keys.append(.kind(event.kind))
+      for kind in event.searchedKinds { keys.append(.kind(kind)) }
       keys.append(.family(event.family))
       for subject in register.subjects(ofEvent: ordinal, in: record) { keys.append(.object(subject)) }
     }

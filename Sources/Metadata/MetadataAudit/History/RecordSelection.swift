@@ -42,7 +42,8 @@ package struct RecordSelection: Sendable {
     return record.events.indices.filter { position in
       let event = record.events[position]
       if !families.isEmpty, !families.contains(event.family) { return false }
-      return kinds.isEmpty || kinds.contains(event.kind.lowercased()) || kinds.contains(event.family.rawValue)
+      return kinds.isEmpty || event.searchedKinds.contains { kinds.contains($0.lowercased()) }
+        || kinds.contains(event.family.rawValue)
     }
   }
 

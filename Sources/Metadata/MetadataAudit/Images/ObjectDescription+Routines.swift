@@ -54,7 +54,7 @@ extension Image {
       .init("name", attachment.name), .init("table", relationName(attachment.parentID)),
     ]
     switch attachment.content {
-    case .option, .publication, .membership: return nil
+    case .option, .property, .publication, .membership: return nil
     case .trigger(let trigger):
       fields += [
         .init(

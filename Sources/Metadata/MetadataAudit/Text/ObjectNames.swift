@@ -30,7 +30,7 @@ package struct ObjectNames: Sendable {
       case .function(.created(let function)): learned[function.id] = function.signature
       case .type(.created(let type)): learned[type.id] = type.name
       case .type(.extensionCreated(let installed)): learned[installed.id] = installed.name
-      case .attachment(.set(let part)) where part.option == nil: learned[part.id] = "\(part.kind) \(part.name)"
+      case .attachment(.set(let part)) where part.isObject: learned[part.id] = "\(part.kind) \(part.name)"
       case .tabletCreated(let tablet): tables[tablet.id] = tablet.tableID
       default: break
       }

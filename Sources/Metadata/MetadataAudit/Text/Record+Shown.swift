@@ -5,7 +5,7 @@ extension Record {
   /// commits a transaction in its own name; the statements in the record name the users.
   package var shown: Record {
     var record = self
-    record.events = events.map { $0.masked ?? $0 }
+    record.events = events.map { ($0.masked ?? $0).typed }
     record.principal = shownPrincipal
     return record
   }

@@ -149,11 +149,9 @@ enum EventText {
 
   /// An option's value; a time as the log's other times.
   private static func value(of part: Attachment) -> String {
-    if part.name == OptionName.statistics, let statistics = part.option.flatMap(TableStatistics.init(text:)) {
-      return "\(statistics.rowCount) rows"
-    }
-    guard part.name == OptionName.validUntil, let time = part.option.flatMap({ Int64($0) }) else {
-      return part.option ?? ""
+    if case .statistics(let statistics) = part.property { return "\(statistics.rowCount) rows" }
+    guard case .role(.validUntil(let time)) = part.property else {
+      return part.option ?? part.property?.optionText ?? ""
     }
     if time == .min { return "-infinity" }
     let (sinceUnixEpoch, overflows) = time.addingReportingOverflow(CivilCalendar.unixEpochMicroseconds)
@@ -164,7 +162,7 @@ enum EventText {
     switch event {
     case .databaseCreated(let database), .databaseAltered(let database): return "\(database.name) (\(database.id))"
     case .schemaCreated(let schema), .schemaAltered(let schema): return "\(schema.name) (\(schema.id))"
-    case .attachment(.set(let part)):
+    case .attachment(.set(let part)), .attachment(.dropped(let part)):
       return "\(names[part.parentID]): \(part.kind) \(part.name) (\(part.id)) \(value(of: part))"
     case .attachment(.drop(let id, let parent)): return "\(names[parent]): \(names[id])"
     case .commentChanged(let comment): return "\(names[comment.objectID]): \(comment.text ?? "(none)")"

@@ -1,24 +1,26 @@
 import Metadata
 import SQLTypes
 
-/// Triggers, policies and options.
+/// Triggers, policies, publications, properties and options.
 struct AttachmentDecider {
   let decision: Decision
 
   init(_ decision: Decision) { self.decision = decision }
 
+  private var level: UInt32 { decision.image.featureLevel }
+
   func decide(_ change: AttachmentChange) throws(Rejection) {
     switch change {
     case .set(let attachment): try attach(attachment)
-    case .drop(let id, let parent):
-      if decision.image.attachments[parent]?.contains(where: { $0.id == id }) == true {
-        decision.emit(.attachment(change))
+    case .drop, .dropped:
+      if let known = decision.image.attachments[change.parentID]?.first(where: { $0.id == change.id }) {
+        decision.emit(known.removal(at: level))
       }
     }
   }
 
   private func attach(_ draft: Attachment) throws(Rejection) {
-    var attachment = draft
+    var attachment = draft.written(at: level)
     for event in decision.events where draft.parentID.rawValue == 0 {
       if case .viewCreated(let view) = event { attachment.parentID = view.id }
       if case .roleCreated(let role) = event { attachment.parentID = role.id }
@@ -31,7 +33,9 @@ struct AttachmentDecider {
     else {
       throw Rejection(.undefinedObject, "an object that \(draft.kind) \"\(draft.name)\" needs does not exist any more")
     }
-    guard (draft.option?.utf8.count ?? 0) + draft.name.utf8.count <= 8192, siblings.count < 1000 else {
+    guard ((draft.option ?? draft.property?.optionText)?.utf8.count ?? 0) + draft.name.utf8.count <= 8192,
+      siblings.count < 1000
+    else {
       throw Rejection(
         .programLimitExceeded,
         "an object has at most 1000 triggers, policies and options, and an option at most 8192 bytes")
@@ -39,7 +43,7 @@ struct AttachmentDecider {
     if let known = decision.image.attachment(draft.kind, named: draft.name, of: attachment.parentID),
       known.id != draft.id
     {
-      guard draft.option != nil else {
+      guard !draft.isObject else {
         throw Rejection(
           .duplicateObject,
           "\(draft.kind) \"\(draft.name)\" for relation \"\(decision.image.relation(draft.parentID)?.name ?? "")\" already exists"
@@ -48,7 +52,9 @@ struct AttachmentDecider {
       attachment.id = known.id
     }
     if attachment.id.rawValue == 0 { attachment.id = decision.nextID }
-    if !siblings.contains(attachment) { decision.emit(.attachment(.set(attachment))) }
+    if siblings.first(where: { $0.id == attachment.id })?.written(at: level) != attachment {
+      decision.emit(.attachment(.set(attachment)))
+    }
   }
 
   /// It may have been created by the same request.
@@ -91,14 +97,14 @@ struct AttachmentDecider {
         + decision.image.materializedViews.values.map { ($0.tableID, $0.dependencies) }
     let views = readers.filter { !called.isDisjoint(with: $0.1) }.map(\.0).sorted()
     let names =
-      functions.map(decision.description) + attachments.filter { $0.option == nil }.map(decision.description)
+      functions.map(decision.description) + attachments.filter(\.isObject).map(decision.description)
       + views.compactMap(decision.image.relation).map(decision.description)
     guard isCascade || names.isEmpty else {
       throw Rejection(
         .dependentObjectsStillExist, "cannot drop \(subject) because other objects depend on it",
         detail: names.map { "\($0) depends on \(subject)" }.joined(separator: "\n"), hint: Decision.cascadeHint)
     }
-    for attachment in attachments { decision.emit(.attachment(.drop(attachment.id, parentID: attachment.parentID))) }
+    for attachment in attachments { decision.emit(attachment.removal(at: level)) }
     if !views.isEmpty { try DropDecider(decision).drop(views, true) }
     try FunctionDecider(decision).dropFunctions(functions.map(\.id), true)
   }

@@ -64,15 +64,15 @@ extension ObjectDecider {
         renew(&policy.condition)
         renew(&policy.check)
         attachment.content = .policy(policy)
-      case .option(var value):
-        if old.name.hasPrefix(OptionName.columnDefault) { renew(&value) }
-        attachment.content = .option(value)
+      case .property(.viewDefault(let column, var expression)):
+        renew(&expression)
+        attachment.content = .property(.viewDefault(column: column, expression: expression))
       case .membership(var membership):
         renew(&membership.filter)
         attachment.content = .membership(membership)
-      case .publication: break
+      case .publication, .property, .option: break
       }
-      if attachment != old { decision.emit(.attachment(.set(attachment))) }
+      if attachment != old { decision.emit(.attachment(.set(attachment.written(at: image.featureLevel)))) }
     }
   }
 

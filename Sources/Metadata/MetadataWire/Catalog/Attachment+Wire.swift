@@ -2,27 +2,48 @@ import Metadata
 import ProtocolMetadata
 
 extension AttachmentChange {
-  var eventKind: Kunlog_Metadata_V1_Event.OneOf_Kind { wire({ .attachmentSet($0) }, { .attachmentDropped($0) }) }
-  var commandKind: Kunlog_Metadata_V1_Command.OneOf_Kind { wire({ .setAttachment($0) }, { .dropAttachment($0) }) }
-
-  private func wire<Kind>(
-    _ set: (Kunlog_Metadata_V1_Attachment) -> Kind, _ drop: (Kunlog_Metadata_V1_AttachmentReference) -> Kind
-  ) -> Kind {
-    switch self {
-    case .set(let attachment): set(attachment.wire)
-    case .drop(let id, let parent): drop(.with { ($0.id, $0.parentID) = (id.rawValue, parent.rawValue) })
+  var eventKind: Kunlog_Metadata_V1_Event.OneOf_Kind {
+    switch (self, topic) {
+    case (.set(let attachment), nil): .attachmentSet(attachment.wire)
+    case (.drop, _), (.dropped, nil): .attachmentDropped(reference)
+    case (.set(let attachment), .rowSecurity): .rowSecuritySet(attachment.wire)
+    case (.dropped(let attachment), .rowSecurity): .rowSecurityDropped(attachment.wire)
+    case (.set(let attachment), .roleAttribute): .roleAttributeSet(attachment.wire)
+    case (.dropped(let attachment), .roleAttribute): .roleAttributeDropped(attachment.wire)
+    case (.set(let attachment), .inheritance): .inheritanceSet(attachment.wire)
+    case (.dropped(let attachment), .inheritance): .inheritanceDropped(attachment.wire)
+    case (.set(let attachment), .statistics): .statisticsSet(attachment.wire)
+    case (.dropped(let attachment), .statistics): .statisticsDropped(attachment.wire)
+    case (.set(let attachment), .publication): .publicationSet(attachment.wire)
+    case (.dropped(let attachment), .publication): .publicationDropped(attachment.wire)
+    case (.set(let attachment), .publicationMember): .publicationMemberSet(attachment.wire)
+    case (.dropped(let attachment), .publicationMember): .publicationMemberDropped(attachment.wire)
+    case (.set(let attachment), .property): .propertySet(attachment.wire)
+    case (.dropped(let attachment), .property): .propertyDropped(attachment.wire)
     }
+  }
+
+  var commandKind: Kunlog_Metadata_V1_Command.OneOf_Kind {
+    if case .set(let attachment) = self { .setAttachment(attachment.wire) } else { .dropAttachment(reference) }
+  }
+
+  private var reference: Kunlog_Metadata_V1_AttachmentReference {
+    .with { ($0.id, $0.parentID) = (id.rawValue, parentID.rawValue) }
   }
 
   init(wire: Kunlog_Metadata_V1_AttachmentReference) {
     self = .drop(ObjectID(rawValue: wire.id), parentID: ObjectID(rawValue: wire.parentID))
   }
 
-  init(wire: Kunlog_Metadata_V1_Attachment) {
+}
+
+extension Attachment {
+  init(wire: Kunlog_Metadata_V1_Attachment, isTyped: Bool = false) throws(WireError) {
     var attachment = Attachment(of: ObjectID(rawValue: wire.parentID), name: wire.name, .option(wire.option))
     (attachment.id, attachment.dependencies, attachment.columns) = (
       ObjectID(rawValue: wire.id), wire.dependencies.map(ObjectID.init), wire.columns
     )
+    attachment.isTyped = isTyped
     switch wire.content {
     case .trigger(let given):
       var trigger = Trigger(Trigger.Kind(rawValue: given.type), functionID: ObjectID(rawValue: given.functionID))
@@ -43,19 +64,23 @@ extension AttachmentChange {
       attachment.content = .publication(publication)
     case .membership(let given):
       attachment.content = .membership(.init(attributes: given.attributes.map(Int.init), filter: given.filter))
-    case .option, nil: break
+    case .property(let given):
+      let property = try Property(wire: given)
+      (attachment.name, attachment.content, attachment.isTyped) = (property.name, .property(property), true)
+    case .option, nil:
+      if let property = Property(option: wire.name, text: wire.option) { attachment.content = .property(property) }
     }
-    self = .set(attachment)
+    self = attachment
   }
-}
 
-extension Attachment {
   fileprivate var wire: Kunlog_Metadata_V1_Attachment {
     .with {
       ($0.id, $0.parentID, $0.name) = (id.rawValue, parentID.rawValue, name)
       ($0.dependencies, $0.columns) = (dependencies.map(\.rawValue), columns)
       switch content {
       case .option(let value): $0.option = value
+      case .property(let property):
+        if isTyped { $0.property.value = property.wire } else { $0.option = property.optionText }
       case .publication(let publication):
         $0.publication = .with {
           $0.actions = publication.actions.map(\.rawValue).sorted()

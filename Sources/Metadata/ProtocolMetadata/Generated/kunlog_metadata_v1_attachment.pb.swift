@@ -20,7 +20,7 @@ fileprivate nonisolated struct _GeneratedWithProtocGenSwiftVersion: SwiftProtobu
   typealias Version = _2
 }
 
-/// A trigger, policy, publication or option of an object, with which it is dropped. Since feature level 6.
+/// A trigger, policy, publication, property or option of an object, with which it is dropped. Since feature level 6.
 package nonisolated struct Kunlog_Metadata_V1_Attachment: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -50,6 +50,7 @@ package nonisolated struct Kunlog_Metadata_V1_Attachment: Sendable {
     set {content = .policy(newValue)}
   }
 
+  /// Of a view. Below feature level 19 also a property, as text.
   package var option: String {
     get {
       if case .option(let v)? = content {return v}
@@ -74,6 +75,14 @@ package nonisolated struct Kunlog_Metadata_V1_Attachment: Sendable {
     set {content = .membership(newValue)}
   }
 
+  package var property: Kunlog_Metadata_V1_Property {
+    get {
+      if case .property(let v)? = content {return v}
+      return Kunlog_Metadata_V1_Property()
+    }
+    set {content = .property(newValue)}
+  }
+
   /// Other objects, and columns of the parent, that it needs.
   package var dependencies: [UInt32] = []
 
@@ -84,9 +93,11 @@ package nonisolated struct Kunlog_Metadata_V1_Attachment: Sendable {
   package nonisolated enum OneOf_Content: Equatable, Sendable {
     case trigger(Kunlog_Metadata_V1_Attachment.Trigger)
     case policy(Kunlog_Metadata_V1_Attachment.Policy)
+    /// Of a view. Below feature level 19 also a property, as text.
     case option(String)
     case publication(Kunlog_Metadata_V1_Attachment.Publication)
     case membership(Kunlog_Metadata_V1_Attachment.Membership)
+    case property(Kunlog_Metadata_V1_Property)
 
   }
 
@@ -207,7 +218,7 @@ fileprivate nonisolated let _protobuf_package = "kunlog.metadata.v1"
 
 nonisolated extension Kunlog_Metadata_V1_Attachment: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Attachment"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{3}parent_id\0\u{1}name\0\u{1}trigger\0\u{1}policy\0\u{1}option\0\u{1}dependencies\0\u{1}columns\0\u{1}publication\0\u{1}membership\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{3}parent_id\0\u{1}name\0\u{1}trigger\0\u{1}policy\0\u{1}option\0\u{1}dependencies\0\u{1}columns\0\u{1}publication\0\u{1}membership\0\u{1}property\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -280,6 +291,19 @@ nonisolated extension Kunlog_Metadata_V1_Attachment: SwiftProtobuf.Message, Swif
           self.content = .membership(v)
         }
       }()
+      case 11: try {
+        var v: Kunlog_Metadata_V1_Property?
+        var hadOneofValue = false
+        if let current = self.content {
+          hadOneofValue = true
+          if case .property(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.content = .property(v)
+        }
+      }()
       default: break
       }
     }
@@ -328,6 +352,10 @@ nonisolated extension Kunlog_Metadata_V1_Attachment: SwiftProtobuf.Message, Swif
     case .membership?: try {
       guard case .membership(let v)? = self.content else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 10)
+    }()
+    case .property?: try {
+      guard case .property(let v)? = self.content else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 11)
     }()
     default: break
     }

@@ -911,6 +911,119 @@ package nonisolated struct Kunlog_Metadata_V1_Event: Sendable {
     set {kind = .importProgressed(newValue)}
   }
 
+  /// SetAttachment and DropAttachment, by the attachment's content. A drop has the last content. Since feature level 19.
+  package var rowSecuritySet: Kunlog_Metadata_V1_Attachment {
+    get {
+      if case .rowSecuritySet(let v)? = kind {return v}
+      return Kunlog_Metadata_V1_Attachment()
+    }
+    set {kind = .rowSecuritySet(newValue)}
+  }
+
+  package var rowSecurityDropped: Kunlog_Metadata_V1_Attachment {
+    get {
+      if case .rowSecurityDropped(let v)? = kind {return v}
+      return Kunlog_Metadata_V1_Attachment()
+    }
+    set {kind = .rowSecurityDropped(newValue)}
+  }
+
+  package var roleAttributeSet: Kunlog_Metadata_V1_Attachment {
+    get {
+      if case .roleAttributeSet(let v)? = kind {return v}
+      return Kunlog_Metadata_V1_Attachment()
+    }
+    set {kind = .roleAttributeSet(newValue)}
+  }
+
+  package var roleAttributeDropped: Kunlog_Metadata_V1_Attachment {
+    get {
+      if case .roleAttributeDropped(let v)? = kind {return v}
+      return Kunlog_Metadata_V1_Attachment()
+    }
+    set {kind = .roleAttributeDropped(newValue)}
+  }
+
+  package var inheritanceSet: Kunlog_Metadata_V1_Attachment {
+    get {
+      if case .inheritanceSet(let v)? = kind {return v}
+      return Kunlog_Metadata_V1_Attachment()
+    }
+    set {kind = .inheritanceSet(newValue)}
+  }
+
+  package var inheritanceDropped: Kunlog_Metadata_V1_Attachment {
+    get {
+      if case .inheritanceDropped(let v)? = kind {return v}
+      return Kunlog_Metadata_V1_Attachment()
+    }
+    set {kind = .inheritanceDropped(newValue)}
+  }
+
+  package var statisticsSet: Kunlog_Metadata_V1_Attachment {
+    get {
+      if case .statisticsSet(let v)? = kind {return v}
+      return Kunlog_Metadata_V1_Attachment()
+    }
+    set {kind = .statisticsSet(newValue)}
+  }
+
+  package var statisticsDropped: Kunlog_Metadata_V1_Attachment {
+    get {
+      if case .statisticsDropped(let v)? = kind {return v}
+      return Kunlog_Metadata_V1_Attachment()
+    }
+    set {kind = .statisticsDropped(newValue)}
+  }
+
+  package var publicationSet: Kunlog_Metadata_V1_Attachment {
+    get {
+      if case .publicationSet(let v)? = kind {return v}
+      return Kunlog_Metadata_V1_Attachment()
+    }
+    set {kind = .publicationSet(newValue)}
+  }
+
+  package var publicationDropped: Kunlog_Metadata_V1_Attachment {
+    get {
+      if case .publicationDropped(let v)? = kind {return v}
+      return Kunlog_Metadata_V1_Attachment()
+    }
+    set {kind = .publicationDropped(newValue)}
+  }
+
+  package var publicationMemberSet: Kunlog_Metadata_V1_Attachment {
+    get {
+      if case .publicationMemberSet(let v)? = kind {return v}
+      return Kunlog_Metadata_V1_Attachment()
+    }
+    set {kind = .publicationMemberSet(newValue)}
+  }
+
+  package var publicationMemberDropped: Kunlog_Metadata_V1_Attachment {
+    get {
+      if case .publicationMemberDropped(let v)? = kind {return v}
+      return Kunlog_Metadata_V1_Attachment()
+    }
+    set {kind = .publicationMemberDropped(newValue)}
+  }
+
+  package var propertySet: Kunlog_Metadata_V1_Attachment {
+    get {
+      if case .propertySet(let v)? = kind {return v}
+      return Kunlog_Metadata_V1_Attachment()
+    }
+    set {kind = .propertySet(newValue)}
+  }
+
+  package var propertyDropped: Kunlog_Metadata_V1_Attachment {
+    get {
+      if case .propertyDropped(let v)? = kind {return v}
+      return Kunlog_Metadata_V1_Attachment()
+    }
+    set {kind = .propertyDropped(newValue)}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum OneOf_Kind: Equatable, Sendable {
@@ -1054,6 +1167,21 @@ package nonisolated struct Kunlog_Metadata_V1_Event: Sendable {
     case slotDropped(Kunlog_Metadata_V1_SlotClaim)
     case importSet(Kunlog_Metadata_V1_Import)
     case importProgressed(Kunlog_Metadata_V1_ImportProgress)
+    /// SetAttachment and DropAttachment, by the attachment's content. A drop has the last content. Since feature level 19.
+    case rowSecuritySet(Kunlog_Metadata_V1_Attachment)
+    case rowSecurityDropped(Kunlog_Metadata_V1_Attachment)
+    case roleAttributeSet(Kunlog_Metadata_V1_Attachment)
+    case roleAttributeDropped(Kunlog_Metadata_V1_Attachment)
+    case inheritanceSet(Kunlog_Metadata_V1_Attachment)
+    case inheritanceDropped(Kunlog_Metadata_V1_Attachment)
+    case statisticsSet(Kunlog_Metadata_V1_Attachment)
+    case statisticsDropped(Kunlog_Metadata_V1_Attachment)
+    case publicationSet(Kunlog_Metadata_V1_Attachment)
+    case publicationDropped(Kunlog_Metadata_V1_Attachment)
+    case publicationMemberSet(Kunlog_Metadata_V1_Attachment)
+    case publicationMemberDropped(Kunlog_Metadata_V1_Attachment)
+    case propertySet(Kunlog_Metadata_V1_Attachment)
+    case propertyDropped(Kunlog_Metadata_V1_Attachment)
 
   }
 
@@ -1479,7 +1607,7 @@ fileprivate nonisolated let _protobuf_package = "kunlog.metadata.v1"
 
 nonisolated extension Kunlog_Metadata_V1_Event: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Event"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_created\0\u{3}feature_level_raised\0\u{3}setting_changed\0\u{3}cluster_restored\0\u{4}\u{6}node_registered\0\u{3}node_address_changed\0\u{3}node_removed\0\u{3}node_failed\0\u{3}node_returned\0\u{3}node_drain_begun\0\u{3}node_loops_set\0\u{3}epoch_begun\0\u{3}epoch_fenced\0\u{3}epoch_retired\0\u{3}shard_created\0\u{3}replica_added\0\u{3}replica_removed\0\u{3}shard_drain_begun\0\u{3}shard_drain_cancelled\0\u{3}shard_removed\0\u{3}shard_class_set\0\u{3}shard_fullsync_set\0\u{4}\u{3}database_created\0\u{3}schema_created\0\u{3}schema_dropped\0\u{3}table_created\0\u{3}table_dropped\0\u{3}column_default_changed\0\u{3}index_created\0\u{3}index_dropped\0\u{3}sequence_created\0\u{3}sequence_altered\0\u{3}sequence_dropped\0\u{3}sequence_reserved\0\u{3}sequence_value_set\0\u{3}view_created\0\u{3}view_replaced\0\u{3}view_dropped\0\u{3}materialized_view_created\0\u{3}materialized_view_refreshed\0\u{3}function_created\0\u{3}function_replaced\0\u{3}function_dropped\0\u{3}schema_change_planned\0\u{3}schema_change_step_done\0\u{3}schema_change_completed\0\u{3}schema_change_failed\0\u{3}table_options_changed\0\u{3}table_altered\0\u{3}index_altered\0\u{3}schema_altered\0\u{4}\u{2}role_created\0\u{3}role_altered\0\u{3}role_dropped\0\u{3}privileges_changed\0\u{3}role_granted\0\u{3}role_revoked\0\u{3}schema_change_paused\0\u{3}schema_change_resumed\0\u{3}schema_change_stated\0\u{4}\u{c}tablet_created\0\u{3}tablet_dropped\0\u{3}tablet_cleared\0\u{4}\u{12}note_recorded\0\u{4}\u{a}transaction_decided\0\u{3}transaction_resolved\0\u{3}transactions_settled\0\u{3}definitions_added\0\u{3}definitions_undone\0\u{4}\u{6}manager_elected\0\u{3}manager_resigned\0\u{4}\u{9}migration_planned\0\u{3}migration_snapshot_taken\0\u{3}migration_transferred\0\u{3}migration_loaded\0\u{3}migration_caught_up\0\u{3}migration_writes_cut\0\u{3}tablet_routed\0\u{3}migration_finishing\0\u{3}migration_source_dropped\0\u{3}migration_paused\0\u{3}migration_resumed\0\u{3}migration_retried\0\u{3}migration_failed\0\u{3}migration_rolled_back\0\u{3}migration_reversed\0\u{3}migration_abandoned\0\u{3}migration_reverse_requested\0\u{3}migration_reverse_given_up\0\u{3}migration_progressed\0\u{4}\u{c}comment_changed\0\u{3}database_dropped\0\u{3}type_created\0\u{3}type_altered\0\u{3}type_dropped\0\u{3}extension_created\0\u{3}extension_dropped\0\u{4}\u{4}attachment_set\0\u{3}attachment_dropped\0\u{3}database_altered\0\u{3}slot_set\0\u{3}slot_advanced\0\u{3}slot_dropped\0\u{3}import_set\0\u{3}import_progressed\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_created\0\u{3}feature_level_raised\0\u{3}setting_changed\0\u{3}cluster_restored\0\u{4}\u{6}node_registered\0\u{3}node_address_changed\0\u{3}node_removed\0\u{3}node_failed\0\u{3}node_returned\0\u{3}node_drain_begun\0\u{3}node_loops_set\0\u{3}epoch_begun\0\u{3}epoch_fenced\0\u{3}epoch_retired\0\u{3}shard_created\0\u{3}replica_added\0\u{3}replica_removed\0\u{3}shard_drain_begun\0\u{3}shard_drain_cancelled\0\u{3}shard_removed\0\u{3}shard_class_set\0\u{3}shard_fullsync_set\0\u{4}\u{3}database_created\0\u{3}schema_created\0\u{3}schema_dropped\0\u{3}table_created\0\u{3}table_dropped\0\u{3}column_default_changed\0\u{3}index_created\0\u{3}index_dropped\0\u{3}sequence_created\0\u{3}sequence_altered\0\u{3}sequence_dropped\0\u{3}sequence_reserved\0\u{3}sequence_value_set\0\u{3}view_created\0\u{3}view_replaced\0\u{3}view_dropped\0\u{3}materialized_view_created\0\u{3}materialized_view_refreshed\0\u{3}function_created\0\u{3}function_replaced\0\u{3}function_dropped\0\u{3}schema_change_planned\0\u{3}schema_change_step_done\0\u{3}schema_change_completed\0\u{3}schema_change_failed\0\u{3}table_options_changed\0\u{3}table_altered\0\u{3}index_altered\0\u{3}schema_altered\0\u{4}\u{2}role_created\0\u{3}role_altered\0\u{3}role_dropped\0\u{3}privileges_changed\0\u{3}role_granted\0\u{3}role_revoked\0\u{3}schema_change_paused\0\u{3}schema_change_resumed\0\u{3}schema_change_stated\0\u{4}\u{c}tablet_created\0\u{3}tablet_dropped\0\u{3}tablet_cleared\0\u{4}\u{12}note_recorded\0\u{4}\u{a}transaction_decided\0\u{3}transaction_resolved\0\u{3}transactions_settled\0\u{3}definitions_added\0\u{3}definitions_undone\0\u{4}\u{6}manager_elected\0\u{3}manager_resigned\0\u{4}\u{9}migration_planned\0\u{3}migration_snapshot_taken\0\u{3}migration_transferred\0\u{3}migration_loaded\0\u{3}migration_caught_up\0\u{3}migration_writes_cut\0\u{3}tablet_routed\0\u{3}migration_finishing\0\u{3}migration_source_dropped\0\u{3}migration_paused\0\u{3}migration_resumed\0\u{3}migration_retried\0\u{3}migration_failed\0\u{3}migration_rolled_back\0\u{3}migration_reversed\0\u{3}migration_abandoned\0\u{3}migration_reverse_requested\0\u{3}migration_reverse_given_up\0\u{3}migration_progressed\0\u{4}\u{c}comment_changed\0\u{3}database_dropped\0\u{3}type_created\0\u{3}type_altered\0\u{3}type_dropped\0\u{3}extension_created\0\u{3}extension_dropped\0\u{4}\u{4}attachment_set\0\u{3}attachment_dropped\0\u{3}database_altered\0\u{3}slot_set\0\u{3}slot_advanced\0\u{3}slot_dropped\0\u{3}import_set\0\u{3}import_progressed\0\u{4}\u{3}row_security_set\0\u{3}row_security_dropped\0\u{3}role_attribute_set\0\u{3}role_attribute_dropped\0\u{3}inheritance_set\0\u{3}inheritance_dropped\0\u{3}statistics_set\0\u{3}statistics_dropped\0\u{3}publication_set\0\u{3}publication_dropped\0\u{3}publication_member_set\0\u{3}publication_member_dropped\0\u{3}property_set\0\u{3}property_dropped\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2852,6 +2980,188 @@ nonisolated extension Kunlog_Metadata_V1_Event: SwiftProtobuf.Message, SwiftProt
           self.kind = .importProgressed(v)
         }
       }()
+      case 180: try {
+        var v: Kunlog_Metadata_V1_Attachment?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .rowSecuritySet(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .rowSecuritySet(v)
+        }
+      }()
+      case 181: try {
+        var v: Kunlog_Metadata_V1_Attachment?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .rowSecurityDropped(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .rowSecurityDropped(v)
+        }
+      }()
+      case 182: try {
+        var v: Kunlog_Metadata_V1_Attachment?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .roleAttributeSet(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .roleAttributeSet(v)
+        }
+      }()
+      case 183: try {
+        var v: Kunlog_Metadata_V1_Attachment?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .roleAttributeDropped(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .roleAttributeDropped(v)
+        }
+      }()
+      case 184: try {
+        var v: Kunlog_Metadata_V1_Attachment?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .inheritanceSet(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .inheritanceSet(v)
+        }
+      }()
+      case 185: try {
+        var v: Kunlog_Metadata_V1_Attachment?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .inheritanceDropped(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .inheritanceDropped(v)
+        }
+      }()
+      case 186: try {
+        var v: Kunlog_Metadata_V1_Attachment?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .statisticsSet(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .statisticsSet(v)
+        }
+      }()
+      case 187: try {
+        var v: Kunlog_Metadata_V1_Attachment?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .statisticsDropped(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .statisticsDropped(v)
+        }
+      }()
+      case 188: try {
+        var v: Kunlog_Metadata_V1_Attachment?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .publicationSet(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .publicationSet(v)
+        }
+      }()
+      case 189: try {
+        var v: Kunlog_Metadata_V1_Attachment?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .publicationDropped(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .publicationDropped(v)
+        }
+      }()
+      case 190: try {
+        var v: Kunlog_Metadata_V1_Attachment?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .publicationMemberSet(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .publicationMemberSet(v)
+        }
+      }()
+      case 191: try {
+        var v: Kunlog_Metadata_V1_Attachment?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .publicationMemberDropped(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .publicationMemberDropped(v)
+        }
+      }()
+      case 192: try {
+        var v: Kunlog_Metadata_V1_Attachment?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .propertySet(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .propertySet(v)
+        }
+      }()
+      case 193: try {
+        var v: Kunlog_Metadata_V1_Attachment?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .propertyDropped(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .propertyDropped(v)
+        }
+      }()
       default: break
       }
     }
@@ -3282,6 +3592,62 @@ nonisolated extension Kunlog_Metadata_V1_Event: SwiftProtobuf.Message, SwiftProt
     case .importProgressed?: try {
       guard case .importProgressed(let v)? = self.kind else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 177)
+    }()
+    case .rowSecuritySet?: try {
+      guard case .rowSecuritySet(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 180)
+    }()
+    case .rowSecurityDropped?: try {
+      guard case .rowSecurityDropped(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 181)
+    }()
+    case .roleAttributeSet?: try {
+      guard case .roleAttributeSet(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 182)
+    }()
+    case .roleAttributeDropped?: try {
+      guard case .roleAttributeDropped(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 183)
+    }()
+    case .inheritanceSet?: try {
+      guard case .inheritanceSet(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 184)
+    }()
+    case .inheritanceDropped?: try {
+      guard case .inheritanceDropped(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 185)
+    }()
+    case .statisticsSet?: try {
+      guard case .statisticsSet(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 186)
+    }()
+    case .statisticsDropped?: try {
+      guard case .statisticsDropped(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 187)
+    }()
+    case .publicationSet?: try {
+      guard case .publicationSet(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 188)
+    }()
+    case .publicationDropped?: try {
+      guard case .publicationDropped(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 189)
+    }()
+    case .publicationMemberSet?: try {
+      guard case .publicationMemberSet(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 190)
+    }()
+    case .publicationMemberDropped?: try {
+      guard case .publicationMemberDropped(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 191)
+    }()
+    case .propertySet?: try {
+      guard case .propertySet(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 192)
+    }()
+    case .propertyDropped?: try {
+      guard case .propertyDropped(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 193)
     }()
     case nil: break
     }

@@ -7,7 +7,7 @@ extension Analyzer {
   /// The policies for the role that uses the table here; nil if row security does not apply.
   func policies(of table: TableDefinition) -> [Policy]? {
     let image = planner.image
-    guard appliesPolicies, image.option(OptionName.rowSecurity, of: table.id) != nil else { return nil }
+    guard appliesPolicies, image.properties(of: table.id).contains(.rowSecurity(.enabled)) else { return nil }
     let role = viewOwner ?? image.role(named: planner.session.user)?.id ?? ObjectID(rawValue: 0)
     let standing = RoleStanding(role, image)
     (dependencies.user, dependencies.roles[role]) = (planner.session.user, standing)
@@ -105,17 +105,18 @@ package struct RoleStanding: Sendable, Hashable {
 
   package init(_ role: ObjectID, _ image: Image) {
     roles = Set(image.inheritedRoles(of: role))
-    bypasses = image.roles[role]?.isSuperuser == true || image.option(OptionName.bypassesRowSecurity, of: role) != nil
+    bypasses =
+      image.roles[role]?.isSuperuser == true || image.properties(of: role).contains(.role(.bypassesRowSecurity))
   }
 
   package func isBound(by table: TableDefinition, _ image: Image) -> Bool {
-    !bypasses && (!roles.contains(table.ownerID) || image.option(OptionName.forcedRowSecurity, of: table.id) != nil)
+    !bypasses && (!roles.contains(table.ownerID) || image.properties(of: table.id).contains(.rowSecurity(.forced)))
   }
 }
 
 extension TableDefinition {
   /// Whether policies decide which of its rows the role sees.
   package func hasRowSecurity(for role: ObjectID, in image: Image) -> Bool {
-    image.option(OptionName.rowSecurity, of: id) != nil && RoleStanding(role, image).isBound(by: self, image)
+    image.properties(of: id).contains(.rowSecurity(.enabled)) && RoleStanding(role, image).isBound(by: self, image)
   }
 }

@@ -154,7 +154,7 @@ extension Analyzer {
     for (index, column) in view.columns.enumerated() where index < query.columns.count {
       query.columns[index].name = column.name
     }
-    let isBarrier = appliesPolicies && planner.image.option("security_barrier", of: view.id) == "true"
+    let isBarrier = appliesPolicies && planner.image.properties(of: view.id).option("security_barrier") == "true"
     return isBarrier ? addBarrier(query, name: name) : rangeTable.add(query, name: name)
   }
 
@@ -171,7 +171,7 @@ extension Analyzer {
 
   /// Whose privileges and policies count for what a view reads; nil: those of the session's role.
   func user(of view: ViewDefinition) -> ObjectID? {
-    planner.image.option("security_invoker", of: view.id) == "true" ? nil : view.ownerID
+    planner.image.properties(of: view.id).option("security_invoker") == "true" ? nil : view.ownerID
   }
 
   func transitionTable(_ name: RelationName) -> VirtualRelation? {

@@ -150,12 +150,12 @@ extension WriteAnalyzer {
         (view.name, try typing.coerceToBoolean(expressions.analyze(condition, scope), clause: "WHERE", at: -1), false))
     }
     guard let values = try? returningTargets(core.targets, scope).0 else { throw refusal }
-    let option = planner.image.option("check_option", of: view.id)
+    let option = planner.image.properties(of: view.id).option("check_option")
     for place in target.conditions.indices
     where option == "cascaded" || option == "local" && core.condition != nil && place == target.conditions.count - 1 {
       target.conditions[place].isChecked = true
     }
-    target.isBarrier = target.isBarrier || planner.image.option("security_barrier", of: view.id) == "true"
+    target.isBarrier = target.isBarrier || planner.image.properties(of: view.id).option("security_barrier") == "true"
     target.columns = zip(view.columns, values).map { Scope.Column(name: $0.name, expression: $1) }
     target.places = target.columns.map {
       if case .column(target.relation, let index, _) = $0.expression, index < target.table.columns.count {

@@ -25,7 +25,7 @@ extension DefinitionText {
     }
     let text =
       "CHECK (\(condition(check.expression, of: table, isPretty: isPretty)))"
-      + (image.option(OptionName.ownCheck + check.name, of: table.id) == nil ? "" : " NO INHERIT")
+      + (image.properties(of: table.id).contains(.inheritance(.ownCheck(check.name))) ? " NO INHERIT" : "")
     return objects.isValidated(check, of: table) ? text : text + " NOT VALID"
   }
 

@@ -133,7 +133,7 @@ struct InformationSchema: CatalogPart {
         "table_catalog": database, "table_schema": .name(names.schemaName($0.schemaID)), "table_name": .name($0.name),
         "view_definition": image.acts(objects.sessionRole, as: $0.ownerID)
           ? .text(DefinitionText(objects).definition(of: $0)) : .null,
-        "check_option": .text(image.option("check_option", of: $0.id)?.uppercased() ?? "NONE"),
+        "check_option": .text(image.properties(of: $0.id).option("check_option")?.uppercased() ?? "NONE"),
         "is_updatable": Self.yes(isWritable($0)),
         "is_insertable_into": Self.yes(isWritable($0)),
         "is_trigger_updatable": Self.yes(hasInsteadTrigger($0, .update)),

@@ -69,7 +69,8 @@ package struct CatalogDependencies: CatalogPart {
   }
 
   private func parentsAndRules() -> [CatalogRow] {
-    objects.attachments.filter { $0.rule != nil || $0.name.hasPrefix(OptionName.parent) }.flatMap { part in
+    objects.attachments.filter { if case .inheritance(.parent) = $0.property { true } else { $0.rule != nil } }.flatMap
+    { part in
       let object =
         part.rule == nil
         ? (CatalogOID.relationCatalog, part.parentID.rawValue, 0) : (CatalogOID.ruleCatalog, part.id.rawValue, 0)

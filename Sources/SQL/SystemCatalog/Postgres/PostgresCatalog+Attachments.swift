@@ -78,10 +78,11 @@ extension PostgresCatalog {
   }
 
   func storedSettings() -> [CatalogRow] {
-    (Array(image.databases.keys) + image.roles.keys).sorted().filter { !image.settings(of: $0).isEmpty }.map {
+    (Array(image.databases.keys) + image.roles.keys).sorted().filter { !image.properties(of: $0).settings.isEmpty }.map
+    {
       [
         image.roles[$0] == nil ? "setdatabase" : "setrole": .oid($0.rawValue),
-        "setconfig": CatalogRow.list(image.settings(of: $0)),
+        "setconfig": CatalogRow.list(image.properties(of: $0).settings),
       ]
     }
   }

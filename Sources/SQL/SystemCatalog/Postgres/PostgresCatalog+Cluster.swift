@@ -11,8 +11,8 @@ extension PostgresCatalog {
         "encoding": .integer(6),
         "datlocprovider": .text("c"), "datallowconn": .boolean(true), "datconnlimit": .integer(-1),
         "dattablespace": .oid(1663), "datacl": CatalogGrants(objects).accessList($0.id),
-        "datcollate": .text(image.option(OptionName.locale, of: $0.id) ?? "C"),
-        "datctype": .text(image.option(OptionName.characterClasses, of: $0.id) ?? "C.UTF-8"),
+        "datcollate": .text(image.properties(of: $0.id).collate ?? "C"),
+        "datctype": .text(image.properties(of: $0.id).characterClasses ?? "C.UTF-8"),
       ]
     }
   }
@@ -34,7 +34,7 @@ extension PostgresCatalog {
         "rolcreaterole": .boolean($0.canCreateRole), "rolcreatedb": .boolean($0.canCreateDatabase),
         "rolcanlogin": .boolean($0.canLogin), "rolbypassrls": .boolean(RoleStanding($0.id, image).bypasses),
         "rolvaliduntil": validUntil($0),
-        "rolreplication": .boolean(image.option(OptionName.replicates, of: $0.id) != nil),
+        "rolreplication": .boolean(image.properties(of: $0.id).contains(.role(.replicates))),
         "rolconnlimit": .integer(Int64($0.connectionLimit)),
         "rolpassword": verifier($0),
       ]
@@ -42,7 +42,7 @@ extension PostgresCatalog {
   }
 
   private func validUntil(_ role: RoleDefinition) -> StoredValue {
-    image.option(OptionName.validUntil, of: role.id).flatMap { Int64($0) }.map(StoredValue.integer) ?? .null
+    image.properties(of: role.id).validUntil.map(StoredValue.integer) ?? .null
   }
 
   /// pg_roles: like pg_authid, without the password.
@@ -60,7 +60,7 @@ extension PostgresCatalog {
       [
         "usename": .name($0.name), "usesysid": .oid($0.id.rawValue), "usecreatedb": .boolean($0.canCreateDatabase),
         "usesuper": .boolean($0.isSuperuser), "usebypassrls": .boolean(RoleStanding($0.id, image).bypasses),
-        "valuntil": validUntil($0), "userepl": .boolean(image.option(OptionName.replicates, of: $0.id) != nil),
+        "valuntil": validUntil($0), "userepl": .boolean(image.properties(of: $0.id).contains(.role(.replicates))),
         "passwd": withVerifiers ? verifier($0) : .text("********"),
       ]
     }

@@ -34,7 +34,7 @@ extension PostgresCatalog {
         row["convalidated"] = .boolean(objects.isValidated(check, of: table))
         let parents = image.inheritance.inheritanceCount(ofCheck: check.name, in: table.id)
         (row["conislocal"], row["coninhcount"]) = (.boolean(parents == 0), .number(parents))
-        row["connoinherit"] = .boolean(image.option(OptionName.ownCheck + check.name, of: table.id) != nil)
+        row["connoinherit"] = .boolean(image.properties(of: table.id).contains(.inheritance(.ownCheck(check.name))))
         rows.append(row)
       }
     }

@@ -32,10 +32,7 @@ extension PostgresCatalog {
         columns: view.columns.count)
       row["relhasrules"] = .boolean(true)
       row["relhastriggers"] = .boolean(image.triggers(of: view.id).contains { $0.rule == nil })
-      row["reloptions"] = CatalogRow.list(
-        (image.attachments[view.id] ?? []).compactMap {
-          $0.option == nil || $0.name.hasPrefix(OptionName.columnDefault) ? nil : ($0.name, $0.option ?? "")
-        })
+      row["reloptions"] = CatalogRow.list(image.properties(of: view.id).options)
       return row
     }
     rows += objects.compositeTypes.map { type, attributes in
@@ -86,8 +83,8 @@ extension PostgresCatalog {
     row["relhastriggers"] = .boolean(
       !table.foreignKeys.isEmpty || image.referencingTables[table.id] != nil
         || image.triggers(of: table.id).contains { $0.rule == nil })
-    row["relrowsecurity"] = .boolean(image.option(OptionName.rowSecurity, of: table.id) != nil)
-    row["relforcerowsecurity"] = .boolean(image.option(OptionName.forcedRowSecurity, of: table.id) != nil)
+    row["relrowsecurity"] = .boolean(image.properties(of: table.id).contains(.rowSecurity(.enabled)))
+    row["relforcerowsecurity"] = .boolean(image.properties(of: table.id).contains(.rowSecurity(.forced)))
     row["relhassubclass"] = .boolean(isPartitioned || !image.inheritance.children(of: table.id).isEmpty)
     row["relispartition"] = .boolean(table.partition != nil)
     row["relpartbound"] = PartitioningText(names).partitionBoundText(table).map { .text($0) } ?? .null

@@ -71,7 +71,7 @@ struct CreateStatements: CatalogPart {
     case .sequence: return ("SEQUENCE", name(id))
     case .index: return ("INDEX", name(id))
     case nil:
-      let part = objects.attachments.first { $0.id == id && $0.option == nil }
+      let part = objects.attachments.first { $0.id == id && $0.isObject }
       return part.map { ($0.kind.uppercased(), "\(Quoting.name($0.name)) ON \(name($0.parentID))") }
     }
   }
@@ -112,14 +112,14 @@ struct CreateStatements: CatalogPart {
       return ["CREATE SEQUENCE \(name(id)) AS \(sequence.type.displayName) \(options(sequence))"]
     }
     if let view = image.views[id] {
-      let options = (image.attachments[id] ?? []).compactMap { part in part.option.map { (part.name, $0) } }
-      let (defaults, prefix) = (
-        options.filter { $0.0.hasPrefix(OptionName.columnDefault) }, OptionName.columnDefault.count
-      )
-      let head = "CREATE VIEW \(name(id))\(with(options.filter { !$0.0.hasPrefix(OptionName.columnDefault) })) AS\n"
+      let properties = image.properties(of: id)
+      let defaults = view.columns.compactMap { column in
+        properties.viewDefault(of: column.name).map { (column.name, $0) }
+      }
+      let head = "CREATE VIEW \(name(id))\(with(properties.options)) AS\n"
       return [head + sql(String(text.definition(of: view).dropLast()))]
         + defaults.map {
-          "ALTER VIEW \(name(id)) ALTER \(Quoting.name(String($0.dropFirst(prefix)))) SET DEFAULT \(sql($1))"
+          "ALTER VIEW \(name(id)) ALTER \(Quoting.name($0)) SET DEFAULT \(sql($1))"
         }
     }
     return image.tables[id].map { [creation(of: $0)] + identities(of: $0) } ?? []
@@ -211,7 +211,7 @@ struct CreateStatements: CatalogPart {
     let inherited = table.partition.flatMap { image.tables[$0.parentID] }?.checks.map(\.name) ?? []
     return table.checks.filter { !inherited.contains($0.name) && objects.isValidated($0, of: table) == areValid }.map {
       "CONSTRAINT \(Quoting.name($0.name)) CHECK (\(sql(text.condition($0.expression, of: table))))"
-        + (image.option(OptionName.ownCheck + $0.name, of: table.id) == nil ? "" : " NO INHERIT")
+        + (image.properties(of: table.id).contains(.inheritance(.ownCheck($0.name))) ? " NO INHERIT" : "")
         + (areValid ? "" : " NOT VALID")
     }
   }
@@ -258,8 +258,8 @@ struct CreateStatements: CatalogPart {
       case .index(let index):
         actions += image.indexes[index].map { ["REPLICA IDENTITY USING INDEX " + Quoting.name($0.name)] } ?? []
       }
-      if image.option(OptionName.rowSecurity, of: id) != nil { actions.append("ENABLE ROW LEVEL SECURITY") }
-      if image.option(OptionName.forcedRowSecurity, of: id) != nil { actions.append("FORCE ROW LEVEL SECURITY") }
+      if image.properties(of: id).contains(.rowSecurity(.enabled)) { actions.append("ENABLE ROW LEVEL SECURITY") }
+      if image.properties(of: id).contains(.rowSecurity(.forced)) { actions.append("FORCE ROW LEVEL SECURITY") }
     }
     return actions.map { "ALTER TABLE \(name(id)) \($0)" } + (image.attachments[id] ?? []).flatMap(creation(of:))
   }
@@ -278,7 +278,7 @@ struct CreateStatements: CatalogPart {
   func creation(of attachment: Attachment) -> [String] {
     let (own, table) = (Quoting.name(attachment.name), name(attachment.parentID))
     switch attachment.content {
-    case .option, .membership: return []
+    case .option, .property, .membership: return []
     case .publication(let publication):
       let actions = Publication.Action.allCases.filter(publication.actions.contains).map(\.rawValue)
       let members = objects.publications.members(of: attachment).map(member).joined(separator: ", ")

@@ -101,7 +101,7 @@ extension ExpressionAnalyzer {
   /// Whether only ASCII's letters have a case in this database.
   private var hasASCIILetters: Bool {
     planner.image.database(named: planner.session.database).flatMap {
-      planner.image.option(OptionName.characterClasses, of: $0.id)
+      planner.image.properties(of: $0.id).characterClasses
     } != nil
   }
 

@@ -83,8 +83,8 @@ extension TypeResolver {
 extension SessionInfo {
   /// The collation of its database, if that orders texts as a language does.
   func language(in image: Image) -> TextCollation? {
-    let oid = image.database(named: database).flatMap { image.option(OptionName.language, of: $0.id) }
-    return oid.flatMap { UInt16($0) }.map(TextCollation.init(oid:))
+    let oid = image.database(named: database).flatMap { image.properties(of: $0.id).collationOID }
+    return oid.map(TextCollation.init(oid:))
   }
 }
 
