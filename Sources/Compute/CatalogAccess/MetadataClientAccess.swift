@@ -31,7 +31,9 @@ package final class MetadataClientAccess: MetadataAccess {
 
   private func changed(_ change: MetadataClient.Change) {
     catalogIndex = change.after.index
-    if change.record == nil || change.events.contains(where: \.concernsTablets) { schemaIndex = change.after.index }
+    if change.record == nil || change.events.contains(where: \.header.concernsTablets) {
+      schemaIndex = change.after.index
+    }
     guard let record = change.record else {
       // Compaction keeps only the result, not which sequences were reset.
       for observer in sequenceObservers { observer(nil, change.after.index) }
@@ -138,23 +140,6 @@ extension Event {
     }
   }
 
-  /// Whether shards must apply the event before they run statements planned after it.
-  fileprivate var concernsTablets: Bool {
-    switch self {
-    case .sequenceCreated, .sequenceAltered, .sequenceDropped, .sequenceReserved, .sequenceValueSet, .viewCreated,
-      .viewReplaced, .viewDropped, .columnDefaultChanged, .tableOptionsChanged, .databaseCreated, .schemaCreated,
-      .schemaDropped:
-      false
-    case .schemaAltered, .indexAltered, .commentChanged, .databaseAltered, .databaseDropped, .type: false
-    case .attachment(.set(let attachment)) where attachment.isStatistics:
-      false
-    case .tableAltered(_, let changesTablets): changesTablets
-    case .migration(.routed), .transaction(.definitionsAdded), .shard(.fullsyncSet): true
-    // A shard refuses the fenced epochs before it serves a loop that has joined without their table locks.
-    case .node(.epochBegun), .node(.epochFenced): true
-    default: family == .catalog || family == .placement
-    }
-  }
 }
 
 extension MetadataError {

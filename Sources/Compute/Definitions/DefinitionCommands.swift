@@ -111,7 +111,10 @@ struct DefinitionCommands {
     case .reassignOwned(let names, let heir): try await OwnedObjects(of: names, session).reassign(to: heir)
     case .alterRole(let name, let options): try await RoleCommands(session: session).alter(name, options)
     case .dropRole(let names, let ifExists): try await RoleCommands(session: session).drop(names, ifExists: ifExists)
-    default: throw SQLError(.featureNotSupported, "this statement is not supported")
+    case .select, .insert, .update, .delete, .merge, .call, .block, .listen, .unlisten, .notify, .copy, .explain,
+      .transaction, .set, .reset, .setTransaction, .resetAll, .show, .prepare, .execute, .deallocate, .cursor, .discard,
+      .lockTables, .analyze, .vacuum, .maintenance, .unsupported:
+      throw SQLError(.featureNotSupported, "this statement is not supported")
     }
     return name
   }
@@ -147,7 +150,10 @@ struct DefinitionCommands {
     case .dropOwned: "DROP OWNED"
     case .reassignOwned: "REASSIGN OWNED"
     case .drop(let statement): "DROP \(statement.kind.words.uppercased())"
-    default: "this statement"
+    case .select, .insert, .update, .delete, .merge, .call, .block, .listen, .unlisten, .notify, .copy, .explain,
+      .transaction, .set, .reset, .setTransaction, .resetAll, .show, .prepare, .execute, .deallocate, .cursor, .discard,
+      .lockTables, .analyze, .vacuum, .maintenance, .unsupported:
+      "this statement"
     }
   }
 

@@ -98,7 +98,10 @@ extension PreparedCommand {
       .alterRole, .dropRole, .grant, .dropOwned, .reassignOwned, .routine, .attachment, .publication, .storeSetting:
       .definition
     case .transaction: .transaction
-    default: .other
+    case nil, .call, .block, .listen, .unlisten, .notify, .explain, .set, .reset, .setTransaction, .resetAll, .show,
+      .prepare, .execute, .deallocate, .cursor, .discard, .lockTables, .reorganize, .analyze, .vacuum, .maintenance,
+      .unsupported:
+      .other
     }
   }
 }

@@ -18,6 +18,9 @@ package func decide(
     if decision.events.allSatisfy({ if case .noteRecorded = $0 { true } else { $0.isOutcome } }) {
       return .success(decision.events)
     }
+    for event in decision.events.flatMap(\.parts) where event.featureLevel > decision.image.featureLevel {
+      try decision.require(event.featureLevel, "events such as this \(event.kind)")
+    }
     try PlacementDecider(decision).checkGroups()
     // With a transaction's commit, its tablets have their definitions already.
     if request.definingTransaction == nil { try PieceDecider(decision).redefineForNewIndexes() }

@@ -5,6 +5,7 @@ extension Command {
   /// Converts to protobuf.
   package var wire: Kunlog_Metadata_V1_Command { .with { $0.kind = wireKind } }
 
+  // Long function: one switch, so that the compiler names a missing case.
   private var wireKind: Kunlog_Metadata_V1_Command.OneOf_Kind {
     switch self {
     case .createCluster(let draft): .createCluster(draft.wire)
@@ -61,17 +62,6 @@ extension Command {
     case .schemaChange(let command): command.wireKind
     case .shard(let command): command.wireKind
     case .node(let command): command.wireKind
-    case .createSchema, .dropSchema, .createDatabase, .dropDatabase, .createTemporarySchema, .setComment, .createTable,
-      .dropTables, .truncateTables, .setTableOptions, .alterTable,
-      .alterObject, .createIndex, .dropIndexes, .createSequence, .alterSequence, .dropSequences, .reserveSequence,
-      .setSequenceValue, .createView,
-      .dropViews:
-      wireCatalogKind
-    }
-  }
-
-  private var wireCatalogKind: Kunlog_Metadata_V1_Command.OneOf_Kind {
-    switch self {
     case .createSchema(let name, let owner, let database):
       .createSchema(
         .with {
@@ -147,7 +137,6 @@ extension Command {
         })
     case .createView(let draft, let orReplace): .createView(draft.wire(orReplace: orReplace))
     case .dropViews(let ids, let isCascade): .dropViews(Command.drop(ids, isCascade))
-    default: preconditionFailure("\(self) is not a catalog command")
     }
   }
 
@@ -158,96 +147,4 @@ extension Command {
     }
   }
 
-  /// Converts from protobuf.
-  package init(wire: Kunlog_Metadata_V1_Command) throws(WireError) {
-    guard let kind = wire.kind else { throw .unknownCommand }
-    switch kind {
-    case .createCluster(let draft): self = .createCluster(ClusterDraft(wire: draft))
-    case .setSetting(let command):
-      self = .setSetting(name: command.name, value: command.hasValue ? command.value : nil)
-    case .registerNode(let node): self = .registerNode(try NodeDefinition(wire: node))
-    case .updateNodeAddress(let command):
-      self = .updateNodeAddress(
-        NodeID(rawValue: command.nodeID), host: command.host, port: Int(command.port),
-        postgresPort: wirePort(command.postgresPort))
-    case .removeNode(let command): self = .removeNode(NodeID(rawValue: command.nodeID))
-    case .recordNote(let command): self = .recordNote(topic: command.topic, content: [UInt8](command.content))
-    case .raiseFeatureLevel(let command): self = .raiseFeatureLevel(command.level == 0 ? nil : command.level)
-    case .createShard(let command):
-      self = .createShard(
-        ShardDraft(
-          id: command.id == 0 ? nil : ShardID(rawValue: command.id), name: command.name.isEmpty ? nil : command.name,
-          replicas: command.replicas.map(NodeID.init),
-          shardClass: command.shardClass.isEmpty ? nil : command.shardClass))
-    case .addReplica(let command):
-      self = .addReplica(ShardID(rawValue: command.shardID), NodeID(rawValue: command.nodeID))
-    case .createRole(let draft): self = .createRole(RoleDraft(wire: draft))
-    case .alterRole(let command): self = .alterRole(ObjectID(rawValue: command.id), RoleChange(wire: command))
-    case .dropRole(let command): self = .dropRole(ObjectID(rawValue: command.id))
-    default:
-      if let command = try Command.commandOfFamily(kind) {
-        self = command
-      } else {
-        self = try Command.catalogCommand(kind)
-      }
-    }
-  }
-
-  /// A command of a family with its own commands; nil: of none of them.
-  private static func commandOfFamily(_ kind: Kunlog_Metadata_V1_Command.OneOf_Kind) throws(WireError) -> Command? {
-    if let command = try TransactionCommand(wire: kind) { return .transaction(command) }
-    if let command = ManagerCommand(wire: kind) { return .manager(command) }
-    if let command = try StreamCommand(wire: kind) { return .stream(command) }
-    if let command = try MigrationCommand(wire: kind) { return .migration(command) }
-    if let command = PrivilegeCommand(wire: kind) { return .privilege(command) }
-    if let command = try MaterializedViewCommand(wire: kind) { return .materializedView(command) }
-    if let command = try FunctionCommand(wire: kind) { return .function(command) }
-    if let command = try TypeCommand(wire: kind) { return .type(command) }
-    if let command = try SchemaChangeCommand(wire: kind) { return .schemaChange(command) }
-    if let command = ShardCommand(wire: kind) { return .shard(command) }
-    if let command = NodeCommand(wire: kind) { return .node(command) }
-    return nil
-  }
-
-  private static func catalogCommand(_ kind: Kunlog_Metadata_V1_Command.OneOf_Kind) throws(WireError) -> Command {
-    switch kind {
-    case .createSchema(let command):
-      .createSchema(
-        name: command.name, ownerID: ObjectID(rawValue: command.ownerID), databaseID: objectID(command.databaseID))
-    case .createDatabase(let command):
-      .createDatabase(name: command.name, ownerID: ObjectID(rawValue: command.ownerID))
-    case .dropDatabase(let command): .dropDatabase(ObjectID(rawValue: command.databaseID))
-    case .createTemporarySchema(let command):
-      .createTemporarySchema(
-        SessionReference(wire: command.session), ownerID: ObjectID(rawValue: command.ownerID),
-        databaseID: ObjectID(rawValue: command.databaseID))
-    case .setComment(let comment): .setComment(Comment(wire: comment))
-    case .setAttachment(let given): .attachment(.set(try Attachment(wire: given)))
-    case .dropAttachment(let change): .attachment(AttachmentChange(wire: change))
-    case .dropSchema(let command):
-      .dropSchema(ObjectID(rawValue: command.schemaID), isCascade: command.cascade)
-    case .createTable(let draft): .createTable(try TableDraft(wire: draft))
-    case .dropTables(let drop): .dropTables(drop.ids.map(ObjectID.init), isCascade: drop.cascade)
-    case .truncateTables(let command):
-      .truncateTables(command.ids.map(ObjectID.init), restartsSequences: command.restartSequences)
-    case .setTableOptions(let command):
-      .setTableOptions(
-        ObjectID(rawValue: command.tableID), set: optionTable(command.set), reset: Set(command.reset))
-    case .alterTable(let command):
-      .alterTable(ObjectID(rawValue: command.tableID), try mapped(command.actions, TableAction.init(wire:)))
-    case .alterObject(let command): .alterObject(ObjectID(rawValue: command.id), try ObjectChange(wire: command))
-    case .createIndex(let draft): .createIndex(IndexDraft(wire: draft))
-    case .dropIndexes(let drop): .dropIndexes(drop.ids.map(ObjectID.init), isCascade: drop.cascade)
-    case .createSequence(let draft): .createSequence(SequenceDraft(wire: draft))
-    case .alterSequence(let command):
-      .alterSequence(ObjectID(rawValue: command.id), SequenceOptions(wire: command.options))
-    case .dropSequences(let drop): .dropSequences(drop.ids.map(ObjectID.init), isCascade: drop.cascade)
-    case .reserveSequence(let command): .reserveSequence(ObjectID(rawValue: command.id), count: command.count)
-    case .setSequenceValue(let command):
-      .setSequenceValue(ObjectID(rawValue: command.id), value: command.value, isCalled: command.isCalled)
-    case .createView(let draft): .createView(ViewDraft(wire: draft), orReplace: draft.orReplace)
-    case .dropViews(let drop): .dropViews(drop.ids.map(ObjectID.init), isCascade: drop.cascade)
-    default: throw .unknownCommand
-    }
-  }
 }

@@ -14,14 +14,6 @@ extension ManagerEvent {
     }
   }
 
-  /// nil: not an event about managers.
-  init?(wire: Kunlog_Metadata_V1_Event.OneOf_Kind) {
-    switch wire {
-    case .managerElected(let event): self = .elected(NodeID(rawValue: event.nodeID), epoch: event.epoch)
-    case .managerResigned(let event): self = .resigned(epoch: event.epoch)
-    default: return nil
-    }
-  }
 }
 
 extension ManagerCommand {
@@ -37,14 +29,6 @@ extension ManagerCommand {
     }
   }
 
-  /// nil: not a command about managers.
-  init?(wire: Kunlog_Metadata_V1_Command.OneOf_Kind) {
-    switch wire {
-    case .electManager(let command): self = .elect(NodeID(rawValue: command.nodeID), after: command.afterEpoch)
-    case .resignManager(let command): self = .resign(epoch: command.epoch)
-    default: return nil
-    }
-  }
 }
 
 extension ManagerLeadership {

@@ -27,12 +27,6 @@ extension MigrationEvent {
           $0.migrationID = id.rawValue
           $0.progress = progress.wire
         })
-    case .paused, .retried, .failed, .reverseRequested, .reversed, .reverseGivenUp: wireKindWithReason
-    }
-  }
-
-  private var wireKindWithReason: Kunlog_Metadata_V1_Event.OneOf_Kind {
-    switch self {
     case .paused(let id, let reason):
       .migrationPaused(
         .with {
@@ -72,46 +66,9 @@ extension MigrationEvent {
           $0.lost = isLost
           $0.reason = reason
         })
-    default: preconditionFailure("\(kind) has no reason")
     }
   }
 
-  /// nil: not an event about migrations.
-  init?(wire: Kunlog_Metadata_V1_Event.OneOf_Kind) throws(WireError) {
-    switch wire {
-    case .migrationPlanned(let event): self = .planned(try MigrationPlan(wire: event))
-    case .migrationSnapshotTaken(let event):
-      self = .snapshotTaken(MigrationID(rawValue: event.migrationID), MigrationSnapshot(wire: event))
-    case .migrationTransferred(let event): self = .transferred(MigrationID(rawValue: event.migrationID))
-    case .migrationLoaded(let event): self = .loaded(MigrationID(rawValue: event.migrationID))
-    case .migrationCaughtUp(let event):
-      self = .caughtUp(MigrationID(rawValue: event.migrationID), shardIndex: event.shardIndex)
-    case .migrationWritesCut(let event): self = .writesCut(MigrationID(rawValue: event.migrationID))
-    case .tabletRouted(let event): self = .routed(TabletRoute(wire: event))
-    case .migrationFinishing(let event): self = .finishing(MigrationID(rawValue: event.migrationID))
-    case .migrationSourceDropped(let event): self = .sourceDropped(MigrationID(rawValue: event.migrationID))
-    case .migrationPaused(let event):
-      self = .paused(MigrationID(rawValue: event.migrationID), reason: event.reason)
-    case .migrationResumed(let event): self = .resumed(MigrationID(rawValue: event.migrationID))
-    case .migrationRetried(let event):
-      self = .retried(
-        MigrationID(rawValue: event.migrationID), attempt: event.attempt,
-        resumesAt: try MigrationPhase(wire: event.resumesAt), reason: event.reason)
-    case .migrationFailed(let event):
-      self = .failed(MigrationID(rawValue: event.migrationID), reason: event.reason)
-    case .migrationRolledBack(let event): self = .rolledBack(MigrationID(rawValue: event.migrationID))
-    case .migrationReversed(let event):
-      self = .reversed(MigrationID(rawValue: event.migrationID), reason: event.reason)
-    case .migrationReverseRequested(let event):
-      self = .reverseRequested(MigrationID(rawValue: event.migrationID), reason: event.reason)
-    case .migrationReverseGivenUp(let event):
-      self = .reverseGivenUp(MigrationID(rawValue: event.migrationID), isLost: event.lost, reason: event.reason)
-    case .migrationProgressed(let event):
-      self = .progressed(MigrationID(rawValue: event.migrationID), MigrationProgress(wire: event.progress))
-    case .migrationAbandoned(let event): self = .abandoned(MigrationID(rawValue: event.migrationID))
-    default: return nil
-    }
-  }
 }
 
 extension MigrationPhase {

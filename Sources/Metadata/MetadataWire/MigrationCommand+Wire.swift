@@ -74,44 +74,6 @@ extension MigrationCommand {
     }
   }
 
-  /// nil: not a command about migrations.
-  init?(wire: Kunlog_Metadata_V1_Command.OneOf_Kind) throws(WireError) {
-    switch wire {
-    case .planMigration(let command):
-      self = .plan(
-        TabletID(rawValue: command.tabletID), target: ShardID(rawValue: command.targetShardID),
-        epoch: command.epoch == 0 ? nil : command.epoch,
-        maximumRetries: command.hasMaximumRetries ? command.maximumRetries : nil, reason: command.reason,
-        options: try MigrationOptions(wire: command.options))
-    case .advanceMigration(let command):
-      self = .advance(
-        MigrationID(rawValue: command.migrationID), attempt: command.attempt, try MigrationStep(wire: command.step))
-    case .pauseMigration(let command):
-      self = .pause(MigrationID(rawValue: command.migrationID), reason: command.reason)
-    case .resumeMigration(let command): self = .resume(MigrationID(rawValue: command.migrationID))
-    case .retryMigration(let command):
-      self = .retry(
-        MigrationID(rawValue: command.migrationID), attempt: command.attempt,
-        resumesAt: try MigrationPhase(wire: command.resumesAt), reason: command.reason)
-    case .failMigration(let command):
-      self = .fail(MigrationID(rawValue: command.migrationID), reason: command.reason)
-    case .reverseMigration(let command):
-      self = .reverse(MigrationID(rawValue: command.migrationID), reason: command.reason)
-    case .giveUpReverse(let command):
-      self = .giveUpReverse(
-        MigrationID(rawValue: command.migrationID), attempt: command.attempt, isLost: command.lost,
-        reason: command.reason)
-    case .expireCut(let command):
-      self = .expireCut(
-        MigrationID(rawValue: command.migrationID), attempt: command.attempt, reason: command.reason)
-    case .completeMigration(let command): self = .complete(MigrationID(rawValue: command.migrationID))
-    case .reportMigration(let command):
-      self = .report(
-        MigrationID(rawValue: command.migrationID), attempt: command.attempt,
-        MigrationProgress(wire: command.progress))
-    default: return nil
-    }
-  }
 }
 
 extension MigrationStep {
@@ -144,7 +106,7 @@ extension MigrationStep {
     }
   }
 
-  fileprivate init(wire: Kunlog_Metadata_V1_AdvanceMigration.OneOf_Step?) throws(WireError) {
+  init(wire: Kunlog_Metadata_V1_AdvanceMigration.OneOf_Step?) throws(WireError) {
     switch wire {
     case .snapshotTaken(let step):
       self = .snapshotTaken(

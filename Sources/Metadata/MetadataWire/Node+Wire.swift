@@ -25,20 +25,6 @@ extension NodeEvent {
     }
   }
 
-  /// nil: not an event about a node's state.
-  init?(wire: Kunlog_Metadata_V1_Event.OneOf_Kind) {
-    switch wire {
-    case .nodeFailed(let event): self = .failed(NodeID(rawValue: event.nodeID), reason: event.reason)
-    case .nodeReturned(let event): self = .returned(NodeID(rawValue: event.nodeID))
-    case .nodeDrainBegun(let event):
-      self = .drainBegun(NodeID(rawValue: event.nodeID), graceSeconds: event.graceSeconds)
-    case .epochBegun(let event): self = .epochBegun(LoopEpoch(wire: event))
-    case .epochFenced(let event): self = .epochFenced(LoopEpoch(wire: event), reason: event.reason)
-    case .epochRetired(let event): self = .epochRetired(LoopEpoch(wire: event))
-    case .nodeLoopsSet(let event): self = .loopsSet(NodeID(rawValue: event.nodeID), count: Int(event.loops))
-    default: return nil
-    }
-  }
 }
 
 extension NodeCommand {
@@ -65,20 +51,6 @@ extension NodeCommand {
     }
   }
 
-  /// nil: not a command about a node's state.
-  init?(wire: Kunlog_Metadata_V1_Command.OneOf_Kind) {
-    switch wire {
-    case .markNodeFailed(let command): self = .markFailed(NodeID(rawValue: command.nodeID), reason: command.reason)
-    case .markNodeWell(let command): self = .markWell(NodeID(rawValue: command.nodeID))
-    case .drainNode(let command):
-      self = .drain(NodeID(rawValue: command.nodeID), graceSeconds: command.graceSeconds)
-    case .beginEpoch(let command): self = .beginEpoch(loop: NodeID(rawValue: command.loopID))
-    case .fenceEpoch(let command): self = .fenceEpoch(command.epoch, reason: command.reason)
-    case .retireEpoch(let command): self = .retireEpoch(command.epoch)
-    case .setNodeLoops(let command): self = .setLoops(NodeID(rawValue: command.nodeID), count: Int(command.loops))
-    default: return nil
-    }
-  }
 }
 
 extension LoopEpoch {
@@ -86,7 +58,7 @@ extension LoopEpoch {
     .with { ($0.loopID, $0.epoch, $0.reason) = (loop.rawValue, number, reason) }
   }
 
-  fileprivate init(wire: Kunlog_Metadata_V1_LoopEpoch) {
+  init(wire: Kunlog_Metadata_V1_LoopEpoch) {
     self.init(loop: NodeID(rawValue: wire.loopID), number: wire.epoch)
   }
 }

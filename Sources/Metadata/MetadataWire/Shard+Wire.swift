@@ -23,19 +23,6 @@ extension ShardEvent {
     }
   }
 
-  /// nil: not an event about the life cycle of shards.
-  init?(wire: Kunlog_Metadata_V1_Event.OneOf_Kind) {
-    switch wire {
-    case .shardDrainBegun(let event): self = .drainBegun(ShardID(rawValue: event.shardID), reason: event.reason)
-    case .shardDrainCancelled(let event): self = .drainCancelled(ShardID(rawValue: event.shardID))
-    case .shardRemoved(let event): self = .removed(ShardID(rawValue: event.shardID))
-    case .shardClassSet(let event):
-      self = .classSet(ShardID(rawValue: event.shardID), namedClass(event.shardClass))
-    case .shardFullsyncSet(let event):
-      self = .fullsyncSet(ShardID(rawValue: event.shardID), Fullsync(wire: event.fullsync))
-    default: return nil
-    }
-  }
 }
 
 extension ShardCommand {
@@ -66,21 +53,6 @@ extension ShardCommand {
     }
   }
 
-  /// nil: not a command about the life cycle of shards.
-  init?(wire: Kunlog_Metadata_V1_Command.OneOf_Kind) {
-    switch wire {
-    case .drainShard(let command): self = .drain(ShardID(rawValue: command.shardID), reason: command.reason)
-    case .undrainShard(let command): self = .undrain(ShardID(rawValue: command.shardID))
-    case .removeShard(let command): self = .remove(ShardID(rawValue: command.shardID))
-    case .removeReplica(let command):
-      self = .removeReplica(ShardID(rawValue: command.shardID), NodeID(rawValue: command.nodeID))
-    case .setShardClass(let command):
-      self = .setClass(ShardID(rawValue: command.shardID), namedClass(command.shardClass))
-    case .setShardFullsync(let command):
-      self = .setFullsync(ShardID(rawValue: command.shardID), Fullsync(wire: command.fullsync))
-    default: return nil
-    }
-  }
 }
 
 extension Fullsync {

@@ -13,18 +13,6 @@ extension StreamEvent {
     }
   }
 
-  /// nil: an event of another family.
-  init?(wire: Kunlog_Metadata_V1_Event.OneOf_Kind) throws(WireError) {
-    switch wire {
-    case .slotSet(let slot): self = .slotSet(ReplicationSlot(wire: slot))
-    case .slotAdvanced(let event):
-      self = .slotAdvanced(event.name, StreamPosition(wire: event.position), confirmedLSN: event.confirmedLsn)
-    case .slotDropped(let event): self = .slotDropped(event.name)
-    case .importSet(let state): self = .importSet(try Import(wire: state))
-    case .importProgressed(let progress): self = .importProgressed(progress.name, Import.Progress(wire: progress))
-    default: return nil
-    }
-  }
 }
 
 extension StreamCommand {
@@ -58,33 +46,9 @@ extension StreamCommand {
     }
   }
 
-  /// nil: a command of another family.
-  init?(wire: Kunlog_Metadata_V1_Command.OneOf_Kind) throws(WireError) {
-    switch wire {
-    case .createSlot(let slot): self = .createSlot(ReplicationSlot(wire: slot))
-    case .holdSlot(let claim):
-      self = .holdSlot(
-        claim.name, claim.hasHolder ? ReplicationSlot.Holder(wire: claim.holder) : nil,
-        former: claim.hasFormer ? SessionReference(wire: claim.former) : nil)
-    case .advanceSlot(let progress):
-      self = .advanceSlot(
-        progress.name, StreamPosition(wire: progress.position), confirmedLSN: progress.confirmedLsn,
-        by: SessionReference(wire: progress.session))
-    case .invalidateSlot(let command): self = .invalidateSlot(command.name, reason: command.reason)
-    case .dropSlot(let claim):
-      self = .dropSlot(claim.name, former: claim.hasFormer ? SessionReference(wire: claim.former) : nil)
-    case .planImport(let plan): self = .planImport(ImportPlan(wire: plan))
-    case .requestImport(let command): self = .requestImport(command.name, try named(command.request))
-    case .reportImport(let report):
-      self = .reportImport(
-        report.progress.name, try named(report.phase), Import.Progress(wire: report.progress), problem: report.problem,
-        pauses: report.pauses)
-    default: return nil
-    }
-  }
 }
 
-private func named<Value: RawRepresentable<String>>(_ name: String) throws(WireError) -> Value {
+func wireCase<Value: RawRepresentable<String>>(_ name: String) throws(WireError) -> Value {
   guard let value = Value(rawValue: name) else { throw .malformed("import: unknown state or request \"\(name)\"") }
   return value
 }
@@ -94,7 +58,7 @@ extension ReplicationSlot.Holder {
     .with { ($0.session, $0.processID) = (session.wire, processID) }
   }
 
-  fileprivate init(wire: Kunlog_Metadata_V1_SlotHolder) {
+  init(wire: Kunlog_Metadata_V1_SlotHolder) {
     self.init(SessionReference(wire: wire.session), processID: wire.processID)
   }
 }
@@ -109,7 +73,7 @@ extension ReplicationSlot {
     }
   }
 
-  fileprivate init(wire: Kunlog_Metadata_V1_ReplicationSlot) {
+  init(wire: Kunlog_Metadata_V1_ReplicationSlot) {
     self.init(
       name: wire.name, databaseID: ObjectID(rawValue: wire.databaseID), isTemporary: wire.isTemporary,
       holder: wire.hasHolder ? Holder(wire: wire.holder) : nil)
@@ -131,7 +95,7 @@ extension StreamPosition {
     }
   }
 
-  fileprivate init(wire: Kunlog_Metadata_V1_StreamPosition) {
+  init(wire: Kunlog_Metadata_V1_StreamPosition) {
     self.init(
       lsn: wire.lsn, timestamp: Timestamp(metadataIndex: wire.metadataIndex, microseconds: wire.microseconds),
       places: [:])
@@ -152,7 +116,7 @@ extension ImportPlan {
     }
   }
 
-  fileprivate init(wire: Kunlog_Metadata_V1_ImportPlan) {
+  init(wire: Kunlog_Metadata_V1_ImportPlan) {
     self.init(name: wire.name, source: wire.source, database: wire.database, owner: wire.owner)
     (standby, passwordFile, tables, keepsSource) = (wire.standby, wire.passwordFile, wire.tables, wire.keepsSource)
     dumpFolder = wire.dumpFolder
@@ -168,7 +132,7 @@ extension Import.Progress {
     }
   }
 
-  fileprivate init(wire: Kunlog_Metadata_V1_ImportProgress) {
+  init(wire: Kunlog_Metadata_V1_ImportProgress) {
     self.init()
     (bytes, totalBytes, rows, bytesPerSecond) = (wire.bytes, wire.totalBytes, wire.rows, wire.bytesPerSecond)
     (lagMilliseconds, stopMilliseconds) = (wire.lagMilliseconds, wire.stopMilliseconds)
@@ -183,10 +147,10 @@ extension Import {
     }
   }
 
-  fileprivate init(wire: Kunlog_Metadata_V1_Import) throws(WireError) {
+  init(wire: Kunlog_Metadata_V1_Import) throws(WireError) {
     self.init(ImportPlan(wire: wire.plan))
-    phase = try named(wire.phase)
-    if !wire.request.isEmpty { request = try named(wire.request) as Request }
+    phase = try wireCase(wire.phase)
+    if !wire.request.isEmpty { request = try wireCase(wire.request) as Request }
     (isPaused, problem, progress) = (wire.isPaused, wire.problem, Progress(wire: wire.progress))
   }
 }

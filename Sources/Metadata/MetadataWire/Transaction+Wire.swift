@@ -69,22 +69,6 @@ extension TransactionEvent {
     }
   }
 
-  /// nil: not an event about transactions.
-  init?(wire: Kunlog_Metadata_V1_Event.OneOf_Kind) throws(WireError) {
-    switch wire {
-    case .transactionDecided(let event):
-      self = .decided(
-        GlobalTransactionID(wire: event.id), try TransactionOutcome(wire: event.outcome),
-        participants: event.participants.map(ShardID.init))
-    case .transactionResolved(let event): self = .resolved(GlobalTransactionID(wire: event.id))
-    case .transactionsSettled(let event): self = .settled(before: GlobalTransactionID(wire: event.before))
-    case .definitionsAdded(let event):
-      self = .definitionsAdded(GlobalTransactionID(wire: event.id), try mapped(event.events, Event.init(wire:)))
-    case .definitionsUndone(let event):
-      self = .definitionsUndone(GlobalTransactionID(wire: event.id), after: event.afterIndex)
-    default: return nil
-    }
-  }
 }
 
 extension TransactionCommand {
@@ -114,22 +98,6 @@ extension TransactionCommand {
     }
   }
 
-  /// nil: not a command about transactions.
-  init?(wire: Kunlog_Metadata_V1_Command.OneOf_Kind) throws(WireError) {
-    switch wire {
-    case .decideTransaction(let command):
-      self = .decide(
-        GlobalTransactionID(wire: command.id), try TransactionOutcome(wire: command.outcome),
-        participants: command.participants.map(ShardID.init))
-    case .resolveTransaction(let command): self = .resolve(GlobalTransactionID(wire: command.id))
-    case .settleTransactions(let command): self = .settle(before: GlobalTransactionID(wire: command.before))
-    case .addDefinitions(let command):
-      self = .addDefinitions(GlobalTransactionID(wire: command.id), try mapped(command.commands, Command.init(wire:)))
-    case .undoDefinitions(let command):
-      self = .undoDefinitions(GlobalTransactionID(wire: command.id), after: command.afterIndex)
-    default: return nil
-    }
-  }
 }
 
 extension TransactionTable {

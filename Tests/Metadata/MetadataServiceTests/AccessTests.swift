@@ -18,7 +18,7 @@ struct AccessTests {
     #expect(table.cells.keys.sorted() == CommandKind.allCases.map(\.rawValue).sorted())
     for kind in CommandKind.allCases {
       for role in AccessRole.allCases {
-        let rule = AccessPolicy.rule(kind)
+        let rule = sample(kind).header
         let cell =
           rule.always.contains(AccessRoles(role)) ? "yes" : rule.own.contains(AccessRoles(role)) ? "own" : "–"
         #expect(table.cells[kind.rawValue]?[role.rawValue] == cell, "\(kind.rawValue) of \(role.rawValue)")

@@ -240,3 +240,22 @@ private let goldenStreams: [StreamEvent] = {
     .importProgressed("shop", state.progress),
   ]
 }()
+
+private func typedAttachmentSamples(_ object: ObjectID) -> [Event] {
+  let column = TableStatistics.Column(name: "a", distinctCount: 3, nullCount: 1, widthBytes: 8)
+  let properties: [Property] = [
+    .rowSecurity(.forced), .role(.validUntil(86_400_000_000)),
+    .inheritance(.parent(ObjectID(rawValue: 16_390), position: 2)),
+    .statistics(TableStatistics(rowCount: 7, timeMicroseconds: 9, isAutomatic: true, columns: [column])),
+    .setting(name: "work_mem", value: "8MB"),
+  ]
+  let publications = [
+    Attachment(of: object, name: "feed", .publication(Publication())),
+    Attachment(of: object, name: "feed", .membership(.init(attributes: [1, 3], filter: "a > 1"))),
+  ]
+  return (properties.map { Attachment(of: object, $0) } + publications).flatMap { given -> [Event] in
+    var attachment = given.written(at: 19)
+    attachment.id = ObjectID(rawValue: 16_500)
+    return [.attachment(.set(attachment)), .attachment(.dropped(attachment))]
+  }
+}

@@ -1,69 +1,12 @@
-/// Access rules: the table of docs/reference/access.md, which a test compares with this.
+/// Who may append a command or call a method. A test compares the rules with docs/reference/access.md.
 package enum AccessPolicy {
-  /// The roles that may append a command.
-  package struct Rule: Sendable, Hashable {
-    /// For any object.
-    package var always: AccessRoles
-    /// Only for the caller's own node.
-    package var own: AccessRoles = []
-  }
-
-  /// The rule for a kind of command. A new kind needs a decision here and a row in docs/reference/access.md.
-  package static func rule(_ kind: CommandKind) -> Rule {
-    switch kind {
-    case .createCluster, .setAccessSetting: Rule(always: .admin)
-    case .setSetting: Rule(always: [.admin, .operator], own: .manager)
-    case .raiseFeatureLevel, .removeNode, .drainShard, .undrainShard, .removeShard,
-      .setShardClass, .setShardFullsync, .drainNode:
-      Rule(always: [.admin, .operator])
-    case .registerNode, .updateNodeAddress: Rule(always: [.admin, .operator], own: .nodes)
-    case .recordNote: Rule(always: [.meta, .storage, .manager, .admin, .operator])
-    case .createShard: Rule(always: [.manager, .admin, .operator])
-    // A shard's leader reports its members.
-    case .addReplica, .removeReplica: Rule(always: [.storage, .manager, .admin, .operator])
-    case .markNodeFailed, .markNodeWell: Rule(always: [.manager, .admin])
-    case .createSchema, .dropSchema, .createDatabase, .dropDatabase, .createTemporarySchema, .setComment,
-      .createTable, .dropTables, .truncateTables, .setTableOptions, .alterTable,
-      .alterObject, .createIndex, .dropIndexes, .createSequence, .alterSequence, .dropSequences, .reserveSequence,
-      .setSequenceValue, .createView,
-      .dropViews,
-      .createRole, .alterRole, .dropRole, .grantPrivileges, .revokePrivileges, .grantRoles, .revokeRoles,
-      .createMaterializedView, .refreshMaterializedView, .dropMaterializedViews, .createFunction, .alterFunction,
-      .setAttachment, .dropAttachment, .dropFunctions,
-      .createType, .replaceType, .dropTypes, .createExtension, .dropExtensions:
-      Rule(always: [.compute, .admin])
-    case .decideTransaction: Rule(always: [.manager, .admin, .operator], own: [.compute, .storage])
-    case .resolveTransaction, .settleTransactions: Rule(always: [.manager, .admin, .operator], own: .compute)
-    case .addDefinitions, .undoDefinitions, .setNodeLoops, .beginEpoch: Rule(always: .admin, own: .compute)
-    case .fenceEpoch, .retireEpoch: Rule(always: [.compute, .admin])
-    case .electManager: Rule(always: .admin, own: .manager)
-    case .resignManager: Rule(always: [.manager, .admin, .operator])
-    case .planSchemaChange: Rule(always: [.compute, .manager, .admin])
-    case .stateSchemaChange: Rule(always: [.compute, .admin])
-    // Shards copy rows for it. Compute nodes carry the statement out.
-    case .completeSchemaChangeStep: Rule(always: [.storage, .compute, .manager, .admin])
-    case .failSchemaChange: Rule(always: [.storage, .compute, .manager, .admin, .operator])
-    case .pauseSchemaChange, .resumeSchemaChange: Rule(always: [.manager, .admin, .operator])
-    case .advanceMigration, .reportMigration, .reportImport: Rule(always: [.manager, .admin])
-    case .createSlot, .holdSlot, .advanceSlot, .dropSlot: Rule(always: [.compute, .admin])
-    case .invalidateSlot: Rule(always: [.storage, .compute, .admin])
-    // An import writes as a superuser, and makes a manager read a password's file.
-    case .planImport: Rule(always: .admin)
-    case .requestImport: Rule(always: [.admin, .operator])
-    // A shard may lift a fence that no manager ends: this can only undo a cut.
-    case .expireCut: Rule(always: [.storage, .manager, .admin])
-    case .planMigration, .pauseMigration, .resumeMigration, .retryMigration, .failMigration, .reverseMigration,
-      .giveUpReverse, .completeMigration:
-      Rule(always: [.manager, .admin, .operator])
-    }
-  }
 
   /// Whether the caller may append the command.
   package static func allows(_ command: Command, _ caller: AccessIdentity) -> Bool {
     if case .transaction(.addDefinitions(_, let commands)) = command {
       guard commands.allSatisfy({ allows($0, caller) }) else { return false }
     }
-    let rule = rule(command.kind)
+    let rule = command.header
     if !rule.always.isDisjoint(with: caller.roles) { return true }
     return !rule.own.isDisjoint(with: caller.roles) && isOwn(command, caller)
   }
@@ -88,7 +31,7 @@ package enum AccessPolicy {
 
   /// The message for a refused command: who, what, and what to do.
   package static func refusal(_ command: Command, _ caller: AccessIdentity) -> String {
-    let rule = rule(command.kind)
+    let rule = command.header
     let own = rule.own.isEmpty ? "" : " (and, for its own node, \(rule.own.text))"
     return "\(caller.text) may not append \(command.kind.rawValue): that is for \(rule.always.text)\(own). \(hint)"
   }

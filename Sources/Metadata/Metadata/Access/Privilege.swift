@@ -168,38 +168,3 @@ package struct RoleMembership: Sendable, Hashable {
     self.isAdmin = isAdmin
   }
 }
-
-/// Events about privileges (privilege.proto). Since feature level 3.
-package enum PrivilegeEvent: Sendable, Hashable {
-  /// All privileges of the grantee on the object from now on; empty: the entry is removed.
-  case changed(PrivilegeGrant)
-  case roleGranted(RoleMembership)
-  case roleRevoked(role: ObjectID, member: ObjectID)
-
-  /// See `Event.kind`.
-  package var kind: String {
-    switch self {
-    case .changed: "PrivilegesChanged"
-    case .roleGranted: "RoleGranted"
-    case .roleRevoked: "RoleRevoked"
-    }
-  }
-
-  /// All kinds.
-  package static let kinds = ["PrivilegesChanged", "RoleGranted", "RoleRevoked"]
-}
-
-/// Commands about privileges (privilege.proto).
-package enum PrivilegeCommand: Sendable, Hashable {
-  /// `privileges` nil: all that the object's kind has. Grantees: nil is PUBLIC.
-  case grant(
-    Privileges?, on: [ObjectID], to: [ObjectID?], withGrantOption: Bool, scope: PrivilegeScope = .object,
-    grantor: ObjectID? = nil)
-  /// Revokes what this grantor has granted. `grantOptionOnly`: the privileges remain, but can no longer be granted to
-  /// others. `isCascade`: what the grantees have passed on goes too; without it, that is a reason to refuse.
-  case revoke(
-    Privileges?, on: [ObjectID], from: [ObjectID?], grantOptionOnly: Bool, scope: PrivilegeScope = .object,
-    grantor: ObjectID? = nil, isCascade: Bool = false)
-  case grantRoles([ObjectID], to: [ObjectID], withAdminOption: Bool)
-  case revokeRoles([ObjectID], from: [ObjectID], adminOptionOnly: Bool)
-}

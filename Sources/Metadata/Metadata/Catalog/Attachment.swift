@@ -11,14 +11,20 @@ package struct Attachment: Sendable, Hashable {
   }
 
   /// The groups of attachments that have events of their own, such as `RowSecuritySet` and `RowSecurityDropped`.
-  package enum Topic: String, Sendable, CaseIterable {
-    case rowSecurity = "RowSecurity"
-    case roleAttribute = "RoleAttribute"
-    case inheritance = "Inheritance"
-    case statistics = "Statistics"
-    case publication = "Publication"
-    case publicationMember = "PublicationMember"
-    case property = "Property"
+  package enum Topic: Sendable {
+    case rowSecurity, roleAttribute, inheritance, statistics, publication, publicationMember, property
+
+    var kinds: (set: EventKind, dropped: EventKind) {
+      switch self {
+      case .rowSecurity: (.rowSecuritySet, .rowSecurityDropped)
+      case .roleAttribute: (.roleAttributeSet, .roleAttributeDropped)
+      case .inheritance: (.inheritanceSet, .inheritanceDropped)
+      case .statistics: (.statisticsSet, .statisticsDropped)
+      case .publication: (.publicationSet, .publicationDropped)
+      case .publicationMember: (.publicationMemberSet, .publicationMemberDropped)
+      case .property: (.propertySet, .propertyDropped)
+      }
+    }
   }
 
   /// In a command, 0 asks for a new one; a property or option then takes the place of one with its name.
@@ -142,47 +148,6 @@ package struct Policy: Sendable, Hashable {
   package init(command: String, isPermissive: Bool) { (self.command, self.isPermissive) = (command, isPermissive) }
 }
 
-/// Both the command and its event (attachment.proto).
-package enum AttachmentChange: Sendable, Hashable {
-  case set(Attachment)
-  case drop(ObjectID, parentID: ObjectID)
-  /// The event for `drop` of an attachment with a topic. Since feature level 19.
-  case dropped(Attachment)
-
-  package var id: ObjectID {
-    switch self {
-    case .set(let attachment), .dropped(let attachment): attachment.id
-    case .drop(let id, _): id
-    }
-  }
-
-  package var parentID: ObjectID {
-    switch self {
-    case .set(let attachment), .dropped(let attachment): attachment.parentID
-    case .drop(_, let parentID): parentID
-    }
-  }
-
-  /// nil for `AttachmentSet` and `AttachmentDropped`.
-  package var topic: Attachment.Topic? {
-    switch self {
-    case .set(let attachment), .dropped(let attachment): attachment.isTyped ? attachment.topic : nil
-    case .drop: nil
-    }
-  }
-
-  /// See `Event.kind`.
-  package var kind: String {
-    let noun = topic?.rawValue ?? "Attachment"
-    if case .set = self { return noun + "Set" }
-    return noun + "Dropped"
-  }
-
-  package static let kinds = (["Attachment"] + Attachment.Topic.allCases.map(\.rawValue)).flatMap {
-    [$0 + "Set", $0 + "Dropped"]
-  }
-}
-
 extension Image {
   package func attachment(_ kind: String, named name: String, of parent: ObjectID) -> Attachment? {
     attachments[parent]?.first { $0.name == name && $0.kind == kind }
@@ -209,31 +174,4 @@ extension Image {
   /// By id.
   package var allAttachments: [Attachment] { attachments.values.flatMap { $0 }.sorted { $0.id < $1.id } }
 
-  mutating func apply(_ change: AttachmentChange) {
-    var list = attachments[change.parentID] ?? []
-    switch change {
-    case .set(let attachment):
-      list = (list.filter { $0.id != attachment.id } + [attachment]).sorted { ($0.name, $0.id) < ($1.name, $1.id) }
-      reserve(attachment.id)
-    case .drop, .dropped:
-      list.removeAll { $0.id == change.id }
-      comments[change.id] = nil
-    }
-    attachments[change.parentID] = list.isEmpty ? nil : list
-  }
-
-  /// Forgets what belongs to an object that is dropped.
-  mutating func forgetParts(of id: ObjectID) {
-    for attachment in attachments[id] ?? [] { apply(.drop(attachment.id, parentID: id)) }
-    if comments[id] != nil { comments[id] = nil }
-  }
-
-  /// Events that lead from the attachments of an older image to these.
-  func attachmentEvents(since older: Image) -> [Event] {
-    let gone = older.allAttachments.filter { old in
-      exists(old.parentID) && attachments[old.parentID]?.contains { $0.id == old.id } != true
-    }
-    return gone.map { $0.removal(at: featureLevel) }
-      + allAttachments.filter { older.attachments[$0.parentID]?.contains($0) != true }.map { .attachment(.set($0)) }
-  }
 }

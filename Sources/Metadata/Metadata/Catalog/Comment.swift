@@ -28,41 +28,9 @@ extension Image {
     comments[id]?.first { $0.subject == subject }?.text
   }
 
-  mutating func apply(_ comment: Comment) {
-    var list = (comments[comment.objectID] ?? []).filter { $0.subject != comment.subject }
-    if comment.text != nil { list.append(comment) }
-    comments[comment.objectID] = list.isEmpty ? nil : list.sorted { $0.subject.order < $1.subject.order }
-  }
-
-  /// Events that lead from the comments of an older image to these.
-  func commentEvents(since older: Image) -> [Event] {
-    var events: [Event] = []
-    for (id, list) in older.comments.sorted(by: { $0.key < $1.key }) where exists(id) {
-      for old in list where comment(on: id, old.subject) == nil {
-        events.append(.commentChanged(Comment(objectID: id, subject: old.subject, text: nil)))
-      }
-    }
-    for (id, list) in comments.sorted(by: { $0.key < $1.key }) where older.comments[id] != list {
-      for comment in list where older.comment(on: id, comment.subject) != comment.text {
-        events.append(.commentChanged(comment))
-      }
-    }
-    return events
-  }
-
   /// Whether there is an object on which a comment can be.
   package func exists(_ id: ObjectID) -> Bool {
     relation(id) != nil || schemas[id] != nil || databases[id] != nil || roles[id] != nil || functions[id] != nil
       || types[id] != nil || extensions[id] != nil || attachments.values.contains { $0.contains { $0.id == id } }
-  }
-}
-
-extension Comment.Subject {
-  fileprivate var order: (Int, Int, String) {
-    switch self {
-    case .object: (0, 0, "")
-    case .column(let number): (1, number, "")
-    case .constraint(let name): (2, 0, name)
-    }
   }
 }

@@ -128,24 +128,4 @@ extension Image {
     }
   }
 
-  /// Updates what is derived from a table's foreign keys.
-  mutating func link(_ table: TableDefinition) {
-    for key in table.foreignKeys {
-      tableOfForeignKey[key.id] = table.id
-      if key.id >= nextObjectID { nextObjectID = ObjectID(rawValue: key.id.rawValue &+ 1) }
-      var list = referencingTables[key.referencedTableID] ?? []
-      guard !list.contains(table.id) else { continue }
-      list.insert(table.id, at: list.firstIndex { $0 > table.id } ?? list.endIndex)
-      referencingTables[key.referencedTableID] = list
-    }
-  }
-
-  mutating func unlink(_ table: TableDefinition) {
-    for key in table.foreignKeys {
-      tableOfForeignKey[key.id] = nil
-      guard var list = referencingTables[key.referencedTableID] else { continue }
-      list.removeAll { $0 == table.id }
-      referencingTables[key.referencedTableID] = list.isEmpty ? nil : list
-    }
-  }
 }

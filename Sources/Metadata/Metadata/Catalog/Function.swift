@@ -118,35 +118,6 @@ package struct FunctionKey: Sendable, Hashable {
   }
 }
 
-/// Events about functions (function.proto). Since feature level 3.
-package enum FunctionEvent: Sendable, Hashable {
-  case created(FunctionDefinition)
-  /// The complete new definition, with the same id.
-  case replaced(FunctionDefinition)
-  case dropped(ObjectID)
-
-  /// See `Event.kind`.
-  package var kind: String {
-    switch self {
-    case .created: "FunctionCreated"
-    case .replaced: "FunctionReplaced"
-    case .dropped: "FunctionDropped"
-    }
-  }
-
-  /// All kinds.
-  package static let kinds = ["FunctionCreated", "FunctionReplaced", "FunctionDropped"]
-}
-
-/// Commands about functions (function.proto).
-package enum FunctionCommand: Sendable, Hashable {
-  /// The definition's id is ignored: the function gets a new one, or keeps that of the replaced one.
-  case create(FunctionDefinition, orReplace: Bool)
-  /// The whole new definition of the function with its id.
-  case alter(FunctionDefinition)
-  case drop([ObjectID], isCascade: Bool = false)
-}
-
 extension SQLType {
   /// In a function's definition: the relation whose rows, or arrays of rows, it stands for.
   package var rowRelation: ObjectID? {

@@ -19,31 +19,3 @@ package struct MaterializedViewDefinition: Sendable, Hashable {
     self.refreshedIndex = refreshedIndex
   }
 }
-
-/// Events about materialized views (materialized_view.proto). Since feature level 3.
-package enum MaterializedViewEvent: Sendable, Hashable {
-  /// The table, created by the record's previous event, contains the rows of a query. The view ends with the table.
-  case created(MaterializedViewDefinition)
-  /// Its rows were replaced with those of the query as of an index of the log, or removed.
-  case refreshed(tableID: ObjectID, isPopulated: Bool, asOf: UInt64)
-
-  /// See `Event.kind`.
-  package var kind: String {
-    switch self {
-    case .created: "MaterializedViewCreated"
-    case .refreshed: "MaterializedViewRefreshed"
-    }
-  }
-
-  /// All kinds.
-  package static let kinds = ["MaterializedViewCreated", "MaterializedViewRefreshed"]
-}
-
-/// Commands about materialized views (materialized_view.proto).
-package enum MaterializedViewCommand: Sendable, Hashable {
-  /// Without the table's id.
-  case create(TableDraft, query: String, dependencies: [ObjectID])
-  /// Its rows have been replaced (or removed, if `isPopulated` is false) by a transaction on its shard.
-  case refresh(ObjectID, isPopulated: Bool, asOf: UInt64)
-  case drop([ObjectID], isCascade: Bool)
-}

@@ -89,7 +89,7 @@ package indirect enum Command: Sendable, Hashable {
 }
 
 extension Command {
-  /// The required feature level, and the name of the feature for a refusal; nil: any.
+  /// The required feature level, and the feature's name for a refusal. Without one, the levels of its events decide.
   package var requirement: (level: UInt32, what: String)? {
     switch self {
     case .recordNote: (FeatureLevel.notes, "notes")

@@ -27,297 +27,107 @@ extension Image {
 
   /// Applies one event; `recordIndex` becomes the version of the objects that it changes.
   package mutating func apply(_ event: Event, at recordIndex: UInt64) {
-    switch event.family {
-    case .cluster: applyCluster(event)
-    case .nodes: applyNodes(event)
-    case .shards: applyShards(event)
-    case .catalog: applyCatalog(event, at: recordIndex)
-    case .roles: applyRoles(event, at: recordIndex)
-    case .placement: applyPlacement(event)
-    case .notes:
-      guard case .noteRecorded(let topic, _) = event else { return }
-      notes[topic, default: NoteTopic()].add(at: recordIndex)
-    case .transactions:
-      guard case .transaction(let event) = event else { return }
-      if case .definitionsAdded(let id, let events) = event { return define(events, in: id, at: recordIndex) }
-      transactions.apply(event, at: recordIndex)
-    case .managers:
-      if case .manager(let event) = event { manager.apply(event, at: recordIndex) }
-    case .migrations:
-      guard case .migration(let event) = event else { return }
-      migrations.apply(event, at: recordIndex)
-      if case .routed(let route) = event { apply(route) }
-      if case .planned(let plan) = event, let last = plan.options.reshaping?.products.last {
-        nextTabletID = max(nextTabletID, TabletID(rawValue: last.tabletID.rawValue &+ 1))
-      }
-    case .sagas:
-      if case .schemaChange(let event) = event { schemaChanges.apply(event, at: recordIndex) }
-    case .streams:
-      if case .stream(let event) = event { streams.apply(event) }
+    switch pass(event, at: recordIndex) {
+    case .nothing: break
+    case .changed(let id):
+      versions[id] = recordIndex
+      reserve(id)
+    case .dropped(let id): parts.forget(id)
     }
   }
 
-  private mutating func applyCluster(_ event: Event) {
+  /// Passes an event to its part.
+  private mutating func pass(_ event: Event, at index: UInt64) -> AppliedChange {
     switch event {
-    case .clusterCreated(let id, let name, let level):
-      clusterID = id
-      clusterName = name
-      featureLevel = level
+    case .clusterCreated(let id, let name, let level): (clusterID, clusterName, featureLevel) = (id, name, level)
     case .featureLevelRaised(let level): featureLevel = level
-    case .settingChanged(let name, let value): settings[name] = value
     case .clusterRestored(let restored):
-      clusterID = restored.clusterID
-      clusterName = restored.name
+      (clusterID, clusterName) = (restored.clusterID, restored.name)
       streams.restore()
-    default: break
-    }
-  }
-
-  private mutating func applyNodes(_ event: Event) {
-    switch event {
+    case .settingChanged(let name, let value): settings[name] = value
+    case .noteRecorded(let topic, _): notes[topic, default: NoteTopic()].add(at: index)
     case .nodeRegistered(let node): nodes[node.id] = node
     case .nodeAddressChanged(let id, let host, let port, let postgresPort):
-      nodes[id]?.host = host
-      nodes[id]?.port = port
-      nodes[id]?.postgresPort = postgresPort
-    case .nodeRemoved(let id):
-      nodes[id] = nil
-      removedNodes.insert(id)
-    case .node(.failed(let id, let reason)): nodes[id]?.failure = reason
-    case .node(.returned(let id)): nodes[id]?.failure = nil
-    case .node(.drainBegun(let id, let seconds)): nodes[id]?.drainSeconds = seconds
-    case .node(.loopsSet(let id, let count)): nodes[id]?.loopCount = count
-    case .node(let event): epochs.apply(event)
-    default: break
-    }
-  }
-
-  private mutating func applyShards(_ event: Event) {
-    switch event {
+      parts.nodes.move(id, to: host, port: port, postgresPort: postgresPort)
+    case .nodeRemoved(let id): parts.nodes.remove(id)
+    case .node(let event): event.apply(to: &self)
     case .shardCreated(let shard): shards[shard.id] = shard
-    case .replicaAdded(let id, let node):
-      guard var shard = shards[id], !shard.replicas.contains(node) else { return }
-      shard.replicas.append(node)
-      shards[id] = shard
-    case .replicaRemoved(let id, let node):
-      guard var shard = shards[id] else { return }
-      shard.replicas.removeAll { $0 == node }
-      shards[id] = shard
-    case .shard(.drainBegun(let id, _)): shards[id]?.isDraining = true
-    case .shard(.drainCancelled(let id)): shards[id]?.isDraining = false
-    case .shard(.classSet(let id, let name)): shards[id]?.shardClass = name
-    case .shard(.fullsyncSet(let id, let fullsync)): shards[id]?.fullsync = fullsync
-    case .shard(.removed(let id)):
-      shards[id] = nil
-      removedShards.insert(id)
-    default: break
-    }
-  }
-
-  private mutating func applyRoles(_ event: Event, at recordIndex: UInt64) {
-    switch event {
-    case .roleCreated(let role), .roleAltered(let role):
-      if let old = roles[role.id] { roleNames[old.name] = nil }
-      roles[role.id] = role
-      roleNames[role.name] = role.id
-      touch(role.id, recordIndex)
-    case .roleDropped(let id):
-      guard let role = roles[id] else { return }
-      roles[id] = nil
-      roleNames[role.name] = nil
-      versions[id] = nil
-      forgetParts(of: id)
-    case .privilege(let event): applyPrivilege(event)
-    default: break
-    }
-  }
-
-  private mutating func applyPlacement(_ event: Event) {
-    switch event {
-    case .tabletCreated(let tablet):
-      // It may already exist, if the reader has jumped over its move.
-      removeTablet(tablet.id)
-      tablets[tablet.id] = tablet
-      tabletsOfTable[tablet.tableID] = ((tabletsOfTable[tablet.tableID] ?? []) + [tablet.id]).sorted()
-      if tablet.isMirror { mirrors.insert(tablet.id) }
-      for shard in tablet.holders { tabletCounts[shard, default: 0] += 1 }
-      nextTabletID = max(nextTabletID, TabletID(rawValue: tablet.id.rawValue &+ 1))
-    case .tabletDropped(let id): removeTablet(id)
-    case .tabletCleared(let id, let generation):
-      tablets[id]?.generation = generation
-    default: break
-    }
-  }
-
-  private mutating func removeTablet(_ id: TabletID) {
-    guard let tablet = tablets[id] else { return }
-    tablets[id] = nil
-    let others = (tabletsOfTable[tablet.tableID] ?? []).filter { $0 != id }
-    tabletsOfTable[tablet.tableID] = others.isEmpty ? nil : others
-    if tablet.isMirror { mirrors.remove(id) }
-    for shard in tablet.holders { uncount(shard) }
-  }
-
-  private mutating func apply(_ route: TabletRoute) {
-    guard var tablet = tablets[route.tabletID] else { return }
-    for shard in tablet.holders { uncount(shard) }
-    if tablet.isMirror, let plan = migrations.open[route.migrationID]?.plan {
-      tablet.copies.removeAll { $0 == (plan.options.dropsCopy ? plan.source : route.shardID) }
-      if !plan.options.dropsCopy { tablet.copies.append(route.shardID) }
-      tablet.copies.sort()
-      tablet.shardID = tablet.copies.first ?? route.shardID
-    } else {
-      tablet.shardID = route.shardID
-    }
-    for shard in tablet.holders { tabletCounts[shard, default: 0] += 1 }
-    tablet.epoch = route.epoch
-    tablets[tablet.id] = tablet
-  }
-
-  private mutating func uncount(_ shard: ShardID) {
-    let left = (tabletCounts[shard] ?? 1) - 1
-    tabletCounts[shard] = left > 0 ? left : nil
-  }
-
-  private mutating func applyCatalog(_ event: Event, at recordIndex: UInt64) {
-    switch event {
-    case .databaseCreated(let database), .databaseAltered(let database):
-      databases[database.id] = database
-      touch(database.id, recordIndex)
-    case .databaseDropped(let id):
-      databases[id] = nil
-      versions[id] = nil
-      grants[id] = nil
-      forgetParts(of: id)
-    case .commentChanged(let comment): apply(comment)
-    case .schemaCreated(let schema):
-      schemas[schema.id] = schema
-      schemaNames[schema.key] = schema.id
-      touch(schema.id, recordIndex)
-    case .schemaDropped(let id):
-      guard let schema = schemas[id] else { return }
-      schemas[id] = nil
-      schemaNames[schema.key] = nil
-      versions[id] = nil
-      grants[id] = nil
-      forgetParts(of: id)
-    case .attachment(let change): apply(change)
-    case .function(let event): applyFunction(event, at: recordIndex)
-    case .type(let event): applyType(event, at: recordIndex)
-    case .materializedView(let event): applyMaterializedView(event, at: recordIndex)
-    case .viewCreated(let view), .viewReplaced(let view):
-      if let old = views[view.id] { forgetName(view.id, old.name, in: old.schemaID) }
-      views[view.id] = described(view)
-      name(view.id, view.name, in: view.schemaID)
-      touch(view.id, recordIndex)
-    case .viewDropped(let id):
-      guard let view = views[id] else { return }
-      views[id] = nil
-      unname(id, view.name, in: view.schemaID)
+    case .replicaAdded(let id, let node): parts.shards.addReplica(node, to: id)
+    case .replicaRemoved(let id, let node): parts.shards.removeReplica(node, from: id)
+    case .shard(let event): parts.shards.apply(event)
+    case .roleCreated(let role), .roleAltered(let role): return parts.roles.put(role)
+    case .roleDropped(let id): return parts.roles.drop(id)
+    case .privilege(let event): event.apply(to: &parts)
+    case .databaseCreated(let database), .databaseAltered(let database): return parts.namespaces.put(database)
+    case .databaseDropped(let id): return parts.namespaces.dropDatabase(id)
+    case .schemaCreated(let schema): return parts.namespaces.put(schema)
+    case .schemaAltered(let schema): return parts.alter(schema)
+    case .schemaDropped(let id): return parts.namespaces.dropSchema(id)
+    case .tableCreated(let table): return parts.relations.create(admit(table))
     case .tableAltered(let table, let changesTablets):
-      applyAlteration(table, changesTablets: changesTablets, at: recordIndex)
-    case .indexAltered(let index): applyAlteration(index, at: recordIndex)
-    case .schemaAltered(let schema): applyAlteration(schema, at: recordIndex)
-    case .tableCreated, .tableDropped, .tableOptionsChanged, .columnDefaultChanged, .indexCreated, .indexDropped:
-      applyTable(event, at: recordIndex)
-    default: applySequence(event, at: recordIndex)
+      return parts.relations.alter(admit(table), definitionIndex: changesTablets ? index : nil)
+    case .tableOptionsChanged(let id, let options): return parts.relations.setOptions(options, of: id)
+    case .columnDefaultChanged(let id, let column, let text):
+      return parts.relations.setDefault(text, column: column, of: id)
+    case .tableDropped(let id): return parts.relations.dropTable(id)
+    case .indexCreated(let index): return parts.relations.create(parts.types.described(index))
+    case .indexAltered(let index): return parts.relations.alter(parts.types.described(index))
+    case .indexDropped(let id): return parts.relations.dropIndex(id)
+    case .sequenceCreated(let sequence), .sequenceAltered(let sequence): return parts.relations.put(sequence)
+    case .sequenceReserved(let id, _, let last, _): return parts.relations.advanceSequence(id, to: last)
+    case .sequenceValueSet(let id, let last, let next):
+      return parts.relations.advanceSequence(id, to: last, resumesAt: next)
+    case .sequenceDropped(let id): return parts.relations.dropSequence(id)
+    case .viewCreated(let view), .viewReplaced(let view): return parts.relations.put(parts.types.described(view))
+    case .viewDropped(let id): return parts.relations.dropView(id)
+    case .materializedView(let event): return parts.materializedViews.apply(event, tables: tables)
+    case .function(let event): return parts.functions.apply(event)
+    case .type(let event): return apply(event)
+    case .commentChanged(let comment): parts.comments.put(comment)
+    case .attachment(let change):
+      parts.attachments.apply(change)
+      if case .set = change { reserve(change.id) } else { comments[change.id] = nil }
+    case .tabletCreated(let tablet):
+      parts.tablets.put(tablet)
+      reserve(tablet.id)
+    case .tabletCleared(let id, let generation): tablets[id]?.generation = generation
+    case .tabletDropped(let id): parts.tablets.drop(id)
+    case .migration(let event): apply(event, at: index)
+    case .transaction(.definitionsAdded(let id, let events)): define(events, in: id, at: index)
+    case .transaction(let event): transactions.apply(event, at: index)
+    case .manager(let event): manager.apply(event, at: index)
+    case .schemaChange(let event): schemaChanges.apply(event, at: index)
+    case .stream(let event): streams.apply(event)
     }
+    return .nothing
   }
 
-  private mutating func applyTable(_ event: Event, at recordIndex: UInt64) {
-    switch event {
-    case .tableCreated(let table):
-      tables[table.id] = described(table)
-      name(table.id, table.name, in: table.schemaID)
-      touch(table.id, recordIndex)
-      if let parent = table.partition?.parentID { partitionsOfTable[parent, default: []].append(table.id) }
-      if let group = table.options[TableDefinition.groupOption] { tablesOfGroup[group, default: []].append(table.id) }
-      if !table.foreignKeys.isEmpty { link(table) }
-    case .tableDropped(let id):
-      guard let table = tables[id] else { return }
-      tables[id] = nil
-      if materializedViews[id] != nil { materializedViews[id] = nil }
-      unname(id, table.name, in: table.schemaID)
-      if let parent = table.partition?.parentID { remove(id, from: \.partitionsOfTable, of: parent) }
-      if let group = table.options[TableDefinition.groupOption] { remove(id, from: \.tablesOfGroup, of: group) }
-      if !table.foreignKeys.isEmpty { unlink(table) }
-    case .tableOptionsChanged(let id, let options):
-      guard let old = tables[id] else { return }
-      regroup(old, by: options)
-      tables[id]?.options = options
-      touch(id, recordIndex)
-    case .columnDefaultChanged(let id, let column, let expression):
-      guard var table = tables[id], column > 0, column <= table.columns.count else { return }
-      table.columns[column - 1].defaultExpression = expression
-      if expression == nil { table.columns[column - 1].sequenceID = nil }
-      table.version &+= 1
-      tables[id] = table
-      touch(id, recordIndex)
-    case .indexCreated(let index):
-      indexes[index.id] = described(index)
-      name(index.id, index.name, in: index.schemaID)
-      indexesOfTable[index.tableID, default: []].append(index.id)
-      touch(index.id, recordIndex)
-    case .indexDropped(let id):
-      guard let index = indexes[id] else { return }
-      indexes[id] = nil
-      unname(id, index.name, in: index.schemaID)
-      remove(id, from: \.indexesOfTable, of: index.tableID)
-    default: break
+  private mutating func apply(_ event: TypeEvent) -> AppliedChange {
+    let change = parts.types.apply(event)
+    if let type = types[event.objectID] {
+      reserve(type.arrayID)
+      parts.describeType(type.id)
     }
+    return change
   }
 
-  private mutating func applySequence(_ event: Event, at recordIndex: UInt64) {
-    switch event {
-    case .sequenceCreated(let sequence), .sequenceAltered(let sequence):
-      if let old = sequences[sequence.id] { forgetName(sequence.id, old.name, in: old.schemaID) }
-      sequences[sequence.id] = sequence
-      name(sequence.id, sequence.name, in: sequence.schemaID)
-      touch(sequence.id, recordIndex)
-    case .sequenceDropped(let id):
-      guard let sequence = sequences[id] else { return }
-      sequences[id] = nil
-      unname(id, sequence.name, in: sequence.schemaID)
-    case .sequenceReserved(let id, _, let last, _):
-      guard sequences[id] != nil else { return }
-      sequences[id]?.lastReserved = last
-      touch(id, recordIndex)
-    case .sequenceValueSet(let id, let last, let resumesAt):
-      guard sequences[id] != nil else { return }
-      sequences[id]?.lastReserved = last
-      sequences[id]?.resumesAt = resumesAt
-      touch(id, recordIndex)
-    default: break
-    }
+  private mutating func apply(_ event: MigrationEvent, at recordIndex: UInt64) {
+    migrations.apply(event, at: recordIndex)
+    if case .routed(let route) = event { parts.tablets.apply(route, of: migrations.open[route.migrationID]?.plan) }
+    if case .planned(let plan) = event, let last = plan.options.reshaping?.products.last { reserve(last.tabletID) }
   }
 
-  mutating func touch(_ id: ObjectID, _ recordIndex: UInt64) {
-    versions[id] = recordIndex
-    if id >= nextObjectID { nextObjectID = ObjectID(rawValue: id.rawValue &+ 1) }
+  /// Reserves the ids of a table's foreign keys, and gives its columns the definitions of their types.
+  private mutating func admit(_ table: TableDefinition) -> TableDefinition {
+    for key in table.foreignKeys { reserve(key.id) }
+    return parts.types.described(table)
   }
 
-  mutating func name(_ id: ObjectID, _ name: String, in schemaID: ObjectID) {
-    relationNames[RelationKey(schemaID: schemaID, name: name)] = id
+  private mutating func reserve(_ id: ObjectID) {
+    nextObjectID = max(nextObjectID, ObjectID(rawValue: id.rawValue &+ 1))
   }
 
-  /// The name does not mean the object any more.
-  mutating func forgetName(_ id: ObjectID, _ name: String, in schemaID: ObjectID) {
-    let key = RelationKey(schemaID: schemaID, name: name)
-    if relationNames[key] == id { relationNames[key] = nil }
-  }
-
-  private mutating func unname(_ id: ObjectID, _ name: String, in schemaID: ObjectID) {
-    forgetName(id, name, in: schemaID)
-    versions[id] = nil
-    if grants[id] != nil { grants[id] = nil }
-    forgetParts(of: id)
-  }
-
-  mutating func remove<Owner: Hashable>(
-    _ id: ObjectID, from map: WritableKeyPath<Image, PersistentMap<Owner, [ObjectID]>>, of owner: Owner
-  ) {
-    guard var list = self[keyPath: map][owner] else { return }
-    list.removeAll { $0 == id }
-    self[keyPath: map][owner] = list.isEmpty ? nil : list
+  private mutating func reserve(_ id: TabletID) {
+    nextTabletID = max(nextTabletID, TabletID(rawValue: id.rawValue &+ 1))
   }
 }

@@ -20,53 +20,10 @@ package struct Image: Sendable, Equatable {
   package var notes: PersistentMap<String, NoteTopic> = [:]
   /// The results of the latest requests, so that a retry gets the first result.
   package var requests = RequestTable()
-  private var objects = Boxed(ImageObjects())
+  private var objects = Boxed(CatalogParts())
   private var activity = Boxed(ImageActivity())
 
   package init() {}
-}
-
-/// The state of the cluster and its catalog.
-private struct ImageObjects: Sendable, Equatable {
-  var clusterID: ClusterID?
-  var clusterName: String = ""
-  var settings: PersistentMap<String, String> = [:]
-  var nodes: PersistentMap<NodeID, NodeDefinition> = [:]
-  var removedNodes: TreeSet<NodeID> = []
-  var shards: PersistentMap<ShardID, ShardDefinition> = [:]
-  var removedShards: TreeSet<ShardID> = []
-  var databases: PersistentMap<ObjectID, DatabaseDefinition> = [:]
-  var schemas: PersistentMap<ObjectID, SchemaDefinition> = [:]
-  var tables: PersistentMap<ObjectID, TableDefinition> = [:]
-  var indexes: PersistentMap<ObjectID, IndexDefinition> = [:]
-  var sequences: PersistentMap<ObjectID, SequenceDefinition> = [:]
-  var views: PersistentMap<ObjectID, ViewDefinition> = [:]
-  var roles: PersistentMap<ObjectID, RoleDefinition> = [:]
-  var tablets: PersistentMap<TabletID, TabletDefinition> = [:]
-  var versions: PersistentMap<ObjectID, UInt64> = [:]
-  var relationNames: PersistentMap<RelationKey, ObjectID> = [:]
-  var schemaNames: PersistentMap<String, ObjectID> = [:]
-  var roleNames: PersistentMap<String, ObjectID> = [:]
-  var tabletsOfTable: PersistentMap<ObjectID, [TabletID]> = [:]
-  var tabletCounts: PersistentMap<ShardID, Int> = [:]
-  var partitionsOfTable: PersistentMap<ObjectID, [ObjectID]> = [:]
-  var indexesOfTable: PersistentMap<ObjectID, [ObjectID]> = [:]
-  var grants: PersistentMap<ObjectID, [PrivilegeGrant]> = [:]
-  var memberships: PersistentMap<ObjectID, [RoleMembership]> = [:]
-  var comments: PersistentMap<ObjectID, [Comment]> = [:]
-  var attachments: PersistentMap<ObjectID, [Attachment]> = [:]
-  var functionsOfName: PersistentMap<String, [ObjectID]> = [:]
-  var materializedViews: PersistentMap<ObjectID, MaterializedViewDefinition> = [:]
-  var functions: PersistentMap<ObjectID, FunctionDefinition> = [:]
-  var functionNames: PersistentMap<FunctionKey, ObjectID> = [:]
-  var types: PersistentMap<ObjectID, TypeDefinition> = [:]
-  var typeNames: PersistentMap<RelationKey, ObjectID> = [:]
-  var describedTypes: PersistentMap<ObjectID, SQLType> = [:]
-  var extensions: PersistentMap<ObjectID, ExtensionDefinition> = [:]
-  var tablesOfGroup: PersistentMap<String, [ObjectID]> = [:]
-  var referencingTables: PersistentMap<ObjectID, [ObjectID]> = [:]
-  var tableOfForeignKey: PersistentMap<ObjectID, ObjectID> = [:]
-  var mirrors: TreeSet<TabletID> = []
 }
 
 /// The state of open operations.
@@ -80,6 +37,10 @@ private struct ImageActivity: Sendable, Equatable {
 }
 
 extension Image {
+  var parts: CatalogParts {
+    _read { yield objects.value }
+    _modify { yield &objects.value }
+  }
   package var epochs: EpochTable {
     get { activity.value.epochs }
     _modify { yield &activity.value.epochs }
@@ -105,59 +66,59 @@ extension Image {
     _modify { yield &activity.value.schemaChanges }
   }
   package var types: PersistentMap<ObjectID, TypeDefinition> {
-    get { objects.value.types }
-    _modify { yield &objects.value.types }
+    get { objects.value.types.types }
+    _modify { yield &objects.value.types.types }
   }
   package var typeNames: PersistentMap<RelationKey, ObjectID> {
-    get { objects.value.typeNames }
-    _modify { yield &objects.value.typeNames }
+    get { objects.value.types.typeNames }
+    _modify { yield &objects.value.types.typeNames }
   }
   /// Types of users and their arrays, with their definitions: what `types` says, ready for use.
   package internal(set) var describedTypes: PersistentMap<ObjectID, SQLType> {
-    get { objects.value.describedTypes }
-    _modify { yield &objects.value.describedTypes }
+    get { objects.value.types.describedTypes }
+    _modify { yield &objects.value.types.describedTypes }
   }
   package var extensions: PersistentMap<ObjectID, ExtensionDefinition> {
-    get { objects.value.extensions }
-    _modify { yield &objects.value.extensions }
+    get { objects.value.types.extensions }
+    _modify { yield &objects.value.types.extensions }
   }
   /// By object, then by grantee (PUBLIC first); none is empty.
   package var grants: PersistentMap<ObjectID, [PrivilegeGrant]> {
-    get { objects.value.grants }
-    _modify { yield &objects.value.grants }
+    get { objects.value.grants.grants }
+    _modify { yield &objects.value.grants.grants }
   }
   /// By object; none is empty.
   package var comments: PersistentMap<ObjectID, [Comment]> {
-    get { objects.value.comments }
-    _modify { yield &objects.value.comments }
+    get { objects.value.comments.comments }
+    _modify { yield &objects.value.comments.comments }
   }
   /// By their parents, and there by name.
   package var attachments: PersistentMap<ObjectID, [Attachment]> {
-    get { objects.value.attachments }
-    _modify { yield &objects.value.attachments }
+    get { objects.value.attachments.attachments }
+    _modify { yield &objects.value.attachments.attachments }
   }
   var functionsOfName: PersistentMap<String, [ObjectID]> {
-    get { objects.value.functionsOfName }
-    _modify { yield &objects.value.functionsOfName }
+    get { objects.value.functions.functionsOfName }
+    _modify { yield &objects.value.functions.functionsOfName }
   }
   /// By member, then by role.
   package var memberships: PersistentMap<ObjectID, [RoleMembership]> {
-    get { objects.value.memberships }
-    _modify { yield &objects.value.memberships }
+    get { objects.value.roles.memberships }
+    _modify { yield &objects.value.roles.memberships }
   }
   /// By their table.
   package var materializedViews: PersistentMap<ObjectID, MaterializedViewDefinition> {
-    get { objects.value.materializedViews }
-    _modify { yield &objects.value.materializedViews }
+    get { objects.value.materializedViews.materializedViews }
+    _modify { yield &objects.value.materializedViews.materializedViews }
   }
   package var functions: PersistentMap<ObjectID, FunctionDefinition> {
-    get { objects.value.functions }
-    _modify { yield &objects.value.functions }
+    get { objects.value.functions.functions }
+    _modify { yield &objects.value.functions.functions }
   }
   /// Derived from `functions`.
   package var functionNames: PersistentMap<FunctionKey, ObjectID> {
-    get { objects.value.functionNames }
-    _modify { yield &objects.value.functionNames }
+    get { objects.value.functions.functionNames }
+    _modify { yield &objects.value.functions.functionNames }
   }
   package var clusterID: ClusterID? {
     get { objects.value.clusterID }
@@ -168,58 +129,58 @@ extension Image {
     _modify { yield &objects.value.clusterName }
   }
   package var settings: PersistentMap<String, String> {
-    get { objects.value.settings }
-    _modify { yield &objects.value.settings }
+    get { objects.value.settings.settings }
+    _modify { yield &objects.value.settings.settings }
   }
   package var nodes: PersistentMap<NodeID, NodeDefinition> {
-    get { objects.value.nodes }
-    _modify { yield &objects.value.nodes }
+    get { objects.value.nodes.nodes }
+    _modify { yield &objects.value.nodes.nodes }
   }
   /// Ids that are never used again.
   package var removedNodes: TreeSet<NodeID> {
-    get { objects.value.removedNodes }
-    _modify { yield &objects.value.removedNodes }
+    get { objects.value.nodes.removedNodes }
+    _modify { yield &objects.value.nodes.removedNodes }
   }
   package var shards: PersistentMap<ShardID, ShardDefinition> {
-    get { objects.value.shards }
-    _modify { yield &objects.value.shards }
+    get { objects.value.shards.shards }
+    _modify { yield &objects.value.shards.shards }
   }
   /// Ids that are never used again.
   package var removedShards: TreeSet<ShardID> {
-    get { objects.value.removedShards }
-    _modify { yield &objects.value.removedShards }
+    get { objects.value.shards.removedShards }
+    _modify { yield &objects.value.shards.removedShards }
   }
   package var databases: PersistentMap<ObjectID, DatabaseDefinition> {
-    get { objects.value.databases }
-    _modify { yield &objects.value.databases }
+    get { objects.value.namespaces.databases }
+    _modify { yield &objects.value.namespaces.databases }
   }
   package var schemas: PersistentMap<ObjectID, SchemaDefinition> {
-    get { objects.value.schemas }
-    _modify { yield &objects.value.schemas }
+    get { objects.value.namespaces.schemas }
+    _modify { yield &objects.value.namespaces.schemas }
   }
   package var tables: PersistentMap<ObjectID, TableDefinition> {
-    get { objects.value.tables }
-    _modify { yield &objects.value.tables }
+    get { objects.value.relations.tables }
+    _modify { yield &objects.value.relations.tables }
   }
   package var indexes: PersistentMap<ObjectID, IndexDefinition> {
-    get { objects.value.indexes }
-    _modify { yield &objects.value.indexes }
+    get { objects.value.relations.indexes }
+    _modify { yield &objects.value.relations.indexes }
   }
   package var sequences: PersistentMap<ObjectID, SequenceDefinition> {
-    get { objects.value.sequences }
-    _modify { yield &objects.value.sequences }
+    get { objects.value.relations.sequences }
+    _modify { yield &objects.value.relations.sequences }
   }
   package var views: PersistentMap<ObjectID, ViewDefinition> {
-    get { objects.value.views }
-    _modify { yield &objects.value.views }
+    get { objects.value.relations.views }
+    _modify { yield &objects.value.relations.views }
   }
   package var roles: PersistentMap<ObjectID, RoleDefinition> {
-    get { objects.value.roles }
-    _modify { yield &objects.value.roles }
+    get { objects.value.roles.roles }
+    _modify { yield &objects.value.roles.roles }
   }
   package var tablets: PersistentMap<TabletID, TabletDefinition> {
-    get { objects.value.tablets }
-    _modify { yield &objects.value.tablets }
+    get { objects.value.tablets.tablets }
+    _modify { yield &objects.value.tablets.tablets }
   }
   /// An object's version: the index of the record that last changed it. Compared by `Precondition`.
   package var versions: PersistentMap<ObjectID, UInt64> {
@@ -230,58 +191,58 @@ extension Image {
 
   /// Tables, views, sequences and indexes share one namespace per schema, as in PostgreSQL.
   package var relationNames: PersistentMap<RelationKey, ObjectID> {
-    get { objects.value.relationNames }
-    _modify { yield &objects.value.relationNames }
+    get { objects.value.relations.relationNames }
+    _modify { yield &objects.value.relations.relationNames }
   }
   package var schemaNames: PersistentMap<String, ObjectID> {
-    get { objects.value.schemaNames }
-    _modify { yield &objects.value.schemaNames }
+    get { objects.value.namespaces.schemaNames }
+    _modify { yield &objects.value.namespaces.schemaNames }
   }
   package var roleNames: PersistentMap<String, ObjectID> {
-    get { objects.value.roleNames }
-    _modify { yield &objects.value.roleNames }
+    get { objects.value.roles.roleNames }
+    _modify { yield &objects.value.roles.roleNames }
   }
   /// Ascending.
   package var tabletsOfTable: PersistentMap<ObjectID, [TabletID]> {
-    get { objects.value.tabletsOfTable }
-    _modify { yield &objects.value.tabletsOfTable }
+    get { objects.value.tablets.tabletsOfTable }
+    _modify { yield &objects.value.tablets.tabletsOfTable }
   }
   /// Tablets of mirror tables.
   package var mirrors: TreeSet<TabletID> {
-    get { objects.value.mirrors }
-    _modify { yield &objects.value.mirrors }
+    get { objects.value.tablets.mirrors }
+    _modify { yield &objects.value.tablets.mirrors }
   }
   /// The number of tablets on a shard, including copies of mirror tables; no entry for none.
   package var tabletCounts: PersistentMap<ShardID, Int> {
-    get { objects.value.tabletCounts }
-    _modify { yield &objects.value.tabletCounts }
+    get { objects.value.tablets.tabletCounts }
+    _modify { yield &objects.value.tablets.tabletCounts }
   }
   /// Partitions of a partitioned table, in order of creation.
   package var partitionsOfTable: PersistentMap<ObjectID, [ObjectID]> {
-    get { objects.value.partitionsOfTable }
-    _modify { yield &objects.value.partitionsOfTable }
+    get { objects.value.relations.partitionsOfTable }
+    _modify { yield &objects.value.relations.partitionsOfTable }
   }
   /// Indexes of a table, in order of creation.
   package var indexesOfTable: PersistentMap<ObjectID, [ObjectID]> {
-    get { objects.value.indexesOfTable }
-    _modify { yield &objects.value.indexesOfTable }
+    get { objects.value.relations.indexesOfTable }
+    _modify { yield &objects.value.relations.indexesOfTable }
   }
 
   /// Tables with foreign keys that refer to a table, ascending.
   package var referencingTables: PersistentMap<ObjectID, [ObjectID]> {
-    get { objects.value.referencingTables }
-    _modify { yield &objects.value.referencingTables }
+    get { objects.value.relations.referencingTables }
+    _modify { yield &objects.value.relations.referencingTables }
   }
   /// The table that declares a foreign key, by the key's id.
   package var tableOfForeignKey: PersistentMap<ObjectID, ObjectID> {
-    get { objects.value.tableOfForeignKey }
-    _modify { yield &objects.value.tableOfForeignKey }
+    get { objects.value.relations.tableOfForeignKey }
+    _modify { yield &objects.value.relations.tableOfForeignKey }
   }
 
   /// Tables of a table group, without partitions, in order of creation.
   package var tablesOfGroup: PersistentMap<String, [ObjectID]> {
-    get { objects.value.tablesOfGroup }
-    _modify { yield &objects.value.tablesOfGroup }
+    get { objects.value.relations.tablesOfGroup }
+    _modify { yield &objects.value.relations.tablesOfGroup }
   }
 
   /// The table or partition of a tablet, with its schema; nil: it was dropped.
@@ -317,8 +278,8 @@ private struct Boxed<Value: Sendable & Equatable>: Sendable, Equatable {
 
 /// A catalog, and what the definitions of a transaction have made of it.
 package struct CatalogStep: Sendable {
-  fileprivate var before: Boxed<ImageObjects>
-  fileprivate var after: Boxed<ImageObjects>
+  fileprivate var before: Boxed<CatalogParts>
+  fileprivate var after: Boxed<CatalogParts>
 }
 
 extension Image {

@@ -20,48 +20,6 @@ package struct GlobalTransactionID: Sendable, Hashable, Comparable, CustomString
 
 package enum TransactionOutcome: String, Sendable, Hashable { case commit, abort }
 
-/// Events about transactions (transaction.proto). Since feature level 3.
-package enum TransactionEvent: Sendable, Hashable {
-  /// The first decision in the log is final. Participants are ascending.
-  case decided(GlobalTransactionID, TransactionOutcome, participants: [ShardID])
-  /// Every participant has finished: the image forgets the decision.
-  case resolved(GlobalTransactionID)
-  /// No transaction of that coordinator before this one will be looked up any more.
-  case settled(before: GlobalTransactionID)
-  /// Definitions that take effect with the transaction's commit (`TransactionDefinitions`). Since feature level 4.
-  case definitionsAdded(GlobalTransactionID, [Event])
-  /// ROLLBACK TO SAVEPOINT: definitions in records after this one are void. Since feature level 4.
-  case definitionsUndone(GlobalTransactionID, after: UInt64)
-
-  /// See `Event.kind`.
-  package var kind: String {
-    switch self {
-    case .decided: "TransactionDecided"
-    case .resolved: "TransactionResolved"
-    case .settled: "TransactionsSettled"
-    case .definitionsAdded: "DefinitionsAdded"
-    case .definitionsUndone: "DefinitionsUndone"
-    }
-  }
-
-  /// All kinds.
-  package static let kinds = [
-    "TransactionDecided", "TransactionResolved", "TransactionsSettled", "DefinitionsAdded", "DefinitionsUndone",
-  ]
-}
-
-/// Commands about transactions (transaction.proto).
-package enum TransactionCommand: Sendable, Hashable {
-  /// The answer is the final decision.
-  case decide(GlobalTransactionID, TransactionOutcome, participants: [ShardID])
-  case resolve(GlobalTransactionID)
-  case settle(before: GlobalTransactionID)
-  /// Definitions that take effect with the transaction's commit.
-  case addDefinitions(GlobalTransactionID, [Command])
-  /// Voids the definitions in records after this one.
-  case undoDefinitions(GlobalTransactionID, after: UInt64)
-}
-
 /// A decision that some participants may not have applied yet.
 package struct OpenTransaction: Sendable, Hashable {
   package var outcome: TransactionOutcome

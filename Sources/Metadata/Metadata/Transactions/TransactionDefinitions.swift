@@ -75,7 +75,8 @@ extension Image {
     transactions.apply(.definitionsAdded(id, events), at: recordIndex)
     let step = step(to: after)
     transactions.definitions[id]?.catalog = step
-    reserveIDs(events)
+    // Ids of a transaction's objects are never given to others.
+    (nextObjectID, nextTabletID) = (after.nextObjectID, after.nextTabletID)
   }
 
   /// Applies a step of a transaction as the transaction sees it.
@@ -225,31 +226,6 @@ extension Image {
     }?.key
   }
 
-  /// Ids of a transaction's objects are never given to others.
-  mutating func reserveIDs(_ events: [Event]) {
-    for event in events {
-      switch event {
-      case .schemaCreated(let schema): reserve(schema.id)
-      case .tableCreated(let table), .tableAltered(let table, _):
-        reserve(table.id)
-        for key in table.foreignKeys { reserve(key.id) }
-      case .indexCreated(let index): reserve(index.id)
-      case .sequenceCreated(let sequence): reserve(sequence.id)
-      case .viewCreated(let view): reserve(view.id)
-      case .function(.created(let function)): reserve(function.id)
-      case .attachment(.set(let attachment)): reserve(attachment.id)
-      case .type(.created(let type)): reserve(type.arrayID)
-      case .type(.extensionCreated(let installed)): reserve(installed.id)
-      case .tabletCreated(let tablet):
-        nextTabletID = max(nextTabletID, TabletID(rawValue: tablet.id.rawValue &+ 1))
-      default: break
-      }
-    }
-  }
-
-  mutating func reserve(_ id: ObjectID) {
-    nextObjectID = max(nextObjectID, ObjectID(rawValue: id.rawValue &+ 1))
-  }
 }
 
 /// `Image.withTabletsOfTransactions`, kept up to date step by step.

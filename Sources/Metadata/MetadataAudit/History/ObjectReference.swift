@@ -1,63 +1,5 @@
 import Metadata
 
-/// The kinds of object that an operator can query.
-package enum ObjectKind: String, Sendable, Hashable, CaseIterable {
-  case table, index, sequence, view, schema, database, role, shard, node, tablet, migration, setting, topic, cluster
-  case function, type, trigger, policy, `extension`
-
-  var isInSchema: Bool { [.table, .index, .sequence, .view, .function, .type].contains(self) }
-
-  /// Whether it is a part of a table or view.
-  var isAttached: Bool { self == .trigger || self == .policy }
-
-  package var plural: String { self == .index ? "indexes" : self == .policy ? "policies" : rawValue + "s" }
-}
-
-/// An object's id, of any kind. Ids are never reused: an object that is created again gets a new one.
-package enum ObjectIdentity: Sendable, Hashable {
-  /// All objects of SQL share one counter.
-  case object(ObjectID)
-  case tablet(TabletID)
-  case shard(ShardID)
-  case node(NodeID)
-  case migration(MigrationID)
-  case setting(String)
-  /// Of notes.
-  case topic(String)
-  case cluster
-}
-
-extension ObjectIdentity: CustomStringConvertible {
-  /// From its description; nil if that is no id of the kind.
-  package init?(_ kind: ObjectKind, _ text: String) {
-    let identity: ObjectIdentity? =
-      switch kind {
-      case .cluster: .cluster
-      case .setting: .setting(text)
-      case .topic: .topic(text)
-      case .tablet: UInt64(text).map { .tablet(TabletID(rawValue: $0)) }
-      case .migration: UInt64(text).map { .migration(MigrationID(rawValue: $0)) }
-      case .node: UInt64(text).map { .node(NodeID(rawValue: $0)) }
-      case .shard: UInt32(text).map { .shard(ShardID(rawValue: $0)) }
-      default: UInt32(text).map { .object(ObjectID(rawValue: $0)) }
-      }
-    guard let identity else { return nil }
-    self = identity
-  }
-
-  package var description: String {
-    switch self {
-    case .object(let id): "\(id)"
-    case .tablet(let id): "\(id)"
-    case .shard(let id): "\(id)"
-    case .node(let id): "\(id)"
-    case .migration(let id): "\(id)"
-    case .setting(let name), .topic(let name): name
-    case .cluster: "cluster"
-    }
-  }
-}
-
 /// An object as an operator names it: `table public.t`, `shard 2`, `node compute-1`, `tablet 7`.
 package struct ObjectReference: Sendable, Hashable, CustomStringConvertible {
   package var kind: ObjectKind
@@ -106,7 +48,7 @@ package struct ObjectReference: Sendable, Hashable, CustomStringConvertible {
       }
       self.init(kind, name: words[1])
     // Settings have dots in their names.
-    case .setting, .topic, .node: self.init(kind, name: words[1])
+    case .setting, .topic, .node, .slot, .import: self.init(kind, name: words[1])
     default:
       let parts = try Self.parts(of: words[1])
       guard parts.count == 1 else {

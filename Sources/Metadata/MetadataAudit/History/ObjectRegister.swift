@@ -48,23 +48,24 @@ package struct ObjectRegister: Sendable {
   package mutating func add(_ image: Image) {
     var events = SnapshotEvents(image)
     while let some = events.take(1024) { for defined in some.compactMap(\.definedObject) { learn(defined, at: 0) } }
-    for topic in image.notes.keys { learn(DefinedObject(identity: .topic(topic), kind: .topic, name: topic), at: 0) }
+    for topic in image.notes.keys { learn(DefinedObject(.topic, .topic(topic), topic), at: 0) }
   }
 
   package mutating func learn(_ record: Record) {
     for (ordinal, event) in record.events.enumerated() {
       // A topic is the same with each further note.
       if case .noteRecorded(let topic, _) = event, entries[.topic(topic)]?.life.createdAt != nil { continue }
-      if let defined = event.definedObject {
-        let isNew = entries[defined.identity] == nil || event.createsObject
+      let effect = event.effect
+      if let defined = effect.defined {
+        let isNew = entries[defined.identity] == nil || effect.isCreation
         learn(defined, at: record.index)
-        if isNew, entries[defined.identity]?.life.createdAt == nil, event.createsObject || defined.kind.beginsByUse {
+        if isNew, entries[defined.identity]?.life.createdAt == nil, effect.isCreation || defined.kind.beginsByUse {
           entries[defined.identity]?.life.createdAt = record.index
         }
       }
       var others: [ObjectIdentity] = []
-      if let ended = event.endedObject, let entry = entries[ended] {
-        others = entry.parts.filter { entries[$0]?.kind.isAttached == true && entries[$0]?.life.droppedAt == nil }
+      if let ended = effect.ended, let entry = entries[ended] {
+        others = entry.parts.filter { entries[$0]?.kind.endsWithOwner == true && entries[$0]?.life.droppedAt == nil }
         for identity in [ended] + others { entries[identity]?.life.droppedAt = record.index }
       }
       if case .transaction(let step) = event { others = undone(by: step, at: record.index) }
@@ -200,18 +201,8 @@ package struct ShownObject: Sendable, Equatable {
 
 extension ObjectKind {
   /// Whether no kind of event tells its creation from a change.
-  fileprivate var beginsByUse: Bool { isAttached || self == .setting || self == .topic }
-}
+  fileprivate var beginsByUse: Bool { endsWithOwner || [.setting, .topic, .slot, .import].contains(self) }
 
-extension Event {
-  fileprivate var createsObject: Bool {
-    switch self {
-    case .clusterCreated, .nodeRegistered, .shardCreated, .databaseCreated, .schemaCreated, .tableCreated,
-      .indexCreated,
-      .sequenceCreated, .viewCreated, .roleCreated, .tabletCreated, .migration(.planned), .function(.created),
-      .type(.created), .type(.extensionCreated):
-      true
-    default: false
-    }
-  }
+  /// Whether dropping its table or database drops it without an event.
+  fileprivate var endsWithOwner: Bool { isAttached || self == .publication }
 }

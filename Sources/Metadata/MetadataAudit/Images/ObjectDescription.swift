@@ -46,7 +46,8 @@ extension Image {
     case .function: functions.values.sorted { $0.id < $1.id }.map(describe)
     case .type: types.values.sorted { $0.id < $1.id }.map(describe)
     case .extension: extensions.values.sorted { $0.id < $1.id }.map(describe)
-    case .trigger, .policy: allAttachments.filter { $0.kind == kind.rawValue }.compactMap(describe)
+    case .trigger, .policy, .publication, .slot, .import:
+      allAttachments.filter { $0.kind == kind.rawValue }.compactMap(describe)
     }
   }
 
@@ -70,7 +71,7 @@ extension Image {
     case .function: functions.count
     case .type: types.count
     case .extension: extensions.count
-    case .trigger, .policy: attachments.values.joined().count { $0.kind == kind.rawValue }
+    case .trigger, .policy, .publication, .slot, .import: attachments.values.joined().count { $0.kind == kind.rawValue }
     }
   }
 

@@ -3,50 +3,6 @@ import SQLTypes
 
 /// One-line texts of events about transactions, managers and migrations.
 extension EventText {
-  static func text(_ event: TransactionEvent) -> String {
-    switch event {
-    case .decided(let id, let outcome, let participants):
-      "\(id) \(outcome)"
-        + (participants.isEmpty ? "" : ", shards \(participants.map(\.description).joined(separator: ", "))")
-    case .resolved(let id): "\(id)"
-    case .definitionsAdded(let id, let events):
-      "\(id), in effect only if it commits: \(events.map(\.kind).joined(separator: ", "))"
-    case .definitionsUndone(let id, let index): "\(id) rolled back to its savepoint at record \(index)"
-    case .settled(let before):
-      "node \(before.coordinator): all before incarnation \(before.incarnation), sequence \(before.sequence)"
-    }
-  }
-
-  static func text(_ event: ManagerEvent, _ names: ObjectNames) -> String {
-    switch event {
-    case .elected(let id, let epoch): "node \(names[id]), epoch \(epoch)"
-    case .resigned(let epoch): "epoch \(epoch)"
-    }
-  }
-
-  static func text(_ event: MigrationEvent, _ names: ObjectNames) -> String {
-    let id = "\(event.migrationID)"
-    switch event {
-    case .planned(let plan):
-      return "\(id) tablet \(names[plan.tabletID]) from shard \(plan.source) to shard \(plan.target), epoch "
-        + "\(plan.epoch)" + (plan.options.reshaping.map { ", a \($0.text)" } ?? "") + because(plan.reason)
-    case .snapshotTaken(_, let snapshot):
-      return "\(id) at node \(names[snapshot.nodeID]), index \(snapshot.shardIndex), \(snapshot.lengthBytes) bytes"
-    case .caughtUp(_, let index): return "\(id) to index \(index)"
-    case .routed(let route):
-      return "\(id) tablet \(names[route.tabletID]) to shard \(route.shardID), epoch \(route.epoch)"
-    case .paused(_, let reason), .failed(_, let reason), .reverseRequested(_, let reason), .reversed(_, let reason):
-      return id + because(reason)
-    case .reverseGivenUp(_, let isLost, let reason):
-      return id + (isLost ? ", the source's copy does not follow any more" : "") + because(reason)
-    case .progressed(_, let progress):
-      return "\(id) \(progress.bytes) of \(progress.totalBytes) bytes, \(progress.rows) rows"
-        + (progress.lagMilliseconds.map { ", \($0) ms behind" } ?? "")
-    case .retried(_, let attempt, let resumesAt, let reason):
-      return "\(id) attempt \(attempt), from: \(resumesAt.text)" + because(reason)
-    case .transferred, .loaded, .writesCut, .finishing, .sourceDropped, .resumed, .rolledBack, .abandoned: return id
-    }
-  }
 
   static func text(_ event: PrivilegeEvent, _ names: ObjectNames) -> String {
     switch event {
@@ -94,17 +50,4 @@ extension EventText {
     }
   }
 
-  static func text(_ event: SchemaChangeEvent, _ names: ObjectNames) -> String {
-    switch event {
-    case .planned(let plan):
-      "\(plan.id) of \(names[plan.objectID]): \(plan.text); steps: \(plan.steps.joined(separator: ", "))"
-    case .stepDone(let id, let step): "\(id) step \(step)"
-    case .completed(let id): "\(id)"
-    case .failed(let id, let reason), .paused(let id, let reason): "\(id)" + because(reason)
-    case .resumed(let id): "\(id)"
-    case .stated(let statement): "\(statement.text), by \(statement.principal)"
-    }
-  }
-
-  private static func because(_ reason: String) -> String { reason.isEmpty ? "" : ": \(reason)" }
 }

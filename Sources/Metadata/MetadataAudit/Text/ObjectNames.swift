@@ -1,7 +1,7 @@
 import Metadata
 
 /// Names for the ids in events: from the current image, and from creations in the records read so far.
-package struct ObjectNames: Sendable {
+package struct ObjectNames: Sendable, EventNames {
   var image: Image
   private var learned: [ObjectID: String] = [:]
   private var tables: [TabletID: ObjectID] = [:]
@@ -41,7 +41,7 @@ package struct ObjectNames: Sendable {
   func role(_ id: ObjectID, before record: Record) -> RoleDefinition? { formerRoles[record.index]?[id] }
 
   /// `name (id)`, or just the id.
-  subscript(id: ObjectID) -> String {
+  package subscript(id: ObjectID) -> String {
     let place = learned[id] ?? image.relation(id)?.name ?? image.schemas[id]?.name ?? image.databases[id]?.name
     let other = image.functions[id]?.signature ?? image.types[id]?.name ?? image.extensions[id]?.name
     let name = place ?? image.role(id)?.name ?? other
@@ -49,10 +49,10 @@ package struct ObjectNames: Sendable {
   }
 
   /// `node name (id)`.
-  subscript(id: NodeID) -> String { image.nodes[id].map { "\($0.name) (\(id))" } ?? "\(id)" }
+  package subscript(id: NodeID) -> String { image.nodes[id].map { "\($0.name) (\(id))" } ?? "\(id)" }
 
   /// `tablet id of table`.
-  subscript(id: TabletID) -> String {
+  package subscript(id: TabletID) -> String {
     (tables[id] ?? image.tablets[id]?.tableID).map { "\(id) of \(self[$0])" } ?? "\(id)"
   }
 }

@@ -86,39 +86,18 @@ enum EventText {
     case .tabletDropped(let id): return names[id]
     case .tabletCleared(let id, let generation): return "\(names[id]), generation \(generation)"
     case .noteRecorded(let topic, let content): return "\(topic): \(text(content))"
-    case .transaction(let event): return text(event)
-    case .manager(let event): return text(event, names)
-    case .migration(let event): return text(event, names)
+    case .transaction(let event): return event.text(names)
+    case .manager(let event): return event.text(names)
+    case .migration(let event): return event.text(names)
     case .privilege(let event): return text(event, names)
     case .materializedView(let event): return text(event, names)
     case .function(let event): return text(event, names)
     case .type(let event): return text(event, names)
-    case .schemaChange(let event): return text(event, names)
-    case .shard(.drainBegun(let id, let reason)): return "shard \(id)" + (reason.isEmpty ? "" : ": \(reason)")
-    case .shard(.fullsyncSet(let id, let fullsync)): return "shard \(id): \(fullsync)"
-    case .shard(.classSet(let id, let name)): return "shard \(id): \(name)"
-    case .shard(let event): return "shard \(event.shardID)"
-    case .node(.failed(let id, let reason)): return "\(names[id]): \(reason)"
-    case .node(.drainBegun(let id, let seconds)): return "\(names[id]), within \(seconds) s"
-    case .node(.loopsSet(let id, let count)): return "\(names[id]): \(count)"
-    case .node(.epochBegun(let epoch)), .node(.epochRetired(let epoch)):
-      return "\(names[epoch.loop.loopOwner]), epoch \(epoch.number)"
-    case .node(.epochFenced(let epoch, let reason)):
-      return "\(names[epoch.loop.loopOwner]), epoch \(epoch.number): \(reason)"
-    case .node(let event): return names[event.nodeID]
-    case .stream(let event): return text(event)
+    case .schemaChange(let event): return event.text(names)
+    case .shard(let event): return event.text(names)
+    case .node(let event): return event.text(names)
+    case .stream(let event): return event.text(names)
     default: return catalogText(event, names)
-    }
-  }
-
-  private static func text(_ event: StreamEvent) -> String {
-    switch event {
-    case .slotSet(let slot): "\(slot.name): \(slot.text)"
-    case .slotAdvanced(let name, _, let confirmed): "\(name): at \(LSNText.text(confirmed))"
-    case .slotDropped(let name): name
-    case .importSet(let state): "\(state.plan.name): \(state.text)"
-    case .importProgressed(let name, let progress):
-      "\(name): \(progress.rows) rows, \(progress.lagMilliseconds) ms behind"
     }
   }
 

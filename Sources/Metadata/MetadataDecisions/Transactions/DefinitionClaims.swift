@@ -71,7 +71,12 @@ struct DefinitionClaims {
       changed.insert(change.parentID)
       if case .set(let attachment) = change { needed.formUnion(attachment.dependencies) }
     case .type(let event): changed.insert(event.objectID)
-    default: break
+    case .clusterCreated, .featureLevelRaised, .settingChanged, .clusterRestored, .nodeRegistered, .nodeAddressChanged,
+      .nodeRemoved, .node, .shardCreated, .replicaAdded, .replicaRemoved, .shard, .databaseCreated, .databaseAltered,
+      .databaseDropped, .commentChanged, .sequenceReserved, .sequenceValueSet, .roleCreated, .roleAltered,
+      .privilege(.roleGranted), .privilege(.roleRevoked), .materializedView(.refreshed), .noteRecorded, .transaction,
+      .manager, .migration, .schemaChange, .stream:
+      break
     }
   }
 

@@ -11,15 +11,6 @@ extension FunctionEvent {
     }
   }
 
-  /// nil: not an event about functions.
-  init?(wire: Kunlog_Metadata_V1_Event.OneOf_Kind) throws(WireError) {
-    switch wire {
-    case .functionCreated(let function): self = .created(try FunctionDefinition(wire: function))
-    case .functionReplaced(let function): self = .replaced(try FunctionDefinition(wire: function))
-    case .functionDropped(let event): self = .dropped(ObjectID(rawValue: event.functionID))
-    default: return nil
-    }
-  }
 }
 
 extension FunctionCommand {
@@ -37,16 +28,6 @@ extension FunctionCommand {
     }
   }
 
-  /// nil: not a command about functions.
-  init?(wire: Kunlog_Metadata_V1_Command.OneOf_Kind) throws(WireError) {
-    switch wire {
-    case .createFunction(let command):
-      self = .create(try FunctionDefinition(wire: command.function), orReplace: command.orReplace)
-    case .dropFunctions(let command): self = .drop(command.ids.map(ObjectID.init), isCascade: command.cascade)
-    case .alterFunction(let function): self = .alter(try FunctionDefinition(wire: function))
-    default: return nil
-    }
-  }
 }
 
 extension FunctionDefinition {

@@ -23,20 +23,6 @@ extension MaterializedViewEvent {
     }
   }
 
-  /// nil: not an event about materialised views.
-  init?(wire: Kunlog_Metadata_V1_Event.OneOf_Kind) {
-    switch wire {
-    case .materializedViewCreated(let view):
-      self = .created(
-        MaterializedViewDefinition(
-          tableID: ObjectID(rawValue: view.tableID), query: view.query,
-          dependencies: view.dependencies.map(ObjectID.init), isPopulated: view.populated,
-          refreshedIndex: view.refreshedIndex))
-    case .materializedViewRefreshed(let event):
-      self = .refreshed(tableID: ObjectID(rawValue: event.tableID), isPopulated: event.populated, asOf: event.asOf)
-    default: return nil
-    }
-  }
 }
 
 extension MaterializedViewCommand {
@@ -65,17 +51,4 @@ extension MaterializedViewCommand {
     }
   }
 
-  /// nil: not a command about materialised views.
-  init?(wire: Kunlog_Metadata_V1_Command.OneOf_Kind) throws(WireError) {
-    switch wire {
-    case .createMaterializedView(let command):
-      self = .create(
-        try TableDraft(wire: command.table), query: command.query,
-        dependencies: command.dependencies.map(ObjectID.init))
-    case .refreshMaterializedView(let command):
-      self = .refresh(ObjectID(rawValue: command.tableID), isPopulated: command.populated, asOf: command.asOf)
-    case .dropMaterializedViews(let drop): self = .drop(drop.ids.map(ObjectID.init), isCascade: drop.cascade)
-    default: return nil
-    }
-  }
 }

@@ -30,31 +30,13 @@ extension PrivilegeEvent {
     }
   }
 
-  /// nil: not an event about privileges.
-  init?(wire: Kunlog_Metadata_V1_Event.OneOf_Kind) {
-    switch wire {
-    case .privilegesChanged(let event):
-      self = .changed(
-        PrivilegeGrant(
-          objectID: ObjectID(rawValue: event.objectID), grantee: wireRole(event.granteeID),
-          privileges: Privileges(rawValue: event.privileges), grantOptions: Privileges(rawValue: event.grantOptions),
-          scope: PrivilegeScope(event.scope), grantor: wireRole(event.grantorID)))
-    case .roleGranted(let event):
-      self = .roleGranted(
-        RoleMembership(
-          roleID: ObjectID(rawValue: event.roleID), memberID: ObjectID(rawValue: event.memberID), isAdmin: event.admin))
-    case .roleRevoked(let event):
-      self = .roleRevoked(role: ObjectID(rawValue: event.roleID), member: ObjectID(rawValue: event.memberID))
-    default: return nil
-    }
-  }
 }
 
 /// nil for 0: PUBLIC as a grantee, the owner as a grantor.
-private func wireRole(_ wire: UInt32) -> ObjectID? { wire == 0 ? nil : ObjectID(rawValue: wire) }
+func wireRole(_ wire: UInt32) -> ObjectID? { wire == 0 ? nil : ObjectID(rawValue: wire) }
 
 /// nil for 0: all.
-private func wirePrivileges(_ wire: UInt32) -> Privileges? { wire == 0 ? nil : Privileges(rawValue: wire) }
+func wirePrivileges(_ wire: UInt32) -> Privileges? { wire == 0 ? nil : Privileges(rawValue: wire) }
 
 extension PrivilegeCommand {
   var wireKind: Kunlog_Metadata_V1_Command.OneOf_Kind {
@@ -97,30 +79,6 @@ extension PrivilegeCommand {
     }
   }
 
-  /// nil: not a command about privileges.
-  init?(wire: Kunlog_Metadata_V1_Command.OneOf_Kind) {
-    switch wire {
-    case .grantPrivileges(let command):
-      self = .grant(
-        wirePrivileges(command.privileges), on: command.objectIds.map(ObjectID.init),
-        to: command.granteeIds.map(wireRole), withGrantOption: command.withGrantOption,
-        scope: PrivilegeScope(command.scope), grantor: wireRole(command.grantorID))
-    case .revokePrivileges(let command):
-      self = .revoke(
-        wirePrivileges(command.privileges), on: command.objectIds.map(ObjectID.init),
-        from: command.granteeIds.map(wireRole), grantOptionOnly: command.grantOptionOnly,
-        scope: PrivilegeScope(command.scope), grantor: wireRole(command.grantorID), isCascade: command.cascade)
-    case .grantRoles(let command):
-      self = .grantRoles(
-        command.roleIds.map(ObjectID.init), to: command.memberIds.map(ObjectID.init),
-        withAdminOption: command.withAdminOption)
-    case .revokeRoles(let command):
-      self = .revokeRoles(
-        command.roleIds.map(ObjectID.init), from: command.memberIds.map(ObjectID.init),
-        adminOptionOnly: command.adminOptionOnly)
-    default: return nil
-    }
-  }
 }
 
 extension PrivilegeScope {
@@ -142,7 +100,7 @@ extension PrivilegeScope {
     }
   }
 
-  fileprivate init(_ wire: Kunlog_Metadata_V1_PrivilegeScope) {
+  init(_ wire: Kunlog_Metadata_V1_PrivilegeScope) {
     self =
       switch wire.kind {
       case nil: .object

@@ -35,25 +35,6 @@ extension SchemaChangeEvent {
     }
   }
 
-  /// nil: not an event about schema changes.
-  init?(wire: Kunlog_Metadata_V1_Event.OneOf_Kind) throws(WireError) {
-    switch wire {
-    case .schemaChangePlanned(let plan): self = .planned(try SchemaChangePlan(wire: plan))
-    case .schemaChangePaused(let event):
-      self = .paused(SchemaChangeID(rawValue: event.changeID), reason: event.reason)
-    case .schemaChangeResumed(let event): self = .resumed(SchemaChangeID(rawValue: event.changeID))
-    case .schemaChangeStated(let event):
-      self = .stated(
-        SchemaStatement(
-          text: event.text, principal: event.principal, startedMicroseconds: event.startedMicroseconds))
-    case .schemaChangeStepDone(let event):
-      self = .stepDone(SchemaChangeID(rawValue: event.changeID), step: Int(event.step))
-    case .schemaChangeCompleted(let event): self = .completed(SchemaChangeID(rawValue: event.changeID))
-    case .schemaChangeFailed(let event):
-      self = .failed(SchemaChangeID(rawValue: event.changeID), reason: event.reason)
-    default: return nil
-    }
-  }
 }
 
 extension SchemaChangeCommand {
@@ -98,30 +79,6 @@ extension SchemaChangeCommand {
     }
   }
 
-  /// nil: not a command about schema changes.
-  init?(wire: Kunlog_Metadata_V1_Command.OneOf_Kind) throws(WireError) {
-    switch wire {
-    case .planSchemaChange(let command):
-      self = .plan(
-        ObjectID(rawValue: command.objectID), text: command.text, steps: command.steps,
-        work: SchemaChangeWork(
-          session: command.hasSession ? SessionReference(wire: command.session) : nil,
-          copies: try mapped(command.copies, TableCopy.init(wire:)),
-          undo: command.hasUndo ? SchemaChangeUndo(wire: command.undo) : nil))
-    case .pauseSchemaChange(let command):
-      self = .pause(SchemaChangeID(rawValue: command.changeID), reason: command.reason)
-    case .resumeSchemaChange(let command): self = .resume(SchemaChangeID(rawValue: command.changeID))
-    case .stateSchemaChange(let command):
-      self = .state(
-        SchemaStatement(
-          text: command.text, principal: command.principal, startedMicroseconds: command.startedMicroseconds))
-    case .completeSchemaChangeStep(let command):
-      self = .completeStep(SchemaChangeID(rawValue: command.changeID), step: Int(command.step))
-    case .failSchemaChange(let command):
-      self = .fail(SchemaChangeID(rawValue: command.changeID), reason: command.reason)
-    default: return nil
-    }
-  }
 }
 
 extension SchemaChangePlan {

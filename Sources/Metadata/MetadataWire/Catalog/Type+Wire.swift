@@ -13,17 +13,6 @@ extension TypeEvent {
     }
   }
 
-  /// nil: not an event about types.
-  init?(wire: Kunlog_Metadata_V1_Event.OneOf_Kind) throws(WireError) {
-    switch wire {
-    case .typeCreated(let type): self = .created(try TypeDefinition(wire: type))
-    case .typeAltered(let type): self = .altered(try TypeDefinition(wire: type))
-    case .typeDropped(let event): self = .dropped(ObjectID(rawValue: event.typeID))
-    case .extensionCreated(let installed): self = .extensionCreated(ExtensionDefinition(wire: installed))
-    case .extensionDropped(let event): self = .extensionDropped(ObjectID(rawValue: event.extensionID))
-    default: return nil
-    }
-  }
 }
 
 extension TypeCommand {
@@ -44,17 +33,6 @@ extension TypeCommand {
     }
   }
 
-  /// nil: not a command about types.
-  init?(wire: Kunlog_Metadata_V1_Command.OneOf_Kind) throws(WireError) {
-    switch wire {
-    case .createType(let type): self = .create(try TypeDefinition(wire: type))
-    case .replaceType(let type): self = .replace(try TypeDefinition(wire: type))
-    case .dropTypes(let drop): self = .drop(drop.ids.map(ObjectID.init), isCascade: drop.cascade)
-    case .createExtension(let installed): self = .createExtension(ExtensionDefinition(wire: installed))
-    case .dropExtensions(let drop): self = .dropExtensions(drop.ids.map(ObjectID.init), isCascade: drop.cascade)
-    default: return nil
-    }
-  }
 }
 
 extension TypeDefinition {

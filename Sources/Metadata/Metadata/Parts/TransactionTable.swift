@@ -146,3 +146,104 @@ package struct CoordinatorHistory: Sendable, Hashable {
     range.incarnation == id.incarnation && range.first <= id.sequence && id.sequence <= range.last
   }
 }
+
+extension TransactionTable {
+  /// The events that lead from an older table to this one.
+  func events(since older: Self) -> [Event] {
+    var events: [Event] = []
+    for id in older.open.keys.sorted() where open[id] == nil {
+      events.append(.transaction(.resolved(id)))
+    }
+    for (id, decision) in open.sorted(by: { $0.key < $1.key })
+    where older.open[id] == nil {
+      events.append(.transaction(.decided(id, decision.outcome, participants: decision.participants)))
+    }
+    for id in older.definitions.keys.sorted()
+    where definitions[id] != older.definitions[id] {
+      events.append(.transaction(.definitionsUndone(id, after: 0)))
+    }
+    for (id, definitions) in definitions.sorted(by: { $0.key < $1.key })
+    where older.definitions[id] != definitions {
+      events += definitions.steps.map { .transaction(.definitionsAdded(id, $0.events)) }
+    }
+    for (id, coordinator) in coordinators.sorted(by: { $0.key < $1.key }) {
+      let before = GlobalTransactionID(
+        coordinator: id, incarnation: coordinator.settledIncarnation, sequence: coordinator.settledSequence)
+      let old = older.coordinators[id] ?? CoordinatorHistory()
+      if (old.settledIncarnation, old.settledSequence) != (before.incarnation, before.sequence) {
+        events.append(.transaction(.settled(before: before)))
+      }
+    }
+    return events
+  }
+}
+
+/// Events about transactions (transaction.proto). Since feature level 3.
+package enum TransactionEvent: Sendable, Hashable {
+  /// The first decision in the log is final. Participants are ascending.
+  case decided(GlobalTransactionID, TransactionOutcome, participants: [ShardID])
+  /// Every participant has finished: the image forgets the decision.
+  case resolved(GlobalTransactionID)
+  /// No transaction of that coordinator before this one will be looked up any more.
+  case settled(before: GlobalTransactionID)
+  /// Definitions that take effect with the transaction's commit (`TransactionDefinitions`). Since feature level 4.
+  case definitionsAdded(GlobalTransactionID, [Event])
+  /// ROLLBACK TO SAVEPOINT: definitions in records after this one are void. Since feature level 4.
+  case definitionsUndone(GlobalTransactionID, after: UInt64)
+
+  var header: EventHeader {
+    switch self {
+    case .decided: EventHeader(.transactionDecided, since: FeatureLevel.coordination)
+    case .resolved: EventHeader(.transactionResolved, since: FeatureLevel.coordination)
+    case .settled: EventHeader(.transactionsSettled, since: FeatureLevel.coordination)
+    case .definitionsAdded:
+      EventHeader(.definitionsAdded, since: FeatureLevel.transactionalDefinitions, concernsTablets: true)
+    case .definitionsUndone: EventHeader(.definitionsUndone, since: FeatureLevel.transactionalDefinitions)
+    }
+  }
+
+  var effect: EventEffect {
+    switch self {
+    case .decided(let id, _, let participants): .concerns([.node(id.coordinator)] + participants.map { .shard($0) })
+    case .resolved(let id), .settled(let id), .definitionsUndone(let id, _): .concerns([.node(id.coordinator)])
+    case .definitionsAdded(let id, let events): .concerns([.node(id.coordinator)] + events.flatMap(\.subjects))
+    }
+  }
+
+  /// One line for people.
+  package func text(_ names: some EventNames) -> String {
+    switch self {
+    case .decided(let id, let outcome, let participants):
+      "\(id) \(outcome)"
+        + (participants.isEmpty ? "" : ", shards \(participants.map(\.description).joined(separator: ", "))")
+    case .resolved(let id): "\(id)"
+    case .definitionsAdded(let id, let events):
+      "\(id), in effect only if it commits: \(events.map(\.kind).joined(separator: ", "))"
+    case .definitionsUndone(let id, let index): "\(id) rolled back to its savepoint at record \(index)"
+    case .settled(let before):
+      "node \(before.coordinator): all before incarnation \(before.incarnation), sequence \(before.sequence)"
+    }
+  }
+}
+
+/// Commands about transactions (transaction.proto).
+package enum TransactionCommand: Sendable, Hashable {
+  /// The answer is the final decision.
+  case decide(GlobalTransactionID, TransactionOutcome, participants: [ShardID])
+  case resolve(GlobalTransactionID)
+  case settle(before: GlobalTransactionID)
+  /// Definitions that take effect with the transaction's commit.
+  case addDefinitions(GlobalTransactionID, [Command])
+  /// Voids the definitions in records after this one.
+  case undoDefinitions(GlobalTransactionID, after: UInt64)
+
+  var header: CommandHeader {
+    switch self {
+    case .decide: CommandHeader(.decideTransaction, always: [.manager, .admin, .operator], own: [.compute, .storage])
+    case .resolve: CommandHeader(.resolveTransaction, always: [.manager, .admin, .operator], own: .compute)
+    case .settle: CommandHeader(.settleTransactions, always: [.manager, .admin, .operator], own: .compute)
+    case .addDefinitions: CommandHeader(.addDefinitions, always: .admin, own: .compute)
+    case .undoDefinitions: CommandHeader(.undoDefinitions, always: .admin, own: .compute)
+    }
+  }
+}

@@ -8,7 +8,7 @@ package struct LoopEpoch: Sendable, Hashable {
 }
 
 /// The epochs that are not retired. A loop has at most one live epoch.
-package struct EpochTable: Sendable, Hashable {
+package struct EpochTable: Sendable, Hashable, ImagePart {
   package enum State: Sendable {
     /// It had not begun as of this image.
     case future
@@ -56,8 +56,9 @@ package struct EpochTable: Sendable, Hashable {
     }
   }
 
-  /// The events that lead from an older table to this one.
-  func events(since older: EpochTable) -> [Event] {
+  func removals(since older: Self, in image: Image) -> [Event] { [] }
+
+  func changes(since older: Self) -> [EventSection] {
     let retiredLast = last.flatMap { self[$0.number] == nil ? [$0] : nil } ?? []
     let begun = (unretired + retiredLast).filter { older.state(of: $0.number) == .future }
     var events = begun.map { NodeEvent.epochBegun($0) }
@@ -68,7 +69,7 @@ package struct EpochTable: Sendable, Hashable {
         events.append(.epochFenced(epoch, reason: reason))
       }
     }
-    return events.map { .node($0) }
+    return [.of(events.map { .node($0) })]
   }
 
   var treeNode: ImageNode {

@@ -1,0 +1,14 @@
+/// The cluster's settings.
+struct SettingTable: ImagePart {
+  var settings: PersistentMap<String, String> = [:]
+
+  func removals(since older: Self, in image: Image) -> [Event] {
+    settings.removed(since: older.settings).map { Event.settingChanged(name: $0, value: nil) }
+  }
+
+  func changes(since older: Self) -> [EventSection] {
+    [
+      .of(settings.keys(differingFrom: older.settings).map { .settingChanged(name: $0, value: settings[$0]) })
+    ]
+  }
+}

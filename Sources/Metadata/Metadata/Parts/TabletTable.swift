@@ -1,0 +1,61 @@
+import HashTreeCollections
+
+/// Tablets and their routes.
+struct TabletTable: ImagePart {
+  var tablets: PersistentMap<TabletID, TabletDefinition> = [:]
+  var tabletsOfTable: PersistentMap<ObjectID, [TabletID]> = [:]
+  var tabletCounts: PersistentMap<ShardID, Int> = [:]
+  var mirrors: TreeSet<TabletID> = []
+
+  /// The tablet may already exist, if the reader has jumped over its move.
+  mutating func put(_ tablet: TabletDefinition) {
+    drop(tablet.id)
+    tablets[tablet.id] = tablet
+    tabletsOfTable[tablet.tableID] = ((tabletsOfTable[tablet.tableID] ?? []) + [tablet.id]).sorted()
+    if tablet.isMirror { mirrors.insert(tablet.id) }
+    for shard in tablet.holders { tabletCounts[shard, default: 0] += 1 }
+  }
+
+  mutating func drop(_ id: TabletID) {
+    guard let tablet = tablets[id] else { return }
+    tablets[id] = nil
+    tabletsOfTable.remove(at: tablet.tableID) { $0 == id }
+    if tablet.isMirror { mirrors.remove(id) }
+    for shard in tablet.holders { uncount(shard) }
+  }
+
+  mutating func apply(_ route: TabletRoute, of plan: MigrationPlan?) {
+    guard var tablet = tablets[route.tabletID] else { return }
+    for shard in tablet.holders { uncount(shard) }
+    if tablet.isMirror, let plan {
+      tablet.copies.removeAll { $0 == (plan.options.dropsCopy ? plan.source : route.shardID) }
+      if !plan.options.dropsCopy { tablet.copies.append(route.shardID) }
+      tablet.copies.sort()
+      tablet.shardID = tablet.copies.first ?? route.shardID
+    } else {
+      tablet.shardID = route.shardID
+    }
+    for shard in tablet.holders { tabletCounts[shard, default: 0] += 1 }
+    tablet.epoch = route.epoch
+    tablets[tablet.id] = tablet
+  }
+
+  private mutating func uncount(_ shard: ShardID) {
+    let left = (tabletCounts[shard] ?? 1) - 1
+    tabletCounts[shard] = left > 0 ? left : nil
+  }
+
+  func removals(since older: Self, in image: Image) -> [Event] {
+    tablets.removed(since: older.tablets).map { Event.tabletDropped($0) }
+  }
+
+  func changes(since older: Self) -> [EventSection] {
+    [
+      tablets.changes(since: older.tablets) { old, new in
+        var cleared = old
+        cleared?.generation = new.generation
+        return [cleared == new ? .tabletCleared(new.id, generation: new.generation) : .tabletCreated(new)]
+      }
+    ]
+  }
+}
