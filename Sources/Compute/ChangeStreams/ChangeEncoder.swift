@@ -62,7 +62,7 @@ final class ChangeEncoder {
       let shape = try shape(of: written)
     else { return [] }
     var messages: [LogicalMessage] = []
-    for change in try RowChange.all(Array(piece.changes), of: written) {
+    for change in try RowChange.all(Array(piece.changes), of: written) where !change.onlyFillsIndexValues(of: written) {
       if let message = try await message(change, shape) { messages.append(message) }
     }
     return messages.isEmpty ? [] : description(shape) + messages

@@ -15,6 +15,12 @@ struct RowChange {
     }
   }
 
+  /// Whether it may come from CREATE INDEX or REINDEX: an update that changes at most the hidden columns of index values.
+  func onlyFillsIndexValues(of table: TableDefinition) -> Bool {
+    guard !table.valueAttributes.isEmpty, let old, let new else { return false }
+    return old.indices.allSatisfy { old[$0] == new[$0] || table.valueAttributes.contains($0 + 1) }
+  }
+
   private struct Mismatch: Error {}
 
   private static func read(_ bytes: UnsafeRawBufferPointer, _ table: TableDefinition) throws -> [RowChange] {

@@ -24,10 +24,12 @@ package enum TabletSchema {
   /// Quotes a name for SQLite.
   package static func quoted(_ name: String) -> String { name.quoted(with: "\"") }
 
-  /// Whether users do not see the column: the hidden key, or a dropped column.
+  /// Whether users do not see the column: the hidden key, an index value, or a dropped column.
   package static func isHidden(_ column: String) -> Bool {
-    column == hiddenKeyColumn || column.hasPrefix(droppedColumnPrefix)
+    column == hiddenKeyColumn || column.hasPrefix(IndexValue.columnPrefix) || isDropped(column)
   }
+
+  package static func isDropped(_ column: String) -> Bool { column.hasPrefix(droppedColumnPrefix) }
 
   private static let droppedColumnPrefix = "_kunlog_dropped_"
 
@@ -36,7 +38,8 @@ package enum TabletSchema {
   package static func columnNames(_ table: TableDefinition) -> [String] {
     guard !table.droppedAttributes.isEmpty else { return table.columns.map(\.name) }
     return (1...table.attributeCount).map { number in
-      table.column(ofAttribute: number).map { table.columns[$0 - 1].name } ?? "\(droppedColumnPrefix)\(number)"
+      table.column(ofAttribute: number).map { table.columns[$0 - 1].name } ?? table.valueColumn(ofAttribute: number)
+        ?? "\(droppedColumnPrefix)\(number)"
     }
   }
 

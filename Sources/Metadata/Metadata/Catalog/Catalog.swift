@@ -141,6 +141,9 @@ package struct TableDefinition: Sendable, Hashable {
   package var definitionIndex: UInt64 = 0
   /// Numbers of columns that were dropped, ascending. They are never used again.
   package var droppedAttributes: [Int] = []
+  /// For each `IndexValue.number` from 1, the attribute of its hidden column, or 0. These attributes count as dropped, so only
+  /// tablets and the planner see them.
+  package var valueAttributes: [Int] = []
   /// What the latest changes of types do with values.
   package var conversions: [ColumnConversion] = []
   /// Its rows, and those of partitions below it, must satisfy these.

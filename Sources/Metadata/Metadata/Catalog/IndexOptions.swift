@@ -7,6 +7,12 @@ package struct IndexExpression: Sendable, Hashable {
   /// The same in the storage engine's dialect, with the collation that orders the values.
   package var storageExpression: String
   package var type: SQLType
+  /// See `IndexValue.number`; 0: tablets compute the expression.
+  package var valueNumber = 0
+  /// The `valueNumber` of a computed value whose column is not chosen yet.
+  package static let unnumbered = -1
+  package var isComputed: Bool { valueNumber != 0 }
+
   package init(expression: String, storageExpression: String, type: SQLType = .bool) {
     self.expression = expression
     self.storageExpression = storageExpression
@@ -101,7 +107,7 @@ extension TableDefinition {
     var names: [String] = []
     for part in parts {
       let base = part.expression.map { $0.shown.hasPrefix("(") ? "expr" : String($0.shown.prefix { $0 != "(" }) }
-      let wanted = base ?? name(of: part)
+      let wanted = base?.split(separator: ".").last.map { String($0) } ?? name(of: part)
       var name = wanted
       var number = 0
       while names.contains(name) {

@@ -81,6 +81,8 @@ package enum FeatureLevel {
   package static let foreignKeys: UInt32 = 4
   /// Definitions that take effect with the commit of a transaction (`TransactionDefinitions`).
   package static let transactionalDefinitions: UInt32 = 4
+  /// Indexes and generated columns that call routines (`IndexValue`).
+  package static let computedValues: UInt32 = 19
   /// Read leases grow with the round trip. An older program would not wait them out after a restart.
   package static let longLeases: UInt32 = 18
   /// Properties and publications have events of their own (`Attachment.Topic`).

@@ -17,6 +17,7 @@ struct TableDecider {
     var sequences: [SequenceDefinition] = []
     if let membership = draft.partition {
       try inherit(from: membership, into: &table, draft)
+      table.setValueNumbers(decision.image.tables[membership.parentID]?.valueNumbers ?? [])
     } else {
       (table.columns, sequences) = try columns(of: draft, tableID: id)
     }

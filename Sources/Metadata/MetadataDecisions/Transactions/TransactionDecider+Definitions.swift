@@ -17,6 +17,7 @@ extension TransactionDecider {
     let before = decision.image.including(id)
     let inner = Decision(image: before, understood: decision.understood, committed: decision.image)
     for command in commands { try RequestDecider(inner).decide(command) }
+    try IndexDecider(inner).settleValueColumns(since: before)
     AlterTableDecider(inner).joinAlterations(since: before)
     guard !inner.events.isEmpty else { return }
     for case .migration in inner.events {

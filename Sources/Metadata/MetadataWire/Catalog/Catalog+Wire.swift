@@ -151,6 +151,7 @@ extension TableDefinition {
       $0.version = version
       $0.definitionIndex = definitionIndex
       $0.droppedAttributes = droppedAttributes.map { UInt32(clamping: $0) }
+      $0.valueAttributes = valueAttributes.map { UInt32(clamping: $0) }
       $0.conversions = conversions.map(\.wire)
       $0.foreignKeys = foreignKeys.map(\.wire)
     }
@@ -167,6 +168,7 @@ extension TableDefinition {
       options: optionTable(wire.options), version: wire.version)
     definitionIndex = wire.definitionIndex
     droppedAttributes = wire.droppedAttributes.map { Int($0) }
+    valueAttributes = wire.valueAttributes.map { Int($0) }
     conversions = wire.conversions.map(ColumnConversion.init)
     foreignKeys = try mapped(wire.foreignKeys, ForeignKeyDefinition.init(wire:))
     let numbers = partitioning?.columns ?? []

@@ -15,7 +15,8 @@ extension Event {
   func writeCatalog(_ field: UInt64, to writer: inout WireWriter) -> Bool {
     switch self {
     case .tableCreated(let table):
-      guard table.partitioning == nil, table.partition == nil, table.definitionIndex == 0, table.foreignKeys.isEmpty
+      guard table.partitioning == nil, table.partition == nil, table.definitionIndex == 0, table.foreignKeys.isEmpty,
+        table.droppedAttributes.isEmpty
       else { return false }
       writer.nested(field) { $0.nested(Event.tableField) { table.write(to: &$0) } }
     case .indexCreated(let index):

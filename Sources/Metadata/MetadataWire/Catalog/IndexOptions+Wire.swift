@@ -9,6 +9,7 @@ extension IndexExpression {
       $0.expression = expression
       $0.storageExpression = storageExpression
       $0.type = type.wire
+      $0.valueNumber = UInt32(truncatingIfNeeded: valueNumber)
     }
   }
 
@@ -16,6 +17,7 @@ extension IndexExpression {
   init(wire: Kunlog_Metadata_V1_IndexExpression) {
     self.init(
       expression: wire.expression, storageExpression: wire.storageExpression, type: SQLType(wire: wire.type))
+    valueNumber = Int(wire.valueNumber)
   }
 }
 

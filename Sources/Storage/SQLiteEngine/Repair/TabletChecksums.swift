@@ -64,7 +64,7 @@ extension TabletConnection {
     var count: UInt64 = 0
     // Without columns, SQLite has refused the table.
     if !former.columns.isEmpty {
-      let columns = former.allNames.filter { $0 == TabletSchema.hiddenKeyColumn || !TabletSchema.isHidden($0) }
+      let columns = former.allNames.filter { !TabletSchema.isDropped($0) }
       count = try add(
         TabletSchema.tableName(tablet), columns.map(TabletSchema.quoted).joined(separator: ", "), to: &sum)
     }

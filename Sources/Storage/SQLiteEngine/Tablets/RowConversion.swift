@@ -25,7 +25,9 @@ struct RowConversion {
   private var keepsHidden: Bool { former.key.isEmpty && key.isEmpty }
 
   /// Numbers of the columns that are not dropped.
-  private var living: [Int] { (1...table.attributeCount).filter { table.column(ofAttribute: $0) != nil } }
+  private var living: [Int] {
+    (1...table.attributeCount).filter { table.column(ofAttribute: $0) != nil || table.valueAttributes.contains($0) }
+  }
 
   /// The columns of the new table that get a value.
   var targets: String {

@@ -79,7 +79,9 @@ struct TabletAlteration {
     try connection.forgetRefusal(of: .table)
     let added = secondary.filter { isRewritten || !former.indexes.contains($0.id) }
     for index in added { refusals[.index(index.id)] = try TabletFile.createIndex(connection, id, table, index) }
-    return (isRewritten ? .rewritesRows : SchemaEffect(adding: added), refusals)
+    // An older snapshot would find no rows by a new index value.
+    let gainsValues = table.valueAttributes.contains { $0 > former.columns.count }
+    return (isRewritten || gainsValues ? .rewritesRows : SchemaEffect(adding: added), refusals)
   }
 
   private var trialStatements: [String] {
