@@ -52,7 +52,12 @@ extension RowwiseWrite {
       var change = try await sendChanges([given], removes: true).first
     else { return [] }
     change.new = try await writes.triggers.fire([firing(rowMoment, change.arrival)])[0]
-    guard change.new == nil else { return try await arrive([change]) }
+    guard change.new == nil else {
+      var arrivals = [change.arrival]
+      try await computeColumns(of: &arrivals)
+      change.new = arrivals[0].new
+      return try await arrive([change])
+    }
     noteKeys(of: change.departure)
     try await noteTriggers(of: change.departure)
     return []

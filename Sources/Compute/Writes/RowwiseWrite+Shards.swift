@@ -140,6 +140,9 @@ extension RowwiseWrite {
   func sendChanges(_ changes: [Change], removes: Bool = false) async throws -> [Change] {
     guard let event = changes.first?.event, let keyed = plan.changes[removes ? .delete : event] else { return [] }
     var fragments: [WriteFragment] = []
+    let indexValues =
+      try await keyed.computed.indexValues.isEmpty
+      ? nil : writes.indexValues(keyed.computed, of: changes.map { $0.new ?? [] })
     // Who waits for a row that stays in its tablet will find it there again.
     let groups = Dictionary(grouping: changes.indices) {
       [changes[$0].leaf?.tabletID.rawValue ?? 0, removes && changes[$0].leavesTablet ? 1 : 0]
@@ -152,6 +155,7 @@ extension RowwiseWrite {
         var row = changes[place].key
         for column in keyed.oldColumns { row.append(changes[place].old?[column] ?? .null) }
         for column in keyed.newColumns { row.append(changes[place].new?[column] ?? .null) }
+        if let indexValues { row += indexValues[place] }
         if keyed.returnedColumns != nil { row.append(.integer(Int64(place))) }
         return row + common
       }

@@ -304,6 +304,7 @@ package final class RowwiseWrite {
       if case .rows(_, let automatic?) = plan.source { try await writes.number(&rows, automatic) }
       for (place, row) in rows.enumerated() { (admitted[place].new, admitted[place].leaf) = (row, try leaf(for: row)) }
     }
+    try await computeColumns(of: &admitted)
     try await check(.new, admitted)
     return admitted
   }

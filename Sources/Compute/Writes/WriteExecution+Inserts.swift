@@ -181,7 +181,10 @@ extension WriteExecution {
   package func routed(
     _ plan: InsertPlan, _ given: [[StoredValue]], _ parameters: [StoredValue]
   ) async throws(SQLError) -> [WriteFragment] {
-    let rows = markingGenerated(given, plan.autoIncrement)
+    var rows = markingGenerated(given, plan.autoIncrement)
+    if !plan.computed.indexValues.isEmpty {
+      rows = zip(rows, try await indexValues(plan.computed, of: given)).map { $0 + $1 }
+    }
     var fragments: [WriteFragment] = []
     var common: [StoredValue] = []
     for group in try plan.route(rows, parameters: parameters) {

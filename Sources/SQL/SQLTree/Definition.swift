@@ -99,7 +99,7 @@ package struct CreateSchemaStatement: Sendable, Hashable {
   }
 }
 
-/// CLUSTER and REINDEX, which have nothing to do here beyond looking at names.
+/// CLUSTER and REINDEX.
 package struct ReorganizeStatement: Sendable, Hashable {
   package enum Object: Sendable, Hashable {
     case table(RelationName), index(RelationName), schema(String)

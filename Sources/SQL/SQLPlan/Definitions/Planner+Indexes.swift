@@ -13,9 +13,11 @@ extension Planner {
 
   /// Translates a key or the condition of an index over the table's columns.
   ///
+  /// - Parameter allowsRoutines: if the expression calls one, it becomes an `IndexValue`, which `numberValues` must complete.
   /// - Throws: 42P17 if its value could differ between calls.
   package func indexExpression(
-    _ expression: Expression, _ place: IndexPlace, of table: TableDefinition, text: String?
+    _ expression: Expression, _ place: IndexPlace, of table: TableDefinition, text: String?,
+    allowsRoutines: Bool = false
   ) throws(SQLError) -> IndexExpression {
     let analyzer = Analyzer(planner: self, text: text)
     analyzer.clause = place == .key ? .indexExpression : .indexPredicate
@@ -30,19 +32,30 @@ extension Planner {
     guard !typed.hasSubquery else {
       throw analyzer.failure(.featureNotSupported, "cannot use subquery in \(place.words)", at: location)
     }
-    guard typed.isImmutable else {
+    guard analyzer.isDeclaredImmutable(typed) else {
       throw analyzer.failure(
         .invalidObjectDefinition, "functions in \(place.words) must be marked IMMUTABLE", at: location)
     }
-    var writer = SQLWriter(rangeTable: analyzer.rangeTable, place: .storage, tables: [id: .bare])
+    if typed.callsRoutine {
+      guard allowsRoutines else {
+        throw analyzer.unsupported(
+          "a function that cannot be inlined in this place", at: location,
+          hint: "Shards can only run functions that consist of one immutable expression.")
+      }
+      try analyzer.checkIsComputable(over: table, id, at: location)
+    }
+    var writer = SQLWriter(
+      rangeTable: analyzer.rangeTable, place: typed.callsRoutine ? .compute : .storage, tables: [id: .bare])
     writer.inlinesConstants = true
     let storage = try writer.expression(typed)
     guard writer.parameters.isEmpty else {
       throw analyzer.unsupported("a function of the session in an \(place.words)", at: location)
     }
-    return IndexExpression(
+    var translated = IndexExpression(
       expression: Quoting.withoutParentheses(try analyzer.expressions.storedText(expression, on: table)),
       storageExpression: (place == .key ? writer.indexKey(storage, typed.type) : storage).plain, type: typed.type)
+    if typed.callsRoutine { translated.valueNumber = IndexExpression.unnumbered }
+    return translated
   }
 }
 

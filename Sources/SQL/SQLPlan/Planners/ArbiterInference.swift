@@ -75,6 +75,7 @@ struct ArbiterInference {
   }
 
   private func translated(_ expression: Expression, _ place: Planner.IndexPlace) throws(SQLError) -> String {
-    try analyzer.planner.indexExpression(expression, place, of: table, text: analyzer.text).storageExpression
+    try analyzer.planner.indexExpression(expression, place, of: table, text: analyzer.text, allowsRoutines: true)
+      .storageExpression
   }
 }

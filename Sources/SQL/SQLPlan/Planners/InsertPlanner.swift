@@ -350,11 +350,12 @@ struct InsertPlanner {
     // Numbers restore the order of rows that partitions return, and tell which rows a conditional upsert has written.
     var numbersRows = hasSeveralRows && analyzer.planner.image.isDivided(table) && !returning.isEmpty
     if hasSeveralRows, case .update(_, _?)? = statement.onConflict?.action { numbersRows = true }
-    let rowWidth = table.columns.count + (autoIncrement?.check == nil ? 0 : 1)
+    let computed = try isRowwise ? ComputedValues(.all, of: table, analyzer) : ComputedValues()
+    let rowWidth = table.columns.count + (autoIncrement?.check == nil ? 0 : 1) + computed.indexColumns.count
     var writer = SQLWriter(
       rangeTable: analyzer.rangeTable, place: .storage, tables: [id: .written(0)],
       firstParameter: rowWidth + (numbersRows ? 2 : 1))
-    let names = table.columns.map { SQLText(name: $0.name) }
+    let names = table.columns.map { SQLText(name: $0.name) } + computed.indexColumns
     var places: [SQLText] = table.columns.enumerated().map { index, column in
       guard fittedAtTablet.indexes.contains(index), let function = analyzer.catalog.modifierCoercion(of: column.type)
       else { return "\(parameter: index + 1)" }
@@ -380,6 +381,7 @@ struct InsertPlanner {
     }
     let replaces = statement.replaces && statement.onConflict == nil
     if replaces { places = refusingNull(places) }
+    places += (rowWidth - computed.indexColumns.count..<rowWidth).map { SQLText(parameter: $0 + 1) }
     let verb: SQLText = replaces ? "REPLACE" : "INSERT"
     var text: SQLText =
       "\(verb) INTO \(slot: .table(0)) (\(names.joined(separator: ", "))) VALUES (\(places.joined(separator: ", ")))"
@@ -404,7 +406,7 @@ struct InsertPlanner {
       template: writer.template(
         text, columnCount: returning.count + (checks?.columnCount ?? 0) + (numbersRows ? 1 : 0)),
       columnTypes: table.columns.map(\.type), arbiter: arbiter)
-    (plan.checks, plan.numbersRows) = (checks, numbersRows)
+    (plan.checks, plan.numbersRows, plan.computed) = (checks, numbersRows, computed)
     plan.onConflict =
       switch statement.onConflict?.action {
       case nil: replaces ? .replace : .fail

@@ -14,8 +14,8 @@ struct ModifyPlanner {
   /// MySQL's ORDER BY and LIMIT.
   private let orderBy: [SortKey]
   private let limit: TypedExpression?
-  /// Whether triggers, policies or a view have a say.
-  private let isWatched: Bool
+  /// Whether triggers, policies, a view or `ComputedValues` need whole rows.
+  private var isWatched: Bool
 
   private var analyzer: Analyzer { rows.analyzer }
   private var table: TableDefinition { rows.table }
@@ -59,6 +59,7 @@ struct ModifyPlanner {
     self.rows = rows
     assigned = action.values
     if !rows.target.isView { try analyzer.writes.addGenerated(to: &assigned, table, relation: target) }
+    if !isWatched { isWatched = try !rows.computedValues(assigning: Array(action.values.keys)).isEmpty }
   }
 
   func plan(byRow: Bool) throws(SQLError) -> WritePlan {
@@ -85,6 +86,7 @@ struct ModifyPlanner {
     guard !shifted.isEmpty, !givesKey else { return false }
     return analyzer.planner.image.indexes(of: table.id).filter(\.isAlwaysUnique).flatMap(\.parts).contains { part in
       guard let expression = part.expression else { return shifted.contains(part.column - 1) }
+      if expression.isComputed { return shifted.contains { expression.expression.contains(table.columns[$0].name) } }
       return shifted.contains { expression.storageExpression.contains(TabletSchema.quoted(table.columns[$0].name)) }
     }
   }

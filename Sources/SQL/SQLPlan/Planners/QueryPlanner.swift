@@ -30,6 +30,10 @@ final class QueryPlanner {
     if rules.contains(.turnRightJoins) {
       query = rewriter.rewrite(query) { query, _ in TurnRightJoins(rewriter: rewriter).apply(to: query) }
     }
+    if ReadIndexValues.applies(to: written) {
+      let rule = ReadIndexValues(rewriter: rewriter, planner: planner)
+      query = rewriter.rewrite(query) { query, _ in rule.apply(to: query) }
+    }
     (self.query, rangeTable) = (query, rewriter.rangeTable)
     parts = QueryParts(of: query, rangeTable)
     collector = PredicateCollector(rangeTable: rangeTable, query: query, rules: rules)

@@ -399,6 +399,8 @@ package struct InsertPlan: Sendable {
   }
   /// The keys to which ON CONFLICT or REPLACE apply although the row in the way may be in another piece.
   package var guardedKeys: [UniqueKey] = []
+  /// Only the insertion of a `RowwisePlan` has any.
+  package var computed = ComputedValues()
   package var autoIncrement: AutoIncrement?
 
   /// In MySQL's dialect, NULL in this column stands for the next value of its sequence, and other values advance it.

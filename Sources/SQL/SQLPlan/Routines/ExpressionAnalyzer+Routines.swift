@@ -269,12 +269,7 @@ extension ExpressionAnalyzer {
       throw failure(
         .featureNotSupported, "set-returning functions are not allowed in \(analyzer.clause.name)", at: location)
     }
-    if let value = inlined(call) { return value }
-    guard ![.indexExpression, .indexPredicate, .generation].contains(analyzer.clause) else {
-      throw unsupported(
-        "function \(call.function.name) in \(analyzer.clause.name)",
-        hint: "Shards can only run functions that consist of one expression.")
-    }
+    if let value = inlined(call), !analyzer.keepsCall(call, withBody: value) { return value }
     analyzer.dependencies.runs(call.function, in: planner.image)
     return call.expression(asSet: false)
   }

@@ -42,7 +42,7 @@ package struct RowwisePlan: Sendable {
     package var isFilter: Bool
   }
 
-  /// UPDATE or DELETE of one row. Its parameters: the key, old values, new values, and a number.
+  /// UPDATE or DELETE of one row. Its parameters: the key, old values, new values, index values, and a number.
   package struct KeyedChange: Sendable {
     /// It changes nothing unless the row still has these old values.
     package var oldColumns: [Int] = []
@@ -50,6 +50,7 @@ package struct RowwisePlan: Sendable {
     /// It returns these values as they are written, and then the number. nil: it returns nothing.
     package var returnedColumns: [Int]?
     package var checks: ReferenceChecks?
+    package var computed: ComputedValues
     var template: SQLTemplate
 
     /// For a mirror table, that of its first copy.

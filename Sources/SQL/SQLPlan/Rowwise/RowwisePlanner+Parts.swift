@@ -97,6 +97,8 @@ extension RowwisePlanner {
     statement.onConflict?.action = .nothing
     statement.returning = [SelectTarget(expression: .column([], isStar: true, location: -1))]
     analyzer.use(analyzer.writes.root(of: table))
+    // The plan depends on their routines.
+    _ = try ComputedValues(.all, of: table, analyzer)
     // Another analyzer: the statement needs no privilege to read what this returns.
     return try InsertPlanner(statement, Analyzer(planner: analyzer.planner, text: analyzer.text), into: table).finish(
       .rows(slots: [])
@@ -206,6 +208,12 @@ extension RowwisePlanner {
     return Set(named + generated.filter { $0.1.reads(named, of: target.relation) }.map(\.0)).sorted()
   }
 
+  /// What the compute node must compute for an UPDATE of these columns.
+  func computedValues(assigning named: [Int]) throws(SQLError) -> ComputedValues {
+    guard refill != nil || !named.isEmpty else { return ComputedValues() }
+    return try ComputedValues(refill.map { .refill($0) } ?? .following(named), of: table, analyzer)
+  }
+
   func referenceChecks(_ event: Trigger.Kind, _ assigned: [Int]) throws(SQLError) -> ReferenceChecks? {
     try event == .delete
       ? ReferenceChecks(deletingFrom: table, analyzer.planner)
@@ -220,14 +228,17 @@ extension RowwisePlanner {
           || table.partitioning != nil && $0.kind.contains([.before, .row, .insert])
       }
     let (row, keys) = (row, Array(identity.dropFirst()))
-    let named = row.indices.filter { index in
-      event == .update
+    let given = row.indices.filter { index in
+      event == .update && refill == nil
         && (isOpen && neededColumns == nil
           || search.actions.contains { $0.event == .update && $0.columns.contains(table.columns[index].name) })
     }
+    let computed = try event == .update ? computedValues(assigning: given) : ComputedValues()
+    let named = Set(given + computed.columns.map(\.column)).sorted()
     // If the row is locked, only the statement's own triggers and routines can have changed it since it was read.
     let (compared, assigned) = (neededColumns == nil ? Array(row.indices) : [], try assigned(by: named))
-    let number = keys.count + compared.count + named.count + 1
+    let firstIndexValue = keys.count + compared.count + named.count + 1
+    let number = firstIndexValue + computed.indexColumns.count
     var writer = SQLWriter(
       rangeTable: analyzer.rangeTable, place: .storage, tables: [target.relation: .written(0)],
       firstParameter: number + 1)
@@ -239,8 +250,11 @@ extension RowwisePlanner {
       for (place, index) in named.enumerated() {
         overNew.replacements[row[index]] = "\(parameter: keys.count + compared.count + place + 1)"
       }
-      let sets: [SQLText] = try assigned.map { (index) throws(SQLError) in
+      var sets: [SQLText] = try assigned.map { (index) throws(SQLError) in
         "\(name: table.columns[index].name) = \(try overNew.expression(generated[index] ?? row[index]))"
+      }
+      for (place, name) in computed.indexColumns.enumerated() {
+        sets.append("\(name) = \(parameter: firstIndexValue + place)")
       }
       text = "UPDATE \(slot: .table(0)) SET " + sets.joined(separator: ", ")
     }
@@ -262,7 +276,7 @@ extension RowwisePlanner {
     }
     return RowwisePlan.KeyedChange(
       oldColumns: compared, newColumns: named, returnedColumns: returns ? returned : nil,
-      checks: try referenceChecks(event, assigned),
+      checks: try referenceChecks(event, assigned), computed: computed,
       template: writer.template(text, columnCount: returns ? returned.count + 1 : 0))
   }
 }

@@ -38,6 +38,8 @@ final class RowwisePlanner {
   /// Whether the search also returns rows that a view or policy hides. It must compute none of the statement's values for them.
   var findsHiddenRows = false
 
+  private(set) var refill: IndexRefill?
+
   var table: TableDefinition { target.table }
   var tracksRows: Bool { analyzer.planner.trackedTables.contains(table.id) }
   var row: [TypedExpression] { table.columns.indices.map { analyzer.writes.column($0, of: target.relation) } }
@@ -293,6 +295,8 @@ final class RowwisePlanner {
 
   func update(_ assignments: [Assignment], _ scope: Scope) throws(SQLError) -> Action {
     var action = Action(event: .update)
+    refill = IndexRefill(assignments, of: table, analyzer.planner.session)
+    if refill != nil { return action }
     for (column, value) in try analyzer.writes.assignments(assignments, target.named, scope, generates: false) {
       guard action.values.updateValue(value, forKey: try base(column)) == nil else {
         throw analyzer.failure(

@@ -34,6 +34,7 @@ extension WriteAnalyzer {
     for above in sequence(first: table, next: { $0.partition.flatMap { image.tables[$0.parentID] } }) {
       analyzer.dependencies.attachments[above.id] = image.attachments[above.id] ?? []
     }
+    if events.contains(.insert), try !ComputedValues(.all, of: table, analyzer).isEmpty { return true }
     guard !image.attachments.isEmpty else { return false }
     // A row that moves to another partition is deleted and inserted.
     let events = table.partitioning != nil && events.contains(.update) ? events.union([.insert, .delete]) : events

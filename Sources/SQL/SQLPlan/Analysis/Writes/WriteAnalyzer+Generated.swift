@@ -5,7 +5,7 @@ import SQLTypes
 // Generated columns. Their values are computed by the statements that write their table.
 extension WriteAnalyzer {
   /// The values of generated columns, by index, over the columns of a relation of the range table.
-  func generatedValues(
+  func allGeneratedValues(
     _ table: TableDefinition, of relation: Int
   ) throws(SQLError) -> [(column: Int, value: TypedExpression)] {
     var values: [(column: Int, value: TypedExpression)] = []
@@ -27,11 +27,18 @@ extension WriteAnalyzer {
     return values
   }
 
+  /// Only those that tablets compute. The others reach them like ordinary columns: see `ComputedValues`.
+  func generatedValues(
+    _ table: TableDefinition, of relation: Int
+  ) throws(SQLError) -> [(column: Int, value: TypedExpression)] {
+    try allGeneratedValues(table, of: relation).filter { !$0.value.callsRoutine }
+  }
+
   /// Adds the generated columns that an UPDATE changes: they are computed from the assigned values.
   func addGenerated(to values: inout [Int: TypedExpression], _ table: TableDefinition, relation: Int) throws(SQLError) {
     guard table.columns.contains(where: \.isGenerated) else { return }
     let assigned = values
-    for (index, value) in try generatedValues(table, of: relation) {
+    for (index, value) in try allGeneratedValues(table, of: relation) {
       guard assigned[index] != nil || value.reads(Array(assigned.keys), of: relation) else { continue }
       values[index] = value.replacingColumns(of: relation, assigned)
     }
@@ -75,9 +82,10 @@ extension Planner {
       throw analyzer.failure(
         .featureNotSupported, "cannot use subquery in column generation expression", at: location)
     }
-    guard typed.isImmutable else {
+    guard analyzer.isDeclaredImmutable(typed) else {
       throw analyzer.failure(.invalidObjectDefinition, "generation expression is not immutable", at: location)
     }
+    if typed.callsRoutine { try analyzer.checkIsComputable(over: definition, id, at: location) }
     var other: Int?
     typed.visit { if case .column(id, let index, _) = $0, columns[index].isGenerated { other = index } }
     if let other {

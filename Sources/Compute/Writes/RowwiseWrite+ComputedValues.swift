@@ -1,0 +1,28 @@
+import Queries
+import SQLPlan
+import SQLTypes
+
+extension RowwiseWrite {
+  /// Computes the generated columns that call routines, for changes of one event that have passed their BEFORE triggers.
+  func computeColumns(of changes: inout [Change]) async throws {
+    guard let event = changes.first?.event,
+      let columns = (event == .insert ? plan.insertion?.computed : plan.changes[event]?.computed)?.columns
+    else { return }
+    for (column, value) in columns {
+      let results = try await writes.expressions.evaluate(changes.map { value.bound($0.new ?? []) })
+      for (place, result) in results.enumerated() { changes[place].new?[column] = result }
+    }
+  }
+}
+
+extension WriteExecution {
+  /// The values of the hidden columns for each of these complete rows.
+  func indexValues(_ computed: ComputedValues, of rows: [[StoredValue]]) async throws(SQLError) -> [[StoredValue]] {
+    var extended = rows
+    for value in computed.indexValues {
+      let results = try await expressions.evaluate(extended.map { value.bound($0) })
+      for (place, result) in results.enumerated() { extended[place].append(result) }
+    }
+    return extended.map { Array($0.suffix(computed.indexValues.count)) }
+  }
+}

@@ -1,0 +1,117 @@
+import Metadata
+import SQLTree
+import SQLTypes
+
+/// The generated columns and index values of a table that call routines. The compute node computes them for each written row, and
+/// tablets only store them. In each expression, $1, $2 … stand for the columns of the row.
+package struct ComputedValues: Sendable {
+  /// Generated columns, from 0.
+  package private(set) var columns: [(column: Int, value: PlanParameter)] = []
+  /// Each may also read the earlier ones, which follow the columns.
+  package private(set) var indexValues: [PlanParameter] = []
+  /// The hidden columns for `indexValues`.
+  private(set) var indexColumns: [SQLText] = []
+
+  var isEmpty: Bool { columns.isEmpty && indexValues.isEmpty }
+
+  /// Which values a write computes.
+  enum Selection {
+    case all
+    /// Those that depend on these assigned columns.
+    case following([Int])
+    case refill(IndexRefill)
+  }
+
+  init() {}
+
+  /// - Parameter statement: its plan comes to depend on the routines.
+  init(_ selection: Selection, of table: TableDefinition, _ statement: Analyzer) throws(SQLError) {
+    let image = statement.planner.image
+    guard !table.valueAttributes.isEmpty || !image.functions.isEmpty && table.columns.contains(where: \.isGenerated)
+    else { return }
+    let stored = TableExpressions(table, statement.planner)
+    let (writes, id) = (stored.analyzer.writes, stored.relation)
+    stored.analyzer.mysql = statement.mysql
+    let generated = try writes.allGeneratedValues(table, of: id)
+    stored.analyzer.mysql = nil
+    var computed = generated.filter(\.value.callsRoutine)
+    var wanted = image.indexes(of: table.id).computedValues
+    if case .refill(let refill) = selection {
+      (computed, wanted) = ([], wanted.filter { refill.numbers.contains($0.number) })
+    }
+    var values = try stored.values(wanted)
+    if case .following(let named) = selection {
+      let changed = named + generated.filter { $0.value.reads(named, of: id) }.map(\.column)
+      computed.removeAll { !changed.contains($0.column) }
+      // All or none, so that keys agree with their conditions.
+      if !values.contains(where: { $0.reads(changed, of: id) }) { (wanted, values) = ([], []) }
+    }
+    if case .refill(let refill) = selection, refill.clears { values = values.map { .constant(.null, $0.type) } }
+    let byTablet = Dictionary(uniqueKeysWithValues: generated.filter { !$0.value.callsRoutine }.map { ($0, $1) })
+    for (column, value) in computed { columns.append((column, try stored.parameter(value))) }
+    for value in values { indexValues.append(try stored.parameter(value.replacingColumns(of: id, byTablet))) }
+    indexColumns = wanted.map { SQLText(name: $0.columnName) }
+    guard !isEmpty else { return }
+    var needed = stored.analyzer.dependencies
+    (needed.routineSchemas, needed.volatileRoutines) = ([], [])
+    statement.dependencies.formUnion(needed)
+  }
+}
+
+/// `UPDATE t SET _kunlog_value_1 = DEFAULT`, by which DDL computes index values for existing rows. NULL clears them.
+struct IndexRefill {
+  var numbers: [Int]
+  var clears: Bool
+
+  /// nil for any other assignments, and for the statements of clients.
+  init?(_ assignments: [Assignment], of table: TableDefinition, _ session: SessionInfo) {
+    guard session.ignoresPolicies, let first = assignments.first else { return nil }
+    let names = assignments.flatMap(\.targets).map(\.column)
+    numbers = table.valueNumbers.filter { names.contains(IndexValue.columnName($0)) }
+    clears = if case .defaultValue = first.value { false } else { true }
+    if numbers.isEmpty { return nil }
+  }
+}
+
+/// Analyses a table's stored expressions apart from any statement, so that reading their columns needs no privilege.
+struct TableExpressions {
+  let analyzer: Analyzer
+  let relation: Int
+  private let table: TableDefinition
+  private let scope = Scope(parent: nil)
+
+  init(_ table: TableDefinition, _ planner: Planner) {
+    self.table = table
+    analyzer = Analyzer(planner: planner, text: nil)
+    analyzer.clause = .generation
+    relation = analyzer.addTable(table, name: table.name)
+    let columns = analyzer.scopeColumns(relation)
+    scope.items = [Scope.Item(name: table.name, columns: columns, visibleColumns: columns)]
+  }
+
+  func analyze(_ text: String) throws(SQLError) -> TypedExpression {
+    try analyzer.expressions.analyze(analyzer.parseExpression(text), scope)
+  }
+
+  /// The key of a partial index may fail for rows outside the index, so its condition guards it.
+  fileprivate func values(_ wanted: [IndexValue]) throws(SQLError) -> [TypedExpression] {
+    try wanted.map { (value) throws(SQLError) in
+      let key = try analyze(value.expression)
+      guard let condition = value.condition else { return key }
+      let test: TypedExpression =
+        if let place = wanted.firstIndex(where: { $0.number == condition.valueNumber }) {
+          .parameter(table.columns.count + place + 1, .bool)
+        } else { try analyze(condition.expression) }
+      return .caseWhen([.init(condition: test, result: key)], otherwise: nil, key.type)
+    }
+  }
+
+  fileprivate func parameter(_ value: TypedExpression) throws(SQLError) -> PlanParameter {
+    let row = table.columns.enumerated().map { ($0, TypedExpression.parameter($0 + 1, $1.type.withoutDomain)) }
+    let given = value.replacingColumns(of: relation, Dictionary(uniqueKeysWithValues: row))
+    guard given.relations.isEmpty, let parameter = try analyzer.writes.rowParameter(given) else {
+      throw analyzer.unsupported("a system column beside a function that cannot be inlined")
+    }
+    return parameter
+  }
+}
