@@ -270,6 +270,7 @@ final class TableAlteration {
     }
     isRecorded = true
     guard isAlone else {
+      try await definitions.computedValues.refill(unfilledIndexes)
       if let filled { try await fill(filled) }
       return
     }
@@ -297,6 +298,7 @@ final class TableAlteration {
   /// fails.
   func needsLock(for actions: [AlterTableAction]) async throws(SQLError) -> Bool {
     guard !session.state.isInBlock, before.featureLevel >= FeatureLevel.transactionalDefinitions else { return false }
+    if !unfilledIndexes.isEmpty { return true }
     if mayFailLate { return !actions.allSatisfy(\.onlyAdds) }
     guard conversions.values.contains(where: { !$0.keepsConstraints }) else { return false }
     conversionCheck = try await onlineConversionCheck()

@@ -35,6 +35,10 @@ extension DefinitionCommands {
 extension IndexDraft {
   fileprivate var hasExpressions: Bool { options.condition != nil || parts.contains { $0.expression != nil } }
   var mayRefuseRows: Bool { isUnique || hasExpressions }
+  /// Whether it may refuse rows for another reason than an error in an `IndexValue`.
+  var needsTrialBeforeFill: Bool {
+    isUnique || (parts.map(\.expression) + [options.condition]).contains { $0?.isComputed == false }
+  }
 }
 
 /// The queries that try an index on rows, which they read from `rows`: what stands in FROM.

@@ -19,9 +19,7 @@ extension DefinitionCommands {
     }
     // Tablets do not refuse a second null, so nobody may write while the rows are checked.
     if statement.nullsAreEqual, !session.state.isInBlock {
-      var locked = statement
-      locked.isConcurrent = false
-      return try await session.atomically { () throws(SQLError) in try await createIndex(locked, text: text, scope) }
+      return try await createInBlock(statement, text: text, scope)
     }
     var table = try session.catalog.table(statement.table, text: text)
     try session.catalog.checkOwner(of: .table(table))
@@ -42,6 +40,9 @@ extension DefinitionCommands {
       return
     }
     let draft = try draft(statement, on: table, session.state.alterationPlanner(session.image), text: text)
+    guard IndexValue.all(draft.parts, draft.options.condition).isEmpty else {
+      return try await createComputedIndex(statement, on: table.id, text: text, scope)
+    }
     try await checkRows(for: draft, in: table, scope)
     do {
       try await build(draft, on: table, text: text, scope)
@@ -60,6 +61,33 @@ extension DefinitionCommands {
           fields: SQLError(
             .successfulCompletion, "no query uses such an index of access method \"\(statement.method)\" yet")))
     }
+  }
+
+  private func createInBlock(_ statement: CreateIndexStatement, text: String, _ scope: StatementScope)
+    async throws(SQLError)
+  {
+    var locked = statement
+    locked.isConcurrent = false
+    try await session.atomically { () throws(SQLError) in try await createIndex(locked, text: text, scope) }
+  }
+
+  /// An index with `IndexValue`s. It commits together with the values of existing rows, so no query finds them missing.
+  private func createComputedIndex(
+    _ statement: CreateIndexStatement, on id: ObjectID, text: String, _ scope: StatementScope
+  ) async throws(SQLError) {
+    guard session.state.isInBlock else { return try await createInBlock(statement, text: text, scope) }
+    try await session.catalogWriter.lockForDefinition([id])
+    let table = try session.catalog.table(statement.table, text: text)
+    let planner = session.state.alterationPlanner(session.image)
+    var draft = try draft(statement, on: table, planner, text: text)
+    try planner.numberValues(of: &draft, on: table)
+    let values = IndexValue.all(draft.parts, draft.options.condition)
+    for value in values {
+      try computedValues.checkReadsNoTable(value.expression, table: table.name, columns: table.columns)
+    }
+    if draft.needsTrialBeforeFill { try await checkRows(for: draft, in: table, scope) }
+    try await build(draft, on: table, text: text, scope)
+    try await computedValues.fill(values, of: table.id)
   }
 
   private func draft(_ statement: CreateIndexStatement, on table: TableDefinition, _ planner: Planner, text: String)
@@ -82,7 +110,7 @@ extension DefinitionCommands {
     for name in statement.including { options.includedColumns.append(try columnNumber(name, of: table)) }
     if let condition = statement.condition {
       options.condition = try planner.indexExpression(
-        condition, .condition, of: table, text: text)
+        condition, .condition, of: table, text: text, allowsRoutines: statement.operators.isEmpty)
     }
     return IndexDraft(
       name: statement.name, tableID: table.id, parts: parts, isUnique: statement.isUnique, options: options)
@@ -158,7 +186,7 @@ extension DefinitionCommands {
       type = table.columns[result.column - 1].type
     case .expression(let expression):
       let translated = try planner.indexExpression(
-        expression, .key, of: table, text: text)
+        expression, .key, of: table, text: text, allowsRoutines: statement.operators.isEmpty)
       // A column in parentheses is a column.
       if case .column(let name, false, _) = expression, let number = table.columnNumber(name.last ?? "") {
         result.column = number

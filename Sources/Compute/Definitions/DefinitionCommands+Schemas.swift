@@ -58,7 +58,7 @@ extension DefinitionCommands {
       "CREATE specifies a schema (\(schema)) different from the one being created (\(name))")
   }
 
-  /// CLUSTER and REINDEX. They only wait for the transactions that they would wait for in PostgreSQL.
+  /// CLUSTER and REINDEX. They wait for the same transactions as in PostgreSQL, and REINDEX computes `IndexValue`s again.
   func reorganize(_ statement: ReorganizeStatement) async throws(SQLError) {
     guard !session.state.isInBlock || statement.relation != nil && !statement.isConcurrent else {
       let name = statement.command + (statement.isConcurrent ? " CONCURRENTLY" : "")
@@ -68,33 +68,38 @@ extension DefinitionCommands {
     case .table(let name):
       let table = try session.catalog.table(name)
       try session.catalog.checkOwner(of: .table(table))
+      if statement.command == "REINDEX" { try await computedValues.refill(session.image.indexes(of: table.id)) }
       guard let index = statement.index, !session.image.indexes(of: table.id).contains(where: { $0.name == index })
       else { return }
       throw SQLError(.undefinedObject, "index \"\(index)\" for table \"\(table.name)\" does not exist")
     case .index(let name):
-      guard case .index = try session.catalog.relation(name) else {
+      guard case .index(let index) = try session.catalog.relation(name) else {
         throw SQLError(.wrongObjectType, "\"\(name.name)\" is not an index")
       }
+      if !index.computedValues.isEmpty { try session.catalog.checkOwner(of: .index(index)) }
+      try await computedValues.refill([index])
     case .schema(let name):
       let schema = try session.catalog.schema(name).id
-      try await awaitUsers(statement) { $0.schemaID == schema }
+      try await reindex(statement) { $0.schemaID == schema }
     case .database(let name):
       guard name.isEmpty || name == session.state.database else {
         throw SQLError(.featureNotSupported, "can only reindex the currently open database")
       }
-      try await awaitUsers(statement) {
+      try await reindex(statement) {
         session.image.schemas[$0.schemaID]?.databaseID == session.state.otherDatabaseID
       }
     case .everything: break
     }
   }
 
-  private func awaitUsers(_ statement: ReorganizeStatement, of isMeant: (TableDefinition) -> Bool)
+  private func reindex(_ statement: ReorganizeStatement, where isMeant: (TableDefinition) -> Bool)
     async throws(SQLError)
   {
     let image = session.image
     let tables = image.tables.values.filter { isMeant($0) && image.isShared($0.id) }
     try await session.lockCommands.take(tables.map { TableLock($0.id, statement.lockMode) }, .passive)
+    let own = tables.filter { !$0.valueAttributes.isEmpty && (try? session.catalog.checkOwner(of: .table($0))) != nil }
+    try await computedValues.refill(own.flatMap { image.indexes(of: $0.id) })
   }
 }
 

@@ -371,6 +371,8 @@ extension DefinitionCommands {
       else { continue }
       draft.columns[place].defaultExpression = try session.state.planner().generation(
         expression, column: declaration.name, table: draft.name, columns: columns, text: text)
+      try computedValues.checkReadsNoTable(
+        draft.columns[place].defaultExpression ?? "", table: draft.name, columns: columns)
     }
   }
 

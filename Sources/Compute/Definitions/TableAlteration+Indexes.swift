@@ -35,7 +35,7 @@ extension TableAlteration {
         ? keepingMeaning(qualified(old.expression), in: index.tableID)
         : CheckText(qualified(old.expression)).renaming(column, to: TabletSchema.quoted(newName))
       guard let expression = try Self.expression(text) else { return old }
-      return try planner.indexExpression(expression, place, of: table, text: nil)
+      return try planner.indexExpression(expression, place, of: table, replacing: old)
     }
     for index in indexes {
       var parts = index.parts

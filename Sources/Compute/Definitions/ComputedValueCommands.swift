@@ -1,0 +1,110 @@
+import EventLoop
+import Execution
+import Metadata
+import Planning
+import SQLPlan
+import SQLRoutines
+import SQLTree
+import SQLTypes
+import SessionCore
+
+/// The steps of DDL for indexes and generated columns whose values the compute node computes: see `ComputedValues`.
+@LoopActor
+struct ComputedValueCommands {
+  let session: ComputeSession
+
+  /// Refuses a new expression whose routines name a table.
+  func checkReadsNoTable(_ text: String, table: String, columns: [ColumnDefinition]) throws(SQLError) {
+    let (image, none) = (session.image, ObjectID(rawValue: 0))
+    guard !Mentions(text, in: image).functions.isEmpty else { return }
+    let definition = TableDefinition(id: none, schemaID: none, name: table, ownerID: none, columns: columns)
+    var pending = try session.state.alterationPlanner(image).routines(in: text, over: definition)
+    var seen = Set(pending)
+    while let id = pending.popLast() {
+      guard let function = image.functions[id], function.isRoutine, !function.body.isEmpty else { continue }
+      let names = ProgramNames(try function.program())
+      if let relation = names.relations.first(where: { name in
+        name == table || image.schemas.keys.contains { image.relation(named: name, in: $0) != nil }
+      }) {
+        throw SQLError(
+          .featureNotSupported, "a function that reads a table is not supported in an index or a generated column",
+          detail: "Function \(function.signature) reads \"\(relation)\".",
+          hint: "Let a trigger store the value in an ordinary column.")
+      }
+      pending += names.functions.flatMap { image.functions(named: $0) }.map(\.id).filter { seen.insert($0).inserted }
+    }
+  }
+
+  /// Computes index values for all rows. The running transaction block must have locked the table.
+  ///
+  /// - Parameter clearsFirst: for unique keys, so that no new value meets another row's former one.
+  func fill(_ values: [IndexValue], of id: ObjectID, clearsFirst: Bool = false) async throws(SQLError) {
+    guard let table = session.image.tables[id], !values.isEmpty, !session.catalogWriter.isNew(id) else { return }
+    let rows = (table.partitioning == nil ? "ONLY " : "") + session.image.sqlName(of: table)
+    // As in PostgreSQL, the functions run as the table's owner.
+    try session.state.settings.enter(as: session.image.roles[table.ownerID]?.name)
+    let view = exchange(&session.admission.filledView, with: id)
+    defer {
+      session.admission.filledView = view
+      session.state.settings.leave()
+    }
+    for source in clearsFirst ? ["NULL", "DEFAULT"] : ["DEFAULT"] {
+      let list = values.map { "\($0.columnName) = \(source)" }.joined(separator: ", ")
+      try await session.internalStatements.rewriteRows("UPDATE \(rows) SET \(list)")
+    }
+  }
+
+  /// Computes the values of these indexes again, in one transaction.
+  func refill(_ indexes: [IndexDefinition]) async throws(SQLError) {
+    // The index of a partitioned table covers those of its partitions.
+    let ids = Set(indexes.map(\.id))
+    let topmost = indexes.filter { !$0.computedValues.isEmpty && $0.parentID.map(ids.contains) != true }
+    guard !topmost.isEmpty else { return }
+    try await session.atomically { () throws(SQLError) in
+      for id in Set(topmost.map(\.tableID)).sorted() {
+        try await session.catalogWriter.lockForDefinition([id])
+        // Keys must follow a condition that they share.
+        let numbers = topmost.filter { $0.tableID == id }.computedValues.map(\.number)
+        let sharing = session.image.indexes(of: id).filter {
+          $0.computedValues.contains { numbers.contains($0.number) }
+        }
+        try await fill(sharing.computedValues, of: id, clearsFirst: sharing.contains(where: \.isUnique))
+      }
+    }
+  }
+}
+
+extension DefinitionCommands {
+  var computedValues: ComputedValueCommands { ComputedValueCommands(session: session) }
+}
+
+extension TableAlteration {
+  /// The indexes whose computed values the statement outdates by a change of type, or that an attached partition gets.
+  var unfilledIndexes: [IndexDefinition] {
+    guard !table.valueAttributes.isEmpty else { return [] }
+    let members = Set(before.family(of: id).map(\.id))
+    return after.indexes(ofFamily: id).filter { index in
+      before.indexes[index.id] == nil && !index.computedValues.isEmpty
+        && (!retypedColumns.isEmpty || !members.contains(index.tableID))
+    }
+  }
+}
+
+/// The relations and functions that a routine's statements name. Unlike `Mentions`, it takes no variable or alias for a table.
+private struct ProgramNames {
+  private(set) var relations: [String] = []
+  private(set) var functions: [String] = []
+  private var commonTables: [String] = [Program.assignedName]
+
+  init(_ program: Program) {
+    // Reflection reaches every kind of node, and its cost does not matter in DDL.
+    var pending: [Any] = [program]
+    while let node = pending.popLast() {
+      if let relation = node as? RelationName { relations.append(relation.name) }
+      if let table = node as? CommonTable { commonTables.append(table.name) }
+      if let call = node as? FunctionCall { functions += call.name.suffix(1) }
+      pending += Mirror(reflecting: node).children.map(\.value)
+    }
+    relations = relations.filter { !commonTables.contains($0) }
+  }
+}
