@@ -802,6 +802,13 @@ package nonisolated struct Kunlog_Metadata_V1_Table: @unchecked Sendable {
     set {_uniqueStorage()._foreignKeys = newValue}
   }
 
+  /// Since feature level 19. For each IndexExpression.value_number from 1, the attribute of its hidden column, or 0 if the number is
+  /// unused. These attributes are also in `dropped_attributes`.
+  package var valueAttributes: [UInt32] {
+    get {_storage._valueAttributes}
+    set {_uniqueStorage()._valueAttributes = newValue}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -900,6 +907,9 @@ package nonisolated struct Kunlog_Metadata_V1_IndexExpression: Sendable {
   package var hasType: Bool {self._type != nil}
   /// Clears the value of `type`. Subsequent reads from it will return its default value.
   package mutating func clearType() {self._type = nil}
+
+  /// Since feature level 19. Unless it is 0, compute nodes compute the value, and `storage_expression` reads its hidden column.
+  package var valueNumber: UInt32 = 0
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -2055,7 +2065,7 @@ nonisolated extension Kunlog_Metadata_V1_Option: SwiftProtobuf.Message, SwiftPro
 
 nonisolated extension Kunlog_Metadata_V1_Table: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Table"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{3}schema_id\0\u{1}name\0\u{3}owner_id\0\u{1}columns\0\u{1}checks\0\u{1}partitioning\0\u{1}partition\0\u{1}options\0\u{1}version\0\u{3}definition_index\0\u{3}dropped_attributes\0\u{1}conversions\0\u{3}foreign_keys\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{3}schema_id\0\u{1}name\0\u{3}owner_id\0\u{1}columns\0\u{1}checks\0\u{1}partitioning\0\u{1}partition\0\u{1}options\0\u{1}version\0\u{3}definition_index\0\u{3}dropped_attributes\0\u{1}conversions\0\u{3}foreign_keys\0\u{3}value_attributes\0")
 
   fileprivate class _StorageClass {
     var _id: UInt32 = 0
@@ -2072,6 +2082,7 @@ nonisolated extension Kunlog_Metadata_V1_Table: SwiftProtobuf.Message, SwiftProt
     var _droppedAttributes: [UInt32] = []
     var _conversions: [Kunlog_Metadata_V1_ColumnConversion] = []
     var _foreignKeys: [Kunlog_Metadata_V1_ForeignKey] = []
+    var _valueAttributes: [UInt32] = []
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -2096,6 +2107,7 @@ nonisolated extension Kunlog_Metadata_V1_Table: SwiftProtobuf.Message, SwiftProt
       _droppedAttributes = source._droppedAttributes
       _conversions = source._conversions
       _foreignKeys = source._foreignKeys
+      _valueAttributes = source._valueAttributes
     }
   }
 
@@ -2128,6 +2140,7 @@ nonisolated extension Kunlog_Metadata_V1_Table: SwiftProtobuf.Message, SwiftProt
         case 12: try { try decoder.decodeRepeatedUInt32Field(value: &_storage._droppedAttributes) }()
         case 13: try { try decoder.decodeRepeatedMessageField(value: &_storage._conversions) }()
         case 14: try { try decoder.decodeRepeatedMessageField(value: &_storage._foreignKeys) }()
+        case 15: try { try decoder.decodeRepeatedUInt32Field(value: &_storage._valueAttributes) }()
         default: break
         }
       }
@@ -2182,6 +2195,9 @@ nonisolated extension Kunlog_Metadata_V1_Table: SwiftProtobuf.Message, SwiftProt
       if !_storage._foreignKeys.isEmpty {
         try visitor.visitRepeatedMessageField(value: _storage._foreignKeys, fieldNumber: 14)
       }
+      if !_storage._valueAttributes.isEmpty {
+        try visitor.visitPackedUInt32Field(value: _storage._valueAttributes, fieldNumber: 15)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -2205,6 +2221,7 @@ nonisolated extension Kunlog_Metadata_V1_Table: SwiftProtobuf.Message, SwiftProt
         if _storage._droppedAttributes != rhs_storage._droppedAttributes {return false}
         if _storage._conversions != rhs_storage._conversions {return false}
         if _storage._foreignKeys != rhs_storage._foreignKeys {return false}
+        if _storage._valueAttributes != rhs_storage._valueAttributes {return false}
         return true
       }
       if !storagesAreEqual {return false}
@@ -2355,7 +2372,7 @@ nonisolated extension Kunlog_Metadata_V1_IndexPart: SwiftProtobuf.Message, Swift
 
 nonisolated extension Kunlog_Metadata_V1_IndexExpression: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".IndexExpression"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}expression\0\u{3}storage_expression\0\u{1}type\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}expression\0\u{3}storage_expression\0\u{1}type\0\u{3}value_number\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2366,6 +2383,7 @@ nonisolated extension Kunlog_Metadata_V1_IndexExpression: SwiftProtobuf.Message,
       case 1: try { try decoder.decodeSingularStringField(value: &self.expression) }()
       case 2: try { try decoder.decodeSingularStringField(value: &self.storageExpression) }()
       case 3: try { try decoder.decodeSingularMessageField(value: &self._type) }()
+      case 4: try { try decoder.decodeSingularUInt32Field(value: &self.valueNumber) }()
       default: break
       }
     }
@@ -2385,6 +2403,9 @@ nonisolated extension Kunlog_Metadata_V1_IndexExpression: SwiftProtobuf.Message,
     try { if let v = self._type {
       try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
     } }()
+    if self.valueNumber != 0 {
+      try visitor.visitSingularUInt32Field(value: self.valueNumber, fieldNumber: 4)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -2392,6 +2413,7 @@ nonisolated extension Kunlog_Metadata_V1_IndexExpression: SwiftProtobuf.Message,
     if lhs.expression != rhs.expression {return false}
     if lhs.storageExpression != rhs.storageExpression {return false}
     if lhs._type != rhs._type {return false}
+    if lhs.valueNumber != rhs.valueNumber {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

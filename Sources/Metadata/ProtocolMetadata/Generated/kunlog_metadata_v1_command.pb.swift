@@ -1870,34 +1870,46 @@ package nonisolated struct Kunlog_Metadata_V1_TruncateTables: Sendable {
   package init() {}
 }
 
-package nonisolated struct Kunlog_Metadata_V1_CreateIndex: Sendable {
+package nonisolated struct Kunlog_Metadata_V1_CreateIndex: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
   /// Empty: table_columns_idx.
-  package var name: String = String()
+  package var name: String {
+    get {_storage._name}
+    set {_uniqueStorage()._name = newValue}
+  }
 
-  package var tableID: UInt32 = 0
+  package var tableID: UInt32 {
+    get {_storage._tableID}
+    set {_uniqueStorage()._tableID = newValue}
+  }
 
-  package var parts: [Kunlog_Metadata_V1_IndexPart] = []
+  package var parts: [Kunlog_Metadata_V1_IndexPart] {
+    get {_storage._parts}
+    set {_uniqueStorage()._parts = newValue}
+  }
 
-  package var unique: Bool = false
+  package var unique: Bool {
+    get {_storage._unique}
+    set {_uniqueStorage()._unique = newValue}
+  }
 
   package var options: Kunlog_Metadata_V1_IndexOptions {
-    get {_options ?? Kunlog_Metadata_V1_IndexOptions()}
-    set {_options = newValue}
+    get {_storage._options ?? Kunlog_Metadata_V1_IndexOptions()}
+    set {_uniqueStorage()._options = newValue}
   }
   /// Returns true if `options` has been explicitly set.
-  package var hasOptions: Bool {self._options != nil}
+  package var hasOptions: Bool {_storage._options != nil}
   /// Clears the value of `options`. Subsequent reads from it will return its default value.
-  package mutating func clearOptions() {self._options = nil}
+  package mutating func clearOptions() {_uniqueStorage()._options = nil}
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 
-  fileprivate var _options: Kunlog_Metadata_V1_IndexOptions? = nil
+  fileprivate var _storage = _StorageClass.defaultInstance
 }
 
 package nonisolated struct Kunlog_Metadata_V1_CreateSequence: Sendable {
@@ -5785,51 +5797,95 @@ nonisolated extension Kunlog_Metadata_V1_CreateIndex: SwiftProtobuf.Message, Swi
   package static let protoMessageName: String = _protobuf_package + ".CreateIndex"
   package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{3}table_id\0\u{1}parts\0\u{1}unique\0\u{1}options\0")
 
+  fileprivate class _StorageClass {
+    var _name: String = String()
+    var _tableID: UInt32 = 0
+    var _parts: [Kunlog_Metadata_V1_IndexPart] = []
+    var _unique: Bool = false
+    var _options: Kunlog_Metadata_V1_IndexOptions? = nil
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _name = source._name
+      _tableID = source._tableID
+      _parts = source._parts
+      _unique = source._unique
+      _options = source._options
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
+
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    while let fieldNumber = try decoder.nextFieldNumber() {
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every case branch when no optimizations are
-      // enabled. https://github.com/apple/swift-protobuf/issues/1034
-      switch fieldNumber {
-      case 1: try { try decoder.decodeSingularStringField(value: &self.name) }()
-      case 2: try { try decoder.decodeSingularUInt32Field(value: &self.tableID) }()
-      case 3: try { try decoder.decodeRepeatedMessageField(value: &self.parts) }()
-      case 4: try { try decoder.decodeSingularBoolField(value: &self.unique) }()
-      case 5: try { try decoder.decodeSingularMessageField(value: &self._options) }()
-      default: break
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularStringField(value: &_storage._name) }()
+        case 2: try { try decoder.decodeSingularUInt32Field(value: &_storage._tableID) }()
+        case 3: try { try decoder.decodeRepeatedMessageField(value: &_storage._parts) }()
+        case 4: try { try decoder.decodeSingularBoolField(value: &_storage._unique) }()
+        case 5: try { try decoder.decodeSingularMessageField(value: &_storage._options) }()
+        default: break
+        }
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    // The use of inline closures is to circumvent an issue where the compiler
-    // allocates stack space for every if/case branch local when no optimizations
-    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-    // https://github.com/apple/swift-protobuf/issues/1182
-    if !self.name.isEmpty {
-      try visitor.visitSingularStringField(value: self.name, fieldNumber: 1)
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      if !_storage._name.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._name, fieldNumber: 1)
+      }
+      if _storage._tableID != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._tableID, fieldNumber: 2)
+      }
+      if !_storage._parts.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._parts, fieldNumber: 3)
+      }
+      if _storage._unique != false {
+        try visitor.visitSingularBoolField(value: _storage._unique, fieldNumber: 4)
+      }
+      try { if let v = _storage._options {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
+      } }()
     }
-    if self.tableID != 0 {
-      try visitor.visitSingularUInt32Field(value: self.tableID, fieldNumber: 2)
-    }
-    if !self.parts.isEmpty {
-      try visitor.visitRepeatedMessageField(value: self.parts, fieldNumber: 3)
-    }
-    if self.unique != false {
-      try visitor.visitSingularBoolField(value: self.unique, fieldNumber: 4)
-    }
-    try { if let v = self._options {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
-    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Metadata_V1_CreateIndex, rhs: Kunlog_Metadata_V1_CreateIndex) -> Bool {
-    if lhs.name != rhs.name {return false}
-    if lhs.tableID != rhs.tableID {return false}
-    if lhs.parts != rhs.parts {return false}
-    if lhs.unique != rhs.unique {return false}
-    if lhs._options != rhs._options {return false}
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._name != rhs_storage._name {return false}
+        if _storage._tableID != rhs_storage._tableID {return false}
+        if _storage._parts != rhs_storage._parts {return false}
+        if _storage._unique != rhs_storage._unique {return false}
+        if _storage._options != rhs_storage._options {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

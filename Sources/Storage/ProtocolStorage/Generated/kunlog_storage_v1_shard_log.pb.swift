@@ -28,122 +28,113 @@ fileprivate nonisolated struct _GeneratedWithProtocGenSwiftVersion: SwiftProtobu
 /// An entry. In the log, 24 bytes precede it, little-endian: the id of the proposing node, a random number of its
 /// process, and the number of the proposal. By them a node recognizes its own proposals, whose transactions are still
 /// open, without decoding the entry.
-package nonisolated struct Kunlog_Storage_V1_ShardEntry: @unchecked Sendable {
+package nonisolated struct Kunlog_Storage_V1_ShardEntry: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
-  package var kind: OneOf_Kind? {
-    get {return _storage._kind}
-    set {_uniqueStorage()._kind = newValue}
-  }
+  package var kind: Kunlog_Storage_V1_ShardEntry.OneOf_Kind? = nil
 
   package var transaction: Kunlog_Storage_V1_TransactionEntry {
     get {
-      if case .transaction(let v)? = _storage._kind {return v}
+      if case .transaction(let v)? = kind {return v}
       return Kunlog_Storage_V1_TransactionEntry()
     }
-    set {_uniqueStorage()._kind = .transaction(newValue)}
+    set {kind = .transaction(newValue)}
   }
 
   package var schema: Kunlog_Storage_V1_SchemaEntry {
     get {
-      if case .schema(let v)? = _storage._kind {return v}
+      if case .schema(let v)? = kind {return v}
       return Kunlog_Storage_V1_SchemaEntry()
     }
-    set {_uniqueStorage()._kind = .schema(newValue)}
+    set {kind = .schema(newValue)}
   }
 
   package var part: Kunlog_Storage_V1_TransactionPart {
     get {
-      if case .part(let v)? = _storage._kind {return v}
+      if case .part(let v)? = kind {return v}
       return Kunlog_Storage_V1_TransactionPart()
     }
-    set {_uniqueStorage()._kind = .part(newValue)}
+    set {kind = .part(newValue)}
   }
 
   /// Drops the parts of a transaction that will not be completed, by its number.
   package var abandoned: UInt64 {
     get {
-      if case .abandoned(let v)? = _storage._kind {return v}
+      if case .abandoned(let v)? = kind {return v}
       return 0
     }
-    set {_uniqueStorage()._kind = .abandoned(newValue)}
+    set {kind = .abandoned(newValue)}
   }
 
   package var finish: Kunlog_Storage_V1_FinishEntry {
     get {
-      if case .finish(let v)? = _storage._kind {return v}
+      if case .finish(let v)? = kind {return v}
       return Kunlog_Storage_V1_FinishEntry()
     }
-    set {_uniqueStorage()._kind = .finish(newValue)}
+    set {kind = .finish(newValue)}
   }
 
   package var fence: Kunlog_Storage_V1_FenceEntry {
     get {
-      if case .fence(let v)? = _storage._kind {return v}
+      if case .fence(let v)? = kind {return v}
       return Kunlog_Storage_V1_FenceEntry()
     }
-    set {_uniqueStorage()._kind = .fence(newValue)}
+    set {kind = .fence(newValue)}
   }
 
   package var arrival: Kunlog_Storage_V1_ArrivalEntry {
     get {
-      if case .arrival(let v)? = _storage._kind {return v}
+      if case .arrival(let v)? = kind {return v}
       return Kunlog_Storage_V1_ArrivalEntry()
     }
-    set {_uniqueStorage()._kind = .arrival(newValue)}
+    set {kind = .arrival(newValue)}
   }
 
   /// The log has no later commits of the epochs that have ended. Since feature level 18, as the next one.
   package var roster: Kunlog_Storage_V1_EpochRoster {
     get {
-      if case .roster(let v)? = _storage._kind {return v}
+      if case .roster(let v)? = kind {return v}
       return Kunlog_Storage_V1_EpochRoster()
     }
-    set {_uniqueStorage()._kind = .roster(newValue)}
+    set {kind = .roster(newValue)}
   }
 
   /// The log has no later commit with this ticket.
   package var cancellation: Kunlog_Storage_V1_CommitOutcome {
     get {
-      if case .cancellation(let v)? = _storage._kind {return v}
+      if case .cancellation(let v)? = kind {return v}
       return Kunlog_Storage_V1_CommitOutcome()
     }
-    set {_uniqueStorage()._kind = .cancellation(newValue)}
+    set {kind = .cancellation(newValue)}
   }
 
   /// For restores: the leader's clock (since 1970), and the last record of the metadata log that it knew of.
-  package var timeMicroseconds: Int64 {
-    get {_storage._timeMicroseconds}
-    set {_uniqueStorage()._timeMicroseconds = newValue}
-  }
+  package var timeMicroseconds: Int64 = 0
 
-  package var metadataIndex: UInt64 {
-    get {_storage._metadataIndex}
-    set {_uniqueStorage()._metadataIndex = newValue}
-  }
+  package var metadataIndex: UInt64 = 0
 
   /// The last timestamp that the leader has given to a commit, which is this entry's if it commits. Before its first
   /// commit: its clock when it began to lead. Older versions do not set it.
   package var timestamp: Kunlog_Storage_V1_Timestamp {
-    get {_storage._timestamp ?? Kunlog_Storage_V1_Timestamp()}
-    set {_uniqueStorage()._timestamp = newValue}
+    get {_timestamp ?? Kunlog_Storage_V1_Timestamp()}
+    set {_timestamp = newValue}
   }
   /// Returns true if `timestamp` has been explicitly set.
-  package var hasTimestamp: Bool {_storage._timestamp != nil}
+  package var hasTimestamp: Bool {self._timestamp != nil}
   /// Clears the value of `timestamp`. Subsequent reads from it will return its default value.
-  package mutating func clearTimestamp() {_uniqueStorage()._timestamp = nil}
+  package mutating func clearTimestamp() {self._timestamp = nil}
 
   /// Replicas keep the commits after it, so that the next leader can serve snapshots. Not set: there are none.
   package var oldestSnapshot: Kunlog_Storage_V1_Timestamp {
-    get {_storage._oldestSnapshot ?? Kunlog_Storage_V1_Timestamp()}
-    set {_uniqueStorage()._oldestSnapshot = newValue}
+    get {_oldestSnapshot ?? Kunlog_Storage_V1_Timestamp()}
+    set {_oldestSnapshot = newValue}
   }
   /// Returns true if `oldestSnapshot` has been explicitly set.
-  package var hasOldestSnapshot: Bool {_storage._oldestSnapshot != nil}
+  package var hasOldestSnapshot: Bool {self._oldestSnapshot != nil}
   /// Clears the value of `oldestSnapshot`. Subsequent reads from it will return its default value.
-  package mutating func clearOldestSnapshot() {_uniqueStorage()._oldestSnapshot = nil}
+  package mutating func clearOldestSnapshot() {self._oldestSnapshot = nil}
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -165,7 +156,8 @@ package nonisolated struct Kunlog_Storage_V1_ShardEntry: @unchecked Sendable {
 
   package init() {}
 
-  fileprivate var _storage = _StorageClass.defaultInstance
+  fileprivate var _timestamp: Kunlog_Storage_V1_Timestamp? = nil
+  fileprivate var _oldestSnapshot: Kunlog_Storage_V1_Timestamp? = nil
 }
 
 /// Concerns a tablet that is moving away. After this entry, the log has no changes of its rows until the fence is lifted
@@ -234,64 +226,73 @@ package nonisolated struct Kunlog_Storage_V1_FenceEntry: Sendable {
 
 /// Concerns a tablet that arrives from another shard. An entry that does not continue the present state has no effect,
 /// so it may come twice.
-package nonisolated struct Kunlog_Storage_V1_ArrivalEntry: Sendable {
+package nonisolated struct Kunlog_Storage_V1_ArrivalEntry: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
-  package var tabletID: UInt64 = 0
+  package var tabletID: UInt64 {
+    get {_storage._tabletID}
+    set {_uniqueStorage()._tabletID = newValue}
+  }
 
-  package var migrationID: UInt64 = 0
+  package var migrationID: UInt64 {
+    get {_storage._migrationID}
+    set {_uniqueStorage()._migrationID = newValue}
+  }
 
-  package var step: Kunlog_Storage_V1_ArrivalEntry.OneOf_Step? = nil
+  package var step: OneOf_Step? {
+    get {return _storage._step}
+    set {_uniqueStorage()._step = newValue}
+  }
 
   package var begin: Kunlog_Storage_V1_BeginArrival {
     get {
-      if case .begin(let v)? = step {return v}
+      if case .begin(let v)? = _storage._step {return v}
       return Kunlog_Storage_V1_BeginArrival()
     }
-    set {step = .begin(newValue)}
+    set {_uniqueStorage()._step = .begin(newValue)}
   }
 
   package var rows: Kunlog_Storage_V1_ArrivedRows {
     get {
-      if case .rows(let v)? = step {return v}
+      if case .rows(let v)? = _storage._step {return v}
       return Kunlog_Storage_V1_ArrivedRows()
     }
-    set {step = .rows(newValue)}
+    set {_uniqueStorage()._step = .rows(newValue)}
   }
 
   /// All rows of the snapshot are loaded.
   package var loaded: Bool {
     get {
-      if case .loaded(let v)? = step {return v}
+      if case .loaded(let v)? = _storage._step {return v}
       return false
     }
-    set {step = .loaded(newValue)}
+    set {_uniqueStorage()._step = .loaded(newValue)}
   }
 
   package var changes: Kunlog_Storage_V1_ArrivedChanges {
     get {
-      if case .changes(let v)? = step {return v}
+      if case .changes(let v)? = _storage._step {return v}
       return Kunlog_Storage_V1_ArrivedChanges()
     }
-    set {step = .changes(newValue)}
+    set {_uniqueStorage()._step = .changes(newValue)}
   }
 
   package var follow: Kunlog_Storage_V1_FollowArrival {
     get {
-      if case .follow(let v)? = step {return v}
+      if case .follow(let v)? = _storage._step {return v}
       return Kunlog_Storage_V1_FollowArrival()
     }
-    set {step = .follow(newValue)}
+    set {_uniqueStorage()._step = .follow(newValue)}
   }
 
   package var ended: Kunlog_Storage_V1_EndArrival {
     get {
-      if case .ended(let v)? = step {return v}
+      if case .ended(let v)? = _storage._step {return v}
       return Kunlog_Storage_V1_EndArrival()
     }
-    set {step = .ended(newValue)}
+    set {_uniqueStorage()._step = .ended(newValue)}
   }
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -308,6 +309,8 @@ package nonisolated struct Kunlog_Storage_V1_ArrivalEntry: Sendable {
   }
 
   package init() {}
+
+  fileprivate var _storage = _StorageClass.defaultInstance
 }
 
 /// The tablet now belongs to this shard, or is no longer wanted here.
@@ -629,104 +632,98 @@ package nonisolated struct Kunlog_Storage_V1_SchemaEntry: Sendable {
   package init() {}
 }
 
-package nonisolated struct Kunlog_Storage_V1_LoggedTabletChange: @unchecked Sendable {
+package nonisolated struct Kunlog_Storage_V1_LoggedTabletChange: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
-  package var tabletID: UInt64 {
-    get {_storage._tabletID}
-    set {_uniqueStorage()._tabletID = newValue}
-  }
+  package var tabletID: UInt64 = 0
 
-  package var kind: OneOf_Kind? {
-    get {return _storage._kind}
-    set {_uniqueStorage()._kind = newValue}
-  }
+  package var kind: Kunlog_Storage_V1_LoggedTabletChange.OneOf_Kind? = nil
 
   package var create: Kunlog_Storage_V1_CreateTablet {
     get {
-      if case .create(let v)? = _storage._kind {return v}
+      if case .create(let v)? = kind {return v}
       return Kunlog_Storage_V1_CreateTablet()
     }
-    set {_uniqueStorage()._kind = .create(newValue)}
+    set {kind = .create(newValue)}
   }
 
   package var drop: Bool {
     get {
-      if case .drop(let v)? = _storage._kind {return v}
+      if case .drop(let v)? = kind {return v}
       return false
     }
-    set {_uniqueStorage()._kind = .drop(newValue)}
+    set {kind = .drop(newValue)}
   }
 
   package var createIndex: Kunlog_Storage_V1_CreateTabletIndex {
     get {
-      if case .createIndex(let v)? = _storage._kind {return v}
+      if case .createIndex(let v)? = kind {return v}
       return Kunlog_Storage_V1_CreateTabletIndex()
     }
-    set {_uniqueStorage()._kind = .createIndex(newValue)}
+    set {kind = .createIndex(newValue)}
   }
 
   package var dropIndex: UInt32 {
     get {
-      if case .dropIndex(let v)? = _storage._kind {return v}
+      if case .dropIndex(let v)? = kind {return v}
       return 0
     }
-    set {_uniqueStorage()._kind = .dropIndex(newValue)}
+    set {kind = .dropIndex(newValue)}
   }
 
   /// TRUNCATE. The value is the tablet's new generation.
   package var clear: UInt64 {
     get {
-      if case .clear(let v)? = _storage._kind {return v}
+      if case .clear(let v)? = kind {return v}
       return 0
     }
-    set {_uniqueStorage()._kind = .clear(newValue)}
+    set {kind = .clear(newValue)}
   }
 
   package var alter: Kunlog_Storage_V1_AlterTablet {
     get {
-      if case .alter(let v)? = _storage._kind {return v}
+      if case .alter(let v)? = kind {return v}
       return Kunlog_Storage_V1_AlterTablet()
     }
-    set {_uniqueStorage()._kind = .alter(newValue)}
+    set {kind = .alter(newValue)}
   }
 
   /// Copies the tablet's rows for the definition that it is to get.
   package var beginShadow: Kunlog_Storage_V1_AlterTablet {
     get {
-      if case .beginShadow(let v)? = _storage._kind {return v}
+      if case .beginShadow(let v)? = kind {return v}
       return Kunlog_Storage_V1_AlterTablet()
     }
-    set {_uniqueStorage()._kind = .beginShadow(newValue)}
+    set {kind = .beginShadow(newValue)}
   }
 
   /// Drops the copy.
   package var endShadow: Bool {
     get {
-      if case .endShadow(let v)? = _storage._kind {return v}
+      if case .endShadow(let v)? = kind {return v}
       return false
     }
-    set {_uniqueStorage()._kind = .endShadow(newValue)}
+    set {kind = .endShadow(newValue)}
   }
 
   /// Drops this many of the conflicts for which the tablet is set aside.
   package var dropConflicts: UInt64 {
     get {
-      if case .dropConflicts(let v)? = _storage._kind {return v}
+      if case .dropConflicts(let v)? = kind {return v}
       return 0
     }
-    set {_uniqueStorage()._kind = .dropConflicts(newValue)}
+    set {kind = .dropConflicts(newValue)}
   }
 
   /// A copy with the tablet's present definition takes its place. Since feature level 12.
   package var compact: Bool {
     get {
-      if case .compact(let v)? = _storage._kind {return v}
+      if case .compact(let v)? = kind {return v}
       return false
     }
-    set {_uniqueStorage()._kind = .compact(newValue)}
+    set {kind = .compact(newValue)}
   }
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -751,8 +748,6 @@ package nonisolated struct Kunlog_Storage_V1_LoggedTabletChange: @unchecked Send
   }
 
   package init() {}
-
-  fileprivate var _storage = _StorageClass.defaultInstance
 }
 
 package nonisolated struct Kunlog_Storage_V1_CreateTablet: Sendable {
@@ -804,35 +799,34 @@ package nonisolated struct Kunlog_Storage_V1_AlterTablet: Sendable {
   fileprivate var _table: Kunlog_Storage_V1_LoggedTable? = nil
 }
 
-package nonisolated struct Kunlog_Storage_V1_CreateTabletIndex: Sendable {
+package nonisolated struct Kunlog_Storage_V1_CreateTabletIndex: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
   package var table: Kunlog_Storage_V1_LoggedTable {
-    get {_table ?? Kunlog_Storage_V1_LoggedTable()}
-    set {_table = newValue}
+    get {_storage._table ?? Kunlog_Storage_V1_LoggedTable()}
+    set {_uniqueStorage()._table = newValue}
   }
   /// Returns true if `table` has been explicitly set.
-  package var hasTable: Bool {self._table != nil}
+  package var hasTable: Bool {_storage._table != nil}
   /// Clears the value of `table`. Subsequent reads from it will return its default value.
-  package mutating func clearTable() {self._table = nil}
+  package mutating func clearTable() {_uniqueStorage()._table = nil}
 
   package var index: Kunlog_Storage_V1_LoggedIndex {
-    get {_index ?? Kunlog_Storage_V1_LoggedIndex()}
-    set {_index = newValue}
+    get {_storage._index ?? Kunlog_Storage_V1_LoggedIndex()}
+    set {_uniqueStorage()._index = newValue}
   }
   /// Returns true if `index` has been explicitly set.
-  package var hasIndex: Bool {self._index != nil}
+  package var hasIndex: Bool {_storage._index != nil}
   /// Clears the value of `index`. Subsequent reads from it will return its default value.
-  package mutating func clearIndex() {self._index = nil}
+  package mutating func clearIndex() {_uniqueStorage()._index = nil}
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 
-  fileprivate var _table: Kunlog_Storage_V1_LoggedTable? = nil
-  fileprivate var _index: Kunlog_Storage_V1_LoggedIndex? = nil
+  fileprivate var _storage = _StorageClass.defaultInstance
 }
 
 /// The part of a table's definition that a tablet needs.
@@ -852,10 +846,12 @@ package nonisolated struct Kunlog_Storage_V1_LoggedTable: Sendable {
   /// The record of the metadata log that last changed the definition; 0: unchanged since the table was created.
   package var definitionIndex: UInt64 = 0
 
-  /// For this field and the next one, see Table in kunlog/metadata/v1/catalog.proto.
+  /// For this field and the next two, see Table in kunlog/metadata/v1/catalog.proto.
   package var droppedAttributes: [UInt32] = []
 
   package var conversions: [Kunlog_Storage_V1_LoggedConversion] = []
+
+  package var valueAttributes: [UInt32] = []
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -1180,245 +1176,201 @@ nonisolated extension Kunlog_Storage_V1_ShardEntry: SwiftProtobuf.Message, Swift
   package static let protoMessageName: String = _protobuf_package + ".ShardEntry"
   package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}transaction\0\u{1}schema\0\u{1}part\0\u{1}abandoned\0\u{1}finish\0\u{1}fence\0\u{1}arrival\0\u{3}time_microseconds\0\u{3}metadata_index\0\u{1}timestamp\0\u{3}oldest_snapshot\0\u{1}roster\0\u{1}cancellation\0")
 
-  fileprivate class _StorageClass {
-    var _kind: Kunlog_Storage_V1_ShardEntry.OneOf_Kind?
-    var _timeMicroseconds: Int64 = 0
-    var _metadataIndex: UInt64 = 0
-    var _timestamp: Kunlog_Storage_V1_Timestamp? = nil
-    var _oldestSnapshot: Kunlog_Storage_V1_Timestamp? = nil
-
-      // This property is used as the initial default value for new instances of the type.
-      // The type itself is protecting the reference to its storage via CoW semantics.
-      // This will force a copy to be made of this reference when the first mutation occurs;
-      // hence, it is safe to mark this as `nonisolated(unsafe)`.
-      static nonisolated(unsafe) let defaultInstance = _StorageClass()
-
-    private init() {}
-
-    init(copying source: _StorageClass) {
-      _kind = source._kind
-      _timeMicroseconds = source._timeMicroseconds
-      _metadataIndex = source._metadataIndex
-      _timestamp = source._timestamp
-      _oldestSnapshot = source._oldestSnapshot
-    }
-  }
-
-  fileprivate mutating func _uniqueStorage() -> _StorageClass {
-    if !isKnownUniquelyReferenced(&_storage) {
-      _storage = _StorageClass(copying: _storage)
-    }
-    return _storage
-  }
-
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    _ = _uniqueStorage()
-    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
-      while let fieldNumber = try decoder.nextFieldNumber() {
-        // The use of inline closures is to circumvent an issue where the compiler
-        // allocates stack space for every case branch when no optimizations are
-        // enabled. https://github.com/apple/swift-protobuf/issues/1034
-        switch fieldNumber {
-        case 1: try {
-          var v: Kunlog_Storage_V1_TransactionEntry?
-          var hadOneofValue = false
-          if let current = _storage._kind {
-            hadOneofValue = true
-            if case .transaction(let m) = current {v = m}
-          }
-          try decoder.decodeSingularMessageField(value: &v)
-          if let v = v {
-            if hadOneofValue {try decoder.handleConflictingOneOf()}
-            _storage._kind = .transaction(v)
-          }
-        }()
-        case 2: try {
-          var v: Kunlog_Storage_V1_SchemaEntry?
-          var hadOneofValue = false
-          if let current = _storage._kind {
-            hadOneofValue = true
-            if case .schema(let m) = current {v = m}
-          }
-          try decoder.decodeSingularMessageField(value: &v)
-          if let v = v {
-            if hadOneofValue {try decoder.handleConflictingOneOf()}
-            _storage._kind = .schema(v)
-          }
-        }()
-        case 3: try {
-          var v: Kunlog_Storage_V1_TransactionPart?
-          var hadOneofValue = false
-          if let current = _storage._kind {
-            hadOneofValue = true
-            if case .part(let m) = current {v = m}
-          }
-          try decoder.decodeSingularMessageField(value: &v)
-          if let v = v {
-            if hadOneofValue {try decoder.handleConflictingOneOf()}
-            _storage._kind = .part(v)
-          }
-        }()
-        case 4: try {
-          var v: UInt64?
-          try decoder.decodeSingularUInt64Field(value: &v)
-          if let v = v {
-            if _storage._kind != nil {try decoder.handleConflictingOneOf()}
-            _storage._kind = .abandoned(v)
-          }
-        }()
-        case 5: try {
-          var v: Kunlog_Storage_V1_FinishEntry?
-          var hadOneofValue = false
-          if let current = _storage._kind {
-            hadOneofValue = true
-            if case .finish(let m) = current {v = m}
-          }
-          try decoder.decodeSingularMessageField(value: &v)
-          if let v = v {
-            if hadOneofValue {try decoder.handleConflictingOneOf()}
-            _storage._kind = .finish(v)
-          }
-        }()
-        case 6: try {
-          var v: Kunlog_Storage_V1_FenceEntry?
-          var hadOneofValue = false
-          if let current = _storage._kind {
-            hadOneofValue = true
-            if case .fence(let m) = current {v = m}
-          }
-          try decoder.decodeSingularMessageField(value: &v)
-          if let v = v {
-            if hadOneofValue {try decoder.handleConflictingOneOf()}
-            _storage._kind = .fence(v)
-          }
-        }()
-        case 7: try {
-          var v: Kunlog_Storage_V1_ArrivalEntry?
-          var hadOneofValue = false
-          if let current = _storage._kind {
-            hadOneofValue = true
-            if case .arrival(let m) = current {v = m}
-          }
-          try decoder.decodeSingularMessageField(value: &v)
-          if let v = v {
-            if hadOneofValue {try decoder.handleConflictingOneOf()}
-            _storage._kind = .arrival(v)
-          }
-        }()
-        case 8: try { try decoder.decodeSingularInt64Field(value: &_storage._timeMicroseconds) }()
-        case 9: try { try decoder.decodeSingularUInt64Field(value: &_storage._metadataIndex) }()
-        case 10: try { try decoder.decodeSingularMessageField(value: &_storage._timestamp) }()
-        case 11: try { try decoder.decodeSingularMessageField(value: &_storage._oldestSnapshot) }()
-        case 12: try {
-          var v: Kunlog_Storage_V1_EpochRoster?
-          var hadOneofValue = false
-          if let current = _storage._kind {
-            hadOneofValue = true
-            if case .roster(let m) = current {v = m}
-          }
-          try decoder.decodeSingularMessageField(value: &v)
-          if let v = v {
-            if hadOneofValue {try decoder.handleConflictingOneOf()}
-            _storage._kind = .roster(v)
-          }
-        }()
-        case 13: try {
-          var v: Kunlog_Storage_V1_CommitOutcome?
-          var hadOneofValue = false
-          if let current = _storage._kind {
-            hadOneofValue = true
-            if case .cancellation(let m) = current {v = m}
-          }
-          try decoder.decodeSingularMessageField(value: &v)
-          if let v = v {
-            if hadOneofValue {try decoder.handleConflictingOneOf()}
-            _storage._kind = .cancellation(v)
-          }
-        }()
-        default: break
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try {
+        var v: Kunlog_Storage_V1_TransactionEntry?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .transaction(let m) = current {v = m}
         }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .transaction(v)
+        }
+      }()
+      case 2: try {
+        var v: Kunlog_Storage_V1_SchemaEntry?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .schema(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .schema(v)
+        }
+      }()
+      case 3: try {
+        var v: Kunlog_Storage_V1_TransactionPart?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .part(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .part(v)
+        }
+      }()
+      case 4: try {
+        var v: UInt64?
+        try decoder.decodeSingularUInt64Field(value: &v)
+        if let v = v {
+          if self.kind != nil {try decoder.handleConflictingOneOf()}
+          self.kind = .abandoned(v)
+        }
+      }()
+      case 5: try {
+        var v: Kunlog_Storage_V1_FinishEntry?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .finish(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .finish(v)
+        }
+      }()
+      case 6: try {
+        var v: Kunlog_Storage_V1_FenceEntry?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .fence(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .fence(v)
+        }
+      }()
+      case 7: try {
+        var v: Kunlog_Storage_V1_ArrivalEntry?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .arrival(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .arrival(v)
+        }
+      }()
+      case 8: try { try decoder.decodeSingularInt64Field(value: &self.timeMicroseconds) }()
+      case 9: try { try decoder.decodeSingularUInt64Field(value: &self.metadataIndex) }()
+      case 10: try { try decoder.decodeSingularMessageField(value: &self._timestamp) }()
+      case 11: try { try decoder.decodeSingularMessageField(value: &self._oldestSnapshot) }()
+      case 12: try {
+        var v: Kunlog_Storage_V1_EpochRoster?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .roster(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .roster(v)
+        }
+      }()
+      case 13: try {
+        var v: Kunlog_Storage_V1_CommitOutcome?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .cancellation(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .cancellation(v)
+        }
+      }()
+      default: break
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every if/case branch local when no optimizations
-      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-      // https://github.com/apple/swift-protobuf/issues/1182
-      switch _storage._kind {
-      case .transaction?: try {
-        guard case .transaction(let v)? = _storage._kind else { preconditionFailure() }
-        try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
-      }()
-      case .schema?: try {
-        guard case .schema(let v)? = _storage._kind else { preconditionFailure() }
-        try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
-      }()
-      case .part?: try {
-        guard case .part(let v)? = _storage._kind else { preconditionFailure() }
-        try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
-      }()
-      case .abandoned?: try {
-        guard case .abandoned(let v)? = _storage._kind else { preconditionFailure() }
-        try visitor.visitSingularUInt64Field(value: v, fieldNumber: 4)
-      }()
-      case .finish?: try {
-        guard case .finish(let v)? = _storage._kind else { preconditionFailure() }
-        try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
-      }()
-      case .fence?: try {
-        guard case .fence(let v)? = _storage._kind else { preconditionFailure() }
-        try visitor.visitSingularMessageField(value: v, fieldNumber: 6)
-      }()
-      case .arrival?: try {
-        guard case .arrival(let v)? = _storage._kind else { preconditionFailure() }
-        try visitor.visitSingularMessageField(value: v, fieldNumber: 7)
-      }()
-      default: break
-      }
-      if _storage._timeMicroseconds != 0 {
-        try visitor.visitSingularInt64Field(value: _storage._timeMicroseconds, fieldNumber: 8)
-      }
-      if _storage._metadataIndex != 0 {
-        try visitor.visitSingularUInt64Field(value: _storage._metadataIndex, fieldNumber: 9)
-      }
-      try { if let v = _storage._timestamp {
-        try visitor.visitSingularMessageField(value: v, fieldNumber: 10)
-      } }()
-      try { if let v = _storage._oldestSnapshot {
-        try visitor.visitSingularMessageField(value: v, fieldNumber: 11)
-      } }()
-      switch _storage._kind {
-      case .roster?: try {
-        guard case .roster(let v)? = _storage._kind else { preconditionFailure() }
-        try visitor.visitSingularMessageField(value: v, fieldNumber: 12)
-      }()
-      case .cancellation?: try {
-        guard case .cancellation(let v)? = _storage._kind else { preconditionFailure() }
-        try visitor.visitSingularMessageField(value: v, fieldNumber: 13)
-      }()
-      default: break
-      }
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    switch self.kind {
+    case .transaction?: try {
+      guard case .transaction(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    }()
+    case .schema?: try {
+      guard case .schema(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+    }()
+    case .part?: try {
+      guard case .part(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
+    }()
+    case .abandoned?: try {
+      guard case .abandoned(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularUInt64Field(value: v, fieldNumber: 4)
+    }()
+    case .finish?: try {
+      guard case .finish(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
+    }()
+    case .fence?: try {
+      guard case .fence(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 6)
+    }()
+    case .arrival?: try {
+      guard case .arrival(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 7)
+    }()
+    default: break
+    }
+    if self.timeMicroseconds != 0 {
+      try visitor.visitSingularInt64Field(value: self.timeMicroseconds, fieldNumber: 8)
+    }
+    if self.metadataIndex != 0 {
+      try visitor.visitSingularUInt64Field(value: self.metadataIndex, fieldNumber: 9)
+    }
+    try { if let v = self._timestamp {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 10)
+    } }()
+    try { if let v = self._oldestSnapshot {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 11)
+    } }()
+    switch self.kind {
+    case .roster?: try {
+      guard case .roster(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 12)
+    }()
+    case .cancellation?: try {
+      guard case .cancellation(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 13)
+    }()
+    default: break
     }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Storage_V1_ShardEntry, rhs: Kunlog_Storage_V1_ShardEntry) -> Bool {
-    if lhs._storage !== rhs._storage {
-      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
-        let _storage = _args.0
-        let rhs_storage = _args.1
-        if _storage._kind != rhs_storage._kind {return false}
-        if _storage._timeMicroseconds != rhs_storage._timeMicroseconds {return false}
-        if _storage._metadataIndex != rhs_storage._metadataIndex {return false}
-        if _storage._timestamp != rhs_storage._timestamp {return false}
-        if _storage._oldestSnapshot != rhs_storage._oldestSnapshot {return false}
-        return true
-      }
-      if !storagesAreEqual {return false}
-    }
+    if lhs.kind != rhs.kind {return false}
+    if lhs.timeMicroseconds != rhs.timeMicroseconds {return false}
+    if lhs.metadataIndex != rhs.metadataIndex {return false}
+    if lhs._timestamp != rhs._timestamp {return false}
+    if lhs._oldestSnapshot != rhs._oldestSnapshot {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -1487,137 +1439,177 @@ nonisolated extension Kunlog_Storage_V1_ArrivalEntry: SwiftProtobuf.Message, Swi
   package static let protoMessageName: String = _protobuf_package + ".ArrivalEntry"
   package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}tablet_id\0\u{3}migration_id\0\u{1}begin\0\u{1}rows\0\u{1}loaded\0\u{1}changes\0\u{2}\u{2}follow\0\u{1}ended\0\u{c}\u{7}\u{1}")
 
+  fileprivate class _StorageClass {
+    var _tabletID: UInt64 = 0
+    var _migrationID: UInt64 = 0
+    var _step: Kunlog_Storage_V1_ArrivalEntry.OneOf_Step?
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _tabletID = source._tabletID
+      _migrationID = source._migrationID
+      _step = source._step
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
+
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    while let fieldNumber = try decoder.nextFieldNumber() {
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every case branch when no optimizations are
-      // enabled. https://github.com/apple/swift-protobuf/issues/1034
-      switch fieldNumber {
-      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.tabletID) }()
-      case 2: try { try decoder.decodeSingularUInt64Field(value: &self.migrationID) }()
-      case 3: try {
-        var v: Kunlog_Storage_V1_BeginArrival?
-        var hadOneofValue = false
-        if let current = self.step {
-          hadOneofValue = true
-          if case .begin(let m) = current {v = m}
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularUInt64Field(value: &_storage._tabletID) }()
+        case 2: try { try decoder.decodeSingularUInt64Field(value: &_storage._migrationID) }()
+        case 3: try {
+          var v: Kunlog_Storage_V1_BeginArrival?
+          var hadOneofValue = false
+          if let current = _storage._step {
+            hadOneofValue = true
+            if case .begin(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._step = .begin(v)
+          }
+        }()
+        case 4: try {
+          var v: Kunlog_Storage_V1_ArrivedRows?
+          var hadOneofValue = false
+          if let current = _storage._step {
+            hadOneofValue = true
+            if case .rows(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._step = .rows(v)
+          }
+        }()
+        case 5: try {
+          var v: Bool?
+          try decoder.decodeSingularBoolField(value: &v)
+          if let v = v {
+            if _storage._step != nil {try decoder.handleConflictingOneOf()}
+            _storage._step = .loaded(v)
+          }
+        }()
+        case 6: try {
+          var v: Kunlog_Storage_V1_ArrivedChanges?
+          var hadOneofValue = false
+          if let current = _storage._step {
+            hadOneofValue = true
+            if case .changes(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._step = .changes(v)
+          }
+        }()
+        case 8: try {
+          var v: Kunlog_Storage_V1_FollowArrival?
+          var hadOneofValue = false
+          if let current = _storage._step {
+            hadOneofValue = true
+            if case .follow(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._step = .follow(v)
+          }
+        }()
+        case 9: try {
+          var v: Kunlog_Storage_V1_EndArrival?
+          var hadOneofValue = false
+          if let current = _storage._step {
+            hadOneofValue = true
+            if case .ended(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._step = .ended(v)
+          }
+        }()
+        default: break
         }
-        try decoder.decodeSingularMessageField(value: &v)
-        if let v = v {
-          if hadOneofValue {try decoder.handleConflictingOneOf()}
-          self.step = .begin(v)
-        }
-      }()
-      case 4: try {
-        var v: Kunlog_Storage_V1_ArrivedRows?
-        var hadOneofValue = false
-        if let current = self.step {
-          hadOneofValue = true
-          if case .rows(let m) = current {v = m}
-        }
-        try decoder.decodeSingularMessageField(value: &v)
-        if let v = v {
-          if hadOneofValue {try decoder.handleConflictingOneOf()}
-          self.step = .rows(v)
-        }
-      }()
-      case 5: try {
-        var v: Bool?
-        try decoder.decodeSingularBoolField(value: &v)
-        if let v = v {
-          if self.step != nil {try decoder.handleConflictingOneOf()}
-          self.step = .loaded(v)
-        }
-      }()
-      case 6: try {
-        var v: Kunlog_Storage_V1_ArrivedChanges?
-        var hadOneofValue = false
-        if let current = self.step {
-          hadOneofValue = true
-          if case .changes(let m) = current {v = m}
-        }
-        try decoder.decodeSingularMessageField(value: &v)
-        if let v = v {
-          if hadOneofValue {try decoder.handleConflictingOneOf()}
-          self.step = .changes(v)
-        }
-      }()
-      case 8: try {
-        var v: Kunlog_Storage_V1_FollowArrival?
-        var hadOneofValue = false
-        if let current = self.step {
-          hadOneofValue = true
-          if case .follow(let m) = current {v = m}
-        }
-        try decoder.decodeSingularMessageField(value: &v)
-        if let v = v {
-          if hadOneofValue {try decoder.handleConflictingOneOf()}
-          self.step = .follow(v)
-        }
-      }()
-      case 9: try {
-        var v: Kunlog_Storage_V1_EndArrival?
-        var hadOneofValue = false
-        if let current = self.step {
-          hadOneofValue = true
-          if case .ended(let m) = current {v = m}
-        }
-        try decoder.decodeSingularMessageField(value: &v)
-        if let v = v {
-          if hadOneofValue {try decoder.handleConflictingOneOf()}
-          self.step = .ended(v)
-        }
-      }()
-      default: break
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    // The use of inline closures is to circumvent an issue where the compiler
-    // allocates stack space for every if/case branch local when no optimizations
-    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-    // https://github.com/apple/swift-protobuf/issues/1182
-    if self.tabletID != 0 {
-      try visitor.visitSingularUInt64Field(value: self.tabletID, fieldNumber: 1)
-    }
-    if self.migrationID != 0 {
-      try visitor.visitSingularUInt64Field(value: self.migrationID, fieldNumber: 2)
-    }
-    switch self.step {
-    case .begin?: try {
-      guard case .begin(let v)? = self.step else { preconditionFailure() }
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
-    }()
-    case .rows?: try {
-      guard case .rows(let v)? = self.step else { preconditionFailure() }
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
-    }()
-    case .loaded?: try {
-      guard case .loaded(let v)? = self.step else { preconditionFailure() }
-      try visitor.visitSingularBoolField(value: v, fieldNumber: 5)
-    }()
-    case .changes?: try {
-      guard case .changes(let v)? = self.step else { preconditionFailure() }
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 6)
-    }()
-    case .follow?: try {
-      guard case .follow(let v)? = self.step else { preconditionFailure() }
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
-    }()
-    case .ended?: try {
-      guard case .ended(let v)? = self.step else { preconditionFailure() }
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 9)
-    }()
-    case nil: break
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      if _storage._tabletID != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._tabletID, fieldNumber: 1)
+      }
+      if _storage._migrationID != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._migrationID, fieldNumber: 2)
+      }
+      switch _storage._step {
+      case .begin?: try {
+        guard case .begin(let v)? = _storage._step else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
+      }()
+      case .rows?: try {
+        guard case .rows(let v)? = _storage._step else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
+      }()
+      case .loaded?: try {
+        guard case .loaded(let v)? = _storage._step else { preconditionFailure() }
+        try visitor.visitSingularBoolField(value: v, fieldNumber: 5)
+      }()
+      case .changes?: try {
+        guard case .changes(let v)? = _storage._step else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 6)
+      }()
+      case .follow?: try {
+        guard case .follow(let v)? = _storage._step else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
+      }()
+      case .ended?: try {
+        guard case .ended(let v)? = _storage._step else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 9)
+      }()
+      case nil: break
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Storage_V1_ArrivalEntry, rhs: Kunlog_Storage_V1_ArrivalEntry) -> Bool {
-    if lhs.tabletID != rhs.tabletID {return false}
-    if lhs.migrationID != rhs.migrationID {return false}
-    if lhs.step != rhs.step {return false}
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._tabletID != rhs_storage._tabletID {return false}
+        if _storage._migrationID != rhs_storage._migrationID {return false}
+        if _storage._step != rhs_storage._step {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -2205,213 +2197,175 @@ nonisolated extension Kunlog_Storage_V1_LoggedTabletChange: SwiftProtobuf.Messag
   package static let protoMessageName: String = _protobuf_package + ".LoggedTabletChange"
   package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}tablet_id\0\u{1}create\0\u{1}drop\0\u{3}create_index\0\u{3}drop_index\0\u{1}clear\0\u{1}alter\0\u{3}begin_shadow\0\u{3}end_shadow\0\u{3}drop_conflicts\0\u{1}compact\0")
 
-  fileprivate class _StorageClass {
-    var _tabletID: UInt64 = 0
-    var _kind: Kunlog_Storage_V1_LoggedTabletChange.OneOf_Kind?
-
-      // This property is used as the initial default value for new instances of the type.
-      // The type itself is protecting the reference to its storage via CoW semantics.
-      // This will force a copy to be made of this reference when the first mutation occurs;
-      // hence, it is safe to mark this as `nonisolated(unsafe)`.
-      static nonisolated(unsafe) let defaultInstance = _StorageClass()
-
-    private init() {}
-
-    init(copying source: _StorageClass) {
-      _tabletID = source._tabletID
-      _kind = source._kind
-    }
-  }
-
-  fileprivate mutating func _uniqueStorage() -> _StorageClass {
-    if !isKnownUniquelyReferenced(&_storage) {
-      _storage = _StorageClass(copying: _storage)
-    }
-    return _storage
-  }
-
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    _ = _uniqueStorage()
-    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
-      while let fieldNumber = try decoder.nextFieldNumber() {
-        // The use of inline closures is to circumvent an issue where the compiler
-        // allocates stack space for every case branch when no optimizations are
-        // enabled. https://github.com/apple/swift-protobuf/issues/1034
-        switch fieldNumber {
-        case 1: try { try decoder.decodeSingularUInt64Field(value: &_storage._tabletID) }()
-        case 2: try {
-          var v: Kunlog_Storage_V1_CreateTablet?
-          var hadOneofValue = false
-          if let current = _storage._kind {
-            hadOneofValue = true
-            if case .create(let m) = current {v = m}
-          }
-          try decoder.decodeSingularMessageField(value: &v)
-          if let v = v {
-            if hadOneofValue {try decoder.handleConflictingOneOf()}
-            _storage._kind = .create(v)
-          }
-        }()
-        case 3: try {
-          var v: Bool?
-          try decoder.decodeSingularBoolField(value: &v)
-          if let v = v {
-            if _storage._kind != nil {try decoder.handleConflictingOneOf()}
-            _storage._kind = .drop(v)
-          }
-        }()
-        case 4: try {
-          var v: Kunlog_Storage_V1_CreateTabletIndex?
-          var hadOneofValue = false
-          if let current = _storage._kind {
-            hadOneofValue = true
-            if case .createIndex(let m) = current {v = m}
-          }
-          try decoder.decodeSingularMessageField(value: &v)
-          if let v = v {
-            if hadOneofValue {try decoder.handleConflictingOneOf()}
-            _storage._kind = .createIndex(v)
-          }
-        }()
-        case 5: try {
-          var v: UInt32?
-          try decoder.decodeSingularUInt32Field(value: &v)
-          if let v = v {
-            if _storage._kind != nil {try decoder.handleConflictingOneOf()}
-            _storage._kind = .dropIndex(v)
-          }
-        }()
-        case 6: try {
-          var v: UInt64?
-          try decoder.decodeSingularUInt64Field(value: &v)
-          if let v = v {
-            if _storage._kind != nil {try decoder.handleConflictingOneOf()}
-            _storage._kind = .clear(v)
-          }
-        }()
-        case 7: try {
-          var v: Kunlog_Storage_V1_AlterTablet?
-          var hadOneofValue = false
-          if let current = _storage._kind {
-            hadOneofValue = true
-            if case .alter(let m) = current {v = m}
-          }
-          try decoder.decodeSingularMessageField(value: &v)
-          if let v = v {
-            if hadOneofValue {try decoder.handleConflictingOneOf()}
-            _storage._kind = .alter(v)
-          }
-        }()
-        case 8: try {
-          var v: Kunlog_Storage_V1_AlterTablet?
-          var hadOneofValue = false
-          if let current = _storage._kind {
-            hadOneofValue = true
-            if case .beginShadow(let m) = current {v = m}
-          }
-          try decoder.decodeSingularMessageField(value: &v)
-          if let v = v {
-            if hadOneofValue {try decoder.handleConflictingOneOf()}
-            _storage._kind = .beginShadow(v)
-          }
-        }()
-        case 9: try {
-          var v: Bool?
-          try decoder.decodeSingularBoolField(value: &v)
-          if let v = v {
-            if _storage._kind != nil {try decoder.handleConflictingOneOf()}
-            _storage._kind = .endShadow(v)
-          }
-        }()
-        case 10: try {
-          var v: UInt64?
-          try decoder.decodeSingularUInt64Field(value: &v)
-          if let v = v {
-            if _storage._kind != nil {try decoder.handleConflictingOneOf()}
-            _storage._kind = .dropConflicts(v)
-          }
-        }()
-        case 11: try {
-          var v: Bool?
-          try decoder.decodeSingularBoolField(value: &v)
-          if let v = v {
-            if _storage._kind != nil {try decoder.handleConflictingOneOf()}
-            _storage._kind = .compact(v)
-          }
-        }()
-        default: break
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.tabletID) }()
+      case 2: try {
+        var v: Kunlog_Storage_V1_CreateTablet?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .create(let m) = current {v = m}
         }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .create(v)
+        }
+      }()
+      case 3: try {
+        var v: Bool?
+        try decoder.decodeSingularBoolField(value: &v)
+        if let v = v {
+          if self.kind != nil {try decoder.handleConflictingOneOf()}
+          self.kind = .drop(v)
+        }
+      }()
+      case 4: try {
+        var v: Kunlog_Storage_V1_CreateTabletIndex?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .createIndex(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .createIndex(v)
+        }
+      }()
+      case 5: try {
+        var v: UInt32?
+        try decoder.decodeSingularUInt32Field(value: &v)
+        if let v = v {
+          if self.kind != nil {try decoder.handleConflictingOneOf()}
+          self.kind = .dropIndex(v)
+        }
+      }()
+      case 6: try {
+        var v: UInt64?
+        try decoder.decodeSingularUInt64Field(value: &v)
+        if let v = v {
+          if self.kind != nil {try decoder.handleConflictingOneOf()}
+          self.kind = .clear(v)
+        }
+      }()
+      case 7: try {
+        var v: Kunlog_Storage_V1_AlterTablet?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .alter(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .alter(v)
+        }
+      }()
+      case 8: try {
+        var v: Kunlog_Storage_V1_AlterTablet?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .beginShadow(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .beginShadow(v)
+        }
+      }()
+      case 9: try {
+        var v: Bool?
+        try decoder.decodeSingularBoolField(value: &v)
+        if let v = v {
+          if self.kind != nil {try decoder.handleConflictingOneOf()}
+          self.kind = .endShadow(v)
+        }
+      }()
+      case 10: try {
+        var v: UInt64?
+        try decoder.decodeSingularUInt64Field(value: &v)
+        if let v = v {
+          if self.kind != nil {try decoder.handleConflictingOneOf()}
+          self.kind = .dropConflicts(v)
+        }
+      }()
+      case 11: try {
+        var v: Bool?
+        try decoder.decodeSingularBoolField(value: &v)
+        if let v = v {
+          if self.kind != nil {try decoder.handleConflictingOneOf()}
+          self.kind = .compact(v)
+        }
+      }()
+      default: break
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every if/case branch local when no optimizations
-      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-      // https://github.com/apple/swift-protobuf/issues/1182
-      if _storage._tabletID != 0 {
-        try visitor.visitSingularUInt64Field(value: _storage._tabletID, fieldNumber: 1)
-      }
-      switch _storage._kind {
-      case .create?: try {
-        guard case .create(let v)? = _storage._kind else { preconditionFailure() }
-        try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
-      }()
-      case .drop?: try {
-        guard case .drop(let v)? = _storage._kind else { preconditionFailure() }
-        try visitor.visitSingularBoolField(value: v, fieldNumber: 3)
-      }()
-      case .createIndex?: try {
-        guard case .createIndex(let v)? = _storage._kind else { preconditionFailure() }
-        try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
-      }()
-      case .dropIndex?: try {
-        guard case .dropIndex(let v)? = _storage._kind else { preconditionFailure() }
-        try visitor.visitSingularUInt32Field(value: v, fieldNumber: 5)
-      }()
-      case .clear?: try {
-        guard case .clear(let v)? = _storage._kind else { preconditionFailure() }
-        try visitor.visitSingularUInt64Field(value: v, fieldNumber: 6)
-      }()
-      case .alter?: try {
-        guard case .alter(let v)? = _storage._kind else { preconditionFailure() }
-        try visitor.visitSingularMessageField(value: v, fieldNumber: 7)
-      }()
-      case .beginShadow?: try {
-        guard case .beginShadow(let v)? = _storage._kind else { preconditionFailure() }
-        try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
-      }()
-      case .endShadow?: try {
-        guard case .endShadow(let v)? = _storage._kind else { preconditionFailure() }
-        try visitor.visitSingularBoolField(value: v, fieldNumber: 9)
-      }()
-      case .dropConflicts?: try {
-        guard case .dropConflicts(let v)? = _storage._kind else { preconditionFailure() }
-        try visitor.visitSingularUInt64Field(value: v, fieldNumber: 10)
-      }()
-      case .compact?: try {
-        guard case .compact(let v)? = _storage._kind else { preconditionFailure() }
-        try visitor.visitSingularBoolField(value: v, fieldNumber: 11)
-      }()
-      case nil: break
-      }
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if self.tabletID != 0 {
+      try visitor.visitSingularUInt64Field(value: self.tabletID, fieldNumber: 1)
+    }
+    switch self.kind {
+    case .create?: try {
+      guard case .create(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+    }()
+    case .drop?: try {
+      guard case .drop(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularBoolField(value: v, fieldNumber: 3)
+    }()
+    case .createIndex?: try {
+      guard case .createIndex(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
+    }()
+    case .dropIndex?: try {
+      guard case .dropIndex(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularUInt32Field(value: v, fieldNumber: 5)
+    }()
+    case .clear?: try {
+      guard case .clear(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularUInt64Field(value: v, fieldNumber: 6)
+    }()
+    case .alter?: try {
+      guard case .alter(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 7)
+    }()
+    case .beginShadow?: try {
+      guard case .beginShadow(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
+    }()
+    case .endShadow?: try {
+      guard case .endShadow(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularBoolField(value: v, fieldNumber: 9)
+    }()
+    case .dropConflicts?: try {
+      guard case .dropConflicts(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularUInt64Field(value: v, fieldNumber: 10)
+    }()
+    case .compact?: try {
+      guard case .compact(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularBoolField(value: v, fieldNumber: 11)
+    }()
+    case nil: break
     }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Storage_V1_LoggedTabletChange, rhs: Kunlog_Storage_V1_LoggedTabletChange) -> Bool {
-    if lhs._storage !== rhs._storage {
-      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
-        let _storage = _args.0
-        let rhs_storage = _args.1
-        if _storage._tabletID != rhs_storage._tabletID {return false}
-        if _storage._kind != rhs_storage._kind {return false}
-        return true
-      }
-      if !storagesAreEqual {return false}
-    }
+    if lhs.tabletID != rhs.tabletID {return false}
+    if lhs.kind != rhs.kind {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -2504,36 +2458,74 @@ nonisolated extension Kunlog_Storage_V1_CreateTabletIndex: SwiftProtobuf.Message
   package static let protoMessageName: String = _protobuf_package + ".CreateTabletIndex"
   package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}table\0\u{1}index\0")
 
+  fileprivate class _StorageClass {
+    var _table: Kunlog_Storage_V1_LoggedTable? = nil
+    var _index: Kunlog_Storage_V1_LoggedIndex? = nil
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _table = source._table
+      _index = source._index
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
+
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    while let fieldNumber = try decoder.nextFieldNumber() {
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every case branch when no optimizations are
-      // enabled. https://github.com/apple/swift-protobuf/issues/1034
-      switch fieldNumber {
-      case 1: try { try decoder.decodeSingularMessageField(value: &self._table) }()
-      case 2: try { try decoder.decodeSingularMessageField(value: &self._index) }()
-      default: break
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularMessageField(value: &_storage._table) }()
+        case 2: try { try decoder.decodeSingularMessageField(value: &_storage._index) }()
+        default: break
+        }
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    // The use of inline closures is to circumvent an issue where the compiler
-    // allocates stack space for every if/case branch local when no optimizations
-    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-    // https://github.com/apple/swift-protobuf/issues/1182
-    try { if let v = self._table {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
-    } }()
-    try { if let v = self._index {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
-    } }()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      try { if let v = _storage._table {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+      } }()
+      try { if let v = _storage._index {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+      } }()
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Storage_V1_CreateTabletIndex, rhs: Kunlog_Storage_V1_CreateTabletIndex) -> Bool {
-    if lhs._table != rhs._table {return false}
-    if lhs._index != rhs._index {return false}
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._table != rhs_storage._table {return false}
+        if _storage._index != rhs_storage._index {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -2541,7 +2533,7 @@ nonisolated extension Kunlog_Storage_V1_CreateTabletIndex: SwiftProtobuf.Message
 
 nonisolated extension Kunlog_Storage_V1_LoggedTable: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".LoggedTable"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}table_id\0\u{1}name\0\u{1}columns\0\u{1}checks\0\u{3}definition_index\0\u{3}dropped_attributes\0\u{1}conversions\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}table_id\0\u{1}name\0\u{1}columns\0\u{1}checks\0\u{3}definition_index\0\u{3}dropped_attributes\0\u{1}conversions\0\u{3}value_attributes\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2556,6 +2548,7 @@ nonisolated extension Kunlog_Storage_V1_LoggedTable: SwiftProtobuf.Message, Swif
       case 5: try { try decoder.decodeSingularUInt64Field(value: &self.definitionIndex) }()
       case 6: try { try decoder.decodeRepeatedUInt32Field(value: &self.droppedAttributes) }()
       case 7: try { try decoder.decodeRepeatedMessageField(value: &self.conversions) }()
+      case 8: try { try decoder.decodeRepeatedUInt32Field(value: &self.valueAttributes) }()
       default: break
       }
     }
@@ -2583,6 +2576,9 @@ nonisolated extension Kunlog_Storage_V1_LoggedTable: SwiftProtobuf.Message, Swif
     if !self.conversions.isEmpty {
       try visitor.visitRepeatedMessageField(value: self.conversions, fieldNumber: 7)
     }
+    if !self.valueAttributes.isEmpty {
+      try visitor.visitPackedUInt32Field(value: self.valueAttributes, fieldNumber: 8)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -2594,6 +2590,7 @@ nonisolated extension Kunlog_Storage_V1_LoggedTable: SwiftProtobuf.Message, Swif
     if lhs.definitionIndex != rhs.definitionIndex {return false}
     if lhs.droppedAttributes != rhs.droppedAttributes {return false}
     if lhs.conversions != rhs.conversions {return false}
+    if lhs.valueAttributes != rhs.valueAttributes {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
