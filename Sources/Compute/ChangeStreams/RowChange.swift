@@ -15,9 +15,9 @@ struct RowChange {
     }
   }
 
-  /// Whether it may come from CREATE INDEX or REINDEX: an update that changes at most the hidden columns of index values.
+  /// Whether it comes from CREATE INDEX or REINDEX: an update that changes only the hidden columns of index values.
   func onlyFillsIndexValues(of table: TableDefinition) -> Bool {
-    guard !table.valueAttributes.isEmpty, let old, let new else { return false }
+    guard !table.valueAttributes.isEmpty, let old, let new, old != new else { return false }
     return old.indices.allSatisfy { old[$0] == new[$0] || table.valueAttributes.contains($0 + 1) }
   }
 

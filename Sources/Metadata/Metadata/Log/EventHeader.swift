@@ -88,6 +88,7 @@ extension TableDefinition {
 
 extension IndexDefinition {
   fileprivate var featureLevel: UInt32 {
+    if !computedValues.isEmpty { return FeatureLevel.computedValues }
     if options.hasTypedKeys || options.hasOwnConflicts || !options.parameters.isEmpty { return FeatureLevel.textSearch }
     if options.deferral != nil {
       return constraint == .primaryKey ? FeatureLevel.keyOptions : FeatureLevel.deferrableKeys
