@@ -59,7 +59,8 @@ final class Rebalancer {
   /// - Parameter epoch: in which this manager acts.
   func run(_ epoch: UInt64) async {
     let image = client.image
-    let settings = RebalanceSettings(image)
+    var settings = RebalanceSettings(image)
+    if BackgroundWork.isPaused(in: image) { settings.mode = .off }
     let now = Loop.now / 1_000_000
     moves.noteEnded(image, now)
     noteOperatorsTables(image, now)

@@ -16,7 +16,8 @@ package final class NodeMaintenance: Maintainer {
 
   /// Starts and stops the keepers of continuous views as the catalog says.
   package func adjustViewKeepers(_ host: SessionHost, dialect: any Dialect) {
-    let wanted = host.services.metadata.image.continuousViews
+    let image = host.services.metadata.image
+    let wanted = BackgroundWork.isPaused(in: image) ? [] : image.continuousViews
     for id in views.keys where !wanted.contains(id) { views.removeValue(forKey: id)?.stop() }
     for id in wanted where views[id] == nil { views[id] = ViewKeeper(id, host, dialect: dialect) }
   }

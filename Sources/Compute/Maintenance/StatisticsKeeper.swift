@@ -59,6 +59,8 @@ package final class StatisticsKeeper: SessionClient {
       guard (try? await loopSleep(milliseconds: delayMilliseconds)) != nil, let self, let host, !isStopped
       else { return }
       for table in due(in: host.services.metadata.image) where restsUntil[table] ?? 0 <= Loop.now && !isStopped {
+        // The tables stay due.
+        if BackgroundWork.isPaused(in: host.services.metadata.image) { break }
         await analyze(table, host)
       }
       task = nil

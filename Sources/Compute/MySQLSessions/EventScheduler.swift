@@ -119,6 +119,7 @@ final class EventScheduler: SessionClient {
   private func read() {
     guard exchange(&readIndex, with: logins.factory.catalogIndex) != readIndex else { return }
     let known = exchange(&events, with: [:])
+    guard !BackgroundWork.isPaused(in: logins.factory.image) else { return }
     for function in logins.factory.image.functions.values where function.isMySQL && function.name.hasPrefix("event ") {
       if known[function.id]?.function == function {
         events[function.id] = known[function.id]

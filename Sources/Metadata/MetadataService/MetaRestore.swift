@@ -56,6 +56,7 @@ package struct MetaRestore {
         RestoredCluster(
           clusterID: clusterID, name: clusterName ?? header.clusterName, originID: header.clusterID,
           originIndex: header.index, originHash: header.hash)))
+    if clusterID != header.clusterID { events.append(.settingChanged(name: BackgroundWork.pausedName, value: "on")) }
     do throws(WireError) {
       body = try RecordBody(
         after: header.index, header.hash, timeMicroseconds: Loop.wallClockMicroseconds(), principal: principal,

@@ -49,7 +49,8 @@ package final class ClusterProbe {
     }
     return ClusterReport(
       clusterID: image.clusterID?.hexadecimal ?? "", metadataIndex: image.index, metadataLeader: leader("meta", nil),
-      nodes: nodes, shards: shards, slots: slots.isEmpty ? nil : slots
+      nodes: nodes, shards: shards, slots: slots.isEmpty ? nil : slots,
+      isBackgroundPaused: BackgroundWork.isPaused(in: image) ? true : nil
     ).judged()
   }
 

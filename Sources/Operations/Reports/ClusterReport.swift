@@ -92,6 +92,8 @@ package struct ClusterReport: Codable, Sendable {
   package var shards: [Shard]
   /// Replication slots; nil if there are none.
   var slots: [Slot]?
+  /// See `BackgroundWork`; nil if it runs. This is no warning, because a restored cluster is healthy.
+  var isBackgroundPaused: Bool?
   /// Whether the report comes from a past image, without answers from the nodes.
   package var isPast = false
   /// What does not serve, and what needs care.
@@ -133,6 +135,7 @@ package struct ClusterReport: Codable, Sendable {
     case clusterID = "cluster_id"
     case metadataIndex = "metadata_index"
     case metadataLeader = "metadata_leader"
+    case isBackgroundPaused = "background_paused"
   }
 
   package var json: String { JSONOutput.text(self) }
@@ -164,6 +167,7 @@ package struct ClusterReport: Codable, Sendable {
       guard let failure = node.failure else { continue }
       lines.append("\(node.name) has failed: \(failure)." + (advice(for: node).map { " \($0)" } ?? ""))
     }
+    if isBackgroundPaused == true { lines.append(BackgroundWork.pauseNotice()) }
     return (lines + outages + warnings).joined(separator: "\n")
   }
 }

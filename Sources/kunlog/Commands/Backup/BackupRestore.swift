@@ -4,7 +4,6 @@ import Deployment
 import EventLoop
 import Metadata
 import MetadataAudit
-import MetadataDecisions
 import MetadataService
 import StorageNode
 
@@ -104,6 +103,11 @@ struct BackupRestore: AsyncParsableCommand {
     print(
       description.map { ClusterCreate.nextSteps(layout, directory, file: $0) }
         ?? "Start it: \(directory.command("quickstart"))")
+    if let mysqlPort = layout.mysqlPort {
+      print("Its port for PostgreSQL clients is \(layout.postgresPort), and for MySQL clients \(mysqlPort).")
+    }
+    for notice in try RestoredTopology(image, layout).notices { print(notice) }
+    print(BackgroundWork.pauseNotice(resumedBy: directory.command("cluster resume")))
   }
 
   private func layout(_ described: ClusterDescription?, _ image: Image) throws -> ClusterLayout {
@@ -135,7 +139,7 @@ struct BackupRestore: AsyncParsableCommand {
     let restore = try MetaRestore(
       point.contents, clusterID: clusterID, clusterName: layout.name,
       members: metas.map { .init(nodeID: $0.id, host: $0.host, port: $0.port) },
-      principal: "restore", further: try Self.replacingNodes(of: point.contents.image, by: layout))
+      principal: "restore", further: try RestoredTopology(point.contents.image, layout).events)
     for meta in metas { try point.write(restore, node: meta.id, to: directory.dataDirectory(meta.name)) }
     for process in layout.processes {
       guard let shard = process.shard, shards.contains(ShardID(rawValue: shard)) else { continue }
@@ -146,24 +150,5 @@ struct BackupRestore: AsyncParsableCommand {
           dataDirectory: directory.dataDirectory(process.name), host: process.host, port: process.port,
           name: process.name))
     }
-  }
-
-  /// The events that end the old cluster's nodes, with their sessions, and put the new ones in their place.
-  private static func replacingNodes(of image: Image, by layout: ClusterLayout) throws -> [Event] {
-    let aborts = image.transactions.definitions.keys.sorted().map {
-      Command.transaction(.decide($0, .abort, participants: []))
-    }
-    let removals = image.nodes.keys.sorted().filter { image.shard(of: $0) == nil }.map(Command.removeNode)
-    var events = try [aborts, removals].filter { !$0.isEmpty }.flatMap {
-      try decide(AppendRequest(principal: "restore", commands: $0), image).get()
-    }
-    for shard in image.shards.values.sorted(by: { $0.id < $1.id }) {
-      events += shard.replicas.flatMap { [Event.replicaRemoved(shard.id, $0), .nodeRemoved($0)] }
-    }
-    for process in layout.processes {
-      events.append(.nodeRegistered(process.definition))
-      if let shard = process.shard { events.append(.replicaAdded(ShardID(rawValue: shard), process.id)) }
-    }
-    return events
   }
 }

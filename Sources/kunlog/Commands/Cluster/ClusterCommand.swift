@@ -10,7 +10,7 @@ struct ClusterCommand: AsyncParsableCommand {
     commandName: "cluster", abstract: "Create, change and inspect the cluster.",
     subcommands: [
       ClusterCreate.self, ClusterJoin.self, ClusterApply.self, ClusterStatus.self, ClusterFailures.self,
-      ClusterRetention.self, ClusterUpgrade.self,
+      ClusterRetention.self, ClusterResume.self, ClusterUpgrade.self,
     ])
 }
 

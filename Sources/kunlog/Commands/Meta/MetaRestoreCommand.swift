@@ -132,6 +132,7 @@ struct RestoreReport: Codable, Sendable {
       index  \(index), hash \(hash)
       Bring each directory to its machine, and start the members:
       \(lines.joined(separator: "\n"))
+      \(BackgroundWork.pauseNotice())
       """
   }
 }
