@@ -63,7 +63,9 @@ package struct TemporaryObjectCommands {
   /// DISCARD TEMP.
   package func discard() async throws(SQLError) {
     guard let id = session.temporary.schemaID else { return }
-    guard !session.isInBlock else { return try await dropRelations(of: id) }
+    guard !session.isInBlock else {
+      return try await session.stating("DISCARD TEMP") { () throws(SQLError) in try await dropRelations(of: id) }
+    }
     session.temporary = TemporaryObjects()
     if session.image.schemas[id] != nil { try await catalogWriter.append([.dropSchema(id, isCascade: true)]) }
   }
@@ -90,9 +92,10 @@ package struct TemporaryObjectCommands {
   package func end() {
     guard let id = session.temporary.schemaID else { return }
     session.temporary = TemporaryObjects()
-    let (metadata, user) = (session.services.metadata, session.principal)
+    let metadata = session.services.metadata
     LoopActor.start {
-      _ = try? await metadata.append(AppendRequest(principal: user, commands: [.dropSchema(id, isCascade: true)]))
+      _ = try? await metadata.append(
+        AppendRequest(principal: ClusterTask.cleanup.principal, commands: [.dropSchema(id, isCascade: true)]))
     }
   }
 }

@@ -29,8 +29,9 @@ package final class ReplicationSlots: SlotFunctions {
   func append(_ command: StreamCommand, by session: ComputeSession? = nil, needsEpoch: Bool = false)
     async throws(SQLError) -> UInt64
   {
+    let task: ClusterTask = if case .advanceSlot = command { .stream } else { .cleanup }
     let request = AppendRequest(
-      principal: session?.user ?? "node \(services.nodeID)",
+      principal: session?.state.principal ?? task.principal,
       loopEpoch: needsEpoch ? session?.state.epochNumber ?? 0 : 0,
       commands: [.stream(command)])
     return try await services.metadata.append(request).index

@@ -94,6 +94,7 @@ package final class StatisticsKeeper: SessionClient {
       let database = image.containers(of: table).last.flatMap({ image.databases[$0] })
     else { return }
     let session = ComputeSession(host: host, dialect: dialect, role: owner, database: database, client: self)
+    session.state.task = .analyze
     self.session = session
     do { try await AnalyzeCommand(session: session, keeper: self).analyze([table], isAutomatic: true) } catch {
       Self.log.info("table \(image.tables[table]?.name ?? "") was not analysed: \(error.message)")

@@ -52,6 +52,7 @@ final class ViewKeeper: SessionClient {
       let database = image.containers(of: id).last.flatMap({ image.databases[$0] })
     else { return }
     let session = ComputeSession(host: host, dialect: dialect, role: owner, database: database, client: self)
+    session.state.task = .refresh
     self.session = session
     // No function of SQL has a key of three numbers.
     guard try await session.state.advisoryLocks.run("pg_try_advisory_lock", [0, Int64(id.rawValue), 0]) else {

@@ -83,7 +83,9 @@ extension MySQLDefinitionCommands {
   func restore(_ saved: SavedView) async throws(SQLError) -> Bool {
     guard let draft = draft(of: saved.definition) else { return false }
     guard session.image.relation(named: draft.name, in: draft.schemaID) == nil else { return true }
-    try await session.append([.createView(draft, orReplace: false)])
+    try await session.state.stating(text) { () throws(SQLError) in
+      try await session.append([.createView(draft, orReplace: false)])
+    }
     guard let id = session.image.relation(named: draft.name, in: draft.schemaID)?.id else { return true }
     let commands = saved.grants.filter { $0.grantee.map { session.image.roles[$0] != nil } != false }.flatMap {
       $0.commands(on: id)

@@ -47,10 +47,7 @@ struct MySQLProgramCommands {
   /// One record with the statement, as other definitions have.
   private func record(_ body: () async throws(SQLError) -> Void) async throws(SQLError) {
     try await session.atomically { () throws(SQLError) in
-      session.state.definitionStatement = SchemaStatement(
-        text: definitions.text, principal: session.user, startedMicroseconds: session.services.clock())
-      defer { session.state.definitionStatement = nil }
-      try await body()
+      try await session.state.stating(definitions.text, body)
     }
   }
 

@@ -147,6 +147,7 @@ final class EventScheduler: SessionClient {
       )
     else { return }
     running[id] = backend
+    backend.session.state.task = .scheduler
     LoopActor.start { [self] in
       do throws(SQLError) {
         let runsBody = try await claim(event, in: backend.session)
@@ -156,6 +157,7 @@ final class EventScheduler: SessionClient {
             MySQLText(event.definition.isPreserved == true ? "ALTER EVENT \(name) DISABLE" : "DROP EVENT \(name)"), nil)
         }
         try await backend.set([.init(name: "@@time_zone", value: .string(event.function.mysqlTimeZone))])
+        backend.session.state.task = .event
         if runsBody { try await backend.interpret { try $0.run(event: event.function) } }
       } catch {
         log.warning("event \(name) has failed: \(MySQLError(error).message)")

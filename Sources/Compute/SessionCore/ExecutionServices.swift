@@ -88,11 +88,8 @@ package final class ExecutionServices {
     }
     guard !former.isEmpty else { return }
     let commands = former.map(\.id).sorted().map { Command.dropSchema($0, isCascade: true) }
-    _ = try await metadata.append(AppendRequest(principal: "node \(nodeID)", commands: commands))
+    _ = try await metadata.append(AppendRequest(principal: ClusterTask.cleanup.principal, commands: commands))
   }
-
-  /// How the node signs what no role has asked for.
-  var nodeName: String { "node \(nodeID)" }
 
   /// Ends schema changes that no session carries out any more: those of an earlier process of this node, and those that
   /// the log has recorded without an answer.
@@ -137,7 +134,8 @@ extension ExecutionServices {
     let reason = String(decoding: reason.utf8.prefix(1000), as: UTF8.self)
     do throws(SQLError) {
       _ = try await metadata.append(
-        AppendRequest(principal: nodeName, commands: [.schemaChange(.fail(change, reason: reason))]))
+        AppendRequest(
+          principal: ClusterTask.cleanup.principal, commands: [.schemaChange(.fail(change, reason: reason))]))
       return true
     } catch {
       switch error.sqlState {

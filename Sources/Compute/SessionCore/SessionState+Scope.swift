@@ -107,7 +107,18 @@ extension SessionState {
   }
 
   /// Who the metadata log names for the session: the login, and the role if it acts as another one.
-  package var principal: String { user == login.name ? user : "\(login.name) as \(user)" }
+  package var principal: String {
+    let author = task?.principal ?? login.name.inPrincipal
+    return user == login.name && task != .event ? author : "\(author) as \(user.inPrincipal)"
+  }
+
+  /// Records the body's definitions with this text. The commit of a transaction names a login only through its statements.
+  package func stating(_ text: String, _ body: () async throws(SQLError) -> Void) async throws(SQLError) {
+    let statement = SchemaStatement(text: text, principal: principal, startedMicroseconds: services.clock())
+    let outer = exchange(&definitionStatement, with: statement)
+    defer { definitionStatement = outer }
+    try await body()
+  }
 
   /// Records commands as one record of the metadata log, in the session's name. If the statement is stopped before the
   /// answer, the outcome is unknown.

@@ -20,6 +20,8 @@ package final class SessionState: CatalogUser {
   package var dialect: any Dialect
   /// The authenticated role.
   package let login: RoleDefinition
+  /// Set if no client has logged in, and the node only uses that role's privileges.
+  package var task: ClusterTask?
   /// The role in whose name statements run: see SET ROLE.
   package private(set) var user: String
   package private(set) var roleID: ObjectID

@@ -40,20 +40,49 @@ extension Event {
 package struct Requester {
   private let text: String
   /// Each with the role that it had set, if any.
-  private let users: [[Substring]]
+  private let users: [[String]]
   private let suffix: Substring
 
   package init(_ principal: String) {
     let at = principal.lastIndex(of: "@") ?? principal.endIndex
     (text, suffix) = (principal, principal[at...])
-    users = principal[..<at].split(separator: ", ").map { $0.split(separator: " as ") }
+    users = Self.users(in: Array(principal[..<at].utf8)[...])
   }
 
-  package var login: String { users.first?.first.map(String.init) ?? text }
+  /// Splits at the separators outside of quotes.
+  private static func users(in text: ArraySlice<UInt8>) -> [[String]] {
+    var (rest, isQuoted) = (text, false)
+    var (users, names, name) = ([[String]](), [String](), [UInt8]())
+    func take(_ word: String) -> Bool {
+      guard rest.starts(with: word.utf8) else { return false }
+      rest.removeFirst(word.utf8.count)
+      return true
+    }
+    func endName() { names.append(String(decoding: exchange(&name, with: []), as: UTF8.self)) }
+    while !rest.isEmpty {
+      if isQuoted || name.isEmpty, take("\"") {
+        if isQuoted, take("\"") { name.append(UInt8(ascii: "\"")) } else { isQuoted.toggle() }
+      } else if !isQuoted, take(" as ") {
+        endName()
+      } else if !isQuoted, take(", ") {
+        endName()
+        users.append(exchange(&names, with: []))
+      } else {
+        name.append(rest.removeFirst())
+      }
+    }
+    endName()
+    return users + [names]
+  }
+
+  /// Whether a `ClusterTask` has asked, and not in the name of a role.
+  private var isCluster: Bool { text.hasPrefix("(") && users.first?.count == 1 }
+
+  package var login: String { users.first?.first ?? text }
   /// These are nil unless SQL has asked.
-  package var role: String? { suffix.isEmpty ? nil : users.first?.last.map(String.init) }
+  package var role: String? { suffix.isEmpty || isCluster ? nil : users.first?.last }
   package var node: String? { suffix.isEmpty ? nil : String(suffix.dropFirst()) }
 
   /// The principal, and each login and role in it: `ada@compute-1` and `team@compute-1`.
-  var names: [String] { [text] + users.joined().map { String($0 + suffix) } }
+  var names: [String] { [text] + users.joined().map { $0 + suffix } }
 }
