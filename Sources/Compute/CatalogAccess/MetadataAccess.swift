@@ -33,6 +33,9 @@ package protocol MetadataAccess: AnyObject {
   /// The metadata as they were at an index, from the log. nil if its history does not reach back so far.
   func pastImage(at index: UInt64) async throws(SQLError) -> Image?
 
+  /// Metadata with the roles, privileges and definitions of a recent time, in microseconds since 1970. Throws 72000 if they are unknown.
+  func catalog(at time: Int64) async throws(SQLError) -> Image
+
   /// Passes on what a search of the history finds, in batches.
   func searchHistory(_ query: HistoryQuery, take: @LoopActor ([FoundRecord]) async throws(SQLError) -> Void)
     async throws(SQLError)

@@ -13,6 +13,7 @@ package final class MetadataClientAccess: MetadataAccess {
   private static let silenceMilliseconds: UInt64 = 3000
 
   private let client: MetadataClient
+  private let pastCatalogs: PastCatalogs
   package private(set) var schemaIndex: UInt64 = 0
   package private(set) var catalogIndex: UInt64 = 0
   /// The images before the recent changes of routes, with the times of their records in microseconds on the loop's clock.
@@ -21,6 +22,7 @@ package final class MetadataClientAccess: MetadataAccess {
 
   package init(_ client: MetadataClient) {
     self.client = client
+    pastCatalogs = PastCatalogs(client)
     (schemaIndex, catalogIndex) = (client.image.index, client.image.index)
     // It lives as long as the node. A weak reference would slow down every retain of it.
     client.observe(withOutcomes: false) { self.changed($0) }
@@ -34,6 +36,7 @@ package final class MetadataClientAccess: MetadataAccess {
     if change.record == nil || change.events.contains(where: \.header.concernsTablets) {
       schemaIndex = change.after.index
     }
+    pastCatalogs.note(change)
     guard let record = change.record else {
       // Compaction keeps only the result, not which sequences were reset.
       for observer in sequenceObservers { observer(nil, change.after.index) }
@@ -72,6 +75,8 @@ package final class MetadataClientAccess: MetadataAccess {
       throw error.sqlError
     }
   }
+
+  package func catalog(at time: Int64) async throws(SQLError) -> Image { try await pastCatalogs.catalog(at: time) }
 
   package func imageBeforeMoves(after time: Int64) -> Image? {
     let moment = time - Loop.wallClockMicroseconds() + Int64(Loop.now / 1000)

@@ -26,6 +26,8 @@ package final class ClusterSnapshot {
   fileprivate var laterImage: Image?
   /// Set if any replica may read it. It lacks the shards that did not answer.
   package fileprivate(set) var points: [ShardID: ReplicaPoint]?
+  /// Set for `kunlog.as_of`: its moment, in microseconds since 1970.
+  package private(set) var pastMicroseconds: Int64?
 
   fileprivate init(_ timestamp: Timestamp, asked: Set<ShardID>, terms: [ShardID: UInt64], _ image: Image) {
     (self.timestamp, self.asked, self.terms, self.image) = (timestamp, asked, terms, image)
@@ -38,6 +40,7 @@ package final class ClusterSnapshot {
     let past = past.flatMap { $0.index < image.index ? $0 : nil }
     let limited = ClusterSnapshot(timestamp, asked: asked, terms: terms, past ?? image)
     (limited.laterImage, limited.original) = (past ?? laterImage, self)
+    limited.pastMicroseconds = time
     limited.points = points?.mapValues {
       ReplicaPoint(firstIndex: $0.firstIndex, lastIndex: $0.lastIndex, timeMicroseconds: UInt64(clamping: time))
     }

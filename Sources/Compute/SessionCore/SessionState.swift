@@ -63,7 +63,7 @@ package final class SessionState: CatalogUser {
     }
   }
   /// The role outside of SECURITY DEFINER functions. It keeps its id, because a new role may take a dropped one's name.
-  private var ownRole: (name: String, id: ObjectID)
+  package private(set) var ownRole: (name: String, id: ObjectID)
   private var definer: String?
   package private(set) var statementSettings = StatementSettings(SessionSettings())
   /// Counts SET, RESET and `set_config`.

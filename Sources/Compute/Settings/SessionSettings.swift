@@ -16,16 +16,22 @@ package struct SessionSettings {
   private var saved: [ExactText: String]?
 
   /// The running functions that have an owner or settings of their own, with the values of SET LOCAL before them.
-  private var functions: [(definer: String?, former: [(name: String, value: String?)])] = []
+  private var functions: [(definer: String?, oid: UInt32?, former: [(name: String, value: String?)])] = []
 
   package init() {}
 
   package var isInFunction: Bool { !functions.isEmpty }
   /// The role of SECURITY DEFINER.
   package var definer: String? { functions.last?.definer }
+  /// The roles of the running functions, the outermost first, each with its function's oid if that is known.
+  package var definers: [(role: String, oid: UInt32?)] {
+    functions.compactMap { call in call.definer.map { ($0, call.oid) } }
+  }
 
-  package mutating func enter(as role: String?, _ settings: [(name: String, value: String)] = []) throws(SQLError) {
-    functions.append((role ?? definer, settings.map { ($0.name, local[$0.name]) }))
+  package mutating func enter(
+    as role: String?, _ settings: [(name: String, value: String)] = [], function oid: UInt32? = nil
+  ) throws(SQLError) {
+    functions.append((role ?? definer, oid, settings.map { ($0.name, local[$0.name]) }))
     for (name, value) in settings { try set(name, to: value, isLocal: true, isInTransaction: true) }
   }
 

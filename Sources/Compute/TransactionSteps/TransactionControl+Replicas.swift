@@ -24,6 +24,7 @@ extension TransactionControl {
   }
 
   /// Before the first query with tables. Returns whether it has taken one: then the query may need the plan of older tablets.
+  /// Throws 42501 if the query may not read the snapshot's moment.
   package func takeReplicaSnapshot(for analyzed: AnalyzedStatement, _ scope: StatementScope)
     async throws(AttemptFailure)
     -> Bool
@@ -31,7 +32,15 @@ extension TransactionControl {
     guard session.transaction?.replicaReading != nil, case .query = analyzed.plan else { return false }
     let image = session.image
     let tablets = analyzed.dependencies.tables.keys.flatMap(image.leaves).flatMap { image.tablets(of: $0.id) }
-    return try await takeReplicaSnapshot(with: Set(tablets.map(\.shardID)), scope)
+    let isNew = try await takeReplicaSnapshot(with: Set(tablets.map(\.shardID)), scope)
+    guard !tablets.isEmpty, let time = session.transaction?.snapshot?.pastMicroseconds else { return isNew }
+    try await failingAsync { () throws(SQLError) in
+      let past = try await session.waiting { [metadata = session.services.metadata] () throws(SQLError) in
+        try await metadata.catalog(at: time)
+      }
+      try PastAccess(session, past).check(analyzed.dependencies)
+    }
+    return isNew
   }
 
   @discardableResult

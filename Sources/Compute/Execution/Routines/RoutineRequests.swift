@@ -45,7 +45,8 @@ struct RoutineRequests {
       transaction.machine.release(savepoint)
     case .enter(let function):
       try session.state.settings.enter(
-        as: function.isSecurityDefiner ? session.image.roles[function.ownerID]?.name ?? "" : nil, function.settings)
+        as: function.isSecurityDefiner ? session.image.roles[function.ownerID]?.name ?? "" : nil, function.settings,
+        function: function.id.rawValue)
     case .leave: session.state.settings.leave()
     case .endTransaction(let commits, let isChained): try await end(transaction, commits: commits, isChained: isChained)
     case .cursorNumber:

@@ -53,7 +53,13 @@ extension Analyzer {
     var select = Select(targets: columns.map(\.expression), from: [.relation(id)])
     policyTables.append(table.id)
     defer { policyTables.removeLast() }
-    select.condition = try condition(policies, for: "select", on: id)
+    let ranRoutines = exchange(&dependencies.runsRoutines, with: false)
+    defer { if ranRoutines { dependencies.runsRoutines = true } }
+    let test = try condition(policies, for: "select", on: id)
+    if !test.relations.isEmpty || test.hasSubquery || dependencies.runsRoutines {
+      dependencies.filteredByRows.insert(table.id)
+    }
+    select.condition = test
     var query = Query(select)
     query.columns = columns.map {
       Query.Column(name: $0.name, type: $0.expression.type, tableOID: $0.tableOID, columnNumber: $0.columnNumber)

@@ -53,6 +53,8 @@ package struct PlanDependencies: Sendable, Hashable {
   package var user: String?
   package var roles: [ObjectID: RoleStanding] = [:]
   package var securedTable: String?
+  /// The tables that it reads through a policy whose answer may depend on rows, of that table or of others.
+  package var filteredByRows: Set<ObjectID> = []
   /// Within a routine: the indexes of `RoutineVariables.places` that it reads.
   package var variables: Set<Int> = []
 
@@ -89,7 +91,9 @@ package struct PlanDependencies: Sendable, Hashable {
     merge(\.functions)
     merge(\.grants)
     merge(\.roles)
-    for path in [\Self.sequences, \.advancedSequences, \.called, \.volatileRoutines, \.routineSchemas] {
+    for path in [
+      \Self.sequences, \.advancedSequences, \.called, \.volatileRoutines, \.routineSchemas, \.filteredByRows,
+    ] {
       self[keyPath: path].formUnion(other[keyPath: path])
     }
     for path in [\Self.isMySQL, \.readsMySQLUsers, \.runsRoutines, \.runsStableRoutines, \.readsSettings]

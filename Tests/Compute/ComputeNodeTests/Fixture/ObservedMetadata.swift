@@ -43,6 +43,7 @@ final class ObservedMetadata: MetadataAccess {
     try await real.wait(for: index)
   }
 
+  func catalog(at time: Int64) async throws(SQLError) -> Image { try await real.catalog(at: time) }
   func pastImage(at index: UInt64) async throws(SQLError) -> Image? { try await real.pastImage(at: index) }
 
   func imageBeforeMoves(after time: Int64) -> Image? { real.imageBeforeMoves(after: time) }
