@@ -130,6 +130,22 @@ package final class Repository: Sendable {
     return steps.reversed()
   }
 
+  /// The longest chain of each backup whose files are all there; empty if there is none. It reads every step, but no piece.
+  package func intactChains(of backups: [Backup]) throws -> [[BackupStep]] {
+    let names = Set(try store.names())
+    return backups.map { backup in
+      var intact: [Int64: BackupStep] = [:]
+      for time in backup.times {
+        guard let step = try? step(of: backup, at: time), step.previous == 0 || intact[step.previous] != nil,
+          step.pieces.allSatisfy({ names.contains(Self.name($0)) })
+        else { continue }
+        intact[time] = step
+      }
+      guard let last = intact.values.max(by: { $0.time < $1.time }) else { return [] }
+      return sequence(first: last) { intact[$0.previous] }.reversed()
+    }
+  }
+
   /// Deletes all but the newest backups, and the pieces that only those have used. Returns their number.
   ///
   /// - Parameter newest: the backup that was just made. It stays, whatever its time says.

@@ -50,10 +50,17 @@ package struct ShardCopy {
     }
   }
 
+  /// Tells the replicas that a step is stored. `shard remove` and `meta rebuild` ask them how far the archives reach.
+  package func confirm(_ step: BackupStep) async {
+    var request = request
+    (request.after, request.archivedMetadataIndex) = (step.shards[request.shardID]?.through ?? 0, step.metadata.through)
+    _ = await channels.ask(replicas, BackupMethods.keep, request)
+  }
+
   /// Lets the replicas forget their logs, which they have kept for this holder.
   package func release() async {
     var request = request
-    request.after = .max - 1
+    request.after = BackupMethods.released
     _ = await channels.ask(replicas, BackupMethods.keep, request)
   }
 

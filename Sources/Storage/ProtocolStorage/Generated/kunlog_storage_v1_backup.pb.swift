@@ -93,6 +93,9 @@ package nonisolated struct Kunlog_Storage_V1_BackupRequest: Sendable {
 
   package var after: UInt64 = 0
 
+  /// For Keep, once a step is stored: the last record of the metadata log in the backup.
+  package var archivedMetadataIndex: UInt64 = 0
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -365,7 +368,7 @@ nonisolated extension Kunlog_Storage_V1_OutcomesResponse: SwiftProtobuf.Message,
 
 nonisolated extension Kunlog_Storage_V1_BackupRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".BackupRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}shard_id\0\u{1}backup\0\u{1}after\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}shard_id\0\u{1}backup\0\u{1}after\0\u{3}archived_metadata_index\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -377,6 +380,7 @@ nonisolated extension Kunlog_Storage_V1_BackupRequest: SwiftProtobuf.Message, Sw
       case 2: try { try decoder.decodeSingularUInt32Field(value: &self.shardID) }()
       case 3: try { try decoder.decodeSingularInt64Field(value: &self.backup) }()
       case 4: try { try decoder.decodeSingularUInt64Field(value: &self.after) }()
+      case 5: try { try decoder.decodeSingularUInt64Field(value: &self.archivedMetadataIndex) }()
       default: break
       }
     }
@@ -395,6 +399,9 @@ nonisolated extension Kunlog_Storage_V1_BackupRequest: SwiftProtobuf.Message, Sw
     if self.after != 0 {
       try visitor.visitSingularUInt64Field(value: self.after, fieldNumber: 4)
     }
+    if self.archivedMetadataIndex != 0 {
+      try visitor.visitSingularUInt64Field(value: self.archivedMetadataIndex, fieldNumber: 5)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -403,6 +410,7 @@ nonisolated extension Kunlog_Storage_V1_BackupRequest: SwiftProtobuf.Message, Sw
     if lhs.shardID != rhs.shardID {return false}
     if lhs.backup != rhs.backup {return false}
     if lhs.after != rhs.after {return false}
+    if lhs.archivedMetadataIndex != rhs.archivedMetadataIndex {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

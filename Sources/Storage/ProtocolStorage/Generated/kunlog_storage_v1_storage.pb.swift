@@ -1956,6 +1956,12 @@ package nonisolated struct Kunlog_Storage_V1_StatusResponse: @unchecked Sendable
     set {_uniqueStorage()._slotLagBytes = newValue}
   }
 
+  /// By the backups for which this replica keeps its log: their last record of the metadata log.
+  package var archivedMetadataIndexes: Dictionary<Int64,UInt64> {
+    get {_storage._archivedMetadataIndexes}
+    set {_uniqueStorage()._archivedMetadataIndexes = newValue}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -4773,7 +4779,7 @@ nonisolated extension Kunlog_Storage_V1_TabletUsage: SwiftProtobuf.Message, Swif
 
 nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".StatusResponse"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}shard_id\0\u{3}node_id\0\u{1}role\0\u{1}term\0\u{3}leader_node_id\0\u{3}commit_index\0\u{3}applied_index\0\u{3}last_index\0\u{3}metadata_index\0\u{1}tablets\0\u{3}size_bytes\0\u{3}open_transactions\0\u{1}usage\0\u{3}disk_free_bytes\0\u{3}disk_total_bytes\0\u{4}\u{5}feature_level\0\u{3}set_aside_tablet_ids\0\u{3}awaited_node_ids\0\u{3}slot_lag_bytes\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}shard_id\0\u{3}node_id\0\u{1}role\0\u{1}term\0\u{3}leader_node_id\0\u{3}commit_index\0\u{3}applied_index\0\u{3}last_index\0\u{3}metadata_index\0\u{1}tablets\0\u{3}size_bytes\0\u{3}open_transactions\0\u{1}usage\0\u{3}disk_free_bytes\0\u{3}disk_total_bytes\0\u{4}\u{5}feature_level\0\u{3}set_aside_tablet_ids\0\u{3}awaited_node_ids\0\u{3}slot_lag_bytes\0\u{3}archived_metadata_indexes\0")
 
   fileprivate class _StorageClass {
     var _shardID: UInt32 = 0
@@ -4795,6 +4801,7 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
     var _setAsideTabletIds: [UInt64] = []
     var _awaitedNodeIds: [UInt64] = []
     var _slotLagBytes: Dictionary<String,UInt64> = [:]
+    var _archivedMetadataIndexes: Dictionary<Int64,UInt64> = [:]
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -4824,6 +4831,7 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
       _setAsideTabletIds = source._setAsideTabletIds
       _awaitedNodeIds = source._awaitedNodeIds
       _slotLagBytes = source._slotLagBytes
+      _archivedMetadataIndexes = source._archivedMetadataIndexes
     }
   }
 
@@ -4861,6 +4869,7 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
         case 21: try { try decoder.decodeRepeatedUInt64Field(value: &_storage._setAsideTabletIds) }()
         case 22: try { try decoder.decodeRepeatedUInt64Field(value: &_storage._awaitedNodeIds) }()
         case 23: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufString,SwiftProtobuf.ProtobufUInt64>.self, value: &_storage._slotLagBytes) }()
+        case 24: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufInt64,SwiftProtobuf.ProtobufUInt64>.self, value: &_storage._archivedMetadataIndexes) }()
         default: break
         }
       }
@@ -4926,6 +4935,9 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
       if !_storage._slotLagBytes.isEmpty {
         try visitor.visitMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufString,SwiftProtobuf.ProtobufUInt64>.self, value: _storage._slotLagBytes, fieldNumber: 23)
       }
+      if !_storage._archivedMetadataIndexes.isEmpty {
+        try visitor.visitMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufInt64,SwiftProtobuf.ProtobufUInt64>.self, value: _storage._archivedMetadataIndexes, fieldNumber: 24)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -4954,6 +4966,7 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
         if _storage._setAsideTabletIds != rhs_storage._setAsideTabletIds {return false}
         if _storage._awaitedNodeIds != rhs_storage._awaitedNodeIds {return false}
         if _storage._slotLagBytes != rhs_storage._slotLagBytes {return false}
+        if _storage._archivedMetadataIndexes != rhs_storage._archivedMetadataIndexes {return false}
         return true
       }
       if !storagesAreEqual {return false}

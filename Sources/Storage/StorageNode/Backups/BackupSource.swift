@@ -16,8 +16,8 @@ final class BackupSource {
   private static let messageBytes = 256 << 10
 
   private let service: StorageService
-  /// By backup; `until` is in microseconds since 1970, by `ProcessClock`.
-  private var holds: [Int64: (after: UInt64, until: Int64)] = [:]
+  /// By backup; `until` is in microseconds since 1970, by `ProcessClock`. `record` is the backup's last one of the metadata log.
+  private var holds: [Int64: (after: UInt64, until: Int64, record: UInt64?)] = [:]
   /// Has a line for each hold, so that a node that starts again does not trim its log.
   private var holdsPath: String { service.configuration.dataDirectory + "/backup-holds" }
   private var isSending = false
@@ -28,9 +28,14 @@ final class BackupSource {
     service.machine.neededIndexes.append { [weak self] in
       self?.holds.values.filter { $0.until > ProcessClock.now() }.map { $0.after &+ 1 }.min()
     }
+    service.archivedMetadataIndexes = { [weak self] in
+      self?.holds.filter { $0.value.until > ProcessClock.now() && $0.value.after != BackupMethods.released }
+        .compactMapValues(\.record) ?? [:]
+    }
     for line in ((try? FileSystem.readText(holdsPath)) ?? "").split(separator: "\n") {
       let numbers = line.split(separator: " ").compactMap { Int64($0) }
-      if numbers.count == 3 { holds[numbers[0]] = (UInt64(clamping: numbers[1]), numbers[2]) }
+      let record = line.split(separator: "=").last.flatMap { UInt64($0) }
+      if numbers.count == 3 { holds[numbers[0]] = (UInt64(clamping: numbers[1]), numbers[2], record) }
     }
     try? FileSystem.remove(scratch)
   }
@@ -38,7 +43,8 @@ final class BackupSource {
   func register(on server: RPCServer) {
     server.handle(BackupMethods.keep) { [self] request, _ in
       try service.check(request.clusterID, request.shardID)
-      keep(after: request.after, for: request.backup)
+      let record = request.archivedMetadataIndex
+      keep(after: request.after, for: request.backup, record: record > 0 ? record : nil)
       return .with {
         $0.isLeader = service.machine.isLeader
         $0.timeMicroseconds = Loop.wallClockMicroseconds()
@@ -54,14 +60,18 @@ final class BackupSource {
     }
   }
 
-  private func keep(after index: UInt64, for backup: Int64) {
+  private func keep(after index: UInt64, for backup: Int64, record: UInt64? = nil) {
     let now = ProcessClock.now()
     // A snapshot calls this for each of its parts.
-    if let hold = holds[backup], hold.after == index, hold.until > now + Self.keepMicroseconds - 1_000_000 { return }
+    if record == nil, let hold = holds[backup], hold.after == index,
+      hold.until > now + Self.keepMicroseconds - 1_000_000
+    {
+      return
+    }
     holds = holds.filter { $0.value.until > now }
-    holds[backup] = (index, now + Self.keepMicroseconds)
+    holds[backup] = (index, now + Self.keepMicroseconds, record ?? holds[backup]?.record)
     let lines = holds.sorted { $0.key < $1.key }.map {
-      "\($0.key) \($0.value.after) \($0.value.until + ProcessClock.state.offset)\n"
+      "\($0.key) \($0.value.after) \($0.value.until + ProcessClock.state.offset)\($0.value.record.map { " record=\($0)" } ?? "")\n"
     }
     // Without the file, the holds last as long as the process.
     service.machine.encoder.post { [holdsPath] in try? FileSystem.atomicReplace(holdsPath, Array(lines.joined().utf8)) }

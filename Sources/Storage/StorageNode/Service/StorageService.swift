@@ -34,6 +34,8 @@ final class StorageService {
   private(set) var advisoryLocks: AdvisoryLockKeeper!
   private(set) var batcher: WriteBatcher!
   private(set) var streams: StreamSource!
+  /// Set by `BackupSource`.
+  var archivedMetadataIndexes: () -> [Int64: UInt64] = { [:] }
   /// Running single writes. A retry waits for the original.
   var writesAtWork: Set<TransactionName> = []
   /// Transactions that consist of one request, and so hold their locks only for a moment.
@@ -372,6 +374,7 @@ final class StorageService {
       $0.setAsideTabletIds = engine.tablets.filter { $0.value.conflicts > 0 }.keys.map(\.rawValue).sorted()
       $0.awaitedNodeIds = fullsync.awaitedNodes.map(\.rawValue)
       $0.slotLagBytes = streams.lagBytes
+      $0.archivedMetadataIndexes = archivedMetadataIndexes()
       $0.openTransactions = UInt32(clamping: transactions.count)
       if usage {
         $0.usage = statistics.sizes.sorted { $0.key < $1.key }.map { tablet, size in

@@ -162,46 +162,6 @@ struct BackupArchive: AsyncParsableCommand {
   }
 }
 
-/// `kunlog backup list`.
-struct BackupList: AsyncParsableCommand {
-  static let configuration = CommandConfiguration(
-    commandName: "list", abstract: "List the backups, and the time range that each can restore.")
-
-  @OptionGroup var place: RepositoryOptions
-  @OptionGroup var unused: UnusedDataOption
-  @Flag(name: .long, help: "One JSON document on standard output.")
-  var json = false
-
-  private struct Listed: Encodable {
-    var from: String
-    var until: String
-    /// The first and the last metadata index.
-    var indexes: [UInt64]
-    var shards: Int
-    var bytes: UInt64
-  }
-
-  func run() async throws {
-    let repository = place.open()
-    let listed = try repository.backups().map { backup in
-      let (first, last) = (
-        try repository.step(of: backup, at: backup.first), try repository.step(of: backup, at: backup.last)
-      )
-      return Listed(
-        from: AuditTime.text(first.time), until: AuditTime.text(last.moment),
-        indexes: [first.metadata.through, last.metadata.through],
-        shards: first.shards.count, bytes: first.pieces.reduce(0) { $0 + $1.sizeBytes })
-    }
-    var table = TextTable(header: ["from", "until", "indexes", "shards", "size"])
-    for row in listed {
-      table.add([
-        row.from, row.until, "\(row.indexes[0]) to \(row.indexes[1])", "\(row.shards)", ByteText.size(row.bytes),
-      ])
-    }
-    print(json ? JSONOutput.text(listed) : table.text)
-  }
-}
-
 /// `kunlog backup verify`.
 struct BackupVerify: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -65,7 +65,7 @@ final class BackupWriter {
     step.shards = try await forShards(image, step.backup) {
       try await $1.entries(after: snapshots[$0] ?? BackupStep.Log())
     }
-    try put(step, started: started)
+    try await put(step, image, started: started)
     await release(holder)
     let note = "the backup of \(RecordTime.text(step.time)) is complete: \(ByteText.size(UInt64(done))) of snapshots"
     // The backup is good without it.
@@ -85,7 +85,7 @@ final class BackupWriter {
     step.shards = try await forShards(image, step.backup) { shard, copy in
       try await copy.entries(after: .with { $0.through = last.shards[shard]?.through ?? 0 })
     }
-    try put(step, started: started)
+    try await put(step, image, started: started)
     return step
   }
 
@@ -103,12 +103,13 @@ final class BackupWriter {
   }
 
   /// - Parameter started: on the loop's clock.
-  private func put(_ step: BackupStep, started: UInt64) throws {
+  private func put(_ step: BackupStep, _ image: Image, started: UInt64) async throws {
     var step = step
     if client.image.featureLevel >= FeatureLevel.epochs {
       step.durationMicroseconds = Int64((Loop.now - started) / 1000)
     }
     try repository.put(step)
+    _ = try await forShards(image, step.backup) { [step] in await $1.confirm(step) }
   }
 
   private func records(after first: UInt64, through end: UInt64) async throws -> BackupStep.Log {

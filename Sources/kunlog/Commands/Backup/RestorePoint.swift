@@ -39,10 +39,10 @@ struct RestorePoint {
     }
     try advance(to: target.metadataIndex)
     let needed = steps[steps.count - 1]
-    if let shard = contents.image.shards.keys.first(where: { needed.shards[$0.rawValue] == nil }) {
+    if let shard = needed.missingShard(for: contents.image) {
       throw CommandFailure(
         description:
-          "Shard \(shard) was removed before its log was archived up to that moment. Restore \(AuditTime.text(needed.moment))."
+          "Shard \(shard) was removed before its log was archived up to that moment. 'kunlog backup list' shows what can be restored."
       )
     }
   }
@@ -104,7 +104,9 @@ struct RestorePoint {
   }
 
   func write(_ node: StorageNodeConfiguration) throws {
-    let logs = steps.compactMap { $0.shards[node.shardID.rawValue] }
+    // A shard that the last step lacks was empty at the moment.
+    let isArchived = steps.last?.shards[node.shardID.rawValue] != nil
+    let logs = isArchived ? steps.compactMap { $0.shards[node.shardID.rawValue] } : [BackupStep.Log()]
     let pieces = logs.flatMap(\.entries)
     var (snapshot, later) = (repository.reader(of: logs[0].snapshot), repository.reader(of: pieces))
     var cut = ShardCut(contents.image, lastInTime: target.shardIndexes[node.shardID.rawValue] ?? .max)

@@ -137,7 +137,17 @@ struct RestoreTarget {
   private static func find(index: UInt64, in backup: Repository.Backup, _ repository: Repository) throws
     -> RestoreTarget?
   {
-    let steps = try repository.chain(of: backup, to: backup.last)
+    let steps: [BackupStep]
+    do { steps = try repository.chain(of: backup, to: backup.last) } catch {
+      // A damaged step does not prevent the restore of an earlier moment.
+      guard let intact = try repository.intactChains(of: [backup]).first, intact.last?.metadata.through ?? 0 > index
+      else { throw error }
+      return try find(index: index, in: intact, repository)
+    }
+    return try find(index: index, in: steps, repository)
+  }
+
+  private static func find(index: UInt64, in steps: [BackupStep], _ repository: Repository) throws -> RestoreTarget? {
     guard let place = steps.firstIndex(where: { $0.metadata.through > index }) else {
       guard steps.last?.metadata.through == index else { return nil }
       var target = try RestoreTarget(endOf: steps, repository)

@@ -17,7 +17,7 @@ struct MetaRebuild: AsyncParsableCommand {
       Stop compute nodes and cluster managers first, and leave the storage nodes running. In a quickstart cluster, \
       stop all nodes. The command recovers metadata newer than the backup from the storage nodes, and lists the \
       transactions whose outcome it cannot determine. It needs an admin's certificate.
-      All replication slots are dropped, so their subscribers must be set up again. If one meta node survives, use \
+      It stops first if replication slots, imports or an archive would not survive. If one meta node survives, use \
       'kunlog meta recover', which loses fewer recent changes.
       """)
 
@@ -63,6 +63,9 @@ struct MetaRebuild: AsyncParsableCommand {
       tables' rows are lost.
       """)
   var force = false
+
+  @Flag(name: .long, help: "Continue even if replication slots or imports end, or a backup's archive gets a gap.")
+  var acceptLoss = false
 
   func validate() throws {
     guard backup != nil || cluster.data != nil else {
@@ -141,7 +144,12 @@ struct MetaRebuild: AsyncParsableCommand {
     let chosen = commit.map { ($0, TransactionOutcome.commit) } + abort.map { ($0, .abort) }
     try plan.decide(lost, chosen: Dictionary(chosen) { $1 }, after: knownIndex)
     report(plan, backupIndex: saved?.image.index, copy)
+    let losses = plan.losses(await RunningArchive.all(image, tls: survey.tls))
+    if !losses.isEmpty { print((["A rebuild has these losses:"] + losses).joined(separator: "\n  ")) }
     guard !dryRun else { return print("Nothing was changed.") }
+    guard losses.isEmpty || acceptLoss else {
+      throw CommandFailure(description: "Nothing was changed. To rebuild with these losses, pass --accept-loss.")
+    }
     try write(plan, quickStart)
   }
 
@@ -154,8 +162,6 @@ struct MetaRebuild: AsyncParsableCommand {
     if plan.contents.header.historyAfter == nil {
       print("The new log begins there. Keep your backups for the history before it.")
     }
-    let slots = plan.contents.image.streams.sortedSlots.map(\.name).joined(separator: ", ")
-    print("A rebuild drops all replication slots\(slots.isEmpty ? "" : " (\(slots))"). Set up any subscribers again.")
     for decision in plan.decided where decision.isCertain { print("Transaction \(decision.text).") }
     let doubts = plan.decided.filter { !$0.isCertain }
     guard !doubts.isEmpty else { return print("No transaction is in doubt.") }

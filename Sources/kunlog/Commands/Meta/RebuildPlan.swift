@@ -39,6 +39,21 @@ struct RebuildPlan {
     contents = MetadataBackup.Contents(header: header, image: copy.image)
   }
 
+  /// What does not survive the rebuild, a sentence for each.
+  func losses(_ archives: [RunningArchive]) -> [String] {
+    let image = contents.image
+    let slots = image.streams.sortedSlots.filter { !$0.isTemporary && $0.invalidation == nil }.map {
+      "Replication slot \($0.name) is dropped. Set up its subscriber again."
+    }
+    let imports = image.streams.sortedImports.filter { !$0.phase.hasEnded }.map { "Import \($0.plan.name) ends." }
+    let first = contents.header.historyAfter ?? image.index
+    return slots + imports
+      + archives.filter { $0.metadataIndex < first || $0.metadataIndex > image.index }.map {
+        "The archive of \($0.name) ends at record \($0.metadataIndex), which the new log does not continue. "
+          + "No moment between that and the next backup can be restored."
+      }
+  }
+
   /// - Parameter chosen: the outcomes that the operator knows, by the transactions' ids.
   mutating func decide(_ lost: [LostDecision], chosen: [String: TransactionOutcome], after knownIndex: UInt64) throws {
     index = max(knownIndex, contents.image.index) + Self.skippedIndexes

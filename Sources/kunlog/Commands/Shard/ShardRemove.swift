@@ -23,6 +23,9 @@ struct ShardRemove: AsyncParsableCommand {
   @Flag(name: .long, help: "Skip the check for open transactions, because all of the shard's nodes are lost.")
   var lost = false
 
+  @Flag(name: .long, help: "Remove the shard even if a backup's archive or a replication slot still needs its log.")
+  var acceptLoss = false
+
   @Argument(help: "The shard: its number or its name.")
   var shard: String
 
@@ -40,12 +43,55 @@ struct ShardRemove: AsyncParsableCommand {
     }
     let id = try image.requireShard(shard)
     if !lost, image.tabletCounts[id] == nil { try await checkTransactions(image, id) }
+    if !id.hasRows(in: image) { try await checkReaders(of: id, client) }
     let nodes = (image.shards[id]?.replicas ?? []).compactMap { image.nodes[$0]?.name }
     do throws(MetadataError) {
       _ = try await client.append([.shard(.remove(id))])
     } catch { throw CommandFailure(description: "Cannot remove shard \(id): \(error.forOperators)") }
     print("shard \(id) is removed")
     try await endProcesses(id, nodes: nodes)
+  }
+
+  /// Archives and slots must have read the shard's log up to when it became empty.
+  @LoopActor
+  private func checkReaders(of id: ShardID, _ client: MetadataClient) async throws {
+    var losses: [String] = []
+    let archives = await RunningArchive.all(client.image, tls: try cluster.tls())
+    // The newest one also counts if the shard was added after its last step.
+    for archive in archives where archive.shards.contains(id) || archive.backup == archives.last?.backup {
+      guard try await holds(since: archive.metadataIndex, client, id.hasRows) else { continue }
+      losses.append(
+        "With \(archive.name), moments between its last archiving and the emptying of the shard cannot be restored.")
+    }
+    for slot in client.image.streams.sortedSlots where slot.invalidation == nil {
+      guard let index = slot.position?.timestamp.metadataIndex,
+        try await holds(since: index, client, { $0.tabletCounts[id] != nil })
+      else { continue }
+      losses.append(
+        "Replication slot \(slot.name) loses changes that its subscriber has not confirmed, and stops working.")
+    }
+    guard losses.isEmpty || acceptLoss || lost else {
+      throw CommandFailure(
+        description: "Shard \(id) was not removed, because its log is still needed. Without it:\n"
+          + losses.map { "  \($0)\n" }.joined()
+          + "First run 'kunlog backup archive' and let subscribers catch up, or pass --accept-loss.")
+    }
+    for loss in losses { StandardStream.error.write("warning: \(loss)\n") }
+  }
+
+  /// Whether the condition was true at the index or at any time since. True if the log's history does not tell.
+  @LoopActor
+  private func holds(since index: UInt64, _ client: MetadataClient, _ condition: (Image) -> Bool) async throws -> Bool {
+    guard index < client.image.index else { return false }
+    guard var image = try? await client.image(at: .index(index)), !condition(image) else { return true }
+    var isFound = false
+    try await LogHistory.readLogged(client, tls: try cluster.tls(), from: image.index + 1, isQuiet: true) { record in
+      let hasGap = record.previousIndex != image.index
+      image.applyWithoutTree(record)
+      isFound = hasGap || condition(image)
+      return !isFound
+    }
+    return isFound
   }
 
   /// Checks for prepared but undecided transactions, which the log does not know.
