@@ -30,6 +30,7 @@ db.execute("create table item (id serial primary key, name text); create table d
 db.execute("insert into item (name) select 'old' from generate_series(1, 100)")
 command("meta", "backup", backup)
 # The backup knows none of this.
+db.execute("select pg_create_logical_replication_slot('lost', 'pgoutput')")
 db.execute("drop table dropped; alter table item add size int default 7; create user late password 'late'")
 command("table", "split", "item", "--into", 2, "--spread")
 db.execute("insert into item (name, size) select 'new', 8 from generate_series(1, 3000)")
@@ -58,7 +59,8 @@ writers.stop()
 command("meta", "rebuild", backup, status=1, says="still has a log")
 for number in (1, 2, 3):
     shutil.rmtree(f"{data}/meta-{number}")
-print(command("meta", "rebuild", backup, says="doubt"))
+command("meta", "rebuild", backup, status=1, says="Replication slot lost is dropped")
+print(command("meta", "rebuild", backup, "--accept-loss", says="doubt"))
 command("quickstart", "--detach")
 
 db = connect(port)

@@ -1,0 +1,58 @@
+"""kunlog.as_of shows only what a role may read now and could read then: past_access.py KUNLOG DATA PORT"""
+
+import sys
+import time
+
+from operating import connect, refused
+
+port = int(sys.argv[3])
+db = connect(port)
+GRANT, SECURE = "grant select on t to guest;", "alter table t enable row level security;"
+VIEW = "create or replace view v as select {} from t; grant select on v to guest;"
+FUNCTION = "create function f() returns text security definer language plpgsql as 'begin return (select name from t); end';"
+# What happens before the moment and after it, the guest's query, and its error.
+CASES = [
+    (GRANT, "update t set name = null", "table t", None),
+    ("", GRANT, "table t", "42501"),
+    (GRANT, "revoke select on t from guest", "table t", "42501"),
+    ("", GRANT, "begin; declare c cursor for table t; fetch c", "42501"),
+    ("grant select (id) on t to guest", GRANT, "select id from t", None),
+    ("grant select (id) on t to guest", GRANT, "select name from t", "42501"),
+    ("", "alter table t owner to guest", "table t", "42501"),
+    ("", "alter role guest superuser", "table t", "42501"),
+    ("grant select on t to team", "grant team to guest", "table t", "42501"),
+    ("grant select on t to team", "grant team to guest", "set role team; table t", "42501"),
+    (VIEW.format("name"), "", "table v", None),
+    ("", VIEW.format("name"), "table v", "42501"),
+    (GRANT, VIEW.format("name"), "table v", None),
+    (VIEW.format("id"), VIEW.format("id, name"), "table v", "42501"),
+    (FUNCTION, "", "select f()", None),
+    ("", FUNCTION, "select f()", "42501"),
+    (FUNCTION + "revoke all on function f from public", "grant all on function f to guest", "select f()", "42501"),
+    ("create table p (id int); grant select on p to guest", "alter table t inherit p", "table p", "42501"),
+    (GRANT + SECURE + "create policy p on t using (true)", "", "table t", None),
+    (GRANT + SECURE + "create policy p on t using (name = 'Ada')", "update t set name = 'Bob'", "table t", "42501"),
+    (GRANT + SECURE, "create policy p on t using (true)", "table t", "42501"),
+    (GRANT + SECURE, "alter table t disable row level security", "table t", "42501"),
+]
+
+
+def own(number, sql):
+    """Each case has its own schema and roles."""
+    return f"set search_path = past{number};" + sql.replace("guest", f"guest{number}").replace("team", f"team{number}")
+
+
+for number, (before, *_) in enumerate(CASES):
+    db.execute(own(number, "create user guest password 'abc'; create role team"))
+    db.execute(f"create schema past{number}; grant usage on schema past{number} to public")
+    db.execute(own(number, "create table t (id int primary key, name text); insert into t values (1, 'Ada');" + before))
+# Commits and definitions reach the nodes at slightly different times.
+time.sleep(0.5)
+moment = db.execute("select clock_timestamp()").fetchone()[0]
+time.sleep(0.5)
+for number, (before, after, query, expected) in enumerate(CASES):
+    db.execute(own(number, after))
+    with connect(port, f"guest{number}") as guest:
+        guest.execute(f"set kunlog.as_of = '{moment}'")
+        found = refused(guest, own(number, query))
+        assert found == expected, (before, after, query, found)
