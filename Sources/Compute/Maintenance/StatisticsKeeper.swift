@@ -59,6 +59,8 @@ package final class StatisticsKeeper: SessionClient {
       guard (try? await loopSleep(milliseconds: delayMilliseconds)) != nil, let self, let host, !isStopped
       else { return }
       for table in due(in: host.services.metadata.image) where restsUntil[table] ?? 0 <= Loop.now && !isStopped {
+        // The tables stay due.
+        if BackgroundWork.isPaused(in: host.services.metadata.image) { break }
         await analyze(table, host)
       }
       task = nil
@@ -92,6 +94,7 @@ package final class StatisticsKeeper: SessionClient {
       let database = image.containers(of: table).last.flatMap({ image.databases[$0] })
     else { return }
     let session = ComputeSession(host: host, dialect: dialect, role: owner, database: database, client: self)
+    session.state.task = .analyze
     self.session = session
     do { try await AnalyzeCommand(session: session, keeper: self).analyze([table], isAutomatic: true) } catch {
       Self.log.info("table \(image.tables[table]?.name ?? "") was not analysed: \(error.message)")

@@ -20,6 +20,8 @@ package final class SessionState: CatalogUser {
   package var dialect: any Dialect
   /// The authenticated role.
   package let login: RoleDefinition
+  /// Set if no client has logged in, and the node only uses that role's privileges.
+  package var task: ClusterTask?
   /// The role in whose name statements run: see SET ROLE.
   package private(set) var user: String
   package private(set) var roleID: ObjectID
@@ -61,7 +63,7 @@ package final class SessionState: CatalogUser {
     }
   }
   /// The role outside of SECURITY DEFINER functions. It keeps its id, because a new role may take a dropped one's name.
-  private var ownRole: (name: String, id: ObjectID)
+  package private(set) var ownRole: (name: String, id: ObjectID)
   private var definer: String?
   package private(set) var statementSettings = StatementSettings(SessionSettings())
   /// Counts SET, RESET and `set_config`.
