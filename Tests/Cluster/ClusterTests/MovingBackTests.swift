@@ -25,7 +25,9 @@ extension FirstLane {
     func reverse() throws {
       let cluster = try Cluster()
       let data = ["--data", cluster.data]
-      let report = try Moving.load(cluster, connections: 6) {
+      let failover = URL(filePath: cluster.data + "/load-failover")
+      let options = ["--seconds", "3600", "--rows", "5000", "--connections", "6", "--failover-file", failover.path]
+      let report = try Moving.load(cluster, by: "moving.py", options) {
         let output = try cluster.kunlog(
           [
             "table", "move", "moving", "counter", "--to", "2", "--keep-source", "--max-lag", "500ms", "--throttle",
@@ -46,8 +48,11 @@ extension FirstLane {
         // Once more, through the death of who follows and of who drives.
         try cluster.kunlog(["table", "move", "moving", "--to", "2", "--keep-source"] + data)
         try cluster.kill("manager-1")
+        // A victim may lead its shard. Only the transactions that are open meanwhile may get 40001.
+        try Data().write(to: failover)
         for victim in ["storage-1-1", "storage-2-1"] { try cluster.kill(victim) }
         try Moving.waitForWrites(to: "moving", cluster)
+        try Data("over".utf8).write(to: failover)
         try cluster.kunlog(["migration", "reverse", "3"] + data)
         try cluster.kunlog(["table", "move", "moving", "--to", "2", "--keep-source", "--no-verify"] + data)
         // All of the source's shard is away for a while; what it missed it takes afterwards.

@@ -5,7 +5,9 @@ answered, until the file --until-file exists (or --seconds have passed). What ho
 acknowledged insert is there once, and nothing else; each counter is what was acknowledged; what a client wrote it reads.
 
 Usage: moving.py --port PORT [--seconds 20] [--until-file FILE] [--connections 16] [--kills] [--rows 20000]
-       [--partitions N] [--group]
+       [--partitions N] [--group] [--failover-file FILE]
+The file --failover-file is created empty before storage nodes are killed, and written once the shards serve again. A transaction of
+several statements that was open in between may fail with 40001, and is repeated.
 With --kills, statements may fail as they may when processes die (connection lost, 40001, 08xxx): they are tried again or counted as
 unknown. With --partitions N all tables begin on shard 1, and `moving` has N partitions; a transaction of several statements that is
 rolled back with 40001, as docs/guides/scale-out.md says it may be, is repeated. With --group `moving` and `counter` are a table group. Prints one JSON line; exit status 1 where something does not hold.
@@ -62,6 +64,10 @@ class Load:
     def is_over(self):
         return time.monotonic() > self.until or bool(
             self.options.until_file and os.path.exists(self.options.until_file))
+
+    def met_failover(self, began):
+        path = self.options.failover_file
+        return bool(path) and os.path.exists(path) and (os.path.getsize(path) == 0 or began <= os.path.getmtime(path))
 
     async def connect(self, number):
         while True:
@@ -126,6 +132,7 @@ class Load:
                 elif kind < 0.7:
                     what = "transaction"
                     while True:
+                        began = time.time()
                         try:
                             async with connection.transaction():
                                 await self.timed(connection.execute(
@@ -134,7 +141,7 @@ class Load:
                                     "INSERT INTO staying VALUES ($1, $2)", name, number))
                             break
                         except asyncpg.PostgresError as error:
-                            if not self.options.partitions or error.sqlstate != "40001":
+                            if error.sqlstate != "40001" or not (self.options.partitions or self.met_failover(began)):
                                 raise
                             self.retried += 1
                     self.both.add(name)
@@ -207,6 +214,7 @@ def main():
     parser.add_argument("--seconds", type=float, default=20)
     parser.add_argument("--until-file")
     parser.add_argument("--ready-file")
+    parser.add_argument("--failover-file")
     parser.add_argument("--connections", type=int, default=16)
     parser.add_argument("--rows", type=int, default=20000)
     parser.add_argument("--kills", action="store_true")
