@@ -23,7 +23,11 @@ final class CopyInProgress {
   func writeRows() async throws(SQLError) {
     var batch = RowBatch(columnCount: sink.columns.count)
     while true {
-      let mayHaveMore = try decoder.decode(into: &batch, maximumRows: ClientLimits.batchRows)
+      let mayHaveMore: Bool
+      do { mayHaveMore = try decoder.decode(into: &batch, maximumRows: ClientLimits.batchRows) } catch {
+        try await sink.checkBeforeMalformedRow(batch)
+        throw error
+      }
       if batch.rowCount > 0 { try await sink.write(batch) }
       guard mayHaveMore else { return }
       batch.removeAll()

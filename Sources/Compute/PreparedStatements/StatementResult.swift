@@ -111,6 +111,11 @@ package protocol CopySink: AnyObject, Sendable {
   /// Writes rows. Returns when the sink can take more.
   func write(_ rows: RowBatch) async throws(SQLError)
 
+  /// Throws if a row before a malformed one is refused, since that error comes first. `fail` follows.
+  ///
+  /// - Parameter rows: those that `write` has not received.
+  func checkBeforeMalformedRow(_ rows: RowBatch) async throws(SQLError)
+
   /// Ends the COPY after the last row. The transaction is committed as after any statement.
   func finish() async throws(SQLError) -> StatementOutcome
 

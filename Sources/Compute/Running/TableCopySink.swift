@@ -76,6 +76,17 @@ final class TableCopySink: CopySink {
     if sending != nil { await runner.writes.nextTurn() }
   }
 
+  func checkBeforeMalformedRow(_ rows: RowBatch) async throws(SQLError) {
+    do {
+      try await write(rows)
+      try await flush()
+      try await reporting { try await awaitSending() }
+    } catch {
+      // PostgreSQL buffers rows, and checks their keys only later.
+      guard [.uniqueViolation, .exclusionViolation, .foreignKeyViolation].contains(error.sqlState) else { throw error }
+    }
+  }
+
   func finish() async throws(SQLError) -> StatementOutcome {
     try await flush()
     try await reporting {

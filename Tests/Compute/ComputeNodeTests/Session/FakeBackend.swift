@@ -264,6 +264,8 @@ private final class FakeSink: CopySink {
     }
   }
 
+  func checkBeforeMalformedRow(_ rows: RowBatch) {}
+
   func finish() async throws(SQLError) -> StatementOutcome { .copied(rows: count) }
 
   func fail() { backend.factory.copiesFailed += 1 }
