@@ -431,7 +431,8 @@ let package = Package(
           [
             "ClientConnections", "Definitions", "EventLoop", "Execution", "LocalSQL", "Metadata", "MySQLParser",
             "MySQLSessions", "MySQLValues", "MySQLWire", "Planning", "PreparedStatements", "ProtocolOperations",
-            "SQLParser", "SQLPlan", "SQLTree", "SQLTypes", "SessionModel", "SystemCatalog", "TableLocking", "TabletSQL",
+            "RowStreams", "SQLParser", "SQLPlan", "SQLTree", "SQLTypes", "SessionCore", "SessionModel", "SystemCatalog",
+            "TableLocking", "TabletSQL",
           ], unoptimized),
         target(
           "ComputeNode",

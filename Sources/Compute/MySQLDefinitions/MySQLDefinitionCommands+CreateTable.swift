@@ -69,6 +69,7 @@ extension MySQLDefinitionCommands {
     var insert = InsertStatement(
       table: name, columns: selected.map { AssignmentTarget(column: $0.name) }, source: .query(query))
     insert.mysql = backend.variables.mode
+    if written.isTemporary, session.transaction?.isBlock == true { return try await runKeepingRows(insert) }
     try await backend.execute(backend.plan(.insert(insert)))
   }
 

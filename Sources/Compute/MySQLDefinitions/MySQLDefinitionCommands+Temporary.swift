@@ -2,19 +2,23 @@ import Execution
 import Metadata
 import MySQLParser
 import MySQLSessions
+import PreparedStatements
+import RowStreams
 import SQLTree
 import SQLTypes
+import SessionCore
 
 // In MySQL, a rollback undoes the rows of a temporary table, but not its CREATE or DROP. The catalog undoes those too, so the
-// session repeats them.
+// session repeats them. The rows of CREATE … SELECT are a part of the CREATE.
 extension MySQLDefinitionCommands {
   enum TemporaryChange {
-    case created(ObjectID, MySQLDefinition.Table)
+    case created(ObjectID, MySQLDefinition.Table, rows: RowStore?)
     case dropped(ObjectID)
   }
 
   /// Runs a definition, and notes the temporary tables that it creates and drops within a transaction.
   func defineNotingTemporaryTables(_ statement: MySQLDefinition) async throws(SQLError) {
+    defer { runner.selectedRows = nil }
     guard session.transaction?.isBlock == true else {
       runner.temporaryChanges = []
       return try await define(statement)
@@ -23,14 +27,47 @@ extension MySQLDefinitionCommands {
     try await define(statement)
     let after = temporaryTables
     let dropped = before.subtracting(after.map(\.id))
-    runner.temporaryChanges.removeAll { if case .created(let id, _) = $0 { dropped.contains(id) } else { false } }
+    runner.temporaryChanges.removeAll { if case .created(let id, _, _) = $0 { dropped.contains(id) } else { false } }
     runner.temporaryChanges += dropped.sorted().map { .dropped($0) }
-    // MariaDB also keeps the rows of CREATE … SELECT. A missing table is an error, while an empty one would give wrong results.
-    if case .createTable(let table) = statement, table.query != nil, backend.completion.affectedRows > 0 { return }
     for table in after where !before.contains(table.id) {
       var definition = try copy(of: RelationName(name: table.name))
       (definition.name, definition.isTemporary) = (RelationName(name: table.name), true)
-      runner.temporaryChanges.append(.created(table.id, definition))
+      runner.temporaryChanges.append(.created(table.id, definition, rows: runner.selectedRows))
+    }
+  }
+
+  /// Fills a new temporary table, and keeps a copy of the rows in case of a rollback.
+  func runKeepingRows(_ given: InsertStatement) async throws(SQLError) {
+    var insert = given
+    insert.returning = try session.catalog.table(insert.table).columns.filter { !$0.isGenerated }.map {
+      SelectTarget(expression: .column([$0.name], isStar: false, location: -1))
+    }
+    let kept = RowStore(columnCount: insert.returning.count, session.state)
+    try await backend.execute(backend.plan(.insert(insert))) { rows, _ throws(SQLError) in try await kept.append(rows) }
+    runner.selectedRows = kept
+  }
+
+  /// Drops the table if that fails: a missing table is an error, while an empty one would give wrong results.
+  private func refill(_ name: RelationName, with rows: RowStore) async throws(SQLError) {
+    let copy = CopyStatement(source: .table(name, columns: []), isFrom: true, endpoint: .client, options: [])
+    let command = PreparedCommand(text: text, tree: .copy(copy), isInner: true)
+    do {
+      try await backend.asStatement(usesTables: false) { () throws(SQLError) in
+        guard case .copyIn(let sink) = try await session.execute(command, parameters: [], endsTransaction: false) else {
+          throw SQLError(.internalError, "COPY FROM takes no rows")
+        }
+        do throws(SQLError) {
+          let source = rows.source()
+          while let batch = try await source.next() { try await sink.write(batch) }
+          _ = try await sink.finish()
+        } catch {
+          sink.fail()
+          throw error
+        }
+      }
+    } catch {
+      try await run(.dropTables([name], ifExists: true, isTemporary: true))
+      throw error
     }
   }
 
@@ -41,8 +78,11 @@ extension MySQLDefinitionCommands {
     defer { runner.hasCommittedStep = hasCommittedStep }
     for change in exchange(&runner.temporaryChanges, with: []) {
       switch change {
-      case .created(let id, let definition) where session.image.tables[id] == nil:
+      case .created(let id, let definition, let rows) where session.image.tables[id] == nil:
+        runner.selectedRows = rows
+        defer { runner.selectedRows = nil }
         try await run(.createTable(definition))
+        if let rows { try await refill(definition.name, with: rows) }
       case .dropped(let id):
         guard let table = session.image.tables[id] else { fallthrough }
         try await run(.dropTables([name(of: .table(table))], ifExists: true, isTemporary: true))

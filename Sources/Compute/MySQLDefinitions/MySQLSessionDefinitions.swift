@@ -1,6 +1,7 @@
 import EventLoop
 import MySQLParser
 import MySQLSessions
+import RowStreams
 import SQLTypes
 
 /// Runs the definitions of one session, and keeps those that wait for a table.
@@ -9,6 +10,8 @@ package final class MySQLSessionDefinitions: MySQLDefinitionRunner {
   var postponed: [MySQLDefinitionCommands.Postponed] = []
   /// Those of the open transaction, in their order.
   var temporaryChanges: [MySQLDefinitionCommands.TemporaryChange] = []
+  /// The first rows of the temporary table that is being created within a transaction.
+  var selectedRows: RowStore?
   /// Whether a step of the running statement has taken effect.
   var hasCommittedStep = false
 

@@ -1,0 +1,27 @@
+-- A rollback keeps the rows of CREATE … SELECT, and undoes later changes.
+CREATE TABLE origin (id int PRIMARY KEY, size enum('s', 'l'), price decimal(5, 2), seen timestamp NULL);
+INSERT INTO origin VALUES (1, 'l', 1.5, '2020-01-02 03:04:05'), (2, 's', NULL, NULL);
+BEGIN;
+INSERT INTO origin (id) VALUES (3);
+CREATE TEMPORARY TABLE whole SELECT * FROM origin;
+UPDATE whole SET price = 0;
+ROLLBACK;
+SELECT * FROM whole;
+SELECT count(*) FROM origin;
+BEGIN;
+SAVEPOINT early;
+CREATE TEMPORARY TABLE numbered (n int AUTO_INCREMENT PRIMARY KEY) SELECT id FROM origin ORDER BY id;
+DELETE FROM numbered WHERE id = 1;
+ROLLBACK TO early;
+SELECT n, id FROM numbered;
+ROLLBACK;
+INSERT INTO numbered (id) VALUES (9);
+SELECT id FROM numbered ORDER BY n;
+SET autocommit = 0;
+CREATE TEMPORARY TABLE manual SELECT id FROM origin;
+ROLLBACK;
+SELECT * FROM manual;
+CREATE TABLE lasting SELECT id FROM origin;
+ROLLBACK;
+SELECT * FROM lasting;
+SET autocommit = 1;
