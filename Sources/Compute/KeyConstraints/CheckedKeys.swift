@@ -30,7 +30,7 @@ package struct CheckedKeys {
   private(set) var changes: [[Change]]
   /// The place of a check with MATCH FULL that found a row with some nulls.
   private(set) var halfNull: Int?
-  private var rowCount = 0
+  package private(set) var rowCount = 0
 
   package init(_ checks: ReferenceChecks) {
     self.checks = checks

@@ -38,6 +38,9 @@ extension KeyStatement {
       var core = rows.select(operands)
       if keyCount > 1 { core.distinct = .all }
       return .select(SelectStatement(core, isLimitedToOne: keyCount == 1))
+    case .findChildren:
+      let own = key.referencedColumns.map { Expression.named(rows.table.columns[$0 - 1].name) }
+      return .select(SelectStatement(rows.select(operands + own)))
     case .lockOne: return .select(SelectStatement(rows.select([.one]), isLimitedToOne: true, lock: .keyShare))
     case .delete: return rows.delete()
     case .reset(let toNull, let isDelete):

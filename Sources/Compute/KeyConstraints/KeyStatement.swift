@@ -7,6 +7,8 @@ package struct KeyStatement: Sendable, Hashable {
   enum ReferencePurpose: Hashable {
     /// Return each key to which a row refers.
     case findKeys
+    /// For a key that refers to its own table: return the key to which each row refers, and then the row's own.
+    case findChildren
     case lockOne
     case delete
     /// ON DELETE or ON UPDATE with SET NULL or SET DEFAULT.

@@ -12,7 +12,7 @@ struct CascadingDelete {
   private typealias Changes = ArraySlice<RowwiseWrite.Change>
 
   /// Each row with children takes several requests. If only the count could tell, more rows than this are deleted together.
-  private static let maximumCountedRows = 1000
+  private static let maximumSeparateRows = 1000
 
   private let write: RowwiseWrite
   private let search: RowwisePlan.Search
@@ -20,13 +20,16 @@ struct CascadingDelete {
 
   /// nil if the rows can be deleted together.
   init?(_ write: RowwiseWrite, _ search: RowwisePlan.Search, _ found: RowStore) {
-    guard search.cascadesToItself, write.writes.checksForeignKeys, found.rowCount > 1,
-      found.rowCount <= Self.maximumCountedRows || search.isLimited || write.hasTriggers || write.plan.returning != nil
-    else { return nil }
+    guard search.cascadesToItself, write.writes.checksForeignKeys, found.rowCount > 1 else { return nil }
     (self.write, self.search, self.found) = (write, search, found)
   }
 
   func run() async throws {
+    if let skipped = try await countSkippedRows() {
+      try await write.applyAll(found, search)
+      write.outcome.affected -= skipped
+      return
+    }
     write.keepsKeysForEnd = false
     var (rows, remaining) = (found, found.rowCount)
     while rows.rowCount > 0 {
@@ -46,6 +49,28 @@ struct CascadingDelete {
     }
   }
 
+  /// The foreign keys whose cascades can reach the table.
+  private func leadingBack(_ checks: ReferenceChecks) -> [ReferenceChecks.Reference] {
+    checks.referenced.map(\.reference).filter { child in
+      PlannedWrite.actions(following: [PlannedWrite(table: child.tableID, events: .delete)], in: write.session.image)
+        .contains { $0.table == write.plan.table.id }
+    }
+  }
+
+  /// For a large DELETE from a tree: how many of its rows the cascades of earlier ones remove. nil if it must go row by row.
+  private func countSkippedRows() async throws -> Int? {
+    guard found.rowCount > Self.maximumSeparateRows, !search.isLimited, !write.hasTriggers, !write.plan.isStepwise,
+      write.plan.returning == nil, let checks = write.plan.changes[.delete]?.checks,
+      case let ways = leadingBack(checks).filter({ $0.key.options.onDelete == .cascade }), ways.count == 1,
+      ways[0].tableID == write.plan.table.id
+    else { return nil }
+    var keys = CheckedKeys(checks)
+    try await write.forEachSlice(of: found, search) { changes in
+      for old in changes.compactMap(\.old) { keys.add(checks.values(of: old, old: old)[...]) }
+    }
+    return try await Subtrees(write.writes.keyAccess(write.scope)).countDescendants(among: keys, by: ways[0].key)
+  }
+
   /// In each batch, only the last row's cascade can lead back to the table.
   private func batches(of changes: [RowwiseWrite.Change]) async throws -> [Changes] {
     guard !write.hasTriggers, !write.plan.isStepwise, let checks = write.plan.changes[.delete]?.checks else {
@@ -53,12 +78,8 @@ struct CascadingDelete {
     }
     var keys = CheckedKeys(checks)
     for old in changes.compactMap(\.old) { keys.add(checks.values(of: old, old: old)[...]) }
-    let leadingBack = checks.referenced.map(\.reference.tableID).filter { child in
-      PlannedWrite.actions(following: [PlannedWrite(table: child, events: .delete)], in: write.session.image)
-        .contains { $0.table == write.plan.table.id }
-    }
     let parents = try await ForeignKeyChecks(write.writes.keyAccess(write.scope))
-      .referencedRows(of: keys, from: Set(leadingBack))
+      .referencedRows(of: keys, from: Set(leadingBack(checks).map(\.tableID)))
     let bounds = parents.union([0, changes.count]).sorted()
     return zip(bounds, bounds.dropFirst()).map { changes[$0..<$1] }
   }
