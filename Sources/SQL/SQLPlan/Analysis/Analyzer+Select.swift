@@ -25,11 +25,7 @@ extension Analyzer {
     let functions = setReturningRelations
     setReturningRelations = []
     var condition: TypedExpression?
-    if let written = core.condition {
-      clause = .whereClause
-      condition = try typing.coerceToBoolean(
-        expressions.analyze(written, scope), clause: "WHERE", at: location(written))
-    }
+    if let written = core.condition { condition = try whereCondition(written, over: from, scope) }
     if mysql != nil { scope.outputs = zip(columns, targets).map { Scope.Column(name: $0.name, expression: $1) } }
     var having: TypedExpression?
     columnLocations = [:]
@@ -164,6 +160,23 @@ extension Analyzer {
       columns.append(output)
     }
     return (typed, columns)
+  }
+
+  private func whereCondition(_ written: Expression, over from: [FromNode], _ scope: Scope) throws(SQLError)
+    -> TypedExpression
+  {
+    func test(_ condition: Expression) throws(SQLError) -> TypedExpression {
+      clause = .whereClause
+      return try typing.coerceToBoolean(expressions.analyze(condition, scope), clause: "WHERE", at: location(written))
+    }
+    let fixed = try test(written)
+    // Only for the statement's own SELECT: the plan decides when a subquery or a join tests its rows.
+    guard !changing.variables.isEmpty, let root = scope.parent?.parent, root.parent == nil,
+      root.subqueryClause != .values,
+      let scan = ScanCondition(of: from, self), case let present = written.rereading(changing.variables),
+      present != written
+    else { return fixed }
+    return try scan.combining(fixed) { () throws(SQLError) in try test(present) }
   }
 
   /// An item of ORDER BY, GROUP BY or DISTINCT ON: an output column or an expression.

@@ -65,7 +65,7 @@ extension ChangingValues {
 }
 
 extension Analyzer {
-  /// Whether `ChangingValues` apply here. MySQL computes the keys for an index only once: see `RowwisePlanner.rowCondition`.
+  /// Whether `ChangingValues` apply here. MySQL computes the keys for an index only once: see `ScanCondition`.
   var seesChangingValues: Bool {
     [.select, .values, .updateSource, .returning, .aggregateArgument].contains(clause) || isInRowCondition
   }
@@ -77,53 +77,14 @@ extension Analyzer {
 }
 
 extension RowwisePlanner {
-  /// The WHERE of UPDATE or DELETE. MySQL searches an index with the first values, and tests each row with the present ones.
+  /// The WHERE of UPDATE or DELETE.
   func rowCondition(_ condition: Expression) throws(SQLError) -> TypedExpression {
     let fixed = try test(condition, scope)
     guard analyzer.changing != ChangingValues() else { return fixed }
     analyzer.isInRowCondition = true
     defer { analyzer.isInRowCondition = false }
-    let routines = analyzer.dependencies.volatileRoutines
-    let changing = try test(condition, scope)
-    guard changing.conjuncts.count == fixed.conjuncts.count else { return fixed }
-    var hasLateTest = false
-    let conjuncts = zip(fixed.conjuncts, changing.conjuncts).flatMap { first, later -> [TypedExpression] in
-      if isComputedOnce(first, later) || !later.usesVariable && !later.isVolatile { return [first] }
-      hasLateTest = true
-      return isServedByIndex(first) && !first.isVolatile ? [first, later] : [later]
-    }
-    if !hasLateTest { analyzer.dependencies.volatileRoutines = routines }
-    return analyzer.typing.conjunction(conjuncts)
-  }
-
-  private func isComputedOnce(_ condition: TypedExpression, _ later: TypedExpression) -> Bool {
-    if condition.relations.isEmpty || condition.hasSubquery { return true }
-    switch condition {
-    case .inList(let value, let items, _):
-      guard case .column = value.unwrapped else { return false }
-      return items.allSatisfy(\.relations.isEmpty)
-    case .call(let call):
-      guard call.signature.name == "=", isServedByIndex(condition) else { return false }
-      // A function is called again for each further row that the index finds.
-      return later.usesVariable
-        || analyzer.planner.image.indexes(of: table.id).contains { index in
-          index.isUnique && index.parts.count == 1 && index.parts[0].expression == nil
-            && call.arguments.map(\.unwrapped).contains(row[index.parts[0].column - 1])
-        }
-    default: return false
-    }
-  }
-
-  private func isServedByIndex(_ condition: TypedExpression) -> Bool {
-    switch condition {
-    case .and(let parts), .or(let parts): return parts.allSatisfy(isServedByIndex)
-    default:
-      let operands = condition.children.filter { !$0.relations.isEmpty }
-      guard operands.count == 1, case .column(target.relation, let index, _) = operands[0].unwrapped else {
-        return false
-      }
-      return analyzer.planner.image.indexes(of: table.id).flatMap(\.parts).contains { $0.column == index + 1 }
-    }
+    return try ScanCondition(analyzer: analyzer, table: table, relation: target.relation)
+      .combining(fixed) { () throws(SQLError) in try test(condition, scope) }
   }
 
   /// In MySQL, a subquery in VALUES sees the earlier rows of its INSERT. So each row becomes a write of its own.
