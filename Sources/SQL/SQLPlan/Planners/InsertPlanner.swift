@@ -281,6 +281,10 @@ struct InsertPlanner {
       }
       if analyzer.isStepwise, !body.isGrouped, !body.hasWindows, query.orderBy.isEmpty {
         body.targets = body.targets.map(\.rereadingSettings)
+        if let condition = body.condition, let scan = ScanCondition(of: body.from, analyzer) {
+          let late = scan.conjunctsOnChangedSettings(of: condition, writing: table.id)
+          body.condition = .all(condition.conjuncts.map { late.contains($0) ? $0.rereadingSettings : $0 })
+        }
       }
       query.body = .select(body)
     } else {

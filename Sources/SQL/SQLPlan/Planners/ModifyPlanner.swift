@@ -170,7 +170,10 @@ struct ModifyPlanner {
       rows.others.append(limit)
     }
     // MySQL's ORDER BY and LIMIT take the rows that meet the whole condition.
-    if limit == nil && orderBy.isEmpty || lateLimit != nil { own = rows.postpone(own, to: &action) }
+    if limit == nil && orderBy.isEmpty || lateLimit != nil {
+      let scan = ScanCondition(of: [.relation(target)] + from, analyzer)
+      own = rows.postpone(own, and: scan?.conjunctsOnChangedSettings(of: own, writing: table.id) ?? [], to: &action)
+    }
     var test = try rows.visible(own, for: commands)
     if limit == nil, orderBy.isEmpty { test = rows.postponeVisibility(test, to: &action) }
     var items = [.relation(target)] + from

@@ -242,9 +242,7 @@ extension AnalyzedStatement {
   /// Whether a row's values may depend on what functions or triggers have done for earlier rows.
   fileprivate func mayNeedSteps(in image: Image) -> Bool {
     guard dependencies.volatileRoutines.isEmpty else { return true }
-    guard dependencies.readsSettings, case .write(.rowwise(let plan)) = plan,
-      plan.events != [.delete] || !columns.isEmpty
-    else { return false }
+    guard dependencies.readsSettings, case .write(.rowwise) = plan else { return false }
     return writes.flatMap { $0.affectedTables(in: image) }.flatMap { image.triggers(of: $0) }.compactMap(\.trigger)
       .contains { $0.kind.contains(.row) && $0.kind.moment != .row }
   }

@@ -5,10 +5,16 @@ import SQLTypes
 // it only returns the operands. Conditions and new values that call it are computed right before their row is changed.
 extension RowwisePlanner {
   /// Moves the conjuncts that call such a routine to the action, and returns the others.
-  func postpone(_ condition: TypedExpression, to action: inout Action) -> TypedExpression {
-    guard analyzer.isStepwise, callsVolatileRoutine(condition) else { return condition }
-    action.lateCondition = .all(condition.conjuncts.filter(callsVolatileRoutine))
-    return .all(condition.conjuncts.filter { !callsVolatileRoutine($0) }) ?? .constant(.boolean(true), .bool)
+  ///
+  /// - Parameter more: conjuncts that move too.
+  func postpone(_ condition: TypedExpression, and more: [TypedExpression] = [], to action: inout Action)
+    -> TypedExpression
+  {
+    guard analyzer.isStepwise, callsVolatileRoutine(condition) || !more.isEmpty else { return condition }
+    let late = condition.conjuncts.filter { callsVolatileRoutine($0) || more.contains($0) }
+    if !more.isEmpty { findsHiddenRows = true }
+    action.lateCondition = .all(late)
+    return .all(condition.conjuncts.filter { !late.contains($0) }) ?? .constant(.boolean(true), .bool)
   }
 
   /// The same for what `visible` has added. Views and policies are asked before the rest of the statement's condition.
@@ -69,7 +75,7 @@ extension RowwisePlanner {
     }
   }
 
-  /// Conditions that read settings stay in the search, as in an index scan of PostgreSQL. Else it would lock all tenants' rows.
+  /// For conditions, see `ScanCondition.conjunctsOnChangedSettings`.
   private func readsSettings(_ value: TypedExpression) -> Bool {
     guard analyzer.dependencies.readsSettings, !analyzer.searchChangesSettings else { return false }
     return calls(in: value).contains {

@@ -1,0 +1,40 @@
+import Metadata
+import SQLTypes
+
+extension ScanCondition {
+  /// The conjuncts that must be tested between the writes to a table, because its triggers or the statement's functions change a
+  /// setting that they read. Other conditions on settings stay in the search, which would otherwise lock all tenants' rows.
+  func conjunctsOnChangedSettings(of condition: TypedExpression, writing written: ObjectID) -> [TypedExpression] {
+    guard analyzer.isStepwise, analyzer.dependencies.readsSettings, !analyzer.searchChangesSettings else { return [] }
+    let bodies = bodiesBetweenRows(of: written)
+    return condition.conjuncts.filter { conjunct in
+      guard conjunct.relations.contains(relation), !isServedByIndex(conjunct) else { return false }
+      return conjunct.contains(intoQueries: false) { part in
+        guard case .call(let call) = part, call.signature.name == "current_setting",
+          let name = call.arguments.first?.unwrapped.literal?.textValue?.lowercased()
+        else { return false }
+        return ["set_config('", "set", "setlocal", "setsession"].contains { verb in
+          bodies.contains { $0.contains(verb + name) }
+        }
+      }
+    }
+  }
+
+  /// The routines that may run between two rows, in lower case and without blanks.
+  private func bodiesBetweenRows(of written: ObjectID) -> [String] {
+    let image = analyzer.planner.image
+    let triggers = image.family(of: written).flatMap { image.triggers(of: $0.id) }.compactMap(\.trigger)
+    var seen = analyzer.dependencies.volatileRoutines.union(
+      triggers.filter { $0.kind.contains([.before, .row]) }.map(\.functionID))
+    var (pending, bodies) = (Array(seen), [String]())
+    while let id = pending.popLast() {
+      guard let function = image.functions[id] else { continue }
+      analyzer.dependencies.functions[function.name] = image.functions(named: function.name)
+      bodies.append(function.body.lowercased().filter { !$0.isWhitespace })
+      let mentions = Mentions(function.body, in: image)
+      let next = mentions.functions.map(\.id) + image.triggerFunctions(of: mentions.relations)
+      pending += next.filter { seen.insert($0).inserted }
+    }
+    return bodies
+  }
+}
