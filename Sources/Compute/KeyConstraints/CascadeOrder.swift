@@ -23,6 +23,9 @@ struct CascadeOrder {
     }
   }
 
+  /// Whether rows wait only for earlier ones.
+  var followsRows: Bool { successors.allSatisfy { row, waiting in waiting.allSatisfy { $0 > row } } }
+
   /// The round of each row that has to wait, from 1 on. All other rows belong to round 0.
   func rounds() -> [Int: Int] {
     var waiting = predecessorCounts

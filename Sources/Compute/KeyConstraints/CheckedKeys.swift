@@ -64,6 +64,9 @@ package struct CheckedKeys {
     }
   }
 
+  /// Whether a referenced key was deleted or changed.
+  package var hasChanges: Bool { changes.contains { !$0.isEmpty } }
+
   /// The most written keys that one check has.
   package var largestCount: Int { (needed + distinct).map(\.keys.count).max() ?? 0 }
 

@@ -21,12 +21,7 @@ package struct KeyActions {
   package func run(_ keys: CheckedKeys, cascade: Cascade) async throws(SQLError) {
     let groups = checks.groups(of: keys).filter { $0.action(for: $1) != .noAction }
     guard !groups.isEmpty, access.checksReferences(of: keys.checks.tableID) else { return }
-    var order = CascadeOrder()
-    for (reference, changes) in groups where changes.count > 1 && cascades(changes, reference) {
-      guard let parent = access.image.tables[reference.key.referencedTableID] else { continue }
-      order.add(changes, types: reference.key.referencedColumns.map { parent.columns[$0 - 1].type })
-    }
-    let rounds = order.rounds()
+    let rounds = order(of: groups).rounds()
     let byRound = groups.map { reference, changes in
       (reference, Dictionary(grouping: changes) { $0.new == nil ? 0 : rounds[$0.row] ?? 0 })
     }
@@ -40,6 +35,18 @@ package struct KeyActions {
         }
       }
     }
+  }
+
+  /// Whether the actions can follow the rows one by one, in the order in which those were written.
+  package func canFollowRows(of keys: CheckedKeys) -> Bool { order(of: checks.groups(of: keys)).followsRows }
+
+  private func order(of groups: [(Reference, Changes)]) -> CascadeOrder {
+    var order = CascadeOrder()
+    for (reference, changes) in groups where changes.count > 1 && cascades(changes, reference) {
+      guard let parent = access.image.tables[reference.key.referencedTableID] else { continue }
+      order.add(changes, types: reference.key.referencedColumns.map { parent.columns[$0 - 1].type })
+    }
+    return order
   }
 
   private func cascades(_ changes: Changes, _ reference: Reference) -> Bool {

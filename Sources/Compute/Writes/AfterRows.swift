@@ -22,6 +22,9 @@ final class AfterRows {
   private let store: RowStore
   /// Each row has its event, its table, its skipped triggers, and the old and the new values, which are NULL if the event has none.
   private var last: RowBatch
+  /// The events of its rows.
+  private(set) var events: Trigger.Kind = []
+  var rowCount: Int { store.rowCount + last.rowCount }
 
   init(columnCount: Int, _ session: SessionState) {
     width = columnCount
@@ -29,6 +32,7 @@ final class AfterRows {
   }
 
   func append(_ row: Row) {
+    events.formUnion(row.event)
     let none = [StoredValue](repeating: .null, count: width)
     let skipped = row.skipped.map { String($0.rawValue) }.joined(separator: " ")
     let head: [StoredValue] = [

@@ -62,18 +62,30 @@ extension RowwiseWrite {
     try await after.take()?.forEachBatch { (rows) throws(SQLError) in try await fireAfter(.row, rows) }
   }
 
-  /// Whether the AFTER triggers of a DELETE can tell for which rows the actions of foreign keys have run. With NO ACTION they
-  /// must wait for its check, which follows all actions.
-  func triggersTakeTurnsWithActions() async throws(SQLError) -> Bool {
-    guard !scope.hasParts || scope.running?.writes.count == 1, plan.events == [.delete], !plan.isHeir,
-      plan.companions.isEmpty, after != nil,
-      !hasMySQLTriggers, case let armed = triggers(.row, .delete, on: nil), !armed.isEmpty,
-      session.image.references(to: plan.table.id).allSatisfy({ $0.key.options.onDelete != .noAction })
+  /// Whether AFTER triggers can tell for which rows the actions of foreign keys have run, and may alternate with them.
+  func triggersTakeTurns(withActionsFor keys: CheckedKeys) async throws(SQLError) -> Bool {
+    // A row that moves to another partition fires the triggers of other events.
+    guard keys.hasChanges, !scope.hasParts || scope.running?.writes.count == 1, !plan.isHeir, plan.companions.isEmpty,
+      let after, plan.events == [after.events], after.rowCount == keys.rowCount, !hasMySQLTriggers,
+      case let armed = triggers(.row, after.events, on: nil), !armed.isEmpty
     else { return false }
     let actions = PlannedWrite.actions(following: WritePlan.rowwise(plan).writes, in: session.image)
     guard !actions.isEmpty else { return false }
     let functions = Set(armed.map(\.trigger.functionID))
-    return try await session.interpreting { try $0.mayUseTables(of: actions, from: functions) }
+    guard try await session.interpreting({ try $0.mayUseTables(of: actions, from: functions) }),
+      KeyActions(writes.keyAccess(scope)).canFollowRows(of: keys)
+    else { return false }
+    if after.events == .delete,
+      session.image.references(to: plan.table.id).allSatisfy({ $0.key.options.onDelete != .noAction })
+    {
+      return true
+    }
+    // No trigger may hide a violation. An action may still resolve it, so then all actions come first.
+    do { try await end.check(keys) } catch {
+      guard error.sqlState.rawValue.hasPrefix("23") else { throw error }
+      return false
+    }
+    return true
   }
 
   /// In PostgreSQL the actions are AFTER triggers too, and the triggers of a row fire in the order of their names.
@@ -89,7 +101,7 @@ extension RowwiseWrite {
             before.skipped.append(armed.id)
           }
         }
-        keys.add(checks.values(of: old, old: old)[...])
+        keys.add(checks.values(of: row.new ?? old, old: old)[...])
         try await fireAfter(.row, [before])
         try await end.carryOutActions(for: keys)
         try await fireAfter(.row, [behind])

@@ -50,7 +50,7 @@ package final class StatementEnd {
   package func run() async throws(SQLError) {
     guard !queue.isEmpty else { return }
     if queue.count == 2, case .keys(let keys) = queue[0], case .triggers(let write) = queue[1],
-      try await write.triggersTakeTurnsWithActions()
+      try await write.triggersTakeTurns(withActionsFor: keys)
     {
       try await write.fireRowTriggers(aroundActionsOf: keys.checks)
     } else {
@@ -58,15 +58,18 @@ package final class StatementEnd {
     }
     for work in exchange(&queue, with: []) {
       switch work {
-      case .keys(let keys):
-        try await UniqueKeyChecks(writes.keyAccess(scope)).check(keys)
-        try await ForeignKeyChecks(writes.keyAccess(scope)).check(keys)
+      case .keys(let keys): try await check(keys)
       case .triggers(let write):
         try await write.fireRowTriggers()
         let events = write.tableEvents.filter { lastWrites[$0] == ObjectIdentifier(write) }
         try await write.fireStatementTriggers(events.map(\.event))
       }
     }
+  }
+
+  func check(_ keys: CheckedKeys) async throws(SQLError) {
+    try await UniqueKeyChecks(writes.keyAccess(scope)).check(keys)
+    try await ForeignKeyChecks(writes.keyAccess(scope)).check(keys)
   }
 
   /// Runs the writes of a foreign key's action, and the actions that follow from each. Depth first, because two ways can lead to the
