@@ -49,8 +49,7 @@ package final class Admission {
         "Can't update table '\(session.catalog.name(of: write.table))' in stored function/trigger because it is "
           + "already used by statement which invoked this stored function/trigger")
     }
-    // A procedure begins after its arguments have been computed.
-    if analyzed.command != .call { scope.reserved = analyzed.dependencies.access }
+    scope.reserved = analyzed.dependencies.access
   }
 
   /// The same without privileges, for a step of the running statement.
