@@ -321,7 +321,8 @@ let package = Package(
         target(
           "PlanAdmission",
           [
-            "Cursors", "EventLoop", "LoopPeers", "Metadata", "SQLPlan", "SQLTree", "SQLTypes", "SessionCore",
+            "Cursors", "EventLoop", "LoopPeers", "Metadata", "MySQLValues", "SQLPlan", "SQLTree", "SQLTypes",
+            "SessionCore",
             "TableLocking", "TransactionSteps",
           ]),
         target(
@@ -431,7 +432,8 @@ let package = Package(
           [
             "ClientConnections", "Definitions", "EventLoop", "Execution", "LocalSQL", "Metadata", "MySQLParser",
             "MySQLSessions", "MySQLValues", "MySQLWire", "Planning", "PreparedStatements", "ProtocolOperations",
-            "SQLParser", "SQLPlan", "SQLTree", "SQLTypes", "SessionModel", "SystemCatalog", "TableLocking", "TabletSQL",
+            "RowStreams", "SQLParser", "SQLPlan", "SQLTree", "SQLTypes", "SessionCore", "SessionModel", "SystemCatalog",
+            "TableLocking", "TabletSQL",
           ], unoptimized),
         target(
           "ComputeNode",

@@ -30,7 +30,7 @@ package struct CheckedKeys {
   private(set) var changes: [[Change]]
   /// The place of a check with MATCH FULL that found a row with some nulls.
   private(set) var halfNull: Int?
-  private var rowCount = 0
+  package private(set) var rowCount = 0
 
   package init(_ checks: ReferenceChecks) {
     self.checks = checks
@@ -63,6 +63,9 @@ package struct CheckedKeys {
       if !change.old.contains(.null), change.old != change.new { changes[place].append(change) }
     }
   }
+
+  /// Whether a referenced key was deleted or changed.
+  package var hasChanges: Bool { changes.contains { !$0.isEmpty } }
 
   /// The most written keys that one check has.
   package var largestCount: Int { (needed + distinct).map(\.keys.count).max() ?? 0 }
