@@ -321,8 +321,7 @@ let package = Package(
         target(
           "PlanAdmission",
           [
-            "Cursors", "EventLoop", "LoopPeers", "Metadata", "MySQLValues", "SQLPlan", "SQLTree", "SQLTypes",
-            "SessionCore",
+            "Cursors", "EventLoop", "LoopPeers", "Metadata", "SQLPlan", "SQLTree", "SQLTypes", "SessionCore",
             "TableLocking", "TransactionSteps",
           ]),
         target(

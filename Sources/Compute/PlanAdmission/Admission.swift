@@ -1,7 +1,6 @@
 import Cursors
 import EventLoop
 import Metadata
-import MySQLValues
 import SQLPlan
 import SQLTypes
 import SessionCore
@@ -36,20 +35,7 @@ package final class Admission {
   }
 
   package func admit(_ analyzed: AnalyzedStatement, _ scope: StatementScope) throws(SQLError) {
-    let permit = try check(analyzed)
-    if analyzed.dependencies.isMySQL { try reserveTables(of: analyzed, scope) }
-    enter(permit, scope)
-  }
-
-  /// Throws MySQL's error 1442 if a trigger or function writes a table that a calling statement uses.
-  private func reserveTables(of analyzed: AnalyzedStatement, _ scope: StatementScope) throws(SQLError) {
-    if let write = analyzed.writes.first(where: { scope.isReservedByCaller($0.table) }) {
-      throw SQLError(
-        mysql: 1442,
-        "Can't update table '\(session.catalog.name(of: write.table))' in stored function/trigger because it is "
-          + "already used by statement which invoked this stored function/trigger")
-    }
-    scope.reserved = analyzed.dependencies.access
+    enter(try check(analyzed), scope)
   }
 
   /// The same without privileges, for a step of the running statement.

@@ -23,8 +23,6 @@ package final class StatementScope {
   package var isWrite = false
   /// Its plan, until its AFTER triggers have run.
   package var running: AnalyzedStatement?
-  /// In MySQL's dialect: the relations that it uses, which its triggers and functions must not change.
-  package var reserved: [RequiredAccess] = []
   /// Set for the query of a cursor, which needs the keys of the rows that it locks.
   package var isOfCursor = false
   /// Set for the query of a cursor whose routines run during FETCH.
@@ -80,12 +78,6 @@ package final class StatementScope {
     if let running = caller.running { tables += running.writes.map(\.table) + running.searchedTables }
     if case .query(let plan)? = caller.running?.plan { tables += plan.relations.map(\.tableID) }
     return tables
-  }
-
-  /// See `reserved`.
-  package func isReservedByCaller(_ table: ObjectID) -> Bool {
-    guard let caller else { return false }
-    return caller.reserved.contains { $0.relation == table } || caller.isReservedByCaller(table)
   }
 
   /// Tells the statements that run this one what it reads and writes.

@@ -29,7 +29,7 @@ package struct PlanDependencies: Sendable, Hashable {
   /// What roles must be allowed for the plan to run.
   package var access: [RequiredAccess] = []
   /// Whether the statement is of MySQL's dialect.
-  package var isMySQL = false
+  var isMySQL = false
   /// Whether it reads `mysql.user`, which not every role may.
   package var readsMySQLUsers = false
 
