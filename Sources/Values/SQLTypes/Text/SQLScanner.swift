@@ -1,23 +1,23 @@
 /// A simple lexer for SQL text: it recognizes strings, quoted names and comments (PostgreSQL 15 manual, 4.1), and
 /// splits the rest into words, numbers and single signs. For information missing in the grammar's tree.
-struct SQLScanner {
-  enum Kind { case word, quotedName, string, number, sign }
-  struct Token {
-    var kind: Kind
-    var start: Int
-    var end: Int
+package struct SQLScanner {
+  package enum Kind { case word, quotedName, string, number, sign }
+  package struct Token {
+    package var kind: Kind
+    package var start: Int
+    package var end: Int
   }
 
   private let bytes: UnsafeBufferPointer<UInt8>
   private var at: Int
 
-  init(_ bytes: UnsafeBufferPointer<UInt8>, from start: Int = 0) {
+  package init(_ bytes: UnsafeBufferPointer<UInt8>, from start: Int = 0) {
     self.bytes = bytes
     at = start
   }
 
   /// The next token after blanks and comments; nil at the end.
-  mutating func next() -> Token? {
+  package mutating func next() -> Token? {
     skipBlanks()
     guard at < bytes.count else { return nil }
     let start = at
@@ -42,7 +42,7 @@ struct SQLScanner {
   }
 
   /// Whether a token is this word, in any letter case (`lowercase` is in lower case).
-  func matches(_ token: Token, _ lowercase: StaticString) -> Bool {
+  package func matches(_ token: Token, _ lowercase: StaticString) -> Bool {
     guard token.kind == .word, token.end - token.start == lowercase.utf8CodeUnitCount else { return false }
     for offset in 0..<lowercase.utf8CodeUnitCount
     where bytes[token.start + offset] | 0x20 != lowercase.utf8Start[offset] { return false }
@@ -50,7 +50,7 @@ struct SQLScanner {
   }
 
   /// Whether a token is this sign.
-  func isSign(_ token: Token, _ sign: UInt8) -> Bool { token.kind == .sign && bytes[token.start] == sign }
+  package func isSign(_ token: Token, _ sign: UInt8) -> Bool { token.kind == .sign && bytes[token.start] == sign }
 
   private mutating func word(from start: Int) -> Token {
     while at < bytes.count, Self.continuesWord(bytes[at]) { at += 1 }
