@@ -312,6 +312,7 @@ import Testing
       .addCheck(CheckDraft(name: "c", column: "a", expression: "e", storageExpression: "s")),
       .addKey(KeyDraft(name: "k", kind: .unique, columns: ["a", "b"])), .dropConstraint("c"),
       .renameConstraint("c", to: "d"),
+      .replaceExpression("public.f(a)", with: "public.g(a)"),
       .replaceCheck(CheckDefinition(name: "c", expression: "e", storageExpression: "s")),
       .attachPartition(id, .hash(modulus: 2, remainder: 1)), .detachPartition(id),
       .alterForeignKey("f", isDeferrable: true, isInitiallyDeferred: false),

@@ -23,6 +23,8 @@ package indirect enum TableAction: Sendable, Hashable {
   case renameConstraint(String, to: String)
   /// New texts for the check of that name.
   case replaceCheck(CheckDefinition)
+  /// Another text with the same meaning for the defaults, checks, index expressions and partition keys that have this one.
+  case replaceExpression(String, with: String)
   case attachPartition(ObjectID, PartitionBound)
   case detachPartition(ObjectID)
   /// Added as NOT VALID; the caller checks existing rows, then validates.

@@ -77,6 +77,8 @@ package enum FeatureLevel {
   package static let loops: UInt32 = 17
   /// Loops of compute nodes have epochs (`EpochTable`), and shards keep the outcomes of commits until they are acknowledged.
   package static let epochs: UInt32 = 18
+  /// Compute nodes send the new texts of stored expressions at a rename (`TableAction.replaceExpression`).
+  package static let replacedExpressions: UInt32 = 19
   /// Foreign keys, as parts of tables.
   package static let foreignKeys: UInt32 = 4
   /// Definitions that take effect with the commit of a transaction (`TransactionDefinitions`).

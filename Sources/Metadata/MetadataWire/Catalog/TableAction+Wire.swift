@@ -58,6 +58,7 @@ extension TableAction {
     case .addKey(let key): .addKey(key.wire)
     case .dropConstraint(let name): .dropConstraint(name)
     case .renameConstraint(let name, let newName): .renameConstraint(Self.rename(name, newName))
+    case .replaceExpression(let old, let new): .replaceExpression(Self.rename(old, new))
     case .replaceCheck(let check): .replaceCheck(check.wire)
     case .attachPartition(let id, let bound):
       .attachPartition(
@@ -116,6 +117,7 @@ extension TableAction {
     case .addKey(let key): self = .addKey(try KeyDraft(wire: key))
     case .dropConstraint(let name): self = .dropConstraint(name)
     case .renameConstraint(let action): self = .renameConstraint(action.name, to: action.newName)
+    case .replaceExpression(let action): self = .replaceExpression(action.name, with: action.newName)
     case .replaceCheck(let check): self = .replaceCheck(CheckDefinition(wire: check))
     case .attachPartition(let action):
       self = .attachPartition(ObjectID(rawValue: action.tableID), try PartitionBound(wire: action.bound))
