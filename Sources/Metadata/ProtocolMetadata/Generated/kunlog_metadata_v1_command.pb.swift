@@ -1604,6 +1604,15 @@ package nonisolated struct Kunlog_Metadata_V1_TableAction: Sendable {
     set {kind = .alterForeignKey(newValue)}
   }
 
+  /// The former and the new text of defaults, checks, index expressions and partition keys. From feature level 19.
+  package var replaceExpression: Kunlog_Metadata_V1_TableAction.Rename {
+    get {
+      if case .replaceExpression(let v)? = kind {return v}
+      return Kunlog_Metadata_V1_TableAction.Rename()
+    }
+    set {kind = .replaceExpression(newValue)}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum OneOf_Kind: Equatable, Sendable {
@@ -1626,6 +1635,8 @@ package nonisolated struct Kunlog_Metadata_V1_TableAction: Sendable {
     /// By name: all rows satisfy it.
     case validateForeignKey(String)
     case alterForeignKey(Kunlog_Metadata_V1_TableAction.AlterForeignKey)
+    /// The former and the new text of defaults, checks, index expressions and partition keys. From feature level 19.
+    case replaceExpression(Kunlog_Metadata_V1_TableAction.Rename)
 
   }
 
@@ -5069,7 +5080,7 @@ nonisolated extension Kunlog_Metadata_V1_AlterTable: SwiftProtobuf.Message, Swif
 
 nonisolated extension Kunlog_Metadata_V1_TableAction: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".TableAction"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}add_column\0\u{3}drop_column\0\u{3}rename_column\0\u{3}set_default\0\u{3}set_not_null\0\u{3}set_type\0\u{3}set_identity\0\u{3}add_check\0\u{3}add_key\0\u{3}drop_constraint\0\u{3}rename_constraint\0\u{3}replace_check\0\u{3}attach_partition\0\u{3}detach_partition\0\u{3}add_foreign_key\0\u{3}validate_foreign_key\0\u{3}alter_foreign_key\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}add_column\0\u{3}drop_column\0\u{3}rename_column\0\u{3}set_default\0\u{3}set_not_null\0\u{3}set_type\0\u{3}set_identity\0\u{3}add_check\0\u{3}add_key\0\u{3}drop_constraint\0\u{3}rename_constraint\0\u{3}replace_check\0\u{3}attach_partition\0\u{3}detach_partition\0\u{3}add_foreign_key\0\u{3}validate_foreign_key\0\u{3}alter_foreign_key\0\u{3}replace_expression\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -5278,6 +5289,19 @@ nonisolated extension Kunlog_Metadata_V1_TableAction: SwiftProtobuf.Message, Swi
           self.kind = .alterForeignKey(v)
         }
       }()
+      case 18: try {
+        var v: Kunlog_Metadata_V1_TableAction.Rename?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .replaceExpression(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .replaceExpression(v)
+        }
+      }()
       default: break
       }
     }
@@ -5356,6 +5380,10 @@ nonisolated extension Kunlog_Metadata_V1_TableAction: SwiftProtobuf.Message, Swi
     case .alterForeignKey?: try {
       guard case .alterForeignKey(let v)? = self.kind else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 17)
+    }()
+    case .replaceExpression?: try {
+      guard case .replaceExpression(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 18)
     }()
     case nil: break
     }
