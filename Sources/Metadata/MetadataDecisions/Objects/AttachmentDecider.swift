@@ -69,7 +69,10 @@ struct AttachmentDecider {
 
   /// Refuses a change of a table after which a trigger or policy lacks a column.
   func checkAttachments(of table: TableDefinition, _ transaction: GlobalTransactionID?) throws(Rejection) {
-    for attachment in (transaction.map(decision.image.including) ?? decision.image).attachments[table.id] ?? [] {
+    let image = transaction.map(decision.image.including) ?? decision.image
+    // A later event of the request may have renamed the column, together with the attachment's reference.
+    let table = image.tables[table.id] ?? table
+    for attachment in image.attachments[table.id] ?? [] {
       guard let column = attachment.columns.first(where: { table.columnNumber($0) == nil })
       else { continue }
       throw Rejection(

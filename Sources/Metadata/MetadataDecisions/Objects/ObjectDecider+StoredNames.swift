@@ -10,33 +10,22 @@ extension ObjectDecider {
   func followRenames(of object: ObjectID, since before: Image) throws(Rejection) {
     let schemaID = before.relation(object)?.schemaID ?? before.types[object]?.schemaID ?? object
     guard let database = before.containers(of: schemaID).last else { return }
-    let literals = renamedLiterals(in: schemaID, since: before)
-    let types = renamedTypes(in: schemaID, since: before)
-    let labels = renamedLabels(of: object, since: before)
-    guard !literals.isEmpty || !types.isEmpty || labels != nil else { return }
-    func renew(_ text: inout String) {
-      for (old, new) in literals { text = TextFunctions.replace(text, old, with: new) }
-      if let labels { text = replacingLabels(in: text, of: labels.type, by: labels.names) }
-      for (old, new) in types { text = replacingCasts(in: text, to: old, with: new) }
+    var renames = StoredRenames(
+      relations: renamedLiterals(in: schemaID, since: before), types: renamedTypes(in: schemaID, since: before),
+      labels: renamedLabels(of: object, since: before))
+    if let old = before.schemas[object]?.name, let new = decision.image.schemas[object]?.name, old != new {
+      renames.schema = (old, new)
     }
+    guard !renames.isEmpty else { return }
+    func renew(_ text: inout String) { text = renames.applied(to: text) }
     func renew(_ text: inout String?) { if text != nil { renew(&text!) } }
     let image = decision.image
     func isNear(_ id: ObjectID) -> Bool { image.containers(of: id).last == database }
     for old in image.tables.values.sorted(by: { $0.id < $1.id }) where isNear(old.id) {
-      var table = old
-      for place in table.columns.indices { renew(&table.columns[place].defaultExpression) }
-      for place in table.checks.indices { renew(&table.checks[place].expression) }
-      if table != old { try decision.alter(old.id, changesTablets: false) { $0 = table } }
+      try decision.rewriteExpressions(of: old.id, renames.applied)
       guard var view = image.materializedViews[old.id] else { continue }
       renew(&view.query)
       if view != image.materializedViews[old.id] { decision.emit(.materializedView(.created(view))) }
-    }
-    for var index in image.indexes.values.sorted(by: { $0.id < $1.id }) where isNear(index.tableID) {
-      for place in index.parts.indices where index.parts[place].expression != nil {
-        renew(&index.parts[place].expression!.expression)
-      }
-      if index.options.condition != nil { renew(&index.options.condition!.expression) }
-      if index != image.indexes[index.id] { decision.emit(.indexAltered(index)) }
     }
     for var view in image.views.values.sorted(by: { $0.id < $1.id }) where isNear(view.id) {
       renew(&view.query)
@@ -83,7 +72,7 @@ extension ObjectDecider {
       guard let old = QualifiedType(type.id, in: before), let new = QualifiedType(type.id, in: decision.image) else {
         return nil
       }
-      return old.full == new.full ? nil : (old, new)
+      return old == new ? nil : (old, new)
     }
   }
 
@@ -98,20 +87,44 @@ extension ObjectDecider {
     return names.isEmpty ? nil : QualifiedType(id, in: before).map { ($0, names) }
   }
 
-  /// The former and the present literals of the relations that were in a schema, where they differ.
-  private func renamedLiterals(in schemaID: ObjectID, since before: Image) -> [(old: String, new: String)] {
+  /// The present names of the relations that were in a schema by their former ones, where they differ.
+  private func renamedLiterals(in schemaID: ObjectID, since before: Image) -> [ExactText: String] {
     func literal(_ id: ObjectID, in image: Image) -> String? {
       guard let relation = image.relation(id), let schema = image.schemas[relation.schemaID] else { return nil }
       let words = schema.session == nil ? [schema.name, relation.name] : [relation.name]
-      return quotedLiteral(words.map(TextFunctions.quoteIdentifier).joined(separator: ".")) + "::regclass"
+      return words.map(TextFunctions.quoteIdentifier).joined(separator: ".")
     }
     let isSchemaRenamed = before.schemas[schemaID]?.name != decision.image.schemas[schemaID]?.name
     let moved = before.relationNames.filter { key, id in
       key.schemaID == schemaID && (isSchemaRenamed || decision.image.relationNames[key] != id)
     }
-    return moved.map(\.value).sorted().compactMap { id in
-      guard let old = literal(id, in: before), let new = literal(id, in: decision.image) else { return nil }
-      return (old, new)
+    var names: [ExactText: String] = [:]
+    for id in moved.map(\.value) {
+      if let old = literal(id, in: before) { names[old] = literal(id, in: decision.image) }
+    }
+    return names
+  }
+}
+
+extension Decision {
+  /// Gives the expressions of a table and of its indexes other texts. What tablets compute stays the same.
+  func rewriteExpressions(of id: ObjectID, _ rewritten: (String) -> String) throws(Rejection) {
+    guard var table = image.tables[id] else { return }
+    func renewed(_ old: IndexExpression) -> IndexExpression {
+      var new = old
+      new.expression = rewritten(old.expression)
+      return new
+    }
+    for (place, column) in table.columns.enumerated() {
+      table.columns[place].defaultExpression = column.defaultExpression.map(rewritten)
+    }
+    for (place, check) in table.checks.enumerated() { table.checks[place].expression = rewritten(check.expression) }
+    if let keys = table.partitioning?.expressions { table.partitioning?.expressions = keys.map(renewed) }
+    if table != image.tables[id] { try alter(id, changesTablets: false) { $0 = table } }
+    for var index in image.indexes(of: id) {
+      for (place, part) in index.parts.enumerated() { index.parts[place].expression = part.expression.map(renewed) }
+      index.options.condition = index.options.condition.map(renewed)
+      if index != image.indexes[index.id] { emit(.indexAltered(index)) }
     }
   }
 }

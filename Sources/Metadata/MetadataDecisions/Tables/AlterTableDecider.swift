@@ -28,6 +28,8 @@ struct AlterTableDecider {
     case .addKey(let draft): try addKey(draft, to: table)
     case .dropConstraint(let name): try dropConstraint(name, of: table)
     case .renameConstraint(let name, let newName): try renameConstraint(name, newName, of: table)
+    case .replaceExpression(let old, let new):
+      for member in decision.family(of: id) { try decision.rewriteExpressions(of: member) { $0 == old ? new : $0 } }
     case .replaceCheck(let check): try replaceCheck(check, of: table)
     case .attachPartition(let partition, let bound): try attachPartition(partition, bound, to: table)
     case .detachPartition(let partition): try detachPartition(partition, from: table)
@@ -206,7 +208,8 @@ struct AlterTableDecider {
     let position = try column(name, of: table)
     try checkIsNotInherited("rename", name, table)
     for key in decision.family(of: table.id).compactMap({ decision.image.tables[$0]?.partitioning })
-    where key.columns.contains(position) && key.expressions.contains(where: { ExpressionNames($0.expression).isMySQL })
+    where key.columns.contains(position)
+      && key.expressions.contains(where: { $0.expression.hasPrefix("mysql.expression(") })
     {
       throw Rejection(
         .featureNotSupported,
@@ -222,17 +225,21 @@ struct AlterTableDecider {
     try alterFamily(of: table.id, changesTablets: true) { member in
       member.columns[position - 1].name = newName
       guard let key = member.partitioning, key.columns.contains(position) else { return }
-      member.partitioning?.expressions = key.expressions.map { Self.renaming(name, to: newName, in: $0) }
+      member.partitioning?.expressions = key.expressions.map { renaming(name, to: newName, in: $0) }
     }
   }
 
-  /// The engine's SQL has all columns in quotes.
-  private static func renaming(_ name: String, to newName: String, in key: IndexExpression) -> IndexExpression {
-    let (written, stored) = (ExpressionNames(key.expression), ExpressionNames(key.storageExpression))
-    return IndexExpression(
-      expression: written.renaming(to: TextFunctions.quoteIdentifier(newName)) { found, _ in found == name },
-      storageExpression: stored.renaming(to: newName.quoted(with: "\"")) { $1 == name.quoted(with: "\"") },
-      type: key.type)
+  /// The engine's SQL has all columns in quotes. The compute node sends the other text with `replaceExpression`.
+  private func renaming(_ name: String, to newName: String, in key: IndexExpression) -> IndexExpression {
+    var key = key
+    let tokens = StoredTokens(key.storageExpression)
+    key.storageExpression = tokens.replacing {
+      tokens[$0] == name.quoted(with: "\"") ? (1, newName.quoted(with: "\"")) : nil
+    }
+    if decision.image.featureLevel < FeatureLevel.replacedExpressions {
+      key.expression = StoredTokens(key.expression).renamingForOlderNodes(name, to: newName)
+    }
+    return key
   }
 
   private func setDefault(

@@ -1,0 +1,87 @@
+import Metadata
+import SQLTypes
+
+/// The renames that need no analysis, because compute nodes store these names in fixed forms: `::type`, `'label'::type`,
+/// `'schema.table'::regclass`, `schema.function(…)`.
+struct StoredRenames {
+  /// The new texts of `regclass` constants, by the former ones.
+  var relations: [ExactText: String]
+  var types: [(old: QualifiedType, new: QualifiedType)]
+  /// An enum's former name, and its new labels by the former ones.
+  var labels: (type: QualifiedType, names: [ExactText: String])?
+  var schema: (old: String, new: String)?
+
+  var isEmpty: Bool { relations.isEmpty && types.isEmpty && labels == nil && schema == nil }
+
+  func applied(to sql: String) -> String {
+    // Most renames are those of tables, which few texts name in a constant.
+    guard !types.isEmpty || labels != nil || schema != nil || sql.contains("::regclass") else { return sql }
+    let tokens = StoredTokens(sql)
+    return tokens.replacing { place in
+      if tokens.kind(at: place) == .string {
+        return constant(at: place, tokens).map { (1, TextFunctions.quoteLiteral($0)) }
+      }
+      return type(at: place, tokens) ?? qualifier(at: place, tokens).map { (1, $0) }
+    }
+  }
+
+  private func constant(at place: Int, _ tokens: StoredTokens) -> String? {
+    let cast = place + 3
+    guard tokens.followsCast(cast), let value = tokens.literal(at: place) else { return nil }
+    if tokens.isKeyword("regclass", at: cast) { return relations[value] }
+    guard let (type, names) = labels, let count = type.tokenCount(at: cast, tokens) else { return nil }
+    guard tokens[cast + count] == "[" else { return names[value] }
+    return try? ArrayText.text(ArrayText.parse(value).mapped { names[$0] ?? $0 })
+  }
+
+  private func type(at place: Int, _ tokens: StoredTokens) -> (count: Int, text: String)? {
+    guard mayBeType(at: place, tokens) else { return nil }
+    for (old, new) in types {
+      guard let count = old.tokenCount(at: place, tokens) else { continue }
+      let isShort = tokens.followsCast(place) && new.isSchemaImplied
+      return (
+        count,
+        (isShort ? [new.name] : [new.schema, new.name]).map(TextFunctions.quoteIdentifier).joined(separator: ".")
+      )
+    }
+    return nil
+  }
+
+  /// `x::type`, `CAST(x AS schema.type)` and `schema.type 'constant'`. No alias has a schema.
+  private func mayBeType(at place: Int, _ tokens: StoredTokens) -> Bool {
+    tokens.followsCast(place) || tokens.isKeyword("as", at: place - 1) || tokens.kind(at: place + 3) == .string
+  }
+
+  /// The schema of a function, an operator, a collation or an extension's type.
+  private func qualifier(at place: Int, _ tokens: StoredTokens) -> String? {
+    // `mysql.` marks the functions of that dialect.
+    guard let (old, new) = schema, old != "mysql", tokens[place + 1] == ".", tokens.name(at: place) == old,
+      tokens[place + 3] == "(" || mayBeType(at: place, tokens) || tokens.isKeyword("collate", at: place - 1)
+        || tokens[place - 1] == "(" && tokens.isKeyword("operator", at: place - 2)
+    else { return nil }
+    return TextFunctions.quoteIdentifier(new)
+  }
+}
+
+/// A user's type, as stored casts name it.
+struct QualifiedType: Equatable {
+  var schema: String
+  var name: String
+
+  init?(_ id: ObjectID, in image: Image) {
+    guard let type = image.types[id], let schema = image.schemas[type.schemaID] else { return nil }
+    (self.schema, name) = (schema.name, type.name)
+  }
+
+  static func == (left: Self, right: Self) -> Bool { left.schema == right.schema && left.name == right.name }
+
+  /// After `::`, the schema `public` is left out, unless a built-in type has the same name.
+  fileprivate var isSchemaImplied: Bool { schema == "public" && SQLType.named(name)?.isOfExtension != false }
+
+  /// The number of tokens that name it from a place on; nil if they name something else.
+  fileprivate func tokenCount(at place: Int, _ tokens: StoredTokens) -> Int? {
+    guard let first = tokens.name(at: place) else { return nil }
+    if tokens[place + 1] == "." { return first == schema && tokens.name(at: place + 2) == name ? 3 : nil }
+    return first == name && isSchemaImplied && tokens.followsCast(place) ? 1 : nil
+  }
+}
