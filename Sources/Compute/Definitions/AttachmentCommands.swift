@@ -128,7 +128,7 @@ struct AttachmentCommands {
         .featureNotSupported, "rules with ALSO beside rules with INSTEAD are not supported for INSERT",
         hint: "Use a trigger.")
     }
-    let rows = [event == .insert ? nil : "old", event == .delete ? nil : "new"].compactMap { $0 }
+    let rows = rule.kind.rowNames
     let condition = try planner.condition(given.condition, on: table, rows: rows)
     let statements = try given.statements.map { (text) throws(SQLError) in
       try planner.ruleStatement(text, on: table, rows: rows)
@@ -178,8 +178,13 @@ struct AttachmentCommands {
     if !roles.isEmpty {
       policy.roles = roles.contains("public") ? [] : try roles.map(RoleCommands(session: session).grantee).map(\.id)
     }
-    let using = try planner.condition(condition.isEmpty ? policy.condition : condition, on: table, rows: [table.name])
-    let checked = try planner.condition(check.isEmpty ? policy.check : check, on: table, rows: [table.name])
+    func resolved(_ given: String, or stored: String) throws(SQLError) -> (
+      text: String, columns: [String], dependencies: [ObjectID]
+    ) {
+      let (planner, text) = given.isEmpty ? (planner.forStoredText, stored) : (planner, given)
+      return try planner.condition(text, on: table, rows: [table.name])
+    }
+    let (using, checked) = (try resolved(condition, or: policy.condition), try resolved(check, or: policy.check))
     (policy.condition, policy.check) = (using.text, checked.text)
     (attachment.content, attachment.columns, attachment.dependencies) = (
       .policy(policy), using.columns + checked.columns, using.dependencies + checked.dependencies + policy.roles
@@ -226,10 +231,7 @@ struct AttachmentCommands {
     ]
     if let (_, state, message) = faults.first(where: \.0) { throw SQLError(state, message) }
     if let function { try session.catalog.check(.execute, on: function.id) }
-    let condition = try planner.condition(
-      given.condition, on: table,
-      rows: kind.contains(.row)
-        ? [kind.contains(.insert) ? nil : "old", kind.contains(.delete) ? nil : "new"].compactMap { $0 } : [])
+    let condition = try planner.condition(given.condition, on: table, rows: kind.rowNames)
     var trigger = Trigger(kind, functionID: function?.id ?? builtIn ?? table.id)
     (trigger.arguments, trigger.columns, trigger.condition, trigger.oldTable, trigger.newTable) = (
       given.arguments, given.columns, condition.text, given.oldTable, given.newTable

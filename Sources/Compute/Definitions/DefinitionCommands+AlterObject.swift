@@ -71,38 +71,14 @@ extension DefinitionCommands {
     let schema = try session.catalog.schema(statement.name.name)
     try session.catalog.checkOwner(schema.ownerID, "schema", schema.name)
     switch statement.change {
-    case .name(let name): try await append(.alterObject(schema.id, .name(name)))
-    case .owner(let role): try await append(.alterObject(schema.id, .owner(try owner(role))))
+    case .name(let name): try await append(renaming: .alterObject(schema.id, .name(name)))
+    case .owner(let role): try await append(renaming: .alterObject(schema.id, .owner(try owner(role))))
     default: throw SQLError(.featureNotSupported, "this change of a schema is not supported")
     }
   }
 
   private func change(_ relation: Relation, _ change: ObjectChange) async throws(SQLError) {
-    try await append(.alterObject(relation.id, change))
-  }
-
-  /// Records a command, with new texts for the views that know relations by the names that they have lost.
-  private func append(_ command: Command) async throws(SQLError) {
-    let before = session.image
-    var commands = [command]
-    let after = try before.foreseeing(commands, by: session.user)
-    let planner = session.state.alterationPlanner(after)
-    let changed = { (id: ObjectID) in
-      guard let old = before.relation(id), let new = after.relation(id) else { return false }
-      return old.name != new.name || before.schemas[old.schemaID]?.name != after.schemas[new.schemaID]?.name
-    }
-    if let rule = before.allAttachments.first(where: { $0.rule != nil && $0.dependencies.contains(where: changed) }) {
-      throw SQLError(
-        .dependentObjectsStillExist, "cannot rename a relation that rule \(rule.name) names",
-        hint: "Drop the rule, and create it again afterwards.")
-    }
-    for view in before.viewsOfBothKinds where view.dependencies.contains(where: changed) {
-      let query = try planner.query(of: view, writtenFor: before, columns: [:])
-      guard query != view.query else { continue }
-      // Before the rename, which itself rewrites the names in the query's literals.
-      commands.insert(view.replacement(query), at: commands.count - 1)
-    }
-    try await session.append(commands)
+    try await append(renaming: .alterObject(relation.id, change))
   }
 
   private func renamePart(

@@ -229,8 +229,12 @@ final class TableAlteration {
   func add(_ action: TableAction) throws(SQLError) { try add(.alterTable(id, [action])) }
 
   /// Adds a command; throws why the log would refuse it.
-  func add(_ command: Command) throws(SQLError) {
-    commands.append(command)
+  func add(_ command: Command) throws(SQLError) { try add([command]) }
+
+  /// Adds commands that the log may accept only together.
+  func add(_ more: [Command]) throws(SQLError) {
+    guard !more.isEmpty else { return }
+    commands += more
     after = try before.foreseeing(commands, by: session.user)
   }
 
@@ -243,6 +247,7 @@ final class TableAlteration {
   func record() async throws(SQLError) {
     sendNotices()
     try keepViews()
+    try keepConditions()
     if conversionCheck == nil { try await checkRows() }
     guard !commands.isEmpty else { return }
     try await definitions.tryOut(commands, relation: table.name)

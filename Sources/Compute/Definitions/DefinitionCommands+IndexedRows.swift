@@ -50,7 +50,7 @@ struct IndexTrial {
 
   private var condition: String? { options.condition.map(text) }
 
-  private func text(_ stored: IndexExpression) -> String { CheckText(stored.expression).qualifyingBuiltIns(in: image) }
+  private func text(_ stored: IndexExpression) -> String { StoredExpression.enclosed(stored.expression) }
 
   /// Computes its expressions for all rows, which may fail.
   func evaluation(in rows: String) -> String {

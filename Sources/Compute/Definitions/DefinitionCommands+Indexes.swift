@@ -128,7 +128,8 @@ extension DefinitionCommands {
     }
     var draft = try draft(statement, on: table, planner, text: text)
     for (part, name) in zip(draft.parts, statement.operators) {
-      let key = part.expression.map { "(\($0.expression))" } ?? TabletSchema.quoted(table.name(of: part))
+      let key =
+        part.expression.map { StoredExpression.enclosed($0.expression) } ?? TabletSchema.quoted(table.name(of: part))
       _ = try planner.condition("\(key) \(name) \(key)", on: table, rows: [table.name])
       guard name == "=" || statement.method.hasSuffix("gist") && ["<>", "&&", "-|-"].contains(name) else {
         throw SQLError(

@@ -28,7 +28,8 @@ extension DefinitionCommands {
           }
         return try session.state.planner().indexExpression(written, .key, of: table, text: text)
       }
-      columns = table.columns.map(\.name).filter { name in expressions.contains { CheckText($0.expression).names(name) }
+      columns = table.columns.map(\.name).filter { name in
+        expressions.contains { StoredExpression($0.expression).reads(name) }
       }
       guard !columns.isEmpty else {
         throw SQLError(.invalidObjectDefinition, "cannot use constant expression as partition key", position: place)

@@ -1,6 +1,7 @@
 import EventLoop
 import Execution
 import Metadata
+import Planning
 import SQLPlan
 import SQLTree
 import SQLTypes
@@ -219,7 +220,8 @@ struct InheritanceCommands {
     let isThere = image.tables[id]?.checks.contains {
       $0.name == check.name && $0.storageExpression == check.storageExpression
     }
-    guard isThere != true, let expression = try TableAlteration.expression(check.expression) else { return }
+    guard isThere != true else { return }
+    let expression = try StoredExpression(check.expression).enclosedTree()
     var constraint = ConstraintDeclaration(name: check.name, kind: .check(expression))
     constraint.isNotValid = image.properties(of: parent.id).contains(.unvalidatedCheck(check.name))
     try await run(id, .addConstraint(constraint))

@@ -79,7 +79,7 @@ struct OwnedObjects {
         hint: "Use DROP ... CASCADE to drop the dependent objects too.")
     }
     let planner = session.state.alterationPlanner(rest)
-    try planner.checkUnusedByTables(ids.filter { image.functions[$0] != nil })
+    try planner.checkUnusedByExpressions(ids.filter { image.functions[$0] != nil })
     if let user = planner.defaults(calling: lost.filter { image.sequences[$0] != nil }).first {
       throw SQLError(
         .dependentObjectsStillExist,

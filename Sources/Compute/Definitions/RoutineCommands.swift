@@ -20,14 +20,13 @@ struct RoutineCommands {
       var function = try owned(definition.reference)
       try apply(definition, to: &function)
       if function.key != session.image.functions[function.id]?.key {
-        try planner.checkUnusedByTables([function.id])
         if let aggregate = session.image.functions.values.first(where: { $0.typeObjects.contains(function.id) }) {
           throw SQLError(
             .dependentObjectsStillExist, "cannot rename a function that \(aggregate.kind) \(aggregate.name) calls",
             hint: "Drop the \(aggregate.kind) first.")
         }
       }
-      try await session.append([.function(.alter(function))])
+      try await session.definitions.append(renaming: .function(.alter(function)))
     case .comment(let reference, let text):
       try await session.append([.setComment(Comment(objectID: owned(reference).id, subject: .object, text: text))])
     case .drop(let references, let ifExists, let isCascade):
@@ -40,8 +39,8 @@ struct RoutineCommands {
           session.report(.notice(error.message + ", skipping"))
         }
       }
-      try planner.checkUnusedByTables(ids)
-      if !ids.isEmpty { try await session.append([.function(.drop(ids, isCascade: isCascade))]) }
+      guard !ids.isEmpty else { return }
+      try await session.definitions.drop(ids, by: .function(.drop(ids, isCascade: isCascade)), isCascade: isCascade)
     }
   }
 

@@ -2,7 +2,6 @@ import EventLoop
 import Execution
 import Metadata
 import Planning
-import SQLParser
 import SQLPlan
 import SQLTree
 import SQLTypes
@@ -126,7 +125,8 @@ extension TableAlteration {
     try add(.addColumn(column, missingValue: value == .null ? nil : value))
     // Where each row gets a value of its own, the table is empty, or is filled before anything looks at the column.
     let standard = isVolatile ? nil : column.defaultExpression ?? column.type.domainDefault
-    addedValues[table.attributeCount] = planner.assignment(of: standard ?? "NULL", to: column.type.withoutDomain)
+    addedValues[table.attributeCount] = planner.assignment(
+      of: standard.map(StoredExpression.enclosed) ?? "NULL", to: column.type.withoutDomain)
     for constraint in declaration.constraints {
       switch constraint.kind {
       case .primaryKey, .unique, .check, .foreignKey: dependent.append(constraint.of(column: name))
@@ -148,7 +148,7 @@ extension TableAlteration {
     // A domain gives its default, and may refuse NULL.
     guard column.type.withoutDomain != column.type else { return (.null, false) }
     let standard = column.type.domainDefault ?? "NULL"
-    guard let expression = try Self.expression(standard) else { return (.null, false) }
+    let expression = try StoredExpression(standard).enclosedTree()
     if try planner.isVolatile(expression, text: standard) { return (.null, true) }
     guard try await hasRows() else { return (.null, false) }
     return (try await session.expressions.scalarValues([expression], [column.type], text: standard)[0], false)
@@ -164,11 +164,12 @@ extension TableAlteration {
     if isCascade {
       self.isCascade = true
       try dropReferences(toColumn: name)
+      try add(attachments(using: name).map { .attachment(.drop($0.id, parentID: $0.parentID)) })
     }
     // Checks that read the column go with it.
     let image = after
     for member in image.family(of: id) {
-      for check in image.ownChecks(of: member, below: id) where CheckText(check.expression).names(name) {
+      for check in image.ownChecks(of: member, below: id) where StoredExpression(check.expression).reads(name) {
         try add(.alterTable(member.id, [.dropConstraint(check.name)]))
       }
     }
@@ -192,18 +193,24 @@ extension TableAlteration {
 
   func renameColumn(_ name: String, to newName: String) throws(SQLError) {
     let indexes = try dropIndexes(reading: name)
-    try add(.renameColumn(name, to: newName))
+    try add(renamingInAttachments(name, to: newName) + [.alterTable(id, [.renameColumn(name, to: newName)])])
     try restore(indexes, renaming: name, to: newName)
     try renewChecks(reading: name, renamedTo: newName)
     for column in generatedColumns(from: name) {
-      let text = CheckText(column.defaultExpression ?? "").renaming(name, to: TabletSchema.quoted(newName))
+      let text = StoredExpression(column.defaultExpression ?? "").renaming(name, to: newName)
       try add(.setDefault(column.name, expression: text))
+    }
+    guard before.featureLevel >= FeatureLevel.replacedExpressions else { return }
+    // At the end, when no check or index has the same text as a partition key any more.
+    for key in after.family(of: id).flatMap({ $0.partitioning?.expressions ?? [] }) {
+      let old = StoredExpression(key.expression)
+      if old.reads(name) { try add(.replaceExpression(old.text, with: old.renaming(name, to: newName))) }
     }
   }
 
   /// The generated columns that are computed from a column.
   func generatedColumns(from name: String) -> [ColumnDefinition] {
-    table.columns.filter { $0.isGenerated && CheckText($0.defaultExpression ?? "").names(name) }
+    table.columns.filter { $0.isGenerated && StoredExpression($0.defaultExpression ?? "").reads(name) }
   }
 
   private func dropGenerated(from name: String, isCascade: Bool) throws(SQLError) {
@@ -237,25 +244,17 @@ extension TableAlteration {
   /// Translates the checks that read a column anew, also those that only a partition has.
   func renewChecks(reading column: String, renamedTo newName: String? = nil) throws(SQLError) {
     for member in after.family(of: id) {
-      for check in after.ownChecks(of: member, below: id) where CheckText(check.expression).names(column) {
+      for check in after.ownChecks(of: member, below: id) where StoredExpression(check.expression).reads(column) {
         let isOld = before.tables[member.id]?.checks.contains(check) == true
         let kept = isOld ? keepingMeaning(check.expression, in: member.id) : check.expression
-        let text = newName.map { CheckText(kept).renaming(column, to: TabletSchema.quoted($0)) } ?? kept
-        guard let expression = try Self.expression(text) else { continue }
+        let text = newName.map { StoredExpression(kept).renaming(column, to: $0) } ?? kept
+        let expression = try StoredExpression(text).enclosedTree()
         let translated = try planner.check(expression, table: member.name, columns: member.columns, text: text)
         let renewed = CheckDefinition(
           name: check.name, expression: translated.expression, storageExpression: translated.storageExpression)
         try add(.alterTable(member.id, [.replaceCheck(renewed)]))
       }
     }
-  }
-
-  /// An expression that the catalog keeps as text.
-  static func expression(_ text: String) throws(SQLError) -> Expression? {
-    guard case .select(let select)? = try SQLParser.parse("SELECT \(text)").first?.statement,
-      case .select(let core) = select.body
-    else { return nil }
-    return core.targets.first?.expression
   }
 }
 

@@ -3,7 +3,6 @@ import Metadata
 import Planning
 import SQLPlan
 import SQLTypes
-import TabletSQL
 
 /// Indexes whose expressions or condition read a column that changes.
 extension TableAlteration {
@@ -14,7 +13,7 @@ extension TableAlteration {
     let readers = after.indexes(ofFamily: id).filter { index in
       index.parentID == nil
         && (index.parts.map(\.expression) + [index.options.condition]).contains { expression in
-          expression.map { CheckText($0.expression).names(column) } ?? false
+          expression.map { StoredExpression($0.expression).reads(column) } ?? false
         }
     }
     for index in readers {
@@ -32,10 +31,9 @@ extension TableAlteration {
     ) throws(SQLError) -> IndexExpression {
       let text =
         column == newName
-        ? keepingMeaning(qualified(old.expression), in: index.tableID)
-        : CheckText(qualified(old.expression)).renaming(column, to: TabletSchema.quoted(newName))
-      guard let expression = try Self.expression(text) else { return old }
-      return try planner.indexExpression(expression, place, of: table, replacing: old)
+        ? keepingMeaning(old.expression, in: index.tableID)
+        : StoredExpression(old.expression).renaming(column, to: newName)
+      return try planner.forStoredText.indexExpression(StoredExpression(text).tree(), place, of: table, replacing: old)
     }
     for index in indexes {
       var parts = index.parts

@@ -118,9 +118,6 @@ extension TableAlteration {
 
   // MARK: Rows
 
-  /// An expression of the catalog, with the same meaning in every search path.
-  func qualified(_ stored: String) -> String { CheckText(stored).qualifyingBuiltIns(in: after) }
-
   /// Whether existing rows get other values.
   var changesRows: Bool { !conversions.isEmpty || !addedValues.isEmpty }
 
@@ -216,7 +213,7 @@ extension TableAlteration {
     case .check(let name):
       guard let check = table.checks.first(where: { $0.name == name }) else { return }
       let list = table.columns.map { TabletSchema.quoted($0.name) }.joined(separator: ", ")
-      let sql = "SELECT \(list) FROM \(rows) WHERE NOT (\(qualified(check.expression))) LIMIT 1"
+      let sql = "SELECT \(list) FROM \(rows) WHERE NOT (\(StoredExpression.enclosed(check.expression))) LIMIT 1"
       if let row = try await firstRow(sql) { throw checkError(name, of: table, row) }
     case .unique(let id):
       guard let index = after.indexes[id] else { return }

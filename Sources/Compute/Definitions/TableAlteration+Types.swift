@@ -55,7 +55,7 @@ extension TableAlteration {
   func keepingMeaning(_ text: String, in member: ObjectID) -> String {
     guard let former = before.tables[member], let now = after.tables[member] else { return text }
     let isAffected = retypedColumns.contains { name, old in
-      CheckText(text).names(name) && now.columnNumber(name).map { now.columns[$0 - 1].type.oid } != old.oid
+      StoredExpression(text).reads(name) && now.columnNumber(name).map { now.columns[$0 - 1].type.oid } != old.oid
     }
     return isAffected ? session.state.alterationPlanner(before).withExplicitTypes(text, over: former) : text
   }
@@ -96,9 +96,8 @@ extension TableAlteration {
       return
     }
     // The text of a serial column's default may lack the schema. All that matters here is its type.
-    guard let written = old.sequenceID == nil ? old.defaultExpression : "0::bigint",
-      let expression = try Self.expression(written)
-    else { return }
+    guard let written = old.sequenceID == nil ? old.defaultExpression : "0::bigint" else { return }
+    let (expression, planner) = (try StoredExpression(written).tree(), planner.forStoredText)
     do {
       if old.isGenerated {
         _ = try planner.generation(
@@ -130,7 +129,7 @@ extension TableAlteration {
   }
 
   private func readsConvertedColumn(_ expression: String?) -> Bool {
-    expression.map { text in convertedColumns.contains { CheckText(text).names($0.name) } } ?? false
+    expression.map { text in convertedColumns.contains { StoredExpression(text).reads($0.name) } } ?? false
   }
 
   /// The unique indexes in which rows may become equal.
@@ -189,8 +188,9 @@ extension TableAlteration {
     for check in after.ownChecks(of: member, below: id) where readsConvertedColumn(check.expression) {
       // A row that has violated the check before is older than it: the check was added as NOT VALID.
       let former = before.tables[member.id]?.checks.first { $0.name == check.name }?.expression ?? "true"
-      let source = rows(of: member, adding: "(\(qualified(former))) IS NOT FALSE AS _kunlog_was_valid")
-      let sql = "SELECT \(list) FROM \(source) WHERE NOT (\(qualified(check.expression))) AND _kunlog_was_valid LIMIT 1"
+      let source = rows(of: member, adding: "(\(StoredExpression.enclosed(former))) IS NOT FALSE AS _kunlog_was_valid")
+      let sql =
+        "SELECT \(list) FROM \(source) WHERE NOT (\(StoredExpression.enclosed(check.expression))) AND _kunlog_was_valid LIMIT 1"
       if let row = try await firstRow(sql) { throw checkError(check.name, of: member, row) }
     }
     for index in indexesWithExpressions(of: member) {

@@ -97,7 +97,7 @@ extension TypeCommands {
         }
       case .notNull(let isNotNull):
         if isNotNull, !domain.isNotNull {
-          try await check(type, NullTest.isNull("{}")) { column, table in
+          try await check(type, NullTest.isNull("value")) { column, table in
             SQLError(.notNullViolation, "column \"\(column)\" of table \"\(table)\" contains null values").about(column)
           }
         }
@@ -124,14 +124,13 @@ extension TypeCommands {
   }
 
   private func check(_ type: TypeDefinition, _ constraint: DomainForm.Constraint) async throws(SQLError) {
-    let expression = CheckText(constraint.expression).renaming("value", to: "{}")
-    try await check(type, "NOT \(expression)") { column, table in
+    try await check(type, "NOT " + StoredExpression.enclosed(constraint.expression)) { column, table in
       SQLError(
         .checkViolation, "column \"\(column)\" of table \"\(table)\" contains values that violate the new constraint")
     }
   }
 
-  /// Fails if a row of a table with a column of the domain meets a condition, in which `{}` is the column.
+  /// Fails if a row of a table with a column of the domain meets a condition, in which `value` is the column.
   private func check(
     _ type: TypeDefinition, _ condition: String, _ error: (String, String) -> SQLError
   ) async throws(SQLError) {
@@ -140,8 +139,8 @@ extension TypeCommands {
       for column in table.columns where column.type.uses(type.id.rawValue) {
         guard !column.type.withoutDomain.uses(type.id.rawValue) else { throw Self.inUse(type, table, column) }
         let alteration = TableAlteration(session.definitions, table.id, text: "", scope)
-        let test = condition.replacing("{}", with: TabletSchema.quoted(column.name))
-        let row = try await alteration.firstRow("SELECT 1 FROM \(alteration.rows) WHERE \(test) LIMIT 1")
+        let values = "SELECT \(TabletSchema.quoted(column.name)) AS value FROM \(alteration.rows)"
+        let row = try await alteration.firstRow("SELECT 1 FROM (\(values)) AS checked WHERE \(condition) LIMIT 1")
         if row != nil { throw error(column.name, table.name) }
       }
     }
@@ -220,22 +219,18 @@ extension TypeCommands {
 
   /// Stored definitions select fields by name, and would then find none, or another one.
   private func checkIsNotNamed(_ attribute: String, of type: TypeDefinition) throws(SQLError) {
-    let image = session.image
-    for table in image.tables.values.sorted(by: { $0.id < $1.id })
-    where table.columns.contains(where: { $0.type.uses(type.id.rawValue) }) {
-      let indexed = image.indexes(of: table.id).flatMap { $0.parts.map(\.expression) + [$0.options.condition] }
-      let own =
-        table.checks.map(\.expression) + table.columns.compactMap(\.defaultExpression)
-        + indexed.compactMap { $0?.expression }
-      let views = image.viewsOfBothKinds.filter { $0.dependencies.contains(table.id) }
-      let texts =
-        own.map { (user: "table \(table.name)", sql: $0) } + views.map { (user: "view \($0.name)", sql: $0.query) }
-      guard let user = texts.first(where: { CheckText($0.sql).names(field: attribute) })?.user else { continue }
-      throw SQLError(
-        .dependentObjectsStillExist,
-        "cannot rename attribute \(attribute) of type \(type.name) because \(user) selects it",
-        hint: "Drop the view, check, index or generated column, and define it again afterwards.")
-    }
+    let planner = session.state.alterationPlanner(session.image)
+    func selects(_ references: StoredReferences?) -> Bool { references?.selects(attribute, of: type.id) == true }
+    let user =
+      ExpressionUser.all(in: planner.image).first { selects($0.references(planner)) }?.owner
+      ?? planner.image.viewsOfBothKinds.first {
+        planner.image.schemas[$0.schemaID] != nil && selects(planner.references(of: $0))
+      }.map { "view \($0.name)" }
+    guard let user else { return }
+    throw SQLError(
+      .dependentObjectsStillExist,
+      "cannot rename attribute \(attribute) of type \(type.name) because \(user) selects it",
+      hint: "Drop the view, check, index, policy or generated column, and define it again afterwards.")
   }
 
   private static func inUse(_ type: TypeDefinition, _ table: TableDefinition, _ column: ColumnDefinition) -> SQLError {

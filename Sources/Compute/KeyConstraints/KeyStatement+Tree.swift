@@ -53,10 +53,12 @@ extension KeyStatement {
   ) throws(SQLError) -> Statement {
     let operands = try index.parts.map { (part) throws(SQLError) -> Expression in
       guard let stored = part.expression else { return .named(table.name(of: part)) }
-      return try .stored(stored.expression, parse: parse)
+      return try StoredExpression(stored.expression, parse: parse).enclosedTree()
     }
     var partial: [Expression] = []
-    if let stored = index.options.condition { partial = [try .stored(stored.expression, parse: parse)] }
+    if let stored = index.options.condition {
+      partial = [try StoredExpression(stored.expression, parse: parse).enclosedTree()]
+    }
     let rows = TableRows(table, in: image, where: .all([matches(operands, by: index.options.exclusion)] + partial))
     switch purpose {
     case .findViolation where index.options.isExclusion:

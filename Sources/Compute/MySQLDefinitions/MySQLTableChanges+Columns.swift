@@ -217,8 +217,8 @@ extension MySQLTableChanges {
         mysql: 1828, "Cannot drop column '\(name)': the foreign key '\(key.name)' needs it; drop that first")
     }
     for check in table.checks where !seen.isColumnCheck(check.name) {
-      let text = CheckText(check.expression)
-      let named = table.columns.map(\.name).filter { text.names($0) }
+      let expression = StoredExpression(check.expression)
+      let named = table.columns.map(\.name).filter { expression.reads($0) }
       guard named.count > 1, named.contains(table.columns[index].name) else { continue }
       throw SQLError(mysql: 1054, "Cannot drop column '\(name)': the check '\(check.name)' needs it; drop that first")
     }

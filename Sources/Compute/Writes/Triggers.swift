@@ -1,6 +1,7 @@
 import EventLoop
 import Metadata
 import Planning
+import SQLPlan
 import SQLRoutines
 import SQLTypes
 import SessionCore
@@ -34,7 +35,7 @@ package struct Triggers {
     guard let columns = session.image.tables[relation]?.columns,
       let expression = columns.first(where: { $0.isGenerated && $0.name == name })?.defaultExpression
     else { return false }
-    return columns.contains { assigned.contains($0.name) && CheckText(expression).names($0.name) }
+    return columns.contains { assigned.contains($0.name) && StoredExpression(expression).reads($0.name) }
       || session.image.triggers(of: relation).contains {
         $0.trigger?.kind.isSuperset(of: [.before, .row, .update]) == true
       }

@@ -457,6 +457,7 @@ extension Analyzer {
     var condition: TypedExpression?
     var merged: [Scope.Column] = []
     if !using.isEmpty {
+      noteName { $0.joinColumnCount += using.count }
       var tests: [TypedExpression] = []
       for name in using {
         let (test, column) = try usingColumn(name, join, leftColumns, rightColumns)

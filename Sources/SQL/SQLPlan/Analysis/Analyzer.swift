@@ -40,8 +40,10 @@ final class Analyzer: AnalyzerPart {
   var literalLocations: [ExactText: SourceLocation] = [:]
   /// The quoted literals that have been read as values; nil unless the caller wants them.
   var readLiterals: [Literal]?
-  /// Users' types that are named without their schemas, by their locations; nil unless the caller wants them.
-  var readTypes: [SourceLocation: (schema: String, name: String)]?
+  /// nil unless the caller wants them.
+  var resolvedNames: ResolvedNames?
+  /// The `viewDepth` at which a `StoredExpression` is being analysed.
+  var storedDepth: Int?
   /// How the session reads literals; nil if its time zone is unknown.
   lazy var conversion = planner.session.conversion
   /// Aliases of relations in FROM.
@@ -93,6 +95,7 @@ final class Analyzer: AnalyzerPart {
   init(planner: Planner, text: String?, parameterTypes: [SQLType] = []) {
     self.planner = planner
     self.text = text
+    storedDepth = planner.readsStoredText ? 0 : nil
     variables = planner.session.variables
     viewOwner = variables?.ruleOwner
     self.parameterTypes = parameterTypes

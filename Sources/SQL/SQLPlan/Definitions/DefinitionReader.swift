@@ -41,7 +41,7 @@ package struct DefinitionReader {
       throw DefinitionWriter.unwritable
     }
     let analyzer = Analyzer(
-      planner: Planner(image: names.image, session: session, parse: parse), text: nil)
+      planner: Planner(image: names.image, session: session, parse: parse).forStoredText, text: nil)
     return (analyzer, try analyzer.analyzeQuery(select, parent: Scope(parent: nil)))
   }
 

@@ -21,9 +21,12 @@ extension Planner {
   package func query(
     of view: ViewDefinition, writtenFor before: Image, columns: [ObjectID: [(old: String, new: String)]]
   ) throws(SQLError) -> String {
-    var former = self
+    var former = forStoredText
     former.image = before
     return try former.replacingNames(in: view.query) { place in
+      if before.functions[place.id] != nil {
+        return former.qualifiedName(place) == qualifiedName(place) ? nil : qualifiedName(place)
+      }
       guard let old = before.relation(place.id), let new = image.relation(place.id) else { return nil }
       let schemas = (before.schemas[old.schemaID]?.name, image.schemas[new.schemaID]?.name)
       guard old.name != new.name || schemas.0 != schemas.1 || columns[place.id] != nil else { return nil }
@@ -68,11 +71,8 @@ extension Planner {
   func replacingNames(in query: String, _ analyzer: Analyzer, _ replacement: (Analyzer.Reference) -> String?)
     throws(SQLError) -> String
   {
-    var bytes = Array(query.utf8)
-    let calls = analyzer.routineReferences.map { Analyzer.Reference(id: $1, location: $0, hasAlias: true) }
-    // Some parts are analysed twice.
-    let places = Dictionary((analyzer.references + calls).map { ($0.location, $0) }) { $1 }.values
-    for place in places.sorted(by: { $0.location > $1.location }) where place.location >= 0 {
+    var edit = TextEdit(query)
+    for place in analyzer.namedObjects {
       guard let text = replacement(place) else { continue }
       if let function = image.functions[place.id], function.kind == "operator" {
         let schema = quoteIdentifier(image.schemas[function.schemaID]?.name ?? "")
@@ -83,12 +83,12 @@ extension Planner {
             "the operator \(function.name) of users is not supported in a definition without its schema",
             hint: "Write \(qualified), and parentheses around its operands.")
         }
-        bytes.replaceSubrange(place.location..<place.location + function.name.utf8.count, with: " \(qualified) ".utf8)
+        edit.replace(place.location..<place.location + function.name.utf8.count, with: " \(qualified) ")
         continue
       }
-      bytes.replaceSubrange(place.location..<Self.endOfName(bytes, from: place.location), with: text.utf8)
+      edit.replace(edit.name(at: place.location), with: text)
     }
-    return String(decoding: bytes, as: UTF8.self)
+    return edit.result()
   }
 
   /// What the rows of a partition meet, as SQL text; nil: all do.
@@ -96,7 +96,8 @@ extension Planner {
     // Other date styles print zones as abbreviations, which may read back as other zones.
     var standard = self
     standard.session.settings["datestyle"] = nil
-    return PartitioningText(standard.names).partitionConstraint(table.rawValue)
+    standard.session.searchPath = []
+    return PartitioningText(standard.names).partitionConstraint(table.rawValue).map(StoredExpression.enclosed)
   }
 
   /// The names and types that a view's query gives; nil where it cannot be read any more.
@@ -105,43 +106,13 @@ extension Planner {
   /// What a view's query gives and reads; nil if it cannot be analysed. A new column that takes the place of another one
   /// in the query, or joins by its name, changes what it reads.
   package func meaning(ofQuery query: String) -> QueryMeaning? {
-    let analyzer = Analyzer(planner: self, text: query)
+    let analyzer = Analyzer(planner: forStoredText, text: query)
     guard case .select(let select)? = try? parse(query).first?.statement,
       let columns = try? viewColumns(select, names: [], analyzer)
     else { return nil }
     return QueryMeaning(
       columns: columns, access: analyzer.dependencies.access.filter { $0.viewOwner == nil },
       positional: Set(analyzer.references.filter(\.namesColumns).map(\.id)))
-  }
-
-  /// Behind a name, which may be qualified.
-  private static func endOfName(_ bytes: [UInt8], from start: Int) -> Int {
-    func word(_ start: Int) -> Int {
-      var place = start
-      guard place < bytes.count, bytes[place] == UInt8(ascii: "\"") else {
-        while place < bytes.count {
-          switch bytes[place] {
-          case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
-            UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "_"), UInt8(ascii: "$"), 0x80...:
-            place += 1
-          default: return place
-          }
-        }
-        return place
-      }
-      place += 1
-      while place < bytes.count {
-        if bytes[place] == UInt8(ascii: "\"") {
-          guard place + 1 < bytes.count, bytes[place + 1] == UInt8(ascii: "\"") else { return place + 1 }
-          place += 1
-        }
-        place += 1
-      }
-      return place
-    }
-    var end = word(start)
-    while end < bytes.count, bytes[end] == UInt8(ascii: ".") { end = word(end + 1) }
-    return end
   }
 }
 
@@ -159,6 +130,12 @@ package struct QueryMeaning: Equatable {
 }
 
 extension Analyzer {
+  /// The relations and routines that the text names. Some parts are analysed twice, so a place may be listed twice.
+  var namedObjects: [Reference] {
+    let calls = routineReferences.sorted { $0.key < $1.key }.map { Reference(id: $1, location: $0, hasAlias: true) }
+    return (references + calls).filter { $0.location >= 0 }
+  }
+
   /// A table or view that FROM names, outside of the views that it reads.
   struct Reference {
     var id: ObjectID

@@ -77,7 +77,7 @@ extension Planner {
   /// A check or an index's expression with the types of its constants and its implicit casts written out. So it keeps
   /// its meaning when a column gets another type, or is refused, as in PostgreSQL.
   package func withExplicitTypes(_ text: String, over table: TableDefinition) -> String {
-    guard !text.contains("mysql.expression(") else { return text }
+    guard !StoredExpression(text, parse: parse).isMySQL else { return text }
     var standard = self
     for name in ["datestyle", "intervalstyle", "extra_float_digits"] { standard.session.settings[name] = nil }
     return DefinitionReader(names: standard.names, parse: standard.parse).condition(text, of: table, isPretty: false)?
@@ -96,7 +96,8 @@ extension Planner {
   package func conversionCheck(
     from old: TableDefinition, to new: TableDefinition, values: [String: String], by session: RecordedSession
   ) throws(SQLError) -> String {
-    let (analyzer, former, converted) = (Analyzer(planner: self, text: nil), Scope(parent: nil), Scope(parent: nil))
+    // With a text, the values are resolved as the client's own.
+    let (analyzer, former, converted) = (Analyzer(planner: self, text: ""), Scope(parent: nil), Scope(parent: nil))
     analyzer.clause = .check
     let id = analyzer.writes.addWritten(old, alias: nil, former)
     var tests: [TypedExpression] = []
@@ -111,7 +112,7 @@ extension Planner {
     }
     converted.items = [Scope.Item(name: new.name, columns: columns, visibleColumns: columns)]
     for check in new.checks {
-      let test = try analyzer.expressions.analyze(analyzer.parseExpression(check.expression), converted)
+      let test = try analyzer.analyze(stored: analyzer.parseExpression(check.expression), converted)
       tests.append(try analyzer.typing.coerceToBoolean(test, clause: "CHECK", at: -1))
     }
     return try storageText(of: .and(tests), analyzer.rangeTable, id, by: session)

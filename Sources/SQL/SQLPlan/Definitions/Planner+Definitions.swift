@@ -13,6 +13,9 @@ extension Planner {
   package func check(
     _ expression: Expression, table: String, columns: [ColumnDefinition], text: String
   ) throws(SQLError) -> CheckTranslation {
+    if let stored = expression.storedContent {
+      return try forStoredText.check(stored, table: table, columns: columns, text: "")
+    }
     let analyzer = Analyzer(planner: self, text: text)
     analyzer.clause = .check
     let scope = Scope(parent: nil)

@@ -34,9 +34,9 @@ extension Planner {
   private func resolvingLiterals(
     in original: String, _ analyze: (String, Analyzer) throws(SQLError) -> Void
   ) throws(SQLError) -> String {
-    var bytes = Array(try qualifyingCasts(in: original, analyze).utf8)
+    var bytes = Array(try qualifyingTypes(in: original, analyze).utf8)
     // The analyzer knows only the last location of equal literals, so each pass may uncover an earlier one.
-    for _ in 0..<bytes.count(where: { $0 == UInt8(ascii: "'") }) {
+    for _ in 0..<bytes.count(where: Self.isQuote) {
       let analyzer = Analyzer(planner: self, text: nil)
       analyzer.readLiterals = []
       try analyze(String(decoding: bytes, as: UTF8.self), analyzer)
@@ -44,13 +44,13 @@ extension Planner {
       let byLocation = Dictionary(grouping: analyzer.readLiterals ?? [], by: \.location)
       for (location, uses) in byLocation.sorted(by: { $0.key > $1.key }) where (0..<bytes.count).contains(location) {
         let texts = uses.map { storedText(of: $0, analyzer) }
-        let token = Array(ExpressionText.literal(uses[0].text).utf8)
         // A literal that is read as two different values stays as it is.
-        guard let text = texts[0], texts.allSatisfy({ $0 == text }), bytes[location...].starts(with: token) else {
+        guard let text = texts[0], texts.allSatisfy({ $0 == text }),
+          var end = end(ofLiteral: uses[0].text, in: bytes[location...])
+        else {
           continue
         }
         var replacement = ExpressionText.literal(text)
-        var end = location + token.count
         if let cast = markingCast(uses[0].type, analyzer), !bytes[end...].starts(with: cast.utf8) {
           replacement += cast
           let qualified = ("::public." + cast.dropFirst(2)).utf8
@@ -63,23 +63,51 @@ extension Planner {
     return String(decoding: bytes, as: UTF8.self)
   }
 
-  /// The text with the schemas of users' types in its casts. A name alone after `::` means a type of the schema `public`.
-  private func qualifyingCasts(
+  private static func isQuote(_ byte: UInt8) -> Bool { "'$".utf8.contains(byte) }
+
+  /// The end of the literal with which SQL starts, in any kind of quotes; nil if it has another value.
+  private func end(ofLiteral value: String, in sql: ArraySlice<UInt8>) -> Int? {
+    let usual = ExpressionText.literal(value).utf8
+    if sql.starts(with: usual) { return sql.startIndex + usual.count }
+    guard sql.prefix(3).contains(where: Self.isQuote) else { return nil }
+    return sql.indices.first { last in
+      guard Self.isQuote(sql[last]),
+        case .constant(.string(let found), _)? = try? StoredExpression(
+          String(decoding: sql[...last], as: UTF8.self), parse: parse
+        ).tree()
+      else { return false }
+      return found == value
+    }.map { $0 + 1 }
+  }
+
+  /// The text with users' types and collations in one spelling, and with the schemas that `StoredExpression` requires.
+  private func qualifyingTypes(
     in text: String, _ analyze: (String, Analyzer) throws(SQLError) -> Void
   ) throws(SQLError) -> String {
-    guard !image.types.isEmpty || !image.extensions.isEmpty else { return text }
+    guard !image.types.isEmpty || !image.extensions.isEmpty || !image.functions.isEmpty else { return text }
     let analyzer = Analyzer(planner: self, text: nil)
-    analyzer.readTypes = [:]
+    analyzer.resolvedNames = ResolvedNames()
     try analyze(text, analyzer)
-    var bytes = Array(text.utf8)
-    for (location, type) in (analyzer.readTypes ?? [:]).sorted(by: { $0.key > $1.key }) {
-      guard image.schema(named: type.schema)?.session == nil, (2..<bytes.count).contains(location),
-        bytes[location...].starts(with: quoteIdentifier(type.name).utf8),
-        type.schema != "public" || !bytes[(location - 2)...].starts(with: "::".utf8)
-      else { continue }
-      bytes.insert(contentsOf: (quoteIdentifier(type.schema) + ".").utf8, at: location)
+    var edit = TextEdit(text)
+    for (location, type) in analyzer.resolvedNames?.types ?? [:] where edit.spells(type.name, at: location) {
+      let isTemporary = image.schema(named: type.schema)?.session != nil
+      let isImplied =
+        isTemporary
+        ? image.schema(named: "public").flatMap { image.type(named: type.name, in: $0.id) } == nil
+        : type.schema == "public" && edit.bytes[..<location].suffix(2).elementsEqual("::".utf8)
+      let isShort = isImplied && edit.words(at: location).count == 1
+      edit.replace(
+        edit.name(at: location), with: (isShort ? "" : quoteIdentifier(type.schema) + ".") + quoteIdentifier(type.name))
     }
-    return String(decoding: bytes, as: UTF8.self)
+    for (keyword, collation) in analyzer.resolvedNames?.collations ?? [:] where keyword >= 0 {
+      let location = edit.skippingBlanks(from: keyword + "COLLATE".utf8.count)
+      guard edit.spells(collation.shownName, at: location), let schema = image.schemas[collation.schemaID],
+        edit.words(at: location).count > 1 || oldestCollation(named: collation.name)?.id != collation.id
+      else { continue }
+      let name = quoteIdentifier(schema.name) + "." + quoteIdentifier(collation.shownName)
+      edit.replace(keyword..<edit.name(at: location).upperBound, with: "COLLATE " + name)
+    }
+    return edit.result()
   }
 
   /// The cast that marks a literal which holds names; nil for other types.

@@ -69,7 +69,7 @@ package struct MySQLTable {
     guard let check = table.checks.first(where: { $0.name == name }), table.columnNumber(name) != nil else {
       return false
     }
-    return table.options[Self.checkOption(name)] == nil && check.expression.contains("mysql.expression(")
+    return table.options[Self.checkOption(name)] == nil && check.expression.hasPrefix("mysql.expression(")
   }
 
   /// The indexes of the columns in the order of `*`.

@@ -71,7 +71,8 @@ struct ArbiterInference {
     -> String
   {
     guard !wanted.contains(stored.storageExpression) else { return stored.storageExpression }
-    return (try? translated(analyzer.parseExpression(stored.expression), place)) ?? stored.storageExpression
+    return (try? translated(StoredExpression(stored.expression, parse: analyzer.planner.parse).enclosedTree(), place))
+      ?? stored.storageExpression
   }
 
   private func translated(_ expression: Expression, _ place: Planner.IndexPlace) throws(SQLError) -> String {

@@ -17,6 +17,8 @@ package struct Planner: Sendable {
   package var parse: Parse
   /// For plans that route rows by expressions.
   package var evaluate: Evaluate?
+  /// See `forStoredText`.
+  var readsStoredText = false
   /// Relations in the schema `VirtualRelation.given`, whose rows the executor has.
   var givenRelations: [String: [OutputColumn]] = [:]
   /// Set for the parts of a statement and for its main plan: see `PartsPlanner`.

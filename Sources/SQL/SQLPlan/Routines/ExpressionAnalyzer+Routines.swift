@@ -62,11 +62,10 @@ extension ExpressionAnalyzer {
   /// nil if the call means no routine of users.
   func routine(_ call: FunctionCall, _ scope: Scope, isProcedure: Bool = false) throws(SQLError) -> RoutineCall? {
     // The catalog's texts name users' functions with their schemas. No later function may take a built-in one's place there.
-    let isOfColumn = analyzer.text == nil && [.defaultValue, .generation, .check].contains(analyzer.clause)
     guard
       call.name.count > 1
         || analyzer.viewDepth == analyzer.variableDepth
-          && (!isOfColumn || catalog.functions(named: call.name[0]).isEmpty)
+          && (!analyzer.readsStoredText || catalog.functions(named: call.name[0]).isEmpty)
     else { return nil }
     let known = routines(named: call.name).filter(\.isRoutine)
     guard !known.isEmpty, !call.isStar, !call.isDistinct, call.over == nil, call.orderBy.isEmpty, call.filter == nil
@@ -116,10 +115,12 @@ extension ExpressionAnalyzer {
 
   func noteCall(of function: FunctionDefinition, at location: SourceLocation) {
     analyzer.dependencies.called.insert(function.id)
+    analyzer.noteName { $0.functions.insert(function.id) }
     if analyzer.viewDepth == analyzer.variableDepth, analyzer.clause != .defaultValue, function.kind != "cast" {
       analyzer.dependencies.routineSchemas.insert(function.schemaID)
     }
-    if analyzer.viewDepth == 0 { analyzer.routineReferences[location] = function.id }
+    // The check of a domain has locations of its own.
+    if analyzer.viewDepth == 0, analyzer.clause != .check { analyzer.routineReferences[location] = function.id }
   }
 
   private func notUnique(_ call: FunctionCall, _ types: [SQLType]) -> SQLError {

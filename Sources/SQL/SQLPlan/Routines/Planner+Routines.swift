@@ -174,19 +174,19 @@ extension Planner {
     guard !text.isEmpty else { return ("", [], []) }
     let text = try resolvingLiterals(inExpression: text, on: table, rows: rows)
     let (analyzer, scope) = (Analyzer(planner: self, text: nil), Scope(parent: nil))
-    analyzer.clause = .whereClause
-    for name in rows { _ = analyzer.writes.addWritten(table, alias: name, scope) }
+    (analyzer.clause, analyzer.resolvedNames) = (.whereClause, ResolvedNames())
+    let own = rows.map { analyzer.writes.addWritten(table, alias: $0, scope) }
     _ = try analyzer.typing.coerceToBoolean(
       analyzer.expressions.analyze(analyzer.parseExpression(text), scope), clause: "the condition", at: -1)
     guard analyzer.parameterTypes.isEmpty else { throw SQLError(.undefinedParameter, "there is no parameter $1") }
-    let read = Set(analyzer.dependencies.access.prefix(rows.count).flatMap(\.columns.keys))
-    let words = text.lowercased()
+    let read = StoredReferences(analyzer: analyzer, statement: StoredExpression.prefix + text, ownRows: own)
+      .ownAttributes
     let columns = table.columns.indices.filter { read.contains(table.attributeNumber(ofColumn: $0 + 1)) }.map {
       table.columns[$0].name
     }
     return (
       String(try replacingNames(in: "SELECT " + text, analyzer, qualifiedName).dropFirst("SELECT ".count)),
-      columns.filter { words.contains($0.lowercased()) },
+      columns,
       analyzer.dependencies.called.union(analyzer.references.map(\.id)).sorted()
     )
   }

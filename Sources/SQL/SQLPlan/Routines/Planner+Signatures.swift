@@ -76,24 +76,4 @@ extension Planner {
     }
     try checkResult(columns, of: function)
   }
-
-  /// Throws 2BP01 if a default, generated column, check or index calls one of the functions.
-  package func checkUnusedByTables(_ ids: [ObjectID]) throws(SQLError) {
-    // Any text may need a cast.
-    let names = ids.compactMap { image.functions[$0] }.map { $0.kind == "cast" ? "" : $0.shownName }
-    for table in image.tables.values where image.schemas[table.schemaID] != nil {
-      let indexed = image.indexes(of: table.id).flatMap {
-        $0.parts.map(\.expression?.expression) + [$0.options.condition?.expression]
-      }
-      for case let text? in table.columns.map(\.defaultExpression) + table.checks.map(\.expression) + indexed
-      where names.contains(where: { $0.isEmpty || text.contains($0) }) {
-        guard let needed = try? condition("(\(text)) IS NULL", on: table, rows: [table.name]).dependencies,
-          needed.contains(where: ids.contains)
-        else { continue }
-        throw SQLError(
-          .dependentObjectsStillExist, "cannot drop or rename a function that table \(table.name) calls",
-          detail: "It has \(text).", hint: "Drop that default, column, check or index first.")
-      }
-    }
-  }
 }

@@ -69,6 +69,13 @@ extension Planner {
     return names.lazy.compactMap { name in TextCollation.all.first { $0.locale?.lowercased() == name } }.first
   }
 
+  /// The collation that a stored text means by a name without a schema.
+  func oldestCollation(named stored: String) -> FunctionDefinition? {
+    image.functions(named: stored).filter { $0.collation != nil && image.schemas[$0.schemaID] != nil }.min {
+      $0.id < $1.id
+    }
+  }
+
   /// The collation that COLLATE names.
   package func collation(_ name: QualifiedName) throws(SQLError) -> TextCollation {
     try Analyzer(planner: self, text: nil).expressions.collation(name)
@@ -84,19 +91,19 @@ extension FunctionDefinition {
 }
 
 extension ExpressionAnalyzer {
-  func collation(_ name: QualifiedName) throws(SQLError) -> TextCollation {
+  func collation(_ name: QualifiedName, at location: SourceLocation = -1) throws(SQLError) -> TextCollation {
     let last = name.last ?? ""
     if isBuiltIn(name), let known = try? TextCollation(named: last) { return planner.image.available(known) }
     let stored = FunctionDefinition.collationPrefix + last
     var known = routines(named: name.dropLast() + [stored])
-    // The catalog's texts do not name its schema.
-    if name.count == 1, analyzer.text == nil {
-      known += planner.image.functions(named: stored).filter { planner.image.schemas[$0.schemaID] != nil }
+    if name.count == 1, analyzer.readsStoredText || known.isEmpty && analyzer.text == nil {
+      known = planner.oldestCollation(named: stored).map { [$0] } ?? []
     }
     guard let own = known.first(where: { $0.collation != nil }), let collation = own.collation else {
       return try TextCollation(named: last)
     }
     noteCall(of: own, at: -1)
+    analyzer.noteName { $0.collations[location] = own }
     return collation
   }
 }

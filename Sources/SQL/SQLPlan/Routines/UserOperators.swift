@@ -92,9 +92,7 @@ extension ExpressionAnalyzer {
     -> TypedExpression?
   {
     // The catalog's texts name them with their schemas.
-    let isOfColumn = analyzer.text == nil && [.defaultValue, .generation, .check].contains(analyzer.clause)
-    let isSearched =
-      analyzer.viewDepth == analyzer.variableDepth && !isOfColumn && !planner.session.ignoresUserOperators
+    let isSearched = !analyzer.readsStoredText && !planner.session.ignoresUserOperators
     guard mysql == nil, name.count > 1 || isSearched else { return nil }
     let symbol = name.last == "!=" ? "<>" : name.last ?? ""
     let known = routines(named: name.dropLast() + [symbol]).filter {

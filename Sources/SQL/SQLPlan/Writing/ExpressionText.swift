@@ -14,7 +14,8 @@ enum ExpressionText {
     case .parameter(let number, _): return "$\(number)"
     case .cast(let value, let type, _): return try cast(value, type)
     case .binary(let name, let left, let right, _):
-      let symbol = name.count == 1 ? name[0] : "OPERATOR(\(name.joined(separator: ".")))"
+      let symbol =
+        name.count == 1 ? name[0] : "OPERATOR(\(quoteIdentifier(name[name.count - 2])).\(name[name.count - 1]))"
       guard let left else { return "(\(symbol) \(try text(right)))" }
       return "(\(try text(left)) \(symbol) \(try text(right)))"
     case .quantified(let name, let isAll, let left, let right, _):
@@ -132,7 +133,12 @@ enum ExpressionText {
       throw SQLError(.featureNotSupported, "an aggregate in this place is not supported")
     }
     let name = call.name.map(quoteIdentifier).joined(separator: ".")
-    return "\(name)(\(try list(call.arguments)))"
+    let arguments = try call.arguments.enumerated().map { (place, argument) throws(SQLError) in
+      let variadic = call.isVariadic && place == call.arguments.count - 1 ? "VARIADIC " : ""
+      let label = call.argumentNames[place].map { quoteIdentifier($0) + " => " } ?? ""
+      return variadic + label + (try text(argument))
+    }
+    return "\(name)(\(arguments.joined(separator: ", ")))"
   }
 
   private static func caseWhen(

@@ -66,8 +66,6 @@ SELECT pubname, tablename, attnames, rowfilter FROM pg_publication_tables;
 --> some_rows | item | {id,name} | (id > 10)
 ALTER TABLE item RENAME COLUMN name TO title;
 --> ALTER TABLE
--- differs: a publication keeps the names of its columns
---< ERROR 2BP01: cannot drop or rename column name because publication some_rows on table item depends on it
 DROP TABLE item;
 --> DROP TABLE
 SELECT count(*) FROM pg_publication_rel;

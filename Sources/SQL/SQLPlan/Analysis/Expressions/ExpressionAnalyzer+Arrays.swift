@@ -93,6 +93,7 @@ extension ExpressionAnalyzer {
     var rest = steps[...]
     while let first = rest.first {
       if case .field(let name) = first {
+        analyzer.noteName { $0.fields.append((result.type.withoutDomain.oid, name)) }
         result = try typing.field(name, of: result, at: location)
         rest.removeFirst()
       } else {

@@ -7,18 +7,18 @@ extension ExpressionAnalyzer {
   func tableColumn(
     _ name: QualifiedName, _ scope: Scope, at location: SourceLocation
   ) throws(SQLError) -> Scope.Column {
+    let column: Scope.Column
     switch name.count {
-    case 1: return try analyzer.requireReading([unqualified(name[0], scope, at: location)])[0]
+    case 1: column = try unqualified(name[0], scope, at: location)
     case 2...4:
       let (last, schema) = (name.count - 1, name.dropLast(2).last)
-      return try analyzer.requireReading([
-        qualified(name[last], relation: name[last - 1], schema: schema, scope, at: location)
-      ])[
-        0]
+      column = try qualified(name[last], relation: name[last - 1], schema: schema, scope, at: location)
     default:
       throw failure(
         .syntaxError, "improper qualified name (too many dotted names): \(name.joined(separator: "."))", at: location)
     }
+    analyzer.noteName { $0.columns[location] = column }
+    return analyzer.requireReading([column])[0]
   }
 
   private func unqualified(
@@ -45,6 +45,7 @@ extension ExpressionAnalyzer {
       level = current.parent
     }
     if mysql == nil, let item = item(name, schema: nil, scope) {
+      analyzer.noteRow(item, at: location)
       return Scope.Column(name: name, expression: try wholeRow(item))
     }
     throw noColumn(name, relation: nil, scope, at: location)
@@ -75,6 +76,7 @@ extension ExpressionAnalyzer {
     {
       throw failure(SQLState(rawValue: "42P09"), "table reference \"\(relation)\" is ambiguous", at: location)
     }
+    analyzer.noteRow(item, at: location)
     let found = item.columns.filter { isSameName($0.name, name) }
     if found.count > 1 {
       throw failure(.ambiguousColumn, "column reference \"\(name)\" is ambiguous", at: location)
@@ -165,6 +167,7 @@ extension ExpressionAnalyzer {
       }
       throw missingRelation(name.joined(separator: "."), relation, scope, at: location)
     }
+    analyzer.noteRow(item, at: location)
     return item
   }
 }

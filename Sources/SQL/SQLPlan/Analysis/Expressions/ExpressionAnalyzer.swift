@@ -10,9 +10,7 @@ struct ExpressionAnalyzer: AnalyzerPart {
   /// Resolves an expression in a scope.
   func analyze(_ expression: Expression, _ scope: Scope) throws(SQLError) -> TypedExpression {
     if mysql != nil, let value = try mysqlExpression(expression, scope) { return value }
-    if case .function(let call) = expression, call.name == Expression.storedMarker {
-      return try inStoredText { () throws(SQLError) in try analyze(call.arguments[0], scope) }
-    }
+    if let stored = expression.storedContent { return try analyzer.analyze(stored: stored, scope) }
     return try typing.collated(resolve(expression, scope))
   }
 
@@ -370,7 +368,8 @@ struct ExpressionAnalyzer: AnalyzerPart {
   ) throws(SQLError) -> TypedExpression {
     let operand = try typing.resolveUnknown(analyze(value, scope))
     do {
-      return .collate(operand, try operand.type.collated(by: self.collation(collation)).collation ?? .standard)
+      return .collate(
+        operand, try operand.type.collated(by: self.collation(collation, at: location)).collation ?? .standard)
     } catch {
       throw error.at(position(location))
     }

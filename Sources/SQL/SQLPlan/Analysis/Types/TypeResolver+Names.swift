@@ -54,8 +54,10 @@ extension TypeResolver {
       return nil
     }
     let isBuiltIn = SQLType.named(last)?.isOfExtension == false
-    // Stored expressions leave out the schema `public`.
-    let path = analyzer.effectiveSearchPath + (analyzer.text == nil || analyzer.viewDepth > 0 ? ["public"] : [])
+    // Stored texts leave out the schema `public`. The search path finds temporary types, and those of earlier versions' texts.
+    let path =
+      (analyzer.readsStoredText ? ["pg_catalog", "public"] : []) + analyzer.effectiveSearchPath
+      + (analyzer.text == nil ? ["public"] : [])
     for schema in name.name.count > 1 ? [name.name[name.name.count - 2]] : path {
       if schema == "pg_catalog", isBuiltIn { return nil }
       guard var found = userType(last, in: schema) else { continue }
@@ -63,7 +65,7 @@ extension TypeResolver {
       guard name.modifiers.isEmpty || found.isOfExtension else {
         throw failure(.syntaxError, "type modifier is not allowed for type \"\(last)\"", at: name.location)
       }
-      if name.name.count == 1, analyzer.viewDepth == 0 { analyzer.readTypes?[name.location] = (schema, last) }
+      analyzer.noteName { $0.types[name.location] = (schema, last) }
       return name.arrayDimensions > 0 ? found.arrayType : found
     }
     return nil

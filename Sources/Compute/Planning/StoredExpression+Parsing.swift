@@ -1,0 +1,15 @@
+import MySQLParser
+import SQLParser
+import SQLPlan
+import SQLTypes
+
+/// What needs the parsers, which the planner does not know.
+extension StoredExpression {
+  package init(_ text: String) { self.init(text) { (sql) throws(SQLError) in try SQLParser.parse(sql) } }
+
+  /// The text with a column's new name, also in the source that MySQL's dialect shows.
+  package func renaming(_ column: String, to newName: String) -> String {
+    let text = replacing(column, with: newName)
+    return isMySQL ? MySQLScript.renaming(column, to: newName.quoted(with: "\""), inSourceOf: text) : text
+  }
+}

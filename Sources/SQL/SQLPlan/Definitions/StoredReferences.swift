@@ -1,0 +1,162 @@
+import Metadata
+import SQLTree
+import SQLTypes
+
+/// What the analyzer has found for the names of a text, outside of the views and functions that the text uses.
+struct ResolvedNames {
+  var columns: [SourceLocation: Scope.Column] = [:]
+  /// The entries of the range table that qualify a column, or stand for a whole row.
+  var rows: [SourceLocation: Int] = [:]
+  /// Users' types.
+  var types: [SourceLocation: (schema: String, name: String)] = [:]
+  /// Users' collations, by the location of the word COLLATE.
+  var collations: [SourceLocation: FunctionDefinition] = [:]
+  /// Users' functions, operators, casts and collations.
+  var functions: Set<ObjectID> = []
+  var fields: [(type: UInt32, name: String)] = []
+  /// The number of columns in USING and NATURAL joins.
+  var joinColumnCount = 0
+}
+
+extension Analyzer {
+  /// Adds to `resolvedNames`, if the caller wants them. The checks of domains have locations of their own.
+  func noteName(_ change: (inout ResolvedNames) -> Void) {
+    if resolvedNames != nil, viewDepth == 0, clause != .check { change(&resolvedNames!) }
+  }
+
+  func noteRow(_ item: Scope.Item, at location: SourceLocation) {
+    noteName { if case .column(let id, _, _)? = item.columns.first?.expression { $0.rows[location] = id } }
+  }
+}
+
+/// The columns, relations, functions, types and fields that a stored expression or a view's query uses.
+package struct StoredReferences {
+  /// The column that a name stands for. Table and attribute are 0 for a value that a subquery computes.
+  private struct Origin: Equatable {
+    var table: UInt32
+    var attribute: Int
+    /// Whether it belongs to the row that the expression is about.
+    var isOwn: Bool
+  }
+
+  let analyzer: Analyzer
+  /// The text to which locations refer.
+  let statement: String
+  /// The entries of the range table for the rows that the expression is about.
+  let ownRows: [Int]
+
+  private var names: ResolvedNames { analyzer.resolvedNames ?? ResolvedNames() }
+  private var image: Image { analyzer.planner.image }
+
+  /// The functions that it calls, and the types that it names.
+  package var objects: Set<ObjectID> {
+    let types = names.types.values.compactMap { type in
+      image.schema(named: type.schema).flatMap { image.type(named: type.name, in: $0.id)?.id }
+    }
+    return names.functions.union(types)
+  }
+
+  /// Whether it selects a field of a composite type.
+  package func selects(_ field: String, of type: ObjectID) -> Bool {
+    names.fields.contains { $0.type == type.rawValue && $0.name == field }
+  }
+
+  /// The attribute numbers of the columns that it names in its own rows.
+  var ownAttributes: Set<Int> { Set(origins.filter(\.isOwn).map(\.attribute)) }
+
+  /// Whether each name stands for the same column in both texts.
+  package func hasColumns(of other: StoredReferences) -> Bool {
+    origins == other.origins && names.joinColumnCount == other.names.joinColumnCount
+  }
+
+  private var origins: [Origin] { names.columns.sorted { $0.key < $1.key }.map { origin(of: $0.value) } }
+
+  private func origin(of column: Scope.Column) -> Origin {
+    var origin = Origin(table: column.tableOID, attribute: column.columnNumber, isOwn: false)
+    guard case .column(let relation, let index, _) = column.expression else { return origin }
+    origin.isOwn = ownRows.contains(relation)
+    // A view, and a table with child tables, are subqueries by now.
+    if let oid = analyzer.relations[relation] {
+      let table = image.tables[ObjectID(rawValue: oid)].flatMap { $0.columns.indices.contains(index) ? $0 : nil }
+      (origin.table, origin.attribute) = (oid, table?.attributeNumber(ofColumn: index + 1) ?? index + 1)
+    }
+    return origin
+  }
+
+  /// The expression with the names that its columns, relations and functions have in a later catalog.
+  ///
+  /// - Parameters:
+  ///   - rows: the later names of its own rows.
+  ///   - qualifiesColumns: whether columns get their tables' names, so that no other column can hide them.
+  package func text(in later: Planner, rows: [String], qualifiesColumns: Bool) -> String {
+    var edit = TextEdit(statement)
+    func name(ofRow relation: Int) -> String {
+      let own = ownRows.firstIndex(of: relation).map { rows[$0] }
+      return quoteIdentifier(own ?? analyzer.aliases[relation] ?? analyzer.rangeTable[relation].name)
+    }
+    for (location, relation) in names.rows where location >= 0 {
+      let words = edit.words(at: location)
+      let isRenamed =
+        ownRows.firstIndex(of: relation).map { rows[$0] != analyzer.aliases[relation] }
+        ?? (words.count > 2 && analyzer.relations[relation].flatMap { newName(ObjectID(rawValue: $0), later) } != nil)
+      if isRenamed { edit.replace(location..<words[max(0, words.count - 2)].upperBound, with: name(ofRow: relation)) }
+    }
+    for (location, column) in names.columns where location >= 0 {
+      guard case .column(let relation, _, _) = column.expression, let word = edit.words(at: location).last else {
+        continue
+      }
+      let new = newName(of: column, in: later.image)
+      if qualifiesColumns, names.rows[location] == nil {
+        edit.replace(word, with: name(ofRow: relation) + "." + quoteIdentifier(new))
+      } else if new != column.name {
+        edit.replace(word, with: quoteIdentifier(new))
+      }
+    }
+    for reference in analyzer.namedObjects {
+      guard var new = newName(reference.id, later) else { continue }
+      if !reference.hasAlias, let old = image.relation(reference.id) { new += " AS " + quoteIdentifier(old.name) }
+      edit.replace(edit.name(at: reference.location), with: new)
+    }
+    return edit.result(from: StoredExpression.prefix.utf8.count)
+  }
+
+  /// nil if the relation or function has kept its name.
+  private func newName(_ id: ObjectID, _ later: Planner) -> String? {
+    let reference = Analyzer.Reference(id: id, location: -1, hasAlias: true)
+    let (old, new) = (analyzer.planner.qualifiedName(reference), later.qualifiedName(reference))
+    return old == new ? nil : new
+  }
+
+  private func newName(of column: Scope.Column, in later: Image) -> String {
+    let origin = origin(of: column)
+    func name(in image: Image) -> String? {
+      guard origin.attribute > 0, let table = image.tables[ObjectID(rawValue: origin.table)] else { return nil }
+      return table.column(ofAttribute: origin.attribute).map { table.columns[$0 - 1].name }
+    }
+    // An alias stays.
+    return name(in: image) == column.name ? name(in: later) ?? column.name : column.name
+  }
+}
+
+extension Planner {
+  /// Resolves an expression of the catalog; nil if it does not fit the catalog.
+  ///
+  /// - Parameter rows: the names by which it may know rows of the table.
+  package func references(of text: String, on table: TableDefinition, rows: [String]) -> StoredReferences? {
+    let (analyzer, scope) = (Analyzer(planner: forStoredText, text: nil), Scope(parent: nil))
+    (analyzer.clause, analyzer.resolvedNames) = (.whereClause, ResolvedNames())
+    let own = rows.map { analyzer.writes.addWritten(table, alias: $0, scope) }
+    guard (try? analyzer.expressions.analyze(analyzer.parseExpression(text), scope)) != nil else { return nil }
+    return StoredReferences(analyzer: analyzer, statement: StoredExpression.prefix + text, ownRows: own)
+  }
+
+  /// The same for a view.
+  package func references(of view: ViewDefinition) -> StoredReferences? {
+    let analyzer = Analyzer(planner: forStoredText, text: nil)
+    analyzer.resolvedNames = ResolvedNames()
+    guard case .select(let select)? = try? parse(view.query).first?.statement,
+      (try? analyzer.analyzeQuery(select, parent: Scope(parent: nil))) != nil
+    else { return nil }
+    return StoredReferences(analyzer: analyzer, statement: view.query, ownRows: [])
+  }
+}
