@@ -327,7 +327,7 @@ let package = Package(
         target(
           "Planning",
           [
-            "Cursors", "EventLoop", "KeyConstraints", "LocalSQL", "Metadata", "MetadataDecisions", "MySQLParser",
+            "Cursors", "EventLoop", "KeyConstraints", "LocalSQL", "Metadata", "MySQLParser",
             "PlanAdmission", "PreparedStatements", "SQLParser", "SQLPlan", "SQLTree", "SQLTypes", "SessionCore",
             "SessionModel", "Settings", "TransactionSteps",
           ]),
@@ -408,8 +408,8 @@ let package = Package(
           "ChangeStreams",
           [
             "Coordination", "EventLoop", "Execution", "Metadata", "MetadataClient", "MetadataWire", "OperationsWire",
-            "PostgresWire", "PreparedStatements", "ProtocolStorage", "RPC", "RowStreams", "SQLTypes", "SessionCore",
-            "SessionModel", "StorageEngine", "StorageWire", "StreamFormats", "TransactionSteps",
+            "PostgresWire", "PreparedStatements", "ProtocolStorage", "RPC", "RowStreams", "SQLPlan", "SQLTypes",
+            "SessionCore", "SessionModel", "StorageEngine", "StorageWire", "StreamFormats", "TransactionSteps",
           ], optimizedForSize),
         target(
           "PostgresSessions",

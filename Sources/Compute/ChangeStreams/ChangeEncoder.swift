@@ -14,6 +14,8 @@ final class ChangeEncoder {
   fileprivate struct Shape {
     /// The definition that its rows have in the log.
     var written: TableDefinition
+    /// The same with the names that the filters use. The transaction may have renamed columns after it wrote the rows.
+    var filtered: TableDefinition
     var relation: LogicalMessage
     var targetID: UInt32
     /// For each column that is sent: its attribute number in `written`.
@@ -75,8 +77,8 @@ final class ChangeEncoder {
     var (old, new) = (change.old, change.new)
     // A row that enters or leaves the filter is inserted or deleted.
     if !filters.contains("") {
-      if let row = old, try await !filter.admits(row, of: shape.written, filters) { old = nil }
-      if let row = new, try await !filter.admits(row, of: shape.written, filters) { new = nil }
+      if let row = old, try await !filter.admits(row, of: shape.filtered, filters) { old = nil }
+      if let row = new, try await !filter.admits(row, of: shape.filtered, filters) { new = nil }
     }
     guard let old else {
       return try new.map { (row) throws(SQLError) in .insert(shape.targetID, try values(row, shape)) }
@@ -178,8 +180,15 @@ final class ChangeEncoder {
     let relation = LogicalMessage.relation(
       target.id.rawValue, schema: image.schemas[target.schemaID]?.name ?? "", name: target.name,
       identity: identity.letter.utf8.first ?? 0, named)
+    var filtered = written
+    filtered.name = target.name
+    for place in written.columns.indices {
+      let position = leaf.column(ofAttribute: written.attributeNumber(ofColumn: place + 1))
+      filtered.columns[place].name = position.map { leaf.columns[$0 - 1].name } ?? "_kunlog_dropped_\(place)"
+    }
     return Shape(
-      written: written, relation: relation, targetID: target.id.rawValue, columns: columns, sendsWholeRows: key == nil,
+      written: written, filtered: filtered, relation: relation, targetID: target.id.rawValue, columns: columns,
+      sendsWholeRows: key == nil,
       filters: filters)
   }
 }

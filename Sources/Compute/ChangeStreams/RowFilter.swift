@@ -2,6 +2,7 @@ import EventLoop
 import Execution
 import Metadata
 import PreparedStatements
+import SQLPlan
 import SQLTypes
 
 /// Evaluates the WHERE clauses of publications, as queries of the stream's session.
@@ -34,7 +35,8 @@ final class RowFilter {
     }
     let statement = try await session.parse(
       "SELECT 1 FROM (SELECT \(columns.joined(separator: ", "))) \(table.name.quoted(with: "\"")) WHERE "
-        + filters.map { "(\($0))" }.joined(separator: " OR "), parameterTypes: table.columns.map(\.type.oid))
+        + filters.map(StoredExpression.enclosed).joined(separator: " OR "),
+      parameterTypes: table.columns.map(\.type.oid))
     statements[table.id] = (table, filters, statement)
     return statement
   }

@@ -120,7 +120,7 @@ extension Interpreter {
         id: armed.id, schemaID: armed.id, name: "WHEN", ownerID: armed.id,
         arguments: ["new", "old"].map { .init(name: $0, type: .record) }, result: .bool,
         volatility: armed.conditionMayRead || !armed.trigger.kind.contains(.row) ? .stable : .volatile,
-        body: "SELECT " + armed.trigger.condition)
+        body: "SELECT " + StoredExpression.enclosed(armed.trigger.condition))
     }
   }
 }

@@ -22,9 +22,11 @@ package enum CatalogFunctions {
       throw SQLError(.internalError, "unknown catalog function \(name)")
     }
     let value = try implementation(catalog, arguments)
-    let isSQL = ["expr", "constraintdef", "indexdef", "viewdef", "triggerdef", "ruledef", "function_arguments"]
-      .contains(
-        name.dropFirst("pg_catalog_get_".count))
+    let isSQL = [
+      "expr", "constraintdef", "indexdef", "viewdef", "triggerdef", "ruledef", "partkeydef", "function_arguments",
+    ]
+    .contains(
+      name.dropFirst("pg_catalog_get_".count))
     return isSQL ? text(value.textValue.map(DefinitionText(catalog).withQualifiedTypes)) : value
   }
 
