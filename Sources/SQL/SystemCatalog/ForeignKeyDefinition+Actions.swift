@@ -12,14 +12,4 @@ extension ForeignKeyDefinition.Action {
     case .setDefault: "d"
     }
   }
-
-  var words: String {
-    switch self {
-    case .noAction: "NO ACTION"
-    case .restrict: "RESTRICT"
-    case .cascade: "CASCADE"
-    case .setNull: "SET NULL"
-    case .setDefault: "SET DEFAULT"
-    }
-  }
 }

@@ -30,6 +30,19 @@ package struct ForeignKeyDefinition: Sendable, Hashable {
   }
 }
 
+extension ForeignKeyDefinition.Action {
+  /// As SQL writes it.
+  package var words: String {
+    switch self {
+    case .noAction: "NO ACTION"
+    case .restrict: "RESTRICT"
+    case .cascade: "CASCADE"
+    case .setNull: "SET NULL"
+    case .setDefault: "SET DEFAULT"
+    }
+  }
+}
+
 /// The options of a foreign key that are the same in statements and in the catalog.
 package struct ForeignKeyOptions: Sendable, Hashable {
   package var onUpdate = ForeignKeyDefinition.Action.noAction

@@ -72,7 +72,7 @@ package struct EpochTable: Sendable, Hashable, ImagePart {
     return [.of(events.map { .node($0) })]
   }
 
-  var treeNode: ImageNode {
+  package var treeNode: ImageNode {
     .folder {
       unretired.map { epoch in
         let fence = fences[epoch.number].map { ", fenced: \($0)" } ?? ""

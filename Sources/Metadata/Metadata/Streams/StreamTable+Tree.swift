@@ -2,7 +2,7 @@ import SQLTypes
 
 // Slots and imports in the image's tree.
 extension StreamTable {
-  var treeNode: ImageNode {
+  package var treeNode: ImageNode {
     .folder {
       [
         ImageEntry("slots", .folder { sortedSlots.map { ImageEntry($0.name, .text($0.text)) } }),

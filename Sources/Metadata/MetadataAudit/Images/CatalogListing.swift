@@ -132,10 +132,12 @@ extension Image {
   /// One table; nil if there is none with that name (or id).
   package func tableDetails(_ reference: ObjectReference) -> TableDetails? {
     guard let table = table(reference) else { return nil }
+    let describer = Describer(self)
+    let owned = sequences.values.filter { $0.ownerTableID == table.id }.sorted { $0.id < $1.id }
     return TableDetails(
-      table: describe(table), indexes: indexes(of: table.id).map(describe),
-      sequences: sequences.values.filter { $0.ownerTableID == table.id }.sorted { $0.id < $1.id }.map(describe),
-      partitions: partitions(of: table.id).map(describe),
+      table: describer.describe(.table(table)), indexes: indexes(of: table.id).map { describer.describe(.index($0)) },
+      sequences: owned.map { describer.describe(.sequence($0)) },
+      partitions: partitions(of: table.id).map { describer.describe(.table($0)) },
       tablets: leaves(of: table.id).flatMap { pieces(of: $0.id) }.map(summary), changedAt: versions[table.id] ?? 0)
   }
 

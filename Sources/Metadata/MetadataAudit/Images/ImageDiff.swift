@@ -54,7 +54,7 @@ package struct ImageDiff: Sendable, Equatable, Codable {
   package var added: [ObjectDescription] = []
   package var removed: [ObjectDescription] = []
   package var changed: [ObjectChange] = []
-  /// Changes outside these objects: functions, transactions, and ended operations.
+  /// Changes by their paths: transactions, ended operations, and the functions among the objects.
   package var places: [ImagePlaces.Change] = []
   /// The statements that have changed definitions meanwhile; nil: they were not read.
   package var statements: [StatedChange]?
@@ -64,73 +64,67 @@ package struct ImageDiff: Sendable, Equatable, Codable {
     from = before.index
     to = after.index
     compareCluster(before, after)
-    compare(before, after, \.nodes, Image.describe)
-    compare(before, after, \.shards, Image.describe)
-    let beside = Self.beside(before, after)
-    compare(before, after, \.databases, beside: beside, Image.describe)
-    compare(before, after, \.schemas, beside: beside, Image.describe)
-    compare(before, after, \.roles, beside: beside, Image.describe)
-    compare(before, after, \.tables, beside: beside, Image.describe)
-    compare(before, after, \.indexes, Image.describe)
-    compare(before, after, \.sequences, beside: beside, Image.describe)
-    compare(before, after, \.views, beside: beside, Image.describe)
-    compare(before, after, \.types, beside: beside, Image.describe)
-    compare(before, after, \.extensions, Image.describe)
-    for parent in beside.sorted() {
-      let (old, new) = (before.attachments[parent] ?? [], after.attachments[parent] ?? [])
-      for id in Set((old + new).map(\.id)).sorted() {
-        step(old.first { $0.id == id }.flatMap(before.describe), new.first { $0.id == id }.flatMap(after.describe))
-      }
+    compare(before, after, \.nodes) { $0.describe($1) }
+    compare(before, after, \.shards) { $0.describe($1) }
+    compareCatalog(before, after)
+    compare(before, after, \.tablets) { $0.describe($1) }
+    compare(before, after, \.migrations.open) { $0.describe($1) }
+    for kind in [ObjectKind.slot, .import] where before.streams != after.streams {
+      let (old, new) = (before.descriptions(kind), after.descriptions(kind))
+      for id in Set((old + new).map(\.id)).sorted() { step(old.first { $0.id == id }, new.first { $0.id == id }) }
     }
-    compare(before, after, \.tablets, Image.describe)
-    compare(before, after, \.migrations.open, Image.describe)
-    places = ImagePlaces.changes(from: before, to: after)
+    places += ImagePlaces.changes(from: ImagePlaces.operations(before), to: ImagePlaces.operations(after))
   }
 
   package var isEmpty: Bool { added.isEmpty && removed.isEmpty && changed.isEmpty && places.isEmpty }
 
-  /// Objects with changes outside their definitions: privileges, memberships, the query of a materialized view.
-  private static func beside(_ before: Image, _ after: Image) -> Set<ObjectID> {
-    func differing<Value: Equatable>(_ map: KeyPath<Image, PersistentMap<ObjectID, Value>>) -> Set<ObjectID> {
-      let (old, new) = (before[keyPath: map], after[keyPath: map])
-      return Set(new.compactMap { old[$0.key] == $0.value ? nil : $0.key })
-        .union(old.compactMap { new[$0.key] == nil ? $0.key : nil })
-    }
-    return differing(\.grants).union(differing(\.memberships)).union(differing(\.materializedViews)).union(
-      differing(\.comments)
-    ).union(differing(\.attachments))
+  private mutating func compareCluster(_ before: Image, _ after: Image) {
+    let (old, new) = (Describer(before), Describer(after))
+    step(before.descriptions(.cluster).first, after.descriptions(.cluster).first)
+    for name in before.settings.keys(differingIn: after.settings) { step(old.describeSetting(name), new.describeSetting(name)) }
+    for name in before.notes.keys(differingIn: after.notes) { step(old.describeTopic(name), new.describeTopic(name)) }
   }
 
-  private mutating func compareCluster(_ before: Image, _ after: Image) {
-    let old = before.descriptions(.cluster).first
-    let new = after.descriptions(.cluster).first
-    if let old, let new {
-      change(old, new)
-    } else if let new {
-      added.append(new)
-    } else if let old {
-      removed.append(old)
+  /// Describes only the objects of which a part differs.
+  private mutating func compareCatalog(_ before: Image, _ after: Image) {
+    func differing<Value>(_ map: KeyPath<Image, PersistentMap<ObjectID, Value>>) -> [ObjectID] {
+      before[keyPath: map].keys(differingIn: after[keyPath: map])
     }
-    for name in Set(before.settings.keys).union(after.settings.keys).sorted() {
-      step(
-        before.settings[name] == nil ? nil : before.describeSetting(name),
-        after.settings[name] == nil ? nil : after.describeSetting(name))
+    let parents = differing(\.attachments)
+    var ids = Set(
+      [
+        differing(\.databases), differing(\.schemas), differing(\.roles), differing(\.tables), differing(\.indexes),
+        differing(\.sequences), differing(\.views), differing(\.functions), differing(\.types), differing(\.extensions),
+        differing(\.materializedViews), differing(\.memberships), differing(\.grants), differing(\.comments), parents,
+      ].joined())
+    for parent in parents {
+      for attachment in Set(before.attachments[parent] ?? []).symmetricDifference(after.attachments[parent] ?? []) {
+        ids.formUnion(attachment.membership == nil ? [attachment.id] : attachment.dependencies)
+      }
     }
-    for name in Set(before.notes.keys).union(after.notes.keys).sorted() {
-      step(before.describeTopic(name), after.describeTopic(name))
+    func objects(in image: Image) -> [ObjectID: CatalogObject] {
+      let attached = image.attachments.values.joined().filter { ids.contains($0.id) }.compactMap(CatalogObject.init)
+      let all = ids.compactMap { CatalogObject.unattached($0, in: image) } + attached
+      return Dictionary(all.map { ($0.id, $0) }) { first, _ in first }
+    }
+    let (old, new) = (objects(in: before), objects(in: after))
+    let kinds: [ObjectKind] = [.database, .schema, .role, .table, .index, .sequence, .view, .type, .extension]
+    let ranked = old.merging(new) { $1 }.map { (kinds.firstIndex(of: $1.kind) ?? kinds.count, $0) }
+    for (_, id) in ranked.sorted(by: <) {
+      step(old[id].map(Describer(before).describe), new[id].map(Describer(after).describe))
+      places += ImagePlaces.changes(from: ImagePlaces.values(ofFunction: id, before), to: ImagePlaces.values(ofFunction: id, after))
     }
   }
 
   /// Compares the objects of a kind; equal ones are not described.
-  private mutating func compare<Key: Comparable, Value: Equatable>(
-    _ before: Image, _ after: Image, _ map: KeyPath<Image, PersistentMap<Key, Value>>, beside: Set<Key> = [],
-    _ describe: (Image) -> (Value) -> ObjectDescription
+  private mutating func compare<Key: Comparable, Value>(
+    _ before: Image, _ after: Image, _ map: KeyPath<Image, PersistentMap<Key, Value>>,
+    _ describe: (Describer, Value) -> ObjectDescription
   ) {
     let (old, new) = (before[keyPath: map], after[keyPath: map])
-    var keys = new.compactMap { old[$0.key] == $0.value ? nil : $0.key }
-    keys += old.compactMap { new[$0.key] == nil ? $0.key : nil }
-    keys += beside.filter { old[$0] != nil && old[$0] == new[$0] }
-    for key in keys.sorted() { step(old[key].map(describe(before)), new[key].map(describe(after))) }
+    for key in old.keys(differingIn: new) {
+      step(old[key].map { describe(Describer(before), $0) }, new[key].map { describe(Describer(after), $0) })
+    }
   }
 
   private mutating func step(_ old: ObjectDescription?, _ new: ObjectDescription?) {
@@ -160,14 +154,16 @@ package struct ImageDiff: Sendable, Equatable, Codable {
   package var text: String {
     var lines = ["from index \(from) to index \(to)"]
     if isEmpty { lines.append("nothing differs") }
-    for object in removed { lines.append("- \(object.kind) \(object.name) (\(object.id))") }
-    for object in added {
+    // Functions are printed by their paths.
+    let function = ObjectKind.function.rawValue
+    for object in removed where object.kind != function { lines.append("- \(object.kind) \(object.name) (\(object.id))") }
+    for object in added where object.kind != function {
       lines.append("+ \(object.kind) \(object.name) (\(object.id))")
       for field in object.fields where field.name != "name" && !field.value.isEmpty {
         lines.append("      \(field.name): \(field.value)")
       }
     }
-    for object in changed {
+    for object in changed where object.kind != function {
       lines.append("~ \(object.kind) \(object.name) (\(object.id))")
       for field in object.fields {
         lines.append("      \(field.name): \(field.before ?? "(nothing)") -> \(field.after ?? "(nothing)")")
@@ -181,5 +177,14 @@ package struct ImageDiff: Sendable, Equatable, Codable {
       }
     }
     return lines.joined(separator: "\n")
+  }
+}
+
+extension PersistentMap where Key: Comparable {
+  /// Ascending.
+  fileprivate func keys(differingIn other: Self) -> [Key] {
+    guard self != other else { return [] }
+    let changed = other.compactMap { self[$0.key] == $0.value ? nil : $0.key }
+    return (changed + compactMap { other[$0.key] == nil ? $0.key : nil }).sorted()
   }
 }

@@ -28,12 +28,27 @@ package enum ImagePlaces {
     }
   }
 
-  private static let paths = ["/functions", "/transactions/open", "/migrations/ended", "/schema_changes"]
   /// Bookkeeping.
   private static let passedOver: Set<String> = ["version"]
 
   /// All values, in the tree's order.
-  package static func values(_ image: Image) -> [Value] {
+  package static func values(_ image: Image) -> [Value] { values(at: ["/functions"], image) + operations(image) }
+
+  static func operations(_ image: Image) -> [Value] {
+    values(at: ["/transactions/open", "/migrations/ended", "/schema_changes"], image)
+  }
+
+  /// None if there is no such function.
+  static func values(ofFunction id: ObjectID, _ image: Image) -> [Value] {
+    guard let function = image.functions[id] else { return [] }
+    let entry = ImageTree(image).entry(.function(function))
+    let schema = ImageEntry(ObjectNames(image).name(function.schemaID), entry.node)
+    var found: [Value] = []
+    collect(entry.node, "/functions/\(schema.name)/\(entry.name)", &found)
+    return found
+  }
+
+  private static func values(at paths: [String], _ image: Image) -> [Value] {
     let tree = ImageTree(image)
     var found: [Value] = []
     for path in paths {
@@ -44,8 +59,7 @@ package enum ImagePlaces {
   }
 
   /// The differences, in the tree's order; removed values come last.
-  package static func changes(from before: Image, to after: Image) -> [Change] {
-    let (old, new) = (values(before), values(after))
+  static func changes(from old: [Value], to new: [Value]) -> [Change] {
     let known = Dictionary(old.map { ($0.path, $0.value) }, uniquingKeysWith: { first, _ in first })
     let present = Set(new.map(\.path))
     var changes: [Change] = []

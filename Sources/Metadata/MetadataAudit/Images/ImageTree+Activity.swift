@@ -1,3 +1,4 @@
+import Metadata
 import SQLTypes
 
 /// Open operations and retained history in the image's tree.

@@ -1,0 +1,143 @@
+import Metadata
+
+/// The definition of an object that SQL creates.
+package indirect enum CatalogObject: Sendable, Equatable {
+  case database(DatabaseDefinition)
+  case schema(SchemaDefinition)
+  case role(RoleDefinition)
+  case table(TableDefinition)
+  case index(IndexDefinition)
+  case sequence(SequenceDefinition)
+  case view(ViewDefinition)
+  case function(FunctionDefinition)
+  case type(TypeDefinition)
+  case `extension`(ExtensionDefinition)
+  /// Also a rule.
+  case trigger(Attachment, Trigger)
+  case policy(Attachment, Policy)
+  case publication(Attachment, Publication)
+
+  /// One thing that the image stores about an object. `Describer` words each part, and `SchemaScript` writes it as SQL.
+  package enum Part: Sendable {
+    case definition
+    case materialized(MaterializedViewDefinition)
+    case property(Property)
+    case viewOption(name: String, value: String)
+    /// Of a table or schema.
+    case published(by: String, Publication.Membership)
+    /// Of a publication: its tables and schemas.
+    case members([ObjectID])
+    case membership(RoleMembership)
+    /// Present even if empty, because a new function starts with a grant.
+    case privileges([PrivilegeGrant])
+    case comment(Comment)
+  }
+
+  /// Everything that the image stores about the object. Its indexes, triggers and policies are objects of their own.
+  package func parts(in image: Image) -> [Part] {
+    var parts: [Part] = [.definition]
+    if let view = image.materializedViews[id] { parts.append(.materialized(view)) }
+    if case .publication(let attachment, _) = self {
+      parts.append(.members(Publications(of: attachment.parentID, image).members(of: attachment).map(\.parentID)))
+    }
+    parts += (image.attachments[id] ?? []).compactMap(Part.init)
+    parts += (image.memberships[id] ?? []).map(Part.membership)
+    parts.append(.privileges(image.grants[id] ?? []))
+    return parts + (image.comments[id] ?? []).map(Part.comment)
+  }
+
+  package var id: ObjectID { header.id }
+  package var kind: ObjectKind { header.kind }
+  /// Without its schema and its arguments.
+  package var name: String { header.name }
+  package var schemaID: ObjectID? { header.schema }
+  package var ownerID: ObjectID? { header.owner }
+
+  private var header: (kind: ObjectKind, id: ObjectID, name: String, schema: ObjectID?, owner: ObjectID?) {
+    switch self {
+    case .database(let one): (.database, one.id, one.name, nil, one.ownerID)
+    case .schema(let one): (.schema, one.id, one.name, nil, one.ownerID)
+    case .role(let one): (.role, one.id, one.name, nil, nil)
+    case .table(let one): (.table, one.id, one.name, one.schemaID, one.ownerID)
+    case .index(let one): (.index, one.id, one.name, one.schemaID, nil)
+    case .sequence(let one): (.sequence, one.id, one.name, one.schemaID, one.ownerID)
+    case .view(let one): (.view, one.id, one.name, one.schemaID, one.ownerID)
+    case .function(let one): (.function, one.id, one.name, one.schemaID, one.ownerID)
+    case .type(let one): (.type, one.id, one.name, one.schemaID, one.ownerID)
+    case .extension(let one): (.extension, one.id, one.name, one.schemaID, one.ownerID)
+    case .trigger(let one, _): (.trigger, one.id, one.name, nil, nil)
+    case .policy(let one, _): (.policy, one.id, one.name, nil, nil)
+    case .publication(let one, _): (.publication, one.id, one.name, nil, one.dependencies.first)
+    }
+  }
+}
+
+// Lookups.
+extension CatalogObject {
+  /// nil if the attachment is a part of its parent.
+  package init?(_ attachment: Attachment) {
+    switch attachment.content {
+    case .trigger(let trigger): self = .trigger(attachment, trigger)
+    case .policy(let policy): self = .policy(attachment, policy)
+    case .publication(let publication): self = .publication(attachment, publication)
+    case .property, .option, .membership: return nil
+    }
+  }
+
+  /// The object with an id. Finding a trigger, policy or publication scans all attachments.
+  package static func find(_ id: ObjectID, in image: Image) -> CatalogObject? {
+    unattached(id, in: image) ?? image.attachments.values.joined().first { $0.id == id }.flatMap(CatalogObject.init)
+  }
+
+  static func unattached(_ id: ObjectID, in image: Image) -> CatalogObject? {
+    if let table = image.tables[id] { return .table(table) }
+    if let index = image.indexes[id] { return .index(index) }
+    if let sequence = image.sequences[id] { return .sequence(sequence) }
+    if let view = image.views[id] { return .view(view) }
+    if let function = image.functions[id] { return .function(function) }
+    if let type = image.types[id] { return .type(type) }
+    if let schema = image.schemas[id] { return .schema(schema) }
+    if let database = image.databases[id] { return .database(database) }
+    if let role = image.role(id) { return .role(role) }
+    return image.extensions[id].map(CatalogObject.extension)
+  }
+
+  /// The triggers, rules and policies of a relation, or the publications of a database.
+  package func attached(in image: Image) -> [CatalogObject] {
+    (image.attachments[id] ?? []).compactMap(CatalogObject.init)
+  }
+
+  /// All objects of a kind, by id; none if SQL does not create that kind.
+  package static func all(_ kind: ObjectKind, in image: Image) -> [CatalogObject] {
+    let ids: [ObjectID]
+    switch kind {
+    case .database: ids = Array(image.databases.keys)
+    case .schema: ids = Array(image.schemas.keys)
+    case .role: ids = Array(image.roles.keys)
+    case .table: ids = Array(image.tables.keys)
+    case .index: ids = Array(image.indexes.keys)
+    case .sequence: ids = Array(image.sequences.keys)
+    case .view: ids = Array(image.views.keys)
+    case .function: ids = Array(image.functions.keys)
+    case .type: ids = Array(image.types.keys)
+    case .extension: ids = Array(image.extensions.keys)
+    case .trigger, .policy, .publication:
+      return image.attachments.values.joined().compactMap(CatalogObject.init).filter { $0.kind == kind }
+        .sorted { $0.id < $1.id }
+    case .cluster, .setting, .topic, .node, .shard, .tablet, .migration, .slot, .import: return []
+    }
+    return ids.sorted().compactMap { unattached($0, in: image) }
+  }
+}
+
+extension CatalogObject.Part {
+  /// nil if the attachment is an object of its own.
+  init?(_ attachment: Attachment) {
+    switch attachment.content {
+    case .property(let property): self = .property(property)
+    case .option(let value): self = .viewOption(name: attachment.name, value: value)
+    case .membership(let membership): self = .published(by: attachment.name, membership)
+    case .trigger, .policy, .publication: return nil
+    }
+  }
+}
