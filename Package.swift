@@ -227,7 +227,7 @@ let package = Package(
           ],
           exclude: ["Network"]),
         tests(
-          "MetadataTests", ["Metadata", "MetadataDecisions", "MetadataWire", "ProtocolMetadata", protobuf],
+          "MetadataTests", ["Metadata", "MetadataAudit", "MetadataDecisions", "MetadataWire", "ProtocolMetadata", protobuf],
           exclude: ["Golden"]),
         tests("MetadataAuditTests", ["Metadata", "MetadataAudit", "MetadataDecisions", "SQLTypes", "TestChance"]),
         tests("MetadataLogTests", ["Metadata", "MetadataDecisions", "MetadataLog", "MetadataWire", "SQLTypes"]),
@@ -242,7 +242,7 @@ let package = Package(
         target(
           "SQLPlan", ["CatalogLists", "MySQLValues", "SQLTree", "SQLTypes", "Metadata", "TabletSQL"], optimizedForSize),
         target(
-          "SystemCatalog", ["CatalogLists", "Metadata", "MySQLParser", "MySQLValues", "SQLPlan", "SQLTypes"],
+          "SystemCatalog", ["CatalogLists", "Metadata", "MetadataAudit", "MySQLParser", "MySQLValues", "SQLPlan", "SQLTypes"],
           optimizedForSize),
         target("TextSearch", ["SQLTypes", "CICU", "CStemmer"], optimizedForSize),
         target("SQLite", ["MySQLValues", "SQLTypes", "TextSearch", "CCrypt", "CICU", "CSQLite"]),

@@ -135,7 +135,7 @@ struct DifferencePage: Encodable {
   init(from before: Image, to after: Image) {
     difference = ImageDiff(from: before, to: after)
     // The timeline's images do not have these.
-    let passedOver = ["last reserved", "open transactions"]
+    let passedOver = ["last reserved", "open transactions", "confirmed", "progress"]
     difference.changed = difference.changed.compactMap { change in
       var change = change
       change.fields.removeAll { passedOver.contains($0.name) }
@@ -143,17 +143,16 @@ struct DifferencePage: Encodable {
     }
     difference.added.removeAll { $0.kind == "topic" }
     difference.removed.removeAll { $0.kind == "topic" }
-    difference.places.removeAll { !$0.path.hasPrefix("/functions") }
-    leftOut = [difference.added.count, difference.removed.count, difference.changed.count, difference.places.count]
+    // Functions are among the objects, and the page shows no operations.
+    difference.places = []
+    leftOut = [difference.added.count, difference.removed.count, difference.changed.count]
       .reduce(0) {
         $0 + max(0, $1 - Self.length)
       }
     (difference.added, difference.removed) = (
       Array(difference.added.prefix(Self.length)), Array(difference.removed.prefix(Self.length))
     )
-    (difference.changed, difference.places) = (
-      Array(difference.changed.prefix(Self.length)), Array(difference.places.prefix(Self.length))
-    )
+    difference.changed = Array(difference.changed.prefix(Self.length))
   }
 }
 

@@ -1,4 +1,5 @@
 import Metadata
+import MetadataAudit
 import SQLTypes
 import Testing
 

@@ -63,7 +63,7 @@ export const compare = {
     const last = moment ? (await ask("head", { step: moment.step })).moment.record : last_change;
     return ask("difference", { from: Math.max(0, (last ?? 1) - 1), at });
   },
-  show({ difference: { from, to, added, removed, changed, places }, left_out }) {
+  show({ difference: { from, to, added, removed, changed }, left_out }) {
     const whole = ({ fields }) => fields.filter(({ name, value }) => value && name !== "name" && name !== "last reserved").map(({ name, value }) => [name, value]);
     const cards = [
       ...removed.map((object) => differenceCard(object, "dropped", "bad", whole(object))),
@@ -73,8 +73,7 @@ export const compare = {
       heading("Compare two points in time", "The slider selects the second point in time."),
       filters(field("From record", "from", from), field("To record", "at", "now")),
       section(`From record ${from} to record ${to}`,
-        cards.length + places.length === 0 ? empty("No differences.") : h("div.columns.fill", cards),
-        places.length > 0 && h("div.card", fields(places.map((place) => [place.path, change(place.before, place.after)]))),
+        cards.length === 0 ? empty("No differences.") : h("div.columns.fill", cards),
         left_out > 0 && notice("warn", `${count(left_out, "further difference")}: see `, h("code", `kunlog log diff ${from} ${to}`))),
     ];
   },

@@ -1,11 +1,17 @@
 import Metadata
+import MetadataAudit
 import SQLPlan
 import SQLTypes
 
 /// The definitions of a database as SQL that creates them again.
 package struct SchemaScript {
+  private static let preamble = [
+    "SET client_encoding = 'UTF8'", "SET check_function_bodies = off", "SET timezone = 'UTC'",
+    "SELECT pg_catalog.set_config('search_path', '', false)",
+  ]
+
   private let objects: CatalogView
-  private let statements: CreateStatements
+  private let database: DatabaseDefinition
   private var image: Image { objects.image }
 
   package init(_ image: Image, database: DatabaseDefinition, parse: @escaping Planner.Parse) {
@@ -13,88 +19,74 @@ package struct SchemaScript {
     for schema in seen.schemas.values where schema.session != nil { seen.schemas[schema.id] = nil }
     objects = CatalogView(
       image: seen, session: SessionInfo(user: "", database: database.name, searchPath: []), parse: parse)
-    statements = CreateStatements(objects)
+    self.database = database
   }
 
-  /// - Parameter withRoles: also roles, without their passwords, and owners and privileges.
+  /// The contents of the database, for an empty database of any name.
+  ///
+  /// - Parameter withRoles: also owners and privileges, and the roles that do not exist yet, without their passwords.
   package func text(withRoles: Bool) -> String {
-    let schemas = image.schemas.values.filter { $0.id >= ObjectID.firstUser || $0.name == "public" }.map(\.id).sorted()
-    let (ordered, access) = (orderedObjects, AccessStatements(objects))
-    var all = [
-      "SET check_function_bodies = off", "SET timezone = 'UTC'",
-      "SELECT pg_catalog.set_config('search_path', '', false)",
-    ]
-    if withRoles { all += access.roles }
-    all += (schemas + image.extensions.keys.sorted() + ordered).flatMap(statements.creation)
-    all += objects.sequences.flatMap(statements.ownership) + objects.tables.flatMap(statements.indexes)
-    all += objects.indexes.compactMap(statements.attachment) + ordered.flatMap(statements.rules)
-    all += objects.publications.all.flatMap(statements.creation(of:))
-    all += (schemas + ordered + objects.indexes.map(\.id) + objects.attachments.map(\.id)).flatMap(statements.comments)
-    if withRoles {
-      all += (schemas + ordered + objects.sequences.filter(statements.isIdentity).map(\.id)).flatMap(access.privileges)
+    var (creations, memberships) = ([String](), [ScriptStatement]())
+    for case .role(let role) in withRoles ? CatalogObject.all(.role, in: image) : [] {
+      let all = PartStatements(objects).statements(of: .role(role))
+      memberships += all.filter { $0.phase == .memberships }
+      let attributes = all.filter { $0.phase == .cluster || $0.phase == .comments }.map(\.sql)
+      creations.append(AccessStatements(objects).creation(of: role, followedBy: attributes))
     }
-    return Self.joined(all)
+    return Self.joined(Self.preamble + creations + (memberships + contents).ordered(withRoles: withRoles))
+  }
+
+  /// A script for psql with all databases, and with what belongs to the whole cluster.
+  ///
+  /// No name of a database may contain a line break, which would end psql's `\connect`.
+  package static func text(ofCluster image: Image, withRoles: Bool, parse: @escaping Planner.Parse) -> String {
+    let scripts = image.databases.values.sorted { $0.id < $1.id }.map { SchemaScript(image, database: $0, parse: parse) }
+    guard let objects = scripts.first?.objects else { return "" }
+    let roles = withRoles ? CatalogObject.all(.role, in: image) : []
+    let system = [WellKnown.catalogSchema, WellKnown.informationSchema].compactMap { CatalogObject.find($0, in: image) }
+    let shared = (roles + CatalogObject.all(.database, in: image) + system).flatMap(PartStatements(objects).statements(of:))
+      .filter { $0.phase != .defaultPrivileges }
+    // A new owner of a database also gets its schema `public`, so owners come before the contents. Settings come after
+    // them, because they would apply to the script's own connections.
+    let early: [ScriptStatement.Phase] = [.objects, .memberships, .owners]
+    var pieces = [joined(preamble + shared.filter { early.contains($0.phase) }.ordered(withRoles: withRoles))]
+    for script in scripts {
+      pieces += [script.connection, joined(preamble + script.contents.ordered(withRoles: withRoles))]
+    }
+    pieces.append(joined(shared.filter { !early.contains($0.phase) }.ordered(withRoles: withRoles)))
+    return pieces.joined(separator: "\n")
   }
 
   /// One object, with its indexes, keys, triggers and policies; empty if SQL does not define it.
   package func text(of id: ObjectID) -> String {
-    if let index = image.indexes[id] { return Self.joined([statements.creation(of: index)].compactMap { $0 }) }
-    if let attachment = objects.attachments.first(where: { $0.id == id }) {
-      return Self.joined(statements.creation(of: attachment))
-    }
-    return Self.joined(
-      statements.creation(id) + (image.tables[id].map(statements.indexes) ?? []) + statements.rules(id)
-        + statements.comments(id))
+    guard let object = CatalogObject.find(id, in: image) else { return "" }
+    let all = [object] + image.indexes(of: id).map(CatalogObject.index) + object.attached(in: image)
+    return Self.joined(all.flatMap(PartStatements(objects).statements(of:)).ordered(withRoles: false))
   }
 
-  private static func joined(_ statements: [String]) -> String { statements.map { $0 + ";\n" }.joined(separator: "\n") }
-
-  /// Sequences, types, functions, tables and views, each after what it needs.
-  private var orderedObjects: [ObjectID] {
-    let sequences = objects.sequences.filter { !statements.isIdentity($0) }.map(\.id)
-    let others =
-      (objects.definedTypes.map(\.id) + objects.functions.map(\.id) + objects.tables.map(\.id) + objects.views.map(\.id))
-      .sorted()
-    let known = Set(others)
-    let functions = Dictionary(grouping: objects.routines.map(\.id)) { image.functions[$0]?.name.lowercased() ?? "" }
-    let named = Dictionary(grouping: others) { (image.relation($0)?.name ?? image.types[$0]?.name ?? "").lowercased() }
-    var (ordered, begun, open) = (sequences, Set<ObjectID>(), others.reversed().map { (id: $0, isReady: false) })
-    while let (id, isReady) = open.popLast() {
-      if isReady { ordered.append(id) }
-      guard known.contains(id), begun.insert(id).inserted else { continue }
-      let (ids, texts) = needs(of: id)
-      // Expressions are kept as text, so a name in them stands for all functions and types that have it.
-      let words = texts.flatMap { $0.lowercased().split { !$0.isLetter && !$0.isNumber && $0 != "_" } }.map(String.init)
-      let mentioned =
-        words.flatMap { functions[$0] ?? [] }
-        + words.flatMap { named[$0] ?? [] }.filter { image.types[$0] != nil || image.functions[id] != nil }
-      open += [(id, true)] + (ids + mentioned).filter { !begun.contains($0) }.map { ($0, false) }
-    }
-    return ordered
+  private var connection: String {
+    let value = database.name.unicodeScalars.map { ["\\": "\\\\", "'": "\\'", "\"": "\"\""][$0] ?? String($0) }.joined()
+    return "\\connect -reuse-previous=on \"dbname='\(value)'\"\n"
   }
 
-  private func needs(of id: ObjectID) -> (ids: [ObjectID], texts: [String]) {
-    func owners(_ types: [SQLType]) -> [ObjectID] {
-      types.map(image.described).map { $0.rowRelation ?? ObjectID(rawValue: ($0.elementType ?? $0).oid) }
-    }
-    if let view = image.views[id] { return (view.dependencies, [view.query]) }
-    if let view = image.materializedViews[id] { return (view.dependencies, [view.query]) }
-    if let table = image.tables[id] {
-      return (
-        owners(table.columns.map(\.type)) + [table.partition?.parentID].compactMap { $0 }
-          + image.inheritance.parents(of: id).map(\.id),
-        table.columns.compactMap(\.defaultExpression) + table.checks.map(\.expression)
-      )
-    }
-    if let function = image.functions[id] {
-      let body = function.traits["body"] == nil ? [] : [function.body]
-      return (
-        owners(function.arguments.map(\.type) + [function.result].compactMap { $0 }) + function.typeObjects,
-        body + function.arguments.compactMap(\.defaultExpression)
-      )
-    }
-    guard let type = image.types[id] else { return ([], []) }
-    guard case .domain(let domain) = type.kind else { return (owners(type.parts), []) }
-    return (owners(type.parts), domain.constraints.map(\.expression) + [domain.defaultExpression].compactMap { $0 })
+  private var contents: [ScriptStatement] {
+    let schemas = CatalogObject.all(.schema, in: image).filter { !$0.id.isSystemSchema }
+    let inSchemas = ObjectKind.allCases.flatMap { CatalogObject.all($0, in: image) }.filter { $0.schemaID.map(objects.isSeen) == true }
+    let order = CreationOrder(inSchemas, objects)
+    let parts = PartStatements(objects, incomplete: order.incomplete)
+    let attached = (order.ordered + [.database(database)]).flatMap { $0.attached(in: image) }
+    var all = (schemas + order.ordered + attached).flatMap(parts.statements(of:))
+    if image.schemaNames["public"] == nil { all.append(ScriptStatement(phase: .objects, sql: "DROP SCHEMA IF EXISTS public")) }
+    return all + parts.statements(of: .database(database)).filter { $0.phase == .defaultPrivileges }
   }
+
+  private static func joined(_ statements: [String]) -> String {
+    // A stored query can end in a comment.
+    statements.map { $0 + ($0.split(separator: "\n").last?.contains("--") == true ? "\n;\n" : ";\n") }.joined(separator: "\n")
+  }
+}
+
+extension ObjectID {
+  /// Whether it is a schema that all databases share.
+  var isSystemSchema: Bool { self == WellKnown.catalogSchema || self == WellKnown.informationSchema }
 }

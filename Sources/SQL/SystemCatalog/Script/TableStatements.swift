@@ -1,0 +1,154 @@
+import Metadata
+import SQLPlan
+import SQLTypes
+
+/// The statements of a `SchemaScript` that define tables and indexes.
+struct TableStatements: CatalogPart {
+  private let create: CreateStatements
+  init(_ create: CreateStatements) { self.create = create }
+
+  var objects: CatalogView { create.objects }
+  private var text: DefinitionText { DefinitionText(objects) }
+
+  func creation(of table: TableDefinition) -> [String] {
+    let (name, options) = (create.name(table.id), create.with(options(of: table)))
+    if let view = image.materializedViews[table.id] {
+      let query = create.sql(String(text.definition(of: view, table).dropLast()))
+      return ["CREATE MATERIALIZED VIEW \(name) \(create.list(table.columns.map(\.name)))\(options) AS\n\(query)\nWITH NO DATA"]
+    }
+    let partitioning = PartitioningText(names)
+    let tail = (partitioning.partitionKeyDefinition(table.id.rawValue).map { "\nPARTITION BY " + $0 } ?? "") + options
+    if let parent = table.partition?.parentID {
+      let bound = partitioning.partitionBoundText(table) ?? ""
+      return ["CREATE TABLE \(name) PARTITION OF \(create.name(parent)) \(bound)" + tail] + identities(of: table)
+    }
+    let parents = image.inheritance.parents(of: table.id).map { create.name($0.id) }
+    let own = table.columns.filter { image.inheritance.isLocal(column: $0.name, of: table) }
+    // INHERITS puts the parents' columns first, so only a table that needs it for its inherited columns gets it.
+    let inherits = own.count < table.columns.count
+    var lines = own.map { column($0, of: table) }
+    lines += table.checks.filter { isInline($0, of: table) && (!inherits || source(of: $0, table) == nil) }.map { check($0, of: table) }
+    lines += image.indexes(of: table.id).filter(isInline).compactMap(constraint)
+    let head = "CREATE TABLE \(name) (\n\(lines.map { "    " + $0 }.joined(separator: ",\n"))\n)"
+    guard !inherits else { return [head + " INHERITS (\(parents.joined(separator: ", ")))" + tail] + identities(of: table) }
+    return [head + tail] + identities(of: table) + altering(table, parents.map { "INHERIT " + $0 })
+  }
+
+  /// What `creation` leaves out. These statements also change the tables below, so those of a parent must run first.
+  func completion(of table: TableDefinition) -> [String] {
+    let (parents, isIncomplete) = (parents(of: table), create.incomplete.contains(table.id))
+    var actions: [String] = []
+    for column in table.columns where column.identity == nil {
+      let inherited = parents.flatMap { $0.columns.filter { $0.name == column.name } }
+      let head = "ALTER \(Quoting.name(column.name)) "
+      if !inherited.isEmpty, column.isNotNull != inherited.contains(where: \.isNotNull) {
+        actions.append(head + (column.isNotNull ? "SET NOT NULL" : "DROP NOT NULL"))
+      }
+      let isMissing = isIncomplete && column.defaultExpression != nil
+      guard !column.isGenerated, isMissing || inherited.contains(where: { $0.defaultExpression != column.defaultExpression })
+      else { continue }
+      actions.append(head + (value(of: column, table).map { "SET DEFAULT " + $0 } ?? "DROP DEFAULT"))
+    }
+    actions += table.checks.filter { !isInline($0, of: table) && source(of: $0, table) == nil }.map { "ADD " + check($0, of: table) }
+    return altering(table, actions)
+  }
+
+  func foreignKeys(of table: TableDefinition) -> [String] {
+    let actions = table.foreignKeys.compactMap { key in
+      text.foreignKeyDefinition(key.id.rawValue).map { "ADD CONSTRAINT \(Quoting.name(key.name)) \($0)" }
+    }
+    return altering(table, actions)
+  }
+
+  private func altering(_ table: TableDefinition, _ actions: [String]) -> [String] {
+    actions.map { "ALTER TABLE \(create.name(table.id)) \($0)" }
+  }
+
+  private func parents(of table: TableDefinition) -> [TableDefinition] {
+    table.partition.flatMap { image.tables[$0.parentID] }.map { [$0] } ?? image.inheritance.parents(of: table.id)
+  }
+
+  /// MySQL's options name columns by attribute number, and the new table has no gaps from dropped columns.
+  private func options(of table: TableDefinition) -> [(String, String)] {
+    var options = table.options
+    for attribute in 0..<table.columns.count + table.droppedAttributes.count { options[MySQLTable.columnOption(attribute + 1)] = nil }
+    for place in table.columns.indices {
+      options[MySQLTable.columnOption(place + 1)] = table.options[MySQLTable.columnOption(table.attributeNumber(ofColumn: place + 1))]
+    }
+    if options[MySQLTable.orderOption] != nil {
+      options[MySQLTable.orderOption] = MySQLTable(table, image).order.map { "\($0 + 1)" }.joined(separator: ",")
+    }
+    return options.sorted { $0.key < $1.key }.map { name, value in
+      // SQL allows two identifiers, and the name of an index or a check can fill the second.
+      let words = name.split(separator: ".", maxSplits: 2).map(String.init)
+      return ((words.count < 3 ? words : ["\(words[0]).\(words[1])", words[2]]).map(Quoting.name).joined(separator: "."), value)
+    }
+  }
+
+  // MARK: Columns and checks
+
+  private func column(_ column: ColumnDefinition, of table: TableDefinition) -> String {
+    var words = [Quoting.name(column.name), create.typeName(column.type)]
+    if column.identity == nil, column.isGenerated || !create.incomplete.contains(table.id), let value = value(of: column, table) {
+      words.append(column.isGenerated ? "GENERATED ALWAYS AS (\(value)) STORED" : "DEFAULT " + value)
+    }
+    return (words + (column.isNotNull ? ["NOT NULL"] : [])).joined(separator: " ")
+  }
+
+  private func identities(of table: TableDefinition) -> [String] {
+    let actions = table.columns.flatMap { column -> [String] in
+      guard let identity = column.identity, let sequence = column.sequenceID.flatMap({ image.sequences[$0] }),
+        sequence.ownerTableID == table.id
+      else { return [] }
+      let head = "ALTER \(Quoting.name(column.name)) "
+      let generation = "ADD GENERATED \(identity == .always ? "ALWAYS" : "BY DEFAULT") AS IDENTITY "
+        + "(SEQUENCE NAME \(create.name(sequence.id)) \(create.options(sequence)))"
+      return (parents(of: table).isEmpty ? [] : [head + "SET NOT NULL", head + "DROP DEFAULT"]) + [head + generation]
+    }
+    return altering(table, actions)
+  }
+
+  /// An expression of MySQL's dialect stays as it is stored, with the text that SHOW CREATE TABLE prints.
+  private func expression(_ stored: String, worded: () -> String) -> String {
+    create.sql(objects.planner.mysqlSource(stored) == nil ? worded() : stored)
+  }
+
+  private func value(of column: ColumnDefinition, _ table: TableDefinition) -> String? {
+    column.defaultExpression.map { stored in expression(stored) { text.labelled(text.expression(stored, of: table.id.rawValue)) } }
+  }
+
+  private func check(_ check: CheckDefinition, of table: TableDefinition) -> String {
+    let condition = expression(check.expression) { text.condition(check.expression, of: table) }
+    return "CONSTRAINT \(Quoting.name(check.name)) CHECK (\(condition))"
+      + (image.properties(of: table.id).contains(.inheritance(.ownCheck(check.name))) ? " NO INHERIT" : "")
+      + (objects.isValidated(check, of: table) ? "" : " NOT VALID")
+  }
+
+  /// The parent from which the table has the check.
+  private func source(of check: CheckDefinition, _ table: TableDefinition) -> TableDefinition? {
+    parents(of: table).first { image.inheritance.inheritedChecks(of: $0).contains { $0.name == check.name } }
+  }
+
+  /// Whether the table has the check from its creation on.
+  private func isInline(_ check: CheckDefinition, of table: TableDefinition) -> Bool {
+    if let parent = source(of: check, table) { return isInline(check, of: parent) }
+    return table.partition == nil && !create.incomplete.contains(table.id) && objects.isValidated(check, of: table)
+  }
+
+  // MARK: Indexes
+
+  /// A mirror table must be created with its primary key.
+  private func isInline(_ index: IndexDefinition) -> Bool {
+    index.constraint == .primaryKey && image.tables[index.tableID]?.isMirror == true
+  }
+
+  private func constraint(_ index: IndexDefinition) -> String? {
+    text.constraintDefinition(CatalogOID.constraint(of: index)).map { "CONSTRAINT \(Quoting.name(index.name)) \(create.sql($0))" }
+  }
+
+  func creation(of index: IndexDefinition) -> [String] {
+    guard index.isConstraint else { return text.indexDefinition(index.id.rawValue).map { [create.sql($0)] } ?? [] }
+    guard !isInline(index), let constraint = constraint(index) else { return [] }
+    return ["ALTER TABLE ONLY \(create.name(index.tableID)) ADD \(constraint)"]
+  }
+}
