@@ -1,5 +1,6 @@
 import EventLoop
 import Execution
+import LocalSQL
 import Metadata
 import SQLPlan
 import SQLTree
@@ -106,7 +107,8 @@ extension DefinitionCommands {
 
   // MARK: Views
 
-  func createView(_ statement: CreateViewStatement, text: String) async throws(SQLError) {
+  func createView(_ written: CreateViewStatement, text: String) async throws(SQLError) {
+    let (statement, text) = try Self.unwrapped(written).map { ($0, $0.queryText) } ?? (written, text)
     var schema = try await session.temporaryObjects.creationSchema(
       statement.name, isTemporary: statement.isTemporary)
     if schema.session == nil, statement.name.schema == nil, try readsTemporaryObjects(statement.query, text: text) {
@@ -132,6 +134,22 @@ extension DefinitionCommands {
     let options = try AttachmentCommands(session: session).options(
       statement.options, ofView: session.image.relation(named: draft.name, in: schema.id)?.id, keepsOthers: false)
     try await session.append([.createView(draft, orReplace: statement.orReplace)] + options)
+  }
+
+  /// The view that `SELECT mysql.query('…')` stands for, which is how `kunlog log schema` writes one of MySQL's dialect.
+  private static func unwrapped(_ view: CreateViewStatement) throws(SQLError) -> CreateViewStatement? {
+    guard case .select(let core) = view.query.body, core.targets.count == 1,
+      view.query == SelectStatement(body: .select(SelectCore(targets: core.targets))),
+      case .function(let call) = core.targets[0].expression, call.name == ["mysql", "query"], call.arguments.count == 1,
+      case .constant(.string(let stored), _) = call.arguments[0]
+    else { return nil }
+    let parsed = try CatalogText.parse(stored)
+    guard parsed.count == 1, case .select(let query) = parsed[0].statement else {
+      throw SQLError(.syntaxError, "the argument of mysql.query must be one query")
+    }
+    var view = view
+    (view.query, view.queryText) = (query, stored)
+    return view
   }
 
   /// Whether a view's query depends on a temporary object, with which the view has to go.

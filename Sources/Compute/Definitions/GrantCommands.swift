@@ -12,7 +12,8 @@ struct GrantCommands {
   let session: ComputeSession
   private var roles: RoleCommands { RoleCommands(session: session) }
 
-  func run(_ statement: GrantStatement) async throws(SQLError) {
+  func run(_ written: GrantStatement) async throws(SQLError) {
+    var statement = written
     try session.requireLevel(FeatureLevel.privileges, for: statement.commandName)
     if statement.kind == .role, case .named(let names) = statement.objects {
       return try await roles.setMembership(
@@ -22,7 +23,15 @@ struct GrantCommands {
       name == "public" ? nil : try roles.grantee(name).id
     }
     var commands: [PrivilegeCommand] = []
-    for (id, scope) in try objects(statement) {
+    var targets = try objects(statement)
+    // `GRANT CONTENTS, SELECT ON SCHEMA db` is how `kunlog log schema` writes MySQL's `GRANT SELECT ON db.*`.
+    if statement.privileges.count > 1, statement.privileges[0] == .init(name: "contents"), case .named = statement.objects,
+      statement.kind == .schema || statement.kind == .database
+    {
+      statement.privileges.removeFirst()
+      targets = targets.map { ($0.0, .contents) }
+    }
+    for (id, scope) in targets {
       for (scope, wanted) in try privileges(statement, on: id, scope).sorted(by: { $0.key < $1.key }) {
         let (allowed, grantor) = try allowed(wanted, on: id, scope, isGrant: statement.isGrant)
         guard !allowed.isEmpty, !grantees.isEmpty else { continue }

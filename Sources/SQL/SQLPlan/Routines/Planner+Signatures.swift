@@ -27,6 +27,10 @@ extension Planner {
       outputs.count > (function.isProcedure ? 0 : 1)
       ? SQLType.record : outputs.first?.type ?? (function.isProcedure ? .void : nil)
     function.result = try definition.result.map(type) ?? implied
+    // A function of MySQL's dialect keeps the length of its result when a dump loads it.
+    if function.isMySQL, implied == nil, let name = definition.result {
+      function.result?.modifier = try routineType(name, text: text).modifier
+    }
     let open = (outputs.map(\.type) + [function.result ?? .void]).filter(\.isPolymorphic)
     let faults = [
       (function.traits["language"] == nil, "no language specified"),
