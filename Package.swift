@@ -227,7 +227,8 @@ let package = Package(
           ],
           exclude: ["Network"]),
         tests(
-          "MetadataTests", ["Metadata", "MetadataAudit", "MetadataDecisions", "MetadataWire", "ProtocolMetadata", protobuf],
+          "MetadataTests",
+          ["Metadata", "MetadataAudit", "MetadataDecisions", "MetadataWire", "ProtocolMetadata", protobuf],
           exclude: ["Golden"]),
         tests("MetadataAuditTests", ["Metadata", "MetadataAudit", "MetadataDecisions", "SQLTypes", "TestChance"]),
         tests("MetadataLogTests", ["Metadata", "MetadataDecisions", "MetadataLog", "MetadataWire", "SQLTypes"]),
@@ -242,7 +243,8 @@ let package = Package(
         target(
           "SQLPlan", ["CatalogLists", "MySQLValues", "SQLTree", "SQLTypes", "Metadata", "TabletSQL"], optimizedForSize),
         target(
-          "SystemCatalog", ["CatalogLists", "Metadata", "MetadataAudit", "MySQLParser", "MySQLValues", "SQLPlan", "SQLTypes"],
+          "SystemCatalog",
+          ["CatalogLists", "Metadata", "MetadataAudit", "MySQLParser", "MySQLValues", "SQLPlan", "SQLTypes"],
           optimizedForSize),
         target("TextSearch", ["SQLTypes", "CICU", "CStemmer"], optimizedForSize),
         target("SQLite", ["MySQLValues", "SQLTypes", "TextSearch", "CCrypt", "CICU", "CSQLite"]),
@@ -392,7 +394,7 @@ let package = Package(
         target(
           "Definitions",
           [
-            "CatalogWrites", "Coordination", "EventLoop", "Execution", "KeyConstraints", "Metadata",
+            "CatalogWrites", "Coordination", "EventLoop", "Execution", "KeyConstraints", "LocalSQL", "Metadata",
             "MetadataDecisions", "Passwords", "Planning", "PreparedStatements", "SQLParser", "SQLPlan", "SQLRoutines",
             "SQLTree", "SQLTypes", "SessionCore", "SessionModel", "Settings", "SystemCatalog", "TableLocking",
             "TabletSQL",

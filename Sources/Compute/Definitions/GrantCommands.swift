@@ -25,7 +25,8 @@ struct GrantCommands {
     var commands: [PrivilegeCommand] = []
     var targets = try objects(statement)
     // `GRANT CONTENTS, SELECT ON SCHEMA db` is how `kunlog log schema` writes MySQL's `GRANT SELECT ON db.*`.
-    if statement.privileges.count > 1, statement.privileges[0] == .init(name: "contents"), case .named = statement.objects,
+    if statement.privileges.count > 1, statement.privileges[0] == .init(name: "contents"),
+      case .named = statement.objects,
       statement.kind == .schema || statement.kind == .database
     {
       statement.privileges.removeFirst()

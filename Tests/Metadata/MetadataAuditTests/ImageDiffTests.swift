@@ -29,10 +29,12 @@ struct ImageDiffTests {
               column 1: id integer not null default nextval('t_id_seq'::regclass)
               column 2: name text
         + index public.t_pkey (16386)
+              schema: public
               table: public.t
               kind: primary key
               columns: id
         + sequence public.t_id_seq (16385)
+              schema: public
               owner: abc
               type: integer
               start: 1

@@ -39,7 +39,9 @@ extension Describer {
 
   package func describe(_ shard: ShardDefinition) -> ObjectDescription {
     var fields = [Field("name", shard.name), Field("replicas", shard.replicas.map(image.nodeName))]
-    fields += Field.present(["class": shard.shardClass, "fullsync": shard.fullsync == Fullsync() ? nil : shard.fullsync.description])
+    fields += Field.present([
+      "class": shard.shardClass, "fullsync": shard.fullsync == Fullsync() ? nil : shard.fullsync.description,
+    ])
     fields += Field.flags(["draining": shard.isDraining])
     return ObjectDescription(kind: .shard, id: "\(shard.id)", name: shard.name, fields: fields)
   }
@@ -71,7 +73,8 @@ extension Describer {
       "confirmed": slot.position == nil ? nil : LSNText.text(slot.confirmedLSN), "invalid": slot.invalidation,
       "used by": slot.holder.map { "process \($0.processID) of \(image.nodeName($0.session.nodeID))" },
     ])
-    return ObjectDescription(kind: .slot, id: slot.name, name: slot.name, fields: fields + Field.flags(["temporary": slot.isTemporary]))
+    return ObjectDescription(
+      kind: .slot, id: slot.name, name: slot.name, fields: fields + Field.flags(["temporary": slot.isTemporary]))
   }
 
   package func describe(_ state: Import) -> ObjectDescription {

@@ -53,7 +53,8 @@ extension Describer {
     return [
       Field("superuser", "\(role.isSuperuser)"), Field("login", "\(role.canLogin)"),
       Field("create role", "\(role.canCreateRole)"), Field("create database", "\(role.canCreateDatabase)"),
-      Field("connection limit", "\(role.connectionLimit)"), Field("password", digest.map { "set, digest \($0)" } ?? "none"),
+      Field("connection limit", "\(role.connectionLimit)"),
+      Field("password", digest.map { "set, digest \($0)" } ?? "none"),
     ]
   }
 
@@ -161,7 +162,8 @@ extension Describer {
       }
     }
     return [
-      Field("language", function.traits["language"] ?? "sql"), Field("body", function.body), Field("arguments", arguments),
+      Field("language", function.traits["language"] ?? "sql"), Field("body", function.body),
+      Field("arguments", arguments),
       Field("result", text(function.result ?? .void)), Field("returns set", "\(function.returnsSet)"),
       Field("volatility", function.volatility.rawValue), Field("strict", "\(function.isStrict)"),
     ] + traits
@@ -174,7 +176,8 @@ extension Describer {
     case .domain(let domain):
       let words = [text(domain.base)] + domain.constraints.map { "check (\($0.expression))" }
       return Field.present([
-        "domain of": words.joined(separator: " "), "constraints": domain.constraints.map(\.name).joined(separator: ", "),
+        "domain of": words.joined(separator: " "),
+        "constraints": domain.constraints.map(\.name).joined(separator: ", "),
         "default": domain.defaultExpression,
       ]) + Field.flags(["not null": domain.isNotNull])
     }
@@ -194,8 +197,9 @@ extension Describer {
     fields += Field.present([
       "function schema": schema, "enabled for": ["R": "replicas", "A": "all sessions"][trigger.firing],
       "statements": isRule ? trigger.arguments.joined(separator: "; ") : nil,
-      "arguments": isRule ? nil : trigger.arguments.map(quotedLiteral).joined(separator: ", "),
-      "update of": trigger.columns.joined(separator: ", "), "old table": trigger.oldTable, "new table": trigger.newTable,
+      "arguments": isRule ? nil : trigger.arguments.map { "'\($0)'" }.joined(separator: ", "),
+      "update of": trigger.columns.joined(separator: ", "), "old table": trigger.oldTable,
+      "new table": trigger.newTable,
     ])
     return fields
       + Field.flags([

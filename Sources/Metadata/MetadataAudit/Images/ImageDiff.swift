@@ -81,7 +81,9 @@ package struct ImageDiff: Sendable, Equatable, Codable {
   private mutating func compareCluster(_ before: Image, _ after: Image) {
     let (old, new) = (Describer(before), Describer(after))
     step(before.descriptions(.cluster).first, after.descriptions(.cluster).first)
-    for name in before.settings.keys(differingIn: after.settings) { step(old.describeSetting(name), new.describeSetting(name)) }
+    for name in before.settings.keys(differingIn: after.settings) {
+      step(old.describeSetting(name), new.describeSetting(name))
+    }
     for name in before.notes.keys(differingIn: after.notes) { step(old.describeTopic(name), new.describeTopic(name)) }
   }
 
@@ -112,7 +114,8 @@ package struct ImageDiff: Sendable, Equatable, Codable {
     let ranked = old.merging(new) { $1 }.map { (kinds.firstIndex(of: $1.kind) ?? kinds.count, $0) }
     for (_, id) in ranked.sorted(by: <) {
       step(old[id].map(Describer(before).describe), new[id].map(Describer(after).describe))
-      places += ImagePlaces.changes(from: ImagePlaces.values(ofFunction: id, before), to: ImagePlaces.values(ofFunction: id, after))
+      places += ImagePlaces.changes(
+        from: ImagePlaces.values(ofFunction: id, before), to: ImagePlaces.values(ofFunction: id, after))
     }
   }
 
@@ -156,7 +159,9 @@ package struct ImageDiff: Sendable, Equatable, Codable {
     if isEmpty { lines.append("nothing differs") }
     // Functions are printed by their paths.
     let function = ObjectKind.function.rawValue
-    for object in removed where object.kind != function { lines.append("- \(object.kind) \(object.name) (\(object.id))") }
+    for object in removed where object.kind != function {
+      lines.append("- \(object.kind) \(object.name) (\(object.id))")
+    }
     for object in added where object.kind != function {
       lines.append("+ \(object.kind) \(object.name) (\(object.id))")
       for field in object.fields where field.name != "name" && !field.value.isEmpty {

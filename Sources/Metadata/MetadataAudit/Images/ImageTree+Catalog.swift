@@ -10,7 +10,9 @@ extension ImageTree {
   ]
   private static let numbers: Set = ["connection limit", "start", "increment", "minimum", "maximum", "cache"]
   /// The fields that the path or the structure shows.
-  private static let passedOver: Set = ["name", "schema", "password", "last reserved", "labels", "materialized view of"]
+  private static let passedOver: Set = [
+    "name", "schema", "password", "last reserved", "labels", "materialized view of",
+  ]
 
   func byID(_ kind: ObjectKind) -> ImageNode { .folder { CatalogObject.all(kind, in: image).map(entry) } }
 
@@ -34,7 +36,9 @@ extension ImageTree {
     let fields = Describer(image).describe(object).fields.filter {
       !taken.contains($0.name) && !$0.name.hasPrefix("privileges of ")
     }
-    let head = [ImageEntry("id", .number(object.id.rawValue)), ImageEntry("version", .number(image.versions[object.id] ?? 0))]
+    let head = [
+      ImageEntry("id", .number(object.id.rawValue)), ImageEntry("version", .number(image.versions[object.id] ?? 0)),
+    ]
     return head + fields.map(Self.entry(of:)) + structure
   }
 
@@ -50,7 +54,8 @@ extension ImageTree {
     }
     let grants = (image.grants[id] ?? []).map { grant in
       let lists = [
-        ImageEntry("privileges", .list(grant.privileges.words)), ImageEntry("grant_options", .list(grant.grantOptions.words)),
+        ImageEntry("privileges", .list(grant.privileges.words)),
+        ImageEntry("grant_options", .list(grant.grantOptions.words)),
       ]
       return ImageEntry(grant.title(image.roleName), .folder { lists })
     }
@@ -106,7 +111,9 @@ extension ImageTree {
       entries.append(ImageEntry("partition_columns", .list(table.partitionKey.map(\.text))))
       entries.append(ImageEntry("partitions", .list(image.partitions(of: table.id).map(\.name))))
     }
-    if let parent = table.partition?.parentID { entries.append(ImageEntry("parent", .text(ObjectNames(image).name(parent)))) }
+    if let parent = table.partition?.parentID {
+      entries.append(ImageEntry("parent", .text(ObjectNames(image).name(parent))))
+    }
     if let tablet = image.tablet(of: table.id) { entries.append(ImageEntry("tablet", treeNode(tablet))) }
     if image.isSplit(table.id) {
       entries.append(ImageEntry("pieces", .list(image.pieces(of: table.id).map(\.id.description))))

@@ -60,7 +60,8 @@ package struct ImageTree: Sendable {
           "shards",
           .folder { image.shards.values.sorted { $0.id < $1.id }.map { ImageEntry("\($0.id)", treeNode($0)) } }),
         ImageEntry("removed_shards", .list(image.removedShards.sorted().map(\.description))),
-        ImageEntry("databases", byID(.database)), ImageEntry("roles", byID(.role)), ImageEntry("schemas", byID(.schema)),
+        ImageEntry("databases", byID(.database)), ImageEntry("roles", byID(.role)),
+        ImageEntry("schemas", byID(.schema)),
         ImageEntry("tables", bySchema(.table)), ImageEntry("sequences", bySchema(.sequence)),
         ImageEntry("views", bySchema(.view)), ImageEntry("types", bySchema(.type)),
         ImageEntry("extensions", .list(image.extensions.values.map { "\($0.name) \($0.version)" }.sorted())),
@@ -140,4 +141,3 @@ extension NodeDefinition {
     }
   }
 }
-

@@ -38,7 +38,8 @@ extension Image {
     case .migration: migrations.open.values.sorted { $0.plan.id < $1.plan.id }.map(describer.describe)
     case .slot: streams.sortedSlots.map(describer.describe)
     case .import: streams.sortedImports.map(describer.describe)
-    case .database, .schema, .role, .table, .index, .sequence, .view, .function, .type, .extension, .trigger, .policy, .publication:
+    case .database, .schema, .role, .table, .index, .sequence, .view, .function, .type, .extension, .trigger, .policy,
+      .publication:
       CatalogObject.all(kind, in: self).map(describer.describe)
     }
   }
@@ -46,7 +47,8 @@ extension Image {
   /// The object with an id, in the form in which `descriptions` lists it.
   package func description(of kind: ObjectKind, _ id: String) -> ObjectDescription? {
     switch ObjectIdentity(kind, id) {
-    case .object(let id): CatalogObject.find(id, in: self).flatMap { $0.kind == kind ? Describer(self).describe($0) : nil }
+    case .object(let id):
+      CatalogObject.find(id, in: self).flatMap { $0.kind == kind ? Describer(self).describe($0) : nil }
     case .tablet(let id): tablets[id].map(Describer(self).describe)
     default: descriptions(kind).first { $0.id == id || kind == .cluster }
     }

@@ -19,8 +19,10 @@ struct CatalogEventText {
   /// Empty for an event of another family.
   func text(_ event: Event) -> String {
     switch event {
-    case .databaseCreated, .databaseAltered, .schemaCreated, .schemaAltered, .roleCreated, .roleAltered, .tableCreated, .tableAltered,
-      .indexCreated, .indexAltered, .sequenceCreated, .sequenceAltered, .viewCreated, .viewReplaced, .function(.created), .function(.replaced),
+    case .databaseCreated, .databaseAltered, .schemaCreated, .schemaAltered, .roleCreated, .roleAltered, .tableCreated,
+      .tableAltered,
+      .indexCreated, .indexAltered, .sequenceCreated, .sequenceAltered, .viewCreated, .viewReplaced,
+      .function(.created), .function(.replaced),
       .type(.created), .type(.altered), .type(.extensionCreated):
       return event.catalogObject.map { "\(names.name(of: $0)) (\($0.id))" + summary($0) } ?? ""
     case .databaseDropped(let id), .schemaDropped(let id), .roleDropped(let id), .tableDropped(let id),
@@ -50,8 +52,10 @@ struct CatalogEventText {
     case .materializedView(.refreshed(let id, let isPopulated, let index)):
       return isPopulated ? "\(names[id]) as of index \(index)" : "\(names[id]), without rows"
     // `EventText` words these.
-    case .clusterCreated, .featureLevelRaised, .clusterRestored, .settingChanged, .nodeRegistered, .nodeAddressChanged, .nodeRemoved,
-      .shardCreated, .replicaAdded, .replicaRemoved, .tabletCreated, .tabletDropped, .tabletCleared, .noteRecorded, .transaction, .manager,
+    case .clusterCreated, .featureLevelRaised, .clusterRestored, .settingChanged, .nodeRegistered, .nodeAddressChanged,
+      .nodeRemoved,
+      .shardCreated, .replicaAdded, .replicaRemoved, .tabletCreated, .tabletDropped, .tabletCleared, .noteRecorded,
+      .transaction, .manager,
       .migration, .schemaChange, .shard, .node, .stream:
       return ""
     }
@@ -82,11 +86,13 @@ struct CatalogEventText {
     let phrase: String
     switch object {
     case .role: return rest.compactMap(Self.roleAttribute).map { " " + $0 }.joined()
-    case .table(let table): phrase = ": " + table.columns.indices.map { take("column \($0 + 1)") }.joined(separator: ", ")
+    case .table(let table):
+      phrase = ": " + table.columns.indices.map { take("column \($0 + 1)") }.joined(separator: ", ")
     case .index(let index): phrase = " on \(names[index.tableID]): \(take("kind")) of \(take("columns"))"
     case .sequence: phrase = " \(take("type")) from \(take("start")) by \(take("increment"))"
     case .view: phrase = " as \(take("query"))"
-    case .function: phrase = " returns \(take("returns set") == "true" ? "setof " : "")\(take("result")) as \(take("body"))"
+    case .function:
+      phrase = " returns \(take("returns set") == "true" ? "setof " : "")\(take("result")) as \(take("body"))"
     case .type(let type): phrase = (type.kindName == "domain" ? " of " : ": ") + rest.removeFirst().value
     case .database, .schema, .extension, .trigger, .policy, .publication: phrase = ""
     }

@@ -68,7 +68,8 @@ package struct ObjectNames: Sendable, EventNames {
       table.options = options
       return .table(table)
     }
-    guard case .columnDefaultChanged(let id, let column, let expression) = event, case .table(var table)? = definition(id),
+    guard case .columnDefaultChanged(let id, let column, let expression) = event,
+      case .table(var table)? = definition(id),
       table.columns.indices.contains(column - 1)
     else { return nil }
     table.columns[column - 1].defaultExpression = expression

@@ -37,7 +37,8 @@ struct AccessStatements: CatalogPart {
   }
 
   func grant(_ membership: RoleMembership) -> String {
-    "GRANT \(role(membership.roleID)) TO \(role(membership.memberID))" + (membership.isAdmin ? " WITH ADMIN OPTION" : "")
+    "GRANT \(role(membership.roleID)) TO \(role(membership.memberID))"
+      + (membership.isAdmin ? " WITH ADMIN OPTION" : "")
   }
 
   func ownership(of object: CatalogObject) -> [String] {
@@ -57,9 +58,13 @@ struct AccessStatements: CatalogPart {
   }
 
   func privileges(_ grants: [PrivilegeGrant], on object: CatalogObject) -> [ScriptStatement] {
-    guard let target = image.privilegeTarget(object.id), image.functions[object.id]?.isRoutine != false else { return [] }
+    guard let target = image.privilegeTarget(object.id), image.functions[object.id]?.isRoutine != false else {
+      return []
+    }
     let (kind, name) = create.title(object)
-    let subject = "\(kind == "PROCEDURE" ? kind : target.name.uppercased()) " + (name.hasSuffix("(*)") ? name.dropLast(2) + ")" : name)
+    let subject =
+      "\(kind == "PROCEDURE" ? kind : target.name.uppercased()) "
+      + (name.hasSuffix("(*)") ? name.dropLast(2) + ")" : name)
     let phase: ScriptStatement.Phase = target == .schema ? .schemaGrants : .grants
     let initial = PrivilegeGrant(objectID: object.id, grantee: nil, privileges: .execute)
     let revokes = target == .function ? !grants.contains(initial) : !image.isOpen(object.id)
@@ -67,7 +72,9 @@ struct AccessStatements: CatalogPart {
     let supported = image.supportedGrants(on: object.id).filter(grants.contains)
     for grant in supported + grants.filter({ !supported.contains($0) }) where grant != initial {
       var texts = statements(of: grant, on: subject)
-      if let grantor = grant.grantor, supported.contains(grant) { texts = ["SET ROLE \(role(grantor))"] + texts + ["RESET ROLE"] }
+      if let grantor = grant.grantor, supported.contains(grant) {
+        texts = ["SET ROLE \(role(grantor))"] + texts + ["RESET ROLE"]
+      }
       all += (grant.scope.creator == nil ? phase : .defaultPrivileges).statements(texts)
     }
     return all
@@ -75,7 +82,9 @@ struct AccessStatements: CatalogPart {
 
   private func statements(of grant: PrivilegeGrant, on subject: String) -> [String] {
     let halves = [(grant.privileges.subtracting(grant.grantOptions), ""), (grant.grantOptions, " WITH GRANT OPTION")]
-    let defaults = "ALTER DEFAULT PRIVILEGES FOR ROLE \(role(grant.scope.creator))" + (image.schemas[grant.objectID] == nil ? "" : " IN \(subject)")
+    let defaults =
+      "ALTER DEFAULT PRIVILEGES FOR ROLE \(role(grant.scope.creator))"
+      + (image.schemas[grant.objectID] == nil ? "" : " IN \(subject)")
     return halves.filter { !$0.0.isEmpty }.compactMap { privileges, suffix -> String? in
       let (words, tail) = (privileges.words.joined(separator: ", "), "TO \(role(grant.grantee))\(suffix)")
       switch grant.scope {

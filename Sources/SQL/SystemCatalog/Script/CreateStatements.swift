@@ -9,7 +9,9 @@ struct CreateStatements: CatalogPart {
   let objects: CatalogView
   /// See `CreationOrder.incomplete`.
   let incomplete: Set<ObjectID>
-  init(_ objects: CatalogView, incomplete: Set<ObjectID> = []) { (self.objects, self.incomplete) = (objects, incomplete) }
+  init(_ objects: CatalogView, incomplete: Set<ObjectID> = []) {
+    (self.objects, self.incomplete) = (objects, incomplete)
+  }
 
   private var text: DefinitionText { DefinitionText(objects) }
 
@@ -57,7 +59,8 @@ struct CreateStatements: CatalogPart {
       }
     }
     let arguments = function.arguments.isEmpty ? "*" : text.arguments(of: function, withDefaults: false)
-    return "CREATE AGGREGATE \(name(function.name, in: function.schemaID))(\(arguments)) (\(options.joined(separator: ", ")))"
+    return
+      "CREATE AGGREGATE \(name(function.name, in: function.schemaID))(\(arguments)) (\(options.joined(separator: ", ")))"
   }
 
   /// As ALTER and COMMENT ON name an object: `TABLE public.t`.
@@ -65,29 +68,31 @@ struct CreateStatements: CatalogPart {
     let (kind, own) = (object.kind.rawValue.uppercased(), Quoting.name(object.name))
     return switch object {
     case .database, .schema, .role, .extension, .publication: (kind, own)
-    case .table, .index, .sequence, .view: (image.materializedViews[object.id] == nil ? kind : "MATERIALIZED VIEW", name(object.id))
+    case .table, .index, .sequence, .view:
+      (image.materializedViews[object.id] == nil ? kind : "MATERIALIZED VIEW", name(object.id))
     case .function(let function): title(of: function)
     case .type(let type): (type.kindName.uppercased(), name(type.name, in: type.schemaID))
-    case .trigger(let attachment, _), .policy(let attachment, _): (attachment.kind.uppercased(), "\(own) ON \(name(attachment.parentID))")
+    case .trigger(let attachment, _), .policy(let attachment, _):
+      (attachment.kind.uppercased(), "\(own) ON \(name(attachment.parentID))")
     }
   }
 
   private func title(of function: FunctionDefinition) -> (kind: String, name: String) {
-      let types = function.inputs.map { names.name(ofType: $0.type) }.joined(
-        separator: function.kind == "cast" ? " AS " : ", ")
-      switch function.kind {
-      case "cast": return ("CAST", "(\(types))")
-      case "collation": return ("COLLATION", name(function.shownName, in: function.schemaID))
-      case "operator":
-        let schema = Quoting.name(names.schemaName(function.schemaID))
-        return ("OPERATOR", "\(schema).\(function.name) (\(function.inputs.count == 1 ? "NONE, " : "")\(types))")
-      default: break
-      }
-      return (
-        function.isAggregate ? "AGGREGATE" : function.isProcedure ? "PROCEDURE" : "FUNCTION",
-        "\(name(function.name, in: function.schemaID))(\(function.isAggregate && types.isEmpty ? "*" : types))"
-      )
+    let types = function.inputs.map { names.name(ofType: $0.type) }.joined(
+      separator: function.kind == "cast" ? " AS " : ", ")
+    switch function.kind {
+    case "cast": return ("CAST", "(\(types))")
+    case "collation": return ("COLLATION", name(function.shownName, in: function.schemaID))
+    case "operator":
+      let schema = Quoting.name(names.schemaName(function.schemaID))
+      return ("OPERATOR", "\(schema).\(function.name) (\(function.inputs.count == 1 ? "NONE, " : "")\(types))")
+    default: break
     }
+    return (
+      function.isAggregate ? "AGGREGATE" : function.isProcedure ? "PROCEDURE" : "FUNCTION",
+      "\(name(function.name, in: function.schemaID))(\(function.isAggregate && types.isEmpty ? "*" : types))"
+    )
+  }
 
   private func name(_ name: String, in schema: ObjectID) -> String {
     Quoting.name(names.schemaName(schema)) + "." + Quoting.name(name)
@@ -114,7 +119,8 @@ struct CreateStatements: CatalogPart {
 
   func creation(of database: DatabaseDefinition) -> String {
     let properties = image.properties(of: database.id)
-    let locale = [("LC_COLLATE", properties.collate), ("LC_CTYPE", properties.characterClasses)].compactMap { word, value in
+    let locale = [("LC_COLLATE", properties.collate), ("LC_CTYPE", properties.characterClasses)].compactMap {
+      word, value in
       value.map { " \(word) \(Quoting.literal($0))" }
     }
     return "CREATE DATABASE \(Quoting.name(database.name)) TEMPLATE template0" + locale.joined()
@@ -122,9 +128,11 @@ struct CreateStatements: CatalogPart {
 
   /// From the word VIEW on.
   func definition(of view: ViewDefinition) -> String {
-    let query = MySQLParser.isView(view.query)
+    let query =
+      MySQLParser.isView(view.query)
       ? " SELECT mysql.query(\(Quoting.literal(view.query)))" : sql(String(text.definition(of: view).dropLast()))
-    return "VIEW \(name(view.id)) \(list(view.columns.map(\.name)))\(with(image.properties(of: view.id).options)) AS\n" + query
+    return "VIEW \(name(view.id)) \(list(view.columns.map(\.name)))\(with(image.properties(of: view.id).options)) AS\n"
+      + query
   }
 
   /// A view with the same columns that needs no other object.
@@ -155,7 +163,10 @@ struct CreateStatements: CatalogPart {
   private func clauses(of type: TypeDefinition) -> [(verb: String, text: String)] {
     guard case .domain(let domain) = type.kind else { return [] }
     let checks = domain.constraints.enumerated().map {
-      ("ADD", "CONSTRAINT \(Quoting.name($1.name)) \(sql(text.constraintDefinition(CatalogOID.check(type.id, $0)) ?? ""))")
+      (
+        "ADD",
+        "CONSTRAINT \(Quoting.name($1.name)) \(sql(text.constraintDefinition(CatalogOID.check(type.id, $0)) ?? ""))"
+      )
     }
     guard let value = domain.defaultExpression else { return checks }
     return [("SET", "DEFAULT " + sql(RegisteredNames.text(value, names)))] + checks
@@ -174,11 +185,13 @@ struct CreateStatements: CatalogPart {
 
   /// None for an identity, which its table creates.
   func creation(of sequence: SequenceDefinition) -> [String] {
-    isIdentity(sequence) ? [] : ["CREATE SEQUENCE \(name(sequence.id)) AS \(sequence.type.displayName) \(options(sequence))"]
+    isIdentity(sequence)
+      ? [] : ["CREATE SEQUENCE \(name(sequence.id)) AS \(sequence.type.displayName) \(options(sequence))"]
   }
 
   func completion(of sequence: SequenceDefinition) -> [String] {
-    guard let table = sequence.ownerTableID.flatMap({ image.tables[$0] }), table.columns.indices.contains(sequence.ownerColumn - 1)
+    guard let table = sequence.ownerTableID.flatMap({ image.tables[$0] }),
+      table.columns.indices.contains(sequence.ownerColumn - 1)
     else { return [] }
     let (head, next) = ("ALTER SEQUENCE \(name(sequence.id))", sequence.nextUnreserved)
     guard isIdentity(sequence) else {
@@ -210,7 +223,9 @@ struct CreateStatements: CatalogPart {
     let rule = text.definition(ofRule: attachment).map { String($0.dropLast()) }
     return [
       (rule ?? text.triggerDefinition(attachment.id.rawValue, isPretty: false)).map(sql),
-      state.map { "ALTER TABLE \(name(attachment.parentID)) \($0) \(attachment.kind.uppercased()) \(Quoting.name(attachment.name))" },
+      state.map {
+        "ALTER TABLE \(name(attachment.parentID)) \($0) \(attachment.kind.uppercased()) \(Quoting.name(attachment.name))"
+      },
     ].compactMap { $0 }
   }
 
@@ -232,7 +247,8 @@ struct CreateStatements: CatalogPart {
     let subject: String? =
       switch comment.subject {
       case .object: "\(kind) \(name)"
-      case .constraint(let constraint): "CONSTRAINT \(Quoting.name(constraint)) ON \(kind == "DOMAIN" ? "DOMAIN " : "")\(name)"
+      case .constraint(let constraint):
+        "CONSTRAINT \(Quoting.name(constraint)) ON \(kind == "DOMAIN" ? "DOMAIN " : "")\(name)"
       case .column(let number): columnName(number, of: object.id).map { "COLUMN \(name).\($0)" }
       }
     guard let subject, let text = comment.text else { return [] }

@@ -77,21 +77,29 @@ struct CreationOrder {
     case .table(let table):
       let types = definers(table.columns.map(\.type))
       if let view = image.materializedViews[table.id] {
-        return [.structure: types, .expression: view.dependencies + mentions([view.query]), .possible: indexes(view.dependencies)]
+        return [
+          .structure: types, .expression: view.dependencies + mentions([view.query]),
+          .possible: indexes(view.dependencies),
+        ]
       }
       let parents = [table.partition?.parentID].compactMap { $0 } + image.inheritance.parents(of: table.id).map(\.id)
       let generated = table.columns.filter(\.isGenerated).compactMap(\.defaultExpression)
       let defaults = table.columns.filter { !$0.isGenerated }.compactMap(\.defaultExpression)
       return [
-        .structure: types + parents, .expression: mentions(generated + (table.partitioning?.expressions ?? []).map(\.expression)),
+        .structure: types + parents,
+        .expression: mentions(generated + (table.partitioning?.expressions ?? []).map(\.expression)),
         .defaultOrCheck: mentions(defaults + table.checks.map(\.expression)),
       ]
     case .index(let index):
       // A partition that is created after the index would get an index of its own, under another name.
       let expressions = (index.parts.map(\.expression) + [index.options.condition]).compactMap { $0?.expression }
-      return [.structure: family(of: index.tableID) + [index.parentID].compactMap { $0 }, .expression: mentions(expressions)]
+      return [
+        .structure: family(of: index.tableID) + [index.parentID].compactMap { $0 }, .expression: mentions(expressions),
+      ]
     case .sequence(let sequence):
-      return [.structure: CreateStatements(objects).isIdentity(sequence) ? [sequence.ownerTableID].compactMap { $0 } : []]
+      return [
+        .structure: CreateStatements(objects).isIdentity(sequence) ? [sequence.ownerTableID].compactMap { $0 } : []
+      ]
     case .view(let view):
       return [
         .structure: definers(view.columns.map(\.type)), .viewQuery: view.dependencies + mentions([view.query]),
@@ -101,7 +109,8 @@ struct CreationOrder {
       let state = function.traits["stype"].flatMap { UInt32($0) }.map { SQLType(oid: $0) }
       let used = mentions([function.body], withRelations: true)
       return [
-        .structure: definers(function.arguments.map(\.type) + [function.result, state].compactMap { $0 }) + function.typeObjects,
+        .structure: definers(function.arguments.map(\.type) + [function.result, state].compactMap { $0 })
+          + function.typeObjects,
         .expression: mentions(function.arguments.compactMap(\.defaultExpression)), .possible: used + indexes(used),
       ]
     case .type(let type):
@@ -115,7 +124,9 @@ struct CreationOrder {
     }
   }
 
-  private func family(of table: ObjectID) -> [ObjectID] { [table] + (image.partitionsOfTable[table] ?? []).flatMap(family) }
+  private func family(of table: ObjectID) -> [ObjectID] {
+    [table] + (image.partitionsOfTable[table] ?? []).flatMap(family)
+  }
 
   /// GROUP BY can rely on a primary key, and MATCH on a FULLTEXT index.
   private func indexes(_ tables: [ObjectID]) -> [ObjectID] { tables.flatMap { image.indexesOfTable[$0] ?? [] } }
@@ -135,7 +146,8 @@ struct CreationOrder {
         (withRelations || $0.kind != .table && $0.kind != .view) && words.isSuperset(of: Self.words($0.name))
       }
       let operators = (named[""] ?? []).filter { text.contains($0.name) }
-      return (found + operators).map(\.id) + RegisteredNames.relations(in: text, objects.names).map(ObjectID.init(rawValue:))
+      return (found + operators).map(\.id)
+        + RegisteredNames.relations(in: text, objects.names).map(ObjectID.init(rawValue:))
     }
   }
 

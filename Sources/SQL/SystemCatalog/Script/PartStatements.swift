@@ -27,7 +27,9 @@ struct PartStatements: CatalogPart {
       case .members: []
       case .property(let property): statements(of: property, on: object)
       case .published(let publication, let membership):
-        Phase.publishedTables.statements(["ALTER PUBLICATION \(Quoting.name(publication)) ADD \(create.member(object, membership))"])
+        Phase.publishedTables.statements([
+          "ALTER PUBLICATION \(Quoting.name(publication)) ADD \(create.member(object, membership))"
+        ])
       case .membership(let membership): Phase.memberships.statements([access.grant(membership)])
       case .privileges(let grants): access.privileges(grants, on: object)
       case .comment(let comment): Phase.comments.statements(create.comment(comment, on: object))
@@ -41,14 +43,19 @@ struct PartStatements: CatalogPart {
       Phase.objects.statements(first) + Phase.completions.statements(later)
     }
     switch object {
-    case .database(let database): return created(database.id == WellKnown.firstDatabase ? [] : [create.creation(of: database)])
-    case .schema(let schema): return created(schema.name == "public" || schema.id.isSystemSchema ? [] : ["CREATE SCHEMA \(own)"])
-    case .role(let role): return created([access.creation(of: role)]) + Phase.roleFlags.statements(access.flags(ofExisting: role))
+    case .database(let database):
+      return created(database.id == WellKnown.firstDatabase ? [] : [create.creation(of: database)])
+    case .schema(let schema):
+      return created(schema.name == "public" || schema.id.isSystemSchema ? [] : ["CREATE SCHEMA \(own)"])
+    case .role(let role):
+      return created([access.creation(of: role)]) + Phase.roleFlags.statements(access.flags(ofExisting: role))
     case .table(let table):
       return created(tables.creation(of: table), later: tables.completion(of: table))
         + Phase.foreignKeys.statements(tables.foreignKeys(of: table))
     case .index(let index):
-      let attachment = index.parentID.map { ["ALTER INDEX \(create.name($0)) ATTACH PARTITION \(create.name(index.id))"] }
+      let attachment = index.parentID.map {
+        ["ALTER INDEX \(create.name($0)) ATTACH PARTITION \(create.name(index.id))"]
+      }
       return created(tables.creation(of: index), later: attachment ?? [])
     case .sequence(let sequence): return created(create.creation(of: sequence), later: create.completion(of: sequence))
     case .view(let view):
@@ -57,9 +64,13 @@ struct PartStatements: CatalogPart {
     case .function(let function): return created([create.creation(of: function)])
     case .type(let type): return created([create.creation(of: type)], later: create.completion(of: type))
     case .extension(let installed):
-      return created(["CREATE EXTENSION IF NOT EXISTS \(own) WITH SCHEMA \(Quoting.name(names.schemaName(installed.schemaID)))"])
-    case .trigger(let attachment, let trigger): return Phase.attachments.statements(create.creation(of: attachment, trigger))
-    case .policy(let attachment, let policy): return Phase.attachments.statements([create.creation(of: attachment, policy)])
+      return created([
+        "CREATE EXTENSION IF NOT EXISTS \(own) WITH SCHEMA \(Quoting.name(names.schemaName(installed.schemaID)))"
+      ])
+    case .trigger(let attachment, let trigger):
+      return Phase.attachments.statements(create.creation(of: attachment, trigger))
+    case .policy(let attachment, let policy):
+      return Phase.attachments.statements([create.creation(of: attachment, policy)])
     case .publication(let attachment, let publication):
       return Phase.attachments.statements([create.creation(of: attachment, publication)])
     }
@@ -91,9 +102,11 @@ struct PartStatements: CatalogPart {
     case .viewDefault(let column, let expression):
       image.asTable(id)?.columnNumber(column) == nil
         ? nil : "ALTER \(Quoting.name(column)) SET DEFAULT \(create.sql(RegisteredNames.text(expression, names)))"
-    case .setting(let name, let value): "SET \(Quoting.name(name)) TO \(Self.values(value, isList: name == "search_path"))"
+    case .setting(let name, let value):
+      "SET \(Quoting.name(name)) TO \(Self.values(value, isList: name == "search_path"))"
     // The definition includes these.
-    case .inheritance(.parent), .inheritance(.child), .inheritance(.inheritedColumns), .inheritance(.ownCheck), .unvalidatedCheck,
+    case .inheritance(.parent), .inheritance(.child), .inheritance(.inheritedColumns), .inheritance(.ownCheck),
+      .unvalidatedCheck,
       .locale(.collate), .locale(.collation), .locale(.characterClasses):
       nil
     // The cluster records these by itself.

@@ -40,12 +40,16 @@ package struct SchemaScript {
   ///
   /// No name of a database may contain a line break, which would end psql's `\connect`.
   package static func text(ofCluster image: Image, withRoles: Bool, parse: @escaping Planner.Parse) -> String {
-    let scripts = image.databases.values.sorted { $0.id < $1.id }.map { SchemaScript(image, database: $0, parse: parse) }
+    let scripts = image.databases.values.sorted { $0.id < $1.id }.map {
+      SchemaScript(image, database: $0, parse: parse)
+    }
     guard let objects = scripts.first?.objects else { return "" }
     let roles = withRoles ? CatalogObject.all(.role, in: image) : []
     let system = [WellKnown.catalogSchema, WellKnown.informationSchema].compactMap { CatalogObject.find($0, in: image) }
-    let shared = (roles + CatalogObject.all(.database, in: image) + system).flatMap(PartStatements(objects).statements(of:))
-      .filter { $0.phase != .defaultPrivileges }
+    let shared = (roles + CatalogObject.all(.database, in: image) + system).flatMap(
+      PartStatements(objects).statements(of:)
+    )
+    .filter { $0.phase != .defaultPrivileges }
     // A new owner of a database also gets its schema `public`, so owners come before the contents. Settings come after
     // them, because they would apply to the script's own connections.
     let early: [ScriptStatement.Phase] = [.objects, .memberships, .owners]
@@ -71,18 +75,23 @@ package struct SchemaScript {
 
   private var contents: [ScriptStatement] {
     let schemas = CatalogObject.all(.schema, in: image).filter { !$0.id.isSystemSchema }
-    let inSchemas = ObjectKind.allCases.flatMap { CatalogObject.all($0, in: image) }.filter { $0.schemaID.map(objects.isSeen) == true }
+    let inSchemas = ObjectKind.allCases.flatMap { CatalogObject.all($0, in: image) }.filter {
+      $0.schemaID.map(objects.isSeen) == true
+    }
     let order = CreationOrder(inSchemas, objects)
     let parts = PartStatements(objects, incomplete: order.incomplete)
     let attached = (order.ordered + [.database(database)]).flatMap { $0.attached(in: image) }
     var all = (schemas + order.ordered + attached).flatMap(parts.statements(of:))
-    if image.schemaNames["public"] == nil { all.append(ScriptStatement(phase: .objects, sql: "DROP SCHEMA IF EXISTS public")) }
+    if image.schemaNames["public"] == nil {
+      all.append(ScriptStatement(phase: .objects, sql: "DROP SCHEMA IF EXISTS public"))
+    }
     return all + parts.statements(of: .database(database)).filter { $0.phase == .defaultPrivileges }
   }
 
   private static func joined(_ statements: [String]) -> String {
     // A stored query can end in a comment.
-    statements.map { $0 + ($0.split(separator: "\n").last?.contains("--") == true ? "\n;\n" : ";\n") }.joined(separator: "\n")
+    statements.map { $0 + ($0.split(separator: "\n").last?.contains("--") == true ? "\n;\n" : ";\n") }.joined(
+      separator: "\n")
   }
 }
 

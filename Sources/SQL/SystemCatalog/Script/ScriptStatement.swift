@@ -17,7 +17,9 @@ struct ScriptStatement {
     /// Last, because they can take away what the role that runs the script needs.
     case roleFlags
 
-    fileprivate var needsRoles: Bool { [.memberships, .owners, .grants, .schemaGrants, .defaultPrivileges].contains(self) }
+    fileprivate var needsRoles: Bool {
+      [.memberships, .owners, .grants, .schemaGrants, .defaultPrivileges].contains(self)
+    }
 
     func statements(_ texts: [String]) -> [ScriptStatement] { texts.map { ScriptStatement(phase: self, sql: $0) } }
   }

@@ -14,7 +14,9 @@ struct TableStatements: CatalogPart {
     let (name, options) = (create.name(table.id), create.with(options(of: table)))
     if let view = image.materializedViews[table.id] {
       let query = create.sql(String(text.definition(of: view, table).dropLast()))
-      return ["CREATE MATERIALIZED VIEW \(name) \(create.list(table.columns.map(\.name)))\(options) AS\n\(query)\nWITH NO DATA"]
+      return [
+        "CREATE MATERIALIZED VIEW \(name) \(create.list(table.columns.map(\.name)))\(options) AS\n\(query)\nWITH NO DATA"
+      ]
     }
     let partitioning = PartitioningText(names)
     let tail = (partitioning.partitionKeyDefinition(table.id.rawValue).map { "\nPARTITION BY " + $0 } ?? "") + options
@@ -27,10 +29,14 @@ struct TableStatements: CatalogPart {
     // INHERITS puts the parents' columns first, so only a table that needs it for its inherited columns gets it.
     let inherits = own.count < table.columns.count
     var lines = own.map { column($0, of: table) }
-    lines += table.checks.filter { isInline($0, of: table) && (!inherits || source(of: $0, table) == nil) }.map { check($0, of: table) }
+    lines += table.checks.filter { isInline($0, of: table) && (!inherits || source(of: $0, table) == nil) }.map {
+      check($0, of: table)
+    }
     lines += image.indexes(of: table.id).filter(isInline).compactMap(constraint)
     let head = "CREATE TABLE \(name) (\n\(lines.map { "    " + $0 }.joined(separator: ",\n"))\n)"
-    guard !inherits else { return [head + " INHERITS (\(parents.joined(separator: ", ")))" + tail] + identities(of: table) }
+    guard !inherits else {
+      return [head + " INHERITS (\(parents.joined(separator: ", ")))" + tail] + identities(of: table)
+    }
     return [head + tail] + identities(of: table) + altering(table, parents.map { "INHERIT " + $0 })
   }
 
@@ -45,11 +51,14 @@ struct TableStatements: CatalogPart {
         actions.append(head + (column.isNotNull ? "SET NOT NULL" : "DROP NOT NULL"))
       }
       let isMissing = isIncomplete && column.defaultExpression != nil
-      guard !column.isGenerated, isMissing || inherited.contains(where: { $0.defaultExpression != column.defaultExpression })
+      guard !column.isGenerated,
+        isMissing || inherited.contains(where: { $0.defaultExpression != column.defaultExpression })
       else { continue }
       actions.append(head + (value(of: column, table).map { "SET DEFAULT " + $0 } ?? "DROP DEFAULT"))
     }
-    actions += table.checks.filter { !isInline($0, of: table) && source(of: $0, table) == nil }.map { "ADD " + check($0, of: table) }
+    actions += table.checks.filter { !isInline($0, of: table) && source(of: $0, table) == nil }.map {
+      "ADD " + check($0, of: table)
+    }
     return altering(table, actions)
   }
 
@@ -71,9 +80,12 @@ struct TableStatements: CatalogPart {
   /// MySQL's options name columns by attribute number, and the new table has no gaps from dropped columns.
   private func options(of table: TableDefinition) -> [(String, String)] {
     var options = table.options
-    for attribute in 0..<table.columns.count + table.droppedAttributes.count { options[MySQLTable.columnOption(attribute + 1)] = nil }
+    for attribute in 0..<table.columns.count + table.droppedAttributes.count {
+      options[MySQLTable.columnOption(attribute + 1)] = nil
+    }
     for place in table.columns.indices {
-      options[MySQLTable.columnOption(place + 1)] = table.options[MySQLTable.columnOption(table.attributeNumber(ofColumn: place + 1))]
+      options[MySQLTable.columnOption(place + 1)] =
+        table.options[MySQLTable.columnOption(table.attributeNumber(ofColumn: place + 1))]
     }
     if options[MySQLTable.orderOption] != nil {
       options[MySQLTable.orderOption] = MySQLTable(table, image).order.map { "\($0 + 1)" }.joined(separator: ",")
@@ -81,7 +93,10 @@ struct TableStatements: CatalogPart {
     return options.sorted { $0.key < $1.key }.map { name, value in
       // SQL allows two identifiers, and the name of an index or a check can fill the second.
       let words = name.split(separator: ".", maxSplits: 2).map(String.init)
-      return ((words.count < 3 ? words : ["\(words[0]).\(words[1])", words[2]]).map(Quoting.name).joined(separator: "."), value)
+      return (
+        (words.count < 3 ? words : ["\(words[0]).\(words[1])", words[2]]).map(Quoting.name).joined(separator: "."),
+        value
+      )
     }
   }
 
@@ -89,7 +104,9 @@ struct TableStatements: CatalogPart {
 
   private func column(_ column: ColumnDefinition, of table: TableDefinition) -> String {
     var words = [Quoting.name(column.name), create.typeName(column.type)]
-    if column.identity == nil, column.isGenerated || !create.incomplete.contains(table.id), let value = value(of: column, table) {
+    if column.identity == nil, column.isGenerated || !create.incomplete.contains(table.id),
+      let value = value(of: column, table)
+    {
       words.append(column.isGenerated ? "GENERATED ALWAYS AS (\(value)) STORED" : "DEFAULT " + value)
     }
     return (words + (column.isNotNull ? ["NOT NULL"] : [])).joined(separator: " ")
@@ -101,7 +118,8 @@ struct TableStatements: CatalogPart {
         sequence.ownerTableID == table.id
       else { return [] }
       let head = "ALTER \(Quoting.name(column.name)) "
-      let generation = "ADD GENERATED \(identity == .always ? "ALWAYS" : "BY DEFAULT") AS IDENTITY "
+      let generation =
+        "ADD GENERATED \(identity == .always ? "ALWAYS" : "BY DEFAULT") AS IDENTITY "
         + "(SEQUENCE NAME \(create.name(sequence.id)) \(create.options(sequence)))"
       return (parents(of: table).isEmpty ? [] : [head + "SET NOT NULL", head + "DROP DEFAULT"]) + [head + generation]
     }
@@ -114,7 +132,9 @@ struct TableStatements: CatalogPart {
   }
 
   private func value(of column: ColumnDefinition, _ table: TableDefinition) -> String? {
-    column.defaultExpression.map { stored in expression(stored) { text.labelled(text.expression(stored, of: table.id.rawValue)) } }
+    column.defaultExpression.map { stored in
+      expression(stored) { text.labelled(text.expression(stored, of: table.id.rawValue)) }
+    }
   }
 
   private func check(_ check: CheckDefinition, of table: TableDefinition) -> String {
@@ -143,7 +163,9 @@ struct TableStatements: CatalogPart {
   }
 
   private func constraint(_ index: IndexDefinition) -> String? {
-    text.constraintDefinition(CatalogOID.constraint(of: index)).map { "CONSTRAINT \(Quoting.name(index.name)) \(create.sql($0))" }
+    text.constraintDefinition(CatalogOID.constraint(of: index)).map {
+      "CONSTRAINT \(Quoting.name(index.name)) \(create.sql($0))"
+    }
   }
 
   func creation(of index: IndexDefinition) -> [String] {

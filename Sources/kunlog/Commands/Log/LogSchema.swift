@@ -21,7 +21,8 @@ struct LogSchema: AsyncParsableCommand {
   @Option(name: .long, help: "The database.")
   var database = "postgres"
 
-  @Flag(name: .long, help: "Print all databases, with their own settings and privileges, and the settings of ALTER SYSTEM.")
+  @Flag(
+    name: .long, help: "Print all databases, with their own settings and privileges, and the settings of ALTER SYSTEM.")
   var all = false
 
   @Flag(name: .long, help: "Omit roles, owners and privileges.")
@@ -43,7 +44,8 @@ struct LogSchema: AsyncParsableCommand {
   private func clusterScript(_ image: Image) throws -> String {
     if let name = image.databases.values.map(\.name).filter({ $0.utf8.contains(10) || $0.utf8.contains(13) }).min() {
       throw CommandFailure(
-        description: "psql cannot connect to database \(name.debugDescription), whose name has a line break. Use --database.")
+        description:
+          "psql cannot connect to database \(name.debugDescription), whose name has a line break. Use --database.")
     }
     return SchemaScript.text(ofCluster: image, withRoles: !noOwner, parse: CatalogText.parse)
   }

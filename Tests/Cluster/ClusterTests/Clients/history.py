@@ -46,6 +46,13 @@ comment on function shop.half is 'half';
 grant select, update (name) on shop.customer to team; grant usage on sequence shop.tickets to clerk with grant option;
 revoke all on function shop.half from public;
 alter default privileges in schema shop grant select on tables to clerk;
+create view shop.grouped as select id, name, count(*) from shop.customer group by id;
+create table shop.mirrored (id int primary key) with (shard = 'all');
+create table shop.base (a int check (a > 0), b int default 1); create table shop.heir (c int) inherits (shop.base);
+create function shop.size(b shop.base) returns int language sql as 'select 1';
+alter table shop.base alter b set default shop.size(null);
+create publication feed for table shop.customer (id, name); alter publication feed owner to team;
+alter default privileges for role clerk revoke execute on functions from public;
 alter view shop.big owner to team
 """
 
@@ -111,6 +118,8 @@ for words, first, last in (
 ):  # fmt: skip
     text = log("blame", words)
     assert "created at" in text and "dropped at" in text and first in text and last in text, text
+log("blame", "table shop.orders", says="state[]")
+log("blame", "table shop.mine", says="renamed from mine")
 log("blame", "extension citext", says="ExtensionCreated")
 log("blame", "function shop.haf", status=1, says="Did you mean shop.half")
 
