@@ -109,7 +109,13 @@ struct TableStatements: CatalogPart {
     {
       words.append(column.isGenerated ? "GENERATED ALWAYS AS (\(value)) STORED" : "DEFAULT " + value)
     }
-    return (words + (column.isNotNull ? ["NOT NULL"] : [])).joined(separator: " ")
+    return (words + (startsNotNull(column.name, in: table) ? ["NOT NULL"] : [])).joined(separator: " ")
+  }
+
+  /// INHERIT needs the NOT NULL of the parents, even if the table has dropped it since.
+  private func startsNotNull(_ column: String, in table: TableDefinition) -> Bool {
+    table.columns.contains { $0.name == column && $0.isNotNull }
+      || parents(of: table).contains { startsNotNull(column, in: $0) }
   }
 
   private func identities(of table: TableDefinition) -> [String] {

@@ -2,6 +2,7 @@ import ArgumentParser
 import CommandSupport
 import EventLoop
 import Metadata
+import MetadataAudit
 import MetadataClient
 
 /// `kunlog meta image`: shows the state as a tree.
