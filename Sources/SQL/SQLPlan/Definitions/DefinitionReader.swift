@@ -63,8 +63,8 @@ package struct DefinitionReader {
 
   package func condition(_ text: String, of table: TableDefinition, isPretty: Bool) -> Condition? {
     guard let (analyzer, typed) = try? resolve(text, of: table) else { return nil }
-    // An index or a generated column would refuse the inlined body of such a function.
-    guard analyzer.dependencies.called.isEmpty || typed.isImmutable else { return nil }
+    // The analyzer may have replaced a call by the function's body, which the definition must not show.
+    guard analyzer.dependencies.called.isEmpty else { return nil }
     for (showsAllCasts, quotesNumbers) in [(false, false), (true, false), (true, true)] {
       var writer = DefinitionWriter(names: names, analyzer: analyzer, isPretty: isPretty, namesTables: false)
       (writer.showsAllCasts, writer.quotesNumbers) = (showsAllCasts, quotesNumbers)
