@@ -4,12 +4,15 @@ import Glibc
 /// A connection of libpq.
 final class PostgresConnection {
   /// Values are written alike on all servers.
-  private static let settings =
-    "-c DateStyle=ISO -c IntervalStyle=postgres -c extra_float_digits=3 -c TimeZone=UTC -c bytea_output=hex "
-    + "-c standard_conforming_strings=on -c statement_timeout=0 -c idle_in_transaction_session_timeout=0 -c row_security=off"
+  static let settings = [
+    "DateStyle=ISO", "IntervalStyle=postgres", "extra_float_digits=3", "TimeZone=UTC", "bytea_output=hex",
+    "standard_conforming_strings=on", "statement_timeout=0", "idle_in_transaction_session_timeout=0",
+    "row_security=off",
+  ]
 
   private let handle: OpaquePointer
-  private let address: ServerAddress
+  /// Names the server in failures.
+  private let server: String
   private let sockets: Sockets
   private var socket: Int32 = -1
 
@@ -23,23 +26,45 @@ final class PostgresConnection {
     ] + address.options.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
   }
 
-  init(_ address: ServerAddress, _ sockets: Sockets, replicates: Bool = false) throws {
+  convenience init(_ address: ServerAddress, _ sockets: Sockets, replicates: Bool = false) throws {
     let all =
       Self.parameters(address) + [
-        ("password", address.password), ("options", Self.settings), ("replication", replicates ? "database" : ""),
+        ("password", address.password), ("options", Self.settings.map { "-c " + $0 }.joined(separator: " ")),
+        ("replication", replicates ? "database" : ""),
       ]
+    try self.init(all, server: address.text, sockets)
+  }
+
+  /// - Parameter isLikePsql: `dbname` may be a URL or a connection string, and the terminal is asked for a missing password.
+  init(_ parameters: [(name: String, value: String)], server: String, isLikePsql: Bool = false, _ sockets: Sockets)
+    throws
+  {
+    var opened = try Self.open(parameters, expandsDatabase: isLikePsql)
+    if isLikePsql, PQstatus(opened) != CONNECTION_OK, PQconnectionNeedsPassword(opened) == 1, isatty(0) == 1,
+      let typed = getpass("Password for \(server): ")
+    {
+      PQfinish(opened)
+      opened = try Self.open(parameters + [("password", String(cString: typed))], expandsDatabase: true)
+    }
+    (handle, self.server, self.sockets) = (opened, server, sockets)
+    guard PQstatus(handle) == CONNECTION_OK else { throw failure(nil) }
+    PQsetNoticeProcessor(handle, { _, _ in }, nil)
+    socket = try sockets.add(PQsocket(handle))
+  }
+
+  /// The password that logged in, wherever it came from.
+  var password: String { PQpass(handle).map { String(cString: $0) } ?? "" }
+
+  private static func open(_ all: [(name: String, value: String)], expandsDatabase: Bool) throws -> OpaquePointer {
     let (names, values) = (all.map { strdup($0.name) }, all.map { strdup($0.value) })
     defer { for text in names + values { free(text) } }
     guard
       let opened = PQconnectdbParams(
-        names.map { UnsafePointer($0) } + [nil], values.map { UnsafePointer($0) } + [nil], 0)
+        names.map { UnsafePointer($0) } + [nil], values.map { UnsafePointer($0) } + [nil], expandsDatabase ? 1 : 0)
     else {
       throw ImportFailure("out of memory", .retry)
     }
-    (handle, self.address, self.sockets) = (opened, address, sockets)
-    guard PQstatus(handle) == CONNECTION_OK else { throw failure(nil) }
-    PQsetNoticeProcessor(handle, { _, _ in }, nil)
-    socket = try sockets.add(PQsocket(handle))
+    return opened
   }
 
   deinit {
@@ -53,11 +78,11 @@ final class PostgresConnection {
     }
     guard let state = field("C") else {
       let text = String(cString: PQerrorMessage(handle)).split(whereSeparator: \.isWhitespace).joined(separator: " ")
-      return ImportFailure("\(address.text): \(text)", .retry)
+      return ImportFailure("\(server): \(text)", .retry)
     }
     let passes = ["08", "40", "53", "57", "55006", "55P03", "72000"].contains { state.hasPrefix($0) }
     return ImportFailure(
-      "\(address.text): " + ["M", "D", "H"].compactMap(field).joined(separator: "; ") + " (\(state))",
+      "\(server): " + ["M", "D", "H"].compactMap(field).joined(separator: "; ") + " (\(state))",
       passes ? .retry : .resume)
   }
 
