@@ -93,9 +93,11 @@ struct CreationOrder {
     case .index(let index):
       // A partition that is created after the index would get an index of its own, under another name.
       let expressions = (index.parts.map(\.expression) + [index.options.condition]).compactMap { $0?.expression }
-      return [
-        .structure: family(of: index.tableID) + [index.parentID].compactMap { $0 }, .expression: mentions(expressions),
-      ]
+      // A primary key adopts those of the partitions. In the other order, a partition's key would be its second.
+      let relatives =
+        index.constraint == .primaryKey
+        ? image.partitions(of: index.tableID).map { image.primaryKey(of: $0.id)?.id } : [index.parentID]
+      return [.structure: family(of: index.tableID) + relatives.compactMap { $0 }, .expression: mentions(expressions)]
     case .sequence(let sequence):
       return [
         .structure: CreateStatements(objects).isIdentity(sequence) ? [sequence.ownerTableID].compactMap { $0 } : []
@@ -151,7 +153,7 @@ struct CreationOrder {
     }
   }
 
-  private static func words(_ text: String) -> [String] {
+  static func words(_ text: String) -> [String] {
     text.lowercased().split { !$0.isLetter && !$0.isNumber && $0 != "_" }.map(String.init)
   }
 }

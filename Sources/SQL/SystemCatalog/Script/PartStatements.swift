@@ -51,6 +51,7 @@ struct PartStatements: CatalogPart {
       return created([access.creation(of: role)]) + Phase.roleFlags.statements(access.flags(ofExisting: role))
     case .table(let table):
       return created(tables.creation(of: table), later: tables.completion(of: table))
+        + Phase.unvalidatedChecks.statements(tables.addedChecks(of: table, areValidated: false))
         + Phase.foreignKeys.statements(tables.foreignKeys(of: table))
     case .index(let index):
       let attachment = index.parentID.map {

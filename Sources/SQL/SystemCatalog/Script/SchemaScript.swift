@@ -10,7 +10,7 @@ package struct SchemaScript {
     "SELECT pg_catalog.set_config('search_path', '', false)",
   ]
 
-  private let objects: CatalogView
+  let objects: CatalogView
   private let database: DatabaseDefinition
   private var image: Image { objects.image }
 

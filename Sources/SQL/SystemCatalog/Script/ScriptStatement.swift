@@ -5,6 +5,8 @@ struct ScriptStatement {
     case objects
     /// What needs objects that are created later than its own.
     case completions
+    /// A restore copies its rows before this phase.
+    case unvalidatedChecks
     case foreignKeys
     /// Before the triggers, which DISABLE TRIGGER ALL would disable too.
     case properties

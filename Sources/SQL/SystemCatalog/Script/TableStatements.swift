@@ -56,10 +56,15 @@ struct TableStatements: CatalogPart {
       else { continue }
       actions.append(head + (value(of: column, table).map { "SET DEFAULT " + $0 } ?? "DROP DEFAULT"))
     }
-    actions += table.checks.filter { !isInline($0, of: table) && source(of: $0, table) == nil }.map {
-      "ADD " + check($0, of: table)
+    return altering(table, actions) + addedChecks(of: table, areValidated: true)
+  }
+
+  /// The table's own checks that `creation` leaves out.
+  func addedChecks(of table: TableDefinition, areValidated: Bool) -> [String] {
+    let checks = table.checks.filter {
+      !isInline($0, of: table) && source(of: $0, table) == nil && objects.isValidated($0, of: table) == areValidated
     }
-    return altering(table, actions)
+    return altering(table, checks.map { "ADD " + check($0, of: table) })
   }
 
   func foreignKeys(of table: TableDefinition) -> [String] {
