@@ -6,7 +6,7 @@ extension FirstLane {
   struct OperationsTests {
     @Test(
       "Scripts that stop or reconfigure a quick start",
-      arguments: ["backups", "upgrade", "meta_loss", "history", "copies", "past_access"])
+      arguments: ["backups", "table_restores", "upgrade", "meta_loss", "history", "copies", "past_access"])
     func scripts(_ name: String) throws { try Cluster().run(script: name) }
 
     @Test("Restores and past moments after the clock has jumped", .long)

@@ -40,8 +40,12 @@ struct BackupRestore: AsyncParsableCommand {
     name: .long, help: "Without --description: the first of the ports that the new cluster uses between its nodes.")
   var nodePort = 7001
 
-  @Option(name: .long, help: "Restore only this table, [SCHEMA.]NAME, with its partitions, into a running cluster.")
-  var table: String?
+  @Option(
+    name: .long,
+    help:
+      "Restore only this table, [SCHEMA.]NAME, with its partitions and child tables, into a running cluster. May be repeated."
+  )
+  var table: [String] = []
 
   @Option(name: .long, help: "With --table: the target database, as postgresql://USER@HOST:PORT/DATABASE.")
   var to: String?
@@ -52,8 +56,15 @@ struct BackupRestore: AsyncParsableCommand {
   @Option(name: .long, help: "With --table: put the table into this schema, which is created if need be.")
   var schema: String?
 
+  @Option(
+    name: .long,
+    help:
+      "With --table: the target cluster's directory, which is needed to split a table into its pieces again (default: KUNLOG_DATA, or ~/.kunlog/cluster)."
+  )
+  var data: String?
+
   func validate() throws {
-    guard table == nil ? to == nil && schema == nil : to != nil && description == nil else {
+    guard table.isEmpty ? to == nil && schema == nil : to != nil && description == nil else {
       throw ValidationError("--table needs --to and excludes --description; --to and --schema need --table.")
     }
     guard time == nil || index == nil else { throw ValidationError("Specify --time or --index, not both.") }
@@ -87,15 +98,15 @@ struct BackupRestore: AsyncParsableCommand {
     let partial = ClusterDirectory(path: "\(directory.path).partial-\(layout.clusterID.prefix(8))")
     defer { try? FileSystem.remove(partial.path) }
     try partial.create(layout)
-    if let table, let to {
+    if let to {
       let one = try await TableRestore(table, of: database, in: image, to: to, schema: schema)
       for endpoint in layout.processes.flatMap(\.endpoints)
       where await QuickstartGrowth.accepts(host: endpoint.host, port: endpoint.port) {
         throw CommandFailure(description: "\(endpoint) is taken. Choose another --node-port or --postgres-port.")
       }
       try write(point, layout, shards: one.shards, into: partial)
-      try await one.copy(from: partial)
-      return print("Restored \(table) as of \(AuditTime.text(point.time)).")
+      for split in try await one.copy(from: partial) { await split.run(data: data) }
+      return print("Restored \(table.joined(separator: ", ")) as of \(AuditTime.text(point.time)).")
     }
     try write(point, layout, shards: Set(image.shards.keys), into: partial)
     try FileSystem.rename(partial.path, directory.path)

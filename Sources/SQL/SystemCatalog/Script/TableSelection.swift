@@ -1,0 +1,160 @@
+import Metadata
+import MetadataAudit
+import SQLPlan
+import SQLTypes
+
+/// Some tables with all that belongs to them: the part of a `SchemaScript` that restores them into another database.
+package struct TableSelection: Sendable {
+  package let database: DatabaseDefinition
+  /// The chosen tables, their partitions and their child tables.
+  let ids: Set<ObjectID>
+  /// The schema for copies of the tables, which then join no other table and no publication.
+  let newSchema: String?
+  private(set) var objects: CatalogView
+
+  package var image: Image { objects.image }
+  package var tables: [TableDefinition] { ids.sorted().compactMap { image.tables[$0] } }
+
+  package init(
+    _ chosen: [ObjectID], of database: DatabaseDefinition, in image: Image, newSchema: String?,
+    parse: @escaping Planner.Parse
+  ) {
+    objects = SchemaScript(image, database: database, parse: parse).objects
+    var (ids, open) = (Set<ObjectID>(), chosen)
+    while let id = open.popLast() {
+      guard let table = image.tables[id], objects.isSeen(table.schemaID), ids.insert(id).inserted else { continue }
+      open += (image.partitions(of: id) + image.inheritance.children(of: id)).map(\.id)
+    }
+    (self.database, self.ids, self.newSchema) = (database, ids, newSchema)
+    if newSchema != nil { objects = view { image in for table in tables { detach(table, in: &image) } } }
+  }
+
+  /// The same tables in a later image.
+  package func described(by image: Image) -> TableSelection {
+    TableSelection(ids.sorted(), of: database, in: image, newSchema: newSchema, parse: objects.parse)
+  }
+
+  /// Without the table options that only Kunlog has.
+  package var forPostgreSQL: TableSelection {
+    var plain = self
+    plain.objects = view { image in
+      for table in tables {
+        image.tables[table.id]?.options = table.options.filter { TableDefinition.heapOptions.contains($0.key) }
+      }
+    }
+    return plain
+  }
+
+  private func view(changing change: (inout Image) -> Void) -> CatalogView {
+    var changed = image
+    change(&changed)
+    return CatalogView(image: changed, session: objects.session, parse: objects.parse)
+  }
+
+  private func detach(_ table: TableDefinition, in changed: inout Image) {
+    var attachments = (image.attachments[table.id] ?? []).filter {
+      if case .inheritance(.parent(let parent, _)) = $0.property { ids.contains(parent) } else { $0.membership == nil }
+    }
+    if let parent = table.partition?.parentID, !ids.contains(parent) {
+      changed.tables[table.id]?.partition = nil
+      for index in image.indexes(of: table.id) { changed.indexes[index.id]?.parentID = nil }
+      attachments += table.checks.filter { !objects.isValidated($0, of: table) }.map {
+        Attachment(of: table.id, .unvalidatedCheck($0.name))
+      }
+    }
+    changed.attachments[table.id] = attachments
+  }
+
+  // MARK: Objects
+
+  /// The tables and what is dropped with them, except `attached`.
+  var own: [CatalogObject] {
+    tables.map(CatalogObject.table) + tables.flatMap { image.indexes(of: $0.id) }.map(CatalogObject.index)
+      + objects.sequences.filter { $0.ownerTableID.map(ids.contains) == true }.map(CatalogObject.sequence)
+      + triggerBodies
+  }
+
+  var attached: [CatalogObject] { tables.flatMap { CatalogObject.table($0).attached(in: image) } }
+
+  /// A trigger of MySQL's dialect has a function of its own.
+  private var triggerBodies: [CatalogObject] {
+    tables.flatMap { image.attachments[$0.id] ?? [] }.compactMap {
+      $0.trigger.flatMap { image.functions[$0.functionID] }
+    }
+    .filter(\.isMySQL).map(CatalogObject.function)
+  }
+
+  /// The names of the partitioned tables that exist in the target, and get a restored partition.
+  package var existingAncestors: [String] {
+    Set(tables.flatMap(image.ancestry).map(\.id)).subtracting(ids).sorted().map { CreateStatements(objects).name($0) }
+  }
+
+  // MARK: Statements
+
+  /// For the database that has the tables now.
+  package var movesToNewSchema: [String] {
+    guard let newSchema else { return [] }
+    let moving = (tables.map(CatalogObject.table) + triggerBodies).filter {
+      $0.schemaID != image.schemaNames[newSchema]
+    }
+    return ["CREATE SCHEMA IF NOT EXISTS \(Quoting.name(newSchema))"]
+      + moving.map(CreateStatements(objects).title).map {
+        "ALTER \($0.kind) \($0.name) SET SCHEMA \(Quoting.name(newSchema))"
+      }
+  }
+
+  /// Takes all privileges on the tables and their sequences from the roles, whose names are quoted.
+  package func revocations(from roles: [String]) -> [String] {
+    own.filter { !roles.isEmpty && ($0.kind == .table || $0.kind == .sequence) }.map {
+      "REVOKE ALL ON \(CreateStatements(objects).name($0.id)) FROM \(roles.joined(separator: ", "))"
+    }
+  }
+
+  /// What could refuse, change, hide or publish a row comes after the rows.
+  package func script(for plan: Plan) -> (beforeRows: [String], afterRows: [String]) {
+    let objects = view { image in
+      for member in plan.omittedMemberships { image.attachments[member.parentID]?.removeAll { $0 == member } }
+    }
+    let (schemas, others) = (plan.created.filter { $0.kind == .schema }, plan.created.filter { $0.kind != .schema })
+    let order = CreationOrder(own + others, objects)
+    let parts = PartStatements(objects, incomplete: order.incomplete)
+    let early: Set<ScriptStatement.Phase> = [.objects, .completions]
+    let all = (schemas + order.ordered + attached).flatMap { object -> [ScriptStatement] in
+      let statements = parts.statements(of: object)
+      guard case .index(let index) = object, renaming(of: index) != nil else { return statements }
+      return statements.filter { !early.contains($0.phase) }
+    }
+    let renamings = tables.sorted { image.ancestry(of: $0).count < image.ancestry(of: $1).count }
+      .flatMap { image.indexes(of: $0.id) }.compactMap(renaming)
+    return (
+      plan.plainSchemas.map { "CREATE SCHEMA \(Quoting.name($0))" }
+        + all.filter { early.contains($0.phase) }.ordered(withRoles: true) + renamings,
+      order.ordered.compactMap(filling) + all.filter { !early.contains($0.phase) }.ordered(withRoles: true)
+    )
+  }
+
+  /// A new partition gets the indexes of an existing table by itself, under generated names. nil for other indexes.
+  private func renaming(of index: IndexDefinition) -> String? {
+    let chain = sequence(first: index) { $0.parentID.flatMap { image.indexes[$0] } }
+    guard let parent = index.parentID, chain.contains(where: { !ids.contains($0.tableID) }) else { return nil }
+    func oid(_ id: ObjectID) -> String { "to_regclass(\(Quoting.literal(CreateStatements(objects).name(id))))" }
+    let body = """
+      DECLARE given text; BEGIN
+      SELECT indexrelid::regclass::text INTO given FROM pg_index JOIN pg_inherits ON inhrelid = indexrelid
+      WHERE indrelid = \(oid(index.tableID)) AND inhparent = \(oid(parent)) AND \(oid(index.id)) IS NULL;
+      IF given IS NOT NULL THEN EXECUTE format('ALTER INDEX %s RENAME TO %I', given, \(Quoting.literal(index.name))); END IF;
+      END
+      """
+    return "DO " + Quoting.literal(body)
+  }
+
+  /// Gives a sequence its value, or a materialized view its rows.
+  private func filling(_ object: CatalogObject) -> String? {
+    let name = CreateStatements(objects).name(object.id)
+    guard case .sequence(let sequence) = object else {
+      return image.materializedViews[object.id]?.isPopulated == true ? "REFRESH MATERIALIZED VIEW \(name)" : nil
+    }
+    return
+      "SELECT setval(\(Quoting.literal(name)), '\(sequence.lastReserved ?? sequence.resumesAt)', \(sequence.lastReserved != nil))"
+  }
+}

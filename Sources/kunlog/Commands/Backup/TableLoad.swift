@@ -1,0 +1,93 @@
+import CommandSupport
+import Definitions
+import Imports
+import Metadata
+import SQLPlan
+import SystemCatalog
+
+/// Creates and fills the selected tables in the target database, in one transaction. Its calls block.
+struct TableLoad {
+  /// The roles to which ALTER DEFAULT PRIVILEGES gives privileges on what this session creates.
+  private static let defaultGrantees = """
+    SELECT DISTINCT CASE a.grantee WHEN 0 THEN 'PUBLIC' ELSE quote_ident(pg_get_userbyid(a.grantee)) END
+    FROM pg_default_acl d, aclexplode(d.defaclacl) a
+    WHERE pg_get_userbyid(d.defaclrole) = current_user AND a.grantee <> d.defaclrole
+    """
+
+  private let selection: TableSelection
+  private let target: RestoreConnection
+  private let plan: TableSelection.Plan
+  private let isKunlog: Bool
+
+  /// Refuses a target that cannot take the tables. Changes nothing.
+  init(_ selection: TableSelection, into target: RestoreConnection) throws {
+    isKunlog = try !target.run("SELECT 1 WHERE version() LIKE '%Kunlog%'").isEmpty
+    (self.selection, self.target) = (isKunlog ? selection : selection.forPostgreSQL, target)
+    plan = try self.selection.plan { try !target.run($0).isEmpty }
+    if let taken = plan.taken.first {
+      throw CommandFailure(description: "The target has \(taken). A restore overwrites nothing: name another --schema.")
+    }
+    guard plan.lacking.isEmpty else {
+      throw CommandFailure(
+        description: "The restore needs what the target lacks: \(plan.lacking.joined(separator: ", ")). "
+          + "Create that first, or restore a missing table too with another --table. Nothing was changed.")
+    }
+  }
+
+  /// Returns the splits that give the tables their pieces in `original`.
+  func run(from source: RestoreConnection, piecesOf original: Image) throws -> [PieceRestore] {
+    var splits: [PieceRestore] = []
+    do {
+      try load(from: source)
+      for table in selection.tables where isKunlog && original.isSplit(table.id) {
+        let name = selection.image.sqlName(of: table)
+        let oid = try target.run("SELECT \(Quoting.literal(name))::regclass::oid").first.flatMap { UInt32($0) }
+        splits.append(PieceRestore(name: name, id: ObjectID(rawValue: oid ?? 0), pieces: original.pieces(of: table.id)))
+      }
+    } catch let failure as ImportFailure {
+      throw CommandFailure(description: "Nothing was restored: \(failure)")
+    }
+    try target.run("COMMIT")
+    for note in plan.notes { StandardStream.error.write(note + "\n") }
+    return splits
+  }
+
+  private func load(from source: RestoreConnection) throws {
+    let script = selection.script(for: plan)
+    let hasDefaults = try !target.run("SELECT 1 FROM pg_default_acl").isEmpty
+    let grantees = hasDefaults ? try target.run(Self.defaultGrantees) : []
+    try target.run("BEGIN ISOLATION LEVEL READ COMMITTED")
+    for statement in script.beforeRows + selection.revocations(from: grantees) { try target.run(statement) }
+    // A deferred check would forbid ALTER TABLE after the rows.
+    try target.run("SET CONSTRAINTS ALL IMMEDIATE")
+    let enablings = try disableInheritedTriggers()
+    for table in selection.tables where table.partitioning == nil && selection.image.materializedViews[table.id] == nil
+    {
+      let name = selection.image.sqlName(of: table)
+      let columns = table.columns.filter { !$0.isGenerated }.map { (Quoting.name($0.name), $0.type) }
+      let count = try RowTransfer(table: name, columns: columns).run(from: source, to: target) {
+        StandardStream.error.write("\(name): \($0) rows so far\n")
+      }
+      StandardStream.error.write("\(name): \(count) \(count == 1 ? "row" : "rows")\n")
+    }
+    StandardStream.error.write("adding constraints and triggers\n")
+    for statement in enablings + script.afterRows { try target.run(statement) }
+  }
+
+  /// The triggers of an existing table would fire for the rows of its new partition. Returns what enables them again.
+  private func disableInheritedTriggers() throws -> [String] {
+    var enablings: [String] = []
+    for table in selection.existingAncestors {
+      for (state, words) in [("O", "ENABLE"), ("A", "ENABLE ALWAYS")] {
+        let triggers = try target.run(
+          "SELECT quote_ident(tgname) FROM pg_trigger WHERE tgrelid = \(Quoting.literal(table))::regclass "
+            + "AND NOT tgisinternal AND tgparentid = 0 AND tgenabled = '\(state)'")
+        for trigger in triggers {
+          try target.run("ALTER TABLE \(table) DISABLE TRIGGER \(trigger)")
+          enablings.append("ALTER TABLE \(table) \(words) TRIGGER \(trigger)")
+        }
+      }
+    }
+    return enablings
+  }
+}

@@ -1,0 +1,105 @@
+"""Tables that are restored by themselves have their definitions and rows: table_restores.py KUNLOG DATA PORT"""
+
+import os
+import sys
+
+from operating import connect, run
+
+kunlog, data, port = sys.argv[1], sys.argv[2], int(sys.argv[3])
+HERE, CLUSTER = ("--folder", f"{data}/backups"), ("--data", data)
+os.environ["PGPASSWORD"] = "abc"
+
+POSTGRESQL = """
+create role clerk; create role guest; create schema shop;
+create type shop.state as enum ('new', 'paid');
+create function shop.stamp() returns trigger language plpgsql as $$ begin new.note = 'fired'; return new; end $$;
+create table shop.unit (code text primary key) with (shard = 'all');
+create table shop.item (
+    id int generated always as identity primary key, unit text, state shop.state default 'new', weight float8,
+    twice float8 generated always as (weight * 2) stored, note text collate "C");
+create table shop.note (id serial, body text) with (tablegroup = notes);
+create table shop.memo (due date) inherits (shop.note);
+create table shop.sale (id int primary key, note text) partition by range (id);
+create table shop.sale1 partition of shop.sale for values from (0) to (10);
+create table shop.sale2 partition of shop.sale default;
+alter index shop.sale1_pkey rename to first_sales;
+create table shop.price (unit text references shop.unit);
+insert into shop.unit values ('kg'), ('g');
+insert into shop.price values ('g');
+insert into shop.item (unit, weight) values ('kg', 0.1::float8 + 0.2), ('lost', -1);
+insert into shop.memo (body) values (E'a\\tb');
+insert into shop.sale values (1), (11);
+alter table shop.item add check (weight > 0) not valid;
+alter table shop.item add foreign key (unit) references shop.unit not valid;
+create index on shop.item (lower(note));
+create trigger stamp before insert on shop.item for each row execute function shop.stamp();
+create trigger stamp before insert on shop.sale for each row execute function shop.stamp();
+create policy nothing on shop.item to clerk using (false);
+alter table shop.item enable row level security; alter table shop.item force row level security;
+alter table shop.item replica identity full; alter table shop.item owner to clerk;
+grant select (note) on shop.item to guest; comment on column shop.item.note is 'It''s free';
+create publication items for table shop.item;
+alter default privileges grant select on tables to guest;
+"""
+MYSQL = r"""
+create database club; use club; set sql_mode = 'NO_AUTO_VALUE_ON_ZERO';
+create table member (
+    id int auto_increment primary key, gone int, name varchar(20) unique, kind enum('new', 'old'), large bigint unsigned,
+    span time(3), born date, photo varbinary(9), size float);
+alter table member drop gone;
+insert into member values (0, 'a\0b', 'old', 18446744073709551615, '-800:00:01.5', '0000-00-00', x'00ff', 1.2345678),
+    (null, 'A\t\\''da', 'new', 1, '10:00', null, '', null);
+create trigger young before insert on member for each row set new.kind = 'new';
+"""
+TABLES = ("shop.item", "shop.unit", "shop.note", "shop.sale", "shop.price", "club.member")
+
+
+def mysql(statements):
+    return run("mariadb", "--no-defaults", "-h127.0.0.1", "-P", port + 3, "-uabc", "-pabc", "--binary-as-hex", "-e", statements)
+
+
+def facts():
+    dump = run("pg_dump", "-h", "127.0.0.1", "-p", port, "-U", "abc", "-s", "-n", "shop", "postgres")
+    return (
+        [line for line in dump.splitlines() if not line.startswith("\\")],
+        [db.execute(f"select * from {table} order by 1").fetchall() for table in TABLES[:-1]],
+        db.execute("select * from pg_publication_tables").fetchall(),
+        db.execute("select count(*) from kunlog.pieces").fetchall(),
+        mysql("use club; show create table member; show triggers; select * from member order by id"),
+    )
+
+
+def restore(tables, *options, **expected):
+    # Ports.swift keeps these ports free for a second cluster.
+    copy = ("--into", f"{data}/copy", "--postgres-port", port + 20, "--node-port", port + 30)
+    target = ("--to", f"host=127.0.0.1 port={port} user=abc dbname=postgres", *CLUSTER)
+    run(kunlog, "backup", "restore", *HERE, *copy, *target, *(f"--table={table}" for table in tables), *options, **expected)
+
+
+db = connect(port)
+db.execute(POSTGRESQL)
+mysql(MYSQL)
+run(kunlog, "table", "split", "shop.item", "--into", 3, *CLUSTER)
+before = facts()
+run(kunlog, "backup", "create", *HERE, *CLUSTER)
+
+db.execute("drop schema shop cascade")
+mysql("drop table club.member")
+restore(["shop.item"], status=1, says="lacks: table shop.unit")
+restore(TABLES)
+assert facts() == before, (before, facts())
+
+# The parent's trigger does not fire for the rows of a partition.
+db.execute("drop table shop.sale1")
+restore(["shop.sale1"])
+assert facts() == before, (before, facts())
+
+restore(["shop.sale1", "shop.memo", "club.member"], "--schema", "old")
+assert facts() == before, (before, facts())
+assert db.execute("table old.sale1").fetchall() == [(1, None)] and "young" in mysql("show triggers from old")
+assert db.execute("insert into shop.note default values returning id").fetchone()[0] > 1
+
+# A failure after the rows have been copied leaves nothing.
+db.execute("drop table shop.price; delete from shop.unit where code = 'g'")
+restore(["shop.price"], status=1, says="Nothing was restored")
+assert db.execute("select to_regclass('shop.price')").fetchone() == (None,)
