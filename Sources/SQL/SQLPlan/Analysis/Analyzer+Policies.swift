@@ -44,8 +44,14 @@ extension Analyzer {
 
   /// A table that is read: itself, or a subquery with the rows that policies let the role see.
   func addReadTable(_ table: TableDefinition, with heirs: [TableDefinition], name: String) throws(SQLError) -> Int {
-    let id = heirs.isEmpty ? addTable(table, name: name) : addUnion(of: [table] + heirs, name: name)
+    var id = heirs.isEmpty ? addTable(table, name: name) : addUnion(of: [table] + heirs, name: name)
     guard let policies = policies(of: table) else { return id }
+    if viewDepth == 0, variables?.ruleOwner != nil, variables?.tables[VirtualRelation.given] == table.id {
+      // `PastRowSecurity` applies the policies to rows that it supplies.
+      let columns = Array(rangeTable[id].columns.prefix(table.columns.count))
+      let rows = VirtualRelation(given: VirtualRelation.given, columns)
+      id = rangeTable.add(RangeTable.Entry(name: name, columns: columns, source: .virtual(rows)))
+    }
     guard !policyTables.contains(table.id) else {
       throw failure(.invalidObjectDefinition, "infinite recursion detected in policy for relation \"\(name)\"")
     }
