@@ -36,6 +36,9 @@ package protocol MetadataAccess: AnyObject {
   /// Metadata with the roles, privileges and definitions of a recent time, in microseconds since 1970. Throws 72000 if they are unknown.
   func catalog(at time: Int64) async throws(SQLError) -> Image
 
+  /// Whether this node knows, without the meta nodes, that the role has been a superuser since such a time.
+  func isKnownSuperuser(_ role: ObjectID, since time: Int64) -> Bool
+
   /// Passes on what a search of the history finds, in batches.
   func searchHistory(_ query: HistoryQuery, take: @LoopActor ([FoundRecord]) async throws(SQLError) -> Void)
     async throws(SQLError)

@@ -78,6 +78,10 @@ package final class MetadataClientAccess: MetadataAccess {
 
   package func catalog(at time: Int64) async throws(SQLError) -> Image { try await pastCatalogs.catalog(at: time) }
 
+  package func isKnownSuperuser(_ role: ObjectID, since time: Int64) -> Bool {
+    pastCatalogs.isKnownSuperuser(role, since: time)
+  }
+
   package func imageBeforeMoves(after time: Int64) -> Image? {
     let moment = time - Loop.wallClockMicroseconds() + Int64(Loop.now / 1000)
     return beforeMoves.first { $0.time > moment }?.image

@@ -22,6 +22,8 @@ final class PastCatalogs {
   private var changes: ArraySlice<(time: Int64, index: UInt64, image: Image?)> = []
   /// `changes` has all from this time on.
   private var completeSince = PastCatalogs.now
+  /// No role has been created or altered from this time on.
+  private var sameRolesSince = PastCatalogs.now
   private var fetched: [(moment: HistoryMoment, image: Image)] = []
 
   init(_ client: MetadataClient) { self.client = client }
@@ -29,6 +31,7 @@ final class PastCatalogs {
   func note(_ change: MetadataClient.Change) {
     guard change.record?.events.contains(where: \.mayChangeAccess) != false else { return }
     let now = Self.now
+    if change.record?.events.contains(where: \.definesRole) != false { sameRolesSince = now }
     guard let record = change.record,
       (Loop.wallClockMicroseconds() - record.timeMicroseconds).magnitude < Self.delayMicroseconds
     else { return (changes, completeSince) = ([], now) }
@@ -40,9 +43,17 @@ final class PastCatalogs {
     }
   }
 
+  func isKnownSuperuser(_ role: ObjectID, since time: Int64) -> Bool {
+    // The bootstrap role cannot lose the attribute.
+    role == WellKnown.firstRole
+      || client.image.roles[role]?.isSuperuser == true && Self.onLoopClock(time) >= sameRolesSince
+  }
+
+  private static func onLoopClock(_ time: Int64) -> Int64 { time - Loop.wallClockMicroseconds() + now }
+
   /// See `MetadataAccess.catalog(at:)`.
   func catalog(at time: Int64) async throws(SQLError) -> Image {
-    let moment = time - Loop.wallClockMicroseconds() + Self.now
+    let moment = Self.onLoopClock(time)
     guard moment >= completeSince else { return try await fetch(.time(microseconds: time)) }
     guard let next = changes.reversed().prefix(while: { $0.time > moment }).last else { return client.image }
     if let image = next.image { return image }
@@ -70,7 +81,13 @@ final class PastCatalogs {
 
 extension Event {
   fileprivate var mayChangeAccess: Bool {
-    if case .sequenceReserved = self { return false }
-    return family == .catalog || family == .roles
+    switch self {
+    case .sequenceReserved, .sequenceValueSet, .commentChanged: false
+    default: family == .catalog || family == .roles
+    }
+  }
+
+  fileprivate var definesRole: Bool {
+    if case .privilege = self { false } else { family == .roles }
   }
 }

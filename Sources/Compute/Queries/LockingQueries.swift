@@ -28,6 +28,9 @@ extension QueryExecution {
     {
       throw .snapshotLost
     }
+    if !analyzed.dependencies.filteredByRows.isEmpty {
+      try await PastRowSecurity.check(analyzed.dependencies, engine, scope)
+    }
     var query = self
     (query.isReadAtOnce, query.hiddenSince, query.searchSnapshot) = (
       isReadAtOnce, scope.startSavepoint, scope.searchSnapshot

@@ -5,7 +5,7 @@ import SQLTypes
 import SessionCore
 
 /// Checks that a query under `kunlog.as_of` reads only what its session could have read at that moment. `Admission` has checked the
-/// present privileges. Objects are compared by id, so a new one gains nothing from an old one's name.
+/// present privileges. Objects are compared by id, so a new one gains nothing from an old one's name. `PastRowSecurity` checks the rows.
 @LoopActor
 struct PastAccess {
   private let session: SessionState
@@ -14,12 +14,16 @@ struct PastAccess {
 
   init(_ session: SessionState, _ past: Image) { (self.session, self.past, present) = (session, past, session.image) }
 
+  /// Whether the session acts only as roles that are known to have been superusers at that time. Then it needs no past catalog.
+  static func isExempt(_ session: SessionState, at time: Int64) -> Bool {
+    let definers = session.settings.definers.compactMap { name, _ in session.image.role(named: name)?.id }
+    return ([session.login.id, session.ownRole.id, session.roleID] + definers).allSatisfy {
+      session.services.metadata.isKnownSuperuser($0, since: time)
+    }
+  }
+
   /// Throws 42501, or 72000 for a table that did not exist.
   func check(_ plan: PlanDependencies) throws(SQLError) {
-    if let table = plan.filteredByRows.min() {
-      // The row may have been given to another tenant since, even under another key.
-      throw denial(table, "Row-level security cannot tell whether a policy still allows a past row.")
-    }
     try checkIdentity()
     for function in plan.called.sorted() where past.functions[function] != nil {
       if hasGained(function, session.roleID) { throw denial(function) }
@@ -108,7 +112,7 @@ struct PastAccess {
       // The plan has the present policies of the role that it was made for.
       guard role == access.viewOwner ?? session.roleID,
         present.tables[id]?.hasRowSecurity(for: role, in: present) == true,
-        Self.policies(of: id, for: role, past) == Self.policies(of: id, for: role, present),
+        policiesAllowNoMore(of: id, for: role),
         plan.called.allSatisfy(isUnchanged)
       else { throw denial(id, "Other row-level security policies applied at the moment of kunlog.as_of.") }
     }
@@ -123,11 +127,18 @@ struct PastAccess {
     }
   }
 
-  private static func policies(of table: ObjectID, for role: ObjectID, _ image: Image) -> [Policy] {
-    let roles = Set(image.inheritedRoles(of: role))
-    return (image.attachments[table] ?? []).compactMap(\.policy).filter {
-      $0.roles.isEmpty || !roles.isDisjoint(with: $0.roles)
+  /// Whether the present policies imply the past ones: no permissive one was added, and no restrictive one removed.
+  private func policiesAllowNoMore(of table: ObjectID, for role: ObjectID) -> Bool {
+    func conditions(_ image: Image, arePermissive: Bool) -> Set<[UInt8]> {
+      let roles = Set(image.inheritedRoles(of: role))
+      let policies = (image.attachments[table] ?? []).compactMap(\.policy).filter {
+        $0.isPermissive == arePermissive && ["select", "all"].contains($0.command)
+          && ($0.roles.isEmpty || !roles.isDisjoint(with: $0.roles))
+      }
+      return Set(policies.map { Array($0.condition.utf8) })
     }
+    return conditions(present, arePermissive: true).isSubset(of: conditions(past, arePermissive: true))
+      && conditions(past, arePermissive: false).isSubset(of: conditions(present, arePermissive: false))
   }
 
   private static func members(of table: ObjectID, _ image: Image) -> Set<ObjectID> {

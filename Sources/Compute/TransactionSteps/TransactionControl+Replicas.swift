@@ -33,7 +33,9 @@ extension TransactionControl {
     let image = session.image
     let tablets = analyzed.dependencies.tables.keys.flatMap(image.leaves).flatMap { image.tablets(of: $0.id) }
     let isNew = try await takeReplicaSnapshot(with: Set(tablets.map(\.shardID)), scope)
-    guard !tablets.isEmpty, let time = session.transaction?.snapshot?.pastMicroseconds else { return isNew }
+    guard !tablets.isEmpty, let time = session.transaction?.snapshot?.pastMicroseconds,
+      !PastAccess.isExempt(session, at: time)
+    else { return isNew }
     try await failingAsync { () throws(SQLError) in
       let past = try await session.waiting { [metadata = session.services.metadata] () throws(SQLError) in
         try await metadata.catalog(at: time)

@@ -10,6 +10,17 @@ db = connect(port)
 GRANT, SECURE = "grant select on t to guest;", "alter table t enable row level security;"
 VIEW = "create or replace view v as select {} from t; grant select on v to guest;"
 FUNCTION = "create function f() returns text security definer language plpgsql as 'begin return (select name from t); end';"
+TENANT = GRANT + SECURE + "insert into t values (2, 'Bob'); create policy p on t using ({});"
+OWN = TENANT.format("name = current_setting('app.tenant')")
+MEMBERS = "create table m (who text, name text); insert into m values ('guest', 'Ada'); grant select on m to guest;"
+MEMBER = MEMBERS + TENANT.format("name in (select name from m where who = current_user)")
+CALLING = MEMBERS + """create function f(text) returns bool stable language plpgsql
+    as 'begin return $1 in (select name from m); end';""" + TENANT.format("f(name)")
+KEYLESS = "drop table t; create table t (id int, name text); insert into t values (1, 'Ada');" + OWN
+COMPOUND = KEYLESS.replace("name text", "name text, primary key (name, id)") + "insert into t values (1, 'Bob');"
+GIVE, DELETE = "update t set name = 'Eve' where name = 'Ada';", "delete from t where name = 'Ada';"
+# Fails with 22012 unless it sees exactly Ada's row.
+ADA = "set app.tenant = 'Ada'; select 1 / (count(*) = 1 and min(name) = 'Ada')::int from t"
 # What happens before the moment and after it, the guest's query, and its error.
 CASES = [
     (GRANT, "update t set name = null", "table t", None),
@@ -32,6 +43,14 @@ CASES = [
     ("create table p (id int); grant select on p to guest", "alter table t inherit p", "table p", "42501"),
     (GRANT + SECURE + "create policy p on t using (true)", "", "table t", None),
     (GRANT + SECURE + "create policy p on t using (name = 'Ada')", "update t set name = 'Bob'", "table t", "42501"),
+    *[(tenant, after, ADA, error) for tenant in (OWN, MEMBER, CALLING, KEYLESS, COMPOUND)
+      for after, error in (("insert into t values (3, 'Bob')", None), (DELETE, None), (GIVE, "42501"))],
+    *[(tenant, after + "delete from m", ADA, "42501") for tenant in (MEMBER, CALLING) for after in ("", DELETE)],
+    (MEMBER, "insert into m values ('guest', 'Bob')", ADA, None),
+    (OWN, DELETE + "insert into t values (3, 'Bob')", ADA, None),
+    (KEYLESS, DELETE + "insert into t values (3, 'Bob')", ADA, "42501"),
+    (OWN, "create policy q on t as restrictive using (id > 0); create policy r on t for delete using (true)", ADA, None),
+    (OWN + "create policy q on t as restrictive using (id > 1)", "drop policy q on t", ADA, "42501"),
     (GRANT + SECURE, "create policy p on t using (true)", "table t", "42501"),
     (GRANT + SECURE, "alter table t disable row level security", "table t", "42501"),
 ]

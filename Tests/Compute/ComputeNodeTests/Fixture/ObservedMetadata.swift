@@ -44,6 +44,7 @@ final class ObservedMetadata: MetadataAccess {
   }
 
   func catalog(at time: Int64) async throws(SQLError) -> Image { try await real.catalog(at: time) }
+  func isKnownSuperuser(_ role: ObjectID, since time: Int64) -> Bool { real.isKnownSuperuser(role, since: time) }
   func pastImage(at index: UInt64) async throws(SQLError) -> Image? { try await real.pastImage(at: index) }
 
   func imageBeforeMoves(after time: Int64) -> Image? { real.imageBeforeMoves(after: time) }
