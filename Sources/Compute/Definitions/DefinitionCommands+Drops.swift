@@ -29,7 +29,12 @@ extension DefinitionCommands {
     }
     guard !ids.isEmpty else { return }
     let isCascade = statement.isCascade
-    let defaults = try droppingDefaults(without: ids, statement)
+    var dependents = try droppingDefaults(without: ids, statement)
+    for index in ids.compactMap({ session.image.indexes[$0] }) where !index.isConstraint {
+      dependents += try foreignKeys(dependingOn: index, in: session.image, isCascade: isCascade).map {
+        .alterTable($0.id, [.dropConstraint($1.name)])
+      }
+    }
     let command: Command =
       switch statement.kind {
       case .table: .dropTables(ids, isCascade: isCascade)
@@ -38,7 +43,7 @@ extension DefinitionCommands {
       case .materializedView: .materializedView(.drop(ids, isCascade: isCascade))
       default: .dropViews(ids, isCascade: isCascade)
       }
-    try await session.append(defaults + [command])
+    try await session.append(dependents + [command])
   }
 
   /// The object to drop; nil if it does not exist and IF EXISTS was given.

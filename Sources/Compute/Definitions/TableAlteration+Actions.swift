@@ -66,9 +66,9 @@ extension TableAlteration {
         let message = "constraint \"\(name)\" of relation \"\(table.name)\" does not exist, skipping"
         return notices.append(.skipped(.successfulCompletion, message))
       }
-      if isCascade {
-        self.isCascade = true
-        try dropReferences(toConstraint: name)
+      if isCascade { self.isCascade = true }
+      if let index = after.indexes(of: id).first(where: { $0.name == name && $0.isConstraint }) {
+        try drop(definitions.foreignKeys(dependingOn: index, in: after, isCascade: isCascade))
       }
       try add(.dropConstraint(name))
     case .validateConstraint(let name):

@@ -85,23 +85,38 @@ extension TableAlteration {
   /// Drops the foreign keys that refer to a column.
   func dropReferences(toColumn name: String) throws(SQLError) {
     guard let position = table.columnNumber(name) else { return }
-    try dropReferences { $0.contains(position) }
+    let all = after.references(to: id).filter { $1.referencedTableID == id } + after.references(below: id)
+    try drop(all.filter { $1.referencedColumns.contains(position) })
   }
 
-  /// Drops the foreign keys that need a key of the table.
-  func dropReferences(toConstraint name: String) throws(SQLError) {
-    guard let columns = after.indexes(of: id).first(where: { $0.name == name })?.keyColumns.map({ Set($0) }) else {
-      return
-    }
-    try dropReferences { Set($0) == columns }
-  }
-
-  private func dropReferences(where isMeant: ([Int]) -> Bool) throws(SQLError) {
-    for (other, key) in after.references(to: id).filter({ $1.referencedTableID == id }) + after.references(below: id)
-    where isMeant(key.referencedColumns) {
+  func drop(_ references: [(table: TableDefinition, key: ForeignKeyDefinition)]) throws(SQLError) {
+    for (other, key) in references {
       notices.append(
         .skipped(.successfulCompletion, "drop cascades to constraint \(key.name) on table \(other.name)"))
       try add(.alterTable(other.id, [.dropConstraint(key.name)]))
     }
+  }
+}
+
+extension DefinitionCommands {
+  /// The foreign keys that CASCADE drops with an index. Each depends on the oldest unique index over its columns.
+  func foreignKeys(dependingOn index: IndexDefinition, in image: Image, isCascade: Bool) throws(SQLError) -> [(
+    table: TableDefinition, key: ForeignKeyDefinition
+  )] {
+    let found = (image.references(to: index.tableID) + image.references(below: index.tableID)).filter { _, key in
+      guard let used = image.index(for: key) else { return false }
+      return sequence(first: used) { $0.parentID.flatMap { image.indexes[$0] } }.contains { $0.id == index.id }
+    }
+    guard !isCascade else { return found }
+    // The log itself refuses to drop the last such index.
+    guard session.state.dialect.bindsForeignKeysToIndexes, let (table, key) = found.first(where: { index.id < $1.id })
+    else { return [] }
+    let object =
+      index.isConstraint
+      ? "constraint \(index.name) on table \(image.tables[index.tableID]?.name ?? "")" : "index \(index.name)"
+    throw SQLError(
+      .dependentObjectsStillExist, "cannot drop \(object) because other objects depend on it",
+      detail: "constraint \(key.name) on table \(table.name) depends on index \(index.name)",
+      hint: "Use DROP ... CASCADE to drop the dependent objects too.")
   }
 }

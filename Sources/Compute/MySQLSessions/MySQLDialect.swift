@@ -22,6 +22,7 @@ struct MySQLDialect: Dialect {
   var emptyRoleNameIsCurrentUser: Bool { false }
   var dropsPrivilegesWithRole: Bool { true }
   var tracksGrantors: Bool { false }
+  var bindsForeignKeysToIndexes: Bool { false }
   var allowsPartialGrants: Bool { false }
 
   func saveVariables() -> @LoopActor () -> Void {

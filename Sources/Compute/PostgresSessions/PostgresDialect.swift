@@ -17,6 +17,7 @@ package struct PostgresDialect: Dialect {
   package var emptyRoleNameIsCurrentUser: Bool { true }
   package var dropsPrivilegesWithRole: Bool { false }
   package var tracksGrantors: Bool { true }
+  package var bindsForeignKeysToIndexes: Bool { true }
   package var allowsPartialGrants: Bool { true }
 
   package func saveVariables() -> @LoopActor () -> Void { {} }

@@ -33,6 +33,8 @@ package protocol Dialect {
   var dropsPrivilegesWithRole: Bool { get }
   /// Whether a privilege depends on its grantor. If not, it counts as granted by the owner, and REVOKE always cascades.
   var tracksGrantors: Bool { get }
+  /// Whether a foreign key depends on one unique index. If not, any index over the same columns can take its place.
+  var bindsForeignKeysToIndexes: Bool { get }
   /// Whether GRANT and REVOKE only warn about privileges that the role may not pass on.
   var allowsPartialGrants: Bool { get }
 

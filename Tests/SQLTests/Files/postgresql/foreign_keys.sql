@@ -315,3 +315,13 @@ UPDATE storey SET level = 7 - level;
 --> ERROR 23505: duplicate key value violates unique constraint "storey_pkey"
 -- differs: a swap of keys is refused only if a cascade has to follow it
 --< ERROR 0A000: swapping keys is not supported with ON UPDATE CASCADE of foreign key "office_level_fkey"
+-- A foreign key depends on the oldest unique index over its columns.
+CREATE TABLE twice_unique (id int);
+CREATE UNIQUE INDEX twice_first ON twice_unique (id);
+ALTER TABLE twice_unique ADD CONSTRAINT twice_second UNIQUE (id);
+CREATE TABLE twice_child (id int REFERENCES twice_unique (id));
+DROP INDEX twice_first;
+ALTER TABLE twice_unique DROP CONSTRAINT twice_second CASCADE;
+INSERT INTO twice_child VALUES (1);
+DROP INDEX twice_first CASCADE;
+INSERT INTO twice_child VALUES (1);
