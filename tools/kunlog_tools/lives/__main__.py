@@ -21,10 +21,8 @@ from kunlog_tools.bench.sharded import quick_start
 from kunlog_tools.compat.connection import Lost
 from kunlog_tools.compat.mysql import scratch_mariadb
 
-from .graph_life import GraphLife
-from .mysql_life import MySQLLife
 from .pair import Finding, Pair, Run
-from .postgresql_life import PostgreSQLLife
+from .seeds import GRAPH_EVERY, life_of
 from .servers import MySQLServer, PostgreSQLServer, Server
 from .shrink import Shrinker
 from .stages import STAGES, Cluster, Stages
@@ -32,8 +30,6 @@ from .steps import Step, parse_script, script_text
 
 ROOT = Path(__file__).parents[3]
 PROGRESS_SECONDS = 10
-# Each seed that is a multiple of this gives the life of a graph.
-GRAPH_EVERY = 3
 
 
 def parse() -> argparse.Namespace:
@@ -109,9 +105,8 @@ class Check:
         for seed in itertools.islice(seeds, 1 if given.script else given.lives):
             if self.findings >= given.findings or time.monotonic() - self.began > given.seconds:
                 break
-            kind = GraphLife if seed % GRAPH_EVERY == 0 else MySQLLife if given.mysql else PostgreSQLLife
-            life = kind(str(seed), self.pair.reference)
-            run = self.pair.live(parse_script(given.script.read_text(encoding="utf-8")) if given.script else life.steps())
+            life = life_of(seed, self.pair.reference)
+            run = self.pair.live(parse_script(given.script.read_text(encoding="utf-8")) if given.script else life)
             self.lives += 1
             if run.finding:
                 self.report(run.finding, [seed], [run])

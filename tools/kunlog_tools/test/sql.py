@@ -25,9 +25,12 @@ LAYOUTS = ["one-shard", "spread", "partitions", "pieces"]
 PROTOCOLS = ["simple", "prepared", "wrapped"]
 
 
+def files_named(name: str) -> list[Path]:
+    return [path for path in sorted(FILES.glob("*/*.sql")) if name in (path.stem, path.parent.name, label(path))]
+
+
 def find(name: str) -> list[Path]:
-    found = [path for path in sorted(FILES.glob("*/*.sql")) if name in (path.stem, path.parent.name, label(path))]
-    return found or sys.exit(f"tools/test-sql: no file or folder '{name}' in {FILES.relative_to(ROOT)}")
+    return files_named(name) or sys.exit(f"tools/test-sql: no file or folder '{name}' in {FILES.relative_to(ROOT)}")
 
 
 def label(path: Path) -> str:
