@@ -1,0 +1,65 @@
+"""The property `tables`: a table that is dropped and restored by itself has the same definition and rows."""
+
+import contextlib
+import itertools
+from collections.abc import Iterator
+from urllib.parse import quote
+
+from kunlog_tools.bench.common import Failure
+
+from . import dumps
+from .clusters import Site, SmallCluster
+from .dumps import Dump, Subject, mentions, quoted
+from .findings import Finding, dump_findings, failure_finding
+from .moments import Moment, last_chances, read_rows
+
+
+def restore(site: Site, target: SmallCluster, moment: Moment, tables: list[Subject], is_mysql: bool) -> list[Finding]:
+    """Drops tables of one database, restores them, and compares them and their descendants."""
+
+    def selected(dump: Dump) -> Dump:
+        return {subject: lines for subject, lines in dump.items() if set(moment.lineage(subject)) & set(tables)}
+
+    database, names = tables[0].database, [quoted(table.schema, table.name) for table in tables]
+    target.rows(f"DROP TABLE {', '.join(names)} CASCADE", database)
+    site.temporary.restore(
+        site.backup, "--time", moment.time, "--database", database, *(f"--table={name}" for name in names),
+        "--data", target.data, "--to", f"postgresql://abc@127.0.0.1:{target.port}/{quote(database)}")
+    dump = selected(dumps.take(target, is_mysql))
+    findings = dump_findings("a restore", moment.line, selected(moment.dump), dump)
+    for table, expected in moment.rows.items():
+        if table in dump and (found := read_rows(target, table)) != expected:
+            rows = [f"- {row}" for row in expected - found][:2] + [f"+ {row}" for row in found - expected][:2]
+            findings.append(Finding("a restore changes rows", moment.line, [f"{table}:", *rows]))
+    return findings
+
+
+def batches(moment: Moment, tables: list[Subject]) -> list[list[Subject]]:
+    """Each restore starts a cluster, so the tables of a database share one.
+
+    A table that needs a view is restored alone, because dropping another table could drop that view."""
+    views = [f"{subject.schema}.{subject.name}" for subject in moment.dump if subject.kind == "view"]
+    alone = {
+        table for subject, lines in moment.dump.items() if any(mentions("\n".join(lines), view) for view in views)
+        for table in moment.lineage(subject)}
+    others = itertools.groupby((table for table in tables if table not in alone), lambda table: table.database)
+    return [[table] for table in tables if table in alone] + [list(batch) for _, batch in others]
+
+
+def check(site: Site, moments: list[Moment], is_mysql: bool, is_one_by_one: bool) -> Iterator[list[Finding]]:
+    """The target is the whole cluster at that moment, so it has the roles and the other tables that a table needs.
+
+    The last restore goes into the source cluster itself, so this property must be checked last."""
+    site.source.command("backup", "archive", "--folder", site.backup)
+    for moment, subjects in last_chances(moments, lambda moment, subject: bool(moment.lineage(subject))):
+        roots = sorted({table for subject in subjects for table in moment.lineage(subject) if not moment.parents[table]})
+        groups = [[table] for table in roots] if is_one_by_one else batches(moment, roots)
+        for tables in groups:
+            is_last = moment is moments[-1] and tables is groups[-1]
+            cluster = contextlib.nullcontext(site.source) if is_last else site.copy.running(site.backup, "--time", moment.time)
+            try:
+                with cluster as target:
+                    findings = restore(site, target, moment, tables, is_mysql)
+            except Failure as failure:
+                findings = [failure_finding("a restore fails", moment.line, f"{failure}\n{', '.join(map(str, tables))}")]
+            yield findings
