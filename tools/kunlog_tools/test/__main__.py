@@ -26,7 +26,7 @@ Checks = dict[str, list[str]]
 LOGS = ROOT / ".build/test-output"
 LINT = {"lint": ["tools/lint"], "lint.prove": ["tools/lint", "--prove"]}
 # These need only the program, so they run while the tests are compiled.
-EARLY = {"check-lives", "check-lives-mysql", "check-streams", "reference"}
+EARLY = {"check-audit", "check-lives", "check-lives-mysql", "check-streams", "reference"}
 # These measure no time, so they run beside the others, with the processor time that those leave: a lane for each set.
 BACKGROUND = [
     {"SQLTests"},
@@ -51,6 +51,7 @@ def scripts(program: str) -> Checks:
         "partitions": [*sessions, "--kill-every", "0", "--partition-every", "4", "--outage-seconds", "2-4"],
         "check-lives": lives,
         "check-lives-mysql": [*lives, "--mysql"],
+        "check-audit": ["tools/check-audit", "--kunlog", program],
         "check-streams": ["tools/check-streams", "--kunlog", program, *shares.USUAL_STREAMS],
         "joins": ["tools/compat", "--kunlog", program, "--joins", "60"],
         "reference": ["tools/reference", program, "--check"],
@@ -83,12 +84,13 @@ def commands(arguments: argparse.Namespace, tests: Path, program: str) -> Checks
     whole = shares.everything(program)
     checks["mutants"] = [program, "simulate", "--mutants"]
     os.environ["KUNLOG_SQL_WRAPPERS"] = "all" if arguments.all else os.environ.get("KUNLOG_SQL_WRAPPERS", "")
-    if not arguments.all and names & {"long", "mutants", "SQLTests"}:
+    if not arguments.all and names & {"long", "mutants", "SQLTests", "check-audit"}:
         number = arguments.share or shares.number_of_commit()
         share = shares.share(number, program)
         os.environ["KUNLOG_SQL_SHARE"] = str(number)
         print(f"share {number} of {shares.count()}: {', '.join(share.tests + share.streams)}; mutants {', '.join(share.mutants)}")
-        print(f"to repeat it: tools/test --share {number} long mutants SQLTests")
+        print(f"to repeat it: tools/test --share {number} long mutants SQLTests check-audit")
+        checks["check-audit"] += ["--share", str(number)]
         search = checks.pop("mutants")
         checks |= {f"mutants.{name}": [*search, "--mutant", name] for name in share.mutants}
         checks |= long_checks(share, tests, program)
