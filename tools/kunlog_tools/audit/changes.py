@@ -13,6 +13,8 @@ from .findings import Finding, failure_finding, keywords
 from .moments import BOOKKEEPING_EVENT, Moment
 
 BOOKKEEPING_FIELD = re.compile(r"last reserved|statistics|claimed runs|populated")
+# Not a node, a task such as (cleanup), or an operator.
+SQL_USER = re.compile(r"(?!node \d|\().*@")
 # The log's kinds, where they are not the dump's.
 LOG_KINDS = {"constraint": "index", "rule": "trigger", "operator": "function", "collation": "function"}
 
@@ -102,7 +104,7 @@ class ChangeCheck:
             self.histories[reference] = [entry["record"] for life in lives for entry in life["entries"]]
         return {
             record["principal"].rpartition("@")[0].partition(" as ")[0] for record in self.histories[reference]
-            if before.index < record["index"] <= after.index and re.match(r"(?!node \d).*@", record["principal"])
+            if before.index < record["index"] <= after.index and SQL_USER.match(record["principal"])
             if not all(BOOKKEEPING_EVENT.match(event["kind"]) for event in record["events"])}
 
 
