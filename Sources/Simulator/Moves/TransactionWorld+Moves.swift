@@ -164,7 +164,7 @@ extension TransactionWorld {
     case .routed(let route):
       if let plan = moves.plans[route.migrationID] { routed(plan, to: Cells.shard(route.shardID)) }
     case .writesCut(let id), .reverseRequested(let id, _):
-      world.tell("migration \(id): \(event.kind)")
+      world.tell("migration \(id): \(Metadata.Event.migration(event).kind)")
       if let table = moves.plans[id].flatMap(table) { readLate(table) }
     case .sourceDropped: moves.result.completed += 1
     case .rolledBack(let id):
@@ -180,7 +180,7 @@ extension TransactionWorld {
     case .failed(let id, let reason):
       world.tell("migration \(id) fails: \(reason)")
       if reason.contains("the rows differ") { violated("migration \(id): \(reason)") }
-    default: world.tell("migration \(event.migrationID): \(event.kind)")
+    default: world.tell("migration \(event.migrationID): \(Metadata.Event.migration(event).kind)")
     }
   }
 

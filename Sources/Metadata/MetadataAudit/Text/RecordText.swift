@@ -9,7 +9,7 @@ package enum RecordText {
 
   static func text(of event: Event, in record: Record, _ names: ObjectNames) -> String {
     let text = EventText.text(event, names)
-    guard let object = event.catalogObject, !event.kind.hasSuffix("Created"),
+    guard let object = event.catalogObject, !event.effect.isCreation,
       let changes = names.changes(of: object.id, in: record)
     else { return text }
     return text + (object.kind == .role ? ": " : "; ") + changes
