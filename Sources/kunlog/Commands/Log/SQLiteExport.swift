@@ -186,6 +186,8 @@ final class SQLiteExport: ExportTarget {
     switch identity {
     case .object: "object"
     case .tablet: "tablet"
+    case .slot: "slot"
+    case .import: "import"
     case .shard: "shard"
     case .node: "node"
     case .migration: "migration"
