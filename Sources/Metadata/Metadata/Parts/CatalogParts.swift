@@ -3,7 +3,7 @@ struct CatalogParts: Sendable, Equatable {
   var clusterID: ClusterID?
   var clusterName = ""
   var versions: PersistentMap<ObjectID, UInt64> = [:]
-  var settings = SettingTable()
+  var settings = ClusterSettings()
   var nodes = NodeTable()
   var shards = ShardTable()
   var roles = RoleTable()

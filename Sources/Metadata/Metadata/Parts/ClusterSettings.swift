@@ -1,5 +1,5 @@
 /// The cluster's settings.
-struct SettingTable: ImagePart {
+struct ClusterSettings: ImagePart {
   var settings: PersistentMap<String, String> = [:]
 
   func removals(since older: Self, in image: Image) -> [Event] {
