@@ -12,6 +12,7 @@ import Testing
 /// docs/reference/access.md, the policy and what really happens over TLS are the same.
 @Suite
 struct AccessTests {
+  @LoopActor
   @Test("The documentation's table of commands is the policy, cell by cell")
   func commandTable() throws {
     let table = try SecurityTable("Command")
