@@ -16,6 +16,11 @@ extension ObjectDecider {
     if let old = before.schemas[object]?.name, let new = decision.image.schemas[object]?.name, old != new {
       renames.schema = (old, new)
     }
+    if let old = QualifiedType(object, in: before), old.isRowType, let new = QualifiedType(object, in: decision.image),
+      old != new
+    {
+      renames.types.append((old, new))
+    }
     guard !renames.isEmpty else { return }
     func renew(_ text: inout String) { text = renames.applied(to: text) }
     func renew(_ text: inout String?) { if text != nil { renew(&text!) } }

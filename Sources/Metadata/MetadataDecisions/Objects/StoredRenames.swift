@@ -14,8 +14,9 @@ struct StoredRenames {
   var isEmpty: Bool { relations.isEmpty && types.isEmpty && labels == nil && schema == nil }
 
   func applied(to sql: String) -> String {
-    // Most renames are those of tables, which few texts name in a constant.
-    guard !types.isEmpty || labels != nil || schema != nil || sql.contains("::regclass") else { return sql }
+    // Most renames are those of tables, which few texts name in a constant or a cast.
+    let mayHaveType = types.contains { !$0.old.isRowType || sql.contains(TextFunctions.quoteIdentifier($0.old.name)) }
+    guard mayHaveType || labels != nil || schema != nil || sql.contains("::regclass") else { return sql }
     let tokens = StoredTokens(sql)
     return tokens.replacing { place in
       if tokens.kind(at: place) == .string {
@@ -67,16 +68,21 @@ struct StoredRenames {
 struct QualifiedType: Equatable {
   var schema: String
   var name: String
+  /// The type of a table's or view's rows, which always has its schema.
+  let isRowType: Bool
 
   init?(_ id: ObjectID, in image: Image) {
-    guard let type = image.types[id], let schema = image.schemas[type.schemaID] else { return nil }
-    (self.schema, name) = (schema.name, type.name)
+    let found = image.types[id].map { ($0.schemaID, $0.name) } ?? image.asTable(id).map { ($0.schemaID, $0.name) }
+    guard let (schemaID, name) = found, let schema = image.schemas[schemaID] else { return nil }
+    (self.schema, self.name, isRowType) = (schema.name, name, image.types[id] == nil)
   }
 
   static func == (left: Self, right: Self) -> Bool { left.schema == right.schema && left.name == right.name }
 
   /// After `::`, the schema `public` is left out, unless a built-in type has the same name.
-  fileprivate var isSchemaImplied: Bool { schema == "public" && SQLType.named(name)?.isOfExtension != false }
+  fileprivate var isSchemaImplied: Bool {
+    !isRowType && schema == "public" && SQLType.named(name)?.isOfExtension != false
+  }
 
   /// The number of tokens that name it from a place on; nil if they name something else.
   fileprivate func tokenCount(at place: Int, _ tokens: StoredTokens) -> Int? {

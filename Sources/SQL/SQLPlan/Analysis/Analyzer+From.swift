@@ -194,6 +194,7 @@ extension Analyzer {
     clause = .from
     defer { clause = outerClause }
     let routine = calls.count == 1 ? try expressions.routine(calls[0], scope) : nil
+    if routine != nil, alias == nil, typedColumns.isEmpty { noteName { $0.unnamedSources += calls } }
     let records: RangeTable.SetFunction? =
       if let routine { try expressions.rows(of: routine, typedColumns, at: location) } else {
         calls.count == 1 ? try recordsOfJSON(calls[0], typedColumns, scope) : nil

@@ -154,6 +154,7 @@ extension Analyzer {
         output.columnNumber = column.columnNumber
       } else {
         value = try expressions.analyze(target.expression, scope)
+        if target.alias == nil { noteName { $0.unnamedTargets.append(target) } }
       }
       output.type = value.type
       typed.append(value)

@@ -34,7 +34,7 @@ extension Planner {
   private func resolvingLiterals(
     in original: String, _ analyze: (String, Analyzer) throws(SQLError) -> Void
   ) throws(SQLError) -> String {
-    var bytes = Array(try qualifyingTypes(in: original, analyze).utf8)
+    var bytes = Array(qualifyingTypes(in: original, analyze).utf8)
     // The analyzer knows only the last location of equal literals, so each pass may uncover an earlier one.
     for _ in 0..<bytes.count(where: Self.isQuote) {
       let analyzer = Analyzer(planner: self, text: nil)
@@ -83,12 +83,18 @@ extension Planner {
   /// The text with users' types and collations in one spelling, and with the schemas that `StoredExpression` requires.
   private func qualifyingTypes(
     in text: String, _ analyze: (String, Analyzer) throws(SQLError) -> Void
-  ) throws(SQLError) -> String {
-    guard !image.types.isEmpty || !image.extensions.isEmpty || !image.functions.isEmpty else { return text }
+  ) -> String {
     let analyzer = Analyzer(planner: self, text: nil)
     analyzer.resolvedNames = ResolvedNames()
-    try analyze(text, analyzer)
+    // The caller reports errors, with positions in the client's text.
+    guard (try? analyze(text, analyzer)) != nil else { return text }
     var edit = TextEdit(text)
+    for (location, id) in analyzer.resolvedNames?.rowTypes ?? [:] {
+      guard let relation = image.relation(id), edit.spells(relation.name, at: location),
+        let name = qualifiedName(Analyzer.Reference(id: id, location: location, hasAlias: true))
+      else { continue }
+      edit.replace(edit.name(at: location), with: name)
+    }
     for (location, type) in analyzer.resolvedNames?.types ?? [:] where edit.spells(type.name, at: location) {
       let isTemporary = image.schema(named: type.schema)?.session != nil
       let isImplied =
@@ -129,6 +135,17 @@ extension Planner {
         let id = UInt32(exactly: oid).map(ObjectID.init(rawValue:)), let relation = image.relation(id)
       else { return nil }
       return qualifiedName(Analyzer.Reference(id: id, location: -1, hasAlias: true)) ?? quoteIdentifier(relation.name)
+    }
+    if [SQLType.regtype.oid, SQLType.regproc.oid, SQLType.regprocedure.oid].contains(literal.type.oid) {
+      guard
+        case .constant(.integer(let number), _)? = try? analyzer.typing.registeredConstant(
+          literal.text, literal.type, at: -1),
+        let oid = UInt32(exactly: number), oid >= SQLType.firstUserOID
+      else { return nil }
+      var pathless = self
+      pathless.session.searchPath = []
+      return literal.type.oid == SQLType.regtype.oid
+        ? pathless.names.userTypeName(oid) : FunctionNames.name(oid, as: literal.type, pathless.names)
     }
     if literal.type.holdsLabels { return literal.text }
     guard literal.type.isTemporal, let context = analyzer.conversion,

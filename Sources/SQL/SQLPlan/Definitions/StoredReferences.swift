@@ -9,6 +9,13 @@ struct ResolvedNames {
   var rows: [SourceLocation: Int] = [:]
   /// Users' types.
   var types: [SourceLocation: (schema: String, name: String)] = [:]
+  /// The relations whose row types it names.
+  var rowTypes: [SourceLocation: ObjectID] = [:]
+  /// The calls of users' functions, with the types that the function takes for the given arguments.
+  var calls: [SourceLocation: (function: ObjectID, types: [SQLType])] = [:]
+  /// Output columns and functions in FROM that have no alias.
+  var unnamedTargets: [SelectTarget] = []
+  var unnamedSources: [FunctionCall] = []
   /// Users' collations, by the location of the word COLLATE.
   var collations: [SourceLocation: FunctionDefinition] = [:]
   /// Users' functions, operators, casts and collations.
@@ -44,8 +51,9 @@ package struct StoredReferences {
   let statement: String
   /// The entries of the range table for the rows that the expression is about.
   let ownRows: [Int]
+  var isQuery = false
 
-  private var names: ResolvedNames { analyzer.resolvedNames ?? ResolvedNames() }
+  var names: ResolvedNames { analyzer.resolvedNames ?? ResolvedNames() }
   private var image: Image { analyzer.planner.image }
 
   /// The functions that it calls, and the types that it names.
@@ -55,6 +63,15 @@ package struct StoredReferences {
     }
     return names.functions.union(types)
   }
+
+  /// The relations whose row types it names.
+  package var rowTypes: Set<ObjectID> { Set(names.rowTypes.values) }
+
+  /// The function of each call, in the order of the text.
+  package var calls: [ObjectID] { names.calls.sorted { $0.key < $1.key }.map(\.value.function) }
+
+  /// Whether it has the name of its table. The columns in checks and indexes have no qualifier, so there it means the whole row.
+  package var namesOwnRow: Bool { names.rows.values.contains(where: ownRows.contains) }
 
   /// Whether it selects a field of a composite type.
   package func selects(_ field: String, of type: ObjectID) -> Bool {
@@ -157,6 +174,6 @@ extension Planner {
     guard case .select(let select)? = try? parse(view.query).first?.statement,
       (try? analyzer.analyzeQuery(select, parent: Scope(parent: nil))) != nil
     else { return nil }
-    return StoredReferences(analyzer: analyzer, statement: view.query, ownRows: [])
+    return StoredReferences(analyzer: analyzer, statement: view.query, ownRows: [], isQuery: true)
   }
 }

@@ -42,6 +42,26 @@ struct TextEdit {
     return written == name.quoted(with: "\"") || written.lowercased() == name.lowercased()
   }
 
+  struct Token {
+    var text: String
+    var range: Range<Int>
+    /// The number of parentheses and brackets around it, counted from the first token.
+    var depth: Int
+  }
+
+  func tokens(from start: Int) -> [Token] {
+    bytes.withUnsafeBufferPointer { buffer in
+      var (scanner, depth, tokens) = (SQLScanner(buffer, from: start), 0, [Token]())
+      while let token = scanner.next() {
+        let text = String(decoding: buffer[token.start..<token.end], as: UTF8.self)
+        if text == ")" || text == "]" { depth -= 1 }
+        tokens.append(Token(text: text, range: token.start..<token.end, depth: depth))
+        if text == "(" || text == "[" { depth += 1 }
+      }
+      return tokens
+    }
+  }
+
   func skippingBlanks(from start: Int) -> Int { bytes.dropFirst(start).firstIndex { $0 > 0x20 } ?? bytes.count }
 
   private func word(at start: Int) -> Range<Int> {

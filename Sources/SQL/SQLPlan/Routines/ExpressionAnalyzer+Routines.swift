@@ -109,6 +109,7 @@ extension ExpressionAnalyzer {
           hint: isProcedure ? "To call a function, use SELECT." : "To call a procedure, use CALL.")
       }
       noteCall(of: function, at: call.location)
+      analyzer.noteName { $0.calls[call.location] = (function.id, chosen.types) }
       return try bind(function, given, to: targets, chosen, at: call.location)
     }
   }

@@ -17,7 +17,8 @@ extension Planner {
       argument.mode = .init(rawValue: parameter.mode) ?? .in
       argument.defaultExpression = try parameter.standard.map { (value) throws(SQLError) in
         try argument.type.category == .pseudo
-          ? ExpressionText.text(value)
+          ? String(
+            qualified(StoredExpression.prefix + ExpressionText.text(value)).dropFirst(StoredExpression.prefix.count))
           : normalizedDefault(value, column: parameter.name, type: image.resolved(argument.type), text: text)
       }
       function.arguments.append(argument)

@@ -45,6 +45,7 @@ extension TypeResolver {
       let type = planner.image.rowType(of: relation.id)
     else { return nil }
     if case .table(let table) = relation { analyzer.use(table) }
+    analyzer.noteName { $0.rowTypes[name.location] = relation.id }
     return name.arrayDimensions > 0 ? type.arrayType : type
   }
 
