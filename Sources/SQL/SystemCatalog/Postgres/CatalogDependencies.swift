@@ -21,7 +21,7 @@ package struct CatalogDependencies: CatalogPart {
 
   func dependencies() -> [CatalogRow] {
     ownedSequences() + sequencesOfDefaults() + relationsOfViews() + partitions() + partsOfTypes() + typesOfExtensions()
-      + typesOfRoutines() + parentsAndRules()
+      + typesOfRoutines() + parentsAndRules() + needsOfDefinitions()
       + relationsOfDomainsAndRoutines().map { user, relation in
         let catalog = image.types[user] == nil ? objects.catalog(of: user) : CatalogOID.typeCatalog
         return row((catalog, user.rawValue, 0), on: (CatalogOID.relationCatalog, relation.rawValue, 0), "n")
@@ -37,6 +37,38 @@ package struct CatalogDependencies: CatalogPart {
     }
     return texts.flatMap { user, texts in
       Set(texts.flatMap { RegisteredNames.relations(in: $0, names) }).sorted().map { (user, ObjectID(rawValue: $0)) }
+    }
+  }
+
+  /// What the queries of materialized views and stored expressions need, where a dump would not create it first anyway.
+  private func needsOfDefinitions() -> [CatalogRow] {
+    func references(_ texts: [String], on table: TableDefinition) -> [StoredReferences] {
+      // Users' functions and row types have their schemas.
+      texts.filter { $0.contains(".") && !$0.hasPrefix("nextval(") }.compactMap {
+        objects.planner.references(of: $0, on: table, rows: [table.name])
+      }
+    }
+    func needs(_ texts: [String], _ columns: [ColumnDefinition]) -> [ObjectID] {
+      let none = ObjectID(rawValue: 0)
+      let table = TableDefinition(id: none, schemaID: none, name: "", ownerID: none, columns: columns)
+      return references(texts, on: table).flatMap { $0.objects.union($0.rowTypes) }
+    }
+    var all = objects.routines.map { ($0.id, needs($0.arguments.compactMap(\.defaultExpression), [])) }
+    for type in objects.definedTypes {
+      guard case .domain(let domain) = type.kind else { continue }
+      let value = ColumnDefinition(name: "value", type: image.described(domain.base))
+      all.append((type.id, needs(domain.constraints.map(\.expression) + [domain.defaultExpression ?? ""], [value])))
+    }
+    for table in objects.tables {
+      let texts = table.columns.compactMap(\.defaultExpression) + table.checks.map(\.expression)
+      all.append(
+        (table.id, image.materializedViews[table.id]?.dependencies ?? references(texts, on: table).flatMap(\.rowTypes)))
+    }
+    return all.flatMap { user, needed in
+      // pg_dump cannot break a cycle of these.
+      Set(needed).filter { $0 != user && image.functions[$0]?.typeObjects.contains(user) != true }.sorted().map {
+        row((objects.catalog(of: user), user.rawValue, 0), on: (objects.catalog(of: $0), $0.rawValue, 0), "n")
+      }
     }
   }
 
