@@ -79,12 +79,19 @@ extension DefinitionCommands {
 }
 
 extension TableAlteration {
-  /// The indexes whose computed values the statement outdates by a change of type, or that an attached partition gets.
+  /// The indexes whose computed values the statement outdates by a change of type or of the whole row, or that an attached partition gets.
   var unfilledIndexes: [IndexDefinition] {
     guard !table.valueAttributes.isEmpty else { return [] }
     let members = Set(before.family(of: id).map(\.id))
+    let changesRow =
+      before.tables[id]?.columns.elementsEqual(table.columns) { $0.name == $1.name && $0.type == $1.type } != true
+      || !retypedColumns.isEmpty
+    func readsRow(_ value: IndexValue) -> Bool {
+      planner.references(of: value.expression, on: table, rows: [table.name])?.namesOwnRow == true
+    }
     return after.indexes(ofFamily: id).filter { index in
-      before.indexes[index.id] == nil && !index.computedValues.isEmpty
+      if changesRow, index.computedValues.contains(where: readsRow) { return true }
+      return before.indexes[index.id] == nil && !index.computedValues.isEmpty
         && (!retypedColumns.isEmpty || !members.contains(index.tableID))
     }
   }

@@ -83,6 +83,14 @@ extension DefinitionCommands {
     try planner.numberValues(of: &draft, on: table)
     let values = IndexValue.all(draft.parts, draft.options.condition)
     for value in values {
+      // The partitions would get an expression that names their parent.
+      if table.partitioning != nil,
+        planner.references(of: value.expression, on: table, rows: [table.name])?.namesOwnRow == true
+      {
+        throw SQLError(
+          .featureNotSupported, "an index on the whole row of a partitioned table is not supported",
+          hint: "Pass columns to the function.")
+      }
       try computedValues.checkReadsNoTable(value.expression, table: table.name, columns: table.columns)
     }
     if draft.needsTrialBeforeFill { try await checkRows(for: draft, in: table, scope) }

@@ -4,16 +4,18 @@ import Metadata
 import SQLPlan
 import SQLTypes
 
-/// Views and stored expressions follow the relations and functions that get another name or schema.
+/// Views and stored expressions follow the relations, functions and types that get another name or schema.
 extension DefinitionCommands {
   /// Records a command together with the new texts.
-  func append(renaming command: Command) async throws(SQLError) {
+  ///
+  /// - Parameter name: the former name of a function or a type, after which views may have named columns.
+  func append(renaming command: Command, from name: String? = nil) async throws(SQLError) {
     func planner(after commands: [Command]) throws(SQLError) -> Planner {
       session.state.alterationPlanner(try session.image.foreseeing(commands, by: session.user))
     }
     let rename = Rename(before: session.state.alterationPlanner(session.image), after: try planner(after: [command]))
     try rename.checkRules()
-    var commands = try rename.views() + rename.expressions()
+    var commands = try rename.views(keeping: name) + rename.expressions() + rename.wholeRows()
     let conditions = AttachedConditions(before: rename.before, after: rename.after)
     let attachments = conditions.attachments(using: rename.changes)
     for old in attachments {
@@ -51,46 +53,63 @@ private struct Rename {
     }
   }
 
-  func views() throws(SQLError) -> [Command] {
+  func views(keeping name: String?) throws(SQLError) -> [Command] {
     var commands: [Command] = []
-    for view in before.image.viewsOfBothKinds where view.dependencies.contains(where: changes) {
-      let query = try after.query(of: view, writtenFor: before.image, columns: [:])
-      if query != view.query { commands.append(view.replacement(query)) }
+    for old in before.image.viewsOfBothKinds where before.image.schemas[old.schemaID] != nil {
+      var view = old
+      if let name, old.query.contains(name), let query = before.references(of: old)?.addingAliases(name),
+        before.meaning(ofQuery: query) == before.meaning(ofQuery: old.query)
+      {
+        view.query = query
+      }
+      let changed = view.dependencies.filter(changes)
+      if !changed.isEmpty { view.query = try after.query(of: view, writtenFor: before.image, columns: [:]) }
+      if changed.contains(where: { before.image.functions[$0] != nil }),
+        before.references(of: old)?.calls != after.references(of: view)?.calls
+      {
+        throw SQLError(
+          .dependentObjectsStillExist, "this change would alter the meaning of view \(view.name)",
+          hint: "Drop the view, and create it again afterwards.")
+      }
+      if view.query != old.query { commands.append(old.replacement(view.query)) }
     }
     return commands
   }
 
-  /// The commands for the tables and domains that call a renamed function.
+  /// The commands for the expressions that call a renamed function.
   func expressions() throws(SQLError) -> [Command] {
     let functions = before.image.functions.keys.filter(changes)
     guard !functions.isEmpty else { return [] }
-    var (commands, domains) = ([Command](), [ObjectID: TypeDefinition]())
+    var replacements = ExpressionReplacements(before.image)
     for user in before.expressions(using: functions) {
       guard let references = user.references(before) else { continue }
       var new = user
       new.text = references.text(in: after, rows: [user.table.name], qualifiesColumns: false)
       // Under its new name, the function may compete with overloads.
-      guard before.image.featureLevel >= FeatureLevel.replacedExpressions, user.attachment == nil,
-        new.references(after)?.objects == references.objects
+      guard user.attachment == nil, new.references(after)?.objects == references.objects,
+        replacements.replace(user, with: new.text)
       else { throw user.refusal(ofType: false) }
-      guard let old = before.image.types[user.table.id] else {
-        commands.append(.alterTable(user.table.id, [.replaceExpression(user.text, with: new.text)]))
-        continue
-      }
-      domains[old.id, default: old].replaceExpression(user.text, with: new.text)
-      domains[old.id]?.version = old.version &+ 1
     }
-    return commands + domains.values.sorted { $0.id < $1.id }.map { .type(.replace($0)) }
+    return replacements.commands
   }
-}
 
-extension TypeDefinition {
-  fileprivate mutating func replaceExpression(_ old: String, with new: String) {
-    guard case .domain(var domain) = kind else { return }
-    if domain.defaultExpression == old { domain.defaultExpression = new }
-    for place in domain.constraints.indices where domain.constraints[place].expression == old {
-      domain.constraints[place].expression = new
+  /// The commands for the checks and indexes of a renamed table that read its whole row.
+  func wholeRows() throws(SQLError) -> [Command] {
+    guard before.image.featureLevel >= FeatureLevel.replacedExpressions else { return [] }
+    var replacements = ExpressionReplacements(before.image)
+    for user in ExpressionUser.all(in: before.image) where user.attachment == nil {
+      guard let table = after.image.tables[user.table.id], table.name != user.table.name,
+        let references = user.references(before), references.namesOwnRow
+      else { continue }
+      let text = references.text(in: after, rows: [table.name], qualifiesColumns: false)
+      guard after.references(of: text, on: table, rows: [table.name])?.hasColumns(of: references) != false,
+        replacements.replace(user, with: text)
+      else {
+        throw SQLError(
+          .dependentObjectsStillExist, "the new name would alter the meaning of \(user.text) in \(user.owner)",
+          hint: "Drop that check or index, and create it again afterwards.")
+      }
     }
-    kind = .domain(domain)
+    return replacements.commands
   }
 }

@@ -58,7 +58,7 @@ extension DefinitionCommands {
       "CREATE specifies a schema (\(schema)) different from the one being created (\(name))")
   }
 
-  /// CLUSTER and REINDEX. They wait for the same transactions as in PostgreSQL, and REINDEX computes `IndexValue`s again.
+  /// CLUSTER and REINDEX. They wait for the same transactions as in PostgreSQL, and REINDEX follows replaced functions.
   func reorganize(_ statement: ReorganizeStatement) async throws(SQLError) {
     guard !session.state.isInBlock || statement.relation != nil && !statement.isConcurrent else {
       let name = statement.command + (statement.isConcurrent ? " CONCURRENTLY" : "")
@@ -68,7 +68,9 @@ extension DefinitionCommands {
     case .table(let name):
       let table = try session.catalog.table(name)
       try session.catalog.checkOwner(of: .table(table))
-      if statement.command == "REINDEX" { try await computedValues.refill(session.image.indexes(of: table.id)) }
+      if statement.command == "REINDEX" {
+        try await InlinedFunctions(session: session).reindex(session.image.indexes(of: table.id))
+      }
       guard let index = statement.index, !session.image.indexes(of: table.id).contains(where: { $0.name == index })
       else { return }
       throw SQLError(.undefinedObject, "index \"\(index)\" for table \"\(table.name)\" does not exist")
@@ -77,7 +79,7 @@ extension DefinitionCommands {
         throw SQLError(.wrongObjectType, "\"\(name.name)\" is not an index")
       }
       if !index.computedValues.isEmpty { try session.catalog.checkOwner(of: .index(index)) }
-      try await computedValues.refill([index])
+      try await InlinedFunctions(session: session).reindex([index])
     case .schema(let name):
       let schema = try session.catalog.schema(name).id
       try await reindex(statement) { $0.schemaID == schema }
@@ -98,8 +100,8 @@ extension DefinitionCommands {
     let image = session.image
     let tables = image.tables.values.filter { isMeant($0) && image.isShared($0.id) }
     try await session.lockCommands.take(tables.map { TableLock($0.id, statement.lockMode) }, .passive)
-    let own = tables.filter { !$0.valueAttributes.isEmpty && (try? session.catalog.checkOwner(of: .table($0))) != nil }
-    try await computedValues.refill(own.flatMap { image.indexes(of: $0.id) })
+    let own = tables.filter { (try? session.catalog.checkOwner(of: .table($0))) != nil }
+    try await InlinedFunctions(session: session).reindex(own.flatMap { image.indexes(of: $0.id) })
   }
 }
 

@@ -12,13 +12,15 @@ struct ExpressionUser {
     case check(String)
     case index(IndexDefinition)
     case partitionKey
+    case viewDefault(String)
+    case argumentDefault(Int)
     case domainDefault
     case domainCheck(String)
     case attachment(Attachment)
   }
 
   var part: Part
-  /// For a domain, a table with the domain's id and name, and the column `value`.
+  /// For a domain, a table with the domain's id and name, and the column `value`. For a function, one without columns.
   var table: TableDefinition
   var text: String
 
@@ -28,6 +30,8 @@ struct ExpressionUser {
   var owner: String {
     switch part {
     case .domainDefault, .domainCheck: "domain \(table.name)"
+    case .viewDefault: "view \(table.name)"
+    case .argumentDefault: "function \(table.name)"
     case .attachment(let attachment): "\(attachment.kind) \(attachment.name) on table \(table.name)"
     case .column, .check, .index, .partitionKey: "table \(table.name)"
     }
@@ -67,6 +71,16 @@ struct ExpressionUser {
         columns: [ColumnDefinition(name: "value", type: image.described(domain.base))])
       add(.domainDefault, table, [domain.defaultExpression])
       for check in domain.constraints { add(.domainCheck(check.name), table, [check.expression]) }
+    }
+    for view in image.views.keys.sorted().compactMap({ image.asTable($0) }) {
+      for column in view.columns { add(.viewDefault(column.name), view, [column.defaultExpression]) }
+    }
+    for function in image.functions.values.sorted(by: { $0.id < $1.id }) {
+      let table = TableDefinition(
+        id: function.id, schemaID: function.schemaID, name: function.name, ownerID: function.ownerID, columns: [])
+      for (place, argument) in function.arguments.enumerated() {
+        add(.argumentDefault(place), table, [argument.defaultExpression])
+      }
     }
     for attachment in image.allAttachments where !attachment.conditions.isEmpty {
       if let table = image.asTable(attachment.parentID) { add(.attachment(attachment), table, attachment.conditions) }
@@ -111,15 +125,24 @@ extension DefinitionCommands {
     _ = try session.image.foreseeing([command], by: session.user)
     guard isCascade else { return try planner.checkUnusedByExpressions(ids) }
     try await session.atomically { () throws(SQLError) in
+      // A function goes with the default of its argument.
+      var functions: [ObjectID] = []
       for _ in ExpressionUser.all(in: session.image) {
-        guard let user = planner.firstExpression(using: ids), try await drop(user) else { break }
+        guard let user = planner.firstExpression(using: ids + functions) else { break }
+        if case .argumentDefault = user.part {
+          functions.append(user.table.id)
+        } else if try await !drop(user) {
+          break
+        }
       }
-      try planner.checkUnusedByExpressions(ids)
+      try planner.checkUnusedByExpressions(ids + functions)
       try await session.append([command])
+      functions.removeAll { session.image.functions[$0] == nil }
+      if !functions.isEmpty { try await session.append([.function(.drop(functions, isCascade: true))]) }
     }
   }
 
-  /// Returns false for a partition key, which cannot go without its table.
+  /// Returns false for a partition key or an argument's default, which cannot go without its table or function.
   private func drop(_ user: ExpressionUser) async throws(SQLError) -> Bool {
     func alter(_ action: AlterTableAction) async throws(SQLError) {
       guard let scope = session.state.scope else { return }
@@ -142,11 +165,14 @@ extension DefinitionCommands {
     case .index(let index):
       try await session.catalogWriter.lockForDefinition([user.table.id])
       try await session.append([.dropIndexes([index.id], isCascade: true)])
+    case .viewDefault(let column):
+      try await session.append(
+        session.image.properties(of: user.table.id).setting(.viewDefault(column: column, expression: ""), false))
     case .domainDefault: try await alterDomain(.defaultValue(nil))
     case .domainCheck(let name): try await alterDomain(.dropConstraint(name, ifExists: false))
     case .attachment(let attachment):
       try await session.append([.attachment(.drop(attachment.id, parentID: attachment.parentID))])
-    case .partitionKey: return false
+    case .partitionKey, .argumentDefault: return false
     }
     return true
   }

@@ -17,16 +17,15 @@ struct RoutineCommands {
     case .create(let definition) where definition.reference.kind == "cast": try await createCast(definition)
     case .create(let definition): try await create(definition, text: text)
     case .alter(let definition):
-      var function = try owned(definition.reference)
+      let old = try owned(definition.reference)
+      var function = old
       try apply(definition, to: &function)
-      if function.key != session.image.functions[function.id]?.key {
-        if let aggregate = session.image.functions.values.first(where: { $0.typeObjects.contains(function.id) }) {
-          throw SQLError(
-            .dependentObjectsStillExist, "cannot rename a function that \(aggregate.kind) \(aggregate.name) calls",
-            hint: "Drop the \(aggregate.kind) first.")
-        }
+      if function.key != old.key { return try await rename(old, to: function) }
+      if function.isStrict == old.isStrict {
+        try await session.append([.function(.alter(function))])
+      } else {
+        try await InlinedFunctions(session: session).append(.function(.alter(function)), changesBody: false)
       }
-      try await session.definitions.append(renaming: .function(.alter(function)))
     case .comment(let reference, let text):
       try await session.append([.setComment(Comment(objectID: owned(reference).id, subject: .object, text: text))])
     case .drop(let references, let ifExists, let isCascade):
@@ -42,6 +41,19 @@ struct RoutineCommands {
       guard !ids.isEmpty else { return }
       try await session.definitions.drop(ids, by: .function(.drop(ids, isCascade: isCascade)), isCascade: isCascade)
     }
+  }
+
+  private func rename(_ old: FunctionDefinition, to function: FunctionDefinition) async throws(SQLError) {
+    if let aggregate = session.image.functions.values.first(where: { $0.typeObjects.contains(function.id) }) {
+      throw SQLError(
+        .dependentObjectsStillExist, "cannot rename a function that \(aggregate.kind) \(aggregate.name) calls",
+        hint: "Drop the \(aggregate.kind) first.")
+    }
+    let command = Command.function(.alter(function))
+    // The casts change no meaning, so they may stay if the rename fails.
+    let casts = try NewOverload(session: session, function: function).casts(before: command)
+    if !casts.isEmpty { try await session.append(casts) }
+    try await session.definitions.append(renaming: command, from: old.name == function.name ? nil : old.name)
   }
 
   private func owned(_ reference: RoutineStatement.Reference) throws(SQLError) -> FunctionDefinition {
@@ -80,15 +92,18 @@ struct RoutineCommands {
       try apply(definition, to: &function)
       try planner.sign(&function, definition, text: text)
     }
-    if let known = session.image.functionNames[function.key].flatMap({ session.image.functions[$0] }),
-      definition.orReplace
-    {
+    let known = session.image.functionNames[function.key].flatMap { session.image.functions[$0] }
+    if let known, definition.orReplace {
       try session.catalog.checkOwner(known.ownerID, definition.reference.kind, known.name)
     }
     if session.state.settings.flag("check_function_bodies"), !function.isAggregate, function.isRoutine {
       try planner.check(function.program(), of: function)
     }
-    try await session.append([.function(.create(function, orReplace: definition.orReplace))])
+    let command = Command.function(.create(function, orReplace: definition.orReplace))
+    if let known {
+      return try await InlinedFunctions(session: session).append(command, changesBody: known.body != function.body)
+    }
+    try await session.append(NewOverload(session: session, function: function).casts(before: command) + [command])
   }
 
   /// A cast has no schema in SQL. It is kept in that of the type whose owner makes it.

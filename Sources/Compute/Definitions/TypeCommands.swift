@@ -97,6 +97,9 @@ struct TypeCommands {
       guard new != old else { return }
       new.version &+= 1
       do {
+        if new.name != old.name {
+          return try await session.definitions.append(renaming: .type(.replace(new)), from: old.name)
+        }
         try await session.append([.type(.replace(new))])
         return
       } catch {
