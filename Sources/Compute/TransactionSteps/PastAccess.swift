@@ -7,10 +7,11 @@ import SessionCore
 /// Checks that a query under `kunlog.as_of` reads only what its session could have read at that moment. `Admission` has checked the
 /// present privileges. Objects are compared by id, so a new one gains nothing from an old one's name. `PastRowSecurity` checks the rows.
 @LoopActor
-struct PastAccess {
+final class PastAccess {
   private let session: SessionState
   private let past: Image
   private let present: Image
+  private lazy var meaning = PastMeaning(past, present, roles: [session.login.id, session.ownRole.id, session.roleID])
 
   init(_ session: SessionState, _ past: Image) { (self.session, self.past, present) = (session, past, session.image) }
 
@@ -87,6 +88,7 @@ struct PastAccess {
   private func isUnchanged(_ id: ObjectID) -> Bool {
     past.views[id] == present.views[id] && past.functions[id] == present.functions[id]
       && past.attachments[id] == present.attachments[id]
+      && meaning.isUnchanged(past.views[id]?.query ?? past.functions[id]?.body ?? "")
   }
 
   private static func mayUse(_ schema: ObjectID, _ role: ObjectID, _ image: Image) -> Bool {
@@ -137,8 +139,10 @@ struct PastAccess {
       }
       return Set(policies.map { Array($0.condition.utf8) })
     }
-    return conditions(present, arePermissive: true).isSubset(of: conditions(past, arePermissive: true))
-      && conditions(past, arePermissive: false).isSubset(of: conditions(present, arePermissive: false))
+    let (permissive, restrictive) = (conditions(present, arePermissive: true), conditions(past, arePermissive: false))
+    return permissive.isSubset(of: conditions(past, arePermissive: true))
+      && restrictive.isSubset(of: conditions(present, arePermissive: false))
+      && permissive.union(restrictive).allSatisfy { meaning.isUnchanged(String(decoding: $0, as: UTF8.self)) }
   }
 
   private static func members(of table: ObjectID, _ image: Image) -> Set<ObjectID> {

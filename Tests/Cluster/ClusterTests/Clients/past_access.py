@@ -19,6 +19,11 @@ CALLING = MEMBERS + """create function f(text) returns bool stable language plpg
 KEYLESS = "drop table t; create table t (id int, name text); insert into t values (1, 'Ada');" + OWN
 COMPOUND = KEYLESS.replace("name text", "name text, primary key (name, id)") + "insert into t values (1, 'Bob');"
 GIVE, DELETE = "update t set name = 'Eve' where name = 'Ada';", "delete from t where name = 'Ada';"
+POLICY = GRANT + SECURE + "create policy p on t using ({});"
+LIST = "create or replace view list as select {} as id; grant select on list to guest;"
+LOOP = "create or replace function {}() returns int stable language plpgsql as 'begin loop return {}; end loop; end';"
+NESTED = LOOP.format("callee", 2) + LOOP.format("caller", "callee()") + POLICY.format("id = caller()")
+IN_TEAM = "pg_has_role('team', 'member')"
 # Fails with 22012 unless it sees exactly Ada's row.
 ADA = "set app.tenant = 'Ada'; select 1 / (count(*) = 1 and min(name) = 'Ada')::int from t"
 # What happens before the moment and after it, the guest's query, and its error.
@@ -53,6 +58,11 @@ CASES = [
     (OWN + "create policy q on t as restrictive using (id > 1)", "drop policy q on t", ADA, "42501"),
     (GRANT + SECURE, "create policy p on t using (true)", "table t", "42501"),
     (GRANT + SECURE, "alter table t disable row level security", "table t", "42501"),
+    (LIST.format(2) + POLICY.format("id in (table list)"), LIST.format(1), "table t", "42501"),
+    (NESTED, LOOP.format("callee", 1), "table t", "42501"),
+    (POLICY.format(IN_TEAM), "grant team to guest", "table t", "42501"),
+    (POLICY.format(IN_TEAM) + "grant team to guest", "", "table t", None),
+    (VIEW.format(f"case when {IN_TEAM} then name end"), "grant team to guest", "table v", "42501"),
 ]
 
 
