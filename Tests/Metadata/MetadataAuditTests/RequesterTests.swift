@@ -10,7 +10,7 @@ struct RequesterTests {
     let alone = Requester("\(name.inPrincipal)@compute-1")
     #expect([alone.login, alone.role, alone.node] == [name, name, "compute-1"])
     let several = Requester("\(name.inPrincipal) as team, abc@compute-1")
-    #expect([several.login, several.role] == [name, "team"])
+    #expect([several.login, several.role] == [name, "team, abc"])
   }
 
   @Test("The cluster's own work names its task and no role")

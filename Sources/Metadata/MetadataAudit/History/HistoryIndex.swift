@@ -26,6 +26,7 @@ package struct HistoryIndex: Sendable {
 
   private var register = ObjectRegister()
   private var names: ObjectNames
+  private var drops = DropsBeforeLevel19()
   private var routine: [Key: IndexRanges] = [:]
   private var others: [Key: IndexRanges] = [:]
   /// The latest records. They are not yet in `routine` or `others`.
@@ -39,6 +40,7 @@ package struct HistoryIndex: Sendable {
   package init(_ image: Image) {
     register.add(image)
     names = ObjectNames(image)
+    drops.learn(image)
   }
 
   package var lastIndex: UInt64 { blocks.last?.indexes.upperBound ?? 0 }
@@ -47,8 +49,10 @@ package struct HistoryIndex: Sendable {
   package var size: Int { register.count * 20 + blocks.count + notes.count }
 
   /// Adds the next record. Earlier ones are ignored.
-  package mutating func add(_ record: Record) {
-    guard record.index > lastIndex else { return }
+  package mutating func add(_ logged: Record) {
+    guard logged.index > lastIndex else { return }
+    let record = drops.typed(logged)
+    drops.learn(logged)
     if blocks.isEmpty { isComplete = record.previousIndex == 0 }
     let (index, time, isRoutine) = (record.index, record.timeMicroseconds, record.isRoutine)
     register.learn(record)
@@ -135,7 +139,7 @@ package struct HistoryIndex: Sendable {
   /// What a search finds in a record that was added; nil: nothing.
   package func find(_ query: HistoryQuery, _ head: HistoryHead, in logged: Record) -> FoundRecord? {
     guard !query.skipsRoutine || !logged.isRoutine else { return nil }
-    var found = FoundRecord(logged, events: [], notes: notes[logged.index] ?? [])
+    var found = FoundRecord(drops.typed(logged), events: [], notes: notes[logged.index] ?? [])
     let (record, lives) = (found.record, head.lives.map(\.identity))
     for ordinal in query.selection.places(in: record) {
       let touched = lives.isEmpty ? [] : register.lives(among: lives, touchedBy: ordinal, in: record)

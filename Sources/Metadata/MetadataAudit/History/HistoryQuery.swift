@@ -64,7 +64,7 @@ package struct FoundRecord: Sendable, Equatable {
 
   /// What has led to the record: all definitions of its transaction. nil if it tells none.
   package var statements: String? {
-    let texts = record.events.compactMap(\.statement?.text)
+    let texts = record.statements.map(\.text)
     return texts.isEmpty ? nil : texts.joined(separator: ";\n")
   }
 }

@@ -10,6 +10,11 @@ extension Record {
     return record
   }
 
+  /// Each only once, although the log repeats a statement for each of its steps.
+  package var statements: [SchemaStatement] {
+    events.compactMap(\.statement).reduce(into: []) { if $0.last != $1 { $0.append($1) } }
+  }
+
   /// A commit of definitions also names the users who have made them.
   var shownPrincipal: String {
     var users: [String] = []
@@ -79,8 +84,12 @@ package struct Requester {
   private var isCluster: Bool { text.hasPrefix("(") && users.first?.count == 1 }
 
   package var login: String { users.first?.first ?? text }
-  /// These are nil unless SQL has asked.
-  package var role: String? { suffix.isEmpty || isCluster ? nil : users.first?.last }
+  /// These are nil unless SQL has asked. A commit has only the net result of its statements, so it names all their roles.
+  package var role: String? {
+    guard !suffix.isEmpty, !isCluster else { return nil }
+    let roles = users.compactMap(\.last)
+    return roles.count == 1 ? roles[0] : roles.map(\.inPrincipal).joined(separator: ", ")
+  }
   package var node: String? { suffix.isEmpty ? nil : String(suffix.dropFirst()) }
 
   /// The principal, and each login and role in it: `ada@compute-1` and `team@compute-1`.

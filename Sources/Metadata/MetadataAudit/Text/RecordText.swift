@@ -17,7 +17,7 @@ package enum RecordText {
 
   /// - Parameter texts: of its events.
   package static func text(_ record: Record, texts: [String]) -> String {
-    let statements = record.events.compactMap(\.statement)
+    let statements = record.statements
     var head =
       "\(record.index)  \(AuditTime.text(record.timeMicroseconds))  term \(record.term)  by \(record.principal)"
     if let cause = record.cause { head += "  because of \(cause)" }

@@ -35,7 +35,7 @@ struct LogDiff: AsyncParsableCommand {
     var statements: [ImageDiff.StatedChange] = []
     try await LogHistory.read(client, tls: try cluster.tls(), from: before.index + 1, isQuiet: true) { record in
       guard record.index <= after.index else { return false }
-      for statement in record.events.compactMap(\.statement) {
+      for statement in record.statements {
         statements.append(
           ImageDiff.StatedChange(
             index: record.index, principal: statement.principal, statement: statement.text,

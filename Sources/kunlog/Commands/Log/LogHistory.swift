@@ -11,11 +11,24 @@ enum LogHistory {
   /// The records about whose passwords the operator has been told.
   @LoopActor private static var warned: Set<UInt64> = []
 
-  /// A record for displays and exports. Tells the operator once if the log holds a password there.
+  /// Prepares consecutive records for displays and exports.
   @LoopActor
-  static func shown(_ record: Record) -> Record {
-    if record.holdsPassword { warn(ofPasswordsIn: [record.index]) }
-    return record.shown
+  private final class Display {
+    private var drops = DropsBeforeLevel19()
+    private var knowsEarlierRecords = false
+
+    /// Tells the operator once if the log holds a password in the record.
+    func shown(_ record: Record, _ client: MetadataClient) async -> Record {
+      if record.holdsPassword { LogHistory.warn(ofPasswordsIn: [record.index]) }
+      if record.previousIndex == 0 { knowsEarlierRecords = true }
+      if !knowsEarlierRecords, drops.hasUnknownDrop(record) {
+        knowsEarlierRecords = true
+        // Without that image, the event keeps its logged form.
+        if let image = try? await client.image(at: .index(record.previousIndex)) { drops.learn(image) }
+      }
+      defer { drops.learn(record) }
+      return drops.typed(record).shown
+    }
   }
 
   @LoopActor
@@ -37,7 +50,8 @@ enum LogHistory {
     _ client: MetadataClient, tls: TLSConfiguration, from: UInt64?, isQuiet: Bool = false,
     _ body: @LoopActor (Record) throws -> Bool
   ) async throws {
-    try await readLogged(client, tls: tls, from: from, isQuiet: isQuiet) { try body(shown($0)) }
+    let display = Display()
+    try await readLogged(client, tls: tls, from: from, isQuiet: isQuiet) { try body(await display.shown($0, client)) }
   }
 
   /// Passes the records from an index on (nil: from the oldest) to the closure, until it returns false or the present
@@ -47,7 +61,7 @@ enum LogHistory {
   @LoopActor
   static func readLogged(
     _ client: MetadataClient, tls: TLSConfiguration, from: UInt64?, isQuiet: Bool = false,
-    _ body: @LoopActor (Record) throws -> Bool
+    _ body: @LoopActor (Record) async throws -> Bool
   ) async throws {
     // Future records are not part of the history; a meta node would wait for them.
     if let from, from > client.image.index { return }
@@ -73,7 +87,7 @@ enum LogHistory {
             description: "The log's chain is broken between records \(previous.index) and \(record.index).")
         }
         previous = record
-        guard try body(record) else { return }
+        guard try await body(record) else { return }
       }
     }
   }
@@ -86,12 +100,13 @@ extension LogHistory {
   static func follow(
     _ client: MetadataClient, after index: UInt64, _ body: @LoopActor (Record) throws -> Bool
   ) async throws {
+    let display = Display()
     for try await change in client.records(from: .after(index)) {
       guard let record = change.record else {
         StandardStream.error.write("records up to \(change.after.index) are not kept any more\n")
         continue
       }
-      guard try body(shown(record)) else { return }
+      guard try body(await display.shown(record, client)) else { return }
     }
   }
 }

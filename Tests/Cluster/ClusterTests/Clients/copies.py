@@ -88,3 +88,6 @@ assert db.execute(AUTHOR, ["FunctionDropped"]).fetchone() == ("(event scheduler)
 for statement in ("create temp table brief (id int)", "begin", "discard temp", "commit"):
     db.execute(statement)
 assert db.execute(AUTHOR, ["TableDropped"]).fetchone() == ("abc", "abc")
+db.execute("create role team superuser")
+db.execute("begin; create table mine (id int); set local role team; create table ours (id int); commit")
+assert db.execute(AUTHOR, ["TableCreated"]).fetchone() == ("abc", "abc, team")
