@@ -29,8 +29,8 @@ final class BackupSource {
       self?.holds.values.filter { $0.until > ProcessClock.now() }.map { $0.after &+ 1 }.min()
     }
     service.archivedMetadataIndexes = { [weak self] in
-      self?.holds.filter { $0.value.until > ProcessClock.now() && $0.value.after != BackupMethods.released }
-        .compactMapValues(\.record) ?? [:]
+      // An archive can go on after its hold has expired, unless the log was trimmed. The next hold removes expired ones.
+      self?.holds.filter { $0.value.after != BackupMethods.released }.compactMapValues(\.record) ?? [:]
     }
     for line in ((try? FileSystem.readText(holdsPath)) ?? "").split(separator: "\n") {
       let numbers = line.split(separator: " ").compactMap { Int64($0) }

@@ -5,7 +5,7 @@ import OperationsWire
 import ProtocolStorage
 import StorageWire
 
-/// A backup for which storage nodes keep their logs, because it was created or extended in the last hour.
+/// A backup that may still be extended: the one that was written last, or within an hour before that.
 struct RunningArchive {
   /// The time of its first step.
   let backup: Int64
