@@ -47,6 +47,22 @@ package struct RestoreConnection {
     }
   }
 
+  /// A checksum of a query's rows in any order. It is comparable only within this process.
+  package func checksum(of query: String) throws -> Int {
+    try run("COPY (\(query)) TO STDOUT")
+    var sum = 0
+    while true {
+      switch try connection.receive(waitingMilliseconds: 1000) {
+      case .nothing: continue
+      case .end: return sum
+      case .data(let row):
+        var hasher = Hasher()
+        row.withUnsafeBytes { hasher.combine(bytes: $0) }
+        sum &+= hasher.finalize()
+      }
+    }
+  }
+
   /// Returns the first column of the result, without NULLs.
   @discardableResult
   package func run(_ sql: String) throws -> [String] {

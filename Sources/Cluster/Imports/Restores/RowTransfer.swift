@@ -44,7 +44,7 @@ package struct RowTransfer: Sendable {
       case .data(let row):
         batch += row
         count += 1
-        needsInsert = needsInsert || isRefusedByCopy(row)
+        needsInsert = needsInsert || types.isEmpty || isRefusedByCopy(row)
       }
       guard batch.count >= Self.batchBytes else { continue }
       try flush()
@@ -78,7 +78,7 @@ package struct RowTransfer: Sendable {
     let lines = batch.dropLast().split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
     for start in stride(from: 0, to: lines.count, by: Self.rowsPerInsert) {
       let rows = lines[start...].prefix(Self.rowsPerInsert).map {
-        "(" + zip(Self.fields($0), types).map(Self.literal).joined(separator: ", ") + ")"
+        types.isEmpty ? "(DEFAULT)" : "(" + zip(Self.fields($0), types).map(Self.literal).joined(separator: ", ") + ")"
       }
       let sql = "INSERT INTO \(table) \(columnList) OVERRIDING SYSTEM VALUE VALUES " + rows.joined(separator: ", ")
       try target.run(Array(sql.utf8))

@@ -110,8 +110,26 @@ package struct TableSelection: Sendable {
     }
   }
 
+  /// Outside of strict mode, MySQL stores '' for an invalid ENUM value. COPY takes that only while the column is plain text.
+  ///
+  /// - Parameter hasRows: runs a query in the database that has the table now.
+  package func enumChecks(of table: TableDefinition, hasRows: (String) throws -> Bool) throws
+    -> [(suspension: String, resumption: String)]
+  {
+    let (seen, create) = (MySQLTable(table, image), CreateStatements(objects))
+    let root = seen.table
+    return try root.columns.enumerated().compactMap { place, column in
+      guard ids.contains(root.id), !column.isGenerated, let type = seen.declared(place), type.name == .enumeration,
+        !type.labels.contains(""),
+        try hasRows("SELECT 1 FROM ONLY \(create.name(table.id)) WHERE \(Quoting.name(column.name)) = '' LIMIT 1")
+      else { return nil }
+      let (head, option) = ("ALTER TABLE \(create.name(root.id))", Quoting.name(MySQLTable.columnOption(place + 1)))
+      return ("\(head) RESET (\(option))", "\(head) SET (\(option) = \(Quoting.literal(type.encoded)))")
+    }
+  }
+
   /// What could refuse, change, hide or publish a row comes after the rows.
-  package func script(for plan: Plan) -> (beforeRows: [String], afterRows: [String]) {
+  package func script(for plan: Plan) -> (beforeRows: [String], afterRows: [String], foreignKeys: Set<String>) {
     let objects = view { image in
       for member in plan.omittedMemberships { image.attachments[member.parentID]?.removeAll { $0 == member } }
     }
@@ -129,7 +147,8 @@ package struct TableSelection: Sendable {
     return (
       plan.plainSchemas.map { "CREATE SCHEMA \(Quoting.name($0))" }
         + all.filter { early.contains($0.phase) }.ordered(withRoles: true) + renamings,
-      order.ordered.compactMap(filling) + all.filter { !early.contains($0.phase) }.ordered(withRoles: true)
+      order.ordered.compactMap(filling) + all.filter { !early.contains($0.phase) }.ordered(withRoles: true),
+      Set(all.filter { $0.phase == .foreignKeys }.map(\.sql))
     )
   }
 

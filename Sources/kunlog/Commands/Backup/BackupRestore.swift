@@ -63,6 +63,11 @@ struct BackupRestore: AsyncParsableCommand {
   )
   var data: String?
 
+  @Flag(
+    name: .long,
+    help: "With --table: accept rows that get other values in the target, and add violated foreign keys as NOT VALID.")
+  var acceptChanges = false
+
   func validate() throws {
     guard table.isEmpty ? to == nil && schema == nil : to != nil && description == nil else {
       throw ValidationError("--table needs --to and excludes --description; --to and --schema need --table.")
@@ -105,7 +110,7 @@ struct BackupRestore: AsyncParsableCommand {
         throw CommandFailure(description: "\(endpoint) is taken. Choose another --node-port or --postgres-port.")
       }
       try write(point, layout, shards: one.shards, into: partial)
-      for split in try await one.copy(from: partial) { await split.run(data: data) }
+      for split in try await one.copy(from: partial, acceptsChanges: acceptChanges) { await split.run(data: data) }
       return print("Restored \(table.joined(separator: ", ")) as of \(AuditTime.text(point.time)).")
     }
     try write(point, layout, shards: Set(image.shards.keys), into: partial)

@@ -3,6 +3,7 @@ import Definitions
 import Imports
 import Metadata
 import SQLPlan
+import SQLTypes
 import SystemCatalog
 
 /// Creates and fills the selected tables in the target database, in one transaction. Its calls block.
@@ -18,9 +19,11 @@ struct TableLoad {
   private let target: RestoreConnection
   private let plan: TableSelection.Plan
   private let isKunlog: Bool
+  private let acceptsChanges: Bool
 
   /// Refuses a target that cannot take the tables. Changes nothing.
-  init(_ selection: TableSelection, into target: RestoreConnection) throws {
+  init(_ selection: TableSelection, into target: RestoreConnection, acceptsChanges: Bool = false) throws {
+    self.acceptsChanges = acceptsChanges
     isKunlog = try !target.run("SELECT 1 WHERE version() LIKE '%Kunlog%'").isEmpty
     (self.selection, self.target) = (isKunlog ? selection : selection.forPostgreSQL, target)
     plan = try self.selection.plan { try !target.run($0).isEmpty }
@@ -65,13 +68,56 @@ struct TableLoad {
     {
       let name = selection.image.sqlName(of: table)
       let columns = table.columns.filter { !$0.isGenerated }.map { (Quoting.name($0.name), $0.type) }
+      let enums = try selection.enumChecks(of: table) { try !source.run($0).isEmpty }
+      for check in enums { try target.run(check.suspension) }
+      // The functions of indexes and generated columns may name others without a schema.
+      try target.run("RESET search_path")
       let count = try RowTransfer(table: name, columns: columns).run(from: source, to: target) {
         StandardStream.error.write("\(name): \($0) rows so far\n")
       }
       StandardStream.error.write("\(name): \(count) \(count == 1 ? "row" : "rows")\n")
+      try target.run("SET search_path = ''")
+      for check in enums { try target.run(check.resumption) }
+      try compareRows(of: table, with: source)
     }
     StandardStream.error.write("adding constraints and triggers\n")
-    for statement in enablings + script.afterRows { try target.run(statement) }
+    for statement in enablings + script.afterRows {
+      if script.foreignKeys.contains(statement) { try addForeignKey(statement) } else { try target.run(statement) }
+    }
+  }
+
+  /// The target computes generated columns again, and reads values with its own definitions of types.
+  private func compareRows(of table: TableDefinition, with source: RestoreConnection) throws {
+    let suspects = table.columns.filter { $0.isGenerated || $0.type.oid >= SQLType.firstUserOID }
+    guard !suspects.isEmpty else { return }
+    // JSON also has the names of a composite value's fields.
+    let values = table.columns.map {
+      selection.image.described($0.type).hasFields ? "to_json(\(Quoting.name($0.name)))" : Quoting.name($0.name)
+    }
+    let name = selection.image.sqlName(of: table)
+    let query = "SELECT \(values.joined(separator: ", ")) FROM ONLY \(name)"
+    guard try source.checksum(of: query) != target.checksum(of: query) else { return }
+    try accept(
+      "rows of \(name) get other values in the target. A generation expression gives another result now, or a type has "
+        + "changed. Check the columns \(suspects.map(\.name).joined(separator: ", ")).", remedy: "keep the new values")
+  }
+
+  private func addForeignKey(_ statement: String) throws {
+    try target.run("SAVEPOINT foreign_key")
+    do { try target.run(statement) } catch let failure as ImportFailure {
+      // If only the validation has failed, then the key can be added without it.
+      do {
+        try target.run("ROLLBACK TO foreign_key")
+        try target.run(statement + " NOT VALID")
+      } catch { throw failure }
+      try accept("a foreign key is not valid: \(failure)", remedy: "add the key as NOT VALID")
+    }
+    try target.run("RELEASE foreign_key")
+  }
+
+  private func accept(_ change: String, remedy: String) throws {
+    guard acceptsChanges else { throw ImportFailure("\(change)\nTo \(remedy), pass --accept-changes.") }
+    StandardStream.error.write("warning: \(change)\n")
   }
 
   /// The triggers of an existing table would fire for the rows of its new partition. Returns what enables them again.
@@ -90,4 +136,8 @@ struct TableLoad {
     }
     return enablings
   }
+}
+
+extension SQLType {
+  fileprivate var hasFields: Bool { withoutDomain.composite != nil || withoutDomain.elementType?.hasFields == true }
 }

@@ -55,7 +55,7 @@ struct TableRestore {
   var shards: Set<ShardID> { Set(selection.tables.flatMap { image.tablets(of: $0.id).flatMap(\.holders) }) }
 
   /// Starts the restored cluster for as long as it takes. Returns the splits that remain to be made.
-  func copy(from directory: ClusterDirectory) async throws -> [PieceRestore] {
+  func copy(from directory: ClusterDirectory, acceptsChanges: Bool) async throws -> [PieceRestore] {
     let layout = try directory.requireLayout()
     let supervisor = Supervisor(layout: layout, directory: directory)
     do {
@@ -63,7 +63,8 @@ struct TableRestore {
       let (source, selection) = try await prepare(directory, layout)
       let original = image
       let splits = try await target.use { target in
-        try TableLoad(selection, into: target).run(from: RestoreConnection(source), piecesOf: original)
+        try TableLoad(selection, into: target, acceptsChanges: acceptsChanges).run(
+          from: RestoreConnection(source), piecesOf: original)
       }
       await supervisor.stopAll()
       return splits

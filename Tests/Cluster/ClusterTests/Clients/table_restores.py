@@ -39,6 +39,10 @@ alter table shop.item enable row level security; alter table shop.item force row
 alter table shop.item replica identity full; alter table shop.item owner to clerk;
 grant select (note) on shop.item to guest; comment on column shop.item.note is 'It''s free';
 create publication items for table shop.item;
+create function rate(i int) returns int immutable language plpgsql as 'begin loop return i * 2; end loop; end';
+create table fee (net int, gross int generated always as (rate(net)) stored); insert into fee values (1);
+create type pair as (x int, y int); create table spot (place pair); insert into spot values ('(1,2)');
+create table fixed (one int generated always as (1) stored); insert into fixed default values;
 alter default privileges grant select on tables to guest;
 """
 MYSQL = r"""
@@ -49,6 +53,7 @@ create table member (
 alter table member drop gone;
 insert into member values (0, 'a\0b', 'old', 18446744073709551615, '-800:00:01.5', '0000-00-00', x'00ff', 1.2345678),
     (null, 'A\t\\''da', 'new', 1, '10:00', null, '', null);
+insert into member (kind) values ('invalid');
 create trigger young before insert on member for each row set new.kind = 'new';
 """
 TABLES = ("shop.item", "shop.unit", "shop.note", "shop.sale", "shop.price", "club.member")
@@ -103,3 +108,13 @@ assert db.execute("insert into shop.note default values returning id").fetchone(
 db.execute("drop table shop.price; delete from shop.unit where code = 'g'")
 restore(["shop.price"], status=1, says="Nothing was restored")
 assert db.execute("select to_regclass('shop.price')").fetchone() == (None,)
+
+# Rows that would change need the operator's consent.
+db.execute("drop table fee, spot, fixed; drop type pair; create type pair as (y int, x int)")
+db.execute("""create function triple(i int) returns int immutable language sql as 'select i * 3';
+    create or replace function rate(i int) returns int immutable language plpgsql
+    as 'begin loop return triple(i); end loop; end'""")
+for table in ("fee", "spot"):
+    restore([table], status=1, says="get other values")
+restore(["shop.price", "fee", "fixed"], "--accept-changes", says="a foreign key is not valid")
+assert db.execute("select * from shop.price, fee, fixed").fetchall() == [("g", 1, 3, 1)]
