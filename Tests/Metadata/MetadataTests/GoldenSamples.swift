@@ -65,7 +65,7 @@ let goldenSamples: [Event] = {
         clusterID: ClusterID(rawValue: [UInt8](21...36)), name: "restored",
         originID: ClusterID(rawValue: [UInt8](1...16)), originIndex: 1_000,
         originHash: RecordHash([UInt8](64..<96)) ?? .zero)))
-  return goldenStreams.map(Event.stream) + samples
+  return goldenStreams.map(Event.stream) + samples + typedAttachmentSamples(object)
 }()
 
 private let goldenSequence = SequenceDefinition(

@@ -317,11 +317,20 @@ UPDATE storey SET level = 7 - level;
 --< ERROR 0A000: swapping keys is not supported with ON UPDATE CASCADE of foreign key "office_level_fkey"
 -- A foreign key depends on the oldest unique index over its columns.
 CREATE TABLE twice_unique (id int);
+--> CREATE TABLE
 CREATE UNIQUE INDEX twice_first ON twice_unique (id);
+--> CREATE INDEX
 ALTER TABLE twice_unique ADD CONSTRAINT twice_second UNIQUE (id);
+--> ALTER TABLE
 CREATE TABLE twice_child (id int REFERENCES twice_unique (id));
+--> CREATE TABLE
 DROP INDEX twice_first;
+--> ERROR 2BP01: cannot drop index twice_first because other objects depend on it
 ALTER TABLE twice_unique DROP CONSTRAINT twice_second CASCADE;
+--> ALTER TABLE
 INSERT INTO twice_child VALUES (1);
+--> ERROR 23503: insert or update on table "twice_child" violates foreign key constraint "twice_child_id_fkey"
 DROP INDEX twice_first CASCADE;
+--> DROP INDEX
 INSERT INTO twice_child VALUES (1);
+--> INSERT 0 1
