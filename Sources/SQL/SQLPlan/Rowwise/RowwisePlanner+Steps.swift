@@ -11,10 +11,10 @@ extension RowwisePlanner {
     -> TypedExpression
   {
     guard analyzer.isStepwise, callsVolatileRoutine(condition) || !more.isEmpty else { return condition }
-    let late = condition.conjuncts.filter { callsVolatileRoutine($0) || more.contains($0) }
+    func isLate(_ conjunct: TypedExpression) -> Bool { callsVolatileRoutine(conjunct) || more.contains(conjunct) }
     if !more.isEmpty { findsHiddenRows = true }
-    action.lateCondition = .all(late)
-    return .all(condition.conjuncts.filter { !late.contains($0) }) ?? .constant(.boolean(true), .bool)
+    action.lateCondition = .all(condition.conjuncts.filter(isLate))
+    return .all(condition.conjuncts.filter { !isLate($0) }) ?? .constant(.boolean(true), .bool)
   }
 
   /// The same for what `visible` has added. Views and policies are asked before the rest of the statement's condition.

@@ -80,6 +80,12 @@ struct SplitAggregates {
       isWorthIt(keys), !keys.isEmpty || outer.groupBy.isEmpty
     else { return nil }
     let parts = aggregates.filter { !$0.isDistinct }
+    // A routine in WHERE often guards an expression that fails for other rows, and the island still has those rows.
+    if outer.condition?.callsRoutine == true,
+      !(keys + parts.flatMap { TypedExpression.aggregate($0).children }).allSatisfy(\.isLeakproof)
+    {
+      return nil
+    }
     var inner = rows
     (inner.groupBy, inner.hasAggregates) = (keys, !parts.isEmpty)
     inner.targets = keys + parts.map { .aggregate($0.partial) }
