@@ -35,9 +35,24 @@ struct TableStatements: CatalogPart {
     lines += image.indexes(of: table.id).filter(isInline).compactMap(constraint)
     let head = "CREATE TABLE \(name) (\n\(lines.map { "    " + $0 }.joined(separator: ",\n"))\n)"
     guard !inherits else {
-      return [head + " INHERITS (\(parents.joined(separator: ", ")))" + tail] + identities(of: table)
+      return inColumnOrder(table) { head + " INHERITS (\(($0 + parents).joined(separator: ", ")))" + tail }
+        + identities(of: table)
     }
     return [head + tail] + identities(of: table) + altering(table, parents.map { "INHERIT " + $0 })
+  }
+
+  /// A column that a parent got later stands behind the child's own columns, and INHERITS would move it forward. In that
+  /// case, a short-lived first parent with all the columns sets their order.
+  ///
+  /// - Parameter creation: the CREATE TABLE with these parents before the table's own.
+  private func inColumnOrder(_ table: TableDefinition, creation: ([String]) -> String) -> [String] {
+    var seen: Set<ExactText> = []
+    let merged = (parents(of: table) + [table]).flatMap(\.columns).map(\.name).filter { seen.insert($0).inserted }
+    guard merged != table.columns.map(\.name) else { return [creation([])] }
+    let helper = Quoting.name(names.schemaName(table.schemaID)) + ".kunlog_column_order_\(table.id.rawValue)"
+    let columns = table.columns.map { Quoting.name($0.name) + " " + create.typeName($0.type) }
+    return ["CREATE TABLE \(helper) (\(columns.joined(separator: ", ")))", creation([helper])]
+      + altering(table, ["NO INHERIT " + helper]) + ["DROP TABLE " + helper]
   }
 
   /// What `creation` leaves out. These statements also change the tables below, so those of a parent must run first.

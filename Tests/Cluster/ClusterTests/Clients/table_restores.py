@@ -19,6 +19,7 @@ create table shop.item (
     twice float8 generated always as (weight * 2) stored, note text collate "C");
 create table shop.note (id serial, body text) with (tablegroup = notes);
 create table shop.memo (due date) inherits (shop.note);
+alter table shop.note add rank int default 7;
 create table shop.sale (id int primary key, note text) partition by range (id);
 create table shop.sale1 partition of shop.sale for values from (0) to (10);
 create table shop.sale2 partition of shop.sale default;
@@ -67,7 +68,7 @@ def facts():
     dump = run("pg_dump", "-h", "127.0.0.1", "-p", port, "-U", "abc", "-s", "-n", "shop", "postgres")
     return (
         [line for line in dump.splitlines() if not line.startswith("\\")],
-        [db.execute(f"select * from {table} order by 1").fetchall() for table in TABLES[:-1]],
+        [db.execute(f"select * from {table} order by 1").fetchall() for table in (*TABLES[:-1], "shop.memo")],
         db.execute("select * from pg_publication_tables").fetchall(),
         db.execute("select count(*) from kunlog.pieces").fetchall(),
         mysql("use club; show create table member; show triggers; select * from member order by id"),
