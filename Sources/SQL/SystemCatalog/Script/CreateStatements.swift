@@ -109,8 +109,10 @@ struct CreateStatements: CatalogPart {
 
   func sql(_ stored: String) -> String { text.withQualifiedTypes(stored) }
 
-  func with(_ options: [(String, String)]) -> String {
-    options.isEmpty ? "" : " WITH (\(options.map { "\($0)=\(Quoting.literal($1))" }.joined(separator: ", ")))"
+  func with(_ options: [(String, String)], shard: ShardID? = nil) -> String {
+    var items = options.map { "\($0)=\(Quoting.literal($1))" }
+    if let shard { items.append("\(TableDefinition.shardOption)=\(shard.rawValue)") }
+    return items.isEmpty ? "" : " WITH (\(items.joined(separator: ", ")))"
   }
 
   func list(_ columns: [String]) -> String { "(\(columns.map(Quoting.name).joined(separator: ", ")))" }

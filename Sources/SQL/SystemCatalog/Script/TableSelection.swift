@@ -34,10 +34,20 @@ package struct TableSelection: Sendable {
     TableSelection(ids.sorted(), of: database, in: image, newSchema: newSchema, parse: objects.parse)
   }
 
+  /// The tablets of the tables that were created `WITH (shard = N)`.
+  package var pinnedTablets: [TabletDefinition] { tables.flatMap { image.tablets(of: $0.id) }.filter(\.isPinned) }
+
+  /// Leaves the choice of shards to the target.
+  package var unpinned: TableSelection {
+    var free = self
+    free.objects = view { image in for tablet in pinnedTablets { image.tablets[tablet.id]?.isPinned = false } }
+    return free
+  }
+
   /// Without the table options that only Kunlog has.
   package var forPostgreSQL: TableSelection {
-    var plain = self
-    plain.objects = view { image in
+    var plain = unpinned
+    plain.objects = plain.view { image in
       for table in tables {
         image.tables[table.id]?.options = table.options.filter { TableDefinition.heapOptions.contains($0.key) }
       }

@@ -11,7 +11,7 @@ struct TableStatements: CatalogPart {
   private var text: DefinitionText { DefinitionText(objects) }
 
   func creation(of table: TableDefinition) -> [String] {
-    let (name, options) = (create.name(table.id), create.with(options(of: table)))
+    let (name, options) = (create.name(table.id), create.with(options(of: table), shard: chosenShard(of: table)))
     if let view = image.materializedViews[table.id] {
       let query = create.sql(String(text.definition(of: view, table).dropLast()))
       return [
@@ -95,6 +95,14 @@ struct TableStatements: CatalogPart {
 
   private func parents(of table: TableDefinition) -> [TableDefinition] {
     table.partition.flatMap { image.tables[$0.parentID] }.map { [$0] } ?? image.inheritance.parents(of: table.id)
+  }
+
+  /// The shard of a table that was created `WITH (shard = N)`, unless its pieces, group or class decide its place now.
+  private func chosenShard(of table: TableDefinition) -> ShardID? {
+    guard let tablet = image.tablets(of: table.id).first, tablet.isPinned, tablet.piece == nil, !table.isMirror,
+      image.groupPlace(of: table) == nil, image.shards[tablet.shardID]?.shardClass == image.statedClass(of: table)
+    else { return nil }
+    return tablet.shardID
   }
 
   /// MySQL's options name columns by attribute number, and the new table has no gaps from dropped columns.

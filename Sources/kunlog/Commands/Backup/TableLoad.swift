@@ -59,8 +59,15 @@ struct TableLoad {
     let script = selection.script(for: plan)
     let hasDefaults = try !target.run("SELECT 1 FROM pg_default_acl").isEmpty
     let grantees = hasDefaults ? try target.run(Self.defaultGrantees) : []
-    try target.run("BEGIN ISOLATION LEVEL READ COMMITTED")
-    for statement in script.beforeRows + selection.revocations(from: grantees) { try target.run(statement) }
+    do {
+      try begin(with: script.beforeRows)
+    } catch let failure as ImportFailure where !selection.pinnedTablets.isEmpty {
+      // SQL cannot ask whether a shard exists and takes tables. A failure with another cause occurs again.
+      try target.run("ROLLBACK")
+      try begin(with: selection.unpinned.script(for: plan).beforeRows)
+      StandardStream.error.write("warning: the target chooses the tables' shards: \(failure)\n")
+    }
+    for statement in selection.revocations(from: grantees) { try target.run(statement) }
     // A deferred check would forbid ALTER TABLE after the rows.
     try target.run("SET CONSTRAINTS ALL IMMEDIATE")
     let enablings = try disableInheritedTriggers()
@@ -118,6 +125,10 @@ struct TableLoad {
   private func accept(_ change: String, remedy: String) throws {
     guard acceptsChanges else { throw ImportFailure("\(change)\nTo \(remedy), pass --accept-changes.") }
     StandardStream.error.write("warning: \(change)\n")
+  }
+
+  private func begin(with statements: [String]) throws {
+    for statement in ["BEGIN ISOLATION LEVEL READ COMMITTED"] + statements { try target.run(statement) }
   }
 
   /// The triggers of an existing table would fire for the rows of its new partition. Returns what enables them again.

@@ -24,7 +24,7 @@ create table shop.sale (id int primary key, note text) partition by range (id);
 create table shop.sale1 partition of shop.sale for values from (0) to (10);
 create table shop.sale2 partition of shop.sale default;
 alter index shop.sale1_pkey rename to first_sales;
-create table shop.price (unit text references shop.unit);
+create table shop.price (unit text references shop.unit) with (shard = 2);
 insert into shop.unit values ('kg'), ('g');
 insert into shop.price values ('g');
 insert into shop.item (unit, weight) values ('kg', 0.1::float8 + 0.2), ('lost', -1);
@@ -93,6 +93,7 @@ db.execute("drop schema shop cascade")
 mysql("drop table club.member")
 restore(["shop.item"], status=1, says="lacks: table shop.unit")
 restore(TABLES)
+assert "WITH (shard=2)" in run(kunlog, "log", "schema", *CLUSTER)
 assert facts() == before, (before, facts())
 
 # The parent's trigger does not fire for the rows of a partition.
