@@ -8,7 +8,11 @@ import SQLTypes
 package struct DefinitionReader {
   let names: SessionNames
   let parse: Planner.Parse
-  package init(names: SessionNames, parse: @escaping Planner.Parse) {
+  /// Writes IN as IN. PostgreSQL prints `= ANY (ARRAY[…])`, which for some types reads back as another expression.
+  let keepsInLists: Bool
+
+  package init(names: SessionNames, keepsInLists: Bool = false, parse: @escaping Planner.Parse) {
+    self.keepsInLists = keepsInLists
     self.names = names
     self.parse = parse
   }
@@ -23,7 +27,7 @@ package struct DefinitionReader {
     }
     for showsAllCasts in [false, true] {
       var writer = DefinitionWriter(names: names, analyzer: analyzer, isPretty: isPretty)
-      writer.showsAllCasts = showsAllCasts
+      (writer.showsAllCasts, writer.keepsInLists) = (showsAllCasts, keepsInLists)
       guard (try? writer.query(query, names: view.columns.map(\.name))) != nil else { return nil }
       if let (other, same) = try? resolve(writer.text, names.session.searchPath),
         DefinitionShape(query, analyzer) == DefinitionShape(same, other)
@@ -68,6 +72,7 @@ package struct DefinitionReader {
     for (showsAllCasts, quotesNumbers) in [(false, false), (true, false), (true, true)] {
       var writer = DefinitionWriter(names: names, analyzer: analyzer, isPretty: isPretty, namesTables: false)
       (writer.showsAllCasts, writer.quotesNumbers) = (showsAllCasts, quotesNumbers)
+      writer.keepsInLists = keepsInLists
       guard (try? writer.write(typed)) != nil else { break }
       if let same = try? resolve(writer.text, of: table).typed, same.flattened == typed.flattened {
         return Condition(text: writer.text, isCall: writer.isCall(typed))

@@ -21,6 +21,8 @@ struct DefinitionWriter {
   var namesTables = true
   /// Whether casts are written that comparisons and sums of numbers do without.
   var showsAllCasts = false
+  /// See `DefinitionReader.keepsInLists`.
+  var keepsInLists = false
   /// Whether numbers other than integers of four bytes are written as quoted literals with their types.
   var quotesNumbers = false
   var text = ""
@@ -175,6 +177,14 @@ struct DefinitionWriter {
   private mutating func membership(
     _ value: TypedExpression, _ items: [TypedExpression], isNegated: Bool
   ) throws(SQLError) {
+    if keepsInLists, items.count > 1 {
+      open()
+      try operand(withoutDomain(value), .other)
+      text += isNegated ? " NOT IN (" : " IN ("
+      try list(items)
+      text += ")"
+      return close()
+    }
     let compared = value.type.comparedAs
     let relabeled = ([value] + items).map { item in compared.map { analyzer.typing.retyped(item, $0) } ?? item }
     guard items.count > 1 else { return try binary(relabeled[0], isNegated ? "<>" : "=", relabeled[1]) }

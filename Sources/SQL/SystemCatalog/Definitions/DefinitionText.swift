@@ -7,7 +7,14 @@ struct DefinitionText: CatalogPart {
   let objects: CatalogView
   init(_ objects: CatalogView) { self.objects = objects }
 
-  private var reader: DefinitionReader { DefinitionReader(names: names, parse: objects.parse) }
+  private var keepsInLists = false
+
+  /// For a script, whose definitions must read back unchanged.
+  init(reloadable objects: CatalogView) { (self.objects, keepsInLists) = (objects, true) }
+
+  private var reader: DefinitionReader {
+    DefinitionReader(names: names, keepsInLists: keepsInLists, parse: objects.parse)
+  }
 
   /// `pg_get_viewdef`.
   func definition(of view: ViewDefinition, isPretty: Bool = false) -> String {

@@ -13,7 +13,7 @@ struct CreateStatements: CatalogPart {
     (self.objects, self.incomplete) = (objects, incomplete)
   }
 
-  private var text: DefinitionText { DefinitionText(objects) }
+  private var text: DefinitionText { DefinitionText(reloadable: objects) }
 
   func creation(of function: FunctionDefinition) -> String {
     guard function.isRoutine else { return creation(ofSpecial: function) }

@@ -8,7 +8,7 @@ struct TableStatements: CatalogPart {
   init(_ create: CreateStatements) { self.create = create }
 
   var objects: CatalogView { create.objects }
-  private var text: DefinitionText { DefinitionText(objects) }
+  private var text: DefinitionText { DefinitionText(reloadable: objects) }
 
   func creation(of table: TableDefinition) -> [String] {
     let (name, options) = (create.name(table.id), create.with(options(of: table), shard: chosenShard(of: table)))

@@ -32,6 +32,7 @@ insert into shop.memo (body) values (E'a\\tb');
 insert into shop.sale values (1), (11);
 alter table shop.item add check (weight > 0) not valid;
 alter table shop.item add foreign key (unit) references shop.unit not valid;
+alter table shop.item add size varchar(2) check (size in ('S', 'M')), add life interval check (life not in ('1 day', '2 days'));
 create index on shop.item (lower(note));
 create trigger stamp before insert on shop.item for each row execute function shop.stamp();
 create trigger stamp before insert on shop.sale for each row execute function shop.stamp();
