@@ -89,6 +89,8 @@ package enum FeatureLevel {
   package static let longLeases: UInt32 = 18
   /// Properties and publications have events of their own (`Attachment.Topic`).
   package static let typedProperties: UInt32 = 19
+  /// OWNED BY and SET DEFAULT together make a column serial.
+  package static let linkedSerials: UInt32 = 19
 }
 
 extension Image {

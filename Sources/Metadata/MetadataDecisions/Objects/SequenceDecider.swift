@@ -29,8 +29,28 @@ struct SequenceDecider {
     }
     try apply(options, to: &sequence, isNew: false)
     if sequence != old { decision.emit(.sequenceAltered(sequence)) }
+    if options.owner != nil { try linkSerialColumn(to: sequence) }
     if options.restart != nil, decision.committed?.sequences[id] != nil {
       try restart(sequence, at: sequence.resumesAt)
+    }
+  }
+
+  /// Makes a column serial if it owns the sequence and has the next value as its default, which is how dumps write it.
+  func linkSerialColumn(to sequence: SequenceDefinition) throws(Rejection) {
+    guard decision.image.featureLevel >= FeatureLevel.linkedSerials,
+      let owner = sequence.ownerTableID.flatMap({ decision.image.tables[$0] }),
+      owner.columns.indices.contains(sequence.ownerColumn - 1), let schema = decision.image.schemas[sequence.schemaID]
+    else { return }
+    let qualified = quotedIdentifier(schema.name) + "." + quotedIdentifier(sequence.name)
+    let defaults: [String?] = [
+      AlterTableDecider(decision).nextValue(of: sequence), "nextval(\(quotedLiteral(qualified))::regclass)",
+    ]
+    let place = sequence.ownerColumn - 1
+    for id in decision.family(of: owner.id) {
+      guard let column = decision.image.tables[id]?.columns[place], column.sequenceID == nil,
+        defaults.contains(column.defaultExpression)
+      else { continue }
+      try decision.alter(id, changesTablets: false) { $0.columns[place].sequenceID = sequence.id }
     }
   }
 

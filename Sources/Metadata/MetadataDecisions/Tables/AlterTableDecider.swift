@@ -256,6 +256,11 @@ struct AlterTableDecider {
       $0.columns[position - 1].sequenceID = nil
       if expression == nil { $0.columns[position - 1].isGenerated = false }
     }
+    // A partition's column gets its values from the sequence of an ancestor.
+    let sequences = decision.image.ancestry(of: table).flatMap { decision.ownedSequences(of: $0.id) }
+    for sequence in sequences where sequence.ownerColumn == position {
+      try SequenceDecider(decision).linkSerialColumn(to: sequence)
+    }
   }
 
   private func setNotNull(

@@ -72,6 +72,8 @@ def facts():
         [db.execute(f"select * from {table} order by 1").fetchall() for table in (*TABLES[:-1], "shop.memo")],
         db.execute("select * from pg_publication_tables").fetchall(),
         db.execute("select count(*) from kunlog.pieces").fetchall(),
+        db.execute("select pg_get_serial_sequence('shop.note', 'id')").fetchall(),
+        mysql("show columns from shop.note"),
         mysql("use club; show create table member; show triggers; select * from member order by id"),
     )
 
