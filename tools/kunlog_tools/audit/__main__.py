@@ -18,6 +18,7 @@ import sys
 import tempfile
 import time
 from collections import Counter
+from collections.abc import Iterator
 from pathlib import Path
 
 from kunlog_tools.bench.clusters import find_kunlog
@@ -28,8 +29,8 @@ from kunlog_tools.test.sql import files_named, label
 
 from . import changes, dumps, schemas, tables
 from .clusters import Site
-from .findings import Report, failure_finding
-from .moments import Recorder
+from .findings import Finding, Report, failure_finding
+from .moments import Moment, Recorder, last_chances
 from .sources import GeneratedLife, Source, SQLFile
 
 PROPERTIES = ["changes", "schemas", "tables"]
@@ -96,17 +97,38 @@ class Check:
                 recorder.run()
             except (Failure, Lost) as failure:
                 self.report.add(source.name, ",".join(self.properties), failure_finding("stopped early", moments[-1].line, failure))
-            checks = {
-                "changes": changes.check(cluster, moments), "schemas": schemas.check(site, moments, source.is_mysql),
-                "tables": tables.check(site, moments, source.is_mysql, self.given.one_by_one)}
-            for name in self.properties:
-                try:
-                    for findings in checks[name]:
-                        self.counts[name] += 1
-                        for finding in findings:
-                            self.report.add(source.name, name, finding)
-                except (Failure, Lost) as failure:
-                    self.report.add(source.name, name, failure_finding(f"{name} cannot be checked", 0, failure))
+            try:
+                for name, findings in self.compare(moments, source.is_mysql):
+                    self.counts[name] += 1
+                    for finding in findings:
+                        self.report.add(source.name, name, finding)
+            except (Failure, Lost) as failure:
+                self.report.add(source.name, ",".join(self.properties), failure_finding("cannot be checked", 0, failure))
+
+    def compare(self, moments: list[Moment], is_mysql: bool) -> Iterator[tuple[str, list[Finding]]]:
+        """Starting clusters takes most of the time, so a restore goes into a running cluster where it can."""
+        site, restores = self.site, {}
+        if "changes" in self.properties:
+            yield from (("changes", findings) for findings in changes.check(site.source, moments))
+        chosen = [moment for moment, _ in last_chances(moments, lambda *_: True)]
+        if "tables" in self.properties:
+            site.source.command("backup", "archive", "--folder", site.backup)
+            restores = tables.due([moments[0], *chosen], self.given.one_by_one)
+        for moment in chosen:
+            batches = restores.get(moment.index, [])
+            last = batches.pop() if batches and moment is moments[-1] else None
+            if "schemas" in self.properties:
+                with site.copy.running(site.empty_backup) as copy:
+                    yield "schemas", (findings := schemas.check(site.source, copy, moment, is_mysql))
+                    # The copy lacks the rows that a foreign key may need, so a restore with a finding is repeated below.
+                    if batches and not findings and not tables.check(site, copy, moment, batches[-1], is_mysql):
+                        batches.pop()
+                        yield "tables", []
+            for batch in batches:
+                with site.copy.running(site.backup, "--time", moment.time) as copy:
+                    yield "tables", tables.check(site, copy, moment, batch, is_mysql)
+            if last:
+                yield "tables", tables.check(site, site.source, moment, last, is_mysql)
 
     def summary(self) -> str:
         counts = ", ".join(f"{self.counts[name]} {name}" for name in self.properties)
@@ -118,6 +140,8 @@ def main() -> int:
     sources = [source for name in given.names for source in named(name)]
     if given.share is not None:
         sources = share(sources, given.share)
+    # A run that is stopped early has then seen the inputs with the most definitions.
+    sources.sort(key=lambda source: -source.estimated_seconds())
     report = Report(f"tools/check-audit --kunlog {given.kunlog}{' --one-by-one' * given.one_by_one}", given.verbose)
     # pg_dumpall does not pass the password of an address on to pg_dump.
     os.environ["PGPASSWORD"] = "abc"

@@ -1,8 +1,6 @@
 """The property `tables`: a table that is dropped and restored by itself has the same definition and rows."""
 
-import contextlib
 import itertools
-from collections.abc import Iterator
 from urllib.parse import quote
 
 from kunlog_tools.bench.common import Failure
@@ -46,20 +44,17 @@ def batches(moment: Moment, tables: list[Subject]) -> list[list[Subject]]:
     return [[table] for table in tables if table in alone] + [list(batch) for _, batch in others]
 
 
-def check(site: Site, moments: list[Moment], is_mysql: bool, is_one_by_one: bool) -> Iterator[list[Finding]]:
-    """The target is the whole cluster at that moment, so it has the roles and the other tables that a table needs.
-
-    The last restore goes into the source cluster itself, so this property must be checked last."""
-    site.source.command("backup", "archive", "--folder", site.backup)
+def due(moments: list[Moment], is_one_by_one: bool) -> dict[int, list[list[Subject]]]:
+    """The tables of each restore, by the index of its moment."""
+    restores = {}
     for moment, subjects in last_chances(moments, lambda moment, subject: bool(moment.lineage(subject))):
         roots = sorted({table for subject in subjects for table in moment.lineage(subject) if not moment.parents[table]})
-        groups = [[table] for table in roots] if is_one_by_one else batches(moment, roots)
-        for tables in groups:
-            is_last = moment is moments[-1] and tables is groups[-1]
-            cluster = contextlib.nullcontext(site.source) if is_last else site.copy.running(site.backup, "--time", moment.time)
-            try:
-                with cluster as target:
-                    findings = restore(site, target, moment, tables, is_mysql)
-            except Failure as failure:
-                findings = [failure_finding("a restore fails", moment.line, f"{failure}\n{', '.join(map(str, tables))}")]
-            yield findings
+        restores[moment.index] = [[table] for table in roots] if is_one_by_one else batches(moment, roots)
+    return restores
+
+
+def check(site: Site, target: SmallCluster, moment: Moment, tables: list[Subject], is_mysql: bool) -> list[Finding]:
+    try:
+        return restore(site, target, moment, tables, is_mysql)
+    except Failure as failure:
+        return [failure_finding("a restore fails", moment.line, f"{failure}\n{', '.join(map(str, tables))}")]
