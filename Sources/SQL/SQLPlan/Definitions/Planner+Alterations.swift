@@ -83,7 +83,9 @@ extension Planner {
             "the operator \(function.name) of users is not supported in a definition without its schema",
             hint: "Write \(qualified), and parentheses around its operands.")
         }
-        edit.replace(place.location..<place.location + function.name.utf8.count, with: " \(qualified) ")
+        // No other blanks, so that the text is the same after a dump and reload. A number may end in a point.
+        let blank = edit.bytes.prefix(place.location).last == UInt8(ascii: ".") ? " " : ""
+        edit.replace(place.location..<place.location + function.name.utf8.count, with: blank + qualified)
         continue
       }
       edit.replace(edit.name(at: place.location), with: text)
