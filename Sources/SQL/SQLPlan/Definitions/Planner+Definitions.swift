@@ -71,7 +71,15 @@ extension Planner {
         "column \"\(column)\" is of type \(type.displayName) but default expression is of type \(typed.type.displayName)",
         hint: "You will need to rewrite or cast the expression.")
     }
-    _ = try analyzer.typing.coerce(typed, to: type, .assignment, at: analyzer.location(expression))
+    do throws(SQLError) {
+      _ = try analyzer.typing.coerce(typed, to: type, .assignment, at: analyzer.location(expression))
+    } catch {
+      // As in PostgreSQL, a value that does not fit is an error only when it is used. A literal must still be of the type.
+      guard error.sqlState.rawValue.hasPrefix("22") else { throw error }
+      if typed.type.oid == SQLType.unknown.oid {
+        _ = try analyzer.typing.coerce(typed, to: type.base, .assignment, at: analyzer.location(expression))
+      }
+    }
     var written = try ExpressionText.text(expression)
     // A plain literal is shown with its type.
     if case .constant(.string, _) = expression { written += "::\(DefinitionWriter.name(of: type.base))" }
