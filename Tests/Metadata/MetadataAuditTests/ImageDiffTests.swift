@@ -79,6 +79,22 @@ struct ImageDiffTests {
     #expect(diff.changed[2].fields == [.init("generation", before: "1", after: "2")])
   }
 
+  @Test func privilegesNameTheirColumnsAndRoles() throws {
+    var log = try AuditFixture()
+    try log.append(AuditFixture.table("t", shard: 1), .createRole(RoleDraft(name: "erika")))
+    let (t, erika) = (try log.id("t"), try #require(log.image.role(named: "erika")).id)
+    var after = log.image
+    var grant = PrivilegeGrant(objectID: t, grantee: nil, privileges: .select)
+    grant.scope = .column(attribute: 1)
+    after.grants[t] = [grant]
+    (grant.objectID, grant.scope) = (WellKnown.publicSchema, .new(.table, of: erika))
+    after.grants[grant.objectID] = (after.grants[grant.objectID] ?? []) + [grant]
+    #expect(
+      ImageDiff(from: log.image, to: after).changed.flatMap(\.fields).map(\.name) == [
+        "privileges of PUBLIC (new tables of role erika)", "privileges of PUBLIC (column id)",
+      ])
+  }
+
   @Test("Privileges, memberships, materialized views, functions, transactions and what has ended show too")
   func everythingElse() throws {
     var log = try AuditFixture()

@@ -107,13 +107,14 @@ package enum PrivilegeScope: Sendable, Hashable, Comparable {
   }
 
   /// The text that follows the grantee's name in audits and messages.
-  package var suffix: String {
+  package func suffix(roleName: (ObjectID) -> String = { "\($0)" }, columnName: (Int) -> String = { "\($0)" }) -> String
+  {
     switch self {
     case .object: ""
-    case .column(let attribute): " (column \(attribute))"
+    case .column(let attribute): " (column \(columnName(attribute)))"
     case .contents: " (all relations)"
-    case .new(let kind, let role): " (new \(kind.name)s of role \(role))"
-    case .withheld(let kind, let role): " (withheld on new \(kind.name)s of role \(role))"
+    case .new(let kind, let role): " (new \(kind.name)s of role \(roleName(role)))"
+    case .withheld(let kind, let role): " (withheld on new \(kind.name)s of role \(roleName(role)))"
     case .closed: " (no longer by default)"
     }
   }
@@ -151,8 +152,9 @@ package struct PrivilegeGrant: Sendable, Hashable {
   package func names(_ role: ObjectID) -> Bool { grantee == role || grantor == role || scope.creator == role }
 
   /// The entry's name in audits.
-  package func title(_ roleName: (ObjectID) -> String) -> String {
-    (grantee.map(roleName) ?? "PUBLIC") + scope.suffix + (grantor.map { " from \(roleName($0))" } ?? "")
+  package func title(_ roleName: (ObjectID) -> String, columnName: (Int) -> String) -> String {
+    (grantee.map(roleName) ?? "PUBLIC") + scope.suffix(roleName: roleName, columnName: columnName)
+      + (grantor.map { " from \(roleName($0))" } ?? "")
   }
 }
 

@@ -44,7 +44,7 @@ package struct Describer {
     case .members(let ids): return Field.present(["members": ids.map(names.qualified).joined(separator: ", ")])
     case .membership(let membership):
       return [Field("member of \(names.name(membership.roleID))", membership.isAdmin ? "with admin option" : "yes")]
-    case .privileges(let grants): return grants.map { Field("privileges of \($0.title(names.name))", text(of: $0)) }
+    case .privileges(let grants): return grants.map { Field("privileges of \(title(of: $0))", text(of: $0)) }
     case .comment(let comment):
       let subject =
         switch comment.subject {
@@ -54,6 +54,10 @@ package struct Describer {
         }
       return [Field("comment" + subject, comment.text ?? "(none)")]
     }
+  }
+
+  func title(of grant: PrivilegeGrant) -> String {
+    grant.title(names.name) { names.column(attribute: $0, of: grant.objectID) }
   }
 
   func text(of grant: PrivilegeGrant) -> String {

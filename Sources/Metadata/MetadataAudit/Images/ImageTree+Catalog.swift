@@ -57,7 +57,7 @@ extension ImageTree {
         ImageEntry("privileges", .list(grant.privileges.words)),
         ImageEntry("grant_options", .list(grant.grantOptions.words)),
       ]
-      return ImageEntry(grant.title(image.roleName), .folder { lists })
+      return ImageEntry(Describer(image).title(of: grant), .folder { lists })
     }
     return entries + folder("privileges", grants)
   }

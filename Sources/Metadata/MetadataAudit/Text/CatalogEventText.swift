@@ -43,7 +43,8 @@ struct CatalogEventText {
     case .sequenceValueSet(let id, let last, let resumesAt):
       return "\(names[id]) " + (last.map { "after \($0)" } ?? "to \(resumesAt)")
     case .privilege(.changed(let grant)):
-      return "\(grant.title { names[$0] }) on \(names[grant.objectID]): \(describer.text(of: grant))"
+      let title = grant.title({ names[$0] }, columnName: { names.column(attribute: $0, of: grant.objectID) })
+      return "\(title) on \(names[grant.objectID]): \(describer.text(of: grant))"
     case .privilege(.roleGranted(let membership)):
       return "\(names[membership.roleID]) to \(names[membership.memberID])"
         + (membership.isAdmin ? ", with admin option" : "")

@@ -149,7 +149,7 @@ struct PrivilegeDecider {
       throw Rejection(
         Self.invalidGrantOperation,
         "invalid privilege type \(strange.words.first ?? "(none)") for \(target.name)",
-        hint: "A \(target.name)\(scope.suffix) knows \(all.words.joined(separator: ", ")).")
+        hint: "A \(target.name)\(scope.suffix()) knows \(all.words.joined(separator: ", ")).")
     }
     return privileges
   }
