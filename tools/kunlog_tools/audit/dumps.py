@@ -100,8 +100,12 @@ def postgresql_entries(text: str) -> Iterator[tuple[Subject, str]]:
         tables = {
             (schema, tag): table for tag, kind, schema, body in entries if kind.startswith(("INDEX", "SEQUENCE"))
             if (table := name_in(body, rf"(?:INDEX {NAME} ON(?: ONLY)?|OWNED BY|ALTER TABLE(?=.* ADD GEN)) {NAME}\.({NAME})"))}
+        # Grants, defaults and comments of columns do not say that their relation is a view or a composite type.
+        others = {(schema, tag): kind.lower() for tag, kind, schema, _ in entries if kind in ("VIEW", "TYPE")}
         for tag, kind, schema, body in entries:
             kind, name, table = identify(tag, kind.lower(), body)
+            if kind == "table":
+                kind = others.get((schema, name), kind)
             if kind == "constraint":
                 # Its index has its name.
                 tables[schema, name] = table
