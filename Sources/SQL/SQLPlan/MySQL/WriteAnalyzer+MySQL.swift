@@ -58,8 +58,19 @@ extension WriteAnalyzer {
     return types[index]
   }
 
+  /// A value that LOAD DATA has read, or COPY if there is no mode.
+  func copied(_ value: TypedExpression, _ index: Int, _ table: TableDefinition, _ mode: MySQLMode?) throws(SQLError)
+    -> TypedExpression
+  {
+    let checked = try withinDeclared(value, index, table, mode?.contains(.strict) == false ? [] : .strict)
+    guard mode == nil, MySQLTable(table, planner.image).declared(index)?.name == .enumeration else { return checked }
+    // Outside strict mode, an ENUM stores an invalid value as the empty label. COPY must read what it writes.
+    let sql = "(CASE WHEN length(CAST($1 AS BLOB)) = 0 THEN '' ELSE $2 END)"
+    return typing.call("within", [value, checked], checked.type, .inline(sql))
+  }
+
   /// PostgreSQL's dialect keeps to the limits of UNSIGNED, ENUM and the like too.
-  func withinDeclared(
+  private func withinDeclared(
     _ value: TypedExpression, _ index: Int, _ table: TableDefinition, _ mode: MySQLMode = .strict
   ) throws(SQLError) -> TypedExpression {
     let column = table.columns[index]

@@ -372,8 +372,7 @@ struct InsertPlanner {
         let value =
           try column.type.withoutDomain != column.type || column.type.hasConstraints
           ? analyzer.typing.coerce(read, to: column.type, .assignment)
-          : analyzer.writes.withinDeclared(
-            read, index, table, statement.mysql?.contains(.strict) == false ? [] : .strict)
+          : analyzer.writes.copied(read, index, table, statement.mysql)
         if value != read { places[index] = try generatedPlace(value, places, id, writer) }
       }
     }

@@ -56,9 +56,10 @@ alter table member drop gone;
 insert into member values (0, 'a\0b', 'old', 18446744073709551615, '-800:00:01.5', '0000-00-00', x'00ff', 1.2345678),
     (null, 'A\t\\''da', 'new', 1, '10:00', null, '', null);
 insert into member (kind) values ('invalid');
+create table card (kind enum('a', 'b')); insert into card values ('invalid');
 create trigger young before insert on member for each row set new.kind = 'new';
 """
-TABLES = ("shop.item", "shop.unit", "shop.note", "shop.sale", "shop.price", "club.member")
+TABLES = ("shop.item", "shop.unit", "shop.note", "shop.sale", "shop.price", "club.card", "club.member")
 
 
 def mysql(statements):
@@ -93,7 +94,7 @@ before = facts()
 run(kunlog, "backup", "create", *HERE, *CLUSTER)
 
 db.execute("drop schema shop cascade")
-mysql("drop table club.member")
+mysql("drop table club.member, club.card")
 restore(["shop.item"], status=1, says="lacks: table shop.unit")
 restore(TABLES)
 assert "WITH (shard=2)" in run(kunlog, "log", "schema", *CLUSTER)
