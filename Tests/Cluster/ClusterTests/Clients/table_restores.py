@@ -19,11 +19,12 @@ create table shop.item (
     twice float8 generated always as (weight * 2) stored, note text collate "C");
 create table shop.note (id serial, body text) with (tablegroup = notes);
 create table shop.memo (due date) inherits (shop.note);
+alter table shop.note add rank int default 7;
 create table shop.sale (id int primary key, note text) partition by range (id);
 create table shop.sale1 partition of shop.sale for values from (0) to (10);
 create table shop.sale2 partition of shop.sale default;
 alter index shop.sale1_pkey rename to first_sales;
-create table shop.price (unit text references shop.unit);
+create table shop.price (unit text references shop.unit) with (shard = 2);
 insert into shop.unit values ('kg'), ('g');
 insert into shop.price values ('g');
 insert into shop.item (unit, weight) values ('kg', 0.1::float8 + 0.2), ('lost', -1);
@@ -31,6 +32,7 @@ insert into shop.memo (body) values (E'a\\tb');
 insert into shop.sale values (1), (11);
 alter table shop.item add check (weight > 0) not valid;
 alter table shop.item add foreign key (unit) references shop.unit not valid;
+alter table shop.item add size varchar(2) check (size in ('S', 'M')), add life interval check (life not in ('1 day', '2 days'));
 create index on shop.item (lower(note));
 create trigger stamp before insert on shop.item for each row execute function shop.stamp();
 create trigger stamp before insert on shop.sale for each row execute function shop.stamp();
@@ -54,9 +56,10 @@ alter table member drop gone;
 insert into member values (0, 'a\0b', 'old', 18446744073709551615, '-800:00:01.5', '0000-00-00', x'00ff', 1.2345678),
     (null, 'A\t\\''da', 'new', 1, '10:00', null, '', null);
 insert into member (kind) values ('invalid');
+create table card (kind enum('a', 'b')); insert into card values ('invalid');
 create trigger young before insert on member for each row set new.kind = 'new';
 """
-TABLES = ("shop.item", "shop.unit", "shop.note", "shop.sale", "shop.price", "club.member")
+TABLES = ("shop.item", "shop.unit", "shop.note", "shop.sale", "shop.price", "club.card", "club.member")
 
 
 def mysql(statements):
@@ -67,9 +70,11 @@ def facts():
     dump = run("pg_dump", "-h", "127.0.0.1", "-p", port, "-U", "abc", "-s", "-n", "shop", "postgres")
     return (
         [line for line in dump.splitlines() if not line.startswith("\\")],
-        [db.execute(f"select * from {table} order by 1").fetchall() for table in TABLES[:-1]],
+        [db.execute(f"select * from {table} order by 1").fetchall() for table in (*TABLES[:-1], "shop.memo")],
         db.execute("select * from pg_publication_tables").fetchall(),
         db.execute("select count(*) from kunlog.pieces").fetchall(),
+        db.execute("select pg_get_serial_sequence('shop.note', 'id')").fetchall(),
+        mysql("show columns from shop.note"),
         mysql("use club; show create table member; show triggers; select * from member order by id"),
     )
 
@@ -89,9 +94,10 @@ before = facts()
 run(kunlog, "backup", "create", *HERE, *CLUSTER)
 
 db.execute("drop schema shop cascade")
-mysql("drop table club.member")
+mysql("drop table club.member, club.card")
 restore(["shop.item"], status=1, says="lacks: table shop.unit")
 restore(TABLES)
+assert "WITH (shard=2)" in run(kunlog, "log", "schema", *CLUSTER)
 assert facts() == before, (before, facts())
 
 # The parent's trigger does not fire for the rows of a partition.
