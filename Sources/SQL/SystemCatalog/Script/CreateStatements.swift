@@ -9,8 +9,11 @@ struct CreateStatements: CatalogPart {
   let objects: CatalogView
   /// See `CreationOrder.incomplete`.
   let incomplete: Set<ObjectID>
-  init(_ objects: CatalogView, incomplete: Set<ObjectID> = []) {
-    (self.objects, self.incomplete) = (objects, incomplete)
+  /// Whether tables keep `WITH (shard = N)`. A script that must load into any cluster leaves it out.
+  let pinsShards: Bool
+
+  init(_ objects: CatalogView, incomplete: Set<ObjectID> = [], pinsShards: Bool = false) {
+    (self.objects, self.incomplete, self.pinsShards) = (objects, incomplete, pinsShards)
   }
 
   private var text: DefinitionText { DefinitionText(reloadable: objects) }

@@ -12,9 +12,9 @@ struct PartStatements: CatalogPart {
   private var tables: TableStatements { TableStatements(create) }
   private var access: AccessStatements { AccessStatements(objects) }
 
-  /// - Parameter incomplete: see `CreationOrder.incomplete`.
-  init(_ objects: CatalogView, incomplete: Set<ObjectID> = []) {
-    (self.objects, create) = (objects, CreateStatements(objects, incomplete: incomplete))
+  /// See `CreateStatements`.
+  init(_ objects: CatalogView, incomplete: Set<ObjectID> = [], pinsShards: Bool = false) {
+    (self.objects, create) = (objects, CreateStatements(objects, incomplete: incomplete, pinsShards: pinsShards))
   }
 
   func statements(of object: CatalogObject) -> [ScriptStatement] {

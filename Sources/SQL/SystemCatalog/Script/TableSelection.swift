@@ -120,24 +120,6 @@ package struct TableSelection: Sendable {
     }
   }
 
-  /// Outside of strict mode, MySQL stores '' for an invalid ENUM value. COPY takes that only while the column is plain text.
-  ///
-  /// - Parameter hasRows: runs a query in the database that has the table now.
-  package func enumChecks(of table: TableDefinition, hasRows: (String) throws -> Bool) throws
-    -> [(suspension: String, resumption: String)]
-  {
-    let (seen, create) = (MySQLTable(table, image), CreateStatements(objects))
-    let root = seen.table
-    return try root.columns.enumerated().compactMap { place, column in
-      guard ids.contains(root.id), !column.isGenerated, let type = seen.declared(place), type.name == .enumeration,
-        !type.labels.contains(""),
-        try hasRows("SELECT 1 FROM ONLY \(create.name(table.id)) WHERE \(Quoting.name(column.name)) = '' LIMIT 1")
-      else { return nil }
-      let (head, option) = ("ALTER TABLE \(create.name(root.id))", Quoting.name(MySQLTable.columnOption(place + 1)))
-      return ("\(head) RESET (\(option))", "\(head) SET (\(option) = \(Quoting.literal(type.encoded)))")
-    }
-  }
-
   /// What could refuse, change, hide or publish a row comes after the rows.
   package func script(for plan: Plan) -> (beforeRows: [String], afterRows: [String], foreignKeys: Set<String>) {
     let objects = view { image in
@@ -145,7 +127,7 @@ package struct TableSelection: Sendable {
     }
     let (schemas, others) = (plan.created.filter { $0.kind == .schema }, plan.created.filter { $0.kind != .schema })
     let order = CreationOrder(own + others, objects)
-    let parts = PartStatements(objects, incomplete: order.incomplete)
+    let parts = PartStatements(objects, incomplete: order.incomplete, pinsShards: true)
     let early: Set<ScriptStatement.Phase> = [.objects, .completions]
     let all = (schemas + order.ordered + attached).flatMap { object -> [ScriptStatement] in
       let statements = parts.statements(of: object)

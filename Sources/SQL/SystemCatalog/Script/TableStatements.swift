@@ -99,7 +99,8 @@ struct TableStatements: CatalogPart {
 
   /// The shard of a table that was created `WITH (shard = N)`, unless its pieces, group or class decide its place now.
   private func chosenShard(of table: TableDefinition) -> ShardID? {
-    guard let tablet = image.tablets(of: table.id).first, tablet.isPinned, tablet.piece == nil, !table.isMirror,
+    guard create.pinsShards, let tablet = image.tablets(of: table.id).first, tablet.isPinned, tablet.piece == nil,
+      !table.isMirror,
       image.groupPlace(of: table) == nil, image.shards[tablet.shardID]?.shardClass == image.statedClass(of: table)
     else { return nil }
     return tablet.shardID

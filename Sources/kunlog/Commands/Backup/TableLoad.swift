@@ -75,8 +75,6 @@ struct TableLoad {
     {
       let name = selection.image.sqlName(of: table)
       let columns = table.columns.filter { !$0.isGenerated }.map { (Quoting.name($0.name), $0.type) }
-      let enums = try selection.enumChecks(of: table) { try !source.run($0).isEmpty }
-      for check in enums { try target.run(check.suspension) }
       // The functions of indexes and generated columns may name others without a schema.
       try target.run("RESET search_path")
       let count = try RowTransfer(table: name, columns: columns).run(from: source, to: target) {
@@ -84,7 +82,6 @@ struct TableLoad {
       }
       StandardStream.error.write("\(name): \(count) \(count == 1 ? "row" : "rows")\n")
       try target.run("SET search_path = ''")
-      for check in enums { try target.run(check.resumption) }
       try compareRows(of: table, with: source)
     }
     StandardStream.error.write("adding constraints and triggers\n")
