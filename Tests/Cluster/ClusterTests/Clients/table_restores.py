@@ -97,7 +97,7 @@ db.execute("drop schema shop cascade")
 mysql("drop table club.member, club.card")
 restore(["shop.item"], status=1, says="lacks: table shop.unit")
 restore(TABLES)
-assert "WITH (shard=2)" in run(kunlog, "log", "schema", *CLUSTER)
+assert "pinned" in run(kunlog, "log", "at", "--list", "tablet", "--json", *CLUSTER)
 assert facts() == before, (before, facts())
 
 # The parent's trigger does not fire for the rows of a partition.
