@@ -59,14 +59,14 @@ struct CopyCommands {
     switch statement.source {
     case .query(let inner): query = inner
     case .table(let name, let columns):
-      var columns = columns
-      if columns.isEmpty, case .table(let table) = try session.catalog.relation(name),
+      var (columns, takesAll) = (columns, columns.isEmpty)
+      if takesAll, case .table(let table) = try session.catalog.relation(name),
         table.columns.contains(where: \.isGenerated)
       {
-        columns = table.columns.filter { !$0.isGenerated }.map(\.name)
+        (columns, takesAll) = (table.columns.filter { !$0.isGenerated }.map(\.name), false)
       }
       let targets =
-        columns.isEmpty
+        takesAll
         ? [SelectTarget(expression: .column([], isStar: true, location: -1))]
         : columns.map { SelectTarget(expression: .column([$0], isStar: false, location: -1)) }
       if case .table(let table) = try session.catalog.relation(name), table.partitioning != nil {

@@ -26,3 +26,8 @@ x	dog
 SELECT count(*) FROM note;
 --> [count int8]
 --> 0
+-- COPY leaves out generated columns, even if the table has no others.
+-- unpartitioned: a generated column cannot be a partition key
+CREATE TABLE fixed (one int GENERATED ALWAYS AS (1) STORED);
+INSERT INTO fixed DEFAULT VALUES;
+COPY fixed TO STDOUT;
