@@ -94,7 +94,8 @@ package struct CopyDecoder: Sendable {
         hasMetEndMarker = true
         return false
       }
-      try checkText(line)
+      // Stored text can have zero bytes. The encoding of each field is still checked.
+      if !options.isVerbatim { try checkText(line) }
       if isHeaderPending {
         isHeaderPending = false
         if options.header == .match { try checkHeader(line) }
@@ -124,6 +125,10 @@ package struct CopyDecoder: Sendable {
         continue
       }
       do {
+        if options.isVerbatim, let value = try mysqlValue(splitter.bytes[field.range], columns[place].type) {
+          row.append(value)
+          continue
+        }
         row.append(
           try WireValue.decode(
             splitter.bytes[field.range], as: columns[place].type, format: .text, context, encoding: encoding))
@@ -133,6 +138,29 @@ package struct CopyDecoder: Sendable {
         error.context = "COPY \(tableName), line \(lines.lineNumber), column \(columns[place].name): \"\(shown)\""
         throw error
       }
+    }
+  }
+
+  /// Reads what only MySQL's dialect stores: text with zero bytes, and times outside of a day. nil for other values.
+  private func mysqlValue(_ bytes: ArraySlice<UInt8>, _ type: SQLType) throws(SQLError) -> StoredValue? {
+    switch type.withoutDomain.oid {
+    case SQLType.text.oid, SQLType.varchar.oid, SQLType.bpchar.oid:
+      guard bytes.contains(0), let text = String(validating: try encoding.decode(bytes), as: UTF8.self) else {
+        return nil
+      }
+      return try TypeInput.parse(text, as: type, context: context)
+    case SQLType.time.oid:
+      let isNegative = bytes.first == UInt8(ascii: "-")
+      let digits = bytes.dropFirst(isNegative ? 1 : 0).prefix { $0 != UInt8(ascii: ":") }
+      guard let hours = UInt16(String(decoding: digits, as: UTF8.self)), isNegative || hours >= 24,
+        case .integer(let rest)? = try? TypeInput.parse(
+          "00" + text(bytes[digits.endIndex...]), as: type, context: context)
+      else { return nil }
+      let microseconds = Int64(hours) * CivilCalendar.microsecondsPerHour + rest
+      // MySQL's TIME ends at 838:59:59.999999.
+      guard microseconds < 839 * CivilCalendar.microsecondsPerHour else { return nil }
+      return .integer(isNegative ? -microseconds : microseconds)
+    default: return nil
     }
   }
 

@@ -9,11 +9,14 @@ extension StatementRunner {
   /// Begins an insert whose rows the client has yet to send.
   package func copy(
     into name: RelationName, columns names: [String], where filter: Expression?, _ options: CopyOptions, text: String,
-    _ scope: StatementScope, endsTransaction: Bool
+    verbatim: VerbatimCopy?, _ scope: StatementScope, endsTransaction: Bool
   ) async throws(SQLError) -> StatementResult {
     transactions.beginStatement(isLast: endsTransaction)
-    let (analyzed, columns) = try await lockCommands.planning { () throws(SQLError) in
-      try session.planner().planCopyFrom(name, columns: names, text: text)
+    let (analyzed, columns) = try await lockCommands.planning {
+      () throws(SQLError) -> (analyzed: AnalyzedStatement, columns: [OutputColumn]) in
+      var planner = session.planner()
+      planner.verbatim = verbatim
+      return try planner.planCopyFrom(name, columns: names, text: text)
     } dependencies: {
       $0.analyzed.dependencies
     }

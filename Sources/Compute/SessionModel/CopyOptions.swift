@@ -71,6 +71,8 @@ package struct CopyOptions: Sendable, Equatable {
   package private(set) var forceNull: [String] = []
   /// The encoding of the data; nil uses the client's.
   package private(set) var encoding: ClientEncoding?
+  /// Whether the rows are stored values, to be taken as they are. PostgreSQL has no such option.
+  package private(set) var isVerbatim = false
 
   /// COPY's defaults: text.
   package init() {}
@@ -122,6 +124,13 @@ extension CopyOptions {
     }
     if let option = given["format"] { format = try Self.format(option) }
     if let option = given["encoding"] { encoding = try Self.encoding(option) }
+    if let option = given["verbatim"] {
+      guard isFrom else { throw SQLError(.featureNotSupported, "COPY verbatim only available using COPY FROM") }
+      guard option.argument == .absent else {
+        throw SQLError(.syntaxError, "verbatim takes no parameter", position: option.position)
+      }
+      isVerbatim = true
+    }
     try rejectForBinary(given)
     if format == .csv {
       delimiter = UInt8(ascii: ",")
@@ -136,7 +145,7 @@ extension CopyOptions {
 
   private static let knownNames: Set<String> = [
     "format", "freeze", "delimiter", "null", "header", "quote", "escape", "force_quote", "force_not_null",
-    "force_null", "encoding",
+    "force_null", "encoding", "verbatim",
   ]
 
   private static func format(_ option: Option) throws(SQLError) -> CopyFormat {

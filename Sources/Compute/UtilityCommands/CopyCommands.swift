@@ -97,9 +97,11 @@ struct CopyCommands {
     guard case .table(var name, let names) = statement.source else {
       throw SQLError(.syntaxError, "COPY FROM needs a table")
     }
-    switch try session.catalog.relation(name, text: text) {
+    var relation = try session.catalog.relation(name, text: text)
+    switch relation {
     case .table(let table):
-      if let root = hashRoot(restoring: table, columns: names) {
+      if let root = hashRoot(restoring: table, columns: names), !options.isVerbatim || isUncommitted(root) {
+        relation = .table(root)
         name = RelationName(schema: session.image.schemas[root.schemaID]?.name, name: root.name)
       }
     case .view(let view) where session.image.triggers(of: view.id).contains(where: { $0.rule == nil }): break
@@ -107,10 +109,29 @@ struct CopyCommands {
     case .sequence(let sequence): throw SQLError(.wrongObjectType, "cannot copy to sequence \"\(sequence.name)\"")
     case .index(let index): throw SQLError(.wrongObjectType, "cannot copy to index \"\(index.name)\"")
     }
+    let verbatim = try options.isVerbatim ? verbatimCopy(into: relation, columns: names) : nil
     return try await session.runner.copy(
-      into: name, columns: names, where: statement.condition, options, text: text, scope,
+      into: name, columns: names, where: statement.condition, options, text: text, verbatim: verbatim, scope,
       endsTransaction: endsTransaction)
+  }
 
+  /// A role may bypass only the rules that it has just made. Domains and existing parents have rules of their own.
+  private func verbatimCopy(into relation: Relation, columns: [String]) throws(SQLError) -> VerbatimCopy {
+    guard case .table(let table) = relation, isUncommitted(table) else {
+      throw SQLError(
+        .objectNotInPrerequisiteState, "COPY VERBATIM needs a table that was created in the current transaction")
+    }
+    let image = session.image
+    let family = image.family(of: table.id)
+    for member in family { try session.catalog.checkOwner(of: .table(member)) }
+    return VerbatimCopy(
+      tables: family.map(\.id), columns: columns, checksDomains: !session.state.isSuperuser,
+      checksMySQLTypes: !image.ancestry(of: table).allSatisfy(isUncommitted))
+  }
+
+  /// Whether the running transaction has created the table and all its partitions.
+  private func isUncommitted(_ table: TableDefinition) -> Bool {
+    session.image.family(of: table.id).allSatisfy { session.services.metadata.image.tables[$0.id] == nil }
   }
 
   /// PostgreSQL's dumps fill each hash partition by its name, but its hash function is not ours. Returns the partitioned
@@ -126,7 +147,7 @@ struct CopyCommands {
     let isEmptied = committed.map { $0.id != own?.id || $0.generation != own?.generation } ?? false
     guard let top = chain.lastIndex(where: { $0.partitioning?.strategy == .hash }), top > 0, !isEmptied,
       !session.state.settings.flag("row_security"),
-      columns.count == partition.columns.count(where: { !$0.isGenerated }),
+      partition.columns.allSatisfy({ $0.isGenerated || columns.contains($0.name) }),
       chain[...top].allSatisfy({
         (image.attachments[$0.id] ?? []).allSatisfy { $0.isStatistics || $0.membership != nil }
       }),

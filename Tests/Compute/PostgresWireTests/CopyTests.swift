@@ -29,6 +29,24 @@ private func decode(
 
 @Suite("COPY data from a client")
 struct CopyDecoderTests {
+  @Test("Only VERBATIM reads zero bytes and durations")
+  func verbatim() throws {
+    let columns = [CopyColumn(name: "a", type: .text), CopyColumn(name: "b", type: .time)]
+    let verbatim = [CopyOptions.Option(name: "verbatim", argument: .absent)]
+    let cases: [(String, [StoredValue])] = [
+      ("a\0b\t00:00:01", [.text("a\0b"), .integer(1_000_000)]),
+      ("\t-00:00:01.5", [.text(""), .integer(-1_500_000)]),
+      ("\\N\t838:59:59", [.null, .integer(3_020_399_000_000)]),
+    ]
+    for (line, row) in cases {
+      #expect(try decode(line, verbatim, columns: columns) == [row])
+      #expect(throws: SQLError.self) { try decode(line, columns: columns) }
+    }
+    for line in ["a\t839:00:00", "a\t-1:61:00", "a\t-", "\0\\xff\t00:00:01"] {
+      #expect(throws: SQLError.self) { try decode(line, verbatim, columns: columns) }
+    }
+  }
+
   @Test("Text with escapes, NULL and an end marker, cut anywhere", arguments: [1, 2, 3, 7, 1000])
   func decodesText(_ pieceBytes: Int) throws {
     let data = "1\tone\n2\t\\N\n\\N\t\n3\ttab\\tline\\nback\\\\oct\\101hex\\x42\\q\n\\.\nignored\n"

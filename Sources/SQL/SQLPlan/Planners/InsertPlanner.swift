@@ -368,6 +368,7 @@ struct InsertPlanner {
     // COPY gives values as they are read: those of domains are checked here.
     if case .rows = source {
       for (index, column) in table.columns.enumerated() {
+        if analyzer.planner.verbatim?.skipsChecks(of: column, table) == true { continue }
         let read = analyzer.writes.column(index, of: id)
         let value =
           try column.type.withoutDomain != column.type || column.type.hasConstraints

@@ -17,6 +17,8 @@ package struct Planner: Sendable {
   package var parse: Parse
   /// For plans that route rows by expressions.
   package var evaluate: Evaluate?
+  /// Set only for `planCopyFrom`.
+  package var verbatim: VerbatimCopy?
   /// See `forStoredText`.
   var readsStoredText = false
   /// Relations in the schema `VirtualRelation.given`, whose rows the executor has.
@@ -209,7 +211,8 @@ package struct Planner: Sendable {
       (plan, named) = (.insert(try planner.finish(planner.copySource()).0), planner.table)
     }
     let definitions = named.columns
-    if let column = definitions.first(where: { $0.isGenerated && columns.contains($0.name) }) {
+    let computed = definitions.filter { $0.isGenerated && verbatim?.supplies($0, of: named) != true }
+    if let column = computed.first(where: { columns.contains($0.name) }) {
       throw analyzer.failure(
         .invalidColumnReference, "column \"\(column.name)\" is a generated column",
         detail: "Generated columns cannot be used in COPY.")

@@ -10,6 +10,7 @@ extension WriteAnalyzer {
   ) throws(SQLError) -> [(column: Int, value: TypedExpression)] {
     var values: [(column: Int, value: TypedExpression)] = []
     for (index, column) in table.columns.enumerated() where column.isGenerated {
+      if planner.verbatim?.supplies(column, of: table) == true { continue }
       let outer = (analyzer.text, analyzer.clause)
       (analyzer.text, analyzer.clause) = (nil, .generation)
       defer { (analyzer.text, analyzer.clause) = outer }
