@@ -74,6 +74,11 @@ extension TableSelection {
     return plan
   }
 
+  /// The quoted names of the types that are created with the tables.
+  package func createdTypes(in plan: Plan) -> [String] {
+    plan.created.compactMap { if case .type = $0 { CreateStatements(objects).title($0).name } else { nil } }
+  }
+
   // MARK: Dependencies
 
   /// What the objects' statements need, besides their schemas.
