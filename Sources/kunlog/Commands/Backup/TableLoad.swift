@@ -74,10 +74,12 @@ struct TableLoad {
     for table in selection.tables where table.partitioning == nil && selection.image.materializedViews[table.id] == nil
     {
       let name = selection.image.sqlName(of: table)
-      let columns = table.columns.filter { !$0.isGenerated }.map { (Quoting.name($0.name), $0.type) }
+      let isVerbatim =
+        try isKunlog && !hasNewRules(for: table, since: source) && RowTransfer.isVerbatimAccepted(for: name, by: target)
+      let columns = table.columns.filter { isVerbatim || !$0.isGenerated }.map { Quoting.name($0.name) }
       // The functions of indexes and generated columns may name others without a schema.
       try target.run("RESET search_path")
-      let count = try RowTransfer(table: name, columns: columns).run(from: source, to: target) {
+      let count = try RowTransfer(table: name, columns: columns, isVerbatim: isVerbatim).run(from: source, to: target) {
         StandardStream.error.write("\(name): \($0) rows so far\n")
       }
       StandardStream.error.write("\(name): \(count) \(count == 1 ? "row" : "rows")\n")
@@ -90,7 +92,27 @@ struct TableLoad {
     }
   }
 
-  /// The target computes generated columns again, and reads values with its own definitions of types.
+  /// Whether the target's domains or parent tables have a rule that the backup lacks, which VERBATIM must not bypass.
+  private func hasNewRules(for table: TableDefinition, since source: RestoreConnection) throws -> Bool {
+    let oid = Quoting.literal(selection.image.sqlName(of: table)) + "::regclass"
+    // A domain that this restore has created has the backup's checks, but may print them differently.
+    let created = selection.createdTypes(in: plan).map { " AND id <> to_regtype(\(Quoting.literal($0)))::oid" }
+    let rules = """
+      WITH RECURSIVE used (id) AS (
+        SELECT atttypid FROM pg_attribute WHERE attrelid = \(oid)
+        UNION SELECT coalesce(atttypid, nullif(typbasetype, 0), nullif(typelem, 0))
+        FROM used JOIN pg_type t ON t.oid = id LEFT JOIN pg_attribute ON attrelid = typrelid)
+      SELECT format_type(id, NULL) || ' ' || pg_get_constraintdef(c.oid)
+      FROM used JOIN pg_constraint c ON contypid = id AND id <> 0\(created.joined())
+      UNION ALL SELECT format_type(id, NULL) || ' NOT NULL' FROM used JOIN pg_type t ON t.oid = id AND typnotnull
+      UNION ALL SELECT attname || ' AS ' || pg_get_expr(adbin, adrelid)
+      FROM pg_inherits JOIN pg_attribute ON attrelid = inhparent JOIN pg_attrdef ON adrelid = attrelid AND adnum = attnum
+      WHERE inhrelid = \(oid) AND attgenerated = 's'
+      """
+    return try !Set(target.run(rules)).isSubset(of: source.run(rules))
+  }
+
+  /// The target reads values with its own definitions of types, and ordinary COPY computes generated columns again.
   private func compareRows(of table: TableDefinition, with source: RestoreConnection) throws {
     let suspects = table.columns.filter { $0.isGenerated || $0.type.oid >= SQLType.firstUserOID }
     guard !suspects.isEmpty else { return }

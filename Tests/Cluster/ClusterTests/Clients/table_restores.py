@@ -43,8 +43,12 @@ grant select (note) on shop.item to guest; comment on column shop.item.note is '
 create publication items for table shop.item;
 create function rate(i int) returns int immutable language plpgsql as 'begin loop return i * 2; end loop; end';
 create table fee (net int, gross int generated always as (rate(net)) stored); insert into fee values (1);
+create index on fee (rate(net));
 create type pair as (x int, y int); create table spot (place pair); insert into spot values ('(1,2)');
 create table fixed (one int generated always as (1) stored); insert into fixed default values;
+create domain shop.amount as int; create table shop.debt (due shop.amount, parts shop.amount[]);
+insert into shop.debt values (-1, '{-1}'); alter domain shop.amount add check (value > 0) not valid;
+create domain grade as int; create table exam (result grade); insert into exam values (7);
 alter default privileges grant select on tables to guest;
 """
 MYSQL = r"""
@@ -57,9 +61,10 @@ insert into member values (0, 'a\0b', 'old', 18446744073709551615, '-800:00:01.5
     (null, 'A\t\\''da', 'new', 1, '10:00', null, '', null);
 insert into member (kind) values ('invalid');
 create table card (kind enum('a', 'b')); insert into card values ('invalid');
+create table bay (free int, spare tinyint unsigned as (free - 1) stored); insert into bay (free) values (0);
 create trigger young before insert on member for each row set new.kind = 'new';
 """
-TABLES = ("shop.item", "shop.unit", "shop.note", "shop.sale", "shop.price", "club.card", "club.member")
+TABLES = ("shop.item", "shop.unit", "shop.note", "shop.sale", "shop.price", "shop.debt", "club.bay", "club.card", "club.member")
 
 
 def mysql(statements):
@@ -94,7 +99,7 @@ before = facts()
 run(kunlog, "backup", "create", *HERE, *CLUSTER)
 
 db.execute("drop schema shop cascade")
-mysql("drop table club.member, club.card")
+mysql("drop table club.member, club.card, club.bay")
 restore(["shop.item"], status=1, says="lacks: table shop.unit")
 restore(TABLES)
 assert "WITH (shard=2)" in run(kunlog, "log", "schema", *CLUSTER)
@@ -115,12 +120,15 @@ db.execute("drop table shop.price; delete from shop.unit where code = 'g'")
 restore(["shop.price"], status=1, says="Nothing was restored")
 assert db.execute("select to_regclass('shop.price')").fetchone() == (None,)
 
-# Rows that would change need the operator's consent.
+# A check that is newer than the backup applies to the rows.
+db.execute("drop table exam; alter domain grade add constraint known check (value < 7)")
+restore(["exam"], status=1, says='violates check constraint "known"')
+
+# Rows that would change need the operator's consent. A replaced function changes none.
 db.execute("drop table fee, spot, fixed; drop type pair; create type pair as (y int, x int)")
 db.execute("""create function triple(i int) returns int immutable language sql as 'select i * 3';
     create or replace function rate(i int) returns int immutable language plpgsql
     as 'begin loop return triple(i); end loop; end'""")
-for table in ("fee", "spot"):
-    restore([table], status=1, says="get other values")
-restore(["shop.price", "fee", "fixed"], "--accept-changes", says="a foreign key is not valid")
-assert db.execute("select * from shop.price, fee, fixed").fetchall() == [("g", 1, 3, 1)]
+restore(["spot"], status=1, says="get other values")
+restore(["shop.price", "fee", "fixed", "spot"], "--accept-changes", says="a foreign key is not valid")
+assert db.execute("select * from shop.price, fee, fixed").fetchall() == [("g", 1, 2, 1)]
