@@ -69,7 +69,7 @@ extension DefinitionCommands {
       draft.partition = PartitionMembership(
         parentID: parent.id, bound: try await partitionBound(bound, of: parent, text: text))
     }
-    let expressions = try defaultTexts(statement, draft.columns, text: text)
+    let expressions = defaultTexts(statement, draft.columns, text: text)
     guard let membership = draft.partition,
       let standard = session.image.standardPartition(of: membership.parentID, besides: membership.bound)
     else { return try await record(draft, expressions, statement, copied, text: text) }

@@ -65,17 +65,17 @@ extension DefinitionCommands {
     }
   }
 
-  /// The SQL that this node runs for the defaults of the statement's columns.
+  /// The SQL that this node runs for the defaults of the statement's columns. A default that does not fit its column has none.
   func defaultTexts(
     _ statement: CreateTableStatement, _ columns: [ColumnDraft], text: String
-  ) throws(SQLError) -> [String] {
+  ) -> [String] {
     var texts: [String] = []
     for declaration in statement.columns {
       // LIKE adds columns between the declared ones.
       guard let column = columns.first(where: { $0.name == declaration.name }) else { continue }
       for constraint in declaration.constraints {
         guard case .defaultValue(let expression) = constraint.kind,
-          case .expression(let local) = try session.state.planner().scalar(expression, as: column.type, text: text)
+          case .expression(let local)? = try? session.state.planner().scalar(expression, as: column.type, text: text)
             .value
         else { continue }
         texts.append(local.sql)
