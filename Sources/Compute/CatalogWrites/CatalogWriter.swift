@@ -1,5 +1,6 @@
 import EventLoop
 import Metadata
+import MetadataDecisions
 import PlanAdmission
 import SQLPlan
 import SQLTypes
@@ -39,12 +40,40 @@ package final class CatalogWriter {
   /// roles and databases.
   @discardableResult
   package func append(_ commands: [Command], preconditions: [Precondition] = []) async throws(SQLError) -> [Event] {
+    let (image, old) = (session.image, session.services.metadata.image)
+    return try await append(preconditions: preconditions) { () throws(SQLError) in
+      let (new, request) = (session.services.metadata.image, AppendRequest(principal: session.user, commands: commands))
+      guard new.index != old.index, StoredNameClaims.isOutdated(request, writtenFor: image, from: old, to: new) else {
+        return commands
+      }
+      // With this cause, `withoutHolders` starts the statement again if it has recorded nothing yet.
+      holder = nil
+      throw SQLError(
+        .serializationFailure, "an object that the definition names was changed concurrently",
+        hint: "Repeat the statement."
+      ).caused(by: .openDefinitions)
+    }
+  }
+
+  /// The same for commands that depend on other objects. They are derived again after a wait for locks, because the holder may
+  /// have changed those objects.
+  @discardableResult
+  package func append(preconditions: [Precondition] = [], deriving derive: () throws(SQLError) -> [Command])
+    async throws(SQLError) -> [Event]
+  {
+    var (commands, index) = (try derive(), session.services.metadata.catalogIndex)
+    func current() throws(SQLError) -> [Command] {
+      if index != session.services.metadata.catalogIndex {
+        (commands, index) = (try derive(), session.services.metadata.catalogIndex)
+      }
+      return commands
+    }
     if !session.isSuperuser { for command in commands { try session.catalog.checkTypes(in: command) } }
     // It could not be confirmed otherwise.
     try await session.awaitRetirements()
     let events: [Event]
     if definesInBlock, let transaction = session.transaction, commands.allSatisfy(\.isDefinition) {
-      try await lockTables(for: commands, .queued)
+      try await lockTables(for: current, .queued)
       let definitions = transaction.definitions ?? BlockDefinitions(id: session.services.coordinator.beginDefinitions())
       transaction.definitions = definitions
       let command = Command.transaction(.addDefinitions(definitions.id, commands))
@@ -67,7 +96,7 @@ package final class CatalogWriter {
       session.transaction?.hasDefined = true
       // They take effect at once, so others are kept out only for this moment.
       let mark = session.tableLocks.mark
-      try await lockTables(for: commands, .polite)
+      try await lockTables(for: current, .polite)
       events = try await appendUnlessHeld(commands, preconditions: preconditions)
       if !session.isInBlock { await session.tableLocks.release(to: mark) }
     }
@@ -111,9 +140,11 @@ package final class CatalogWriter {
     }
   }
 
-  private func lockTables(for commands: [Command], _ manner: TableLockCommands.Manner) async throws(SQLError) {
-    try await lockCommands.take(manner) {
-      DefinitionLocks(session.image).locks(for: commands, by: session.user).filter {
+  private func lockTables(for commands: () throws(SQLError) -> [Command], _ manner: TableLockCommands.Manner)
+    async throws(SQLError)
+  {
+    try await lockCommands.take(manner) { () throws(SQLError) in
+      DefinitionLocks(session.image).locks(for: try commands(), by: session.user).filter {
         session.services.metadata.image.isShared($0.relation)
       }
     }

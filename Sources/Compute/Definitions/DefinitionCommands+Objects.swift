@@ -123,6 +123,14 @@ extension DefinitionCommands {
       }
       try session.catalog.checkOwner(of: .view(view))
     }
+    try await session.catalogWriter.append(deriving: { () throws(SQLError) in
+      try commands(creating: statement, in: schema, text: text)
+    })
+  }
+
+  private func commands(creating statement: CreateViewStatement, in schema: SchemaDefinition, text: String)
+    throws(SQLError) -> [Command]
+  {
     let planner = session.state.planner()
     try session.catalog.checkAccess(
       planner.analyze(.select(statement.query), text: text, parameterTypes: []).dependencies)
@@ -133,7 +141,7 @@ extension DefinitionCommands {
       columns: view.columns, dependencies: view.dependencies)
     let options = try AttachmentCommands(session: session).options(
       statement.options, ofView: session.image.relation(named: draft.name, in: schema.id)?.id, keepsOthers: false)
-    try await session.append([.createView(draft, orReplace: statement.orReplace)] + options)
+    return [.createView(draft, orReplace: statement.orReplace)] + options
   }
 
   /// The view that `SELECT mysql.query('…')` stands for, which is how `kunlog log schema` writes one of MySQL's dialect.

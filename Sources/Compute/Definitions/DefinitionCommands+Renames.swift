@@ -10,6 +10,12 @@ extension DefinitionCommands {
   ///
   /// - Parameter name: the former name of a function or a type, after which views may have named columns.
   func append(renaming command: Command, from name: String? = nil) async throws(SQLError) {
+    try await session.catalogWriter.append(deriving: { () throws(SQLError) in
+      try commands(renaming: command, from: name)
+    })
+  }
+
+  private func commands(renaming command: Command, from name: String?) throws(SQLError) -> [Command] {
     func planner(after commands: [Command]) throws(SQLError) -> Planner {
       session.state.alterationPlanner(try session.image.foreseeing(commands, by: session.user))
     }
@@ -30,7 +36,7 @@ extension DefinitionCommands {
         throw result.refusal(old)
       }
     }
-    try await session.append(commands)
+    return commands
   }
 }
 

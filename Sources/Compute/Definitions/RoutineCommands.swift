@@ -51,8 +51,10 @@ struct RoutineCommands {
     }
     let command = Command.function(.alter(function))
     // The casts change no meaning, so they may stay if the rename fails.
-    let casts = try NewOverload(session: session, function: function).casts(before: command)
-    if !casts.isEmpty { try await session.append(casts) }
+    let overload = NewOverload(session: session, function: function)
+    if try !overload.casts(before: command).isEmpty {
+      try await session.catalogWriter.append(deriving: { () throws(SQLError) in try overload.casts(before: command) })
+    }
     try await session.definitions.append(renaming: command, from: old.name == function.name ? nil : old.name)
   }
 
@@ -103,7 +105,9 @@ struct RoutineCommands {
     if let known {
       return try await InlinedFunctions(session: session).append(command, changesBody: known.body != function.body)
     }
-    try await session.append(NewOverload(session: session, function: function).casts(before: command) + [command])
+    try await session.catalogWriter.append(deriving: { () throws(SQLError) in
+      try NewOverload(session: session, function: function).casts(before: command) + [command]
+    })
   }
 
   /// A cast has no schema in SQL. It is kept in that of the type whose owner makes it.

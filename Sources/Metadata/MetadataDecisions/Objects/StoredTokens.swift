@@ -12,6 +12,8 @@ struct StoredTokens {
     }
   }
 
+  var places: Range<Int> { tokens.indices }
+
   /// A token as it is written; empty outside of the text.
   subscript(place: Int) -> String {
     tokens.indices.contains(place)

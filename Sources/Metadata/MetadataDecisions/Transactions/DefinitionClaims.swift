@@ -13,22 +13,32 @@ struct DefinitionClaims {
   private(set) var needed: Set<ObjectID> = []
   /// Names of new objects.
   private(set) var names: Set<Name> = []
+  private var stored = StoredNameClaims()
+  private var databases: Set<ObjectID> = []
 
   var isEmpty: Bool { changed.isEmpty && needed.isEmpty }
 
   /// An object that one of them changes, and the other one changes or needs.
-  func conflict(with other: DefinitionClaims) -> ObjectID? {
-    changed.intersection(other.changed.union(other.needed)).union(needed.intersection(other.changed)).min()
+  func conflict(with other: DefinitionClaims, in image: Image) -> ObjectID? {
+    let direct = changed.intersection(other.changed.union(other.needed)).union(needed.intersection(other.changed))
+    guard direct.isEmpty, !databases.isDisjoint(with: other.databases) else { return direct.min() }
+    return stored.conflicts(with: other.stored, in: image).min()
   }
 
   mutating func add(_ events: [Event], _ image: Image) {
     for event in events { add(event, image) }
+    // A transaction defines objects in one database.
+    if databases.isEmpty {
+      databases = Set(changed.union(needed).compactMap { image.containers(of: $0).dropFirst().first })
+    }
   }
 
   private mutating func add(_ event: Event, _ image: Image) {
+    stored.add(event, image)
     switch event {
     case .schemaCreated(let schema), .schemaAltered(let schema):
       changed.insert(schema.id)
+      databases.insert(schema.databaseID ?? WellKnown.firstDatabase)
       if image.schemas[schema.id]?.name != schema.name { names.insert(Name(schemaID: nil, name: schema.name)) }
     case .tableCreated(let table), .tableAltered(let table, _):
       add(table.id, table.name, table.schemaID, table.ownerID, image)

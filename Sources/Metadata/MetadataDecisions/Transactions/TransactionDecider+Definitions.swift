@@ -100,7 +100,7 @@ extension TransactionDecider {
           "\(name.schemaID == nil ? "schema" : "relation") \"\(name.name)\" already exists",
           detail: "A transaction that has not ended yet has created it.", subject: name.name)
       }
-      guard let object = own.conflict(with: claims) else { continue }
+      guard let object = own.conflict(with: claims, in: before) else { continue }
       let name =
         (before.relation(object) ?? before.including(other).relation(object))?.name ?? before.schemas[object]?.name
       throw Rejection(
