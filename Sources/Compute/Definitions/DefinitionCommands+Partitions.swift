@@ -75,7 +75,7 @@ extension DefinitionCommands {
     case (.hash(let modulus, let remainder, _), .hash): return .hash(modulus: modulus, remainder: remainder)
     case (.list(let expressions, _), .list):
       return .list(
-        try await session.expressions.scalarValues(expressions, expressions.map { _ in types[0] }, text: text))
+        try await boundValues(expressions, types[0], text: text))
     case (.range(let from, let to, let location), .range):
       return .range(
         from: try await datums(from, types, "FROM", at: location, text: text),
@@ -86,6 +86,21 @@ extension DefinitionCommands {
         .invalidTableDefinition, "invalid bound specification for a \(strategy) partition",
         position: text.characterPosition(of: location))
     }
+  }
+
+  private func boundValues(_ expressions: [Expression], _ type: SQLType, text: String) async throws(SQLError)
+    -> [StoredValue]
+  {
+    var values: [StoredValue] = []
+    for expression in expressions {
+      // A dump has the bounds of MySQL's BIGINT UNSIGNED as numbers, which a cast to `bigint` would refuse.
+      if type == .unsignedBigint, case .constant(.decimal(let digits), _) = expression, let number = UInt64(digits) {
+        values.append(StoredValue(unsigned: number))
+      } else {
+        values += try await session.expressions.scalarValues([expression], [type], text: text)
+      }
+    }
+    return values
   }
 
   private func datums(
@@ -103,7 +118,7 @@ extension DefinitionCommands {
       case .minimum: result.append(.minimum)
       case .maximum: result.append(.maximum)
       case .value(let expression):
-        let value = try await session.expressions.scalarValues([expression], [type], text: text)[0]
+        let value = try await boundValues([expression], type, text: text)[0]
         guard !value.isNull else {
           throw SQLError(
             .invalidTableDefinition, "cannot specify NULL in range bound",

@@ -13,6 +13,7 @@ from .findings import Finding, failure_finding, keywords
 from .moments import BOOKKEEPING_EVENT, Moment
 
 BOOKKEEPING_FIELD = re.compile(r"last reserved|statistics|claimed runs|populated")
+CASTS = re.compile(r"::[a-z][a-z ]*|[()' ]")
 # Not a node, a task such as (cleanup), or an operator.
 SQL_USER = re.compile(r"(?!node \d|\().*@")
 # The log's kinds, where they are not the dump's.
@@ -118,6 +119,10 @@ def follows(subject: Subject, shown: dict[Subject, Change], before: Moment, afte
             return True
     # A dump repeats a parent's indexes, constraints and triggers for each partition.
     if subject.table and any(part.table == parent.name for parent in lineage[1:] for part in shown):
+        return True
+    # A dump writes out the casts that a column's new type implies in an expression.
+    old_text, new_text = (CASTS.sub("", " ".join(moment.dump.get(subject, []))) for moment in (before, after))
+    if subject.table and old_text == new_text and any(table in shown for table in lineage):
         return True
     # The log refers to objects by id, and a dump by name.
     is_renaming = any(re.search(r"\b(RENAME|SET SCHEMA|CHANGE)\b", one.sql, re.IGNORECASE) for one in after.statements)

@@ -97,7 +97,9 @@ package enum CatalogFunctions {
       text(oid(arguments).flatMap(PartitioningText(view.names).partitionConstraint))
     },
     "pg_catalog_get_partkeydef": { view, arguments in
-      text(oid(arguments).flatMap(PartitioningText(view.names).partitionKeyDefinition))
+      text(
+        oid(arguments).flatMap(PartitioningText(view.names).partitionKeyDefinition).map(
+          DefinitionText(view).withQualifiedTypes))
     },
     "pg_catalog_get_function_result": { view, arguments in
       text(

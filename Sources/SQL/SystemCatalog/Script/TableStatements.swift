@@ -19,7 +19,9 @@ struct TableStatements: CatalogPart {
       ]
     }
     let partitioning = PartitioningText(names)
-    let tail = (partitioning.partitionKeyDefinition(table.id.rawValue).map { "\nPARTITION BY " + $0 } ?? "") + options
+    let tail =
+      (partitioning.partitionKeyDefinition(table.id.rawValue).map { "\nPARTITION BY " + create.sql($0) } ?? "")
+      + options
     if let parent = table.partition?.parentID {
       let bound = partitioning.partitionBoundText(table) ?? ""
       return ["CREATE TABLE \(name) PARTITION OF \(create.name(parent)) \(bound)" + tail] + identities(of: table)
