@@ -39,7 +39,11 @@ struct NewOverload {
       let text = try rewritten(user.text, of: user.owner) {
         ExpressionUser(part: user.part, table: user.table, text: $0).references($1)
       }
-      if let text, !replacements.replace(user, with: text) { throw refusal(user.owner) }
+      guard var text else { continue }
+      // The conditions of attachments are stored as they were written.
+      if user.attachment == nil { text = try StoredExpression(text).standardText() }
+      if case .index = user.part { text = Quoting.withoutParentheses(text) }
+      guard replacements.replace(user, with: text) else { throw refusal(user.owner) }
     }
     var commands = replacements.commands
     for view in views {

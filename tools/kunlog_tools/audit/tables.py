@@ -1,6 +1,7 @@
 """The property `tables`: a table that is dropped and restored by itself has the same definition and rows."""
 
 import itertools
+import re
 from urllib.parse import quote
 
 from kunlog_tools.bench.common import Failure
@@ -11,6 +12,19 @@ from .dumps import Dump, Subject, mentions, quoted
 from .findings import Finding, dump_findings, failure_finding
 from .moments import Moment, last_chances, read_rows
 
+USER_CALL = re.compile(r"\b(?!mysql|pg_catalog)\w+\.\w+\(")
+
+
+def violating_tables(cluster: SmallCluster, tables: list[Subject]) -> set[Subject]:
+    """The tables with rows that violate a valid check, which happens after its function was replaced."""
+    checks = cluster.rows(
+        "SELECT nspname, relname, pg_get_expr(conbin, conrelid) FROM pg_constraint JOIN pg_class c ON c.oid = conrelid "
+        "JOIN pg_namespace n ON n.oid = relnamespace WHERE contype = 'c' AND convalidated", tables[0].database)
+    return {
+        table for table in tables for schema, name, condition in checks
+        if (schema, name) == (table.schema, table.name) and USER_CALL.search(condition or "")
+        if cluster.rows(f"SELECT 1 FROM ONLY {quoted(table.schema, table.name)} WHERE NOT ({condition}) LIMIT 1", table.database)}
+
 
 def restore(site: Site, target: SmallCluster, moment: Moment, tables: list[Subject], is_mysql: bool) -> list[Finding]:
     """Drops tables of one database, restores them, and compares them and their descendants."""
@@ -19,12 +33,18 @@ def restore(site: Site, target: SmallCluster, moment: Moment, tables: list[Subje
         return {subject: lines for subject, lines in dump.items() if set(moment.lineage(subject)) & set(tables)}
 
     database, names = tables[0].database, [quoted(table.schema, table.name) for table in tables]
+    violators = violating_tables(target, tables)
     target.rows(f"DROP TABLE {', '.join(names)} CASCADE", database)
     site.temporary.restore(
         site.backup, "--time", moment.time, "--database", database, *(f"--table={name}" for name in names),
-        "--data", target.data, "--to", f"postgresql://abc@127.0.0.1:{target.port}/{quote(database)}")
+        "--data", target.data, "--to", f"postgresql://abc@127.0.0.1:{target.port}/{quote(database)}",
+        *["--accept-changes"] * bool(violators))
     dump = selected(dumps.take(target, is_mysql))
-    findings = dump_findings("a restore", moment.line, selected(moment.dump), dump)
+    # Such a table comes back with its check NOT VALID, so only its rows are compared.
+    original, restored = (
+        {subject: lines for subject, lines in one.items() if not violators & set(moment.lineage(subject))}
+        for one in (selected(moment.dump), dump))
+    findings = dump_findings("a restore", moment.line, original, restored)
     for table, expected in moment.rows.items():
         if table in dump and (found := read_rows(target, table)) != expected:
             rows = [f"- {row}" for row in expected - found][:2] + [f"+ {row}" for row in found - expected][:2]

@@ -28,6 +28,9 @@ package struct StoredExpression {
     return parsed
   }
 
+  /// The text as a new definition would store it, which a dump and reload leaves unchanged.
+  package func standardText() throws(SQLError) -> String { try ExpressionText.text(tree()) }
+
   /// The tree for any planner, also as a part of a statement.
   package func enclosedTree() throws(SQLError) -> Expression {
     .function(FunctionCall(name: Self.marker, arguments: [try tree()]))

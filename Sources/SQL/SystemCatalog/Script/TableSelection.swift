@@ -44,6 +44,28 @@ package struct TableSelection: Sendable {
     return free
   }
 
+  /// Marks as NOT VALID the checks that rows violate, because a function was replaced after they were written.
+  ///
+  /// - Parameter hasRows: runs a query in the database that has the tables now.
+  /// - Returns: the names of these checks.
+  package mutating func markViolatedChecks(hasRows: (String) throws -> Bool) throws -> [String] {
+    var names: [String] = []
+    for table in tables {
+      for check in table.checks where objects.isValidated(check, of: table) {
+        let (name, condition) = (CreateStatements(objects).name(table.id), StoredExpression.enclosed(check.expression))
+        let only = image.properties(of: table.id).contains(.inheritance(.ownCheck(check.name))) ? "ONLY " : ""
+        guard objects.planner.references(of: check.expression, on: table, rows: [table.name])?.calls.isEmpty == false,
+          try hasRows("SELECT 1 FROM \(only)\(name) WHERE NOT \(condition) LIMIT 1")
+        else { continue }
+        names.append("\(Quoting.name(check.name)) of \(name)")
+        objects = view {
+          $0.attachments[table.id, default: []].append(Attachment(of: table.id, .unvalidatedCheck(check.name)))
+        }
+      }
+    }
+    return names
+  }
+
   /// Without the table options that only Kunlog has.
   package var forPostgreSQL: TableSelection {
     var plain = unpinned

@@ -65,7 +65,7 @@ struct BackupRestore: AsyncParsableCommand {
 
   @Flag(
     name: .long,
-    help: "With --table: accept rows that get other values in the target, and add violated foreign keys as NOT VALID.")
+    help: "With --table: accept rows that get other values in the target, and add violated constraints as NOT VALID.")
   var acceptChanges = false
 
   func validate() throws {

@@ -56,6 +56,11 @@ struct TableLoad {
   }
 
   private func load(from source: RestoreConnection) throws {
+    var selection = selection
+    for check in try selection.markViolatedChecks(hasRows: { try !source.run($0).isEmpty }) {
+      try accept(
+        "the backup's rows violate check \(check), whose function was replaced.", remedy: "add the check as NOT VALID")
+    }
     let script = selection.script(for: plan)
     let hasDefaults = try !target.run("SELECT 1 FROM pg_default_acl").isEmpty
     let grantees = hasDefaults ? try target.run(Self.defaultGrantees) : []
