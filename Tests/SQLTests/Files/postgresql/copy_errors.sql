@@ -29,5 +29,9 @@ SELECT count(*) FROM note;
 -- COPY leaves out generated columns, even if the table has no others.
 -- unpartitioned: a generated column cannot be a partition key
 CREATE TABLE fixed (one int GENERATED ALWAYS AS (1) STORED);
+--> CREATE TABLE
 INSERT INTO fixed DEFAULT VALUES;
+--> INSERT 0 1
 COPY fixed TO STDOUT;
+--> ""
+--> COPY 1
