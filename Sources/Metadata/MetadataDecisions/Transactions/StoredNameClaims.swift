@@ -8,6 +8,8 @@ package struct StoredNameClaims {
   private var redefined: Set<ObjectID> = []
   /// New stored SQL.
   private var texts: [String] = []
+  /// The checks among `texts`. Only they are rewritten when a function that they call indirectly is replaced.
+  private var checks: [String] = []
 
   /// The committed objects that one of them redefines, and the other one names. Both must be of the same database.
   func conflicts(with other: StoredNameClaims, in image: Image) -> Set<ObjectID> {
@@ -37,6 +39,7 @@ package struct StoredNameClaims {
       addRelation(table.id, table.name, table.schemaID, image)
       let old = image.tables[table.id]?.storedTexts ?? []
       add(table.storedTexts.filter { !old.contains($0) })
+      checks += table.checks.map(\.expression).filter { !old.contains($0) }
     case .columnDefaultChanged(_, _, let text): add([text])
     case .indexCreated(let index), .indexAltered(let index):
       addRelation(index.id, index.name, index.schemaID, image)
@@ -47,7 +50,7 @@ package struct StoredNameClaims {
       add([view.query])
     case .materializedView(.created(let view)): add([view.query])
     case .type(.created(let type)), .type(.altered(let type)):
-      if image.types[type.id] != nil { redefined.insert(type.id) }
+      if let old = image.types[type.id], !type.keepsNames(of: old) { redefined.insert(type.id) }
       guard case .domain(let domain) = type.kind else { break }
       add([domain.defaultExpression] + domain.constraints.map(\.expression))
     case .function(.created(let function)), .function(.replaced(let function)):
@@ -73,7 +76,9 @@ package struct StoredNameClaims {
   private func named(of ids: Set<ObjectID>, in image: Image) -> Set<ObjectID> {
     guard !texts.isEmpty, !ids.isEmpty else { return [] }
     var names = StoredNames(image)
-    for sql in texts { names.add(sql) }
+    // Checks come first, because a body is read only when its function is first found.
+    for sql in checks { names.add(sql, followsBodies: true) }
+    for sql in texts { names.add(sql, followsBodies: false) }
     return ids.filter(names.contains)
   }
 }
@@ -83,7 +88,7 @@ private struct StoredNames {
   private let image: Image
   /// Each is a schema's name, alone or with that of an object.
   private var paths: Set<[String]> = []
-  /// The functions that it may call, also through inlined bodies.
+  /// The functions that it may call.
   private var functions: Set<ObjectID> = []
 
   init(_ image: Image) { self.image = image }
@@ -95,7 +100,7 @@ private struct StoredNames {
     return paths.contains([schema.name, name])
   }
 
-  mutating func add(_ sql: String) {
+  mutating func add(_ sql: String, followsBodies: Bool) {
     var pending = [sql]
     while let text = pending.popLast() {
       let tokens = StoredTokens(text)
@@ -111,10 +116,21 @@ private struct StoredNames {
         guard tokens[place + 1] == "(" else { continue }
         for function in image.functions(named: name)
         where image.schemas[function.schemaID].map({ schema == nil || $0.name == schema }) == true {
-          if functions.insert(function.id).inserted { pending.append(function.body) }
+          if functions.insert(function.id).inserted, followsBodies { pending.append(function.body) }
         }
       }
     }
+  }
+}
+
+extension TypeDefinition {
+  /// Whether stored SQL that was written for `old` needs no rewriting.
+  fileprivate func keepsNames(of old: TypeDefinition) -> Bool {
+    guard name == old.name, schemaID == old.schemaID else { return false }
+    guard case .enumeration(let labels) = kind, case .enumeration(let oldLabels) = old.kind else {
+      return kind == old.kind
+    }
+    return Set(labels).isSuperset(of: oldLabels)
   }
 }
 
