@@ -8,10 +8,10 @@ package struct RowTransfer: Sendable {
   private let copyIn: String
 
   /// The names are quoted. Only a verbatim transfer can have generated columns.
-  package init(table: String, columns: [String], isVerbatim: Bool) {
+  package init(table: String, columns: [String], isPartitioned: Bool, isVerbatim: Bool) {
     let list = columns.isEmpty ? "" : " (\(columns.joined(separator: ", ")))"
     self.table = table
-    copyOut = "COPY (SELECT \(columns.joined(separator: ", ")) FROM ONLY \(table)) TO STDOUT"
+    copyOut = "COPY (SELECT \(columns.joined(separator: ", ")) FROM \(isPartitioned ? "" : "ONLY ")\(table)) TO STDOUT"
     copyIn = "COPY \(table)\(list) FROM STDIN" + (isVerbatim ? " (VERBATIM)" : "")
   }
 

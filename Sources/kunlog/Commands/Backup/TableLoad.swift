@@ -76,15 +76,16 @@ struct TableLoad {
     // A deferred check would forbid ALTER TABLE after the rows.
     try target.run("SET CONSTRAINTS ALL IMMEDIATE")
     let enablings = try disableInheritedTriggers()
-    for table in selection.tables where table.partitioning == nil && selection.image.materializedViews[table.id] == nil
-    {
+    for table in copiedTables {
       let name = selection.image.sqlName(of: table)
       let isVerbatim =
         try isKunlog && !hasNewRules(for: table, since: source) && RowTransfer.isVerbatimAccepted(for: name, by: target)
       let columns = table.columns.filter { isVerbatim || !$0.isGenerated }.map { Quoting.name($0.name) }
       // The functions of indexes and generated columns may name others without a schema.
       try target.run("RESET search_path")
-      let count = try RowTransfer(table: name, columns: columns, isVerbatim: isVerbatim).run(from: source, to: target) {
+      let transfer = RowTransfer(
+        table: name, columns: columns, isPartitioned: table.partitioning != nil, isVerbatim: isVerbatim)
+      let count = try transfer.run(from: source, to: target) {
         StandardStream.error.write("\(name): \($0) rows so far\n")
       }
       StandardStream.error.write("\(name): \(count) \(count == 1 ? "row" : "rows")\n")
@@ -94,6 +95,16 @@ struct TableLoad {
     StandardStream.error.write("adding constraints and triggers\n")
     for statement in enablings + script.afterRows {
       if script.foreignKeys.contains(statement) { try addForeignKey(statement) } else { try target.run(statement) }
+    }
+  }
+
+  /// The tables that COPY names. PostgreSQL has another hash function, so it must choose each row's hash partition itself.
+  private var copiedTables: [TableDefinition] {
+    let image = selection.image
+    let hashed = Set(selection.tables.filter { !isKunlog && $0.partitioning?.strategy == .hash }.map(\.id))
+    return selection.tables.filter { table in
+      if let root = image.ancestry(of: table).last(where: { hashed.contains($0.id) }) { return root.id == table.id }
+      return table.partitioning == nil && image.materializedViews[table.id] == nil
     }
   }
 
@@ -126,7 +137,7 @@ struct TableLoad {
       selection.image.described($0.type).hasFields ? "to_json(\(Quoting.name($0.name)))" : Quoting.name($0.name)
     }
     let name = selection.image.sqlName(of: table)
-    let query = "SELECT \(values.joined(separator: ", ")) FROM ONLY \(name)"
+    let query = "SELECT \(values.joined(separator: ", ")) FROM \(table.partitioning == nil ? "ONLY " : "")\(name)"
     guard try source.checksum(of: query) != target.checksum(of: query) else { return }
     try accept(
       "rows of \(name) get other values in the target. A generation expression gives another result now, or a type has "
