@@ -102,7 +102,7 @@ db.execute("drop schema shop cascade")
 mysql("drop table club.member, club.card, club.bay")
 restore(["shop.item"], status=1, says="lacks: table shop.unit")
 restore(TABLES)
-assert "pinned" in run(kunlog, "log", "at", "--list", "tablet", "--json", *CLUSTER)
+assert "pinned" in run(kunlog, "log", "at", "--time", "0s", "--list", "tablet", "--json", *CLUSTER)
 assert facts() == before, (before, facts())
 
 # The parent's trigger does not fire for the rows of a partition.
