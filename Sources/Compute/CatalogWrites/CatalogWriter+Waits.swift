@@ -45,6 +45,8 @@ extension CatalogWriter {
     let own = session.transaction?.definitions.flatMap { $0.isRecorded ? $0.id : nil }
     if let own, let holder, !session.services.definitionWaits.begin(own, for: holder) { throw deadlock() }
     defer { if let own { session.services.definitionWaits.end(own) } }
+    session.activity.awaitsDefinitions = true
+    defer { session.activity.awaitsDefinitions = false }
     let timeout = UInt64(session.statementSettings.lockTimeoutMilliseconds)
     repeat {
       try scope.check()

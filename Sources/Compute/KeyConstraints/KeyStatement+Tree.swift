@@ -62,10 +62,11 @@ extension KeyStatement {
     if let stored = index.options.condition {
       partial = [try StoredExpression(stored.expression, parse: parse).enclosedTree()]
     }
-    let rows = TableRows(table, in: image, where: .all([matches(operands, by: index.options.exclusion)] + partial))
+    // The condition comes first, because a key may fail for rows outside the index, and a new index may not be built yet.
+    let rows = TableRows(table, in: image, where: .all(partial + [matches(operands, by: index.options.exclusion)]))
     switch purpose {
     case .findViolation where index.options.isExclusion:
-      let written = TableRows(table, in: image, where: .all([matches(operands)] + partial))
+      let written = TableRows(table, in: image, where: .all(partial + [matches(operands)]))
       return conflict(between: written, and: rows, operands, index.options.exclusion)
     case .findViolation:
       var (core, count) = (rows.select(operands), FunctionCall(name: ["pg_catalog", "count"], arguments: []))

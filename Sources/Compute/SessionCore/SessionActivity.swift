@@ -14,6 +14,8 @@ package struct SessionActivity {
   package var changed: Int64 = 0
   /// A write that commits at once has a name of its own on the shard.
   package var lastName: [UInt8]?
+  /// Its DDL waits for the end of another transaction's DDL.
+  package var awaitsDefinitions = false
 }
 
 /// A client's statement while it runs.

@@ -535,6 +535,12 @@ package nonisolated struct Kunlog_Operations_V1_NodeActivity: Sendable {
       set {_uniqueStorage()._waitStart = newValue}
     }
 
+    /// Its DDL waits for the end of another transaction's DDL.
+    package var awaitsDefinitions: Bool {
+      get {_storage._awaitsDefinitions}
+      set {_uniqueStorage()._awaitsDefinitions = newValue}
+    }
+
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
     package init() {}
@@ -1637,7 +1643,7 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity: SwiftProtobuf.Message, 
 
 nonisolated extension Kunlog_Operations_V1_NodeActivity.Session: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = Kunlog_Operations_V1_NodeActivity.protoMessageName + ".Session"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}pid\0\u{1}user\0\u{1}database\0\u{1}application\0\u{1}client\0\u{1}state\0\u{1}query\0\u{3}session_start\0\u{3}transaction_start\0\u{3}query_start\0\u{3}state_change\0\u{1}transactions\0\u{1}schema\0\u{1}name\0\u{3}held_locks\0\u{3}wanted_locks\0\u{3}wait_start\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}pid\0\u{1}user\0\u{1}database\0\u{1}application\0\u{1}client\0\u{1}state\0\u{1}query\0\u{3}session_start\0\u{3}transaction_start\0\u{3}query_start\0\u{3}state_change\0\u{1}transactions\0\u{1}schema\0\u{1}name\0\u{3}held_locks\0\u{3}wanted_locks\0\u{3}wait_start\0\u{3}awaits_definitions\0")
 
   fileprivate class _StorageClass {
     var _pid: Int32 = 0
@@ -1657,6 +1663,7 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity.Session: SwiftProtobuf.M
     var _heldLocks: [Kunlog_Operations_V1_TableLocks] = []
     var _wantedLocks: [Kunlog_Operations_V1_TableLocks] = []
     var _waitStart: Int64 = 0
+    var _awaitsDefinitions: Bool = false
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -1684,6 +1691,7 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity.Session: SwiftProtobuf.M
       _heldLocks = source._heldLocks
       _wantedLocks = source._wantedLocks
       _waitStart = source._waitStart
+      _awaitsDefinitions = source._awaitsDefinitions
     }
   }
 
@@ -1719,6 +1727,7 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity.Session: SwiftProtobuf.M
         case 15: try { try decoder.decodeRepeatedMessageField(value: &_storage._heldLocks) }()
         case 16: try { try decoder.decodeRepeatedMessageField(value: &_storage._wantedLocks) }()
         case 17: try { try decoder.decodeSingularInt64Field(value: &_storage._waitStart) }()
+        case 18: try { try decoder.decodeSingularBoolField(value: &_storage._awaitsDefinitions) }()
         default: break
         }
       }
@@ -1782,6 +1791,9 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity.Session: SwiftProtobuf.M
       if _storage._waitStart != 0 {
         try visitor.visitSingularInt64Field(value: _storage._waitStart, fieldNumber: 17)
       }
+      if _storage._awaitsDefinitions != false {
+        try visitor.visitSingularBoolField(value: _storage._awaitsDefinitions, fieldNumber: 18)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -1808,6 +1820,7 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity.Session: SwiftProtobuf.M
         if _storage._heldLocks != rhs_storage._heldLocks {return false}
         if _storage._wantedLocks != rhs_storage._wantedLocks {return false}
         if _storage._waitStart != rhs_storage._waitStart {return false}
+        if _storage._awaitsDefinitions != rhs_storage._awaitsDefinitions {return false}
         return true
       }
       if !storagesAreEqual {return false}
