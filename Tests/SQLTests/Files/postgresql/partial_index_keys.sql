@@ -43,8 +43,13 @@ INSERT INTO share VALUES (6, 4, 'c'), (7, 0, 'c') ON CONFLICT ((100 / parts)) WH
 --> INSERT 0 2
 -- Also in the transaction that adds the constraint.
 BEGIN;
+--> BEGIN
 -- unpartitioned: it gets an exclusion constraint
 CREATE TABLE lease (id int PRIMARY KEY, low int, high int);
+--> CREATE TABLE
 ALTER TABLE lease ADD EXCLUDE USING gist (int4range(low, high) WITH &&) WHERE (low <= high);
+--> ALTER TABLE
 INSERT INTO lease VALUES (1, 9, 1), (2, 1, 3), (3, 3, 5);
+--> INSERT 0 3
 COMMIT;
+--> COMMIT
