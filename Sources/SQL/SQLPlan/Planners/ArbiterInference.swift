@@ -41,8 +41,7 @@ struct ArbiterInference {
       }
       let predicate = try condition.map { (condition) throws(SQLError) in try translated(condition, .condition) }
       found = indexes.first { index in
-        index.isUnique && Set(index.parts.filter { $0.expression == nil }.map(\.column)) == columns
-          && Set(texts: index.parts.compactMap { $0.expression.map { translated($0, .key, among: keys) } }) == keys
+        index.isUnique && has(index, columns: columns, keys: keys)
           && index.options.condition.map {
             translated($0, .condition, among: Set(texts: [predicate ?? ""])) == predicate
           } != false
@@ -57,6 +56,21 @@ struct ArbiterInference {
     try checkIsImmediate(found)
     analyzer.dependencies.indexes[found.id] = found
     return found
+  }
+
+  private func has(_ index: IndexDefinition, columns: Set<Int>, keys: Set<ExactText>) -> Bool {
+    let ownColumns = Set(index.parts.filter { $0.expression == nil }.map(\.column))
+    let ownKeys = Set(texts: index.parts.compactMap { $0.expression.map { translated($0, .key, among: keys) } })
+    guard ownKeys != keys else { return ownColumns == columns }
+    // An expression may be just a column, such as a cast to the column's own type.
+    func asKeys(_ numbers: Set<Int>) -> Set<ExactText> {
+      Set(
+        texts: numbers.map { number in
+          (try? translated(.column([table.columns[number - 1].name], isStar: false, location: -1), .key))
+            ?? "column \(number)"
+        })
+    }
+    return ownKeys.union(asKeys(ownColumns)) == keys.union(asKeys(columns))
   }
 
   private func checkIsImmediate(_ index: IndexDefinition) throws(SQLError) {

@@ -37,3 +37,12 @@ ALTER SEQUENCE numbers OWNED BY NONE;
 SELECT pg_get_serial_sequence('ticket', 'id');
 --> [pg_get_serial_sequence text]
 --> NULL
+-- A cast to a column's own type is the column, also as a conflict target.
+-- unpartitioned: it has several unique keys
+CREATE TABLE gauge (a float8, b text, c int);
+CREATE UNIQUE INDEX ON gauge (a);
+CREATE UNIQUE INDEX ON gauge ((b::text), c);
+INSERT INTO gauge VALUES (1, 'x', 1);
+INSERT INTO gauge VALUES (1, 'y', 2) ON CONFLICT ((a::float8)) DO UPDATE SET c = 3 RETURNING *;
+INSERT INTO gauge VALUES (2, 'x', 3) ON CONFLICT (b, c) DO UPDATE SET a = 4 RETURNING *;
+INSERT INTO gauge VALUES (4, 'z', 5) ON CONFLICT ((a::int)) DO NOTHING;
