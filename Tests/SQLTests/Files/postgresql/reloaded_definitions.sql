@@ -40,9 +40,20 @@ SELECT pg_get_serial_sequence('ticket', 'id');
 -- A cast to a column's own type is the column, also as a conflict target.
 -- unpartitioned: it has several unique keys
 CREATE TABLE gauge (a float8, b text, c int);
+--> CREATE TABLE
 CREATE UNIQUE INDEX ON gauge (a);
+--> CREATE INDEX
 CREATE UNIQUE INDEX ON gauge ((b::text), c);
+--> CREATE INDEX
 INSERT INTO gauge VALUES (1, 'x', 1);
+--> INSERT 0 1
 INSERT INTO gauge VALUES (1, 'y', 2) ON CONFLICT ((a::float8)) DO UPDATE SET c = 3 RETURNING *;
+--> [a float8 | b text | c int4]
+--> 1 | x | 3
+--> INSERT 0 1
 INSERT INTO gauge VALUES (2, 'x', 3) ON CONFLICT (b, c) DO UPDATE SET a = 4 RETURNING *;
+--> [a float8 | b text | c int4]
+--> 4 | x | 3
+--> INSERT 0 1
 INSERT INTO gauge VALUES (4, 'z', 5) ON CONFLICT ((a::int)) DO NOTHING;
+--> ERROR 42P10: there is no unique or exclusion constraint matching the ON CONFLICT specification
