@@ -14,6 +14,7 @@ from .moments import BOOKKEEPING_EVENT, Moment
 
 BOOKKEEPING_FIELD = re.compile(r"last reserved|statistics|claimed runs|populated")
 CASTS = re.compile(r"::[a-z][a-z ]*|[()' ]")
+RENAMING = re.compile(r"\b(RENAME|SET SCHEMA|CHANGE|OWNED BY NONE)\b", re.IGNORECASE)
 # Not a node, a task such as (cleanup), or an operator.
 SQL_USER = re.compile(r"(?!node \d|\().*@")
 # The log's kinds, where they are not the dump's.
@@ -124,8 +125,9 @@ def follows(subject: Subject, shown: dict[Subject, Change], before: Moment, afte
     old_text, new_text = (CASTS.sub("", " ".join(moment.dump.get(subject, []))) for moment in (before, after))
     if subject.table and old_text == new_text and any(table in shown for table in lineage):
         return True
-    # The log refers to objects by id, and a dump by name. It also moves a default whose sequence loses its owner.
-    is_renaming = any(re.search(r"\b(RENAME|SET SCHEMA|CHANGE|OWNED BY NONE)\b", one.sql, re.IGNORECASE) for one in after.statements)
+    # The log refers to objects by id, and a dump by name.
+    # A dump also moves a default whose sequence loses its owner.
+    is_renaming = any(RENAMING.search(one.sql) for one in after.statements)
     text = "\n".join([subject.database, *before.dump.get(subject, []), *after.dump.get(subject, [])])
     return is_renaming and any(mentions(text, other.name) for other in shown)
 

@@ -117,6 +117,9 @@ OTHER_ERRORS = [
     Exclusion(
         "sql.md: rows come in any order, so a statement with several bad rows or values may report another one",
         reference=POSTGRESQL_BAD_ROW, kunlog=POSTGRESQL_BAD_ROW),
+    Exclusion(
+        "the same for a row that is still referenced, and a row whose action changes a table that its publication protects",
+        reference="^(42P10|55000): cannot (update|delete from) table", kunlog="^23503: update or delete"),
     Exclusion("the same for rows in MySQL's dialect", reference=MYSQL_BAD_ROW, kunlog=MYSQL_BAD_ROW),
     Exclusion(
         "sql.md: a definition with several faults may report another one",
