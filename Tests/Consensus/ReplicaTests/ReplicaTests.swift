@@ -112,9 +112,11 @@ struct ReplicaTests {
     let value = String(repeating: "x", count: 1000)
     for _ in 0..<400 { _ = try await leader.propose(value) }
     _ = try await cluster.eventually("a compacted log") { leader.status.firstIndex > 200 ? true : nil }
-    let files = try FileManager.default.contentsOfDirectory(
-      atPath: leader.configuration.dataDirectory + "/log")
-    #expect(files.count < 16)
+    // The log's own thread removes the files afterwards.
+    _ = try await cluster.eventually("fewer than 16 files") {
+      let files = try? FileManager.default.contentsOfDirectory(atPath: leader.configuration.dataDirectory + "/log")
+      return files?.count ?? .max < 16 ? true : nil
+    }
     await cluster.stopAll()
   }
 
