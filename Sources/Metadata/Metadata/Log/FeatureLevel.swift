@@ -3,7 +3,7 @@ import SQLTypes
 /// Gates event types: a cluster's level is raised only when every process supports the events of the new level.
 package enum FeatureLevel {
   /// The newest level implemented by this program.
-  package static let newest: UInt32 = 19
+  package static let newest: UInt32 = 20
   /// The level that this process supports: the newest, unless it was told to behave like an older program.
   ///
   /// Unsafe: set by a process's main function before other threads exist, and only read afterwards.
@@ -91,6 +91,8 @@ package enum FeatureLevel {
   package static let typedProperties: UInt32 = 19
   /// OWNED BY and SET DEFAULT together make a column serial.
   package static let linkedSerials: UInt32 = 19
+  /// Global indexes, pieces by any column, automatic mirrors, and decisions that only their participants receive.
+  package static let scaling: UInt32 = 20
 }
 
 extension Image {
