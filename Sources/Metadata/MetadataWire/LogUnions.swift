@@ -355,6 +355,8 @@ extension Command {
           .advance(
             MigrationID(rawValue: command.migrationID), attempt: command.attempt, try MigrationStep(wire: command.step))
         )
+      case .requestGlobalIndex(let command): .migration(MigrationCommand(wire: command))
+      case .advanceGlobalIndex(let command): .migration(try MigrationCommand(wire: command))
       case .pauseMigration(let command):
         .migration(.pause(MigrationID(rawValue: command.migrationID), reason: command.reason))
       case .resumeMigration(let command): .migration(.resume(MigrationID(rawValue: command.migrationID)))

@@ -27,6 +27,7 @@ extension MigrationCommand {
           $0.migrationID = id.rawValue
           $0.reason = reason
         })
+    case .globalIndex(let id, let command): command.wireKind(id)
     case .resume(let id): .resumeMigration(.with { $0.migrationID = id.rawValue })
     case .retry(let id, let attempt, let resumesAt, let reason):
       .retryMigration(

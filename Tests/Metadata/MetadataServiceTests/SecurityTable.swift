@@ -89,6 +89,8 @@ func sample(_ kind: CommandKind) -> Command {
     .migration(
       .plan(TabletID(rawValue: 1), target: ShardID(rawValue: 2), epoch: nil, maximumRetries: nil, reason: "test"))
   case .advanceMigration: .migration(.advance(migration, attempt: 0, .transferred))
+  case .requestGlobalIndex: .migration(.globalIndex(ObjectID(rawValue: 1), .withdraw))
+  case .advanceGlobalIndex: .migration(.globalIndex(ObjectID(rawValue: 1), .begin))
   case .pauseMigration: .migration(.pause(migration, reason: "test"))
   case .resumeMigration: .migration(.resume(migration))
   case .retryMigration: .migration(.retry(migration, attempt: 0, resumesAt: .planned, reason: "test"))

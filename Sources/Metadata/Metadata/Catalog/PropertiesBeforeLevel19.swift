@@ -56,6 +56,7 @@ extension Property {
       .locale(.characterClasses(let text)):
       text
     case .locale(.collation(let oid)): "\(oid)"
+    case .globalIndex(let state): state.text
     case .claimedRuns(let ranges): ranges.map { "\($0.lowerBound):\($0.upperBound)" }.joined(separator: " ")
     }
   }

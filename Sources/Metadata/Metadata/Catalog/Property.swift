@@ -17,6 +17,7 @@ package enum Property: Sendable, Hashable {
   case locale(DatabaseLocale)
   /// The scheduled times of an event that nodes have claimed, in microseconds.
   case claimedRuns([ClosedRange<Int64>])
+  case globalIndex(GlobalIndexState)
 
   /// An object has at most one property of each name. Logs store these names, so they never change.
   package var name: String {
@@ -41,6 +42,7 @@ package enum Property: Sendable, Hashable {
     case .locale(.collation): "language"
     case .locale(.characterClasses): "lc_ctype"
     case .claimedRuns: "claimed run"
+    case .globalIndex(let state): "global index \(state.indexID)"
     }
   }
 

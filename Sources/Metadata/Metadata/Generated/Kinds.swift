@@ -220,6 +220,8 @@ package enum CommandKind: String, Sendable, Hashable, CaseIterable {
   case planImport = "PlanImport"
   case requestImport = "RequestImport"
   case reportImport = "ReportImport"
+  case requestGlobalIndex = "RequestGlobalIndex"
+  case advanceGlobalIndex = "AdvanceGlobalIndex"
   /// For a setting that controls access.
   case setAccessSetting = "SetSetting access.*"
 }

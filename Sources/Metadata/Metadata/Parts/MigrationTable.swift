@@ -297,6 +297,8 @@ package enum MigrationCommand: Sendable, Hashable {
   case report(MigrationID, attempt: UInt32, MigrationProgress)
   /// From a shard whose fence was not lifted by any manager in time. Changes nothing if another event came first.
   case expireCut(MigrationID, attempt: UInt32, reason: String)
+  /// About the index with that id. Since feature level 20.
+  case globalIndex(ObjectID, GlobalIndexCommand)
 
   var header: CommandHeader {
     switch self {
@@ -310,6 +312,9 @@ package enum MigrationCommand: Sendable, Hashable {
     case .giveUpReverse: CommandHeader(.giveUpReverse, always: [.manager, .admin, .operator])
     case .complete: CommandHeader(.completeMigration, always: [.manager, .admin, .operator])
     case .report: CommandHeader(.reportMigration, always: [.manager, .admin])
+    case .globalIndex(_, .request), .globalIndex(_, .withdraw):
+      CommandHeader(.requestGlobalIndex, always: [.compute, .manager, .admin, .operator])
+    case .globalIndex: CommandHeader(.advanceGlobalIndex, always: [.compute, .admin])
     // A shard may lift a fence that no manager ends: this can only undo a cut.
     case .expireCut: CommandHeader(.expireCut, always: [.storage, .manager, .admin])
     }

@@ -217,5 +217,5 @@ extension SQLType {
   ]
 
   /// Whether `PartitionHash` and `ValueOrder` treat its values as SQL does.
-  fileprivate var isSplittable: Bool { Self.splittable.contains { $0.oid == withoutDomain.oid } }
+  package var isSplittable: Bool { Self.splittable.contains { $0.oid == withoutDomain.oid } }
 }

@@ -102,6 +102,7 @@ package struct Describer {
     case .setting(let name, let value): Field("\(id == WellKnown.catalogSchema ? "system " : "")setting \(name)", value)
     case .locale(.collate(let name)), .locale(.characterClasses(let name)): Field(property.name, name)
     case .locale(.collation(let oid)): Field("collation", TextCollation(oid: oid).name)
+    case .globalIndex(let state): Field("global index \(names.name(state.indexID))", state.text)
     case .claimedRuns: Field("claimed runs", property.optionText)
     }
   }

@@ -27,6 +27,7 @@ extension Property {
     case .replicaIdentity(let identity): .replicaIdentity(identity.letter)
     case .viewDefault(let column, let expression): .viewDefault(.with { ($0.name, $0.text) = (column, expression) })
     case .setting(let name, let value): .setting(.with { ($0.name, $0.text) = (name, value) })
+    case .globalIndex(let state): .globalIndex(state.wire)
     case .claimedRuns(let ranges):
       .claimedRuns(
         .with {
@@ -64,6 +65,7 @@ extension Property {
       case .replicaIdentity(let letter): .replicaIdentity(ReplicaIdentity(letter: letter))
       case .viewDefault(let given): .viewDefault(column: given.name, expression: given.text)
       case .setting(let given): .setting(name: given.name, value: given.text)
+      case .globalIndex(let state): .globalIndex(try GlobalIndexState(wire: state))
       case .claimedRuns(let runs):
         .claimedRuns(runs.spans.map { $0.firstMicroseconds...max($0.firstMicroseconds, $0.lastMicroseconds) })
       }

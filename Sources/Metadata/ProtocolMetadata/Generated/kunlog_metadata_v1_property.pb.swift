@@ -211,6 +211,14 @@ package nonisolated struct Kunlog_Metadata_V1_Property: Sendable {
     set {value = .claimedRuns(newValue)}
   }
 
+  package var globalIndex: Kunlog_Metadata_V1_GlobalIndex {
+    get {
+      if case .globalIndex(let v)? = value {return v}
+      return Kunlog_Metadata_V1_GlobalIndex()
+    }
+    set {value = .globalIndex(newValue)}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum OneOf_Value: Equatable, Sendable {
@@ -248,6 +256,7 @@ package nonisolated struct Kunlog_Metadata_V1_Property: Sendable {
     case lcCtype(String)
     /// The times of a scheduled event that nodes have claimed.
     case claimedRuns(Kunlog_Metadata_V1_Property.Runs)
+    case globalIndex(Kunlog_Metadata_V1_GlobalIndex)
 
   }
 
@@ -365,7 +374,7 @@ fileprivate nonisolated let _protobuf_package = "kunlog.metadata.v1"
 
 nonisolated extension Kunlog_Metadata_V1_Property: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Property"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}row_security\0\u{3}forced_row_security\0\u{3}bypasses_row_security\0\u{3}no_inherit\0\u{1}replicates\0\u{3}valid_until_microseconds\0\u{1}parent\0\u{1}child\0\u{3}inherited_columns\0\u{3}own_check\0\u{1}statistics\0\u{3}replica_identity\0\u{3}replica_identity_index_id\0\u{3}unvalidated_check\0\u{3}unchecked_references\0\u{3}view_default\0\u{1}setting\0\u{3}lc_collate\0\u{3}collation_oid\0\u{3}lc_ctype\0\u{3}claimed_runs\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}row_security\0\u{3}forced_row_security\0\u{3}bypasses_row_security\0\u{3}no_inherit\0\u{1}replicates\0\u{3}valid_until_microseconds\0\u{1}parent\0\u{1}child\0\u{3}inherited_columns\0\u{3}own_check\0\u{1}statistics\0\u{3}replica_identity\0\u{3}replica_identity_index_id\0\u{3}unvalidated_check\0\u{3}unchecked_references\0\u{3}view_default\0\u{1}setting\0\u{3}lc_collate\0\u{3}collation_oid\0\u{3}lc_ctype\0\u{3}claimed_runs\0\u{3}global_index\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -576,6 +585,19 @@ nonisolated extension Kunlog_Metadata_V1_Property: SwiftProtobuf.Message, SwiftP
           self.value = .claimedRuns(v)
         }
       }()
+      case 22: try {
+        var v: Kunlog_Metadata_V1_GlobalIndex?
+        var hadOneofValue = false
+        if let current = self.value {
+          hadOneofValue = true
+          if case .globalIndex(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.value = .globalIndex(v)
+        }
+      }()
       default: break
       }
     }
@@ -670,6 +692,10 @@ nonisolated extension Kunlog_Metadata_V1_Property: SwiftProtobuf.Message, SwiftP
     case .claimedRuns?: try {
       guard case .claimedRuns(let v)? = self.value else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 21)
+    }()
+    case .globalIndex?: try {
+      guard case .globalIndex(let v)? = self.value else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 22)
     }()
     case nil: break
     }

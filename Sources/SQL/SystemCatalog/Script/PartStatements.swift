@@ -112,7 +112,7 @@ struct PartStatements: CatalogPart {
       .locale(.collate), .locale(.collation), .locale(.characterClasses):
       nil
     // The cluster records these by itself.
-    case .statistics, .claimedRuns: nil
+    case .statistics, .claimedRuns, .globalIndex: nil
     }
   }
 

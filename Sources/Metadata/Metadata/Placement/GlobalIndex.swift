@@ -1,0 +1,219 @@
+import SQLTypes
+
+/// An addition to an index of a split table that finds rows without asking every piece (docs/design/global-indexes.md).
+///
+/// Its entries are the rows of a hidden table. A row has one entry, unless one of its `keyColumns` is NULL: then it has none.
+/// Every change of `phase` gives the table a new `version`. The first phase also gives it a new `definitionIndex`.
+package struct GlobalIndex: Sendable, Hashable {
+  /// Writers maintain the entries in every phase, and an entry that exists is always right.
+  ///
+  /// In the phases other than `readable`, a row's entry may be missing. So writers delete the old entry if it exists, then
+  /// insert the new one, and still check a unique value in all pieces.
+  package enum Phase: Int, Sendable {
+    case writeOnly = 1
+    /// A builder adds the entries of older rows. It holds a row's lock while it adds the entry.
+    case filling
+    case readable
+    /// It is about to be dropped, but older plans may still read it. Its table may no longer be split.
+    case retiring
+  }
+
+  /// The choices that the index's definition leaves open.
+  package struct Options: Sendable, Hashable {
+    /// Entries have all columns that the table has when the build begins. Those of INCLUDE they always have.
+    package var includesAllColumns: Bool
+    /// Consecutive integers share a piece of the entry table.
+    package var hashesRuns: Bool
+    package init(includesAllColumns: Bool = false, hashesRuns: Bool = false) {
+      (self.includesAllColumns, self.hashesRuns) = (includesAllColumns, hashesRuns)
+    }
+  }
+
+  package let index: IndexDefinition
+  /// An ordinary table with a primary key, split by a hash of its first column. Its columns have the types and collations of
+  /// the table's, without domains, but other names. It has no owner, no grants, and no schema in `Image.schemas`.
+  package let entryTable: TableDefinition
+  package let phase: Phase
+  /// If it is `readable`: a snapshot has all entries if its metadata index is at least this.
+  package let readableSince: UInt64
+  /// For each column of the entry table, the table's column, from 1. None occurs twice. The first is the index's first. Among
+  /// them are the index's other leading columns, the row key and the column by which the table is split.
+  package let columns: [Int]
+  /// The entry table's primary key is its first `keyCount` columns.
+  package let keyCount: Int
+  /// Whether the key is exactly the columns of a unique index, so that a duplicate entry is a violation of `index`.
+  ///
+  /// Otherwise the key is the leading values and then the row key, and only its first column can be NULL in a row. That is also
+  /// so for a unique index that is deferrable, partial or NULLS NOT DISTINCT, or has an expression. Entries ignore a condition.
+  package let enforcesUniqueness: Bool
+
+  /// A query may use the entries only if each of these columns of the table is NOT NULL, or the query rejects NULL in it.
+  package var keyColumns: [Int] { Array(columns.prefix(keyCount)) }
+
+  package var isReadable: Bool { phase == .readable }
+
+  /// The entry table's column for one of the table, both from 1; nil if entries lack it.
+  package func entryColumn(of column: Int) -> Int? { columns.firstIndex(of: column).map { $0 + 1 } }
+}
+
+/// What the log records about a global index, as a property of its table. Since feature level 20.
+package struct GlobalIndexState: Sendable, Hashable {
+  package var indexID: ObjectID
+  /// What `GlobalIndexCommand.request` has asked for; nil if only the index's option asks for it, or nothing does.
+  package var request: GlobalIndex.Options?
+  /// nil until a build begins.
+  package var entryTableID: ObjectID?
+  package var phase = GlobalIndex.Phase.writeOnly
+  package var readableSince: UInt64 = 0
+  package var progress = GlobalIndexProgress()
+  /// Why the last build was rolled back. No other begins until the index is requested again.
+  package var failure: String?
+  package init(indexID: ObjectID, request: GlobalIndex.Options? = nil) {
+    (self.indexID, self.request) = (indexID, request)
+  }
+
+  /// One word or two: `waiting`, `failed`, or the phase.
+  package var status: String {
+    guard entryTableID != nil else { return failure == nil ? "waiting" : "failed" }
+    return phase == .writeOnly ? "write-only" : "\(phase)"
+  }
+
+  /// For people.
+  package var text: String {
+    status + (failure.map { ": \($0)" } ?? (phase == .filling ? ", \(progress.rowCount) rows so far" : ""))
+  }
+}
+
+/// How far a global index is filled.
+package struct GlobalIndexProgress: Sendable, Hashable {
+  package var rowCount: UInt64
+  /// The rows up to this row key have their entries. Empty at the start.
+  package var lastKey: [StoredValue]
+  package init(rowCount: UInt64 = 0, lastKey: [StoredValue] = []) {
+    (self.rowCount, self.lastKey) = (rowCount, lastKey)
+  }
+}
+
+/// Commands about the global index of one index: `Command.migration(.globalIndex(indexID, …))`.
+package enum GlobalIndexCommand: Sendable, Hashable {
+  /// Asks for it, before or after the split. A compute node builds it once it fits and no migration of the table is open,
+  /// with a piece beside each piece of the table. `WITH (global = false)` overrides the request.
+  case request(GlobalIndex.Options)
+  /// Takes the request back.
+  case withdraw
+  /// Creates the entry table. This and the rest are the steps of a builder.
+  case begin
+  case advance(entryTableID: ObjectID, GlobalIndexProgress)
+  case complete(entryTableID: ObjectID)
+  /// Drops the entry table of an index that is not readable.
+  case end(entryTableID: ObjectID, failure: String?)
+}
+
+/// The global indexes of an image.
+package struct GlobalIndexes {
+  /// The `schemaID` of entry tables: PostgreSQL's `pg_toast`, which no image has.
+  package static let schemaID = ObjectID(rawValue: 99)
+
+  let image: Image
+
+  package init(_ image: Image) { self.image = image }
+
+  /// Those of a table or partition that writers must maintain, in any phase. Costs one lookup if there are none.
+  package func of(table id: ObjectID) -> [GlobalIndex] { states(of: id).compactMap(resolve) }
+
+  package func of(index: IndexDefinition) -> GlobalIndex? { state(of: index).flatMap(resolve) }
+
+  package func of(entryTable table: TableDefinition) -> GlobalIndex? {
+    table.indexOfEntries.flatMap { image.indexes[$0] }.flatMap(of(index:))
+  }
+
+  package func states(of tableID: ObjectID) -> [GlobalIndexState] {
+    image.attachments[tableID]?.compactMap(\.globalIndex) ?? []
+  }
+
+  package func state(of index: IndexDefinition) -> GlobalIndexState? {
+    states(of: index.tableID).first { $0.indexID == index.id }
+  }
+
+  /// `WITH (global = …)` of the index, or of the partitioned index above it.
+  package func option(of index: IndexDefinition) -> Bool? {
+    index.options.isGlobal ?? index.parentID.flatMap { image.indexes[$0] }.flatMap(option)
+  }
+
+  /// Why the index cannot be global in a table that is split by that column, from 1; nil if it can.
+  package func obstacle(to index: IndexDefinition, splitBy column: Int?) -> String? {
+    guard let table = image.tables[index.tableID], let column else { return "its table is not split by a column" }
+    guard image.rowKey(of: table.id) != nil else { return "its table has no primary key" }
+    guard index.options.isOrdered, !index.options.isExclusion else { return "it is not a B-tree" }
+    guard let first = table.leadingColumns(of: index).first, table.columns[first - 1].type.isSplittable else {
+      return "it does not begin with a column by which a table can be split"
+    }
+    return first == column ? "its table is split by its first column" : nil
+  }
+
+  /// Whether a global index of the table is wanted and fits, but is neither readable nor has failed.
+  package func isBuilding(_ tableID: ObjectID) -> Bool {
+    image.indexes(of: tableID).contains {
+      wanted($0) != nil && state(of: $0)?.failure == nil && of(index: $0)?.isReadable != true
+    }
+  }
+
+  /// nil if the index should not be global, or cannot be.
+  package func wanted(_ index: IndexDefinition) -> GlobalIndex.Options? {
+    let request = state(of: index)?.request
+    guard option(of: index) ?? (request != nil),
+      obstacle(to: index, splitBy: image.pieceKey(of: index.tableID)?.column) == nil
+    else { return nil }
+    return request ?? GlobalIndex.Options()
+  }
+
+  private func resolve(_ state: GlobalIndexState) -> GlobalIndex? {
+    guard let entries = state.entryTableID.flatMap({ image.tables[$0] }), let key = image.rowKey(of: entries.id),
+      let index = image.indexes[state.indexID], let table = image.tables[index.tableID]
+    else { return nil }
+    let columns = entries.columns.compactMap { Int($0.name.dropFirst()).flatMap(table.column(ofAttribute:)) }
+    guard columns.count == entries.columns.count else { return nil }
+    return GlobalIndex(
+      index: index, entryTable: entries, phase: state.phase, readableSince: state.readableSince, columns: columns,
+      keyCount: key.parts.count, enforcesUniqueness: table.hasUniqueEntries(index))
+  }
+}
+
+extension TableDefinition {
+  /// The option of an entry table that has the id of its index.
+  package static let entriesOption = "entries_of"
+
+  /// Whether its rows are the entries of a global index.
+  package var isEntryTable: Bool { schemaID == GlobalIndexes.schemaID }
+
+  package var indexOfEntries: ObjectID? {
+    isEntryTable ? options[Self.entriesOption].flatMap { UInt32($0) }.map { ObjectID(rawValue: $0) } : nil
+  }
+
+  /// The name of a column, from 1, in entry tables. It lasts through renames, and drops of other columns.
+  package func entryName(ofColumn column: Int) -> String { "c\(attributeNumber(ofColumn: column))" }
+
+  /// The index's columns before the first part that a primary key could not have.
+  package func leadingColumns(of index: IndexDefinition) -> [Int] {
+    index.parts.prefix { $0.expression == nil && columns[$0.column - 1].type.sqliteKeyFunction == nil }.map(\.column)
+  }
+
+  /// See `GlobalIndex.enforcesUniqueness`.
+  package func hasUniqueEntries(_ index: IndexDefinition) -> Bool {
+    index.isAlwaysUnique && index.options.condition == nil && !index.options.nullsAreEqual
+      && Set(leadingColumns(of: index)).count == index.parts.count
+  }
+}
+
+extension IndexOptions {
+  /// `WITH (global = …)`.
+  package var isGlobal: Bool? {
+    parameters.contains("global=true") ? true : parameters.contains("global=false") ? false : nil
+  }
+}
+
+extension Attachment {
+  package var globalIndex: GlobalIndexState? {
+    if case .property(.globalIndex(let state)) = content { state } else { nil }
+  }
+}
