@@ -100,12 +100,19 @@ extension TabletDefinition {
 
 extension Piece {
   var wire: Kunlog_Metadata_V1_Piece {
-    .with { ($0.keyID, $0.bound, $0.isAutomatic) = (keyID?.rawValue ?? 0, bound.wire, isAutomatic) }
+    .with {
+      ($0.keyID, $0.bound, $0.isAutomatic) = (keyID?.rawValue ?? 0, bound.wire, isAutomatic)
+      ($0.attribute, $0.hashing, $0.keyVersion) = (
+        UInt32(clamping: attribute ?? 0), UInt32(hashing.rawValue), keyVersion
+      )
+    }
   }
 
   init(wire: Kunlog_Metadata_V1_Piece) throws(WireError) {
     self.init(
       keyID: wire.keyID == 0 ? nil : ObjectID(rawValue: wire.keyID), bound: try PartitionBound(wire: wire.bound),
       isAutomatic: wire.isAutomatic)
+    guard let hashing = PieceHashing(rawValue: Int(wire.hashing)) else { throw .malformed("hashing \(wire.hashing)") }
+    (attribute, self.hashing, keyVersion) = (wire.attribute == 0 ? nil : Int(wire.attribute), hashing, wire.keyVersion)
   }
 }

@@ -47,7 +47,9 @@ struct DescriberTests {
     let key = ForeignKeyDefinition(id: id, name: "k", columns: [1], referencedTableID: id, referencedColumns: [1])
     check(
       TableDefinition(id: id, schemaID: id, name: "t", ownerID: id, columns: []),
-      ignoring: ["version", "definitionIndex", "droppedAttributes", "valueAttributes", "conversions"],
+      ignoring: [
+        "version", "definitionIndex", "droppedAttributes", "valueAttributes", "conversions", "splitKeyVersion",
+      ],
       [
         { $0.schemaID = other }, { $0.name = "x" }, { $0.ownerID = other }, { $0.columns = [column] },
         { $0.checks = [rule] },

@@ -146,6 +146,8 @@ package struct TableDefinition: Sendable, Hashable {
   package var valueAttributes: [Int] = []
   /// What the latest changes of types do with values.
   package var conversions: [ColumnConversion] = []
+  /// Rises when a new type of the split key leaves rows in the wrong pieces: see `Piece.keyVersion`. Since feature level 20.
+  package var splitKeyVersion: UInt32 = 0
   /// Its rows, and those of partitions below it, must satisfy these.
   package var foreignKeys: [ForeignKeyDefinition] = []
   package init(

@@ -59,7 +59,8 @@ extension Event {
     case .roleDropped: EventHeader(.roleDropped, since: 1)
     case .tabletCreated(let tablet):
       EventHeader(
-        .tabletCreated, since: tablet.piece != nil || tablet.isPinned ? FeatureLevel.pieces : 1, concernsTablets: true)
+        .tabletCreated, since: tablet.piece?.featureLevel ?? (tablet.isPinned ? FeatureLevel.pieces : 1),
+        concernsTablets: true)
     case .tabletDropped: EventHeader(.tabletDropped, since: 1, concernsTablets: true)
     case .tabletCleared: EventHeader(.tabletCleared, since: 1, concernsTablets: true)
     case .noteRecorded: EventHeader(.noteRecorded, since: FeatureLevel.notes)

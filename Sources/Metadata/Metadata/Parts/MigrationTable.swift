@@ -208,7 +208,9 @@ package enum MigrationEvent: Sendable, Hashable {
 
   var header: EventHeader {
     switch self {
-    case .planned(let plan) where plan.options.givesWay: EventHeader(.migrationPlanned, since: FeatureLevel.pieces)
+    case .planned(let plan) where plan.options.givesWay:
+      EventHeader(
+        .migrationPlanned, since: plan.options.reshaping?.products.first?.piece?.featureLevel ?? FeatureLevel.pieces)
     case .planned: EventHeader(.migrationPlanned, since: FeatureLevel.coordination)
     case .snapshotTaken: EventHeader(.migrationSnapshotTaken, since: FeatureLevel.coordination)
     case .transferred: EventHeader(.migrationTransferred, since: FeatureLevel.coordination)

@@ -5,9 +5,14 @@ package struct Piece: Sendable, Hashable {
   /// Most pieces of a table.
   package static let maximumCount = 256
 
-  /// The row key by whose first column the rows were divided. If the table has no such key, a row may be in any piece.
+  /// The attribute number of the column by which the rows were divided. Since feature level 20.
+  package var attribute: Int?
+  package var hashing = PieceHashing.scattered
+  /// Older pieces name the row key instead, and mean its first column. Without either, a row may be in any piece.
   package var keyID: ObjectID?
-  /// `hash`, of `PartitionHash.ofPiece`, or `range`.
+  /// The table's `splitKeyVersion` when the rows were divided.
+  package var keyVersion: UInt32 = 0
+  /// `hash` or `range`.
   package var bound: PartitionBound
   /// The manager has made it, and may merge it again.
   package var isAutomatic: Bool
@@ -16,6 +21,14 @@ package struct Piece: Sendable, Hashable {
     self.bound = bound
     self.isAutomatic = isAutomatic
   }
+
+  /// - Parameter column: the position of the split key in the table, from 1.
+  package init(column: Int, of table: TableDefinition, hashing: PieceHashing = .scattered, bound: PartitionBound) {
+    self.init(bound: bound)
+    (attribute, self.hashing, keyVersion) = (table.attributeNumber(ofColumn: column), hashing, table.splitKeyVersion)
+  }
+
+  var featureLevel: UInt32 { attribute == nil ? FeatureLevel.pieces : FeatureLevel.scaling }
 
   /// nil for a range.
   package var hash: (modulus: Int, remainder: Int)? {
@@ -27,9 +40,9 @@ package struct Piece: Sendable, Hashable {
     if case .range(let from, let to) = bound, from.count == 1, to.count == 1 { (from[0], to[0]) } else { nil }
   }
 
-  /// Whether rows with this key belong to it.
+  /// Whether rows with this key belong to it. Among ranges, NULL belongs to the first.
   package func holds(_ key: StoredValue, as type: SQLType) -> Bool {
-    guard let (from, to) = range else { return holds(hash: PartitionHash.ofPiece(key, type)) }
+    guard let (from, to) = range, !key.isNull else { return holds(hash: hashing.hash(key, as: type)) }
     return !PartitionBound.Datum.value(key).isBelow(from, as: type)
       && PartitionBound.Datum.value(key).isBelow(to, as: type)
   }
@@ -112,9 +125,20 @@ package struct Reshaping: Sendable, Hashable {
     products[0].piece = Piece(bound: .hash(modulus: modulus, remainder: remainder % modulus))
   }
 
+  /// Names the key of the new pieces. That counts only if they replace all tablets of the table.
+  package func cut(by key: SplitKey, of table: TableDefinition) -> Reshaping {
+    var cut = self
+    for place in products.indices {
+      cut.products[place].piece = products[place].piece.map {
+        Piece(column: key.column, of: table, hashing: key.hashing, bound: $0.bound)
+      }
+    }
+    return cut
+  }
+
   /// For people.
   package var text: String {
-    sources.count == 1 ? "split into \(products.count) pieces" : "merge of \(sources.count) pieces"
+    products.count > 1 ? "split into \(products.count) pieces" : "merge of \(sources.count) pieces"
   }
 }
 
@@ -148,20 +172,18 @@ extension Image {
   /// Whether the table's rows may be in several tablets, as those of partitions or pieces.
   package func isDivided(_ table: TableDefinition) -> Bool { table.partitioning != nil || isSplit(table.id) }
 
-  /// The first column of the row key, from 1, if pieces can be found by it.
-  package func splitKey(of tableID: ObjectID) -> (keyID: ObjectID, column: Int, type: SQLType)? {
-    guard let key = rowKey(of: tableID), let part = key.parts.first, part.expression == nil,
-      let column = tables[tableID]?.columns[part.column - 1], !column.isGenerated, column.type.isSplittable
+  /// The key of a split that names none: the first column of the row key, if pieces can be found by it.
+  package func splitKey(of tableID: ObjectID) -> SplitKey? {
+    guard let table = tables[tableID], let part = rowKey(of: tableID)?.parts.first,
+      let key = SplitKey(column: part.column, of: table)
     else { return nil }
-    return (key.id, part.column, column.type.withoutDomain)
+    return featureLevel >= FeatureLevel.scaling || key.type.isSplittableByOlderNodes ? key : nil
   }
 
   /// The column that tells a row's piece; nil if the table is not split, or a row may be in any piece.
-  package func pieceKey(of tableID: ObjectID) -> (keyID: ObjectID, column: Int, type: SQLType)? {
-    guard isSplit(tableID), let first = tabletsOfTable[tableID]?.first, let key = splitKey(of: tableID) else {
-      return nil
-    }
-    return tablets[first]?.piece?.keyID == key.keyID ? key : nil
+  package func pieceKey(of tableID: ObjectID) -> SplitKey? {
+    guard isSplit(tableID), let first = tabletsOfTable[tableID]?.first else { return nil }
+    return tablets[first]?.piece.flatMap { SplitKey(of: $0, in: tableID, self) }
   }
 
   /// Whether the index is unique, and rows with equal values could be in different pieces.
@@ -208,14 +230,4 @@ extension Image {
   package func tableName(of plan: MigrationPlan) -> String? {
     table(of: plan).map { "\(schemas[$0.schemaID]?.name ?? "").\($0.name)" }
   }
-}
-
-extension SQLType {
-  private static let splittable: [SQLType] = [
-    .bool, .int2, .int4, .int8, .oid, .numeric, .text, .varchar, .bpchar, .bytea, .uuid, .date, .time, .timestamp,
-    .timestamptz,
-  ]
-
-  /// Whether `PartitionHash` and `ValueOrder` treat its values as SQL does.
-  package var isSplittable: Bool { Self.splittable.contains { $0.oid == withoutDomain.oid } }
 }

@@ -29,16 +29,16 @@ struct PieceDecider {
     guard kept.count + asked.products.count <= Piece.maximumCount else {
       throw Rejection(.programLimitExceeded, "table \"\(table.name)\" can have at most \(Piece.maximumCount) pieces")
     }
-    let key = kept.isEmpty ? image.splitKey(of: table.id) : image.pieceKey(of: table.id)
-    if key == nil, kept.isEmpty, !isWhole, let index = image.rowKey(of: table.id) {
-      throw Rejection(
-        .featureNotSupported, "table \"\(table.name)\" cannot be split by the first column of key \"\(index.name)\"",
-        hint: "It must be an integer, a numeric, a text, a uuid, a date or a time, and not be generated.")
-    }
+    let model =
+      kept.isEmpty
+      ? try asked.products[0].piece.map { (piece) throws(Rejection) in try keyed(piece, table) } : first.piece
+    let key = model.flatMap { SplitKey(of: $0, in: table.id, image) }
     var reshaping = asked
     for place in reshaping.products.indices {
       reshaping.products[place].tabletID = TabletID(rawValue: image.nextTabletID.rawValue + UInt64(place))
-      reshaping.products[place].piece?.keyID = kept.isEmpty ? key?.keyID : first.piece?.keyID
+      guard let bound = asked.products[place].piece?.bound else { continue }
+      reshaping.products[place].piece = model
+      reshaping.products[place].piece?.bound = bound
       reshaping.products[place].piece?.isAutomatic = options.isAutomatic && first.piece?.isAutomatic != false
     }
     let pieces = kept.compactMap(\.piece) + reshaping.products.compactMap(\.piece)
@@ -48,6 +48,26 @@ struct PieceDecider {
         hint: "A split key must lie within its piece. Only neighbours can be merged.")
     }
     return reshaping
+  }
+
+  /// A piece with the key that the request names, or else with the first column of the row key.
+  private func keyed(_ asked: Piece, _ table: TableDefinition) throws(Rejection) -> Piece {
+    let hint = "It must be an integer, a numeric, a text, an enum, a uuid, a date or a time, and not be generated."
+    if let attribute = asked.attribute {
+      try decision.require(FeatureLevel.scaling, "splits by a chosen column")
+      guard let column = table.column(ofAttribute: attribute), SplitKey(column: column, of: table) != nil else {
+        throw Rejection(.featureNotSupported, "table \"\(table.name)\" cannot be split by that column", hint: hint)
+      }
+      return Piece(column: column, of: table, hashing: asked.hashing, bound: asked.bound)
+    }
+    guard let index = image.rowKey(of: table.id) else { return Piece(bound: asked.bound) }
+    guard let key = image.splitKey(of: table.id) else {
+      throw Rejection(
+        .featureNotSupported, "table \"\(table.name)\" cannot be split by the first column of key \"\(index.name)\"",
+        hint: hint)
+    }
+    return image.featureLevel < FeatureLevel.scaling
+      ? Piece(keyID: index.id, bound: asked.bound) : Piece(column: key.column, of: table, bound: asked.bound)
   }
 
   private func checkMayBeSplit(_ table: TableDefinition) throws(Rejection) {
@@ -153,14 +173,15 @@ struct PieceDecider {
     }
   }
 
-  /// Refuses a type by which rows would belong to other pieces.
-  func checkType(_ type: SQLType, isConverted: Bool, ofColumn position: Int, in table: TableDefinition)
+  /// If rows would belong to other pieces with the new type, they stay, and the pieces lose their key.
+  func prepareForType(_ type: SQLType, isConverted: Bool, ofColumn position: Int, in table: TableDefinition)
     throws(Rejection)
   {
     guard let key = image.pieceKey(of: table.id), key.column == position else { return }
-    let families: [[SQLType]] = [[.int2, .int4, .int8], [.text, .varchar], [key.type]]
-    let isAlike = families.contains { family in [key.type, type].allSatisfy { family.map(\.oid).contains($0.oid) } }
-    guard isConverted || !isAlike || key.type.folding != type.folding else { return }
+    guard isConverted || !key.type.isPlaced(like: type) else { return }
+    guard image.featureLevel < FeatureLevel.scaling else {
+      return try decision.alter(table.id, changesTablets: true) { $0.splitKeyVersion += 1 }
+    }
     throw Rejection(
       .featureNotSupported,
       "cannot convert column \"\(table.columns[position - 1].name)\", by which table \"\(table.name)\" is split",

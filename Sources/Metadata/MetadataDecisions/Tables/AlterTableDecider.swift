@@ -299,7 +299,7 @@ struct AlterTableDecider {
         "cannot alter column \"\(name)\" because it is part of the partition key of relation \"\(member.name)\"")
     }
     for leaf in decision.image.leaves(of: table.id) {
-      try PieceDecider(decision).checkType(
+      try PieceDecider(decision).prepareForType(
         type.withoutDomain, isConverted: expression != nil, ofColumn: position, in: leaf)
     }
     try ForeignKeyDecider(decision).checkForeignKeys(

@@ -150,6 +150,7 @@ extension TableDefinition {
       $0.options = wireOptions(options)
       $0.version = version
       $0.definitionIndex = definitionIndex
+      $0.splitKeyVersion = splitKeyVersion
       $0.droppedAttributes = droppedAttributes.map { UInt32(clamping: $0) }
       $0.valueAttributes = valueAttributes.map { UInt32(clamping: $0) }
       $0.conversions = conversions.map(\.wire)
@@ -167,6 +168,7 @@ extension TableDefinition {
       partition: wire.hasPartition ? try PartitionMembership(wire: wire.partition) : nil,
       options: optionTable(wire.options), version: wire.version)
     definitionIndex = wire.definitionIndex
+    splitKeyVersion = wire.splitKeyVersion
     droppedAttributes = wire.droppedAttributes.map { Int($0) }
     valueAttributes = wire.valueAttributes.map { Int($0) }
     conversions = wire.conversions.map(ColumnConversion.init)

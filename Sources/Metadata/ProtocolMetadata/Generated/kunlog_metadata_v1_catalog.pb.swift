@@ -796,6 +796,12 @@ package nonisolated struct Kunlog_Metadata_V1_Table: @unchecked Sendable {
     set {_uniqueStorage()._conversions = newValue}
   }
 
+  /// Since feature level 20. Rises when a new type of the split key leaves rows in the wrong pieces.
+  package var splitKeyVersion: UInt32 {
+    get {_storage._splitKeyVersion}
+    set {_uniqueStorage()._splitKeyVersion = newValue}
+  }
+
   /// Since feature level 4. Partitions obey those of their parents.
   package var foreignKeys: [Kunlog_Metadata_V1_ForeignKey] {
     get {_storage._foreignKeys}
@@ -2065,7 +2071,7 @@ nonisolated extension Kunlog_Metadata_V1_Option: SwiftProtobuf.Message, SwiftPro
 
 nonisolated extension Kunlog_Metadata_V1_Table: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Table"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{3}schema_id\0\u{1}name\0\u{3}owner_id\0\u{1}columns\0\u{1}checks\0\u{1}partitioning\0\u{1}partition\0\u{1}options\0\u{1}version\0\u{3}definition_index\0\u{3}dropped_attributes\0\u{1}conversions\0\u{3}foreign_keys\0\u{3}value_attributes\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{3}schema_id\0\u{1}name\0\u{3}owner_id\0\u{1}columns\0\u{1}checks\0\u{1}partitioning\0\u{1}partition\0\u{1}options\0\u{1}version\0\u{3}definition_index\0\u{3}dropped_attributes\0\u{1}conversions\0\u{3}foreign_keys\0\u{3}value_attributes\0\u{4}\u{5}split_key_version\0")
 
   fileprivate class _StorageClass {
     var _id: UInt32 = 0
@@ -2081,6 +2087,7 @@ nonisolated extension Kunlog_Metadata_V1_Table: SwiftProtobuf.Message, SwiftProt
     var _definitionIndex: UInt64 = 0
     var _droppedAttributes: [UInt32] = []
     var _conversions: [Kunlog_Metadata_V1_ColumnConversion] = []
+    var _splitKeyVersion: UInt32 = 0
     var _foreignKeys: [Kunlog_Metadata_V1_ForeignKey] = []
     var _valueAttributes: [UInt32] = []
 
@@ -2106,6 +2113,7 @@ nonisolated extension Kunlog_Metadata_V1_Table: SwiftProtobuf.Message, SwiftProt
       _definitionIndex = source._definitionIndex
       _droppedAttributes = source._droppedAttributes
       _conversions = source._conversions
+      _splitKeyVersion = source._splitKeyVersion
       _foreignKeys = source._foreignKeys
       _valueAttributes = source._valueAttributes
     }
@@ -2141,6 +2149,7 @@ nonisolated extension Kunlog_Metadata_V1_Table: SwiftProtobuf.Message, SwiftProt
         case 13: try { try decoder.decodeRepeatedMessageField(value: &_storage._conversions) }()
         case 14: try { try decoder.decodeRepeatedMessageField(value: &_storage._foreignKeys) }()
         case 15: try { try decoder.decodeRepeatedUInt32Field(value: &_storage._valueAttributes) }()
+        case 20: try { try decoder.decodeSingularUInt32Field(value: &_storage._splitKeyVersion) }()
         default: break
         }
       }
@@ -2198,6 +2207,9 @@ nonisolated extension Kunlog_Metadata_V1_Table: SwiftProtobuf.Message, SwiftProt
       if !_storage._valueAttributes.isEmpty {
         try visitor.visitPackedUInt32Field(value: _storage._valueAttributes, fieldNumber: 15)
       }
+      if _storage._splitKeyVersion != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._splitKeyVersion, fieldNumber: 20)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -2220,6 +2232,7 @@ nonisolated extension Kunlog_Metadata_V1_Table: SwiftProtobuf.Message, SwiftProt
         if _storage._definitionIndex != rhs_storage._definitionIndex {return false}
         if _storage._droppedAttributes != rhs_storage._droppedAttributes {return false}
         if _storage._conversions != rhs_storage._conversions {return false}
+        if _storage._splitKeyVersion != rhs_storage._splitKeyVersion {return false}
         if _storage._foreignKeys != rhs_storage._foreignKeys {return false}
         if _storage._valueAttributes != rhs_storage._valueAttributes {return false}
         return true

@@ -569,7 +569,7 @@ package nonisolated struct Kunlog_Metadata_V1_Piece: Sendable {
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
-  /// The primary key by whose first column the rows were divided. If the table has no such key, a row may be in any piece.
+  /// Before feature level 20: the primary key by whose first column the rows were divided.
   package var keyID: UInt32 = 0
 
   /// A hash (docs/design/pieces.md) or a range.
@@ -584,6 +584,16 @@ package nonisolated struct Kunlog_Metadata_V1_Piece: Sendable {
 
   /// The manager has made it, and may merge it again.
   package var isAutomatic: Bool = false
+
+  /// Since feature level 20: the column (pg_attribute.attnum) by which the rows were divided. If the table has no such column or
+  /// key, a row may be in any piece.
+  package var attribute: UInt32 = 0
+
+  /// How integers are hashed: 0 one by one, 1 in runs, 2 in turn (docs/design/pieces.md).
+  package var hashing: UInt32 = 0
+
+  /// If it differs from Table.split_key_version, a row may be in any piece.
+  package var keyVersion: UInt32 = 0
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -1617,7 +1627,7 @@ nonisolated extension Kunlog_Metadata_V1_Tablet: SwiftProtobuf.Message, SwiftPro
 
 nonisolated extension Kunlog_Metadata_V1_Piece: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Piece"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}key_id\0\u{1}bound\0\u{3}is_automatic\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}key_id\0\u{1}bound\0\u{3}is_automatic\0\u{1}attribute\0\u{1}hashing\0\u{3}key_version\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1628,6 +1638,9 @@ nonisolated extension Kunlog_Metadata_V1_Piece: SwiftProtobuf.Message, SwiftProt
       case 1: try { try decoder.decodeSingularUInt32Field(value: &self.keyID) }()
       case 2: try { try decoder.decodeSingularMessageField(value: &self._bound) }()
       case 3: try { try decoder.decodeSingularBoolField(value: &self.isAutomatic) }()
+      case 4: try { try decoder.decodeSingularUInt32Field(value: &self.attribute) }()
+      case 5: try { try decoder.decodeSingularUInt32Field(value: &self.hashing) }()
+      case 6: try { try decoder.decodeSingularUInt32Field(value: &self.keyVersion) }()
       default: break
       }
     }
@@ -1647,6 +1660,15 @@ nonisolated extension Kunlog_Metadata_V1_Piece: SwiftProtobuf.Message, SwiftProt
     if self.isAutomatic != false {
       try visitor.visitSingularBoolField(value: self.isAutomatic, fieldNumber: 3)
     }
+    if self.attribute != 0 {
+      try visitor.visitSingularUInt32Field(value: self.attribute, fieldNumber: 4)
+    }
+    if self.hashing != 0 {
+      try visitor.visitSingularUInt32Field(value: self.hashing, fieldNumber: 5)
+    }
+    if self.keyVersion != 0 {
+      try visitor.visitSingularUInt32Field(value: self.keyVersion, fieldNumber: 6)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1654,6 +1676,9 @@ nonisolated extension Kunlog_Metadata_V1_Piece: SwiftProtobuf.Message, SwiftProt
     if lhs.keyID != rhs.keyID {return false}
     if lhs._bound != rhs._bound {return false}
     if lhs.isAutomatic != rhs.isAutomatic {return false}
+    if lhs.attribute != rhs.attribute {return false}
+    if lhs.hashing != rhs.hashing {return false}
+    if lhs.keyVersion != rhs.keyVersion {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -19,15 +19,16 @@ struct PartitionKeys {
   private struct Level: Equatable {
     var strategy: PartitionStrategy?
     var isSplit: Bool
-    var types: [SQLType]
-    /// A collation that ignores case or accents places keys differently. Equal types may differ in it.
-    var foldings: [TextCollation?]
+    var hashing: PieceHashing
+    var keyCount: Int
     var bounds: [PartitionBound]
   }
 
   private var levels: [Level] = []
   /// The keys of all levels.
   private(set) var columns: [TypedExpression] = []
+  /// The types by which they are placed.
+  private var types: [SQLType] = []
 
   /// nil if rows with equal keys may lie in different partitions.
   init?(of id: Int, _ rewriter: Rewriter) {
@@ -37,8 +38,9 @@ struct PartitionKeys {
       guard !node.isLoose, node.computedKey == nil, node.keyTypes.allSatisfy(node.canPrune) else { return nil }
       levels.append(
         Level(
-          strategy: node.strategy, isSplit: node.isSplit, types: node.keyTypes, foldings: node.keyTypes.map(\.folding),
+          strategy: node.strategy, isSplit: node.isSplit, hashing: node.hashing, keyCount: node.keyTypes.count,
           bounds: node.children.map(\.bound)))
+      types += node.keyTypes
       columns += node.keyColumns.map { .column(relation: id, index: $0, rewriter.rangeTable[id].columns[$0].type) }
       nodes += node.children.map(\.node)
     }
@@ -51,7 +53,8 @@ struct PartitionKeys {
       guard call.arguments.allSatisfy({ $0.type.comparesLike($0.unwrapped.type) }) else { continue }
       pairs.insert(Set(call.arguments.map(\.unwrapped)))
     }
-    return levels == other.levels && zip(columns, other.columns).allSatisfy { pairs.contains([$0, $1]) }
+    return levels == other.levels && zip(types, other.types).allSatisfy { $0.isPlaced(like: $1) }
+      && zip(columns, other.columns).allSatisfy { pairs.contains([$0, $1]) }
   }
 }
 

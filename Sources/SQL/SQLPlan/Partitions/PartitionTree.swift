@@ -19,6 +19,8 @@ package struct PartitionTree: Sendable {
     package var leaf: Int?
     /// Its children are pieces. Without key columns, a row may be in any of them.
     package var isSplit = false
+    /// How its pieces hash the key.
+    package var hashing = PieceHashing.scattered
     /// For a key with expressions, which has no `keyColumns`: a query for its values, and the columns that are its parameters.
     var computedKey: (sql: String, columns: [Int])?
   }
@@ -50,7 +52,7 @@ package struct PartitionTree: Sendable {
       node.isSplit = true
       if let key = image.pieceKey(of: table.id) {
         node.strategy = if case .range? = node.children.first?.bound { .range } else { .hash }
-        (node.keyColumns, node.keyTypes) = ([key.column - 1], [key.type])
+        (node.keyColumns, node.keyTypes, node.hashing) = ([key.column - 1], [key.type], key.hashing)
         node.keyNames = [quoteIdentifier(table.columns[key.column - 1].name)]
       }
       return node.children.isEmpty ? nil : node
@@ -95,7 +97,7 @@ extension PartitionTree.Node {
     let exact: Int?
     switch strategy {
     case .hash:
-      let hash = isSplit ? PartitionHash.ofPiece(key[0], keyTypes[0]) : PartitionHash.hash(key, types: keyTypes)
+      let hash = isSplit ? hashing.hash(key[0], as: keyTypes[0]) : PartitionHash.hash(key, types: keyTypes)
       exact = children.firstIndex {
         guard case .hash(let modulus, let remainder) = $0.bound else { return false }
         return hash % UInt64(modulus) == UInt64(remainder)
@@ -106,7 +108,7 @@ extension PartitionTree.Node {
         return values.contains { ValueOrder.compare($0, key[0], as: keyTypes[0]) == 0 }
       }
     case .range:
-      // Any piece refuses a null key.
+      // The first piece has the rows whose key is NULL.
       exact = key.contains(.null) ? (isSplit ? 0 : nil) : children.firstIndex { contains(key, $0.bound) }
     case nil: exact = nil
     }
@@ -120,7 +122,7 @@ extension PartitionTree.Node {
     guard PartitionHash.isReliable(for: type), base.oid != SQLType.jsonb.oid, base != .nummultirange else {
       return false
     }
-    guard strategy != .hash else { return true }
+    guard strategy != .hash, !isSplit else { return true }
     let byBytes: [SQLType] = base.oid == type.oid ? [.citext, .timetz] : [.citext, .timetz, .numeric, .interval]
     return !byBytes.contains { $0.oid == base.oid }
   }

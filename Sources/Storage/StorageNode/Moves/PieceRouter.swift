@@ -10,25 +10,31 @@ package struct PieceRouter: Sendable {
   private enum Rule {
     /// By the value at this place of a row.
     case bounds(Int, SQLType)
-    /// The table has another key than the one it was split by: any piece will do, but always the same.
+    /// The table has lost the key that it was split by: any piece will do, but always the same.
     case anyByKey(Int)
-    /// Each old tablet has numbered its rows. They are dealt out in turn, and numbered anew.
-    case numbers
+    /// The table has no key at all: rows are dealt out by their numbers.
+    case inTurn
   }
 
   private let reshaping: Reshaping
   private let rule: Rule
+  /// The table has no row key, so each old tablet has numbered its rows. They are numbered anew.
+  private let isNumbered: Bool
 
   package init(_ reshaping: Reshaping, _ image: Image) throws(Failure) {
     self.reshaping = reshaping
     guard let table = image.tables[reshaping.tableID] else { throw Failure(description: "the table was dropped") }
-    func place(_ column: Int) -> Int { table.attributeNumber(ofColumn: max(1, column)) - 1 }
-    if let key = image.splitKey(of: table.id), reshaping.products.first?.piece?.keyID == key.keyID {
+    let rowKey = image.rowKey(of: table.id)
+    isNumbered = rowKey == nil
+    func place(_ column: Int) -> Int { table.attributeNumber(ofColumn: max(1, column)) - (rowKey == nil ? 0 : 1) }
+    if let key = reshaping.products.first?.piece.flatMap({ SplitKey(of: $0, in: table.id, image) }),
+      reshaping.products.count > 1
+    {
       rule = .bounds(place(key.column), key.type)
-    } else if let part = image.rowKey(of: table.id)?.parts.first {
+    } else if let part = rowKey?.parts.first {
       rule = .anyByKey(place(part.column))
     } else {
-      rule = .numbers
+      rule = .inTurn
     }
   }
 
@@ -43,14 +49,19 @@ package struct PieceRouter: Sendable {
         try reader.nextRow(into: &old)
         if kind == .update { try reader.nextRow(into: &new) }
         let (home, newNumber) = try destination(of: old, bytes, source: number)
+        func append(_ kind: ChangeFormat.Kind, _ row: [Range<Int>], to place: Int) {
+          shares[place].append(kind.rawValue)
+          if let newNumber { RowCodec.append(.integer(newNumber), to: &shares[place]) }
+          for value in row.dropFirst(newNumber == nil ? 0 : 1) { shares[place] += bytes[value] }
+        }
         if kind == .update, case let changed = zip(old, new).map({ isGiven($1, bytes) ? $1 : $0 }),
           case let other = try destination(of: changed, bytes, source: number).place, other != home
         {
           guard old.allSatisfy({ isGiven($0, bytes) }) else {
             throw Failure(description: "the log lacks columns of a row whose key has changed")
           }
-          shares[home] += [ChangeFormat.Kind.delete.rawValue] + old.flatMap { bytes[$0] }
-          shares[other] += [ChangeFormat.Kind.insert.rawValue] + changed.flatMap { bytes[$0] }
+          append(.delete, old, to: home)
+          append(.insert, changed, to: other)
           continue
         }
         shares[home].append(kind.rawValue)
@@ -72,10 +83,19 @@ package struct PieceRouter: Sendable {
     -> (place: Int, number: Int64?)
   {
     func value(_ place: Int) throws -> StoredValue {
-      guard row.indices.contains(place), let value = try RowCodec.decode(Array(bytes[row[place]])).first else {
-        throw Failure(description: "a row lacks its key")
+      guard row.indices.contains(place), isGiven(row[place], bytes),
+        let value = try RowCodec.decode(Array(bytes[row[place]])).first
+      else {
+        throw Failure(description: "the log lacks the split key of a row")
       }
       return value
+    }
+    func commonNumber() throws -> Int64 {
+      let own = try value(0).integerValue ?? -1
+      guard (0..<Int64.max / Int64(2 * Piece.maximumCount)).contains(own) else {
+        throw Failure(description: "a row has the number \(own), which is out of range")
+      }
+      return own * Int64(reshaping.sources.count) + Int64(source)
     }
     let count = reshaping.products.count
     switch rule {
@@ -84,15 +104,11 @@ package struct PieceRouter: Sendable {
       guard let found = reshaping.products.firstIndex(where: { $0.piece?.holds(key, as: type) ?? true }) else {
         throw Failure(description: "a row belongs to none of the new pieces")
       }
-      return (found, nil)
+      return (found, isNumbered ? try commonNumber() : nil)
     case .anyByKey(let place):
       return (Int(PartitionHash.ofPiece(try value(place), .bytea) % UInt64(count)), nil)
-    case .numbers:
-      let own = try value(0).integerValue ?? -1
-      guard (0..<Int64.max / Int64(2 * Piece.maximumCount)).contains(own) else {
-        throw Failure(description: "a row has the number \(own), which is out of range")
-      }
-      let common = own * Int64(reshaping.sources.count) + Int64(source)
+    case .inTurn:
+      let common = try commonNumber()
       return (Int(common % Int64(count)), common / Int64(count) + 1)
     }
   }
