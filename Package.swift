@@ -653,3 +653,22 @@ let package = Package(
     ],
   ].flatMap { $0 },
   swiftLanguageModes: [.v6])
+
+// SwiftPM builds a target again only if a direct dependency has changed, but a struct's layout also reaches indirect users.
+// So tools/build makes every dependency a direct one.
+if Context.environment["KUNLOG_INDIRECT_DEPENDENCIES"] != nil {
+  func names(_ dependencies: [Target.Dependency]) -> [String] {
+    dependencies.compactMap { if case .byNameItem(let name, _) = $0 { name } else { nil } }
+  }
+  let direct = Dictionary(uniqueKeysWithValues: package.targets.map { ($0.name, names($0.dependencies)) })
+  for target in package.targets {
+    var pending = names(target.dependencies)
+    var known = Set(pending)
+    while let next = pending.popLast() {
+      for name in direct[next] ?? [] where known.insert(name).inserted {
+        pending.append(name)
+        target.dependencies.append(.byName(name: name))
+      }
+    }
+  }
+}
