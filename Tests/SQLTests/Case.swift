@@ -40,13 +40,14 @@ struct Case: Sendable, CustomTestStringConvertible {
       }
   }
 
-  /// With KUNLOG_SQL_SHARE, the layouts of a file take the two protocols in turns.
+  /// With KUNLOG_SQL_SHARE, every fifth combination of file, layout and protocol. A file has six, so each file runs.
   static func share(isPrepared: Bool) -> [Case] {
     guard let share = ProcessInfo.processInfo.environment["KUNLOG_SQL_SHARE"].flatMap({ Int($0) }) else {
       return selected
     }
-    return selected.enumerated().filter { $1.folder == .kunlog || ($0 + share).isMultiple(of: 2) == isPrepared }.map(
-      \.element)
+    let offset = share + (isPrepared ? 1 : 0)
+    return selected.enumerated()
+      .filter { $1.folder == .kunlog || $1.layout == .pieces || (2 * $0 + offset).isMultiple(of: 5) }.map(\.element)
   }
 
   /// Each file in the wrappers that KUNLOG_SQL_WRAPPERS names, or in one that KUNLOG_SQL_SHARE chooses.

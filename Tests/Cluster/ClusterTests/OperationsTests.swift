@@ -6,8 +6,14 @@ extension FirstLane {
   struct OperationsTests {
     @Test(
       "Scripts that stop or reconfigure a quick start",
-      arguments: ["backups", "table_restores", "upgrade", "meta_loss", "history", "copies", "past_access"])
+      arguments: ["backups", "upgrade", "meta_loss", "history"])
     func scripts(_ name: String) throws { try Cluster().run(script: name) }
+
+    @Test("Single tables are restored from a backup", .long)
+    func tableRestores() throws { try Cluster().run(script: "table_restores") }
+
+    @Test("Scripts on restored copies and on reading the past", .long, arguments: ["copies", "past_access"])
+    func past(_ name: String) throws { try Cluster().run(script: name) }
 
     @Test("Restores and past moments after the clock has jumped", .long)
     func clockJumps() throws { try Cluster().run(script: "clock_jumps") }
@@ -24,13 +30,17 @@ extension SecondLane {
     @Test("Scripts on a shared quick start", arguments: ["watching", "queues", "dumps", "conflicts", "pipelines"])
     func shared(_ name: String) throws { try Cluster.shared().run(script: name) }
 
-    @Test("Scripts that kill processes of a quick start", arguments: ["orders", "continuous", "followers", "loops"])
+    @Test("Scripts that kill processes of a quick start", arguments: ["orders", "loops"])
     func killing(_ name: String) throws { try Cluster().run(script: name) }
+
+    @Test(
+      "Continuous views and follower reads, while processes are killed", .long, arguments: ["continuous", "followers"])
+    func readers(_ name: String) throws { try Cluster().run(script: name) }
 
     @Test("The console in a browser, while processes are killed", .long)
     func console() throws { try Cluster().run(script: "console") }
 
-    @Test("Commands say what has happened, and advise what works")
+    @Test("Commands say what has happened, and advise what works", .long)
     func advice() throws { try Cluster().run(script: "advice") }
 
     @Test("Locks and definitions hold on all compute nodes, also on one that falls silent or starts again")
