@@ -8,16 +8,18 @@ struct PartStatements: CatalogPart {
 
   let objects: CatalogView
   private let create: CreateStatements
+  private let parts: ImageParts
   private var tables: TableStatements { TableStatements(create) }
   private var access: AccessStatements { AccessStatements(objects) }
 
   /// See `CreateStatements`.
   init(_ objects: CatalogView, incomplete: Set<ObjectID> = [], pinsShards: Bool = false) {
     (self.objects, create) = (objects, CreateStatements(objects, incomplete: incomplete, pinsShards: pinsShards))
+    parts = ImageParts(objects.names.image)
   }
 
   func statements(of object: CatalogObject) -> [ScriptStatement] {
-    ImageParts(image).facts(about: .object(object.id)).flatMap { fact -> [ScriptStatement] in
+    parts.facts(about: .object(object.id)).flatMap { fact -> [ScriptStatement] in
       switch fact {
       case .definition: definition(of: object) + Phase.owners.statements(access.ownership(of: object))
       // The definition includes these.
