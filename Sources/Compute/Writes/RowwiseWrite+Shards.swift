@@ -60,7 +60,9 @@ extension RowwiseWrite {
   }
 
   /// The changes that a search has found. Those that no action takes have no event.
-  func forEachSlice(of found: RowStore, _ search: RowwisePlan.Search, _ body: ([Change]) async throws -> Void)
+  func forEachSlice(
+    of found: RowStore, _ search: RowwisePlan.Search, skipsTracked: Bool = true, _ body: ([Change]) async throws -> Void
+  )
     async throws
   {
     let (slices, leaves) = (found.slices(scope.cancellation), leaves)
@@ -85,7 +87,7 @@ extension RowwiseWrite {
             identity.first.flatMap { leaves[$0] }, Array(identity.dropFirst()), old
           )
           if event != .update { change.new = nil }
-          if plan.conflict != nil || !end.tracked.skips(change) { changes.append(change) }
+          if plan.conflict != nil || !skipsTracked || !end.tracked.skips(change) { changes.append(change) }
         } else if search.isMerge {
           throw Self.mergedTwice
         }

@@ -125,6 +125,7 @@ package final class RowwiseWrite {
       if !search.earlyRoutines.isEmpty { try await refuseEarlyCalls(of: search, found) }
       try await applyAll(found, search)
       try await reinsert()
+      try await checkSkippedRows(of: search)
     case .rows(.values(let rows), let automatic):
       for group in plan.isStepwise ? rows.map({ [$0] }) : [rows] {
         try await insert(writes.completed(group.map { $0.map { $0.bound(parameters) } }))
@@ -459,7 +460,7 @@ package final class RowwiseWrite {
     }
   }
 
-  private func given(_ changes: [Change], areOld: Bool = false) -> [[StoredValue]] {
+  func given(_ changes: [Change], areOld: Bool = false) -> [[StoredValue]] {
     changes.map { change in
       let hidden = repeatElement(
         StoredValue.integer(Int64(change.leaf?.tableID.rawValue ?? 0)), count: plan.hiddenCount)

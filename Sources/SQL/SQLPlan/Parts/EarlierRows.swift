@@ -14,6 +14,8 @@ final class EarlierRows: @unchecked Sendable {
   }
 
   let changed: Set<ObjectID>
+  /// Those of them in which rows may be updated or deleted.
+  var overwritten: Set<ObjectID> = []
   /// The parts that run before the first write.
   private let early: Set<String>
   private let prefix: String

@@ -182,6 +182,7 @@ struct PartsPlanner {
     let writes = isLate ? earlier : []
     let changed = Set(writes.flatMap { $0.affectedTables(in: planner.image) })
     let rows = EarlierRows(changed: changed, early: Set(early.map(\.name)), prefix: "part \(inputs.count + 1).")
+    rows.overwritten = Set(writes.filter { $0.events != .insert }.flatMap { $0.affectedTables(in: planner.image) })
     let (analyzed, types) = try analyze(statement, rows)
     try refuseLocks(of: analyzed, on: changed)
     parameterTypes = types

@@ -194,6 +194,19 @@ struct ModifyPlanner {
       && ProgramReach(of: rows.volatileRoutines(in: condition), in: image).tables.contains(table.id)
   }
 
+  /// See `SkippedRowChecks`. A rule may replace the update.
+  private var maySkipRows: Bool {
+    action.event == .update && analyzer.planner.earlierRows?.overwritten.contains(table.id) == true
+      && !rows.target.isView && analyzer.planner.image.attachments[table.id]?.contains { $0.rule != nil } != true
+  }
+
+  /// Whether a second run of the search or of the policies could have effects, or other results.
+  private func isVolatile(where test: TypedExpression) -> Bool {
+    var query = Query(Select(targets: Array(action.values.values), from: [.relation(target)] + from, condition: test))
+    query.commonTables = rows.commonTables
+    return query.isVolatile(analyzer.rangeTable) || !analyzer.dependencies.volatileRoutines.isEmpty
+  }
+
   /// - Parameter isOneOfSeveral: MySQL's statement changes other tables too.
   func rowwise(isOneOfSeveral: Bool = false) throws(SQLError) -> RowwisePlan {
     let joined = Set(from.flatMap(\.relations)).subtracting([target])
@@ -204,6 +217,7 @@ struct ModifyPlanner {
     rows.counting = analyzer.writes.updateCounting
     rows.isOneOfSeveral = isOneOfSeveral
     if !isWatched, !movesRows, !rows.reinsertsRows, !analyzer.dependencies.runsRoutines, !rows.tracksRows,
+      !maySkipRows,
       !cascadesToItself || rows.returning.values.isEmpty && retested.isEmpty
     {
       try rows.narrow(to: action)
@@ -244,6 +258,11 @@ struct ModifyPlanner {
     (search.cascadesToItself, search.isLimited) = (cascadesToItself, limit != nil)
     (search.nullingKeys, search.retestedColumns, search.regenerated) = (nullingKeys, retested, regenerated)
     var plan = try rows.complete(.search(search))
+    if maySkipRows, search.actions[0].late == nil, !isVolatile(where: test) {
+      // Only a tablet can compute a generated column that reads a system column.
+      search.skippedRowChecks = try? SkippedRowChecks(table, assigned: search.newColumns, analyzer)
+      plan.source = .search(search)
+    }
     if search.cascadesToItself { plan.isRepeatable = false }
     return plan
   }

@@ -168,7 +168,7 @@ struct TableExpressions {
     }
   }
 
-  fileprivate func parameter(_ value: TypedExpression) throws(SQLError) -> PlanParameter {
+  func parameter(_ value: TypedExpression) throws(SQLError) -> PlanParameter {
     let row = table.columns.enumerated().map { ($0, TypedExpression.parameter($0 + 1, $1.type.withoutDomain)) }
     let given = value.replacingColumns(of: relation, Dictionary(uniqueKeysWithValues: row))
     guard given.relations.isEmpty, let parameter = try analyzer.writes.rowParameter(given) else {

@@ -38,6 +38,7 @@ package struct RowwisePlan: Sendable {
     package var isLimited = false
     /// Set if LIMIT counts the rows that pass `LateValues`: its index among a row's other values.
     package var lateLimit: Int?
+    package var skippedRowChecks: SkippedRowChecks?
   }
 
   /// New values that the search leaves NULL. The query computes them from a given row.

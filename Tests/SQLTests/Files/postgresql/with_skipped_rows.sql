@@ -1,0 +1,13 @@
+-- An UPDATE checks the new values of a row that WITH has changed, and only then skips it.
+CREATE TABLE t (id int PRIMARY KEY, v int NOT NULL CHECK (v > 0), g int GENERATED ALWAYS AS (v * 2) STORED CHECK (g < 100));
+INSERT INTO t VALUES (1, 1), (2, 2), (3, 3);
+WITH w AS (DELETE FROM t WHERE id = 1 RETURNING id) UPDATE t SET v = NULL WHERE id IN (SELECT id FROM w);
+WITH w AS (DELETE FROM t WHERE id = 1 RETURNING id) UPDATE t SET v = 50 FROM w WHERE w.id = t.id;
+WITH w AS (DELETE FROM t WHERE id = 1 RETURNING id) UPDATE t SET v = 1 / (v - 1) WHERE id IN (SELECT id FROM w);
+WITH w AS (UPDATE t SET v = 9 WHERE id = 1 RETURNING id) UPDATE t SET v = v - 1 WHERE id IN (SELECT id FROM w);
+WITH w AS (DELETE FROM t WHERE id = 3 RETURNING id) UPDATE t SET v = v - 1 WHERE id > (SELECT count(*) FROM w);
+-- With a BEFORE trigger, it skips the row first.
+CREATE FUNCTION same() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END';
+CREATE TRIGGER same BEFORE UPDATE ON t FOR EACH ROW EXECUTE FUNCTION same();
+WITH w AS (DELETE FROM t WHERE id = 1 RETURNING id) UPDATE t SET v = NULL WHERE id IN (SELECT id FROM w);
+SELECT * FROM t;
