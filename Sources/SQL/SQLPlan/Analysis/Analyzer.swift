@@ -90,6 +90,8 @@ final class Analyzer: AnalyzerPart {
   var updateTimes: [ObjectID: [(column: Int, value: TypedExpression)]] = [:]
   /// The NOT NULL columns without a default that MySQL's INSERT leaves to its BEFORE triggers.
   var omittedColumns: Set<Int> = []
+  /// Whether the rows to insert were stored before, or their statement has fitted them to their columns.
+  var hasFittedRows = false
   /// By view: the table that the statement writes through it.
   var baseTables: [ObjectID: ObjectID] = [:]
   /// The casts that users have defined.

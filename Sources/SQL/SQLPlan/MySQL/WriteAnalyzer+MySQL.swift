@@ -11,8 +11,10 @@ extension WriteAnalyzer {
   {
     let column = table.columns[index]
     guard let mode = mysql else {
-      return try withinDeclared(
-        typing.coerceForAssignment(value, to: column.type, column: column.name, at: location), index, table)
+      let coerced = try typing.coerceForAssignment(value, to: column.type, column: column.name, at: location)
+      // Internal statements copy stored values, as ADD PARTITION and ON UPDATE CASCADE do.
+      return try planner.session.ignoresPolicies
+        ? copied(coerced, index, table, nil) : withinDeclared(coerced, index, table)
     }
     let seen = MySQLTable(table, planner.image)
     guard column.isNotNull, column.sequenceID == nil else { return try fitted(value, to: index, of: seen, mode) }
@@ -47,12 +49,13 @@ extension WriteAnalyzer {
     return types[index]
   }
 
-  /// A value that LOAD DATA has read, or COPY if there is no mode.
+  /// A value of a finished row: from LOAD DATA or a rowwise write, or without a mode from COPY or an internal statement.
   func copied(_ value: TypedExpression, _ index: Int, _ table: TableDefinition, _ mode: MySQLMode?) throws(SQLError)
     -> TypedExpression
   {
     let checked = try withinDeclared(value, index, table, mode?.contains(.strict) == false ? [] : .strict)
-    guard mode == nil, MySQLTable(table, planner.image).declared(index)?.name == .enumeration else { return checked }
+    guard mode == nil || analyzer.hasFittedRows, MySQLTable(table, planner.image).declared(index)?.name == .enumeration
+    else { return checked }
     // Outside strict mode, an ENUM stores an invalid value as the empty label. COPY must read what it writes.
     let sql = "(CASE WHEN length(CAST($1 AS BLOB)) = 0 THEN '' ELSE $2 END)"
     return typing.call("within", [value, checked], checked.type, .inline(sql))

@@ -92,7 +92,7 @@ extension RowwisePlanner {
   }
 
   /// Inserts whole rows, except those in conflict.
-  private func insertion() throws(SQLError) -> InsertPlan {
+  private func insertion(from source: RowwisePlan.Source) throws(SQLError) -> InsertPlan {
     var statement = InsertStatement(table: RelationName(name: table.name), columns: [], source: .defaultValues)
     (statement.onConflict, statement.mysql) = (conflictClause, analyzer.mysql)
     statement.onConflict?.action = .nothing
@@ -101,10 +101,9 @@ extension RowwisePlanner {
     // The plan depends on their routines.
     _ = try ComputedValues(.all, of: table, analyzer)
     // Another analyzer: the statement needs no privilege to read what this returns.
-    let plan = try InsertPlanner(statement, Analyzer(planner: analyzer.planner, text: analyzer.text), into: table)
-      .finish(
-        .rows(slots: [])
-      ).0
+    let own = Analyzer(planner: analyzer.planner, text: analyzer.text)
+    own.hasFittedRows = if case .rows(.rows, _) = source { false } else { true }
+    let plan = try InsertPlanner(statement, own, into: table).finish(.rows(slots: [])).0
     analyzer.dependencies.useFunctions(of: plan.checks)
     return plan
   }
@@ -126,7 +125,7 @@ extension RowwisePlanner {
     }
     let mayMove = reinsertsRows || neededColumns == nil && (image.isDivided(table) || table.partition != nil)
     let events = plan.events + (mayMove && plan.events.contains(.update) ? [.insert, .delete] : [])
-    if events.contains(.insert), !target.isView { plan.insertion = try insertion() }
+    if events.contains(.insert), !target.isView { plan.insertion = try insertion(from: source) }
     for event in Set(events) where event != .insert && !target.isView {
       plan.changes[event] = try change(event, plan.search!)
     }
