@@ -328,8 +328,11 @@ package final class RowwiseWrite {
   }
 
   private func passTriggers(_ changes: [Change]) async throws -> [Change] {
-    var rows = try await writes.triggers.fire(changes.map { firing(rowMoment, $0) })
-    for replacement in plan.nullReplacements where replacement.event == changes.first?.event {
+    let replacements = plan.nullReplacements.filter { $0.event == changes.first?.event }
+    var firings = changes.map { firing(rowMoment, $0) }
+    for place in firings.indices { firings[place].nullReplacements = replacements }
+    var rows = try await writes.triggers.fire(firings)
+    for replacement in replacements {
       for place in rows.indices where rows[place]?[replacement.column].isNull == true {
         let values = try await writes.expressions.evaluate([replacement.value.bound(parameters)])
         rows[place]?[replacement.column] = values[0]

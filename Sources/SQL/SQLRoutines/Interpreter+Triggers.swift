@@ -49,6 +49,7 @@ package struct Firing: Sendable {
   /// All rows of the statement, for transition tables.
   package var oldRows: [[StoredValue]] = []
   package var newRows: [[StoredValue]] = []
+  package var nullReplacements: [RowwisePlan.NullReplacement] = []
 
   package init(_ triggers: [ArmedTrigger], old: [StoredValue]? = nil, new: [StoredValue]? = nil) {
     (self.triggers, self.old, self.new) = (triggers, old, new)
@@ -59,6 +60,7 @@ extension Interpreter {
   /// Returns the row to go on with; nil if a BEFORE or INSTEAD OF trigger has dropped it.
   package func fire(_ firing: Firing) throws(SQLError) -> [StoredValue]? {
     var new = firing.new
+    var nulled: Set<Int> = []
     for armed in firing.triggers {
       let (trigger, rows) = (armed.trigger, [Value(row: new, armed.rowType), Value(row: firing.old, armed.rowType)])
       if !armed.conditionUsesState, try !applies(armed, rows) { continue }
@@ -73,6 +75,13 @@ extension Interpreter {
       guard decides else { continue }
       guard let row = result.fields else { return nil }
       if new != nil { new = row }
+      nulled.formUnion(call.mysql.nulledColumns)
+    }
+    // Once MariaDB has warned of an omitted column, it only warns of the later ones.
+    if let first = firing.nullReplacements.first(where: { $0.refusal != nil && new?[$0.column].isNull == true }),
+      nulled.contains(first.column), let refusal = first.refusal
+    {
+      throw refusal
     }
     return new ?? firing.old
   }

@@ -56,7 +56,9 @@ extension WriteAnalyzer {
       else { continue }
       let warns = isOmitted ? seen.declared(index)?.name != .enumeration : now == nil
       let warning = isOmitted ? SQLError(noDefaultFor: column.name) : SQLError(nullIn: column.name)
-      replacements.append(.init(event: event, column: index, value: value, warning: warns ? warning : nil))
+      let refusal = now == nil && !mode.replacesNull ? SQLError(nullIn: column.name) : nil
+      replacements.append(
+        .init(event: event, column: index, value: value, warning: warns ? warning : nil, refusal: refusal))
     }
     return replacements
   }

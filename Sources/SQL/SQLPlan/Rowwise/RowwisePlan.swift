@@ -86,6 +86,8 @@ package struct RowwisePlan: Sendable {
     package var column: Int
     package var value: PlanParameter
     package var warning: SQLError?
+    /// For an omitted column: the error if a trigger has assigned the NULL.
+    package var refusal: SQLError?
   }
 
   package enum Returning: Sendable {

@@ -11,6 +11,8 @@ struct MySQLState {
   var role: ObjectID?
   /// That of a trigger.
   var table: ObjectID?
+  /// The columns of NEW that a trigger has set to NULL.
+  var nulledColumns: Set<Int> = []
   /// For each open block, from the outermost.
   var handlers: [[Program.Handler]] = []
   /// Whether this call or one that waits for it has a handler.
@@ -132,6 +134,7 @@ extension Call {
     let type = seen.table.columns[index].type
     let fitting = seen.declared(index) == nil ? value : try fitted(value, routine.program.fit(seen.type(index), name))
     variables[0].fields?[index] = try interpreter.convert(fitting, to: type).stored
+    if fitting.isNull { mysql.nulledColumns.insert(index) }
   }
 
   // MARK: Queries
