@@ -33,6 +33,7 @@ package struct MySQLVariables: Sendable {
     case "row_count()": return .integer(rowCount)
     case "database()", "schema()": return .text(database)
     case "version()": return .text(Greeting.version)
+    case _ where name.hasPrefix("unset @"): return .integer(values[String(name.dropFirst(6))] == nil ? 1 : 0)
     case _ where name.hasPrefix("@@global."): return Self.defaults[Self.canonical(name.dropFirst(9))]
     case _ where name.hasPrefix("@@"):
       return values["@@" + Self.canonical(name.dropFirst(2))] ?? Self.defaults[Self.canonical(name.dropFirst(2))]

@@ -265,8 +265,12 @@ extension MySQLParser {
       throw SQLError(mysql: 1193, "Unknown system variable '\(name.dropFirst(2))'")
     }
     guard !name.hasPrefix("@@") else { return value }
-    // The planner finds out whether a trigger or function assigns it.
-    guard assignedVariables.contains(name) else { return .call("_value", value, .string(name)) }
+    guard assignedVariables.contains(name) else {
+      // An unset variable stays NULL for the whole statement.
+      if programScope == nil, session?("unset " + name)?.value == .integer(1) { return value }
+      // The planner finds out whether a trigger or function assigns it.
+      return .call("_value", value, .string(name))
+    }
     return take(":=") ? .call("_assign", .string(name), try expression()) : .call("_variable", .string(name), value)
   }
 
