@@ -405,6 +405,9 @@ package final class RowwiseWrite {
   func record(_ changes: [Change]) async throws {
     try await after?.flush()
     guard !changes.isEmpty else { return }
+    if let (column, sequence) = plan.search?.counter {
+      try await writes.advance(sequence, past: changes.compactMap { $0.new?[column].integerValue }.max() ?? 0)
+    }
     try await check(.written, changes)
     _ = try await passRules(changes, areWritten: true)
     if case .rows(_, let automatic?) = plan.source, automatic.isReturned {

@@ -27,6 +27,12 @@ extension WriteExecution {
     switch plan {
     case .modify(let modify):
       guard commits || keptCounter(of: modify.relation.tableID) == nil else { return nil }
+      if let (sequence, value) = modify.counter {
+        guard let assigned = expressions.evaluateAtOnce([value], with: parameters)?.first?.integerValue,
+          let next = session.services.sequences.upcoming(sequence) ?? session.image.sequences[sequence]?.nextUnreserved,
+          assigned < next
+        else { return nil }
+      }
       // Any number of rows could come, which must be safe before a commit.
       guard !(commits && returnsRows),
         let route = routes.route(for: parameters)

@@ -71,6 +71,10 @@ package final class WriteExecution {
         // The shard has undone the statement, which wrote a single tablet.
         outcome = try await write(reinsertion, parameters, analyzed.columns.count, end)
       }
+      if let (sequence, value) = modify.counter, outcome.affected > 0 {
+        // The write may have committed, so it must not fail now. An INSERT detects a counter that is behind.
+        try? await advance(sequence, past: expressions.evaluate([value.bound(parameters)])[0].integerValue ?? 0)
+      }
     }
     if !mayCommit, !session.sequences.keptCounters.isEmpty {
       try await failingAsync { () throws(SQLError) in try await keepUpdatedCounters(of: analyzed) }

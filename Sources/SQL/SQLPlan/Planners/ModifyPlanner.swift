@@ -118,6 +118,15 @@ struct ModifyPlanner {
     return key.starts(with: orderBy.map(\.expression.unwrapped)) && Set(orderBy.map(\.isDescending)).count == 1
   }
 
+  /// See `RowwisePlan.Search.counter`.
+  private var counter: (column: Int, sequence: ObjectID)? {
+    guard analyzer.mysql != nil, !rows.target.isView,
+      let (column, sequence) = MySQLTable(table, analyzer.planner.image).autoIncrement,
+      let value = action.values[column], value.unwrapped != analyzer.writes.column(column, of: target)
+    else { return nil }
+    return (column, sequence.id)
+  }
+
   private var movesRows: Bool { !analyzer.writes.partitionColumns(table).isDisjoint(with: action.values.keys) }
 
   /// Whether new values of unique columns depend on the row, as in `id = id + 1`. Then a row may get a key that another
@@ -177,6 +186,11 @@ struct ModifyPlanner {
       relation: RelationAccess(table: table, image: image, relation: target, conditions: condition?.conjuncts ?? []),
       template: writer.template(text, columnCount: returned.count), isKeyed: givesKey, checks: checks)
     plan.template.counting = analyzer.writes.updateCounting
+    if let counter, let value = assigned[counter.column] {
+      guard value.relations.isEmpty, !value.isVolatile, let parameter = try analyzer.writes.rowParameter(value)
+      else { return nil }
+      plan.counter = (counter.sequence, parameter)
+    }
     return plan
   }
 
@@ -216,8 +230,8 @@ struct ModifyPlanner {
     rows.reinsertsRows = !rows.target.isView && shiftsKeys
     rows.counting = analyzer.writes.updateCounting
     rows.isOneOfSeveral = isOneOfSeveral
-    if !isWatched, !movesRows, !rows.reinsertsRows, !analyzer.dependencies.runsRoutines, !rows.tracksRows,
-      !maySkipRows,
+    if !isWatched, counter == nil, !movesRows, !rows.reinsertsRows, !analyzer.dependencies.runsRoutines,
+      !rows.tracksRows,
       !cascadesToItself || rows.returning.values.isEmpty && retested.isEmpty
     {
       try rows.narrow(to: action)
@@ -254,7 +268,7 @@ struct ModifyPlanner {
       ? rows.identity.dropFirst().map { SortKey(expression: $0, isDescending: false, nullsFirst: true) } : orderBy
     var search = try rows.search(
       [action], from: items, where: test, order: order, limit: lateLimit == nil ? limit : nil, locking: locked)
-    search.lateLimit = lateLimit
+    (search.lateLimit, search.counter) = (lateLimit, counter)
     (search.cascadesToItself, search.isLimited) = (cascadesToItself, limit != nil)
     (search.nullingKeys, search.retestedColumns, search.regenerated) = (nullingKeys, retested, regenerated)
     var plan = try rows.complete(.search(search))

@@ -467,6 +467,8 @@ package struct ModifyPlan: Sendable {
   package var checks: ReferenceChecks?
   /// For an UPDATE that can give a row the key of another one that it changes later: what to run if that happens.
   package var reinsertion: WritePlan?
+  /// The value that MySQL's UPDATE assigns to the AUTO_INCREMENT column. The counter must pass it.
+  package var counter: (sequence: ObjectID, value: PlanParameter)?
 }
 
 /// The rows that a query locks: those that it returns. It also returns their tablets and keys.

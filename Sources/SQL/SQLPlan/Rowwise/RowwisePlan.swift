@@ -29,6 +29,8 @@ package struct RowwisePlan: Sendable {
     package var rowLocks: RowLocks?
     /// Set for MySQL's DELETE if the cascade of one row may remove or change another one that it has found.
     package var cascadesToItself = false
+    /// The AUTO_INCREMENT column, if MySQL's UPDATE assigns it.
+    package var counter: (column: Int, sequence: ObjectID)?
     /// For such a DELETE: the foreign keys whose SET NULL may change its rows.
     package var nullingKeys: [ForeignKeyDefinition] = []
     /// Their columns that WHERE reads between the deletes. If there are any, LIMIT is the first of a row's other values.
