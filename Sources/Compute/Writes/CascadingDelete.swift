@@ -100,6 +100,7 @@ struct CascadingDelete {
         let before = write.outcome.affected
         try await write.apply([change])
         if write.outcome.affected > before { deleted.insert(number) }
+        try await write.finishRowForMySQL()
       }
     }
   }

@@ -221,6 +221,26 @@ struct ModifyPlanner {
     return query.isVolatile(analyzer.rangeTable) || !analyzer.dependencies.volatileRoutines.isEmpty
   }
 
+  /// In a DELETE from several tables, SET NULL waits for the last table, so a trigger's query would read the former values.
+  private func refuseReadsOfPendingNulls() throws(SQLError) {
+    let image = analyzer.planner.image
+    let triggers = image.triggers(of: table.id).filter { image.mysqlOrder(of: $0) != nil }.compactMap(\.trigger).filter
+    {
+      $0.firing != "D" && $0.kind.contains(.delete) && !(givesKey && $0.kind.contains(.before))
+    }
+    let reach = ProgramReach(of: triggers.map(\.functionID), in: image)
+    guard reach.tables.contains(table.id) else { return }
+    for key in image.keysLeadingBack(to: table.id) where key.options.onDelete == .setNull {
+      let nulled = key.columns.map { $0 - 1 }
+      let generated = try ComputedValues.generated(from: nulled, of: table, analyzer).map(\.column)
+      guard (nulled + generated).contains(where: { reach.mayRead(column: table.columns[$0].name) }) else { continue }
+      throw SQLError(
+        .featureNotSupported,
+        "DELETE from several tables is not supported if a trigger reads a column that foreign key \"\(key.name)\" sets to NULL",
+        hint: "Delete from one table at a time.")
+    }
+  }
+
   /// - Parameter isOneOfSeveral: MySQL's statement changes other tables too.
   func rowwise(isOneOfSeveral: Bool = false) throws(SQLError) -> RowwisePlan {
     let joined = Set(from.flatMap(\.relations)).subtracting([target])
@@ -230,8 +250,11 @@ struct ModifyPlanner {
     rows.reinsertsRows = !rows.target.isView && shiftsKeys
     rows.counting = analyzer.writes.updateCounting
     rows.isOneOfSeveral = isOneOfSeveral
+    if isOneOfSeveral, analyzer.mysql != nil, action.event == .delete, !cascadesToItself {
+      try refuseReadsOfPendingNulls()
+    }
     if !isWatched, counter == nil, !movesRows, !rows.reinsertsRows, !analyzer.dependencies.runsRoutines,
-      !rows.tracksRows,
+      !rows.tracksRows, !maySkipRows,
       !cascadesToItself || rows.returning.values.isEmpty && retested.isEmpty
     {
       try rows.narrow(to: action)
