@@ -105,9 +105,10 @@ extension MySQLBackend {
   private func bind(_ command: PreparedCommand, _ values: [MySQLValue]) -> Bound? {
     // A shared plan knows only the oids of its parameters.
     guard !values.contains(where: { $0.type == .latin1Literal }) else { return nil }
-    // A result's scale may follow from that of a decimal parameter, as in `coalesce(price, ?)`.
+    // A value's scale may follow from that of a decimal parameter, as in `coalesce(price, ?)`.
     if values.contains(where: { $0.type.oid == SQLType.numeric.oid }),
-      command.columns?.contains(where: { $0.type.oid == SQLType.numeric.oid && $0.type.modifier < 0 }) == true
+      command.analyzed?.dependencies.needsUnknownScale == true
+        || command.columns?.contains(where: { $0.type.oid == SQLType.numeric.oid && $0.type.modifier < 0 }) == true
     {
       return nil
     }

@@ -132,6 +132,7 @@ extension TypeResolver {
     }
     if kinds == [.integer] { return .int8 }
     if kinds.allSatisfy(\.isNumber) {
+      if values.contains(where: { $0.scale == nil }) { analyzer.dependencies.needsUnknownScale = true }
       return kinds.contains(.double) ? .float8 : .decimal(values.map(\.scale)) { $0.max() ?? 0 }
     }
     if kinds == [.time] { return .time }

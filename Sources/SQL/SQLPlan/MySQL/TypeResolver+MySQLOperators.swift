@@ -55,8 +55,9 @@ extension TypeResolver {
     let scaled = SQLType.decimal(scales) {
       symbol == "/" ? $0[0] + 4 : symbol == "*" ? $0[0] + $0[1] : max($0[0], $0[1])
     }
-    guard let scale = scaled.numericPrecision?.scale, symbol == "/" || shown.contains(where: { $0.unrounded != $0 })
-    else { return retyped(result, scaled) }
+    let rounds = symbol == "/" || shown.contains { $0.unrounded != $0 }
+    if rounds, scales.contains(nil) { analyzer.dependencies.needsUnknownScale = true }
+    guard let scale = scaled.numericPrecision?.scale, rounds else { return retyped(result, scaled) }
     return call("_shown", [.text("_shown"), result, .integer(scale)], scaled, .mysqlCall)
   }
 

@@ -30,6 +30,8 @@ package struct PlanDependencies: Sendable, Hashable {
   package var access: [RequiredAccess] = []
   /// Whether the statement is of MySQL's dialect.
   var isMySQL = false
+  /// Whether a value is padded or rounded to a scale that the plan does not know, such as a decimal parameter's.
+  package var needsUnknownScale = false
   /// Whether it reads `mysql.user`, which not every role may.
   package var readsMySQLUsers = false
 
