@@ -187,7 +187,8 @@ struct ModifyPlanner {
       template: writer.template(text, columnCount: returned.count), isKeyed: givesKey, checks: checks)
     plan.template.counting = analyzer.writes.updateCounting
     if let counter, let value = assigned[counter.column] {
-      guard value.relations.isEmpty, !value.isVolatile, let parameter = try analyzer.writes.rowParameter(value)
+      guard value.relations.isEmpty, !value.isVolatile,
+        let parameter = try analyzer.writes.rowParameter(value.probingFits)
       else { return nil }
       plan.counter = (counter.sequence, parameter)
     }
