@@ -125,6 +125,7 @@ package final class RowwiseWrite {
       if !search.earlyRoutines.isEmpty { try await refuseEarlyCalls(of: search, found) }
       try await applyAll(found, search)
       try await reinsert()
+      try await checkSkippedRows(of: search)
     case .rows(.values(let rows), let automatic):
       for group in plan.isStepwise ? rows.map({ [$0] }) : [rows] {
         try await insert(writes.completed(group.map { $0.map { $0.bound(parameters) } }))
@@ -327,8 +328,11 @@ package final class RowwiseWrite {
   }
 
   private func passTriggers(_ changes: [Change]) async throws -> [Change] {
-    var rows = try await writes.triggers.fire(changes.map { firing(rowMoment, $0) })
-    for replacement in plan.nullReplacements where replacement.event == changes.first?.event {
+    let replacements = plan.nullReplacements.filter { $0.event == changes.first?.event }
+    var firings = changes.map { firing(rowMoment, $0) }
+    for place in firings.indices { firings[place].nullReplacements = replacements }
+    var rows = try await writes.triggers.fire(firings)
+    for replacement in replacements {
       for place in rows.indices where rows[place]?[replacement.column].isNull == true {
         let values = try await writes.expressions.evaluate([replacement.value.bound(parameters)])
         rows[place]?[replacement.column] = values[0]
@@ -401,6 +405,9 @@ package final class RowwiseWrite {
   func record(_ changes: [Change]) async throws {
     try await after?.flush()
     guard !changes.isEmpty else { return }
+    if let (column, sequence) = plan.search?.counter {
+      try await writes.advance(sequence, past: changes.compactMap { $0.new?[column].integerValue }.max() ?? 0)
+    }
     try await check(.written, changes)
     _ = try await passRules(changes, areWritten: true)
     if case .rows(_, let automatic?) = plan.source, automatic.isReturned {
@@ -459,7 +466,7 @@ package final class RowwiseWrite {
     }
   }
 
-  private func given(_ changes: [Change], areOld: Bool = false) -> [[StoredValue]] {
+  func given(_ changes: [Change], areOld: Bool = false) -> [[StoredValue]] {
     changes.map { change in
       let hidden = repeatElement(
         StoredValue.integer(Int64(change.leaf?.tableID.rawValue ?? 0)), count: plan.hiddenCount)

@@ -118,6 +118,15 @@ struct ModifyPlanner {
     return key.starts(with: orderBy.map(\.expression.unwrapped)) && Set(orderBy.map(\.isDescending)).count == 1
   }
 
+  /// See `RowwisePlan.Search.counter`.
+  private var counter: (column: Int, sequence: ObjectID)? {
+    guard analyzer.mysql != nil, !rows.target.isView,
+      let (column, sequence) = MySQLTable(table, analyzer.planner.image).autoIncrement,
+      let value = action.values[column], value.unwrapped != analyzer.writes.column(column, of: target)
+    else { return nil }
+    return (column, sequence.id)
+  }
+
   private var movesRows: Bool { !analyzer.writes.partitionColumns(table).isDisjoint(with: action.values.keys) }
 
   /// Whether new values of unique columns depend on the row, as in `id = id + 1`. Then a row may get a key that another
@@ -177,6 +186,12 @@ struct ModifyPlanner {
       relation: RelationAccess(table: table, image: image, relation: target, conditions: condition?.conjuncts ?? []),
       template: writer.template(text, columnCount: returned.count), isKeyed: givesKey, checks: checks)
     plan.template.counting = analyzer.writes.updateCounting
+    if let counter, let value = assigned[counter.column] {
+      guard value.relations.isEmpty, !value.isVolatile,
+        let parameter = try analyzer.writes.rowParameter(value.probingFits)
+      else { return nil }
+      plan.counter = (counter.sequence, parameter)
+    }
     return plan
   }
 
@@ -194,6 +209,39 @@ struct ModifyPlanner {
       && ProgramReach(of: rows.volatileRoutines(in: condition), in: image).tables.contains(table.id)
   }
 
+  /// See `SkippedRowChecks`. A rule may replace the update.
+  private var maySkipRows: Bool {
+    action.event == .update && analyzer.planner.earlierRows?.overwritten.contains(table.id) == true
+      && !rows.target.isView && analyzer.planner.image.attachments[table.id]?.contains { $0.rule != nil } != true
+  }
+
+  /// Whether a second run of the search or of the policies could have effects, or other results.
+  private func isVolatile(where test: TypedExpression) -> Bool {
+    var query = Query(Select(targets: Array(action.values.values), from: [.relation(target)] + from, condition: test))
+    query.commonTables = rows.commonTables
+    return query.isVolatile(analyzer.rangeTable) || !analyzer.dependencies.volatileRoutines.isEmpty
+  }
+
+  /// In a DELETE from several tables, SET NULL waits for the last table, so a trigger's query would read the former values.
+  private func refuseReadsOfPendingNulls() throws(SQLError) {
+    let image = analyzer.planner.image
+    let triggers = image.triggers(of: table.id).filter { image.mysqlOrder(of: $0) != nil }.compactMap(\.trigger).filter
+    {
+      $0.firing != "D" && $0.kind.contains(.delete) && !(givesKey && $0.kind.contains(.before))
+    }
+    let reach = ProgramReach(of: triggers.map(\.functionID), in: image)
+    guard reach.tables.contains(table.id) else { return }
+    for key in image.keysLeadingBack(to: table.id) where key.options.onDelete == .setNull {
+      let nulled = key.columns.map { $0 - 1 }
+      let generated = try ComputedValues.generated(from: nulled, of: table, analyzer).map(\.column)
+      guard (nulled + generated).contains(where: { reach.mayRead(column: table.columns[$0].name) }) else { continue }
+      throw SQLError(
+        .featureNotSupported,
+        "DELETE from several tables is not supported if a trigger reads a column that foreign key \"\(key.name)\" sets to NULL",
+        hint: "Delete from one table at a time.")
+    }
+  }
+
   /// - Parameter isOneOfSeveral: MySQL's statement changes other tables too.
   func rowwise(isOneOfSeveral: Bool = false) throws(SQLError) -> RowwisePlan {
     let joined = Set(from.flatMap(\.relations)).subtracting([target])
@@ -203,7 +251,11 @@ struct ModifyPlanner {
     rows.reinsertsRows = !rows.target.isView && shiftsKeys
     rows.counting = analyzer.writes.updateCounting
     rows.isOneOfSeveral = isOneOfSeveral
-    if !isWatched, !movesRows, !rows.reinsertsRows, !analyzer.dependencies.runsRoutines, !rows.tracksRows,
+    if isOneOfSeveral, analyzer.mysql != nil, action.event == .delete, !cascadesToItself {
+      try refuseReadsOfPendingNulls()
+    }
+    if !isWatched, counter == nil, !movesRows, !rows.reinsertsRows, !analyzer.dependencies.runsRoutines,
+      !rows.tracksRows, !maySkipRows,
       !cascadesToItself || rows.returning.values.isEmpty && retested.isEmpty
     {
       try rows.narrow(to: action)
@@ -240,10 +292,15 @@ struct ModifyPlanner {
       ? rows.identity.dropFirst().map { SortKey(expression: $0, isDescending: false, nullsFirst: true) } : orderBy
     var search = try rows.search(
       [action], from: items, where: test, order: order, limit: lateLimit == nil ? limit : nil, locking: locked)
-    search.lateLimit = lateLimit
+    (search.lateLimit, search.counter) = (lateLimit, counter)
     (search.cascadesToItself, search.isLimited) = (cascadesToItself, limit != nil)
     (search.nullingKeys, search.retestedColumns, search.regenerated) = (nullingKeys, retested, regenerated)
     var plan = try rows.complete(.search(search))
+    if maySkipRows, search.actions[0].late == nil, !isVolatile(where: test) {
+      // Only a tablet can compute a generated column that reads a system column.
+      search.skippedRowChecks = try? SkippedRowChecks(table, assigned: search.newColumns, analyzer)
+      plan.source = .search(search)
+    }
     if search.cascadesToItself { plan.isRepeatable = false }
     return plan
   }

@@ -29,6 +29,8 @@ package struct RowwisePlan: Sendable {
     package var rowLocks: RowLocks?
     /// Set for MySQL's DELETE if the cascade of one row may remove or change another one that it has found.
     package var cascadesToItself = false
+    /// The AUTO_INCREMENT column, if MySQL's UPDATE assigns it.
+    package var counter: (column: Int, sequence: ObjectID)?
     /// For such a DELETE: the foreign keys whose SET NULL may change its rows.
     package var nullingKeys: [ForeignKeyDefinition] = []
     /// Their columns that WHERE reads between the deletes. If there are any, LIMIT is the first of a row's other values.
@@ -38,6 +40,7 @@ package struct RowwisePlan: Sendable {
     package var isLimited = false
     /// Set if LIMIT counts the rows that pass `LateValues`: its index among a row's other values.
     package var lateLimit: Int?
+    package var skippedRowChecks: SkippedRowChecks?
   }
 
   /// New values that the search leaves NULL. The query computes them from a given row.
@@ -85,6 +88,8 @@ package struct RowwisePlan: Sendable {
     package var column: Int
     package var value: PlanParameter
     package var warning: SQLError?
+    /// For an omitted column: the error if a trigger has assigned the NULL.
+    package var refusal: SQLError?
   }
 
   package enum Returning: Sendable {
