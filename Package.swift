@@ -483,7 +483,8 @@ let package = Package(
         target(
           "CatalogAccess",
           [
-            "EventLoop", "Metadata", "MetadataAudit", "MetadataClient", "MetadataDecisions", "SQLTypes", "StorageModel",
+            "EventLoop", "Metadata", "MetadataAudit", "MetadataClient", "MetadataDecisions", "RPC", "SQLTypes",
+            "StorageModel",
           ], optimizedForSize),
         target(
           "ShardClient",
@@ -626,7 +627,7 @@ let package = Package(
         "Simulator",
         [
           "Coordination", "Metadata", "MetadataLog", "Raft", "ReplicaCore", "SegmentedLog", "SQLTypes",
-          "MetadataDecisions", "TableLocking", "TransactionModel", hashTrees,
+          "MetadataDecisions", "MetadataWire", "TableLocking", "TransactionModel", hashTrees,
         ],
         optimizedForSize),
       .executableTarget(

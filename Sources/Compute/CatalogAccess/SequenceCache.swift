@@ -1,5 +1,6 @@
 import EventLoop
 import Metadata
+import RPC
 import SQLTypes
 
 /// Sequence values that this node has reserved in the log and not yet handed out, shared by its sessions.
@@ -7,10 +8,17 @@ import SQLTypes
 /// The first reservation of a sequence takes one value, so that a single session sees 1, 2, 3 … Later ones grow with
 /// demand up to `maximumRange`. Values that are still unused when the process ends leave a gap, as in PostgreSQL.
 /// Changing a sequence (ALTER SEQUENCE, setval) discards the reserved values at every node.
+///
+/// Values rise with time over all loops: a range expires once it is old and another loop has reserved later values. A loop that is
+/// alone with a sequence keeps its range, and so leaves no gap.
 @LoopActor
 package final class SequenceCache {
   /// Maximum number of values that are reserved ahead of need.
   private static let maximumRange: Int64 = 1024
+  /// When a range becomes old. The rest of a second is for the news of other reservations.
+  private static let lifeMilliseconds = 800
+  /// How long statements wait for the log before they use an expired range. It covers an election.
+  private static var patienceMilliseconds: Int { RoundTrip.extend(1000) }
 
   private struct Range {
     var next: Int64
@@ -22,12 +30,19 @@ package final class SequenceCache {
     var definition: SequenceDefinition
     /// When the range was reserved, by `Loop.now`. Ranges that are used up quickly are followed by larger ones.
     var reservedAt: UInt64
+    /// The last value, and the number of values at first.
+    var last: Int64
+    var count: Int64
+    /// Set by a timer, so that `upcoming` and `cached` agree within one turn of the loop.
+    var isOld = false
   }
 
   private let metadata: any MetadataAccess
   private var ranges: [ObjectID: Range] = [:]
   /// Sessions that wait for a reservation in progress, by sequence, instead of making another one.
   private var waiting: [ObjectID: [UnsafeContinuation<Void, Never>]] = [:]
+  /// The timers that make ranges old.
+  private var aging: [ObjectID: LoopTimer] = [:]
   /// Indexes of records that reset a sequence while it was being reserved.
   private var resets: [ObjectID: UInt64] = [:]
 
@@ -52,12 +67,17 @@ package final class SequenceCache {
     caughtUp.remove(id)
   }
 
-  /// How many consecutive values are reserved.
+  /// How many consecutive values can be handed out.
   package func available(_ id: ObjectID) -> Int64 {
-    guard let range = ranges[id], range.definition == metadata.image.sequenceOfAnyone(id).map(Self.essence) else {
-      return 0
-    }
-    return range.remaining
+    let (count, isExpired) = unused(id)
+    return isExpired ? 0 : count
+  }
+
+  private func unused(_ id: ObjectID) -> (count: Int64, isExpired: Bool) {
+    guard let range = ranges[id], let sequence = metadata.image.sequenceOfAnyone(id),
+      range.definition == Self.essence(sequence)
+    else { return (0, false) }
+    return (range.remaining, range.isOld && sequence.cache == 1 && sequence.lastReserved != range.last)
   }
 
   /// Skips the reserved values up to one that a row was given by hand.
@@ -108,11 +128,41 @@ package final class SequenceCache {
   package func extend(_ id: ObjectID, principal: String, demand: Int64) async throws(SQLError) {
     guard waiting[id] == nil else { return await withUnsafeContinuation { waiting[id]?.append($0) } }
     waiting[id] = []
-    defer {
-      resets[id] = nil
-      for continuation in waiting.removeValue(forKey: id) ?? [] { continuation.resume() }
+    if case (1..., true) = unused(id) {
+      return await withUnsafeContinuation {
+        waiting[id]?.append($0)
+        LoopActor.start { await self.replace(id, principal: principal, demand: demand) }
+      }
     }
+    defer { endReservation(id) }
     try await reserve(id, principal: principal, demand: demand)
+  }
+
+  /// Replaces an expired range. If the log does not answer, or the sequence is at its end, the range is used rather than failing.
+  private func replace(_ id: ObjectID, principal: String, demand: Int64) async {
+    let patience = LoopTimer(afterMilliseconds: Self.patienceMilliseconds) { [self] in
+      ranges[id]?.isOld = false
+      for continuation in waiting.updateValue([], forKey: id) ?? [] { continuation.resume() }
+    }
+    do { try await reserve(id, principal: principal, demand: demand) } catch {
+      makeOld(id, afterMilliseconds: Self.lifeMilliseconds)
+    }
+    patience.cancel()
+    endReservation(id)
+  }
+
+  private func endReservation(_ id: ObjectID) {
+    resets[id] = nil
+    for continuation in waiting.removeValue(forKey: id) ?? [] { continuation.resume() }
+  }
+
+  private func makeOld(_ id: ObjectID, afterMilliseconds delay: Int) {
+    ranges[id]?.isOld = false
+    aging[id]?.cancel()
+    aging[id] = LoopTimer(afterMilliseconds: delay) { [self] in
+      ranges[id]?.isOld = true
+      aging[id] = nil
+    }
   }
 
   private func reserve(_ id: ObjectID, principal: String, demand: Int64) async throws(SQLError) {
@@ -120,26 +170,31 @@ package final class SequenceCache {
       throw SQLError(.undefinedTable, "could not open relation with OID \(id)")
     }
     let count = max(demand, sequence.cache, nextCount(id))
+    let askedAt = Loop.now
     let answer = try await metadata.append(
       AppendRequest(principal: principal, commands: [.reserveSequence(id, count: count)]))
     for event in answer.events.flatMap(\.parts) {
-      guard case .sequenceReserved(id, let first, _, let reserved) = event,
+      guard case .sequenceReserved(id, let first, let last, let reserved) = event,
         let current = metadata.image.sequenceOfAnyone(id)
       else { continue }
       if let reset = resets[id], reset > answer.index { continue }
       // What is left stays if the new values follow it.
-      let left = ranges[id].map { $0.next &+ $0.remaining &* $0.increment } == first ? available(id) : 0
+      let left = ranges[id].map { $0.next &+ $0.remaining &* $0.increment } == first ? unused(id).count : 0
       ranges[id] = Range(
         next: first &- left &* current.increment, remaining: left + reserved, increment: current.increment,
         nextCount: min(count, Self.maximumRange / 2) * 2,
-        definition: Self.essence(current), reservedAt: Loop.now)
+        definition: Self.essence(current), reservedAt: Loop.now, last: last, count: left + reserved)
+      // Others may have overtaken it since the request. The statements that have waited still get their values.
+      makeOld(id, afterMilliseconds: max(100, Self.lifeMilliseconds - Int((Loop.now - askedAt) / 1_000_000)))
     }
   }
 
-  /// Twice the last range if that was used up within a second, else one, so that idle sequences leave no gaps.
+  /// Twice the last range if that was used up within a second, and the used part of one that has just expired. Else one, so that
+  /// slow inserts leave no gaps.
   private func nextCount(_ id: ObjectID) -> Int64 {
-    guard let range = ranges[id], range.remaining == 0, Loop.now < range.reservedAt + 1_000_000_000 else { return 1 }
-    return range.nextCount
+    guard let range = ranges[id], Loop.now < range.reservedAt + 1_000_000_000 else { return 1 }
+    if range.remaining == 0 { return range.nextCount }
+    return range.isOld ? min(range.count - range.remaining, Self.maximumRange) : 1
   }
 
   /// The part of a definition whose change voids reserved values. `resumesAt` changes with setval and RESTART.
