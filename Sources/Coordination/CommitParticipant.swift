@@ -73,7 +73,7 @@ package struct CommitParticipant: Sendable, Equatable {
     var tablets: Set<TabletID>
     var mayShow: Bool
     var isShown = false
-    /// When it was prepared, the coordinator last asked for patience, or the log was last asked.
+    /// When it was prepared, the coordinator last asked for patience, the log was last asked, or it was shown.
     var since: UInt64
     var isAsking = false
     var decision: Decision?
@@ -99,6 +99,9 @@ package struct CommitParticipant: Sendable, Equatable {
     var left: Set<GlobalTransactionID>
     var next: Next
   }
+
+  /// A tick logs the commits that have been shown for this long.
+  private static let shownMilliseconds: UInt64 = 50
 
   /// How long commits can be delayed at most.
   package static let holdMilliseconds: UInt64 = 500
@@ -201,6 +204,7 @@ package struct CommitParticipant: Sendable, Equatable {
     entries[id]?.isAsking = false
     guard decision.outcome == .commit, entries[id]?.mayShow == true, holds.isEmpty else { return carryOut(id) }
     entries[id]?.isShown = true
+    entries[id]?.since = now
     unlogged.append(id)
     leaveTablets(id)
     return [.show(id, index: decision.index)] + ended(id, now, onlyForReaders: true)
@@ -238,8 +242,10 @@ package struct CommitParticipant: Sendable, Equatable {
 
   private mutating func tick(_ now: UInt64) -> [Effect] {
     holds = holds.filter { $0.value > now }
-    var effects = carryOut()
-    for id in entries.keys.sorted() {
+    let mayLinger = unlogged.allSatisfy { now < (entries[$0]?.since ?? 0) + Self.shownMilliseconds }
+    let ids = entries.keys.sorted()
+    var effects = ids.flatMap { mayLinger && entries[$0]?.isShown == true ? [] : carryOut($0) }
+    for id in ids {
       guard let entry = entries[id], entry.decision == nil, !entry.isAsking, now >= entry.since + patienceMilliseconds
       else {
         continue

@@ -37,6 +37,11 @@ final class RequestSeries {
       }
   }
 
+  /// Sends the serialized request of another method; false if the call has ended.
+  func send(_ request: [UInt8], of method: Kunlog_Storage_V1_SeriesMethod) -> Bool {
+    writer.trySend(.with { ($0.method, $0.definition) = (method, .init(request)) })
+  }
+
   /// Sends a request that `suits`; false if the call has ended.
   func send(_ request: ShardRequest, _ clusterID: ClusterID, image: @LoopActor () -> Image) -> Bool {
     // In MySQL's dialect, each statement of a transaction has a new savepoint.

@@ -110,7 +110,7 @@ package final class StorageClient: ShardAccess {
     request.keepsLocks = keepsLocks
     // Another node can only know the name from a delayed first try, which lacks the later statements.
     let (keeper, hasEpochs) = (node(of: transactionID, on: shardID), image().featureLevel >= FeatureLevel.epochs)
-    return try await askLeader(of: shardID, StorageMethods.prepare) { node in
+    return try await askLeader(of: shardID, StorageMethods.prepare, inSeries: .prepare) { node in
       request.transactionID = node == keeper || !hasEpochs ? Data(transactionID) : Data()
       return request
     } read: { response in
@@ -153,7 +153,9 @@ package final class StorageClient: ShardAccess {
       $0.commit = outcome == .commit
       $0.decisionIndex = decisionIndex
     }
-    try await askLeader(of: shardID, StorageMethods.finish, request) { response in
+    try await askLeader(of: shardID, StorageMethods.finish, inSeries: .finish) { _ in
+      request
+    } read: { response in
       switch response.kind {
       case .finished: .answer(.success(()))
       case .failure(let failure): .answer(.failure(.statement(StorageMessages.error(failure), nil)))
@@ -222,20 +224,22 @@ package final class StorageClient: ShardAccess {
 
   /// The same with a request that depends on the node.
   private func askLeader<Request, Response, Value>(
-    of shardID: ShardID, _ method: RPCMethod<Request, Response>, patienceMilliseconds: Int = commitPatienceMilliseconds,
+    of shardID: ShardID, _ method: RPCMethod<Request, Response>, inSeries: Kunlog_Storage_V1_SeriesMethod? = nil,
+    patienceMilliseconds: Int = commitPatienceMilliseconds,
     searchMilliseconds: Int = electionPatienceMilliseconds, request: (NodeID) -> Request,
     read: (Response) -> LeaderAnswer<Value>?
   ) async throws(ShardFailure) -> Value {
     let search = LeaderSearch(deadlineMilliseconds: searchMilliseconds, reach)
     var wasAsked = false
     while true {
-      guard let node = leader(of: shardID, search), let channel = watchedLink(to: node)?.channel else {
+      guard let node = leader(of: shardID, search), let link = watchedLink(to: node) else {
         throw wasAsked ? .interrupted(search.reason) : .unavailable(search.reason)
       }
       let response: Response
       let askedAt = Loop.now
       do throws(RPCError) {
-        response = try await channel.unary(method, request(node), timeoutMilliseconds: patienceMilliseconds)
+        response = try await link.call(
+          method, request(node), inSeries: inSeries, timeoutMilliseconds: patienceMilliseconds)
       } catch {
         search.extend(byNanoseconds: Loop.now - askedAt)
         wasAsked = wasAsked || !error.isUnsent

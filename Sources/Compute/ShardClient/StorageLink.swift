@@ -66,6 +66,33 @@ package final class StorageLink {
     return Answers(reader: reader, series: nil, link: self)
   }
 
+  /// Calls a unary method. With `inSeries` it takes an idle series if there is one, which saves both nodes a call's headers and state.
+  func call<Request, Response>(
+    _ method: RPCMethod<Request, Response>, _ request: Request, inSeries: Kunlog_Storage_V1_SeriesMethod?,
+    timeoutMilliseconds: Int
+  ) async throws(RPCError) -> Response {
+    if let inSeries, image().featureLevel >= FeatureLevel.scaling, let bytes: [UInt8] = try? request.serializedBytes() {
+      while let series = idle.popLast() {
+        guard series.send(bytes, of: inSeries) else {
+          series.reader.cancel()
+          continue
+        }
+        let timer = LoopTimer(afterMilliseconds: timeoutMilliseconds) { series.reader.cancel() }
+        defer { timer.cancel() }
+        guard case .message(let answer)? = try await series.reader.next(), answer.isLast,
+          let response = try? Response(serializedBytes: answer.allValues)
+        else {
+          series.reader.cancel()
+          throw RPCError(.aborted, "the request ended without an answer")
+        }
+        rest(series)
+        return response
+      }
+      openSeries()
+    }
+    return try await channel.unary(method, request, timeoutMilliseconds: timeoutMilliseconds)
+  }
+
   /// Ends the series that have not been used for some seconds.
   func closeIdle() {
     while let oldest = idle.first, oldest.idleSince + Self.idleNanoseconds < Loop.now {

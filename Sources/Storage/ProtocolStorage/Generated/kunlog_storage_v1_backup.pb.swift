@@ -35,6 +35,9 @@ package nonisolated struct Kunlog_Storage_V1_MetadataPart: Sendable {
 
   package var records: [Kunlog_Storage_V1_LogEntries.Entry] = []
 
+  /// A serialized `kunlog.metadata.v1.OutcomeSummary`. Since feature level 20.
+  package var summary: Data = Data()
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -243,7 +246,7 @@ fileprivate nonisolated let _protobuf_package = "kunlog.storage.v1"
 
 nonisolated extension Kunlog_Storage_V1_MetadataPart: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".MetadataPart"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}image\0\u{1}records\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}image\0\u{1}records\0\u{1}summary\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -253,6 +256,7 @@ nonisolated extension Kunlog_Storage_V1_MetadataPart: SwiftProtobuf.Message, Swi
       switch fieldNumber {
       case 1: try { try decoder.decodeSingularBytesField(value: &self.image) }()
       case 2: try { try decoder.decodeRepeatedMessageField(value: &self.records) }()
+      case 3: try { try decoder.decodeSingularBytesField(value: &self.summary) }()
       default: break
       }
     }
@@ -265,12 +269,16 @@ nonisolated extension Kunlog_Storage_V1_MetadataPart: SwiftProtobuf.Message, Swi
     if !self.records.isEmpty {
       try visitor.visitRepeatedMessageField(value: self.records, fieldNumber: 2)
     }
+    if !self.summary.isEmpty {
+      try visitor.visitSingularBytesField(value: self.summary, fieldNumber: 3)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Storage_V1_MetadataPart, rhs: Kunlog_Storage_V1_MetadataPart) -> Bool {
     if lhs.image != rhs.image {return false}
     if lhs.records != rhs.records {return false}
+    if lhs.summary != rhs.summary {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

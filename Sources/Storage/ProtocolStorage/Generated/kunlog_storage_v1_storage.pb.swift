@@ -244,6 +244,44 @@ package nonisolated enum Kunlog_Storage_V1_WriteLocking: SwiftProtobuf.Enum, Swi
 
 }
 
+package nonisolated enum Kunlog_Storage_V1_SeriesMethod: SwiftProtobuf.Enum, Swift.CaseIterable {
+  package typealias RawValue = Int
+  case execute // = 0
+  case prepare // = 1
+  case finish // = 2
+  case UNRECOGNIZED(Int)
+
+  package init() {
+    self = .execute
+  }
+
+  package init?(rawValue: Int) {
+    switch rawValue {
+    case 0: self = .execute
+    case 1: self = .prepare
+    case 2: self = .finish
+    default: self = .UNRECOGNIZED(rawValue)
+    }
+  }
+
+  package var rawValue: Int {
+    switch self {
+    case .execute: return 0
+    case .prepare: return 1
+    case .finish: return 2
+    case .UNRECOGNIZED(let i): return i
+    }
+  }
+
+  // The compiler won't synthesize support with the UNRECOGNIZED case.
+  package static let allCases: [Kunlog_Storage_V1_SeriesMethod] = [
+    .execute,
+    .prepare,
+    .finish,
+  ]
+
+}
+
 /// A tablet, with the route and the definition that a fragment was planned for.
 package nonisolated struct Kunlog_Storage_V1_TabletReference: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
@@ -842,6 +880,13 @@ package nonisolated struct Kunlog_Storage_V1_SeriesRequest: @unchecked Sendable 
   package var sequence: UInt64 {
     get {_storage._sequence}
     set {_uniqueStorage()._sequence = newValue}
+  }
+
+  /// If set, this is a call of that method instead: `definition` is its serialized request, and the answer's `all_values` its
+  /// serialized response. Since feature level 20.
+  package var method: Kunlog_Storage_V1_SeriesMethod {
+    get {_storage._method}
+    set {_uniqueStorage()._method = newValue}
   }
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -2035,6 +2080,10 @@ nonisolated extension Kunlog_Storage_V1_WriteLocking: SwiftProtobuf._ProtoNamePr
   package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{2}\0WRITE_LOCKING_TABLET\0\u{1}WRITE_LOCKING_ROWS\0\u{1}WRITE_LOCKING_KEYED_ROWS\0")
 }
 
+nonisolated extension Kunlog_Storage_V1_SeriesMethod: SwiftProtobuf._ProtoNameProviding {
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{2}\0SERIES_METHOD_EXECUTE\0\u{1}SERIES_METHOD_PREPARE\0\u{1}SERIES_METHOD_FINISH\0")
+}
+
 nonisolated extension Kunlog_Storage_V1_TabletReference: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".TabletReference"
   package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}tablet_id\0\u{1}epoch\0\u{3}definition_index\0\u{3}is_former\0")
@@ -2774,7 +2823,7 @@ nonisolated extension Kunlog_Storage_V1_ReplicaPoint: SwiftProtobuf.Message, Swi
 
 nonisolated extension Kunlog_Storage_V1_SeriesRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SeriesRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}plan\0\u{1}definition\0\u{3}metadata_index\0\u{3}transaction_id\0\u{1}parameters\0\u{3}transaction_time_microseconds\0\u{3}statement_time_microseconds\0\u{3}read_at\0\u{1}clock\0\u{1}savepoints\0\u{3}further_parameters\0\u{1}prepare\0\u{1}slot\0\u{1}sequence\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}plan\0\u{1}definition\0\u{3}metadata_index\0\u{3}transaction_id\0\u{1}parameters\0\u{3}transaction_time_microseconds\0\u{3}statement_time_microseconds\0\u{3}read_at\0\u{1}clock\0\u{1}savepoints\0\u{3}further_parameters\0\u{1}prepare\0\u{1}slot\0\u{1}sequence\0\u{1}method\0")
 
   fileprivate class _StorageClass {
     var _plan: UInt32 = 0
@@ -2791,6 +2840,7 @@ nonisolated extension Kunlog_Storage_V1_SeriesRequest: SwiftProtobuf.Message, Sw
     var _prepare: Kunlog_Storage_V1_PrepareRequest? = nil
     var _slot: UInt32 = 0
     var _sequence: UInt64 = 0
+    var _method: Kunlog_Storage_V1_SeriesMethod = .execute
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -2815,6 +2865,7 @@ nonisolated extension Kunlog_Storage_V1_SeriesRequest: SwiftProtobuf.Message, Sw
       _prepare = source._prepare
       _slot = source._slot
       _sequence = source._sequence
+      _method = source._method
     }
   }
 
@@ -2847,6 +2898,7 @@ nonisolated extension Kunlog_Storage_V1_SeriesRequest: SwiftProtobuf.Message, Sw
         case 12: try { try decoder.decodeSingularMessageField(value: &_storage._prepare) }()
         case 13: try { try decoder.decodeSingularUInt32Field(value: &_storage._slot) }()
         case 14: try { try decoder.decodeSingularUInt64Field(value: &_storage._sequence) }()
+        case 15: try { try decoder.decodeSingularEnumField(value: &_storage._method) }()
         default: break
         }
       }
@@ -2901,6 +2953,9 @@ nonisolated extension Kunlog_Storage_V1_SeriesRequest: SwiftProtobuf.Message, Sw
       if _storage._sequence != 0 {
         try visitor.visitSingularUInt64Field(value: _storage._sequence, fieldNumber: 14)
       }
+      if _storage._method != .execute {
+        try visitor.visitSingularEnumField(value: _storage._method, fieldNumber: 15)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -2924,6 +2979,7 @@ nonisolated extension Kunlog_Storage_V1_SeriesRequest: SwiftProtobuf.Message, Sw
         if _storage._prepare != rhs_storage._prepare {return false}
         if _storage._slot != rhs_storage._slot {return false}
         if _storage._sequence != rhs_storage._sequence {return false}
+        if _storage._method != rhs_storage._method {return false}
         return true
       }
       if !storagesAreEqual {return false}

@@ -77,6 +77,9 @@ final class StorageService {
       },
       confirm: { () async throws(ReplicaError) in try await replica.readIndex() },
       areRowsLocked: { [self] in engine.hasLockedRows($0, besides: briefTransactions) })
+    prepared.mayNeedTablets = { [self] in
+      !writesAtWork.isEmpty || !reconciler.hasReached(0) || !feed.image.migrations.open.isEmpty
+    }
     streams = StreamSource(self)
     advisoryLocks = AdvisoryLockKeeper(self)
     epochs.onChange = { [self] in
@@ -190,6 +193,7 @@ final class StorageService {
     guard requestsAtWork < Self.maximumRequests else {
       throw RPCError(.resourceExhausted, "the shard is overloaded; retry later")
     }
+    prepared.hurry(if: !call.onlyWritesRows)
     if call.answersAtOnce() {
       ended(call)
       return then()

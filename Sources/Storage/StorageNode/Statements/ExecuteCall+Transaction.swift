@@ -26,6 +26,12 @@ extension ExecuteCall {
     }
   }
 
+  /// Whether it neither reads nor is likely to lock a whole tablet.
+  var onlyWritesRows: Bool {
+    !request.serializable
+      && fragments.allSatisfy { $0.isWrite && ($0.locking == .keyedRows || $0.locking == .rows && $0.kind != .change) }
+  }
+
   /// Whether a fragment was planned for a definition that its transaction has made.
   var namesOwnDefinition: Bool {
     fragments.contains { $0.tablets.contains { TableDefinition.isProvisional($0.definitionIndex) } }

@@ -27,6 +27,7 @@ final class SeriesCall {
   func receive(_ use: Kunlog_Storage_V1_SeriesRequest) {
     do throws(RPCError) {
       guard !isBusy else { throw RPCError(.failedPrecondition, "the previous request has not been answered") }
+      guard use.method == .execute else { return startPhase(use) }
       if !use.definition.isEmpty { try define(use) }
       guard var request = plans[use.plan] else { throw RPCError(.invalidArgument, "plan \(use.plan) is not defined") }
       guard use.furtherParameters.count == max(0, request.fragments.count - 1) else {
@@ -42,6 +43,31 @@ final class SeriesCall {
       }
     } catch {
       end(error)
+    }
+  }
+
+  private func startPhase(_ use: Kunlog_Storage_V1_SeriesRequest) {
+    isBusy = true
+    LoopActor.start { [self] in
+      var answer = Kunlog_Storage_V1_ExecuteResponse()
+      do {
+        if use.method == .prepare, let request = try? Kunlog_Storage_V1_PrepareRequest(serializedBytes: use.definition)
+        {
+          try service.check(request.clusterID, request.shardID)
+          answer.allValues = try await service.prepare(request).serializedBytes()
+        } else if use.method == .finish,
+          let request = try? Kunlog_Storage_V1_FinishRequest(serializedBytes: use.definition)
+        {
+          try service.check(request.clusterID, request.shardID)
+          answer.allValues = try await service.finish(request).serializedBytes()
+        } else {
+          throw RPCError(.invalidArgument, "the method is unknown, or its request is malformed")
+        }
+        (answer.isLast, isBusy) = (true, false)
+        try await writer.send(answer)
+      } catch {
+        end(error)
+      }
     }
   }
 

@@ -15,7 +15,8 @@ final class PreparedTransactions {
   /// log to abort.
   static var patienceMilliseconds: UInt64 { UInt64(RoundTrip.extend(600, trips: 4)) }
   private static let tickMilliseconds = 50
-  /// How long a shown commit waits for another entry to share a write with, and how long if open transactions promise one.
+  /// How long a shown commit that may be in somebody's way waits for another entry to share a write with, and how long if open
+  /// transactions promise one. Other shown commits wait for a tick.
   private static let lingerMilliseconds = (alone: 5, amongOthers: 25)
 
   private let machine: ShardStateMachine
@@ -33,6 +34,10 @@ final class PreparedTransactions {
   private var lastWaiter: CommitParticipant.Waiter = 0
   private var timer: LoopTimer?
   private var lingering: LoopTimer?
+  /// When the oldest commit was shown that is not on its way into the log, on the loop's clock.
+  private var shownAt: UInt64?
+  /// Whether work outside of open transactions may wait for a whole tablet.
+  var mayNeedTablets: @LoopActor () -> Bool = { false }
   /// Why the log has not taken the last decision.
   private var refusal = ReplicaError.overloaded
   private let logger = Logger(label: "storage")
@@ -48,6 +53,7 @@ final class PreparedTransactions {
     machine.onPrepared = { [weak self] in self?.prepared($0) }
     machine.onFinished = { [weak self] in self?.finished($0) }
     feed.observeTablets { [weak self] _ in self?.readDecisions() }
+    feed.observe { [weak self] in self?.hurry() }
   }
 
   func stop() { for each in [timer, lingering] { each?.cancel() } }
@@ -68,7 +74,7 @@ final class PreparedTransactions {
   func leadershipChanged(_ isLeader: Bool) {
     participant = CommitParticipant(
       patienceMilliseconds: Self.patienceMilliseconds, decisionIndex: machine.state.decisionIndex)
-    (since, stranded) = ([:], [])
+    (since, stranded, shownAt) = ([:], [], nil)
     timer?.cancel()
     timer = nil
     let waiting = waiters.values
@@ -101,6 +107,14 @@ final class PreparedTransactions {
     guard !participant.unlogged.isEmpty else { return }
     step(.logging)
     if !participant.unlogged.isEmpty { throw refusal }
+  }
+
+  /// Logs the shown commits soon: they keep their tablets locked in shared mode, and each read needs a fork.
+  func hurry(if isHindered: @autoclosure () -> Bool = true) {
+    guard let shownAt, lingering?.isActive != true, isHindered() else { return }
+    let linger = open.count > 0 ? Self.lingerMilliseconds.amongOthers : Self.lingerMilliseconds.alone
+    let left = linger - Int((Loop.now - shownAt) / 1_000_000)
+    lingering = LoopTimer(afterMilliseconds: max(0, left)) { [weak self] in self?.step(.logging) }
   }
 
   /// Waits until the log has all commits that statements can see, or this replica no longer leads.
@@ -221,7 +235,10 @@ final class PreparedTransactions {
 
   private func step(_ input: CommitParticipant.Input) {
     for effect in participant.step(input, now: Loop.now / 1_000_000) { run(effect) }
-    if participant.unlogged.isEmpty { lingering.take()?.cancel() }
+    if participant.unlogged.isEmpty {
+      lingering.take()?.cancel()
+      shownAt = nil
+    }
     guard timer == nil, !participant.isIdle else { return }
     timer = LoopTimer(afterMilliseconds: Self.tickMilliseconds, repeatMilliseconds: Self.tickMilliseconds) {
       [weak self] in self?.tick()
@@ -234,9 +251,8 @@ final class PreparedTransactions {
       guard let prepared = self[id] else { return }
       machine.clock.observe(Timestamp(metadataIndex: index))
       machine.engine.show(prepared.transaction, prepared.committed(by: index), preparedAt: prepared.index)
-      guard lingering?.isActive != true else { return }
-      let linger = open.count > 0 ? Self.lingerMilliseconds.amongOthers : Self.lingerMilliseconds.alone
-      lingering = LoopTimer(afterMilliseconds: linger) { [weak self] in self?.step(.logging) }
+      shownAt = shownAt ?? Loop.now
+      if open.count > 0 || mayNeedTablets() { hurry() }
     case .finish(let id, let outcome, let index): finish(id, outcome, index)
     case .ready(let waiter), .held(let waiter, _), .reached(let waiter, _):
       waiters.removeValue(forKey: waiter)?.resume(returning: effect)
