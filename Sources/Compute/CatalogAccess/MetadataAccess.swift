@@ -62,6 +62,9 @@ package protocol MetadataAccess: AnyObject {
     _ id: GlobalTransactionID, _ outcome: TransactionOutcome, participants: [ShardID], epoch: UInt64
   ) async throws(MetadataError) -> (outcome: TransactionOutcome, index: UInt64)?
 
+  /// The open decisions, which `image` lacks. nil if the log does not answer.
+  func allTransactions() async -> TransactionTable?
+
   /// Tells the log which decisions it can forget.
   func appendTransactions(_ commands: [Command]) async throws(MetadataError)
 }

@@ -134,6 +134,10 @@ package final class MetadataClientAccess: MetadataAccess {
     try await client.decide(id, outcome, participants: participants, loopEpoch: epoch)
   }
 
+  package func allTransactions() async -> TransactionTable? {
+    try? await client.allTransactions()
+  }
+
   package func appendTransactions(_ commands: [Command]) async throws(MetadataError) {
     _ = try await client.append(commands)
   }

@@ -121,6 +121,7 @@ package final class ComputeNode {
       endpoints: configuration.metadataEndpoints, tls: configuration.nodeTLS,
       principal: configuration.name, clusterID: configuration.clusterID)
     following.endpointsFile = configuration.metadataEndpointsFile
+    following.summaryReader = .coordinator
     metadata = MetadataClient(following)
     let metadata = self.metadata
     storage = StorageClient(clusterID: configuration.clusterID, tls: configuration.nodeTLS) { metadata.image }

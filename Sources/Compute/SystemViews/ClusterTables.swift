@@ -53,7 +53,9 @@ struct ClusterTables {
   /// Rows of `kunlog.transactions`, values in the order of its columns.
   private func transactionRows() async -> [[StoredValue]] {
     var shards = await session.services.shards.transactions(onlyBlocking: false)
-    var decided = session.image.transactions.open
+    let logged = await session.services.metadata.allTransactions()
+    if logged == nil { session.report(.warning(.warning, "no meta node answers, so decisions are not shown")) }
+    var decided = logged?.open ?? [:]
     if !session.image.showsActivity(of: nil, to: session.roleID) {
       let seen = await session.host.activity.allSessions(for: session).filter { session.sees($0.user) }
       for id in shards.keys { shards[id]?.transactions.removeAll { seen.session(of: $0.name) == nil } }

@@ -156,7 +156,7 @@ final class RecordFeed {
 
   private func take(_ message: MetadataSubscription.Message) async throws(MetadataError) {
     switch message {
-    case .bookmark, .heartbeat: return
+    case .bookmark, .heartbeat, .summary: return
     case .record(let record):
       guard record.index > image.index else { return }
       guard record.continues(image) else {

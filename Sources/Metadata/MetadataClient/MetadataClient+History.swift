@@ -36,6 +36,16 @@ extension MetadataClient {
     }
   }
 
+  /// A table with all open decisions, also those that summaries have left out.
+  package func allTransactions() async throws(MetadataError) -> TransactionTable {
+    guard image.featureLevel >= FeatureLevel.scaling else { return image.transactions }
+    var request = Kunlog_Metadata_V1_ImageAtRequest()
+    (request.clusterID, request.onlyTransactions) = (.init(configuration.clusterID?.rawValue ?? []), true)
+    return try await askEach(forMilliseconds: 0) { (endpoint) async throws(MetadataError) in
+      try await image(request, at: endpoint, RoundTrip.extend(1000))
+    }.transactions
+  }
+
   /// The head of the log with this many records; nil: with all committed ones.
   package func head(count: UInt64? = nil, timeoutMilliseconds: Int = 5_000) async throws(MetadataError) -> LogHead {
     let request = Kunlog_Metadata_V1_HeadRequest.with {
@@ -94,9 +104,9 @@ extension MetadataClient {
 
   /// Asks the meta nodes one after the other until one has the answer.
   func askEach<Value>(
-    _ ask: @LoopActor (MetadataEndpoint) async throws(MetadataError) -> Value
+    forMilliseconds patience: Int = 5_000, _ ask: @LoopActor (MetadataEndpoint) async throws(MetadataError) -> Value
   ) async throws(MetadataError) -> Value {
-    let deadline = Deadline(milliseconds: 5_000)
+    let deadline = Deadline(milliseconds: patience)
     while true {
       let first = followed ?? channels.anyone
       var failure = MetadataError.unavailable("no meta node was asked")

@@ -1,6 +1,7 @@
 import EventLoop
 import Logging
 import Metadata
+import MetadataWire
 import RPC
 
 /// A process's view of the metadata log: an image kept up to date by a subscription, and appends that find the leader.
@@ -12,10 +13,12 @@ import RPC
 package final class MetadataClient {
   /// A change of the image.
   package struct Change: Sendable {
-    /// nil if the image has jumped over compacted records.
+    /// nil if the image has jumped over compacted records, or has applied a summary.
     package var record: Record?
     package var before: Image
     package var after: Image
+    /// Set if it has replaced records. Only observers `withOutcomes` get such changes.
+    package var summary: OutcomeSummary?
 
     /// The record's events; for a jump, events that lead from the old image to the new one. Those are computed on
     /// demand: for a large catalog they are larger than the catalog.
@@ -36,6 +39,8 @@ package final class MetadataClient {
     /// The file that keeps the known meta nodes, so that a later start finds the group even if none of the configured
     /// ones belongs to it any more; nil: none.
     package var endpointsFile: String?
+    /// Set if the image need not have the decisions of others.
+    package var summaryReader: OutcomeSummary.Reader?
     package init(
       endpoints: [MetadataEndpoint], tls: TLSConfiguration? = nil, principal: String, clusterID: ClusterID? = nil
     ) {
@@ -170,6 +175,7 @@ package final class MetadataClient {
     request.afterIndex = image.index
     request.allowsImage = true
     request.wantsImage = !isReady || needsImage
+    request.summaryReader = configuration.summaryReader
     return request
   }
 
@@ -177,7 +183,7 @@ package final class MetadataClient {
     lastHeard = Loop.now
     switch message {
     case .heartbeat, .bookmark: if follower == nil || follower?.leaderID != nil { lastNews = lastHeard }
-    case .record, .image: lastNews = lastHeard
+    case .record, .summary, .image: lastNews = lastHeard
     }
     switch message {
     case .heartbeat: break
@@ -196,6 +202,15 @@ package final class MetadataClient {
         throw .outdated(FeatureLevel.outdatedText(new.featureLevel))
       }
       move(to: new, by: record)
+    case .summary(let summary):
+      guard summary.continues(image) else {
+        needsImage = true
+        throw .malformed("a summary up to \(summary.index) that does not continue record \(image.index)")
+      }
+      let change = Change(record: nil, before: image, after: summary.applied(to: image), summary: summary)
+      image = change.after
+      for observer in observers where observer.withOutcomes { observer.body(change) }
+      waiters.reached(image.index)
     case .image(let new):
       guard new.index >= image.index,
         configuration.clusterID == nil || new.clusterID == nil

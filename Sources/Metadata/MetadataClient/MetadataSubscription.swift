@@ -11,6 +11,8 @@ package final class MetadataSubscription {
   /// A message of the stream.
   package enum Message: Sendable {
     case record(Record)
+    /// Only if the request has a `summaryReader`.
+    case summary(OutcomeSummary)
     /// The state to start with, because its records have been compacted or were not requested.
     case image(Image)
     /// All records up to the index have been sent or filtered out.
@@ -46,6 +48,7 @@ package final class MetadataSubscription {
     package var endsAtPresent = false
     /// For audits: see service.proto.
     package var readsArchive = false
+    package var summaryReader: OutcomeSummary.Reader?
     package init() {}
 
     var wire: Kunlog_Metadata_V1_SubscribeRequest {
@@ -57,6 +60,8 @@ package final class MetadataSubscription {
         $0.families = families.map(\.rawValue)
         $0.endAtPresent = endsAtPresent
         $0.readArchive = readsArchive
+        $0.allowSummaries = summaryReader != nil
+        $0.summaryShard = summaryReader?.shard?.rawValue ?? 0
         $0.shards = shards.map(\.rawValue)
         $0.tables = tables.map(\.rawValue)
         $0.includePartitions = includesPartitions
@@ -126,6 +131,7 @@ package final class MetadataSubscription {
     if response.hasFollower { follower = MetadataFollower(response.follower, at: Loop.now) }
     switch response.kind {
     case .record(let sealed): return .record(try sealed.opened())
+    case .summary(let bytes): return .summary(try OutcomeSummary(decoding: [UInt8](bytes)))
     case .bookmark(let index): return .bookmark(index)
     case .image(let part):
       // Decode in place: a copy of the decoder would copy what each part changes.

@@ -12,6 +12,7 @@ package struct MetadataState: Sendable {
   package private(set) var image = Image()
   /// The latest of these records.
   package private(set) var recent: RecentRecords
+  private(set) var outcomes = OutcomeRuns(after: 0)
   private var names = NameHistory(after: 0)
   /// Set only while this replica leads.
   var leadership: Leadership?
@@ -72,12 +73,18 @@ package struct MetadataState: Sendable {
       throw .entry(index: record.index, .unknownEvent)
     }
     let element = RecentRecords.Element(record: record, body: body, before: image)
+    outcomes.add(record, before: image)
     names.add(record, before: image)
     image.apply(isSkipping ? withoutUnknownEvents(record) : record)
     if mutants.contains(.forgetsRequests) { image.requests = RequestTable() }
     recent.append(element)
     if !record.isOnlyOutcomes { urgentIndex = record.index }
     guard image.featureLevel <= understands || isSkipping else { throw .featureLevel(image.featureLevel) }
+  }
+
+  /// What replaces the records after a position; nil if the next record must be sent as it is.
+  package func summary(after position: UInt64, for reader: OutcomeSummary.Reader) -> OutcomeSummary? {
+    outcomes.summary(after: position, for: reader, image, recent)
   }
 
   /// Only for the mutant `skipsUnknownEvents`.
@@ -94,6 +101,7 @@ package struct MetadataState: Sendable {
     }
     self.image = image
     names = NameHistory(after: image.index)
+    outcomes = OutcomeRuns(after: image.index)
     leadership = nil
     recent.removeAll()
   }

@@ -1,10 +1,11 @@
 import Metadata
+import MetadataWire
 
 /// A subscriber's position in the log, which determines what it gets next. It holds at most one batch read for the
 /// subscriber; the rest stays in the log.
 ///
 /// Invariant: all records up to `position` have been handed out or filtered, each once, in order, or are included in an
-/// image that was handed out.
+/// image or a summary that was handed out.
 package struct SubscriptionCursor: Sendable {
   /// The start and the filters of a subscription.
   package struct Request: Sendable {
@@ -20,6 +21,8 @@ package struct SubscriptionCursor: Sendable {
     /// subscription starts with the oldest available record.
     package var readsArchive = false
     package var filter = SubscriptionFilter()
+    /// Set if summaries may replace records. Not with a filter or `endsAtPresent`.
+    package var summaryReader: OutcomeSummary.Reader?
     package init() {}
   }
 
@@ -27,6 +30,8 @@ package struct SubscriptionCursor: Sendable {
   package enum Step: Sendable {
     /// Send these, then ask again. May be empty if all records were filtered.
     case records([RecentRecords.Element])
+    /// Send the summary, then ask again.
+    case summary(OutcomeSummary)
     /// Send the image, then ask again.
     case image(Image)
     /// Send the index: everything up to it has been delivered.
@@ -79,8 +84,13 @@ package struct SubscriptionCursor: Sendable {
     if let compactedTo { return jump(state, compactedTo) }
     if nextPending < pending.count { return handOutPending(min(credit, Self.batchRecords)) }
     if position < state.image.index {
+      if let reader = request.summaryReader, let summary = state.summary(after: position, for: reader) {
+        position = summary.index
+        return .summary(summary)
+      }
       if let recent = state.recent.records(after: position, count: min(credit, Self.batchRecords)) {
-        return handOut(recent, state.mutants)
+        let last = request.summaryReader == nil ? .max : state.outcomes.nextStart(after: position)
+        return handOut(recent.prefix { $0.index <= last }, state.mutants)
       }
       // Before reading the log, so that it is sent even if the filter excludes the whole log.
       if isBookmarkDue { return bookmark(state.mutants) }
@@ -122,9 +132,10 @@ package struct SubscriptionCursor: Sendable {
   }
 
   /// The subscriber's position, if it gets the same as all others with its filter there: nothing was read for it alone,
-  /// and it has no fixed end. nil: see `next`.
+  /// and it has neither a fixed end nor summaries. nil: see `next`.
   package var sharedPosition: UInt64? {
-    isStarted && end == nil && compactedTo == nil && nextPending == pending.count ? position : nil
+    isStarted && end == nil && request.summaryReader == nil && compactedTo == nil && nextPending == pending.count
+      ? position : nil
   }
 
   /// The subscriber got a run that starts at its `sharedPosition`.

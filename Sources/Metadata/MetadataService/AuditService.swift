@@ -38,7 +38,12 @@ final class AuditService {
     registerStatus(at: server)
     server.handleStream(AuditMethods.imageAt) { [self] request, writer, context in
       try service.check(request.clusterID)
-      let image = try await past.image(at: try moment(request))
+      var image = Image()
+      if request.onlyTransactions {
+        image.transactions.open = service.machine.image.transactions.open
+      } else {
+        image = try await past.image(at: try moment(request))
+      }
       var encoder = ImageEncoder(context.masksPasswords ? image.masked : image)
       while let part = try encoder.next() {
         try await writer.send(.with { $0.part = .init(part) })

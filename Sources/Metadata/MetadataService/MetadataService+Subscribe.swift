@@ -1,6 +1,7 @@
 import EventLoop
 import Metadata
 import MetadataLog
+import MetadataWire
 import ProtocolMetadata
 import RPC
 
@@ -83,5 +84,7 @@ extension SubscriptionCursor.Request {
         familyNames: wire.families, shards: wire.shards.map(ShardID.init), tables: wire.tables.map(ObjectID.init),
         tablets: wire.tablets.map(TabletID.init), includesPartitions: wire.includePartitions)
     } catch { throw RPCError(.invalidArgument, error.description) }
+    guard wire.allowSummaries, filter.isEmpty, !endsAtPresent else { return }
+    summaryReader = wire.summaryShard == 0 ? .coordinator : .replica(of: ShardID(rawValue: wire.summaryShard))
   }
 }

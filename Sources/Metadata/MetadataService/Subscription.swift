@@ -104,6 +104,10 @@ final class Subscription {
       service.statistics.sentRecords &+= UInt64(elements.count)
       try send(group.sealed.messages(elements))
       return true
+    case .summary(let summary):
+      let bytes = try summary.encoded()
+      try send(.init(.with { $0.summary = .init(bytes) }))
+      return true
     case .image(let image): work { [self] in try await send(image) }
     case .bookmark(let index):
       try checkLeader()

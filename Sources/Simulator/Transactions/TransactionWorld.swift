@@ -1,5 +1,7 @@
 import Coordination
 import Metadata
+import MetadataLog
+import MetadataWire
 
 /// Transactions over several shards, next to the simulated metadata group: compute nodes that run them, shards that
 /// store the data, and managers. The real state machines of `Coordination` drive the commits, and the real log of the
@@ -225,8 +227,23 @@ final class TransactionWorld {
     for _ in 0..<3 {
       let node = world.nodes[chance.below(World.nodeSlots)]
       guard node.isRunning, node.busyUntil <= world.now, world.isReachable(node.slot, process.end) else { continue }
-      if node.state.image.index > process.image.index { process.image = node.state.image }
+      if node.state.image.index > process.image.index { process.image = image(for: process, from: node.state) }
     }
+  }
+
+  /// Replicas and compute nodes take summaries, so their images lack the decisions of others.
+  private func image(for process: SimulatedProcess, from state: MetadataState) -> Image {
+    let shard = shards.first { $0.end == process.end }?.id
+    guard process.end != Self.managerEnd,
+      let summary = state.summary(after: process.image.index, for: shard.map { .replica(of: $0) } ?? .coordinator),
+      summary.index == state.image.index, summary.continues(process.image)
+    else { return state.image }
+    let image = summary.applied(to: process.image)
+    for (id, decision) in state.image.transactions.open
+    where decision.participants.contains(where: { $0 == shard }) && image.transactions.open[id] != decision {
+      world.violated("11 subscriber", "the summary up to \(summary.index) hides a decision from a participant")
+    }
+    return image
   }
 
   /// Repeats a request to the metadata group until it is answered or the time is up.

@@ -110,6 +110,7 @@ extension World {
       if !elements.isEmpty { subscribers[number].lastSent = now }
       checkCursor(number, cursor)
       return true
+    case .summary: preconditionFailure("these subscribers ask for records")
     case .image(let image):
       deliveredImage(number, image, node)
       subscribers[number].lastSent = now

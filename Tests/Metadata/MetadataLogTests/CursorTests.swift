@@ -1,5 +1,6 @@
 import Metadata
 import MetadataLog
+import MetadataWire
 import Testing
 
 @Suite struct CursorTests {
@@ -13,6 +14,7 @@ import Testing
       switch cursor.next(fixture.leader, credit: credit, isBookmarkDue: false) {
       case .records(let elements):
         if !elements.isEmpty { steps.append(elements.map { "\($0.record.index)" }.joined(separator: " ")) }
+      case .summary(let summary): steps.append("summary \(summary.index)")
       case .image(let image): steps.append("image \(image.index)")
       case .bookmark(let index): steps.append("bookmark \(index)")
       case .readLog(let index):
@@ -30,6 +32,33 @@ import Testing
       }
     }
     return steps
+  }
+
+  @Test func `Summaries replace outcomes, and list only the decisions that a shard needs`() throws {
+    var fixture = try LogFixture()
+    let (first, shard) = (fixture.leader.image, ShardID(rawValue: 1))
+    let ids = (1...3).map { GlobalTransactionID(coordinator: NodeID(rawValue: 1), incarnation: 1, sequence: $0) }
+    for id in ids { try fixture.append(.transaction(.decide(id, .abort, participants: [shard]))) }
+    try fixture.append(.transaction(.resolve(ids[1])), .transaction(.settle(before: ids[1])))
+    try fixture.append(note("between"))
+    try fixture.append(.transaction(.resolve(ids[0])))
+    try fixture.commit()
+    #expect(
+      try steps(request { $0.summaryReader = .coordinator }, fixture) == [
+        "2", "summary 10", "12", "summary 14", "wait",
+      ])
+
+    for (reader, before, after) in [(shard, [ids[0], ids[2]], [ids[2]]), (ShardID(rawValue: 2), [ids[0]], [])] {
+      let sent = try #require(fixture.leader.summary(after: 2, for: .replica(of: reader)))
+      let summary = try OutcomeSummary(decoding: sent.encoded())
+      #expect(summary.continues(first))
+      #expect(summary.attachedRecords.map(\.body) == fixture.log[1...4].map(\.body))
+      var image = summary.applied(to: first)
+      #expect(image.transactions.open.keys.sorted() == before)
+      image = try #require(fixture.leader.summary(after: 12, for: .replica(of: reader))).applied(to: image)
+      #expect(image.transactions.open.keys.sorted() == after)
+      #expect(image.hash == fixture.leader.image.hash && image.tree == fixture.leader.image.tree)
+    }
   }
 
   /// Records 2, 4, … 20, of which all but the first are notes.

@@ -209,7 +209,7 @@ import Testing
           try #require(record.continues(image))
           image.apply(record)
         case .bookmark, .heartbeat: break
-        case .image, nil:
+        case .image, .summary, nil:
           Issue.record("the stream ended or jumped")
           return
         }

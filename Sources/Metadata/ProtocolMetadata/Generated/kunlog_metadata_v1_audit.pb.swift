@@ -77,6 +77,9 @@ package nonisolated struct Kunlog_Metadata_V1_ImageAtRequest: Sendable {
     set {moment = .timeMicroseconds(newValue)}
   }
 
+  /// Instead of a moment: an image with nothing but the decisions that are open now. Since feature level 20.
+  package var onlyTransactions: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum OneOf_Moment: Equatable, Sendable {
@@ -917,7 +920,7 @@ nonisolated extension Kunlog_Metadata_V1_ChroniclePart: SwiftProtobuf.Message, S
 
 nonisolated extension Kunlog_Metadata_V1_ImageAtRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ImageAtRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{1}index\0\u{3}time_microseconds\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{1}index\0\u{3}time_microseconds\0\u{3}only_transactions\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -942,6 +945,7 @@ nonisolated extension Kunlog_Metadata_V1_ImageAtRequest: SwiftProtobuf.Message, 
           self.moment = .timeMicroseconds(v)
         }
       }()
+      case 4: try { try decoder.decodeSingularBoolField(value: &self.onlyTransactions) }()
       default: break
       }
     }
@@ -966,12 +970,16 @@ nonisolated extension Kunlog_Metadata_V1_ImageAtRequest: SwiftProtobuf.Message, 
     }()
     case nil: break
     }
+    if self.onlyTransactions != false {
+      try visitor.visitSingularBoolField(value: self.onlyTransactions, fieldNumber: 4)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Metadata_V1_ImageAtRequest, rhs: Kunlog_Metadata_V1_ImageAtRequest) -> Bool {
     if lhs.clusterID != rhs.clusterID {return false}
     if lhs.moment != rhs.moment {return false}
+    if lhs.onlyTransactions != rhs.onlyTransactions {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -285,6 +285,13 @@ package nonisolated struct Kunlog_Metadata_V1_SubscribeRequest: Sendable {
   /// long (the leader: of no quorum). 0: any. Values below 200 are taken as 200: leaders are heard of every 50 ms.
   package var maximumStalenessMilliseconds: UInt32 = 0
 
+  /// For Kunlog's own nodes, which read `SealedSubscribeResponse`: records with only outcomes of transactions may be replaced by an
+  /// `OutcomeSummary`. Ignored with a filter, with `end_at_present`, and below feature level 20.
+  package var allowSummaries: Bool = false
+
+  /// The shard whose decisions the summaries list; 0: none.
+  package var summaryShard: UInt32 = 0
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum FutureIndex: SwiftProtobuf.Enum, Swift.CaseIterable {
@@ -472,6 +479,15 @@ package nonisolated struct Kunlog_Metadata_V1_SealedSubscribeResponse: Sendable 
     set {kind = .bookmark(newValue)}
   }
 
+  /// A serialized `OutcomeSummary`.
+  package var summary: Data {
+    get {
+      if case .summary(let v)? = kind {return v}
+      return Data()
+    }
+    set {kind = .summary(newValue)}
+  }
+
   package var follower: Kunlog_Metadata_V1_FollowerState {
     get {_follower ?? Kunlog_Metadata_V1_FollowerState()}
     set {_follower = newValue}
@@ -487,12 +503,52 @@ package nonisolated struct Kunlog_Metadata_V1_SealedSubscribeResponse: Sendable 
     case record(Kunlog_Metadata_V1_SealedRecord)
     case image(Data)
     case bookmark(UInt64)
+    /// A serialized `OutcomeSummary`.
+    case summary(Data)
 
   }
 
   package init() {}
 
   fileprivate var _follower: Kunlog_Metadata_V1_FollowerState? = nil
+}
+
+/// Replaces consecutive records that hold only outcomes of transactions.
+package nonisolated struct Kunlog_Metadata_V1_OutcomeSummary: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// The record before the first of them.
+  package var previousIndex: UInt64 = 0
+
+  package var previousHash: Data = Data()
+
+  /// The last of them, and the tree after it.
+  package var index: UInt64 = 0
+
+  package var hash: Data = Data()
+
+  package var tree: Kunlog_Metadata_V1_ImageTree {
+    get {_tree ?? Kunlog_Metadata_V1_ImageTree()}
+    set {_tree = newValue}
+  }
+  /// Returns true if `tree` has been explicitly set.
+  package var hasTree: Bool {self._tree != nil}
+  /// Clears the value of `tree`. Subsequent reads from it will return its default value.
+  package mutating func clearTree() {self._tree = nil}
+
+  /// All coordinators, and the open decisions that the subscriber needs.
+  package var transactions: [Kunlog_Metadata_V1_ImageTransactions] = []
+
+  /// All replaced records or none. Each has its index, its term and its body's length (8 bytes each, little-endian), then its body.
+  package var records: Data = Data()
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _tree: Kunlog_Metadata_V1_ImageTree? = nil
 }
 
 package nonisolated struct Kunlog_Metadata_V1_StatusRequest: Sendable {
@@ -1134,7 +1190,7 @@ nonisolated extension Kunlog_Metadata_V1_ReadIndexResponse: SwiftProtobuf.Messag
 
 nonisolated extension Kunlog_Metadata_V1_SubscribeRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SubscribeRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}after_index\0\u{3}allow_image\0\u{3}want_image\0\u{1}families\0\u{1}shards\0\u{3}end_at_present\0\u{3}read_archive\0\u{1}tables\0\u{3}include_partitions\0\u{1}tablets\0\u{3}future_index\0\u{3}maximum_staleness_milliseconds\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}after_index\0\u{3}allow_image\0\u{3}want_image\0\u{1}families\0\u{1}shards\0\u{3}end_at_present\0\u{3}read_archive\0\u{1}tables\0\u{3}include_partitions\0\u{1}tablets\0\u{3}future_index\0\u{3}maximum_staleness_milliseconds\0\u{3}allow_summaries\0\u{3}summary_shard\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1155,6 +1211,8 @@ nonisolated extension Kunlog_Metadata_V1_SubscribeRequest: SwiftProtobuf.Message
       case 11: try { try decoder.decodeRepeatedUInt64Field(value: &self.tablets) }()
       case 12: try { try decoder.decodeSingularEnumField(value: &self.futureIndex) }()
       case 13: try { try decoder.decodeSingularUInt32Field(value: &self.maximumStalenessMilliseconds) }()
+      case 14: try { try decoder.decodeSingularBoolField(value: &self.allowSummaries) }()
+      case 15: try { try decoder.decodeSingularUInt32Field(value: &self.summaryShard) }()
       default: break
       }
     }
@@ -1200,6 +1258,12 @@ nonisolated extension Kunlog_Metadata_V1_SubscribeRequest: SwiftProtobuf.Message
     if self.maximumStalenessMilliseconds != 0 {
       try visitor.visitSingularUInt32Field(value: self.maximumStalenessMilliseconds, fieldNumber: 13)
     }
+    if self.allowSummaries != false {
+      try visitor.visitSingularBoolField(value: self.allowSummaries, fieldNumber: 14)
+    }
+    if self.summaryShard != 0 {
+      try visitor.visitSingularUInt32Field(value: self.summaryShard, fieldNumber: 15)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1217,6 +1281,8 @@ nonisolated extension Kunlog_Metadata_V1_SubscribeRequest: SwiftProtobuf.Message
     if lhs.tablets != rhs.tablets {return false}
     if lhs.futureIndex != rhs.futureIndex {return false}
     if lhs.maximumStalenessMilliseconds != rhs.maximumStalenessMilliseconds {return false}
+    if lhs.allowSummaries != rhs.allowSummaries {return false}
+    if lhs.summaryShard != rhs.summaryShard {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -1409,7 +1475,7 @@ nonisolated extension Kunlog_Metadata_V1_FollowerState: SwiftProtobuf.Message, S
 
 nonisolated extension Kunlog_Metadata_V1_SealedSubscribeResponse: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SealedSubscribeResponse"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}record\0\u{1}image\0\u{1}bookmark\0\u{1}follower\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}record\0\u{1}image\0\u{1}bookmark\0\u{1}follower\0\u{1}summary\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1447,6 +1513,14 @@ nonisolated extension Kunlog_Metadata_V1_SealedSubscribeResponse: SwiftProtobuf.
         }
       }()
       case 4: try { try decoder.decodeSingularMessageField(value: &self._follower) }()
+      case 5: try {
+        var v: Data?
+        try decoder.decodeSingularBytesField(value: &v)
+        if let v = v {
+          if self.kind != nil {try decoder.handleConflictingOneOf()}
+          self.kind = .summary(v)
+        }
+      }()
       default: break
       }
     }
@@ -1470,10 +1544,13 @@ nonisolated extension Kunlog_Metadata_V1_SealedSubscribeResponse: SwiftProtobuf.
       guard case .bookmark(let v)? = self.kind else { preconditionFailure() }
       try visitor.visitSingularUInt64Field(value: v, fieldNumber: 3)
     }()
-    case nil: break
+    default: break
     }
     try { if let v = self._follower {
       try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
+    } }()
+    try { if case .summary(let v)? = self.kind {
+      try visitor.visitSingularBytesField(value: v, fieldNumber: 5)
     } }()
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -1481,6 +1558,70 @@ nonisolated extension Kunlog_Metadata_V1_SealedSubscribeResponse: SwiftProtobuf.
   package static func ==(lhs: Kunlog_Metadata_V1_SealedSubscribeResponse, rhs: Kunlog_Metadata_V1_SealedSubscribeResponse) -> Bool {
     if lhs.kind != rhs.kind {return false}
     if lhs._follower != rhs._follower {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Metadata_V1_OutcomeSummary: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".OutcomeSummary"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}previous_index\0\u{3}previous_hash\0\u{1}index\0\u{1}hash\0\u{1}tree\0\u{1}transactions\0\u{1}records\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.previousIndex) }()
+      case 2: try { try decoder.decodeSingularBytesField(value: &self.previousHash) }()
+      case 3: try { try decoder.decodeSingularUInt64Field(value: &self.index) }()
+      case 4: try { try decoder.decodeSingularBytesField(value: &self.hash) }()
+      case 5: try { try decoder.decodeSingularMessageField(value: &self._tree) }()
+      case 6: try { try decoder.decodeRepeatedMessageField(value: &self.transactions) }()
+      case 7: try { try decoder.decodeSingularBytesField(value: &self.records) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if self.previousIndex != 0 {
+      try visitor.visitSingularUInt64Field(value: self.previousIndex, fieldNumber: 1)
+    }
+    if !self.previousHash.isEmpty {
+      try visitor.visitSingularBytesField(value: self.previousHash, fieldNumber: 2)
+    }
+    if self.index != 0 {
+      try visitor.visitSingularUInt64Field(value: self.index, fieldNumber: 3)
+    }
+    if !self.hash.isEmpty {
+      try visitor.visitSingularBytesField(value: self.hash, fieldNumber: 4)
+    }
+    try { if let v = self._tree {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
+    } }()
+    if !self.transactions.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.transactions, fieldNumber: 6)
+    }
+    if !self.records.isEmpty {
+      try visitor.visitSingularBytesField(value: self.records, fieldNumber: 7)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Metadata_V1_OutcomeSummary, rhs: Kunlog_Metadata_V1_OutcomeSummary) -> Bool {
+    if lhs.previousIndex != rhs.previousIndex {return false}
+    if lhs.previousHash != rhs.previousHash {return false}
+    if lhs.index != rhs.index {return false}
+    if lhs.hash != rhs.hash {return false}
+    if lhs._tree != rhs._tree {return false}
+    if lhs.transactions != rhs.transactions {return false}
+    if lhs.records != rhs.records {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -19,7 +19,7 @@ package final class MetadataCopy {
   private let worker = WorkerThread(name: "metadata")
   private let logger = Logger(label: "storage")
   /// nil: the image has jumped, so the file must be written anew.
-  private var pending: [Record]?
+  private var pending: [MetadataCopyFile.Step]?
   private var isStarted = false
   private var isWriting = false
   private var hasFailed = false
@@ -41,8 +41,9 @@ package final class MetadataCopy {
   }
 
   private func changed(_ change: MetadataClient.Change) {
-    if let record = change.record { pending?.append(record) } else { pending = nil }
-    guard change.record?.isOnlyOutcomes == true || hasFailed else { return write() }
+    let step: MetadataCopyFile.Step? = change.record.map { .record($0) } ?? change.summary.map { .summary($0) }
+    if let step { pending?.append(step) } else { pending = nil }
+    guard change.summary != nil || change.record?.isOnlyOutcomes == true || hasFailed else { return write() }
     guard timer?.isActive != true else { return }
     timer = LoopTimer(afterMilliseconds: hasFailed ? Self.syncMilliseconds : Self.outcomeMilliseconds) { [weak self] in
       self?.write()
@@ -64,11 +65,11 @@ package final class MetadataCopy {
 
   private func write() {
     guard isStarted, !isWriting, client.image.index > 0, pending?.isEmpty != true else { return }
-    let (records, image) = (exchange(&pending, with: []), client.image)
+    let (steps, image) = (exchange(&pending, with: []), client.image)
     isWriting = true
     LoopActor.start { [self] in
       do {
-        try await worker.run { [file] in try file.add(records, leadingTo: image) }
+        try await worker.run { [file] in try file.add(steps, leadingTo: image) }
         hasFailed = false
       } catch {
         if !hasFailed { logger.warning("cannot keep a copy of the metadata: \(error)") }

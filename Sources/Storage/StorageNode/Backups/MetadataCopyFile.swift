@@ -5,14 +5,19 @@ import MetadataWire
 import ProtocolStorage
 import SegmentedLog
 
-/// The file of a `MetadataCopy`: an image, then records. Each frame has its CRC-32C (4 bytes), its length (4), the metadata index that it
+/// The file of a `MetadataCopy`: an image, then records and summaries. Each frame has its CRC-32C (4 bytes), its length (4), the metadata index that it
 /// leads to (8), and a `MetadataPart`. The first frame that is not whole ends the file. Blocks.
 ///
 /// Unchecked: one worker thread uses it.
 final class MetadataCopyFile: @unchecked Sendable {
+  enum Step: Sendable {
+    case record(Record)
+    case summary(OutcomeSummary)
+  }
+
   private static let headBytes = 16
   /// The file is written anew when its records exceed this, and the image.
-  private static let recordBytes = 4 << 20
+  private static let recordBytes = 8 << 20
 
   private let path: String
   /// Of the file that this process has written; 0: it has written none.
@@ -22,14 +27,14 @@ final class MetadataCopyFile: @unchecked Sendable {
 
   init(path: String) { self.path = path }
 
-  /// - Parameter records: those since the last call; nil: unknown.
-  func add(_ records: [Record]?, leadingTo image: Image) throws {
+  /// - Parameter steps: those since the last call; nil: unknown.
+  func add(_ steps: [Step]?, leadingTo image: Image) throws {
     // A meta node that lags must not make the copy older.
     guard image.index >= lastIndex else { return imageBytes = 0 }
-    if let records, imageBytes > 0, sizeBytes - imageBytes < max(imageBytes, Self.recordBytes) {
-      let frame = try Self.frame(.with { $0.records = try records.map(Self.entry) }, image.index)
-      try FileSystem.writeSteadily(path, frame, at: sizeBytes)
-      sizeBytes += frame.count
+    if let steps, imageBytes > 0, sizeBytes - imageBytes < max(imageBytes, Self.recordBytes) {
+      let bytes = try steps.flatMap(Self.frame(of:))
+      try FileSystem.writeSteadily(path, bytes, at: sizeBytes)
+      sizeBytes += bytes.count
     } else {
       var (encoder, bytes) = (ImageEncoder(image), [UInt8]())
       while let part = try encoder.next() { bytes += try Self.frame(.with { $0.image = Data(part) }, image.index) }
@@ -58,6 +63,13 @@ final class MetadataCopyFile: @unchecked Sendable {
       rest = rest.dropFirst(length)
     }
     return frames
+  }
+
+  private static func frame(of step: Step) throws -> [UInt8] {
+    switch step {
+    case .record(let record): try frame(.with { $0.records = [try entry(record)] }, record.index)
+    case .summary(let summary): try frame(.with { $0.summary = Data(try summary.encoded()) }, summary.index)
+    }
   }
 
   private static func frame(_ part: Kunlog_Storage_V1_MetadataPart, _ index: UInt64) throws -> [UInt8] {

@@ -4,6 +4,7 @@ import MetadataClient
 extension MetadataClient.Change {
   /// The tablets, on any shard, that may have to be created, changed or dropped because of the change; nil: any tablet.
   var touchedTablets: Set<TabletID>? {
+    guard summary == nil else { return [] }
     // The client has skipped records.
     guard record != nil else { return nil }
     var touched: Set<TabletID> = []

@@ -77,7 +77,7 @@ enum LogHistory {
     var previous: Record?
     while let message = try await subscription.next() {
       switch message {
-      case .bookmark, .heartbeat, .image: break
+      case .bookmark, .heartbeat, .summary, .image: break
       case .record(let record):
         if previous == nil, record.previousIndex > request.afterIndex, !isQuiet {
           StandardStream.error.write("records up to \(record.previousIndex) are not kept any more\n")

@@ -28,15 +28,19 @@ struct RebuildPlan {
       return
     }
     guard let copy, let clusterID = copy.image.clusterID else { return nil }
+    var image = copy.image
     if let backup, let first = copy.records.firstIndex(where: { $0.record.continues(backup.image) }) {
       later = Array(copy.records[first...])
+      // The image must be exactly what its history leads to, and the copy's may stem from summaries.
+      image = backup.image
+      for sealed in copy.records[first...] { image.apply(sealed.record) }
     }
     let header = MetadataBackup.Header(
       clusterID: clusterID, clusterName: copy.image.clusterName, index: copy.image.index, hash: copy.image.hash,
       term: max(copy.records.last?.record.term ?? 1, backup?.header.term ?? 1),
       historyAfter: later == nil ? nil : backup?.header.historyAfter, timeMicroseconds: Loop.wallClockMicroseconds(),
       principal: "rebuild")
-    contents = MetadataBackup.Contents(header: header, image: copy.image)
+    contents = MetadataBackup.Contents(header: header, image: image)
   }
 
   /// What does not survive the rebuild, a sentence for each.

@@ -19,6 +19,24 @@ struct ShardSurvey {
     /// The last records that have led to it.
     var records: [MetadataBackup.SealedRecord]
     var source: MetadataEndpoint
+
+    /// False if the part does not continue the image.
+    fileprivate mutating func add(_ part: Kunlog_Storage_V1_MetadataPart) throws -> Bool {
+      let summary = part.summary.isEmpty ? nil : try OutcomeSummary(decoding: Array(part.summary))
+      guard summary?.continues(image) != false else { return false }
+      for (index, term, body) in summary?.attachedRecords
+        ?? part.records.map({ ($0.index, $0.term, Array($0.payload)) })
+      {
+        let record = try Record(body: body, index: index, term: term)
+        guard record.continues(image) else { return false }
+        image.apply(record)
+        records.append(.init(record: record, body: body))
+      }
+      guard let summary else { return true }
+      if image.index != summary.index { records = [] }
+      image = summary.applied(to: image)
+      return true
+    }
   }
 
   /// Nodes may still be starting, or electing a leader.
@@ -32,16 +50,22 @@ struct ShardSurvey {
   func newestCopy(of first: [MetadataEndpoint]) async -> (copy: Copy?, silent: [String]) {
     var (waiting, asked, silent) = (first[...], Set(first), [String]())
     var newest: Copy?
+    var decisions: [GlobalTransactionID: OpenTransaction] = [:]
     let deadline = Loop.now + Self.patienceNanoseconds
     while let endpoint = waiting.popFirst() {
       do {
         let copy = try await patiently(at: [endpoint], until: deadline) { try await self.copy(from: $0, endpoint) }
+        for (id, decision) in copy.image.transactions.open { decisions[id] = decision }
         guard copy.image.index > newest?.image.index ?? 0 else { continue }
         newest = copy
         waiting += copy.image.endpoints(of: .storage).filter { asked.insert($0).inserted }
       } catch {
         silent.append("\(endpoint): \(error)")
       }
+    }
+    // A copy may lack the decisions of other shards. If one of these is resolved already, a manager resolves it again.
+    for (id, decision) in decisions where decision.participants.allSatisfy({ newest?.image.shards[$0] != nil }) {
+      newest?.image.transactions.open[id] = decision
     }
     return (newest, silent)
   }
@@ -50,19 +74,13 @@ struct ShardSurvey {
     let reader = channel.serverStream(
       BackupMethods.readMetadata, .with { $0.clusterID = Data(clusterID.rawValue) },
       timeoutMilliseconds: Self.callMilliseconds / 10)
-    var (decoder, entries) = (ImageDecoder(), [Kunlog_Storage_V1_LogEntries.Entry]())
+    var (decoder, later) = (ImageDecoder(), [Kunlog_Storage_V1_MetadataPart]())
     while let part = try await reader.next() {
-      if !part.image.isEmpty { try decoder.add(Array(part.image)) }
-      entries += part.records
+      if part.image.isEmpty { later.append(part) } else { try decoder.add(Array(part.image)) }
     }
     guard let image = decoder.finished else { throw CommandFailure(description: "it has no copy of the metadata") }
     var copy = Copy(image: image, records: [], source: endpoint)
-    for entry in entries {
-      let record = try Record(body: Array(entry.payload), index: entry.index, term: entry.term)
-      guard record.continues(copy.image) else { break }
-      copy.image.apply(record)
-      copy.records.append(.init(record: record, body: Array(entry.payload)))
-    }
+    for part in later where try !copy.add(part) { break }
     return copy
   }
 

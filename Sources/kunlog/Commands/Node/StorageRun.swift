@@ -80,6 +80,7 @@ struct StorageRun: RoleCommand {
       var metadata = MetadataClient.Configuration(
         endpoints: endpoints, tls: tls, principal: name, clusterID: configuration.clusterID)
       metadata.endpointsFile = configuration.dataDirectory + "/meta-nodes"
+      metadata.summaryReader = .replica(of: configuration.shardID)
       let client = MetadataClient(metadata)
       let engine = SQLiteEngine(Self.engine(in: configuration.engineDirectory))
       let storage = StorageNode(configuration, engine: engine, feed: FollowedMetadata(client))

@@ -75,6 +75,8 @@ final class ObservedMetadata: MetadataAccess {
     return decision
   }
 
+  func allTransactions() async -> TransactionTable? { await real.allTransactions() }
+
   func appendTransactions(_ commands: [Command]) async throws(MetadataError) {
     try await real.appendTransactions(commands)
     forgotten += commands.count { $0.kind.rawValue == "ResolveTransaction" }
