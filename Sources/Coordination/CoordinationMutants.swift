@@ -34,4 +34,6 @@ package struct CoordinationMutants: OptionSet, Sendable {
   package static let servesOlderSnapshots = CoordinationMutants(rawValue: 1 << 13)
   /// Timestamps follow the wall clock when it goes back.
   package static let followsClockBack = CoordinationMutants(rawValue: 1 << 14)
+  /// A session takes its snapshot from questions that were sent before it arrived.
+  package static let joinsRunningRound = CoordinationMutants(rawValue: 1 << 24)
 }

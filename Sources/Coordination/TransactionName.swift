@@ -13,6 +13,9 @@ package struct TransactionName: Hashable, Comparable, Sendable, CustomStringConv
   /// and is waited for as one.
   package var session: TransactionName { bytes.count > 24 ? TransactionName(Array(bytes.prefix(24))) : self }
 
+  /// Whether the same loop has chosen both names.
+  package func hasLoop(of other: TransactionName) -> Bool { bytes.prefix(16) == other.bytes.prefix(16) }
+
   /// For a compute node's: `node:start:number`.
   package var description: String {
     guard isComputeNodes else { return String(decoding: bytes, as: UTF8.self) }

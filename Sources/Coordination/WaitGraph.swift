@@ -23,6 +23,16 @@ package struct WaitGraph<Transaction: Hashable & Comparable & Sendable>: Sendabl
   /// The waits that the other report also contains.
   package func confirmed(by other: WaitGraph) -> WaitGraph { WaitGraph(waits.intersection(other.waits)) }
 
+  /// The transactions for which these wait, directly or through others.
+  package func blockers(of waiters: Set<Transaction>) -> Set<Transaction> {
+    let byWaiter = Dictionary(grouping: waits, by: \.waiter)
+    var (found, pending) = (Set<Transaction>(), Array(waiters))
+    while let waiter = pending.popLast() {
+      for wait in byWaiter[waiter] ?? [] where found.insert(wait.blocker).inserted { pending.append(wait.blocker) }
+    }
+    return found
+  }
+
   /// One transaction of each cycle: the last in order, which is the youngest if names rise. Everyone who sees the same
   /// waits chooses the same victims.
   package func victims() -> Set<Transaction> {

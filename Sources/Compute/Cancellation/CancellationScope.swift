@@ -30,6 +30,8 @@ package final class CancellationScope {
   /// Whether its effect is committed.
   private var isSettled = false
 
+  package var resources: [any StatementResource] { held.map(\.resource) }
+
   /// What each shard has done, if EXPLAIN ANALYZE asks.
   package var shardWork: [ShardID: (requests: Int, rows: Int, nanoseconds: UInt64)]?
 

@@ -122,6 +122,12 @@ package final class ClusterSnapshots {
   /// Shards keep their history for 3 s after a question.
   private static let renewalMilliseconds = 1000
 
+  /// Queries share only questions about the same tablets, so that none waits for a prepared transaction on other tables.
+  private struct Topic: Hashable {
+    let shard: ShardID
+    let tablets: [TabletID]
+  }
+
   private struct Weak { weak var snapshot: ClusterSnapshot? }
 
   private let shards: any ShardAccess
@@ -131,6 +137,9 @@ package final class ClusterSnapshots {
   private var renewal: LoopTimer?
   /// Shards that have let a question wait too long. Nobody waits for them until they answer.
   private var silent: Set<ShardID> = []
+  private let rounds = SharedRounds<ClusterSnapshot>()
+  private var tabletRounds: [Topic: SharedRounds<SQLError?>] = [:]
+  package var backoff = GuessBackoff()
 
   package init(shards: any ShardAccess, metadata: any MetadataAccess, counter: HoldingCounter) {
     self.shards = shards
@@ -153,17 +162,79 @@ package final class ClusterSnapshots {
     return snapshot(asked: Set(tablets.keys))
   }
 
-  /// A snapshot of all shards, for a transaction.
+  /// The same for a query that may read only a few of the tablets. It shares its questions with other queries.
+  package func take(ofCandidates tablets: [ShardID: [TabletID]], _ scope: CancellationScope)
+    async throws(AttemptFailure) -> ClusterSnapshot
+  {
+    guard tablets.count > 2 else { return try await take(of: tablets, scope) }
+    let failure = try await failingAsync { () throws(SQLError) in
+      try await self.wait(scope) { await self.ask(about: tablets) }
+    }
+    if let failure { throw .failed(failure) }
+    return snapshot(asked: Set(tablets.keys))
+  }
+
+  /// Returns when all shards have answered, or one has failed.
+  private func ask(about tablets: [ShardID: [TabletID]]) async -> SQLError? {
+    await withUnsafeContinuation { (continuation: UnsafeContinuation<SQLError?, Never>) in
+      var (waiter, left) = (Optional(continuation), tablets.count)
+      for topic in tablets.map({ Topic(shard: $0.key, tablets: $0.value) }) {
+        let rounds = tabletRounds[topic] ?? SharedRounds()
+        tabletRounds[topic] = rounds
+        rounds.join(shardCount: tablets.count) {
+          await self.ask(about: topic)
+        } then: { failure in
+          left -= 1
+          if left == 0 || failure != nil { waiter.take()?.resume(returning: failure) }
+        }
+      }
+    }
+  }
+
+  private func ask(about topic: Topic) async -> SQLError? {
+    let call = shards.execute(request(ClockQuestion(tablets: topic.tablets), topic.shard))
+    do { while try await call.next() != nil {} } catch { return error.sqlError(on: topic.shard) }
+    return nil
+  }
+
+  /// A snapshot at this loop's clock, for which no shard is asked. A tablet with a later commit refuses it, so the rows that are
+  /// returned are both the newest and of one moment. nil if the term of a leader is unknown.
+  package func guess(for wanted: [ShardID]) -> ClusterSnapshot? {
+    let (image, terms) = (metadata.image, terms(of: wanted))
+    guard image.featureLevel >= FeatureLevel.scaling, wanted.allSatisfy({ terms[$0] != nil }) else { return nil }
+    return ClusterSnapshot(clock(after: image), asked: [], terms: terms, image)
+  }
+
+  /// A snapshot of all shards, for a transaction. Sessions that wait at the same time get the same.
   package func take(_ scope: CancellationScope) async throws(SQLError) -> ClusterSnapshot {
-    counter.took(.clusterSnapshot)
-    defer { counter.gaveBack(.clusterSnapshot) }
-    let snapshot = snapshot(asked: Set(try await ask(Set(all).subtracting(silent), scope).keys))
+    try await wait(scope) { [self] in
+      await withUnsafeContinuation { continuation in
+        rounds.join(shardCount: metadata.image.shards.count) { [self] in
+          // A timestamp from wall clocks is more likely to cover the commits of a shard that is not asked.
+          await takeNow(proposing: silent.isEmpty && metadata.image.featureLevel >= FeatureLevel.scaling)
+        } then: {
+          continuation.resume(returning: $0)
+        }
+      }
+    }
+  }
+
+  /// A snapshot of all shards whose timestamp follows their wall clocks, even if nothing is committed.
+  package func takeTimed(_ scope: CancellationScope) async throws(SQLError) -> ClusterSnapshot {
+    try await wait(scope) { await self.takeNow(proposing: false) }
+  }
+
+  private func takeNow(proposing: Bool) async -> ClusterSnapshot {
+    let answers = await ask(
+      Set(all).subtracting(silent), proposing ? ClockQuestion(.proposes) : ClockQuestion(),
+      telling: proposing ? clock(after: metadata.image) : nil)
+    let snapshot = snapshot(asked: Set(answers.keys))
     LoopActor.start { [metadata, weak snapshot, index = snapshot.timestamp.metadataIndex] in
       if (try? await metadata.wait(for: index)) != nil { snapshot?.laterImage = metadata.image }
     }
     // A shard whose clock is behind would put into the snapshot what other compute nodes commit after its first statement.
     let behind = snapshot.asked.filter { shards.askedClock(of: $0) < snapshot.timestamp }
-    if !behind.isEmpty { _ = try await ask(behind, telling: snapshot.timestamp, scope) }
+    if !behind.isEmpty { _ = await ask(behind, ClockQuestion(.onlyTells), telling: snapshot.timestamp) }
     return snapshot
   }
 
@@ -192,13 +263,16 @@ package final class ClusterSnapshots {
     return snapshot
   }
 
-  private func ask(_ wanted: Set<ShardID>, telling clock: Timestamp? = nil, _ scope: CancellationScope)
-    async throws(SQLError) -> [ShardID: UInt64]
-  {
-    guard let answers = await scope.answer({ await self.ask(wanted, ClockQuestion(), telling: clock) }) else {
+  /// A cancelled statement stops waiting. Its questions go on, because other sessions may share them.
+  private func wait<Answer: Sendable>(
+    _ scope: CancellationScope, for question: @escaping @LoopActor @Sendable () async -> Answer
+  ) async throws(SQLError) -> Answer {
+    counter.took(.clusterSnapshot)
+    defer { counter.gaveBack(.clusterSnapshot) }
+    guard let answer = await scope.answer(question) else {
       throw scope.reason(for: SQLError(.queryCanceled, "canceling statement"))
     }
-    return answers
+    return answer
   }
 
   /// Returns the shards that have answered in time, with the last entries that they had applied.
@@ -248,11 +322,18 @@ package final class ClusterSnapshots {
 
   private func snapshot(asked: Set<ShardID>) -> ClusterSnapshot {
     let image = metadata.image
-    shards.observe(Timestamp(metadataIndex: image.index))
-    let terms = asked.reduce(into: [ShardID: UInt64]()) { $0[$1] = shards.askedTerm(of: $1) }
-    let snapshot = ClusterSnapshot(shards.clock, asked: asked, terms: terms, image)
+    let snapshot = ClusterSnapshot(clock(after: image), asked: asked, terms: terms(of: asked), image)
     keep(snapshot)
     return snapshot
+  }
+
+  private func clock(after image: Image) -> Timestamp {
+    shards.observe(Timestamp(metadataIndex: image.index))
+    return shards.clock
+  }
+
+  private func terms(of wanted: some Sequence<ShardID>) -> [ShardID: UInt64] {
+    wanted.reduce(into: [:]) { $0[$1] = shards.askedTerm(of: $1) }
   }
 
   private func keep(_ snapshot: ClusterSnapshot) {
@@ -265,6 +346,7 @@ package final class ClusterSnapshots {
 
   /// Tells the shards which is the oldest snapshot.
   private func renew() {
+    tabletRounds = tabletRounds.filter { !$0.value.isIdle }
     lasting.removeAll { $0.snapshot?.isTooOld != false }
     guard let oldest = lasting.compactMap({ $0.snapshot?.timestamp }).min() else {
       renewal?.cancel()

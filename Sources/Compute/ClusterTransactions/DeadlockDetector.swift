@@ -81,8 +81,27 @@ package final class DeadlockDetector {
     }
   }
 
+  /// Asks the shards at which the overdue requests wait, then those at which their blockers wait, and so on. That finds every
+  /// cycle through an overdue request.
+  private func followWaits() async -> [ShardTransactions] {
+    let now = Loop.now
+    var followed = Set(requests.values.filter { $0.since <= now }.map(\.transaction))
+    guard let own = followed.first else { return [] }
+    var (asked, reports) = (Set<ShardID>(), [ShardTransactions]())
+    while followed.allSatisfy(own.hasLoop) {
+      let resources = requests.values.filter { followed.contains($0.transaction) }.flatMap { $0.scope.resources }
+      let next = Set(resources.compactMap { ($0 as? ShardReader)?.request.shardID }).subtracting(asked)
+      guard !next.isEmpty else { return reports }
+      asked.formUnion(next)
+      reports += await shards.waits(on: next.contains).values
+      followed.formUnion(WaitGraph(reports: reports).blockers(of: followed))
+    }
+    // A transaction of another loop may wait anywhere.
+    return await reports + shards.waits(on: { !asked.contains($0) }).values
+  }
+
   private func look() async {
-    let reports = await shards.transactions(onlyBlocking: true).values
+    let reports = await followWaits()
     let graph = WaitGraph(reports: reports)
     waiters = Set(reports.flatMap(\.transactions).filter { $0.wait != nil }.map(\.name.session))
     let victims = graph.confirmed(by: previous).victims()

@@ -21,8 +21,22 @@ struct LocalQuery {
   func open(
     _ sql: String, _ parameters: [PlanParameter], columnCount: Int
   ) async throws(AttemptFailure) -> any BatchSource {
-    var schedule = FetchSchedule(inputs, takesChances: !reading.locksGaps)
-    let snapshot = try await snapshot(for: schedule)
+    let schedule = FetchSchedule(inputs, takesChances: !reading.locksGaps)
+    let requests = requests(for: schedule)
+    func attempt(at snapshot: ClusterSnapshot?) async throws(AttemptFailure) -> any BatchSource {
+      try await open(sql, parameters, columnCount: columnCount, schedule, at: snapshot)
+    }
+    if schedule.isRepeatable, parameters.areConstant, let source = try await reading.guessing(requests, attempt) {
+      return source
+    }
+    return try await attempt(at: reading.snapshot(for: requests, areCandidates: schedule.hasRounds, scope))
+  }
+
+  private func open(
+    _ sql: String, _ parameters: [PlanParameter], columnCount: Int, _ schedule: FetchSchedule,
+    at snapshot: ClusterSnapshot?
+  ) async throws(AttemptFailure) -> any BatchSource {
+    var schedule = schedule
     let run = session.services.local.open(context: session.localContext, scope: scope.cancellation)
     do throws(AttemptFailure) {
       for input in inputs { run.create(input.table, sql: input.createSQL, columnCount: input.columnCount) }
@@ -58,10 +72,9 @@ struct LocalQuery {
     }
   }
 
-  private func snapshot(for schedule: FetchSchedule) async throws(AttemptFailure) -> ClusterSnapshot? {
+  private func requests(for schedule: FetchSchedule) -> [[Fragment]] {
     let fragments = inputs.flatMap { $0.fragments ?? [] }
-    return try await reading.snapshot(
-      for: schedule.hasRounds ? fragments.map { [$0] } : reading.grouped(fragments), scope)
+    return schedule.hasRounds ? fragments.map { [$0] } : reading.grouped(fragments)
   }
 
   private func fetch(

@@ -47,7 +47,7 @@ package final class QueryEngine {
   ///
   /// - Parameter isNeeded: the caller wants to know what even a single request has seen.
   package func snapshot(
-    for requests: [[Fragment]], isNeeded: Bool, _ scope: StatementScope
+    for requests: [[Fragment]], isNeeded: Bool, areCandidates: Bool = false, _ scope: StatementScope
   ) async throws(AttemptFailure) -> ClusterSnapshot? {
     guard !requests.isEmpty else { return nil }
     let locks = requests.joined().contains { !$0.rowLocks.isEmpty }
@@ -60,7 +60,7 @@ package final class QueryEngine {
     }
     // One request sees one moment of its shard. Rows that are locked are the newest ones.
     guard isNeeded || requests.count > 1 && !locks && session.transaction?.readsNewest != true else { return nil }
-    return try await transactions.snapshot(of: Array(requests.joined()), scope)
+    return try await transactions.snapshot(of: Array(requests.joined()), areCandidates: areCandidates, scope)
   }
 
   /// Reads nothing of each announced table, so that its shard makes the transaction's view of it now.

@@ -139,7 +139,9 @@ package struct QueryExecution {
       let (store, starts) = try await stored(readers(grouped(fragments), scope), columnCount, scope)
       sources = zip(starts, starts.dropFirst() + [store.end]).map { store.source($0..<$1) }
     } else {
-      sources = try await readers(fragments.map { [$0] }, scope).map { FragmentSource([$0], columnCount: columnCount) }
+      sources = try await readers(merging: fragments, offset: offset, limit: limit, scope).map {
+        FragmentSource([$0], columnCount: columnCount)
+      }
     }
     return MergeSource(
       sources, visibleColumns: plan.visibleColumns, offset: offset, remaining: limit,
@@ -167,7 +169,7 @@ package struct QueryExecution {
     }
   }
 
-  private func mustJoin(_ shard: ShardID) -> Bool {
+  func mustJoin(_ shard: ShardID) -> Bool {
     guard let transaction = session.transaction else { return false }
     // SKIP LOCKED must tell the transaction's own locks from others.
     if transaction.mustJoin(shard) || locksGaps || skipsUnless != nil { return true }
@@ -190,11 +192,14 @@ package struct QueryExecution {
   }
 
   /// The snapshot for requests that belong to one query, unless the transaction has one. nil: they need none.
-  package func snapshot(for groups: [[Fragment]], _ scope: StatementScope) async throws(AttemptFailure)
+  package func snapshot(for groups: [[Fragment]], areCandidates: Bool = false, _ scope: StatementScope)
+    async throws(AttemptFailure)
     -> ClusterSnapshot?
   {
     var snapshot = shared
-    if snapshot == nil { snapshot = try await engine.snapshot(for: groups, isNeeded: note != nil, scope) }
+    if snapshot == nil {
+      snapshot = try await engine.snapshot(for: groups, isNeeded: note != nil, areCandidates: areCandidates, scope)
+    }
     note?.snapshot = snapshot
     return snapshot
   }
@@ -249,6 +254,7 @@ package struct QueryExecution {
       try transaction.setSnapshot(of: request, snapshot, isShared: shared != nil)
     } else {
       (request.readAt, request.askedTerm) = (snapshot?.timestamp, snapshot?.terms[shard])
+      request.isUnasked = snapshot?.asked.contains(shard) == false
     }
     return ShardReader(request, shards: session.services.shards, scope: scope.cancellation)
   }

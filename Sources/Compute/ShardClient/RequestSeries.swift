@@ -27,9 +27,9 @@ final class RequestSeries {
   /// Whether a request is small, and likely to come again.
   ///
   /// - Parameter maximumFragments: what the node takes.
-  static func suits(_ request: ShardRequest, maximumFragments: Int) -> Bool {
-    ((request.commits ? 0 : 1)...maximumFragments).contains(request.fragments.count)
-      && request.clockQuestion == nil
+  static func suits(_ request: ShardRequest, maximumFragments: Int, image: @LoopActor () -> Image) -> Bool {
+    if let question = request.clockQuestion { return question.recurs && image().featureLevel >= FeatureLevel.scaling }
+    return ((request.commits ? 0 : 1)...maximumFragments).contains(request.fragments.count)
       // The read of a past moment carries the time at which it is sent.
       && request.replicaPoint?.timeMicroseconds == nil
       && request.fragments.allSatisfy {

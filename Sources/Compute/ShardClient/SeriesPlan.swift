@@ -14,6 +14,7 @@ final class SeriesPlan {
     let rollbackToSavepoint, beforeSavepoint: UInt32
     let replicaPoint: ReplicaPoint?
     let askedTerm: UInt64?
+    let clockQuestion: ClockQuestion?
     /// Older storage nodes take them only as a part of the plan.
     let savepoints: [UInt32]
     /// Without its times.
@@ -25,6 +26,7 @@ final class SeriesPlan {
       (isReadOnly, isUnasked, readsNewest) = (request.isReadOnly, request.isUnasked, request.readsNewest)
       (rollbackToSavepoint, beforeSavepoint) = (request.rollbackToSavepoint, request.beforeSavepoint)
       (replicaPoint, askedTerm, self.savepoints) = (request.replicaPoint, request.askedTerm, savepoints)
+      clockQuestion = request.clockQuestion
       (lockTimeoutMilliseconds, session) = (request.lockTimeoutMilliseconds, request.session)
       (session.transactionTimeMicroseconds, session.statementTimeMicroseconds) = (0, 0)
     }
@@ -54,6 +56,7 @@ final class SeriesPlan {
     (request.rollbackToSavepoint, request.beforeSavepoint) = (options.rollbackToSavepoint, options.beforeSavepoint)
     (request.isUnasked, request.readsNewest) = (options.isUnasked, options.readsNewest)
     (request.replicaPoint, request.askedTerm) = (options.replicaPoint, options.askedTerm)
+    request.clockQuestion = options.clockQuestion
     return request
   }
 }

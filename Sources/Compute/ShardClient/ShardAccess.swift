@@ -61,7 +61,7 @@ package protocol ShardAccess: AnyObject {
   /// The term of the last leader that has answered a `ClockQuestion` of the shard.
   func askedTerm(of shardID: ShardID) -> UInt64?
 
-  /// The clock in the shard's last answer to a `ClockQuestion`.
+  /// The clock in the shard's last answer to a `ClockQuestion` for all tablets.
   func askedClock(of shardID: ShardID) -> Timestamp
 
   /// Makes `clock` at least this.
@@ -72,6 +72,9 @@ package protocol ShardAccess: AnyObject {
   /// - Parameter onlyBlocking: lists only those that wait for a lock or block another one, and only of shards that
   ///   answer quickly.
   func transactions(onlyBlocking: Bool) async -> [ShardID: ShardTransactions]
+
+  /// The same with `onlyBlocking`, for the shards that pass the test.
+  func waits(on isAsked: (ShardID) -> Bool) async -> [ShardID: ShardTransactions]
 
   /// The sizes of tablets' files in bytes, of all shards whose leaders answer.
   func tabletSizes() async -> [ShardID: [TabletID: UInt64]]
@@ -116,6 +119,20 @@ package struct ClockQuestion: Sendable, Equatable {
   var oldestSnapshot: Timestamp?
   /// The shard answers once its log has all commits up to this timestamp, and does nothing else.
   var closes: Timestamp?
+  /// What `ShardRequest.clock` means.
+  var purpose: Purpose?
+
+  package enum Purpose: Sendable {
+    /// The shard raises its clock to that timestamp instead of its wall clock. Since feature level 20.
+    case proposes
+    /// The shard raises its clock, and does nothing else.
+    case onlyTells
+  }
+
+  /// Whether the same question is likely to come again.
+  var recurs: Bool { oldestSnapshot == nil && closes == nil && tablets.count <= 64 }
+
+  package init(_ purpose: Purpose) { self.purpose = purpose }
 
   package init(tablets: [TabletID] = [], oldestSnapshot: Timestamp? = nil, closes: Timestamp? = nil) {
     (self.tablets, self.oldestSnapshot, self.closes) = (tablets, oldestSnapshot, closes)

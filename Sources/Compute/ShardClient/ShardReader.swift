@@ -147,10 +147,17 @@ package final class ShardReader: StatementResource {
   /// The error that the client sees.
   package func sqlError(_ failure: ShardFailure) -> SQLError {
     if let reason = scope.failure { return reason }
-    let shard = request.shardID
-    switch failure {
-    case .statement(let error, nil): return error
-    case .statement(let error, let violation?): return errors?.worded(error, violation, request) ?? error
+    if case .statement(let error, let violation?) = failure, let errors {
+      return errors.worded(error, violation, request)
+    }
+    return failure.sqlError(on: request.shardID)
+  }
+}
+
+extension ShardFailure {
+  package func sqlError(on shard: ShardID) -> SQLError {
+    switch self {
+    case .statement(let error, _): return error
     case .staleRoute: return .movedMidway
     case .unavailable(let reason):
       return SQLError(

@@ -62,7 +62,7 @@ package final class ShardRequest {
   package var readsNewest = false
   /// Set in a request that only asks for the shard's clock.
   package var clockQuestion: ClockQuestion?
-  /// Later commits get later timestamps. `ShardAccess` sets it with `commits`. A `clockQuestion` with it does nothing else.
+  /// Later commits get later timestamps. `ShardAccess` sets it with `commits`. A `clockQuestion` with it needs a purpose.
   package var clock: Timestamp?
   package init(
     shardID: ShardID, metadataIndex: UInt64, transactionID: [UInt8] = [], isContinuation: Bool = false,

@@ -295,7 +295,7 @@ final class StorageCall: ShardCall {
     }
     if response.term > 0 {
       client.askedTerms[request.shardID] = response.term
-      client.askedClocks[request.shardID] = Timestamp(wire: response.clock)
+      if request.clockQuestion?.tablets == [] { client.askedClocks[request.shardID] = Timestamp(wire: response.clock) }
     }
     if refusal != nil { client.noteFence(in: response.failure) }
     let isCommitted = request.commits && response.hasCommitted

@@ -270,6 +270,10 @@ package final class StorageClient: ShardAccess {
     await transactions(of: image().shards.values.filter { !$0.replicas.isEmpty }, onlyBlocking: onlyBlocking)
   }
 
+  package func waits(on isAsked: (ShardID) -> Bool) async -> [ShardID: ShardTransactions] {
+    await transactions(of: image().shards.values.filter { !$0.replicas.isEmpty && isAsked($0.id) }, onlyBlocking: true)
+  }
+
   package func transactions(of shards: [ShardDefinition], onlyBlocking: Bool) async -> [ShardID: ShardTransactions] {
     let timeout = onlyBlocking ? Self.waitsMilliseconds : Self.transactionsMilliseconds
     let asking = shards.map { shard in

@@ -52,7 +52,7 @@ package final class StorageLink {
   var isAwaited: Bool { channel.pendingCalls > idle.count }
 
   func send(_ request: ShardRequest) -> Answers {
-    if RequestSeries.suits(request, maximumFragments: maximumFragments) {
+    if RequestSeries.suits(request, maximumFragments: maximumFragments, image: image) {
       while let series = idle.popLast() {
         if series.send(request, clusterID, image: image) {
           return Answers(reader: series.reader, series: series, link: self)

@@ -42,6 +42,8 @@ enum StorageMessages {
         $0.clockQuestion.tabletIds = question.tablets.map(\.rawValue)
         if let oldest = question.oldestSnapshot { $0.clockQuestion.oldestSnapshot = oldest.wire }
         if let closes = question.closes { $0.clockQuestion.closes = closes.wire }
+        $0.clockQuestion.proposes = question.purpose == .proposes
+        $0.clockQuestion.onlyTells = question.purpose == .onlyTells
       }
       if let clock = request.clock { $0.clock = clock.wire }
     }

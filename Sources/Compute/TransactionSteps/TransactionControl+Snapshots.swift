@@ -143,10 +143,13 @@ extension TransactionControl {
     return try await snapshot(of: fragments, scope)
   }
 
-  package func snapshot(of fragments: [Fragment], _ scope: StatementScope) async throws(AttemptFailure)
+  /// - Parameter areCandidates: the query may read only a few of the fragments.
+  package func snapshot(of fragments: [Fragment], areCandidates: Bool = false, _ scope: StatementScope)
+    async throws(AttemptFailure)
     -> ClusterSnapshot
   {
     let tablets = Dictionary(grouping: fragments, by: \.shardID).mapValues { $0.flatMap(\.tablets).map(\.tabletID) }
+    if areCandidates { return try await session.services.snapshots.take(ofCandidates: tablets, scope.cancellation) }
     return try await session.services.snapshots.take(of: tablets, scope.cancellation)
   }
 
@@ -187,7 +190,11 @@ extension TransactionControl {
   }
 
   /// A new snapshot that belongs to no transaction.
-  package func keepSnapshot() async throws(SQLError) -> KeptSnapshot { KeptSnapshot(snapshot: try await newSnapshot()) }
+  package func keepSnapshot() async throws(SQLError) -> KeptSnapshot {
+    try await session.inScope { (scope) throws(SQLError) in
+      KeptSnapshot(snapshot: try await session.services.snapshots.takeTimed(scope.cancellation))
+    }
+  }
 
   /// The snapshot at the last record of a later image.
   package func advance(_ kept: KeptSnapshot, to image: Image) -> KeptSnapshot {

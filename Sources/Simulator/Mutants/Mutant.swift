@@ -60,6 +60,7 @@ package enum Mutant: String, CaseIterable, Sendable {
   case readsPastStamped = "reads-past-stamped"
   case servesOlderSnapshots = "serves-older-snapshots"
   case followsClockBack = "follows-clock-back"
+  case joinsRunningRound = "joins-running-round"
   case asksNoClocks = "asks-no-clocks"
   case losesPreparedAtFailover = "loses-prepared-at-failover"
   case forgetsLocksAtFailover = "forgets-locks-at-failover"
@@ -158,7 +159,7 @@ package enum Mutant: String, CaseIterable, Sendable {
       .readsPastPrepared, .holdsNothing, .reachesNothing, .forgetsLocksAtFailover, .readsUnconfirmed,
       .ignoresDeadlocks, .forgetsCommitted, .overlooksUnchanged, .stampsWithinSnapshot, .readsPastStamped,
       .servesOlderSnapshots, .followsClockBack, .asksNoClocks, .commitsHalfUndone, .restartsDespiteWrites,
-      .forgetsUndoneReads, .ignoresRivals:
+      .forgetsUndoneReads, .ignoresRivals, .joinsRunningRound:
       "own"
     case .fencesUnderWriters, .routesBeforeDrained, .appliesChangesTwice, .leavesOrphan, .leavesFence, .readsAfterRoute,
       .liftsByOldMetadata, .servesByOldMetadata, .snapshotForgetsPrepared, .forgetsFencesAtFailover, .rereadsAfterMove,
@@ -210,7 +211,8 @@ package enum Mutant: String, CaseIterable, Sendable {
       .resolvesUnheard, .forgetsFailedFinish, .readsPastPrepared, .holdsNothing, .reachesNothing,
       .losesPreparedAtFailover, .forgetsLocksAtFailover, .readsUnconfirmed, .ignoresDeadlocks, .forgetsCommitted,
       .overlooksUnchanged, .stampsWithinSnapshot, .readsPastStamped, .servesOlderSnapshots, .followsClockBack,
-      .asksNoClocks, .commitsHalfUndone, .restartsDespiteWrites, .forgetsUndoneReads, .ignoresRivals:
+      .asksNoClocks, .commitsHalfUndone, .restartsDespiteWrites, .forgetsUndoneReads, .ignoresRivals,
+      .joinsRunningRound:
       [.commits, .transactions]
     case .fencesUnderWriters, .routesBeforeDrained, .appliesChangesTwice, .leavesOrphan, .leavesFence, .readsAfterRoute,
       .liftsByOldMetadata, .servesByOldMetadata, .snapshotForgetsPrepared, .forgetsFencesAtFailover, .rereadsAfterMove,
@@ -291,6 +293,7 @@ package enum Mutant: String, CaseIterable, Sendable {
     case .readsPastStamped: settings.coordinationMutants = .readsPastStamped
     case .servesOlderSnapshots: settings.coordinationMutants = .servesOlderSnapshots
     case .followsClockBack: settings.coordinationMutants = .followsClockBack
+    case .joinsRunningRound: settings.coordinationMutants = .joinsRunningRound
     case .asksNoClocks: settings.shellMutants = .asksNoClocks
     case .losesPreparedAtFailover: settings.shellMutants = .losesPreparedAtFailover
     case .forgetsLocksAtFailover: settings.shellMutants = .forgetsLocksAtFailover

@@ -49,6 +49,7 @@ extension SimulatedSessions {
           guard transaction.stops == stops else { return }
           if knows { replan() } else { fail(transaction) }
         }
+      case .failed(.serialization) where transaction.snapshot?.isGuess == true: replan()
       default: fail(transaction)
       }
     }
@@ -70,6 +71,7 @@ extension SimulatedSessions {
     (statement.reads, statement.write) = (reads.map(place), write.map { (place($0.cell), $0.change) })
     statement.epochs = epochs
     (statement.readAt, statement.askedTerm) = (transaction.snapshot?.timestamp, transaction.snapshot?.terms[shard])
+    statement.isGuess = transaction.snapshot?.isGuess == true
     // The snapshot of an older compute node is lost with the leader.
     if !transaction.usesTimestamps { statement.header.isResumable = false }
     return statement

@@ -11,6 +11,7 @@ extension SimulatedSessions {
     /// As the compute node knew them, and as it knew them first at the timestamp or after it.
     let routes: [TabletDefinition]
     var laterRoutes: [TabletDefinition]?
+    var isGuess = false
   }
 
   /// Takes the snapshot of the whole transaction, if its next request needs one.
@@ -21,35 +22,67 @@ extension SimulatedSessions {
       transaction.machine.hasSnapshot = true
       cluster.after(cluster.chance.below(3) == 0 ? cluster.chance.below(80_000) : 0, transaction.compute.process, done)
     }
-    if transaction.usesTimestamps { return takeSnapshot(transaction, of: all, taken) }
+    if transaction.usesTimestamps {
+      transaction.compute.rounds.arrive({ give($0, to: transaction, taken) }, now: cluster.world.now)
+      return startRound(transaction.compute)
+    }
     takeSnapshot(transaction, all) { fix(transaction, $0, all[...], taken) }
   }
 
-  /// Asks the shards for their clocks, all at once, and gives the transaction a snapshot at the highest.
+  private func startRound(_ compute: SimulatedCompute) {
+    switch compute.rounds.next(shardCount: Cells.shardCount, now: cluster.world.now) {
+    case .idle: break
+    case .wait(let microseconds): cluster.after(microseconds, compute.process) { startRound(compute) }
+    case .start(let round):
+      askClocks(compute, of: Array(0..<Cells.shardCount), proposes: true) { snapshot in
+        for waiter in compute.rounds.end(round) { waiter(snapshot) }
+        startRound(compute)
+      }
+    }
+  }
+
+  /// Takes or guesses the snapshot of one query.
   func takeSnapshot(_ transaction: SimulatedTransaction, of shards: [Int], _ done: @escaping () -> Void) {
     let compute = transaction.compute
-    var terms: [Int: UInt64] = [:]
-    func take() {
-      learnRoutes(compute)
-      let timestamp = max(compute.process.clock, Timestamp(metadataIndex: compute.process.image.index))
-      compute.process.clock = timestamp
-      transaction.snapshot = TimedSnapshot(timestamp: timestamp, terms: terms, routes: compute.routes)
-      learnRoutes(compute, timestamp.metadataIndex, deadline: cluster.world.now + 3_000_000) { knows in
-        if knows, transaction.snapshot?.timestamp == timestamp { transaction.snapshot?.laterRoutes = compute.routes }
-      }
-      done()
+    guard shards.allSatisfy({ compute.askedTerms[$0] != nil }), cluster.chance.below(3) == 0 else {
+      return askClocks(compute, of: shards, proposes: false) { give($0, to: transaction, done) }
     }
-    guard !cluster.world.settings.shellMutants.contains(.asksNoClocks) else { return take() }
-    var left = shards.count
+    var guess = snapshot(compute, terms: compute.askedTerms)
+    guess.isGuess = true
+    give(guess, to: transaction, done)
+  }
+
+  /// Asks the shards for their clocks, all at once. `done` gets a snapshot at the highest; nil if a shard did not answer.
+  private func askClocks(
+    _ compute: SimulatedCompute, of shards: [Int], proposes: Bool, _ done: @escaping (TimedSnapshot?) -> Void
+  ) {
+    guard !cluster.world.settings.shellMutants.contains(.asksNoClocks) else {
+      return done(snapshot(compute, terms: [:]))
+    }
+    var (terms, left) = ([Int: UInt64](), shards.count)
     for shard in shards {
-      askLeader(compute, shard, .clock, patience: 3_000_000) { answer in
-        guard !transaction.isOver else { return }
-        guard case .term(let term)? = answer else { return rollBack(transaction) }
-        terms[shard] = term
+      askLeader(compute, shard, .clock(proposes: proposes), patience: 3_000_000) { answer in
+        if case .term(let term)? = answer { (terms[shard], compute.askedTerms[shard]) = (term, term) }
         left -= 1
-        if left == 0 { take() }
+        if left == 0 { done(terms.count == shards.count ? snapshot(compute, terms: terms) : nil) }
       }
     }
+  }
+
+  private func snapshot(_ compute: SimulatedCompute, terms: [Int: UInt64]) -> TimedSnapshot {
+    learnRoutes(compute)
+    compute.process.clock = max(compute.process.clock, Timestamp(metadataIndex: compute.process.image.index))
+    return TimedSnapshot(timestamp: compute.process.clock, terms: terms, routes: compute.routes)
+  }
+
+  private func give(_ snapshot: TimedSnapshot?, to transaction: SimulatedTransaction, _ done: () -> Void) {
+    guard !transaction.isOver, let timestamp = snapshot?.timestamp else { return rollBack(transaction) }
+    let compute = transaction.compute
+    transaction.snapshot = snapshot
+    learnRoutes(compute, timestamp.metadataIndex, deadline: cluster.world.now + 3_000_000) { knows in
+      if knows, transaction.snapshot?.timestamp == timestamp { transaction.snapshot?.laterRoutes = compute.routes }
+    }
+    done()
   }
 
   /// A transaction with a snapshot reads tablets where they were at that moment, if that is known.

@@ -80,7 +80,7 @@ struct ShardCall {
     case rollback(TransactionName)
     case hold([UInt8])
     /// Asks for the clock.
-    case clock
+    case clock(proposes: Bool)
     case list(onlyBlocking: Bool)
     case move(MoveCall)
     /// Read a chunk of a snapshot's rows.
@@ -125,6 +125,8 @@ struct ShardStatement {
   var readAt: Timestamp?
   /// The term of the leader that was asked for `readAt`.
   var askedTerm: UInt64?
+  /// It fails if a tablet has a commit after `readAt`.
+  var isGuess = false
   /// The tablets that are read as the shard had them before they moved.
   var former: Set<Int> = []
   /// From an older compute node: the moment of a snapshot over several shards, and the epochs of all tablets read from it.

@@ -17,7 +17,11 @@ final class SimulatedCompute {
   var lastName: UInt64 = 0
   var startedAt: UInt64 = 0
   var isResolving = false
-  /// Snapshots are taken one at a time.
+  /// A session gets nil if a shard did not answer.
+  var rounds = RoundSchedule<(SimulatedSessions.TimedSnapshot?) -> Void>()
+  /// By shard, from the last answer to a question for its clock.
+  var askedTerms: [Int: UInt64] = [:]
+  /// The snapshots of older compute nodes are taken one at a time.
   var snapshots: [() -> Void] = []
   var isTakingSnapshot = false
   /// The waits last reported.
@@ -34,7 +38,7 @@ final class SimulatedCompute {
 
   func close() {
     running = [:]
-    snapshots = []
+    (snapshots, rounds) = ([], RoundSchedule())
   }
 
   /// A new name from its number, the start of its process, and a counter.
@@ -57,6 +61,7 @@ final class SimulatedCompute {
     leaders = [Int](repeating: 0, count: Cells.shardCount)
     running = [:]
     routes = []
+    (rounds, askedTerms) = (RoundSchedule(mutants: mutants), [:])
     (routesIndex, routesImage) = (0, Image())
     lastName = 0
     startedAt = time

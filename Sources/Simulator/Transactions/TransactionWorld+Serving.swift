@@ -34,7 +34,7 @@ extension TransactionWorld {
     case .commit(let name):
       leader.clock.observe(call.clock)
       commit(name, leader, answer)
-    case .clock: answerClockQuestion(leader, answer)
+    case .clock(let proposes): answerClockQuestion(proposal: proposes ? call.clock : nil, leader, answer)
     case .prepare(let name, let preparation): prepare(name, preparation, leader, answer)
     case .finish(let name, let id, let outcome, let index): finish(name, id, outcome, index, leader, answer)
     case .rollback(let name):

@@ -8,12 +8,12 @@ extension TransactionWorld {
     return Timestamp(metadataIndex: leader.metadataIndex, microseconds: world.now + leader.skewMicroseconds)
   }
 
-  func answerClockQuestion(_ leader: ShardLeader, _ answer: @escaping ShardReply) {
+  func answerClockQuestion(proposal: Timestamp?, _ leader: ShardLeader, _ answer: @escaping ShardReply) {
     confirm(leader) { isLeading in
       guard isLeading, leader.isServing else { return answer(.notLeader(nil)) }
       self.wait(leader, { .settle(leader.participant.unsettledTablets, $0) }) { _ in
         guard leader.isServing else { return answer(.notLeader(nil)) }
-        _ = leader.clock.advance(to: self.now(leader))
+        if let proposal { leader.clock.observe(proposal) } else { _ = leader.clock.advance(to: self.now(leader)) }
         answer(.term(leader.term))
       }
     }
@@ -34,6 +34,9 @@ extension TransactionWorld {
       guard leader.isServing else { return reply(.notLeader(nil)) }
       if let stale = self.staleRoute(statement, leader) { return reply(stale) }
       guard open.sequence == statement.sequence else { return reply(.failed(.lost)) }
+      if statement.isGuess, statement.epochs.keys.contains(where: { leader.lastCommit(of: $0) > timestamp }) {
+        return reply(.failed(.serialization))
+      }
       if open.isRepeatableRead { open.timestamp = timestamp }
       if let write = statement.write { return self.write(write, statement.sequence, open, leader, reply) }
       let cells = statement.reads.compactMap { cell -> Cell? in
@@ -65,6 +68,11 @@ extension ShardLeader {
   func keepDeparting(_ tablet: Int) {
     guard let route = process.image.tablets[Cells.tabletID(tablet)], route.shardID == shard.id else { return }
     departures[tablet, default: [:]][route.epoch] = state
+  }
+
+  func lastCommit(of tablet: Int) -> Timestamp {
+    let ahead = shown.filter { $0.prepared.writes.contains { Cells.tablet($0.cell) == tablet } }
+    return ahead.map(\.timestamp).reduce(shard.lastCommits[tablet] ?? .zero, max)
   }
 
   func shownValues(of cell: Int) -> [(value: Cell, timestamp: Timestamp)] {

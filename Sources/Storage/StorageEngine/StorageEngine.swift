@@ -40,8 +40,11 @@ package protocol StorageEngine: AnyObject {
   /// Reads committed rows of one tablet on the calling thread, if the engine knows that this takes microseconds. nil:
   /// `execute` has to do it.
   ///
-  /// - Parameter id: nil: outside of transactions. A transaction gets the rows only if it would see just these.
-  func lookUp(_ fragment: ShardFragment, session: ShardSession, in id: TransactionName?) -> EncodedRows?
+  /// - Parameters:
+  ///   - id: nil: outside of transactions. A transaction gets the rows only if it would see just these.
+  ///   - snapshot: must cover all commits of the tablet.
+  func lookUp(_ fragment: ShardFragment, session: ShardSession, in id: TransactionName?, at snapshot: Timestamp)
+    -> EncodedRows?
   /// Sets which commits the transaction's next fragments see. A REPEATABLE READ transaction keeps its first snapshot, and
   /// takes the present one at its first fragment if it was given none.
   ///

@@ -79,6 +79,16 @@ package struct FetchSchedule {
     prefixRows != nil || inputs.contains { $0.narrowing.links.contains { inputs[$0.source].fragments != nil } }
   }
 
+  /// Whether fetching twice would be cheap and unnoticed: indexes find all rows, and the compute node runs no part of the query
+  /// before the last fetch has ended.
+  package var isRepeatable: Bool {
+    func isSearched(_ input: BoundInput) -> Bool { input.narrowing.filter ?? .scanned <= .indexed }
+    return prefixRows == nil && inputs.contains(where: isSearched)
+      && inputs.allSatisfy { input in
+        input.fragments != nil && (isSearched(input) || input.narrowing.links.contains { $0.access <= .indexed })
+      }
+  }
+
   /// Before the first round: all rows of this input are about to be passed to `noteKeys`, so they can narrow the others.
   package mutating func expectRows(of input: Int) {
     states[input].isSelective = true

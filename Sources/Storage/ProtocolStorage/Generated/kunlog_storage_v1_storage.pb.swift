@@ -496,6 +496,13 @@ package nonisolated struct Kunlog_Storage_V1_ClockQuestion: Sendable {
   /// Clears the value of `closes`. Subsequent reads from it will return its default value.
   package mutating func clearCloses() {self._closes = nil}
 
+  /// The request's `clock` is a proposed snapshot. The leader raises its clock to that, and not to its wall clock, so shards
+  /// without later commits all give the same answer. Since feature level 20.
+  package var proposes: Bool = false
+
+  /// The request's `clock` is a snapshot that has been taken. The leader raises its clock, and does nothing else.
+  package var onlyTells: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -700,7 +707,7 @@ package nonisolated struct Kunlog_Storage_V1_ExecuteRequest: @unchecked Sendable
   /// Clears the value of `clockQuestion`. Subsequent reads from it will return its default value.
   package mutating func clearClockQuestion() {_uniqueStorage()._clockQuestion = nil}
 
-  /// Later commits get later timestamps than this one. A `clock_question` with it does nothing else.
+  /// Later commits get later timestamps than this one. A `clock_question` with it `only_tells`, unless it `proposes`.
   package var clock: Kunlog_Storage_V1_Timestamp {
     get {_storage._clock ?? Kunlog_Storage_V1_Timestamp()}
     set {_uniqueStorage()._clock = newValue}
@@ -801,7 +808,7 @@ package nonisolated struct Kunlog_Storage_V1_SeriesRequest: @unchecked Sendable 
 
   /// A serialized `ExecuteRequest` with one fragment, which the number stands for from now on; empty: as before.
   /// It may have up to 16 if the call's first answer has `takes_fragments`. Since feature level 17 one that commits
-  /// may have none.
+  /// may have none, and since level 20 a `clock_question`.
   package var definition: Data {
     get {_storage._definition}
     set {_uniqueStorage()._definition = newValue}
@@ -2369,7 +2376,7 @@ nonisolated extension Kunlog_Storage_V1_Timestamp: SwiftProtobuf.Message, SwiftP
 
 nonisolated extension Kunlog_Storage_V1_ClockQuestion: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ClockQuestion"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}tablet_ids\0\u{3}oldest_snapshot\0\u{1}closes\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}tablet_ids\0\u{3}oldest_snapshot\0\u{1}closes\0\u{1}proposes\0\u{3}only_tells\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2380,6 +2387,8 @@ nonisolated extension Kunlog_Storage_V1_ClockQuestion: SwiftProtobuf.Message, Sw
       case 1: try { try decoder.decodeRepeatedUInt64Field(value: &self.tabletIds) }()
       case 2: try { try decoder.decodeSingularMessageField(value: &self._oldestSnapshot) }()
       case 3: try { try decoder.decodeSingularMessageField(value: &self._closes) }()
+      case 4: try { try decoder.decodeSingularBoolField(value: &self.proposes) }()
+      case 5: try { try decoder.decodeSingularBoolField(value: &self.onlyTells) }()
       default: break
       }
     }
@@ -2399,6 +2408,12 @@ nonisolated extension Kunlog_Storage_V1_ClockQuestion: SwiftProtobuf.Message, Sw
     try { if let v = self._closes {
       try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
     } }()
+    if self.proposes != false {
+      try visitor.visitSingularBoolField(value: self.proposes, fieldNumber: 4)
+    }
+    if self.onlyTells != false {
+      try visitor.visitSingularBoolField(value: self.onlyTells, fieldNumber: 5)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -2406,6 +2421,8 @@ nonisolated extension Kunlog_Storage_V1_ClockQuestion: SwiftProtobuf.Message, Sw
     if lhs.tabletIds != rhs.tabletIds {return false}
     if lhs._oldestSnapshot != rhs._oldestSnapshot {return false}
     if lhs._closes != rhs._closes {return false}
+    if lhs.proposes != rhs.proposes {return false}
+    if lhs.onlyTells != rhs.onlyTells {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -13,14 +13,15 @@ extension SQLiteEngine {
   /// Changesets up to this size are read and applied on the loop.
   static let briefChangeBytes = 2 << 10
 
-  package func lookUp(_ fragment: ShardFragment, session: ShardSession, in id: TransactionName?) -> EncodedRows? {
+  package func lookUp(_ fragment: ShardFragment, session: ShardSession, in id: TransactionName?, at snapshot: Timestamp)
+    -> EncodedRows?
+  {
     guard fragment.tablets.count == 1, let tablet = fragment.tablets.first, !fragment.isWrite,
       id.map({ transactions[$0]?.seesOnlyCommits(of: tablet.id) == true }) ?? true,
       let summary = tablets[tablet.id], summary.isUsable, summary.definitionIndex == tablet.definitionIndex,
-      let history = history[tablet.id], let fork = history.readOnlyFork, let connection = pool.takeIdle(.reader, [fork])
+      let fork = history[tablet.id]?.useReadOnlyFork(at: snapshot), let connection = pool.takeIdle(.reader, [fork])
     else { return nil }
     defer { pool.give(connection) }
-    history.usedAt = Loop.now
     return readBriefly(fragment, on: connection, session)
   }
 

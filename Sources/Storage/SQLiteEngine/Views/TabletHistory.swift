@@ -125,6 +125,12 @@ final class TabletHistory {
   /// All commits, for those who only read them; nil if that takes a fork of their own.
   var readOnlyFork: Fork? { ahead.isEmpty ? fileFork : nil }
 
+  /// `readOnlyFork`, if the snapshot covers all commits. It keeps the file open.
+  func useReadOnlyFork(at snapshot: Timestamp) -> Fork? {
+    usedAt = Loop.now
+    return last.timestamp <= snapshot ? readOnlyFork : nil
+  }
+
   /// The newest version as it is.
   var fileFork: Fork? {
     if readOnlyFile == nil { readOnlyFile = newest.map { PageFile($0) } }

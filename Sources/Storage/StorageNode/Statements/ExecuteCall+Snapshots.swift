@@ -2,6 +2,7 @@ import Coordination
 import EventLoop
 import Metadata
 import ProtocolStorage
+import Replica
 import SQLTypes
 import StorageEngine
 import StorageModel
@@ -20,9 +21,32 @@ extension ExecuteCall {
         from: Timestamp(wire: question.oldestSnapshot), forMilliseconds: Self.leaseMilliseconds)
     }
     try await confirmLeadership()
-    try await awaitDecisions(on: question.tabletIds.isEmpty ? nil : question.tabletIds.map { TabletID(rawValue: $0) })
+    try await awaitDecisions(on: askedTablets)
     guard service.machine.isLeader else { throw .notLeader }
-    service.engine.keepHistory(from: service.clock.advance(), forMilliseconds: Self.leaseMilliseconds)
+    keepHistoryForSnapshot()
+  }
+
+  /// Whether the request is a question for the clock, and nothing delays its answer.
+  func clockNeedsNoWait(metadataIndex: UInt64) -> Bool {
+    guard request.hasClockQuestion, !request.clockQuestion.hasCloses, !request.clockQuestion.hasOldestSnapshot,
+      service.machine.isLeader, service.holds == .nothing,
+      service.reconciler.hasReached(max(metadataIndex, service.machine.state.metadataIndex))
+    else { return false }
+    let isUnsettled = askedTablets.map { service.prepared.hasUnsettled($0) } ?? service.prepared.hasAnyUnsettled
+    return onlyTellsSnapshot || !isUnsettled && service.replica.mayRead()
+  }
+
+  func keepHistoryForSnapshot() {
+    let earliest = request.clockQuestion.proposes ? service.clock.last : service.clock.advance()
+    service.engine.keepHistory(from: earliest, forMilliseconds: Self.leaseMilliseconds)
+  }
+
+  /// Older compute nodes say so by sending a clock.
+  var onlyTellsSnapshot: Bool { request.clockQuestion.onlyTells || request.hasClock && !request.clockQuestion.proposes }
+
+  /// nil: all.
+  private var askedTablets: [TabletID]? {
+    request.clockQuestion.tabletIds.isEmpty ? nil : request.clockQuestion.tabletIds.map { TabletID(rawValue: $0) }
   }
 
   /// Returns when the shard's log has all commits up to the timestamp.
@@ -83,8 +107,18 @@ extension ExecuteCall {
       timeMicroseconds: wire.timeMicroseconds > 0 ? UInt64(wire.timeMicroseconds) : nil)
   }
 
+  private func serves(_ snapshot: Timestamp) -> Bool {
+    service.clock.serves(snapshot, askedIn: request.askedTerm == 0 ? nil : request.askedTerm)
+  }
+
+  /// The clock's part of `settle(at:)`, for one fragment outside of transactions. False if it would wait or fail.
+  func settlesAtOnce(at snapshot: Timestamp) -> Bool {
+    id.bytes.isEmpty && !request.hasReplicaPoint && !fragments[0].namesFormerTablet && fragments[0].beganAt == nil
+      && serves(snapshot) && service.clock.settleAtOnce(fragments[0].tabletIDs, at: snapshot)
+  }
+
   private func settle(at snapshot: Timestamp) async throws(Stop) {
-    guard service.clock.serves(snapshot, askedIn: request.askedTerm == 0 ? nil : request.askedTerm) else {
+    guard serves(snapshot) else {
       let error = SQLError(
         .serializationFailure,
         "could not serialize access: shard \(service.configuration.shardID) has changed its leader since the snapshot",
@@ -98,6 +132,8 @@ extension ExecuteCall {
       request.readsNewest || entry?.settled.tablets.contains($0) != true
     }
     await service.clock.settle(tablets, at: snapshot)
+    // A guessed snapshot must not see less than a transaction that began before it.
+    if request.isUnasked, id.bytes.isEmpty { _ = await service.clock.settle(tablets) }
     // Whatever is prepared later is decided after the snapshot.
     try await awaitDecisions(on: tablets)
     entry?.settled.tablets.formUnion(tablets)

@@ -76,10 +76,11 @@ final class ExecuteCall {
 
   /// Answers a read at once, without a task, if nothing is in its way. False: nothing was done, and `run` has to answer.
   func answersAtOnce() -> Bool {
+    if fragments.isEmpty { return answersClockAtOnce() }
     let open = request.continues && !request.commit && request.rollbackToSavepoint == 0 ? service.transactions[id] : nil
-    guard id.bytes.isEmpty || open?.isBusy == false, fragments.count == 1, readAt == nil, !request.hasSnapshot,
-      !request.repeatableRead, !service.epochs.hasEnded(epoch),
-      let rows = service.readAtOnce(fragments[0], session, in: open?.id, metadataIndex: metadataIndex)
+    guard id.bytes.isEmpty || open?.isBusy == false, fragments.count == 1, !request.hasSnapshot,
+      !request.repeatableRead, !service.epochs.hasEnded(epoch), readAt.map(settlesAtOnce) ?? true,
+      let rows = service.readAtOnce(fragments[0], session, in: open?.id, at: readAt, metadataIndex: metadataIndex)
     else { return false }
     open?.heard(on: context.connectionProbe)
     if isInSeries {
@@ -91,6 +92,22 @@ final class ExecuteCall {
     pending.clock = service.clock.last.wire
     if !writer.trySend(pending) { result = .gone }
     return true
+  }
+
+  private func answersClockAtOnce() -> Bool {
+    guard clockNeedsNoWait(metadataIndex: metadataIndex) else { return false }
+    if !onlyTellsSnapshot {
+      keepHistoryForSnapshot()
+      (pending.term, pending.appliedIndex) = (service.clock.term, service.machine.appliedIndex)
+    }
+    completeAnswer()
+    if !writer.trySend(pending) { result = .gone }
+    return true
+  }
+
+  private func completeAnswer() {
+    (pending.isLast, pending.clock) = (isInSeries, service.clock.last.wire)
+    if request.hasClockQuestion, request.clockQuestion.tabletIds.isEmpty { service.clock.noteSnapshot() }
   }
 
   func run() async {
@@ -109,7 +126,7 @@ final class ExecuteCall {
       if request.hasClockQuestion, request.clockQuestion.hasCloses {
         try await close(at: Timestamp(wire: request.clockQuestion.closes))
         pending.appliedIndex = service.machine.appliedIndex
-      } else if request.hasClockQuestion, request.hasClock {
+      } else if request.hasClockQuestion, onlyTellsSnapshot {
         // It only tells of a snapshot, and `init` has raised the clock.
       } else if request.hasClockQuestion {
         try await answerClockQuestion()
@@ -154,9 +171,7 @@ final class ExecuteCall {
       pending.clearCommitted()
       (result, pending.failure) = (.failed, Failures.message(error))
     }
-    if request.hasClockQuestion, request.clockQuestion.tabletIds.isEmpty { service.clock.noteSnapshot() }
-    pending.isLast = isInSeries
-    pending.clock = service.clock.last.wire
+    completeAnswer()
     do throws(RPCError) { try await writer.send(pending) } catch { result = .gone }
   }
 

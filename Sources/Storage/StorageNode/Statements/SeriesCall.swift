@@ -74,7 +74,8 @@ final class SeriesCall {
   private func define(_ use: Kunlog_Storage_V1_SeriesRequest) throws(RPCError) {
     guard use.plan < StorageMethods.seriesPlans,
       let message = try? Kunlog_Storage_V1_ExecuteRequest(serializedBytes: use.definition),
-      ((message.commit ? 0 : 1)...StorageMethods.seriesFragments).contains(message.fragments.count)
+      ((message.commit || message.hasClockQuestion ? 0 : 1)...StorageMethods.seriesFragments).contains(
+        message.fragments.count)
     else {
       throw RPCError(
         .invalidArgument,

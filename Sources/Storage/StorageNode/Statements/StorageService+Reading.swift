@@ -9,7 +9,10 @@ import StorageModel
 extension StorageService {
   /// Reads rows of one tablet if nothing is in the way: no metadata to catch up with, no move, no prepared transaction, no
   /// question who leads, no long work. nil: `ExecuteCall.run` has to do it; nothing was done.
-  func readAtOnce(_ fragment: ShardFragment, _ session: ShardSession, in id: TransactionName?, metadataIndex: UInt64)
+  func readAtOnce(
+    _ fragment: ShardFragment, _ session: ShardSession, in id: TransactionName?, at snapshot: Timestamp?,
+    metadataIndex: UInt64
+  )
     -> EncodedRows?
   {
     guard fragment.tablets.count == 1, !fragment.isWrite, fragment.rowLocks.isEmpty, !fragment.locksGaps,
@@ -20,7 +23,7 @@ extension StorageService {
       !moves.refuses(tablet.id, isWrite: false), !hasUnsettled([tablet.id]), obstacle(to: tablet) == nil,
       replica.mayRead()
     else { return nil }
-    return engine.lookUp(fragment, session: session, in: id)
+    return engine.lookUp(fragment, session: session, in: id, at: snapshot ?? .never)
   }
 
   /// Whether the newest rows of the tablets may lack a commit that somebody has seen: one of a prepared transaction, or one that

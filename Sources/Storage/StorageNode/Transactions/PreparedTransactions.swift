@@ -122,6 +122,8 @@ final class PreparedTransactions {
     if machine.isLeader, !participant.isIdle { _ = await wait { .logShown($0) } }
   }
 
+  var hasAnyUnsettled: Bool { participant.hasUnsettled }
+
   /// Whether a transaction is prepared on one of the tablets.
   func hasUnsettled(_ tablets: @autoclosure () -> [TabletID]) -> Bool {
     participant.hasUnsettled && participant.isUnsettled(tablets())

@@ -79,6 +79,9 @@ final class ShardClock {
     return true
   }
 
+  /// `settle(_:at:)` without waiting. False if it would have to wait.
+  func settleAtOnce(_ tablets: [TabletID], at snapshot: Timestamp) -> Bool { clock.close(tablets, at: snapshot) == nil }
+
   /// Returns when the tablets have all commits of this shard alone that a snapshot covers, and can get no other.
   ///
   /// - Parameter tablets: nil: all.

@@ -14,7 +14,7 @@ import Testing
     cluster.shards.observe(ahead)
     // The second snapshot asks for the clocks that the first has left.
     for _ in 1...2 { try await cluster.run("begin isolation level repeatable read; select 1; commit") }
-    #expect(cluster.metadata.image.shards.keys.allSatisfy { cluster.shards.askedClock(of: $0) > ahead })
+    #expect(cluster.metadata.image.shards.keys.allSatisfy { cluster.shards.askedClock(of: $0) >= ahead })
   }
 
   @Test func `Settings are shown as PostgreSQL shows them`() async throws {

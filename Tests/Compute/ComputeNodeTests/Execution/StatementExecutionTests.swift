@@ -26,6 +26,15 @@ import Testing
     #expect(try await cluster.query("select name from t where id = $1", [.integer(4)]) == [["name 4"]])
   }
 
+  @Test func `A short query over several shards asks for no clock once their leaders are known`() async throws {
+    let cluster = try await cluster()
+    for _ in 1...2 {
+      cluster.shards.forgetRequests()
+      #expect(try await cluster.query("select id from t order by id desc limit 2") == [["10"], ["9"]])
+    }
+    #expect(cluster.shards.requests.map(\.isUnasked) == [true, true])
+  }
+
   @Test func `Sorted rows of several shards are merged, and cut`() async throws {
     let cluster = try await cluster()
     #expect(

@@ -110,6 +110,8 @@ final class ObservedShards: ShardAccess {
     await real.transactions(onlyBlocking: onlyBlocking)
   }
 
+  func waits(on isAsked: (ShardID) -> Bool) async -> [ShardID: ShardTransactions] { await real.waits(on: isAsked) }
+
   func tabletSizes() async -> [ShardID: [TabletID: UInt64]] { await real.tabletSizes() }
 
   func touched(_ request: Kunlog_Storage_V1_TouchedRequest, on shard: ShardID) async
