@@ -73,7 +73,7 @@ package final class MergeSource: BatchSource {
     let source: any BatchSource
     var batch: RowBatch
     var row = 0
-    var current: [StoredValue] { Array(batch[row]) }
+    var current: [StoredValue]
   }
 
   private static let batchRows = 256
@@ -104,7 +104,9 @@ package final class MergeSource: BatchSource {
     if !isStarted {
       isStarted = true
       for source in sources {
-        if let batch = try await source.next() { inputs.append(Input(source: source, batch: batch)) }
+        if let batch = try await source.next() {
+          inputs.append(Input(source: source, batch: batch, current: Array(batch[0])))
+        }
       }
     }
     var output = RowBatch(columnCount: visibleColumns)
@@ -136,10 +138,11 @@ package final class MergeSource: BatchSource {
 
   private func advance(_ index: Int) async throws(SQLError) {
     inputs[index].row += 1
-    guard inputs[index].row == inputs[index].batch.rowCount else { return }
+    guard inputs[index].row == inputs[index].batch.rowCount else {
+      return inputs[index].current = Array(inputs[index].batch[inputs[index].row])
+    }
     if let batch = try await inputs[index].source.next() {
-      inputs[index].batch = batch
-      inputs[index].row = 0
+      inputs[index] = Input(source: inputs[index].source, batch: batch, current: Array(batch[0]))
     } else {
       inputs.remove(at: index)
     }

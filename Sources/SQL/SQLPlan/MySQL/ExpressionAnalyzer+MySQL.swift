@@ -60,10 +60,7 @@ extension ExpressionAnalyzer {
   /// MIN or MAX of any type, over the argument of this COUNT.
   private func extreme(_ name: String, like count: TypedExpression) -> TypedExpression {
     let type = count.children.first?.type ?? .text
-    let signature = FunctionSignature(
-      kind: .aggregate, name: name, argumentTypes: [type], resultType: type, isStrict: false,
-      implementation: .sqlite(name), parts: AggregateParts(partial: .sqlite(name), combine: .sqlite(name))
-    ).ordered(as: type)
+    let signature = FunctionSignature.extreme(name, of: type)
     switch count {
     case .aggregate(var call):
       (call.signature, call.type, call.isDistinct) = (signature, type, false)
@@ -189,5 +186,15 @@ extension ExpressionAnalyzer {
       function: function, arguments: arguments, places: [],
       result: result.category == .string ? result.with(collation: .folded) : result)
     return try value(of: typed, at: call.location)
+  }
+}
+
+extension FunctionSignature {
+  /// The aggregate `min` or `max`.
+  static func extreme(_ name: String, of type: SQLType) -> FunctionSignature {
+    FunctionSignature(
+      kind: .aggregate, name: name, argumentTypes: [type], resultType: type, isStrict: false,
+      implementation: .sqlite(name), parts: AggregateParts(partial: .sqlite(name), combine: .sqlite(name))
+    ).ordered(as: type)
   }
 }

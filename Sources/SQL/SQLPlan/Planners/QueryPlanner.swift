@@ -12,8 +12,10 @@ final class QueryPlanner {
   private let query: Query
   private let parts: QueryParts
   private let collector: PredicateCollector
+  /// See `KeepScanOrder`.
+  let keepsScanOrder: Bool
 
-  init(rangeTable written: RangeTable, planner: Planner, query given: Query) {
+  init(rangeTable written: RangeTable, planner: Planner, query given: Query, isMySQL: Bool = false) {
     (image, rules) = (planner.image, planner.session.rules)
     var written = written
     var query = planner.earlierRows?.rewrite(given, &written, rules: rules) ?? given.withoutUnusedTables(written)
@@ -37,6 +39,11 @@ final class QueryPlanner {
     (self.query, rangeTable) = (query, rewriter.rangeTable)
     parts = QueryParts(of: query, rangeTable)
     collector = PredicateCollector(rangeTable: rangeTable, query: query, rules: rules)
+    keepsScanOrder =
+      isMySQL
+      && parts.tables.contains {
+        if case .table(let table) = rewriter.rangeTable[$0].source { planner.image.hasPieces(table) } else { false }
+      }
   }
 
   /// The index of a relation in the plan.
@@ -134,6 +141,10 @@ final class QueryPlanner {
         MergeSubqueries(rewriter: rewriter, shared: collector.shared).apply(to: query)
           .map { reducingOuterJoins(of: $0, rewriter) }
       }
+    }
+    if keepsScanOrder {
+      query = KeepScanOrder(rewriter: rewriter, usedColumns: parts.usedColumns, shared: collector.shared).apply(
+        to: query)
     }
     let merged = shards(rewriter.rangeTable)
     if let colocation = rewriter.colocation(of: query),

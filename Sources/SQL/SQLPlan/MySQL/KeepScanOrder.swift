@@ -1,0 +1,135 @@
+import SQLTypes
+
+/// MySQL's applications rely on the order of a scan. Wherever a query over split tables shows that order, this writes it out as
+/// ORDER BY (`ScanOrder`), so that the rows of the pieces are merged.
+struct KeepScanOrder {
+  let rewriter: Rewriter
+  let usedColumns: [Int: Set<Int>]
+  /// See `MergeSubqueries`.
+  let shared: Set<Int>
+  private var rangeTable: RangeTable { rewriter.rangeTable }
+
+  func apply(to root: Query) -> Query {
+    rewriter.rewrite(root) { query, isRoot in ordered(query, isShown: isRoot || query.limit != nil) }
+  }
+
+  /// - Parameter isShown: whether the order of its own rows matters.
+  private func ordered(_ given: Query, isShown: Bool) -> Query {
+    var query = given
+    if isShown, query.orderBy.isEmpty, case .setOperation(.union, true, let left, let right) = query.body {
+      query.body = .setOperation(
+        .union, isAll: true, left: ordered(left, isShown: true), right: ordered(right, isShown: true))
+    }
+    guard case .select(let select) = query.body else { return query }
+    if select.isGrouped { return orderingAggregates(query, select) }
+    let isComputedInOrder =
+      select.hasWindows
+      || (select.targets + [select.condition].compactMap(\.self)).contains { $0.isVolatile && $0.mustStayLocal }
+    guard isShown || isComputedInOrder else { return query }
+    if query.orderBy.isEmpty, query.ownRelations.count == 1 { orderSource(of: &query) }
+    let keys = keys(select, after: query.orderBy)
+    guard !keys.isEmpty else { return query }
+    guard select.distinct == .no else { return byFirstRows(query, select, keys) }
+    if select.hasWindows || isComputedInOrder && query.orderBy.isEmpty,
+      shared.isDisjoint(with: query.ownRelations)
+    {
+      return overSortedRows(query, select)
+    }
+    query.orderBy += keys
+    return query
+  }
+
+  private func orderSource(of query: inout Query) {
+    let id = query.ownRelations[0]
+    switch rangeTable[id].source {
+    case .subquery(let inner): rewriter.rangeTable.replace(id, .subquery(ordered(inner, isShown: true)))
+    case .commonTable(let common):
+      guard let place = query.commonTables.firstIndex(where: { $0.id == common && !$0.isRecursive }) else { return }
+      query.commonTables[place].query = ordered(query.commonTables[place].query, isShown: true)
+    default: break
+    }
+  }
+
+  /// GROUP_CONCAT, JSON_ARRAYAGG and JSON_OBJECTAGG.
+  private func orderingAggregates(_ query: Query, _ select: Select) -> Query {
+    let groups = select.groupBy.map { SortKey(expression: $0, isDescending: false, nullsFirst: true) }
+    var replacements: [TypedExpression: TypedExpression] = [:]
+    for call in query.ownExpressions.flatMap(\.aggregates) where call.signature.name == "string_agg" && !call.isDistinct
+    {
+      // It gets its rows in the order of another aggregate.
+      if call.orderBy.isEmpty, select.aggregateOrder(query) != nil { continue }
+      var sorted = call
+      sorted.orderBy += keys(select, after: call.orderBy.isEmpty ? groups : call.orderBy)
+      replacements[.aggregate(call)] = .aggregate(sorted)
+    }
+    return replacements.isEmpty ? query : query.mapExpressions { $0.replacing(replacements) }
+  }
+
+  /// DISTINCT returns each row where the scan first meets it.
+  private func byFirstRows(_ query: Query, _ select: Select, _ keys: [SortKey]) -> Query {
+    guard query.orderBy.isEmpty, !select.hasWindows, !select.targets.contains(where: \.isVolatile),
+      shared.isDisjoint(with: query.ownRelations)
+    else { return query }
+    var grouped = select
+    (grouped.groupBy, grouped.distinct) = (select.targets.filter { !$0.isRowIndependent }, .no)
+    guard !grouped.groupBy.isEmpty else { return query }
+    var order = Array(keys.prefix { select.targets.contains($0.expression) })
+    // Shards can still group their rows. Groups whose first rows are equal in this key too come in any order.
+    if order.count < min(keys.count, grouped.groupBy.count), case let next = keys[order.count] {
+      let first = TypedExpression.AggregateCall(
+        signature: .extreme(next.isDescending ? "max" : "min", of: next.type), arguments: [next.expression],
+        isStar: false, isDistinct: false, orderBy: [], type: next.type)
+      order.append(next.by(.aggregate(first)))
+      grouped.hasAggregates = true
+    }
+    var result = query.with(grouped)
+    result.orderBy = order
+    return result
+  }
+
+  /// Windows, variables and functions get their rows from a sorted subquery.
+  private func overSortedRows(_ query: Query, _ select: Select) -> Query {
+    let conjuncts = select.condition?.conjuncts ?? []
+    var outer = select
+    (outer.from, outer.condition) = ([], .all(conjuncts.filter(\.isVolatile)))
+    let columns = rangeTable.columns(in: query.with(outer).ownExpressions, of: Set(query.ownRelations))
+    guard !columns.isEmpty else { return query }
+    var rows = Query(Select(targets: columns, from: select.from, condition: .all(conjuncts.filter { !$0.isVolatile })))
+    rows.orderBy = keys(select, after: [])
+    let id = rewriter.rangeTable.add(rows.fenced, name: "")
+    let result = rewriter.rangeTable.replace(in: query.with(outer)) { part in
+      columns.firstIndex(of: part).map { .column(relation: id, index: $0, part.type) }
+    }
+    guard case .select(var replaced) = result.body else { return query }
+    replaced.from = [.relation(id)]
+    return result.with(replaced)
+  }
+
+  /// The order of nested loops over the tables of FROM. Empty if none of them is split.
+  private func keys(_ select: Select, after sorted: [SortKey]) -> [SortKey] {
+    var (unread, isSplit) = ([Int](), false)
+    for id in select.from.flatMap(\.relations) {
+      if case .subquery(let inner) = rangeTable[id].source, inner.hasOneRowAtMost { continue }
+      if case .table(let table) = rangeTable[id].source, rewriter.image.hasPieces(table) { isSplit = true }
+      unread.append(id)
+    }
+    guard isSplit else { return [] }
+    let conditions = select.from.flatMap(\.conditions) + [select.condition].compactMap(\.self)
+    func scan(_ id: Int, after other: Int? = nil) -> ScanOrder? {
+      ScanOrder(id, conditions, unread: Set(unread.filter { $0 != other }), rangeTable, rewriter.image)
+    }
+    let padded = select.from.flatMap(\.nullableRelations)
+    func merit(_ id: Int) -> (Int, Int, Int, Int) {
+      (
+        padded.contains(id) ? 0 : 1, sorted.first?.expression.relations == [id] ? 1 : 0, scan(id)?.selectivity ?? 0,
+        unread.filter { $0 != id }.reduce(0) { $0 + (scan($1, after: id)?.selectivity ?? 0) }
+      )
+    }
+    var keys: [SortKey] = []
+    while let id = unread.map({ ($0, merit($0)) }).max(by: { $0.1 < $1.1 })?.0, let next = scan(id) {
+      keys += next.keys(after: sorted, reading: usedColumns[id] ?? [])
+      unread.removeAll { $0 == id }
+    }
+    return keys
+  }
+}

@@ -1,0 +1,117 @@
+import Metadata
+import SQLTypes
+
+/// The order in which a single tablet finds a table's rows: that of the index which serves the query, then that of the primary key.
+/// It follows SQLite's choice of an index, so that pieces need not sort.
+struct ScanOrder {
+  private typealias Part = IndexDefinition.Part
+
+  private let id: Int
+  private let table: TableDefinition
+  private let estimates: TableEstimates
+  private let key: IndexDefinition
+  private let rangeColumns: [RangeTable.Column]
+  /// Columns, from 0, that equal one value, one of a list, or are NULL.
+  private var (fixed, listed, nulls) = (Set<Int>(), Set<Int>(), Set<Int>())
+  /// A column for each `<` or the like.
+  private var bounded: [Int] = []
+
+  /// nil unless the relation is a table with a primary key.
+  ///
+  /// - Parameter unread: the relations whose values are unknown when the scan begins, this one among them.
+  init?(_ id: Int, _ conditions: [TypedExpression], unread: Set<Int>, _ rangeTable: RangeTable, _ image: Image) {
+    guard case .table(let table) = rangeTable[id].source, let key = image.rowKey(of: table.id) else { return nil }
+    (self.id, self.table, self.key, estimates) = (id, table, key, TableEstimates(table, id, image))
+    rangeColumns = rangeTable[id].columns
+    for condition in conditions { note(condition, unread) }
+  }
+
+  private mutating func note(_ condition: TypedExpression, _ unread: Set<Int>) {
+    switch condition {
+    case .and(let items): for item in items { note(item, unread) }
+    case .or(let items):
+      let columns = Set(items.map { estimates.fixedColumn($0)?.column })
+      if columns.count == 1 { listed.formUnion(columns.compactMap(\.self)) }
+    case .inList(let value, let items, false) where items.allSatisfy(\.relations.isEmpty):
+      if let column = estimates.column(value) { listed.insert(column) }
+    case .subquery(let subquery):
+      guard case .compare(let values, let tests, false) = subquery.kind, tests.allSatisfy(\.isNativeEquality) else {
+        break
+      }
+      listed.formUnion(values.compactMap(estimates.column))
+    case .isNull(let value, false): if let column = estimates.column(value) { nulls.insert(column) }
+    case .call(let call) where call.arguments.count == 2:
+      for (own, other) in zip(call.arguments, call.arguments.reversed()) where other.relations.isDisjoint(with: unread)
+      {
+        guard let column = estimates.column(own), !other.isVolatile else { continue }
+        if call.signature.name == "=" { fixed.insert(column) }
+        if ["<", "<=", ">", ">="].contains(call.signature.name) { bounded.append(column) }
+      }
+    default: break
+    }
+  }
+
+  var findsOneRow: Bool { estimates.hasUniqueKey(within: fixed) }
+
+  /// Greater if an index finds fewer rows; 0 if all must be read.
+  var selectivity: Int { findsOneRow ? 1000 : indexes.map(selectivity).max() ?? 0 }
+
+  /// Among equally good ones, SQLite takes the first of these.
+  private var indexes: [IndexDefinition] {
+    let others = estimates.indexes.filter { $0.id != key.id && $0.parts.allSatisfy { $0.expression == nil } }
+    return [key] + others.reversed().sorted { $0.parts.count < $1.parts.count }
+  }
+
+  private func parts(_ index: IndexDefinition) -> [Part] {
+    let own = index.id == key.id ? [] : index.parts
+    return own + key.parts.map { Part(column: $0.column) }.filter { part in !own.contains { $0.column == part.column } }
+  }
+
+  private func isConstant(_ column: Int) -> Bool { fixed.contains(column) || nulls.contains(column) }
+
+  private func selectivity(_ index: IndexDefinition) -> Int {
+    var sum = 0
+    for column in index.parts.map({ $0.column - 1 }) {
+      guard isConstant(column) || listed.contains(column) else { return sum + min(2, bounded.count { $0 == column }) }
+      sum += listed.contains(column) ? 3 : 4
+    }
+    return index.isAlwaysUnique ? sum + 100 : sum
+  }
+
+  /// The keys that order the rows which are equal in `sorted`.
+  ///
+  /// - Parameter used: the columns that the query reads; nil: whole rows.
+  func keys(after sorted: [SortKey], reading used: Set<Int>?) -> [SortKey] {
+    let wanted = sorted.filter { estimates.column($0.expression).map(isConstant) != true }
+    let columns = wanted.map { estimates.column($0.expression) }
+    guard !estimates.hasUniqueKey(within: fixed.union(columns.compactMap(\.self).filter(isNotNull))) else { return [] }
+    func varying(_ index: IndexDefinition) -> [Part] { parts(index).filter { !isConstant($0.column - 1) } }
+    /// Whether the index is read backwards to give the wanted order; nil if it cannot.
+    func isReversed(_ index: IndexDefinition) -> Bool? {
+      let turns = Set(zip(varying(index), wanted).map { $0.isDescending != $1.isDescending })
+      return turns.count == 1 && varying(index).map { $0.column - 1 }.starts(with: columns) ? turns.first : nil
+    }
+    func merit(_ index: IndexDefinition) -> (Int, Int, Int) {
+      let missing = Set(table.columns.indices).subtracting(parts(index).map { $0.column - 1 })
+      let covers = index.id == key.id ? 1 : used?.isDisjoint(with: missing) != true ? 0 : missing.isEmpty ? 1 : 2
+      let isSorted = isReversed(index) == nil ? 0 : 1
+      return (max(selectivity(index), isSorted), isSorted, covers)
+    }
+    let index = indexes.max { merit($0) < merit($1) } ?? key
+    return varying(index).filter { !columns.contains($0.column - 1) }.map { part in
+      let isDescending = part.isDescending != (isReversed(index) ?? false)
+      return SortKey(
+        expression: .column(relation: id, index: part.column - 1, rangeColumns[part.column - 1].type),
+        isDescending: isDescending, nullsFirst: !isDescending)
+    }
+  }
+
+  private func isNotNull(_ column: Int) -> Bool { rangeColumns[column].isNotNull }
+}
+
+extension Image {
+  /// Whether the table or one of its partitions is split.
+  func hasPieces(_ table: TableDefinition) -> Bool {
+    table.partitioning == nil ? isSplit(table.id) : leaves(of: table.id).contains { isSplit($0.id) }
+  }
+}
