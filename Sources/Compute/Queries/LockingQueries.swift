@@ -10,6 +10,9 @@ import WriteRequests
 
 // Queries that lock the rows they return. A query that runs on the shards locks them there. One that the compute node
 // finishes reads a snapshot and locks them afterwards. It is repeated if one of them has changed since.
+//
+// Rows of several tablets of a table are first tried without waiting. If one is not free, all are released and locked in the
+// query's order, so that the query never holds a later row while it waits for an earlier one.
 extension QueryExecution {
   /// How long NOWAIT and SKIP LOCKED wait for a whole tablet, whose holder may be a single statement.
   private static let patienceMilliseconds = 200
@@ -182,17 +185,23 @@ extension QueryExecution {
     var reading = engine.queries
     reading.locksGaps = session.transaction?.mayLockGaps == true && locks.wait != .skipLocked
     let isOnShards = plan.rowLocks != nil && !query.isLocal
-    let watched =
-      isOnShards || reading.locksGaps
-      ? session.transaction.map { session.watchForDeadlocks($0.id, scope) } : nil
-    defer { if let watched { session.services.deadlocks.end(watched) } }
     let skips = locks.wait == .skipLocked
-    // Each tablet would lock rows up to the LIMIT, and others would skip those that the merge leaves out.
-    if isOnShards, searchSnapshot == nil, !(skips && query.isLimitedMerge) {
+    // Each tablet would lock rows up to the LIMIT, also those that the merge leaves out.
+    if isOnShards, searchSnapshot == nil, !query.isLimitedMerge {
       if case .merge(let fragments, _) = query, !skips {
         reading.beginning = try await engine.transactions.beginning(of: fragments, scope)
       }
-      do throws(AttemptFailure) { return try await reading.allRows(of: query, plan, scope) } catch {
+      do throws(AttemptFailure) {
+        func read() async throws(AttemptFailure) -> RowStore {
+          try await reading.allRows(of: query, plan, mayWait: true, scope)
+        }
+        guard case .merge(let fragments, _) = query, fragments.count > 1, locks.wait == .block else {
+          return try await read()
+        }
+        if let rows = try await engine.writer.ifRowsAreFree(read) { return rows }
+        try await lockInOrder(plan, parameters, scope)
+        return try await read()
+      } catch {
         // A shard keeps the rows that it locks in memory. If they are too many, they are read first and locked in slices.
         guard case .failed(let failure) = error, failure.sqlState == .programLimitExceeded, !skips else { throw error }
       }
@@ -208,11 +217,21 @@ extension QueryExecution {
     return try await reading.readUntilLocked(query, plan, locks, write: write, scope)
   }
 
+  /// Locks the rows that the query finds now, in its order. Others may have changed them by then.
+  package func lockInOrder(_ plan: QueryPlan, _ parameters: [StoredValue], _ scope: StatementScope)
+    async throws(AttemptFailure)
+  {
+    var unlocked = plan
+    guard let locks = unlocked.rowLocks.take() else { return }
+    try await engine.transactions.takeSnapshot(scope, joins: true)
+    _ = try await lock(engine.queries.allRows(of: unlocked.bind(parameters), plan, scope), plan, locks, scope)
+  }
+
   /// Runs the query until it finds only rows that nobody has changed between the read and the lock.
   private func readUntilLocked(
     _ query: BoundQuery, _ plan: QueryPlan, _ locks: RowLocks, write: Claim?, _ scope: StatementScope
   ) async throws(AttemptFailure) -> RowStore {
-    var (reading, tries) = (self, ConflictTries(isEndless: locks.wait == .skipLocked))
+    var (reading, tries) = (self, ConflictTries(isEndless: locks.wait == .skipLocked || query.isLimitedMerge))
     var (held, heldAtFirst): (Set<[StoredValue]>, Set<[StoredValue]>) = ([], [])
     // Until another part has read the statement's snapshot, each try can replace it.
     let (start, isSnapshotFixed) = (AttemptStart(session), searchSnapshot?.snapshot != nil)
@@ -253,18 +272,22 @@ extension QueryExecution {
     reading.note = SharedSnapshot()
     let rows = try await reading.allRows(of: query, plan, scope)
     if !held.isEmpty, try await identities(of: rows, locks, scope)?.isSubset(of: held) == true { return rows }
-    let hasEffects = session.routines.effects != effects || write != nil
-    if !hasEffects { transaction.machine.release(savepoint) }
+    let isTrial = locks.wait == .block && locks.targets.contains { plan.relations[$0.relation].tablets.count > 1 }
+    let needsUndo = session.routines.effects != effects || write != nil || isTrial
+    if !needsUndo { transaction.machine.release(savepoint) }
     let lock: Claim = { (rows) throws(AttemptFailure) in try await self.lock(rows, plan, locks, scope) }
     do throws(AttemptFailure) {
-      if try await claim(rows, readAt: reading.note?.snapshot, by: write ?? lock, transaction) { return rows }
+      func claimRows() async throws(AttemptFailure) -> Bool {
+        try await claim(rows, readAt: reading.note?.snapshot, by: write ?? lock, transaction)
+      }
+      if try await isTrial ? engine.writer.withoutWaiting(claimRows) : claimRows() { return rows }
     } catch {
       guard case .failed(let failure) = error,
         failure.sqlState == .lockNotAvailable
-          ? locks.wait == .skipLocked : failure.losesSnapshot && !transaction.isRepeatableRead
+          ? locks.wait == .skipLocked || isTrial : failure.losesSnapshot && !transaction.isRepeatableRead
       else { throw error }
     }
-    if hasEffects {
+    if needsUndo {
       try await failingAsync { () throws(SQLError) in
         try await engine.transactions.rollBack(transaction, to: savepoint)
       }
@@ -276,9 +299,11 @@ extension QueryExecution {
   }
 
   private func allRows(
-    of query: BoundQuery, _ plan: QueryPlan, _ scope: StatementScope
+    of query: BoundQuery, _ plan: QueryPlan, mayWait: Bool = false, _ scope: StatementScope
   ) async throws(AttemptFailure) -> RowStore {
-    try await store(open(query, plan, scope), plan.columnCount, scope)
+    let watched = mayWait || locksGaps ? session.transaction.map { session.watchForDeadlocks($0.id, scope) } : nil
+    defer { if let watched { session.services.deadlocks.end(watched) } }
+    return try await store(open(query, plan, scope), plan.columnCount, scope)
   }
 
   private func claim(
@@ -299,7 +324,9 @@ extension QueryExecution {
     let shards = engine.writer.shards(
       scope, lockTimeoutMilliseconds: locks.wait == .block ? nil : Self.patienceMilliseconds)
     for target in locks.targets {
-      let slices = rows.slices(scope.cancellation)
+      let needsOrder =
+        locks.wait == .block && engine.writer.waitsForLocks && plan.relations[target.relation].tablets.count > 1
+      let slices = try await slices(of: rows, by: needsOrder && !locks.isSorted ? target.keyOrder : [], scope)
       while let slice = try await failingAsync({ () throws(SQLError) in try await slices.next() }) {
         let fragments = lookups(of: slice, target, plan, locks.wait == .block ? .block : .noWait)
         var outcome = WriteOutcome(columnCount: 0)
@@ -308,6 +335,16 @@ extension QueryExecution {
       }
     }
     return areAllThere
+  }
+
+  /// Rows that do not fit in memory keep their order.
+  private func slices(of rows: RowStore, by order: [MergeKey], _ scope: StatementScope) async throws(AttemptFailure)
+    -> RowSlices
+  {
+    guard !order.isEmpty, rows.isInMemory else { return rows.slices(scope.cancellation) }
+    let all = try await failingAsync { () throws(SQLError) in try await rows.rows(0..<rows.rowCount) }
+    let sorted = RowBatch(columnCount: all.columnCount, rows: all.rows.sorted(by: order.isOrderedBefore))
+    return RowSlices(StaticSource(sorted), scope.cancellation, size: rows.sliceRows)
   }
 
   /// The number of the target, the tablet and the key of each row to lock; nil if there are too many.
@@ -332,17 +369,18 @@ extension QueryExecution {
   )
     -> [WriteFragment]
   {
-    var keys: [Int64: [[StoredValue]]] = [:]
-    for row in rows {
+    var keys: [Int64: [(key: [StoredValue], position: Int)]] = [:]
+    for (position, row) in rows.enumerated() {
       let key = target.keyColumns.map { row[row.startIndex + $0] }
       // An outer join may have found no row.
       guard let tablet = row[row.startIndex + target.tabletColumn].integerValue, key.first != .null else { continue }
-      keys[tablet, default: []].append(key)
+      keys[tablet, default: []].append((key, position))
     }
     return plan.relations[target.relation].tablets.compactMap { tablet in
       keys[Int64(bitPattern: tablet.tabletID.rawValue)].map {
         WriteFragment(
-          fragment: target.lookup(in: tablet), rows: $0, kind: .rowLocks, strength: target.strength, lockWait: wait)
+          fragment: target.lookup(in: tablet), rows: $0.map(\.key), kind: .rowLocks, strength: target.strength,
+          lockWait: wait, positions: $0.map(\.position))
       }
     }
   }

@@ -154,6 +154,22 @@ package struct QueryExecution {
     async throws(AttemptFailure) -> (store: RowStore, starts: [Int])
   {
     defer { for reader in readers { reader.close() } }
+    do { return try await store(all: readers, columnCount, scope) } catch {
+      await awaitTrial(readers)
+      throw error
+    }
+  }
+
+  /// A try to lock rows without waiting is undone next, so all its requests must have ended.
+  private func awaitTrial(_ readers: [ShardReader]) async {
+    for reader in readers where !engine.writer.waitsForLocks {
+      if case .staleRoute? = await reader.readAhead() { session.transaction?.refused(reader.request) }
+    }
+  }
+
+  private func store(all readers: [ShardReader], _ columnCount: Int, _ scope: StatementScope)
+    async throws(AttemptFailure) -> (store: RowStore, starts: [Int])
+  {
     let store = RowStore(columnCount: columnCount, session)
     return try await failingAsync { () throws(SQLError) in
       var starts: [Int] = []
@@ -237,6 +253,7 @@ package struct QueryExecution {
       if let staleIndex { throw .replan(atLeast: staleIndex) }
       return readers
     } catch {
+      await awaitTrial(readers)
       for reader in readers { reader.close() }
       throw error
     }
@@ -299,6 +316,7 @@ package struct QueryExecution {
   package func encoded(_ fragment: Fragment, _ values: [StoredValue]) -> ShardFragment {
     var query = ShardFragment(query: fragment)
     bind(values, to: &query)
+    if !query.rowLocks.isEmpty, !engine.writer.waitsForLocks { query.lockWait = .noWait }
     return query
   }
 

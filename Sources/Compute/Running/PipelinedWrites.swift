@@ -61,11 +61,13 @@ package struct PipelinedWrites {
     let fragments = try await failingAsync { () throws(SQLError) in
       try runner.admission.admit(analyzed, scope)
       var merged: [WriteFragment] = []
-      for parameters in runs {
-        for new in try await self.fragments(parameters) {
+      for (position, parameters) in runs.enumerated() {
+        for var new in try await self.fragments(parameters) {
+          if !new.positions.isEmpty { new.positions = [position] }
           let last = merged.lastIndex { $0.fragment.tablets.first == new.fragment.tablets.first }
           if let last, merged[last].fragment.sql == new.fragment.sql {
             merged[last].rows += new.rows
+            merged[last].positions += new.positions
           } else {
             merged.append(new)
           }

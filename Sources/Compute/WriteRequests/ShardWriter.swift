@@ -16,6 +16,8 @@ package final class ShardWriter {
   let admission: Admission
   /// So many of its next writes on several shards go to one after another: see `ShardWrites`.
   var orderedWrites = 0
+  /// If not, writes and locking queries fail with 55P03 when a row is not free.
+  package private(set) var waitsForLocks = true
 
   package init(_ session: SessionState, _ transactions: TransactionControl, _ admission: Admission) {
     self.session = session
@@ -26,6 +28,30 @@ package final class ShardWriter {
   /// - Parameter lockTimeoutMilliseconds: nil uses the session's setting.
   package func shards(_ scope: StatementScope, lockTimeoutMilliseconds: Int? = nil) -> ShardWrites {
     ShardWrites(writer: self, scope: scope, lockTimeoutMilliseconds: lockTimeoutMilliseconds)
+  }
+
+  /// Runs the body with `waitsForLocks` off. It must call no routine that writes.
+  package func withoutWaiting<Value>(_ body: () async throws(AttemptFailure) -> Value) async throws(AttemptFailure)
+    -> Value
+  {
+    let former = exchange(&waitsForLocks, with: false)
+    defer { waitsForLocks = former }
+    return try await body()
+  }
+
+  /// The same, but if a row is not free, undoes the body's requests and returns nil.
+  package func ifRowsAreFree<Value>(_ body: () async throws(AttemptFailure) -> Value) async throws(AttemptFailure)
+    -> Value?
+  {
+    guard let transaction = session.transaction else { return try await body() }
+    let (savepoint, progress) = (transactions.setSavepoint(in: transaction), session.commitProgress)
+    defer { transaction.machine.release(savepoint) }
+    do { return try await withoutWaiting(body) } catch {
+      guard case .failed(let failure) = error, failure.sqlState == .lockNotAvailable else { throw error }
+    }
+    session.commitProgress = progress
+    try await failingAsync { () throws(SQLError) in try await transactions.rollBack(transaction, to: savepoint) }
+    return nil
   }
 
   // MARK: Locks on tablets

@@ -30,7 +30,6 @@ extension ShardWrites {
     }
     let isCommitted = try await failingAsync { () throws(SQLError) in try await attempt.commit() }
     if isCommitted { session.settle(scope) }
-    outcome.rowNumbers = []
     for chunk in chunks {
       // Nor would a second try reach a shard that has been looked for in vain.
       guard let reader = attempt.readers[chunk.shardID], isCommitted || attempt.unavailable == chunk.shardID else {
@@ -43,7 +42,6 @@ extension ShardWrites {
       try failing { () throws(SQLError) in try scope.check() }
       return false
     }
-    outcome.restoreOrder()
     return true
   }
 

@@ -8,7 +8,7 @@ import ShardClient
 
 /// Sends writing fragments to their shards. Every change of rows goes this way.
 ///
-/// Statements wait for locks in the order of the shards, so that they do not deadlock. The first copy of a mirror table comes
+/// Rows with `positions` are locked in that order, others in the order of the shards. The first copy of a mirror table comes
 /// first: its locks decide. Shards work side by side as long as nobody has to wait. If one must, it and the later ones undo the
 /// request, and get it again in their order.
 @LoopActor
@@ -34,24 +34,46 @@ package struct ShardWrites {
   ) async throws(AttemptFailure) {
     guard let transaction = session.transaction else { return }
     let fragments = mayCommit || transaction.watches.isEmpty ? fragments : fragments.map(returningWatchedKeys)
+    outcome.rowNumbers = []
+    if needsRowOrder(fragments) {
+      try await sendInRowOrder(fragments, &outcome, mayCommit: mayCommit, isFirst: isFirst)
+    } else {
+      try await transmit(fragments, &outcome, mayCommit: mayCommit, isFirst: isFirst)
+    }
+    outcome.restoreOrder()
+    try failing { () throws(SQLError) in try outcome.checkCopies() }
+  }
+
+  /// - Parameter isTrial: does nothing and returns false if a shard would have to wait, or needs more than one request.
+  @discardableResult
+  func transmit(
+    _ fragments: [WriteFragment], _ outcome: inout WriteOutcome, mayCommit: Bool = false, isFirst: Bool,
+    isTrial: Bool = false
+  ) async throws(AttemptFailure) -> Bool {
+    guard let transaction = session.transaction else { return true }
     let byShard = Dictionary(grouping: fragments, by: \.fragment.shardID)
     let place = { (shard: ShardID) in (byShard[shard]![0].fragment.isCopy ? 1 : 0, shard) }
     var queues = byShard.keys.sorted { place($0) < place($1) }.map { WriteChunks(byShard[$0]!, to: $0) }
-    let isSideBySide = queues.count > 1 && canGoSideBySide(fragments, outcome, transaction)
+    let isSideBySide = queues.count > 1 && (isTrial || canGoSideBySide(fragments, outcome, transaction))
     let early =
       mayCommit && isFirst && writer.transactions.owesNothing(transaction)
       ? transaction.machine.earlyCommit(shardCount: queues.count) : nil
-    if early == .twoPhases, isSideBySide, try await commitWithRequests(queues, transaction, &outcome) { return }
+    if early == .twoPhases, isSideBySide, try await commitWithRequests(queues, transaction, &outcome) { return true }
     let mayCommit =
       early == .onePhase
       && (outcome.rows == nil
         || fragments.allSatisfy { $0.isInsert || $0.isLookup }
           && fragments.rowCount <= Self.returningRowsWithCommit)
     var isFirst = isFirst
-    outcome.rowNumbers = []
     while let first = queues.firstIndex(where: { !$0.isAtEnd }) {
       let round = (first..<(isSideBySide ? queues.count : first + 1)).compactMap { queues[$0].next() }
-      var answered = round.count > 1 ? try await sideBySide(round, transaction)[...] : []
+      var answered: ArraySlice<ShardReader> = []
+      if isTrial {
+        if queues.allSatisfy(\.isAtEnd) { answered = try await trial(round, transaction, commits: mayCommit)[...] }
+        if answered.isEmpty { return false }
+      } else if round.count > 1 {
+        answered = try await sideBySide(round, transaction)[...]
+      }
       for chunk in round {
         let commits = mayCommit && isFirst && queues[first].isAtEnd
         let reader =
@@ -61,8 +83,7 @@ package struct ShardWrites {
         isFirst = false
       }
     }
-    outcome.restoreOrder()
-    try failing { () throws(SQLError) in try outcome.checkCopies() }
+    return true
   }
 
   // MARK: Side by side
@@ -84,7 +105,10 @@ package struct ShardWrites {
   }
 
   /// Returns the answers for the first chunks, of which the last may be a failure. The others have had no effect.
-  private func sideBySide(_ round: [WriteChunk], _ transaction: SessionTransaction) async throws(AttemptFailure)
+  ///
+  /// - Parameter isTrial: a lock in the way of one chunk undoes all.
+  func sideBySide(_ round: [WriteChunk], _ transaction: SessionTransaction, isTrial: Bool = false)
+    async throws(AttemptFailure)
     -> [ShardReader]
   {
     try await writer.transactions.takeSnapshot(scope, joins: true)
@@ -95,10 +119,12 @@ package struct ShardWrites {
     var failures: [ShardFailure?] = []
     for reader in readers { failures.append(await reader.readAhead()) }
     guard var kept = failures.firstIndex(where: { $0 != nil }) else { return readers }
-    if case .statement(let error, _)? = failures[kept], error.sqlState == .lockNotAvailable {
-      writer.orderedWrites = Self.orderedAfterConflict
-    } else {
+    if failures[kept]?.isLockConflict != true || !writer.waitsForLocks {
       kept += 1
+    } else if isTrial {
+      kept = 0
+    } else {
+      writer.orderedWrites = Self.orderedAfterConflict
     }
     for (request, failure) in zip(requests, failures).dropFirst(kept) {
       if case .staleRoute? = failure, !request.isContinuation {
@@ -113,8 +139,10 @@ package struct ShardWrites {
   }
 
   /// A request that fails if another transaction has one of its rows.
-  func impatientRequest(_ chunk: WriteChunk, _ transaction: SessionTransaction) throws(AttemptFailure) -> ShardRequest {
-    let request = try request(chunk, transaction, commits: false)
+  func impatientRequest(_ chunk: WriteChunk, _ transaction: SessionTransaction, commits: Bool = false)
+    throws(AttemptFailure) -> ShardRequest
+  {
+    let request = try request(chunk, transaction, commits: commits)
     request.lockTimeoutMilliseconds = Self.patienceMilliseconds
     for place in request.fragments.indices { request.fragments[place].lockWait = .noWait }
     return request
@@ -126,6 +154,9 @@ package struct ShardWrites {
     -> ShardReader
   {
     if !commits { try await writer.transactions.takeSnapshot(scope, joins: true) }
+    guard writer.waitsForLocks else {
+      return start(try impatientRequest(chunk, transaction, commits: commits), chunk, transaction)
+    }
     return try startAtOnce(chunk, transaction, commits: commits)
   }
 
@@ -151,7 +182,7 @@ package struct ShardWrites {
     return request
   }
 
-  private func start(_ request: ShardRequest, _ chunk: WriteChunk, _ transaction: SessionTransaction) -> ShardReader {
+  func start(_ request: ShardRequest, _ chunk: WriteChunk, _ transaction: SessionTransaction) -> ShardReader {
     if request.commits {
       session.commitProgress = .sent
     } else {

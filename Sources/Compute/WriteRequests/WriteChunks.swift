@@ -24,6 +24,10 @@ package struct WriteFragment {
   package var strength: RowLockStrength
   package var lockWait: LockWait
 
+  /// For each of `rows`, its place in the order in which the statement locks them. No two rows of a table have the same.
+  /// Empty if the order does not matter.
+  package var positions: [Int]
+
   /// Each run changes one row, which it finds by its key.
   var isByKey: Bool
   /// The number of trailing result columns that are only for `WatchedWrites`.
@@ -33,8 +37,9 @@ package struct WriteFragment {
     fragment: Fragment, rows: [[StoredValue]], kind: ShardFragment.Kind = .change, isInsert: Bool = false,
     isNumbered: Bool = false,
     movesRows: Bool = false, locksGaps: Bool = false, beganAt: Timestamp? = nil, strength: RowLockStrength = .keyShare,
-    lockWait: LockWait = .block, isByKey: Bool = false
+    lockWait: LockWait = .block, isByKey: Bool = false, positions: [Int] = []
   ) {
+    self.positions = positions
     (self.fragment, self.rows, self.kind, self.isByKey) = (fragment, rows, kind, isByKey)
     (self.isInsert, self.isNumbered, self.movesRows) = (isInsert, isNumbered, movesRows)
     (self.locksGaps, self.beganAt, self.strength, self.lockWait) = (locksGaps, beganAt, strength, lockWait)

@@ -200,7 +200,7 @@ extension WriteExecution {
       fragments.append(
         WriteFragment(
           fragment: group.fragment, rows: values, kind: plan.fragmentKind, isInsert: true,
-          isNumbered: plan.numbersRows))
+          isNumbered: plan.numbersRows, positions: group.rows))
     }
     return fragments
   }

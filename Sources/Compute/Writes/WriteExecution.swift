@@ -119,7 +119,15 @@ package final class WriteExecution {
     let beginning = try await transactions.beginning(of: bound, scope)
     defer { extendLifetime(beginning) }
     let fragments = try await failingAsync { () throws(SQLError) in try await self.fragments(bound, beginning) }
-    try await writer.shards(scope).send(fragments, &outcome, mayCommit: mayCommit && plan.checks == nil)
+    func send() async throws(AttemptFailure) {
+      try await writer.shards(scope).send(fragments, &outcome, mayCommit: mayCommit && plan.checks == nil)
+    }
+    if fragments.count > 1, let search = plan.lockOrder.first {
+      if try await writer.ifRowsAreFree(send) != nil { return }
+      outcome = WriteOutcome(returning: outcome.rows?.columnCount ?? 0, checks: plan.checks, session)
+      try await queries.lockInOrder(search, parameters, scope)
+    }
+    try await send()
   }
 
   /// The fragments of an UPDATE or DELETE, with the values of their parameters.

@@ -15,7 +15,8 @@ struct LockPlanner {
     let locks = try LockingClauses(analyzer: analyzer).tabletLocks(clauses, query)
     var locking = query
     let rows = locks == nil ? nil : try rowLocks(clauses, &locking)
-    let queryPlanner = QueryPlanner(rangeTable: rangeTable, planner: planner, query: locking)
+    let queryPlanner = QueryPlanner(
+      rangeTable: rangeTable, planner: planner, query: locking, isMySQL: analyzer.mysql != nil)
     var plan = try queryPlanner.plan()
     (plan.locks, plan.rowLocks) = (locks, rows?.placed(by: queryPlanner))
     // Without a condition, all rows are examined.
@@ -52,6 +53,7 @@ struct LockPlanner {
     let wait: LockWait = waits.contains(.noWait) ? .noWait : waits.contains(.skipLocked) ? .skipLocked : .block
     var (locks, locking) = (RowLocks(targets: [], wait: wait, visibleColumns: query.columns.count), query)
     locks.isLimited = query.limit != nil || query.offset != nil
+    locks.isSorted = isSorted(query)
     for (id, strength) in strengths.sorted(by: { $0.key < $1.key }) {
       guard let targets = expose(id, strength, wait, in: &locking) else {
         guard wait != .skipLocked else {
@@ -64,6 +66,13 @@ struct LockPlanner {
     guard !locks.targets.isEmpty else { return nil }
     query = locking
     return locks
+  }
+
+  private func isSorted(_ query: Query) -> Bool {
+    !query.orderBy.isEmpty
+      || query.ownRelations.contains {
+        if case .subquery(let inner) = rangeTable[$0].source { isSorted(inner) } else { false }
+      }
   }
 
   /// Adds the tablets and keys of an entry of FROM to the query's columns. nil if its rows are not those of tables.
@@ -140,7 +149,8 @@ struct LockPlanner {
     return RowLocks.Target(
       relation: id, strength: strength, tabletColumn: tabletColumn, keyColumns: keyColumns,
       lookup: KeyLookup.template(table, key, image: planner.image),
-      read: KeyLookup.template(table, key, image: planner.image, .read))
+      read: KeyLookup.template(table, key, image: planner.image, .read),
+      keyTypes: commonKey(of: table)?.parts.map { table.columns[$0.column - 1].type } ?? [])
   }
 
   /// Given a tablet and a key: whether no other transaction has locked the row.
@@ -163,6 +173,7 @@ extension RowLocks {
   /// The same for the planned query; nil if a relation is not in its plan.
   func placed(by planner: QueryPlanner) -> RowLocks? {
     var placed = self
+    if planner.keepsScanOrder { placed.isSorted = true }
     for (index, target) in targets.enumerated() {
       guard let place = planner.place(of: target.relation) else { return nil }
       placed.targets[index].relation = place

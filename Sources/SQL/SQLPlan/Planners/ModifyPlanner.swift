@@ -71,6 +71,7 @@ struct ModifyPlanner {
       return .rowwise(try rowwise())
     }
     if shiftsKeys { plan.reinsertion = .rowwise(try rowwise()) }
+    if plan.relation.tablets.count > 1, !givesKey { plan.lockOrder = try lockOrder() }
     return .modify(plan)
   }
 
@@ -161,6 +162,8 @@ struct ModifyPlanner {
   private func direct() throws(SQLError) -> ModifyPlan? {
     guard !table.isMirror, limit == nil, from.isEmpty, rows.commonTables.isEmpty, !movesRows else { return nil }
     let (image, values) = (analyzer.planner.image, assigned.sorted { $0.key < $1.key })
+    // MySQL returns the rows in the order of its scan.
+    if analyzer.mysql != nil, !rows.returning.values.isEmpty, image.hasPieces(table), !givesKey { return nil }
     let checks = try rows.referenceChecks(action.event, values.map(\.key))
     let computed = values.map(\.value) + [condition].compactMap(\.self)
     // Tablets return changed rows only, and a changed key must be known as it was. Only a single tablet undoes a failed shift.
@@ -193,6 +196,29 @@ struct ModifyPlanner {
       plan.counter = (counter.sequence, parameter)
     }
     return plan
+  }
+
+  /// See `ModifyPlan.lockOrder`.
+  private func lockOrder() throws(SQLError) -> [QueryPlan] {
+    var planner = analyzer.planner
+    guard condition?.isVolatile != true, planner.image.featureLevel >= FeatureLevel.rowLocks else { return [] }
+    planner.earlierRows = nil
+    var query = Query(Select(targets: rows.identity, from: [.relation(target)], condition: condition))
+    if analyzer.writes.staysAtTablet(orderBy.map(\.expression)) { query.orderBy = orderBy }
+    let conditions = condition?.conjuncts ?? []
+    if analyzer.mysql != nil,
+      let scan = ScanOrder(target, conditions, unread: [target], analyzer.rangeTable, planner.image)
+    {
+      query.orderBy += scan.keys(after: query.orderBy, reading: nil)
+    }
+    let lock = LockPlanner(analyzer: analyzer).rowLock(
+      target, table, action.event == .delete ? .update : .noKeyUpdate, tabletColumn: 0,
+      keyColumns: Array(1..<rows.identity.count))
+    let search = QueryPlanner(rangeTable: analyzer.rangeTable, planner: planner, query: query)
+    var plan = try search.plan()
+    plan.rowLocks = RowLocks(targets: [lock], wait: .block, visibleColumns: 0, isSorted: !query.orderBy.isEmpty).placed(
+      by: search)
+    return [plan]
   }
 
   // MARK: - Row by row

@@ -469,6 +469,8 @@ package struct ModifyPlan: Sendable {
   package var reinsertion: WritePlan?
   /// The value that MySQL's UPDATE assigns to the AUTO_INCREMENT column. The counter must pass it.
   package var counter: (sequence: ObjectID, value: PlanParameter)?
+  /// For several rows of a table with several tablets: the query, if any, that finds them in the order in which they are locked.
+  package var lockOrder: [QueryPlan] = []
 }
 
 /// The rows that a query locks: those that it returns. It also returns their tablets and keys.
@@ -484,6 +486,15 @@ package struct RowLocks: Sendable {
     var lookup: SQLTemplate
     /// Reads a row by its key.
     var read: SQLTemplate
+    /// The types of the primary key's columns; empty if there is none.
+    var keyTypes: [SQLType]
+
+    /// Sorts the query's rows by that key.
+    package var keyOrder: [MergeKey] {
+      zip(keyTypes, keyColumns).map {
+        MergeKey(SortKey(expression: .constant(.null, $0), isDescending: false, nullsFirst: true), column: $1)
+      }
+    }
 
     /// The query for all columns of one row.
     package func read(_ key: [StoredValue], in tablet: TabletTarget) -> Fragment {
@@ -503,6 +514,8 @@ package struct RowLocks: Sendable {
   package var visibleColumns: Int
   /// Whether LIMIT or OFFSET chooses among the rows.
   package var isLimited = false
+  /// Whether rows are locked in the query's order, rather than by their keys.
+  package var isSorted = false
 }
 
 /// The tables whose rows `SELECT … FOR UPDATE` or a similar clause locks. Where rows cannot be locked one by one,

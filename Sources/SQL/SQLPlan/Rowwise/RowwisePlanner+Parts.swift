@@ -56,16 +56,21 @@ extension RowwisePlanner {
     var query = Query(Select(targets: targets, from: from, condition: condition))
     (query.commonTables, query.orderBy, query.limit) = (commonTables, order, limit)
     if from != [.relation(target.relation)], !target.isView, !keepsSourceOrder {
-      query.orderBy = identity.dropFirst(image.isDivided(table) ? 0 : 1).map {
+      let (tablet, key) = (identity.prefix(image.isDivided(table) ? 1 : 0), identity.dropFirst())
+      query.orderBy = (image.isSplit(table.id) ? key + tablet : tablet + key).map {
         SortKey(expression: $0, isDescending: false, nullsFirst: true)
       }
     }
-    let planner = QueryPlanner(rangeTable: analyzer.rangeTable, planner: analyzer.planner, query: query)
+    let planner = QueryPlanner(
+      rangeTable: analyzer.rangeTable, planner: analyzer.planner, query: query, isMySQL: analyzer.mysql != nil)
     var plan = try planner.plan()
     plan.readLocks = readLocks
     let rowLocks =
       locks.isEmpty || image.featureLevel < FeatureLevel.rowLocks
-      ? nil : RowLocks(targets: locks, wait: .block, visibleColumns: query.columns.count).placed(by: planner)
+      ? nil
+      : RowLocks(
+        targets: locks, wait: .block, visibleColumns: query.columns.count, isSorted: !order.isEmpty || keepsSourceOrder
+      ).placed(by: planner)
     // Shards cannot lock for MERGE, whose outer join may find no row.
     if actions[0].condition == nil || from[0] == .relation(target.relation) { plan.rowLocks = rowLocks }
     return RowwisePlan.Search(

@@ -40,7 +40,7 @@ struct GapLocking {
       try await engine.lock(tablet, .shared, transaction)
       transaction.view(of: tablet).holdsLocks = true
     }
-    let gap = engine.gapLocks.add(fragment, session, for: transaction.id)
+    let gap = engine.gapLocks.add(fragment, session, for: transaction.id, savepoint: transaction.savepoints.last)
     do throws(EngineFailure) {
       for tablet in tablets {
         for other in inserters(into: tablet) where other !== transaction {

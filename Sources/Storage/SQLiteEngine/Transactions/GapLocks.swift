@@ -9,6 +9,8 @@ struct GapLocks {
     /// Ascends.
     let number: Int
     let owner: TransactionName
+    /// The owner's innermost savepoint when it took the lock.
+    let savepoint: UInt32?
     /// nil: it keeps out all inserts.
     let statement: TransactionReads.Statement?
   }
@@ -28,11 +30,13 @@ struct GapLocks {
   }
 
   /// Locks the gaps in all tablets of the fragment.
-  mutating func add(_ fragment: ShardFragment, _ session: ShardSession, for owner: TransactionName) -> Lock {
+  mutating func add(_ fragment: ShardFragment, _ session: ShardSession, for owner: TransactionName, savepoint: UInt32?)
+    -> Lock
+  {
     lastNumber += 1
     let isFull = fragment.tabletIDs.contains { locks[$0]?.count { $0.owner == owner } ?? 0 >= Self.maximumPerTablet }
     let lock = Lock(
-      number: lastNumber, owner: owner,
+      number: lastNumber, owner: owner, savepoint: savepoint,
       statement: isFull ? nil : TransactionReads.Statement(fragment: fragment, session: session, marks: [:]))
     for tablet in Set(fragment.tabletIDs) { locks[tablet, default: []].append(lock) }
     return lock
@@ -41,6 +45,11 @@ struct GapLocks {
   mutating func remove(_ lock: Lock) { remove { $0.number == lock.number } }
 
   mutating func removeAll(of owner: TransactionName) { if !locks.isEmpty { remove { $0.owner == owner } } }
+
+  /// For a statement, or a try of one, that is undone. Gaps outlast a client's ROLLBACK TO, as each statement has a savepoint.
+  mutating func removeAll(of owner: TransactionName, at savepoint: UInt32) {
+    remove { $0.owner == owner && $0.savepoint == savepoint }
+  }
 
   private mutating func remove(where isGone: (Lock) -> Bool) {
     for tablet in Array(locks.keys) {

@@ -17,9 +17,10 @@ extension SQLiteEngine {
   ///   - waitsForAll: goes on after it has waited for a row that has changed. Else a statement of many rows could meet
   ///     another one each time.
   ///   - mindsMoves: see `hasChanged`.
+  ///   - isInOrder: takes the earlier rows before it waits. Otherwise it could later wait for one of them with this row held.
   func claim(
     _ rows: [TabletLocks.Row], _ history: TabletHistory, seen: Moment, _ transaction: EngineTransaction,
-    waitsForAll: Bool, mindsMoves: Bool = true
+    waitsForAll: Bool, mindsMoves: Bool = true, isInOrder: Bool = false
   ) async throws(EngineFailure) -> Bool {
     let tablet = history.tablet
     var mayHaveChanged = transaction.snapshot != nil
@@ -32,6 +33,9 @@ extension SQLiteEngine {
       case .stands: break
       case .repeats: mayHaveChanged = true
       case .waits(let row):
+        if isInOrder {
+          _ = tabletLocks.takeRows(tablet, Array(part.prefix { $0 != row }), for: .transaction(transaction.id))
+        }
         try await wait(for: row, tablet, transaction)
         if !waitsForAll, transaction.snapshot == nil || transaction.options.isRepeatableRead,
           try await hasChanged([row], history, seen: seen, transaction, mindsMoves: mindsMoves)

@@ -72,7 +72,8 @@ extension SQLiteEngine {
         }
         let new = rows.count > Self.releasedRows ? [] : rows.filter { !tabletLocks.table.hasLocked(tablet, $0, owner) }
         former[tablet, default: []].formUnion(new.map(\.key))
-        areStable = try await claim(rows, history, seen: seen[tablet] ?? .zero, transaction, waitsForAll: isRepeated)
+        areStable = try await claim(
+          rows, history, seen: seen[tablet] ?? .zero, transaction, waitsForAll: isRepeated, isInOrder: true)
       }
       guard areStable else { continue }
       if fragment.locksGaps, try await !gaps.lock(fragment, session, readAfter: inserts) { continue }

@@ -39,8 +39,8 @@ extension SQLiteEngine {
       // Its statements have seen the changes that are gone now, and rows that are no longer locked.
       if transaction.options.isSerializable, view.own.mark < mark { transaction.reads.add(nil, of: [tablet]) }
     }
-    let owner = TabletLocks.Owner.transaction(id)
-    if let mark = transaction.lockMarks.returnTo(savepoint) { tabletLocks.restoreRows(to: mark, of: owner) }
+    gapLocks.removeAll(of: id, at: savepoint)
+    if let mark = transaction.lockMarks.returnTo(savepoint) { tabletLocks.restoreRows(to: mark, of: .transaction(id)) }
   }
 }
 

@@ -120,7 +120,8 @@ extension SQLiteEngine {
         throw EngineFailure(error: .rowNotFree, tabletID: history.tablet)
       }
       let stands = try await claim(
-        rows, history, seen: seen, transaction, waitsForAll: isRepeated, mindsMoves: !fragment.kind.inserts)
+        rows, history, seen: seen, transaction, waitsForAll: isRepeated, mindsMoves: !fragment.kind.inserts,
+        isInOrder: fragment.kind.changesNothing)
       if stands, fragment.movesRows { transaction.view(of: history.tablet).movedRows.formUnion(rows.map(\.name)) }
       return stands
     }

@@ -15,7 +15,7 @@ extension ExecuteCall {
       do throws(SQLError) {
         // Requests that only read do not name the savepoints, unless they alter a tablet.
         let namesSavepoints =
-          request.rollbackToSavepoint > 0 || fragments.contains { $0.isWrite || !$0.rowLocks.isEmpty }
+          request.rollbackToSavepoint > 0 || fragments.contains { $0.isWrite || !$0.rowLocks.isEmpty || $0.locksGaps }
           || namesOwnDefinition
         try service.engine.setSavepoints(namesSavepoints ? request.savepoints : nil, in: id)
       } catch {

@@ -55,7 +55,7 @@ SELECT * FROM job ORDER BY id;
 --> 2 | 1 | 0
 --> 3 | 3 | 10
 --> 4 | 1 | 0
--- The same holds for a query that locks rows. It uses its shards side by side.
+-- The same holds for a query that locks rows.
 -- session: main
 CREATE TABLE job_4 PARTITION OF job FOR VALUES IN (4) WITH (shard = 1);
 --> CREATE TABLE

@@ -41,3 +41,11 @@ SELECT * FROM member ORDER BY id;
 --> 124 | Hal | 0
 --> 131 | di | 5
 --> 132 | ed | 5
+-- Scans go by the primary key, or by the index that serves them.
+CREATE TABLE scanned (id int PRIMARY KEY, score int, note varchar(9), KEY (score));
+INSERT INTO scanned VALUES (1, 9, 'a'), (2, 8, 'b'), (3, 7, 'c'), (4, 7, 'd'), (5, 5, 'e'), (6, 4, 'f'), (7, 3, 'g'), (8, 2, 'h');
+SELECT * FROM scanned WHERE id > 2 LIMIT 3;
+SELECT id FROM scanned WHERE score > 4 LIMIT 2;
+UPDATE scanned SET note = upper(note) LIMIT 4;
+DELETE FROM scanned LIMIT 2;
+SELECT group_concat(note) AS notes FROM scanned;
