@@ -90,7 +90,10 @@ final class Rebalancer {
     let room = settings.maximumMigrations - image.migrations.open.values.count { !$0.isPaused && $0.phase != .routed }
     guard room > 0 else { return }
     guard steps.isEmpty || isUrgent || !isPatient else {
-      for step in steps.prefix(room) where await !ask([step], image, epoch) { moves.refused(step.tablet, now) }
+      for step in steps.prefix(room) {
+        let siblings = step.siblings.map { PiecePlanner.Step(tablet: $0, target: step.target, reason: step.reason) }
+        if await !ask([step] + siblings, image, epoch) { moves.refused(step.tablet, now) }
+      }
       return
     }
     if isWatching, !options.evensOut { isBalancing = false }
@@ -233,7 +236,7 @@ extension RebalancePlan.Move {
     switch reason {
     case .drain: "shard \(source) is drained"
     case .even: "evens out shard \(source)"
-    case .gather: "brings a table group together"
+    case .gather: "brings a table group or a family together"
     case .shardClass: classifier.reason(for: tablet)
     }
   }

@@ -7,6 +7,8 @@ package struct PiecePlanner: Sendable {
     package var target: ShardID
     /// nil: a piece moves.
     package var reshaping: Reshaping?
+    /// The pieces of its family that move with it.
+    package var siblings: [TabletID] = []
     /// For the history.
     package var reason: String
     package init(tablet: TabletID, target: ShardID, reshaping: Reshaping? = nil, reason: String) {
@@ -40,6 +42,8 @@ package struct PiecePlanner: Sendable {
 
   private var busy: [ObjectID: Persistence] = [:]
   private var shrunk: [ObjectID: Persistence] = [:]
+  /// The tables whose pieces were gathered for a new cut, and are not spread again yet.
+  private var gathered: Set<ObjectID> = []
 
   package init() {}
 
@@ -49,6 +53,7 @@ package struct PiecePlanner: Sendable {
     let pools = Self.pools(cluster)
     let tables = Dictionary(grouping: cluster.tablets) { image.tablets[$0.id]?.tableID ?? ObjectID(rawValue: 0) }
     (busy, shrunk) = (busy.filter { tables[$0.key] != nil }, shrunk.filter { tables[$0.key] != nil })
+    let groups = Dictionary(grouping: cluster.tablets, by: \.group)
     var steps: [Step] = []
     for (id, tablets) in tables.sorted(by: { $0.key < $1.key }) {
       guard tablets.count > 1 || tablets[0].sizeBytes >= splitBytes / 128, let definition = image.tables[id],
@@ -56,7 +61,9 @@ package struct PiecePlanner: Sendable {
       else { continue }
       let table = Table(definition: definition, tablets: tablets)
       let isBusy = busy[id, default: Persistence()].note(Self.isBusy(table, pool, image, splitBytes: splitBytes), now)
-      let isSmall = table.sizeBytes < splitBytes / 16 && table.recentLoad < Self.busyLoad / 10
+      // A small table stays split while others of its family need their pieces.
+      let family = Table(definition: definition, tablets: tablets.flatMap { $0.group.flatMap { groups[$0] } ?? [$0] })
+      let isSmall = family.sizeBytes < splitBytes / 16 && family.recentLoad < Self.busyLoad / 10
       let hasShrunk = shrunk[id, default: Persistence()].note(tablets.count > 1 && isSmall, now, times: 3)
       guard !tablets.contains(where: { $0.isFixed || $0.isPinned }), image.obstacleToSplit(definition) == nil else {
         continue
@@ -64,6 +71,12 @@ package struct PiecePlanner: Sendable {
       let isLarge = table.sizeBytes >= max(splitBytes, pool.largeBytes)
       if hasShrunk {
         steps += Self.merge(table, pool, image)
+      } else if let step = Self.recut(table, pool, image) {
+        gathered.insert(id)
+        steps.append(step)
+      } else if gathered.remove(id) != nil, let step = Self.spread(table, pool, image, "they were cut again").first {
+        gathered.insert(id)
+        steps.append(step)
       } else if isBusy || isLarge {
         let reason =
           isLarge
@@ -76,7 +89,24 @@ package struct PiecePlanner: Sendable {
         steps += Self.halve(table, pool, image)
       }
     }
-    return steps
+    return Self.withSiblings(steps, cluster)
+  }
+
+  /// Lets the pieces of a family move together, one group at a time. A step that is left out comes again.
+  private static func withSiblings(_ steps: [Step], _ cluster: RebalanceCluster) -> [Step] {
+    var hasMovedGroup = false
+    return steps.compactMap { step in
+      guard step.reshaping == nil, let group = cluster.tablets.first(where: { $0.id == step.tablet })?.group else {
+        return step
+      }
+      let siblings = cluster.tablets.filter { $0.group == group && $0.id != step.tablet && $0.shard != step.target }
+      guard !siblings.contains(where: { $0.isFixed || $0.isPinned }), !exchange(&hasMovedGroup, with: true) else {
+        return nil
+      }
+      var step = step
+      step.siblings = siblings.map(\.id)
+      return step
+    }
   }
 
   private static func pools(_ cluster: RebalanceCluster) -> [String: Pool] {
@@ -174,6 +204,20 @@ package struct PiecePlanner: Sendable {
       return [Step(tablet: tablet.id, target: target, reason: "spreads the pieces: " + reason)]
     }
     return []
+  }
+
+  /// Brings pieces that have lost their key to one shard, and cuts them again there.
+  private static func recut(_ table: Table, _ pool: Pool, _ image: Image) -> Step? {
+    let (id, count) = (table.definition.id, table.tablets.count)
+    guard count > 1, image.pieceKey(of: id) == nil, image.rowKey(of: id) != nil,
+      let member = LayoutPlanner(image).layout(of: table.definition, pieces: count).members.first,
+      member.needsRecut(image), let reshaping = member.reshapings(into: count, image)?.first,
+      case let home = table.tablets[0].shard, case let away = table.tablets.filter({ $0.shard != home }),
+      hasRoom(home, for: away.reduce(table.sizeBytes) { $0 &+ $1.sizeBytes }, pool)
+    else { return nil }
+    let reason = "the pieces have lost their split key"
+    return away.first.map { Step(tablet: $0.id, target: home, reason: "gathers the pieces: " + reason) }
+      ?? Step(tablet: reshaping.sources[0], target: home, reshaping: reshaping, reason: reason)
   }
 
   /// Brings the pieces that the manager has made to one shard, and merges them there.

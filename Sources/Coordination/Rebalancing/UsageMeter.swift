@@ -79,6 +79,7 @@ package struct UsageMeter: Sendable {
     let hasGroups = !image.tablesOfGroup.isEmpty
     var groups: [GroupPlace: UInt64] = [:]
     var classifier = ShardClassifier(image, timeMicroseconds: timeMicroseconds)
+    let families = Self.familyGroups(image, &classifier)
     return RebalanceCluster(
       shards: image.shards.values.sorted { $0.id < $1.id }.map {
         let disk = disks[$0.id]
@@ -89,7 +90,7 @@ package struct UsageMeter: Sendable {
       // Mirror tables are on all shards and never move.
       tablets: image.tablets.values.filter { !$0.isMirror }.sorted { $0.id < $1.id }.map { tablet in
         let entry = entries[tablet.id]
-        var group: UInt64?
+        var group = families[tablet.id]
         if hasGroups, let place = image.groupPlace(of: tablet.id) {
           let number = groups[place] ?? UInt64(groups.count)
           groups[place] = number
@@ -103,5 +104,22 @@ package struct UsageMeter: Sendable {
         (result.partner, result.partnerLoad) = (entry?.usage.partner, entry?.partnerLoad ?? 0)
         return result
       })
+  }
+
+  /// Groups the sibling pieces that share a shard. A piece that an operator has moved away stays away, but one that is left
+  /// on a drained shard follows the others.
+  private static func familyGroups(_ image: Image, _ classifier: inout ShardClassifier) -> [TabletID: UInt64] {
+    guard image.tablets.count > image.tabletsOfTable.count else { return [:] }
+    var groups: [TabletID: UInt64] = [:]
+    for siblings in LayoutPlanner(image).siblingPieces {
+      for alike in Dictionary(grouping: siblings, by: { classifier.answer(for: $0).shardClass }).values {
+        let staying = alike.map(image.destination).filter { image.shards[$0]?.isDraining == false }
+        let homes = alike.map(image.destination).map { staying.contains($0) ? $0 : staying.first ?? $0 }
+        for (tablet, home) in zip(alike, homes) {
+          groups[tablet.id] = homes.firstIndex(of: home).map { 1 << 62 | alike[$0].id.rawValue }
+        }
+      }
+    }
+    return groups
   }
 }

@@ -54,6 +54,8 @@ final class MoveSource {
     self.machine = machine
     self.replica = replica
     machine.neededIndexes.append { [weak self] in self?.oldestNeededIndex }
+    feed.observe { [weak self] in self?.noteSplits() }
+    noteSplits()
   }
 
   /// The oldest log entry still needed for tablets that are leaving.
@@ -63,6 +65,29 @@ final class MoveSource {
     }.compactMap { $0.isFollowedBack ? $0.wayBack?.neededFrom : $0.phase.needsSource ? $0.snapshot?.shardIndex : nil }
       .min()
     return [recorded, snapshots.values.map(\.logFrom).min()].compactMap(\.self).min().map { $0 + 1 }
+  }
+
+  /// Whether a split on this shard needs updates to be logged with all old values.
+  private(set) var logsWholeRows = false
+
+  private func noteSplits() {
+    let image = feed.image
+    logsWholeRows = image.migrations.open.values.contains {
+      $0.plan.source == configuration.shardID && PieceRouter.needsWholeRows($0.plan, image)
+    }
+  }
+
+  /// Gives the transactions that may not log whole rows some time to end. If one of them commits after the snapshot, the
+  /// router notices it, and the copy begins again.
+  private func awaitOlderWriters(_ migration: Migration) async throws {
+    let tablets = migration.plan.sourceTablets
+    var older = machine.engine.locks.filter { $0.value.held.contains(where: tablets.contains) }.map(\.key)
+    let deadline = Loop.now + UInt64(MoveLimits.quietMilliseconds) * 1_000_000
+    while !older.isEmpty, Loop.now < deadline {
+      try await loopSleep(milliseconds: 10)
+      let locks = machine.engine.locks
+      older.removeAll { locks[$0] == nil }
+    }
   }
 
   /// Drops snapshots that are no longer needed.
@@ -108,6 +133,7 @@ final class MoveSource {
       known.rows.close()
       snapshots[id] = nil
     }
+    if PieceRouter.needsWholeRows(migration.plan, feed.image) { try await awaitOlderWriters(migration) }
     do throws(ReplicaError) {
       // A lagging replica may still be at a point where the tablet was arriving, or was here before an earlier move.
       try await replica.readIndex()
@@ -239,11 +265,13 @@ final class MoveSource {
     let after = MovePosition(request.after)
     var tail = Tail(start: start, filter: TabletLogFilter(migration.plan.sourceTablets, after: start))
     if let known = tails[id], known.start <= start, MovePosition(whole: known.filter.index) <= after { tail = known }
-    var sender = TailSender(after: after, router: try router(migration.plan))
+    let router = try router(migration.plan)
+    var sender = TailSender(after: after, router: router)
     while tail.filter.index < through {
       let entries = try await entries(after: tail.filter.index, through: through, context)
       for entry in entries {
-        for item in try await machine.read(entry, &tail.filter) {
+        let items = try await machine.read(entry, &tail.filter)
+        for item in try router?.ordered(items) ?? items {
           for change in try sender.add(item, of: entry.index) { try await send(change, writer) }
         }
         sender.passed(entry.index)

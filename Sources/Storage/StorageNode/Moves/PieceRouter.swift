@@ -20,12 +20,16 @@ package struct PieceRouter: Sendable {
   private let rule: Rule
   /// The table has no row key, so each old tablet has numbered its rows. They are numbered anew.
   private let isNumbered: Bool
+  /// A row may go from one old tablet to another and keep its row key.
+  private let sourcesPassKeys: Bool
 
   package init(_ reshaping: Reshaping, _ image: Image) throws(Failure) {
     self.reshaping = reshaping
     guard let table = image.tables[reshaping.tableID] else { throw Failure(description: "the table was dropped") }
     let rowKey = image.rowKey(of: table.id)
     isNumbered = rowKey == nil
+    sourcesPassKeys =
+      reshaping.sources.count > 1 && image.pieceKey(of: table.id) != nil && rowKey.map(image.spansPieces) == true
     func place(_ column: Int) -> Int { table.attributeNumber(ofColumn: max(1, column)) - (rowKey == nil ? 0 : 1) }
     if let key = reshaping.products.first?.piece.flatMap({ SplitKey(of: $0, in: table.id, image) }),
       reshaping.products.count > 1
@@ -36,6 +40,34 @@ package struct PieceRouter: Sendable {
     } else {
       rule = .inTurn
     }
+  }
+
+  /// Whether updates must be logged with all old values, because they would lack the split key.
+  static func needsWholeRows(_ plan: MigrationPlan, _ image: Image) -> Bool {
+    guard let reshaping = plan.options.reshaping, reshaping.products.count > 1,
+      let key = reshaping.products[0].piece.flatMap({ SplitKey(of: $0, in: reshaping.tableID, image) })
+    else { return false }
+    return image.rowKey(of: reshaping.tableID)?.parts.contains { $0.column == key.column } != true
+  }
+
+  /// The changes of one transaction, beginning with the tablets that rows have left. The log keeps no order between tablets,
+  /// and a row that arrives before it has left would meet itself.
+  func ordered(_ items: [TabletLogFilter.Item]) throws -> [TabletLogFilter.Item] {
+    guard sourcesPassKeys, items.count > 1 else { return items }
+    var left: Set<TabletID> = []
+    for case .rows(let changes, let tablet) in items where changes.count < MoveLimits.pieceBytes / 2 {
+      try changes.read().withUnsafeBytes { bytes in
+        var (reader, row) = (try ChangeReader(bytes), [Range<Int>]())
+        while let kind = try reader.nextKind(), kind != .definition {
+          if kind == .delete { left.insert(tablet) }
+          for _ in 0..<(kind == .update ? 2 : 1) { try reader.nextRow(into: &row) }
+        }
+      }
+    }
+    func isFirst(_ item: TabletLogFilter.Item) -> Bool {
+      if case .rows(_, let tablet) = item { left.contains(tablet) } else { false }
+    }
+    return items.filter(isFirst) + items.filter { !isFirst($0) }
   }
 
   /// A changeset of one of the old tablets, as `TabletShares`.

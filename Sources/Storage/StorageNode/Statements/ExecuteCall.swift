@@ -122,7 +122,7 @@ final class ExecuteCall {
       try validate()
       if !isAtFollower { try await catchUp() }
       try checkEpoch()
-      session.logsWholeRows = service.streams.logsWholeRows
+      session.logsWholeRows = service.streams.logsWholeRows || service.moves.source.logsWholeRows
       if request.hasClockQuestion, request.clockQuestion.hasCloses {
         try await close(at: Timestamp(wire: request.clockQuestion.closes))
         pending.appliedIndex = service.machine.appliedIndex

@@ -1,5 +1,6 @@
 import ArgumentParser
 import CommandSupport
+import Coordination
 import Definitions
 import Deployment
 import EventLoop
@@ -73,9 +74,36 @@ struct PieceRestore {
     let run = try await ReshapeRun(
       ReshapeOptions.parse(["--data", directory, "--reason", "restore", "\(id.rawValue)"]))
     defer { run.stop() }
-    let products = bounds(of: table.backupID).map { Reshaping.Product(piece: Piece(bound: $0)) }
-    try await run.reshape([Reshaping(tableID: id, sources: run.pieces([]).map(\.id), products: products)])
-    if Set(backup.tablets(of: table.backupID).map(\.shardID)).count > 1 { try await run.spread() }
+    var member = SplitLayout.Member(run.table, run.image)
+    if let key = backup.pieceKey(of: table.backupID),
+      let name = backup.tables[table.backupID]?.columns[key.column - 1].name
+    {
+      member.key = run.table.columnNumber(name).flatMap { SplitKey(column: $0, of: run.table, hashing: key.hashing) }
+    }
+    try await run.reshape([member.replacingAll(by: bounds(of: table.backupID), run.image)])
+    if Set(backup.tablets(of: table.backupID).map(\.shardID)).count > 1 {
+      try await run.spread([run.table] + relatives(run))
+    }
+    try await run.buildIndexes(indexRequests(table, run.image), of: [run.table])
+  }
+
+  /// The restored tables of the same family that are split already.
+  private func relatives(_ run: ReshapeRun) -> [TableDefinition] {
+    let siblings = LayoutPlanner(run.image).siblingPieces.first { $0.contains { $0.tableID == run.table.id } } ?? []
+    return siblings.map(\.tableID).filter { $0 != run.table.id && imageBeforeRestore.tables[$0] == nil }
+      .compactMap { run.image.tables[$0] }
+  }
+
+  /// A restore under another name renames indexes too, so they are found by their columns.
+  private func indexRequests(_ table: Table, _ image: Image) -> [Command] {
+    GlobalIndexes(backup).states(of: table.backupID).compactMap { state in
+      guard let options = state.request, let old = backup.indexes[state.indexID],
+        let new = image.indexes(of: table.targetID).first(where: {
+          $0.parts.map(\.column) == old.parts.map(\.column) && $0.isUnique == old.isUnique
+        })
+      else { return nil }
+      return .migration(.globalIndex(new.id, .request(options)))
+    }
   }
 
   private func bounds(of id: ObjectID) -> [PartitionBound] {

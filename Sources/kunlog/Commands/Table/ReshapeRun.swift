@@ -1,5 +1,6 @@
 import ArgumentParser
 import CommandSupport
+import Coordination
 import EventLoop
 import Metadata
 import MetadataAudit
@@ -69,29 +70,77 @@ final class ReshapeRun {
     return all.filter { named.isEmpty || named.contains($0.id.rawValue) }
   }
 
+  func name(of table: TableDefinition) -> String {
+    if let index = table.indexOfEntries.flatMap({ image.indexes[$0] }) { return "global index \(index.name)" }
+    return table.id == self.table.id ? name : "\(image.schemas[table.schemaID]?.name ?? "").\(table.name)"
+  }
+
+  /// Brings the sources of each to one shard first.
   func reshape(_ reshapings: [Reshaping]) async throws {
     for reshaping in reshapings {
-      let sources = try pieces(reshaping.sources.map(\.rawValue))
-      try await usages.requireRoom(for: sources, at: sources[0].shardID)
-      try await run([plan(reshaping.sources[0], to: sources[0].shardID, reshaping)], "\(name): \(reshaping.text)")
+      let name = image.tables[reshaping.tableID].map(name(of:)) ?? name
+      func sources() throws -> [TabletDefinition] {
+        let found = reshaping.sources.compactMap { image.tablets[$0] }
+        guard found.count == reshaping.sources.count, !found.isEmpty else {
+          throw CommandFailure(description: "\(name) was dropped, split or merged meanwhile.")
+        }
+        return found
+      }
+      if reshaping.sources.count > 1 { try await gather(sources()) }
+      let home = try sources()[0].shardID
+      try await usages.requireRoom(for: sources(), at: home)
+      try await run([plan(reshaping.sources[0], to: home, reshaping)], "\(name): \(reshaping.text)")
+    }
+  }
+
+  /// Gives a relative or an entry table as many hash pieces as the table has, unless its pieces do not allow that.
+  func match(_ member: SplitLayout.Member) async throws {
+    try await client.endAutomaticMigrations(of: [member.table.id])
+    try await reshape(member.reshapings(into: pieces([]).count, image) ?? [])
+  }
+
+  /// Asks for global indexes, and waits until those of the tables are readable.
+  func buildIndexes(_ requests: [Command], of tables: [TableDefinition]) async throws {
+    do throws(MetadataError) { if !requests.isEmpty { _ = try await client.append(requests) } } catch {
+      throw CommandFailure(description: "Cannot ask for global indexes: \(error.forOperators)")
+    }
+    for table in tables where GlobalIndexes(image).isBuilding(table.id) {
+      print("\(name(of: table)): waiting for a compute node to build its global indexes")
+      while GlobalIndexes(image).isBuilding(table.id) { try await loopSleep(milliseconds: 20) }
+    }
+    for state in tables.flatMap({ GlobalIndexes(image).states(of: $0.id) }) {
+      guard let failure = state.failure, let index = image.indexes[state.indexID] else { continue }
+      throw CommandFailure(
+        description: "\(name) is split, but index \(index.name) stays local: \(failure). Repeat the split with "
+          + "--into \(image.tablets(of: table.id).count) to try again.")
     }
   }
 
   /// Moves the pieces to the shard that has most of them.
-  func gather(_ pieces: [TabletDefinition]) async throws {
+  private func gather(_ pieces: [TabletDefinition]) async throws {
     let counts = Dictionary(pieces.map { ($0.shardID, 1) }, uniquingKeysWith: +)
-    guard let home = takers.max(by: { (counts[$0] ?? 0, $1) < (counts[$1] ?? 0, $0) }) else { return }
+    guard let home = takers(beside: pieces[0]).max(by: { (counts[$0] ?? 0, $1) < (counts[$1] ?? 0, $0) }) else {
+      return
+    }
     try await move(pieces.map { ($0, home) })
   }
 
-  /// Deals the pieces out to the shards, beginning with the first one's. Those stay that a shard may keep.
-  func spread() async throws {
-    let (pieces, takers) = (try pieces([]), takers)
-    guard !takers.isEmpty else { return }
+  /// Deals the pieces of the most widely spread table out to the shards; those stay that a shard may keep. The pieces of the
+  /// other tables follow the ones with equal bounds.
+  func spread(_ family: [TableDefinition]) async throws {
+    let all = family.map { image.pieces(of: $0.id) }
+    let alike = all.filter { $0.map(\.piece?.bound) == all[0].map(\.piece?.bound) }
+    guard let pieces = alike.max(by: { Set($0.map(\.shardID)).count < Set($1.map(\.shardID)).count }), !pieces.isEmpty,
+      case let takers = takers(beside: all[0][0]), !takers.isEmpty
+    else { return }
+    // With fewer pieces than shards, those shards come first that have one already.
+    let counts = Dictionary(pieces.map { ($0.shardID, 1) }, uniquingKeysWith: +)
     let first = takers.firstIndex(of: pieces[0].shardID) ?? 0
-    var places = pieces.indices.map { takers[(first + $0) % takers.count] }
-    let leaving = pieces.filter { piece in places.firstIndex(of: piece.shardID).map { places.remove(at: $0) } == nil }
-    try await move(Array(zip(leaving, places)))
+    let order = (takers[first...] + takers[..<first]).sorted { counts[$0] ?? 0 > counts[$1] ?? 0 }
+    var free = pieces.indices.map { order[$0 % order.count] }
+    let kept = pieces.map { piece in free.firstIndex(of: piece.shardID).map { free.remove(at: $0) } }
+    let places = kept.map { $0 ?? free.removeFirst() }
+    for own in alike where self.takers(beside: own[0]) == takers { try await move(Array(zip(own, places))) }
   }
 
   func showPieces() {
@@ -100,9 +149,9 @@ final class ReshapeRun {
     }
   }
 
-  /// The shards of the class on which the table is.
-  private var takers: [ShardID] {
-    let own = image.tablets(of: table.id).first.flatMap { image.shards[$0.shardID] }?.shardClass
+  /// The shards of the class on which the tablet is.
+  private func takers(beside tablet: TabletDefinition) -> [ShardID] {
+    let own = image.shards[tablet.shardID]?.shardClass
     return image.shards.values.filter { !$0.isDraining && $0.shardClass == own }.map(\.id).sorted()
   }
 
@@ -112,6 +161,7 @@ final class ReshapeRun {
     for (shard, arriving) in Dictionary(grouping: moves, by: \.shard) {
       try await usages.requireRoom(for: arriving.map(\.piece), at: shard)
     }
+    let name = image.tables[moves[0].piece.tableID].map(name(of:)) ?? name
     try await run(moves.map { plan($0.piece.id, to: $0.shard, nil) }, "\(name): moves of \(moves.count) pieces")
   }
 

@@ -1,5 +1,6 @@
 import ArgumentParser
 import CommandSupport
+import Coordination
 import EventLoop
 import Metadata
 import SQLTypes
@@ -10,9 +11,10 @@ struct TableSplit: AsyncParsableCommand {
     commandName: "split",
     abstract: "Split a table or partition into pieces that can be on different shards, while it is read and written.",
     discussion: """
-      SQL still sees one table. Rows are divided by the hash of the primary key's first column, or by ranges of \
-      that column (--at). Rows of a table without a primary key are distributed evenly. The pieces stay on their \
-      shard unless you pass --spread. kunlog table show lists the pieces.
+      SQL still sees one table. Rows are divided by the hash of one column, the split key, or by ranges of it (--at). \
+      The command chooses the split key and the global indexes from the schema and its statistics. A split by hash also \
+      splits the table's family: the tables whose split keys have the same values, such as orders and their lines. \
+      The pieces stay on their shard unless you pass --spread. kunlog table show lists the pieces.
 
       The cluster manager runs the split, and this command shows its progress.
       """)
@@ -24,7 +26,9 @@ struct TableSplit: AsyncParsableCommand {
 
   @Option(
     name: .long, parsing: .unconditionalSingleValue,
-    help: "A value of the primary key's first column at which a new piece begins. May be repeated.")
+    help:
+      "A value of the split key (default: the primary key's first column) at which a new piece begins. May be repeated."
+  )
   var at: [String] = []
 
   @Option(
@@ -32,11 +36,18 @@ struct TableSplit: AsyncParsableCommand {
     help: "Split only one piece of the table. Give the piece's tablet number, as kunlog table show lists it.")
   var piece: UInt64?
 
+  @Option(name: .long, help: "The column to use as the split key. A table that has another split key is cut again.")
+  var by: String?
+
+  @Flag(name: .long, help: "Leave the other tables of the family as they are.")
+  var alone = false
+
   @Flag(name: .long, help: "After the split, distribute the pieces evenly over the shards.")
   var spread = false
 
   func validate() throws {
     guard into == nil || at.isEmpty else { throw ValidationError("--into and --at cannot be combined.") }
+    guard by == nil || piece == nil else { throw ValidationError("--by and --piece cannot be combined.") }
     guard (2...Piece.maximumCount).contains(into ?? 2) else {
       throw ValidationError("--into must be between 2 and \(Piece.maximumCount).")
     }
@@ -47,34 +58,78 @@ struct TableSplit: AsyncParsableCommand {
     let run = try await ReshapeRun(options)
     defer { run.stop() }
     let pieces = try run.pieces(piece.map { [$0] } ?? [])
-    try await run.reshape(at.isEmpty ? byHash(pieces, run) : atKeys(pieces, run))
-    if spread { try await run.spread() }
+    let column = try column(run)
+    var members = LayoutPlanner(run.image).layout(of: run.table, pieces: into ?? 2 * pieces.count, by: column).members
+    if piece != nil, run.image.isSplit(run.table.id) { members = [.init(run.table, run.image)] }
+    if alone || !at.isEmpty { members = [members[0]] }
+    // A new cut gathers the pieces, so it must spread them again.
+    let spreads =
+      spread
+      || members.contains {
+        $0.needsRecut(run.image) && Set(run.image.tablets(of: $0.table.id).map(\.shardID)).count > 1
+      }
+    try await run.reshape(at.isEmpty ? byHash(pieces, members[0], run) : atKeys(pieces, members[0], run))
+    for member in members.dropFirst() { try await run.match(member) }
+    let tables = members.map(\.table)
+    if spreads { try await run.spread(tables) }
+    try await run.buildIndexes(members.flatMap { $0.indexRequests(run.image) }, of: tables)
+    for index in tables.flatMap({ GlobalIndexes(run.image).of(table: $0.id) }) where index.isReadable {
+      try await run.match(.init(index.entryTable, run.image))
+      if spreads { try await run.spread([index.entryTable]) }
+    }
     run.showPieces()
   }
 
+  /// The position of the split key, if the options settle it.
   @LoopActor
-  private func byHash(_ pieces: [TabletDefinition], _ run: ReshapeRun) throws -> [Reshaping] {
-    let count = into ?? 2 * pieces.count
-    guard count > pieces.count, count.isMultiple(of: pieces.count) else {
-      throw CommandFailure(
-        description: "\(run.name) has \(pieces.count) pieces, so --into must be a larger multiple of that. "
-          + "Or split one of them (--piece), or merge them first.")
-    }
-    return try pieces.map { tablet in
-      guard let reshaping = Reshaping(splitting: tablet, into: count / pieces.count) else {
-        throw CommandFailure(description: "\(run.name) is split into ranges: name a key with --at, or merge it first.")
+  private func column(_ run: ReshapeRun) throws -> Int? {
+    guard let by else {
+      guard !at.isEmpty else { return nil }
+      guard let key = run.image.pieceKey(of: run.table.id) ?? run.image.splitKey(of: run.table.id) else {
+        throw CommandFailure(
+          description: "\(run.name) has no primary key by which it can be split into ranges: use --by or --into.")
       }
-      return reshaping
+      return key.column
     }
+    guard let column = run.table.columnNumber(by) ?? run.table.columnNumber(by.lowercased()) else {
+      throw CommandFailure(description: "\(run.name) has no column \(by).")
+    }
+    guard SplitKey(column: column, of: run.table) != nil else {
+      throw CommandFailure(
+        description:
+          "\(run.name) cannot be split by \(by). A split key must be an integer, a numeric, a text, an enum, "
+          + "a uuid, a date or a time, and not be generated.")
+    }
+    return column
   }
 
   @LoopActor
-  private func atKeys(_ pieces: [TabletDefinition], _ run: ReshapeRun) throws -> [Reshaping] {
-    let (image, id) = (run.image, run.table.id)
-    guard let key = image.isSplit(id) ? image.pieceKey(of: id) : image.splitKey(of: id) else {
-      throw CommandFailure(
-        description: "\(run.name) has no primary key by which it can be split into ranges: use --into.")
+  private func byHash(_ pieces: [TabletDefinition], _ member: SplitLayout.Member, _ run: ReshapeRun) throws
+    -> [Reshaping]
+  {
+    let count = into ?? (member.needsRecut(run.image) ? 1 : 2) * pieces.count
+    let reshapings =
+      piece != nil && run.image.isSplit(run.table.id)
+      ? Reshaping(splitting: pieces[0], into: count).map { [$0] } : member.reshapings(into: count, run.image)
+    if let reshapings { return reshapings }
+    throw CommandFailure(
+      description: pieces[0].piece?.range != nil
+        ? "\(run.name) is split into ranges: name a key with --at, or merge it first."
+        : "\(run.name) has \(pieces.count) pieces, so --into must be a multiple of that. "
+          + "Or split one of them (--piece), or merge them first.")
+  }
+
+  @LoopActor
+  private func atKeys(_ given: [TabletDefinition], _ member: SplitLayout.Member, _ run: ReshapeRun) throws
+    -> [Reshaping]
+  {
+    let image = run.image
+    guard let key = member.key else {
+      throw CommandFailure(description: "The pieces of \(run.name) have lost their split key: leave out --piece.")
     }
+    let replacesAll = !image.isSplit(run.table.id) || member.needsRecut(image)
+    let pieces =
+      replacesAll ? [TabletDefinition(id: given[0].id, tableID: run.table.id, shardID: given[0].shardID)] : given
     var keys: [TabletID: [StoredValue]] = [:]
     for text in at {
       let value: StoredValue
@@ -99,7 +154,7 @@ struct TableSplit: AsyncParsableCommand {
       guard let reshaping = Reshaping(splitting: tablet, at: own) else {
         throw CommandFailure(description: "\(run.name) is split by hash: use --into, or merge it first.")
       }
-      return reshaping
+      return replacesAll ? member.replacingAll(by: reshaping.products.compactMap(\.piece?.bound), image) : reshaping
     }
   }
 }
@@ -135,7 +190,6 @@ struct TableMerge: AsyncParsableCommand {
           "These pieces of \(run.name) do not make up one: ranges must be neighbours, and hashes must come from one "
           + "split. See kunlog table show.")
     }
-    try await run.gather(pieces)
     try await run.reshape([reshaping])
     run.showPieces()
   }
