@@ -119,9 +119,10 @@ struct KeepScanOrder {
       ScanOrder(id, conditions, unread: Set(unread.filter { $0 != other }), rangeTable, rewriter.image)
     }
     let padded = select.from.flatMap(\.nullableRelations)
-    func merit(_ id: Int) -> (Int, Int, Int, Int) {
+    func merit(_ id: Int) -> (Int, Int, Int, Int, Int) {
       (
         padded.contains(id) ? 0 : 1, sorted.first?.expression.relations == [id] ? 1 : 0, scan(id)?.selectivity ?? 0,
+        select.condition?.conjuncts.count { $0.relations == [id] } ?? 0,
         unread.filter { $0 != id }.reduce(0) { $0 + (scan($1, after: id)?.selectivity ?? 0) }
       )
     }

@@ -30,8 +30,16 @@ struct ScanOrder {
     switch condition {
     case .and(let items): for item in items { note(item, unread) }
     case .or(let items):
-      let columns = Set(items.map { estimates.fixedColumn($0)?.column })
-      if columns.count == 1 { listed.formUnion(columns.compactMap(\.self)) }
+      var (equal, restricted) = (Set(table.columns.indices), Set(table.columns.indices))
+      for item in items {
+        var branch = self
+        (branch.fixed, branch.listed, branch.nulls, branch.bounded) = ([], [], [], [])
+        branch.note(item, unread)
+        let own = branch.fixed.union(branch.listed).union(branch.nulls)
+        (equal, restricted) = (equal.intersection(own), restricted.intersection(own.union(branch.bounded)))
+      }
+      listed.formUnion(equal)
+      bounded += restricted.sorted()
     case .inList(let value, let items, false) where items.allSatisfy(\.relations.isEmpty):
       if let column = estimates.column(value) { listed.insert(column) }
     case .subquery(let subquery):
@@ -59,7 +67,7 @@ struct ScanOrder {
   /// Among equally good ones, SQLite takes the first of these.
   private var indexes: [IndexDefinition] {
     let others = estimates.indexes.filter { $0.id != key.id && $0.parts.allSatisfy { $0.expression == nil } }
-    return [key] + others.reversed().sorted { $0.parts.count < $1.parts.count }
+    return [key] + others.sorted { $0.id > $1.id }
   }
 
   private func parts(_ index: IndexDefinition) -> [Part] {
@@ -71,11 +79,12 @@ struct ScanOrder {
 
   private func selectivity(_ index: IndexDefinition) -> Int {
     var sum = 0
-    for column in index.parts.map({ $0.column - 1 }) {
+    for (place, column) in parts(index).map({ $0.column - 1 }).enumerated() {
       guard isConstant(column) || listed.contains(column) else { return sum + min(2, bounded.count { $0 == column }) }
       sum += listed.contains(column) ? 3 : 4
+      if index.isAlwaysUnique, place == index.parts.count - 1 { return sum + 100 }
     }
-    return index.isAlwaysUnique ? sum + 100 : sum
+    return sum
   }
 
   /// The keys that order the rows which are equal in `sorted`.
@@ -91,11 +100,17 @@ struct ScanOrder {
       let turns = Set(zip(varying(index), wanted).map { $0.isDescending != $1.isDescending })
       return turns.count == 1 && varying(index).map { $0.column - 1 }.starts(with: columns) ? turns.first : nil
     }
-    func merit(_ index: IndexDefinition) -> (Int, Int, Int) {
+    func merit(_ index: IndexDefinition) -> (Int, Double, Int, Int) {
       let missing = Set(table.columns.indices).subtracting(parts(index).map { $0.column - 1 })
-      let covers = index.id == key.id ? 1 : used?.isDisjoint(with: missing) != true ? 0 : missing.isEmpty ? 1 : 2
+      // The narrowest index that has all columns is the cheapest to read.
+      let savedWidth = missing.reduce(0) {
+        $0 + (["TEXT", "BLOB"].contains(rangeColumns[$1].type.sqliteColumnType) ? 5 : 1)
+      }
+      let covers = index.id == key.id ? 0 : used?.isDisjoint(with: missing) == true ? savedWidth : -1
+      let first = index.parts[0].column - 1
+      let values = estimates.isAnalyzed && fixed.contains(first) ? estimates.distinctValues(first) : 0
       let isSorted = isReversed(index) == nil ? 0 : 1
-      return (max(selectivity(index), isSorted), isSorted, covers)
+      return (max(selectivity(index), isSorted), values, isSorted, covers)
     }
     let index = indexes.max { merit($0) < merit($1) } ?? key
     return varying(index).filter { !columns.contains($0.column - 1) }.map { part in
