@@ -47,8 +47,9 @@ final class LocalConnection {
       session.version = "PostgreSQL \(SettingTable.serverVersion) (Kunlog)"
       current.connection = self
       try PostgresFunctions.register(on: database, context: session)
+      let lookups = SharedLookups.functions { [current] in current.lookups }
       for function in Self.catalogFunctions(current) + Self.sessionFunctions(current)
-        + Self.advisoryFunctions(current) + [Self.sleep(interruptFlag)]
+        + Self.advisoryFunctions(current) + [Self.sleep(interruptFlag)] + lookups
       {
         try database.register(function, context: session)
       }
@@ -95,7 +96,7 @@ final class LocalConnection {
     cursor = nil
     for name in inputs.keys { database.removeInput(name) }
     inputs = [:]
-    current.context = nil
+    (current.context, current.lookups) = (nil, nil)
     budget = nil
     session.onSetConfig = nil
     return !database.isInTransaction
@@ -130,6 +131,8 @@ final class LocalConnection {
     do { try database.addInput(table, declaration: sql, rows) } catch { throw error.sqlError }
     inputs[table] = rows
   }
+
+  func attach(_ lookups: SharedLookups) { current.lookups = lookups }
 
   func clear(_ table: String) { inputs[table]?.removeAll() }
 
@@ -182,6 +185,7 @@ final class LocalConnection {
   /// Unchecked because it is confined to the connection's worker thread: only functions that SQLite calls there use it.
   private final class CurrentContext: @unchecked Sendable {
     var context: LocalContext? { didSet { sizes = nil } }
+    var lookups: SharedLookups?
     weak var connection: LocalConnection?
     /// The sizes of tablets, once the statement has asked for one.
     private var sizes: [ShardID: [TabletID: UInt64]]?

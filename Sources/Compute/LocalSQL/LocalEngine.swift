@@ -96,6 +96,8 @@ package protocol LocalRun: AnyObject {
   func compute<Result: Sendable>(_ body: @escaping @Sendable () -> Result) async throws(SQLError) -> Result
   /// Replaces the session's state for the rows that follow.
   func enter(_ context: LocalContext)
+  /// Gives the queries that follow their lookups.
+  func attach(_ lookups: SharedLookups)
   /// Starts the query.
   func query(_ sql: String, values: [StoredValue], columnCount: Int)
   /// The next rows; fewer if they are large.

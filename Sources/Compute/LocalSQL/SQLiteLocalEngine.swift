@@ -348,6 +348,8 @@ private final class SQLiteLocalRun: LocalRun, StatementResource {
 
   func enter(_ context: LocalContext) { waiting.append { $0.enter(context) } }
 
+  func attach(_ lookups: SharedLookups) { waiting.append { $0.attach(lookups) } }
+
   func clear(_ table: String) { waiting.append { $0.clear(table) } }
 
   func load(_ table: String, rowCount: Int, values: [UInt8]) async throws(SQLError) {

@@ -19,25 +19,43 @@ struct LocalQuery {
   private var session: SessionState { reading.session }
 
   func open(
-    _ sql: String, _ parameters: [PlanParameter], columnCount: Int
+    _ sql: String, _ parameters: [PlanParameter], lookups: BoundLookups?, columnCount: Int
   ) async throws(AttemptFailure) -> any BatchSource {
-    let schedule = FetchSchedule(inputs, takesChances: !reading.locksGaps)
-    let requests = requests(for: schedule)
+    let schedule = self.schedule
+    let fragments = inputs.flatMap { $0.fragments ?? [] } + (lookups?.fragments ?? [])
+    let hasRounds = schedule.hasRounds || lookups != nil
+    let requests = hasRounds ? fragments.map { [$0] } : reading.grouped(fragments)
     func attempt(at snapshot: ClusterSnapshot?) async throws(AttemptFailure) -> any BatchSource {
-      try await open(sql, parameters, columnCount: columnCount, schedule, at: snapshot)
-    }
-    if schedule.isRepeatable, parameters.areConstant, let source = try await reading.guessing(requests, attempt) {
+      if let lookups {
+        let query = LocalQuery(reading: reading, inputs: lookups.inputs, scope: scope)
+        let source = try await query.run(
+          lookups.sql, lookups.parameters, columnCount, query.schedule, lookups, at: snapshot)
+        if let source { return source }
+        scope.abandonedLookups.insert(lookups.sql)
+      }
+      guard let source = try await run(sql, parameters, columnCount, schedule, nil, at: snapshot) else {
+        preconditionFailure("only lookups are abandoned")
+      }
       return source
     }
-    return try await attempt(at: reading.snapshot(for: requests, areCandidates: schedule.hasRounds, scope))
+    if lookups == nil, schedule.isRepeatable, parameters.areConstant,
+      let source = try await reading.guessing(requests, attempt)
+    {
+      return source
+    }
+    return try await attempt(at: reading.snapshot(for: requests, areCandidates: hasRounds, scope))
   }
 
-  private func open(
-    _ sql: String, _ parameters: [PlanParameter], columnCount: Int, _ schedule: FetchSchedule,
-    at snapshot: ClusterSnapshot?
-  ) async throws(AttemptFailure) -> any BatchSource {
+  private var schedule: FetchSchedule { FetchSchedule(inputs, takesChances: !reading.locksGaps) }
+
+  /// nil if the lookups are abandoned.
+  private func run(
+    _ sql: String, _ parameters: [PlanParameter], _ columnCount: Int, _ schedule: FetchSchedule,
+    _ lookups: BoundLookups?, at snapshot: ClusterSnapshot?
+  ) async throws(AttemptFailure) -> (any BatchSource)? {
     var schedule = schedule
     let run = session.services.local.open(context: session.localContext, scope: scope.cancellation)
+    let dryRuns = lookups.map { DryRuns(self, $0, in: run, columnCount: columnCount, at: snapshot) }
     do throws(AttemptFailure) {
       for input in inputs { run.create(input.table, sql: input.createSQL, columnCount: input.columnCount) }
       try await failingAsync { () throws(SQLError) in try await loadGivenRows(&schedule, into: run) }
@@ -54,6 +72,10 @@ struct LocalQuery {
         return try await reading.engine.expressions.evaluate(parameters)
       }
       while true {
+        if let dryRuns, try await !dryRuns.fetchLookups(values, inputRows: schedule.loadedRows) {
+          run.close()
+          return nil
+        }
         run.query(sql, values: values, columnCount: columnCount)
         guard let required = schedule.requiredRows else {
           return LocalSource(run, columnCount: columnCount, isStepwise: reading.isStepwise)
@@ -72,11 +94,6 @@ struct LocalQuery {
     }
   }
 
-  private func requests(for schedule: FetchSchedule) -> [[Fragment]] {
-    let fragments = inputs.flatMap { $0.fragments ?? [] }
-    return schedule.hasRounds ? fragments.map { [$0] } : reading.grouped(fragments)
-  }
-
   private func fetch(
     _ schedule: inout FetchSchedule, at snapshot: ClusterSnapshot?, into run: any LocalRun
   ) async throws(AttemptFailure) {
@@ -84,27 +101,37 @@ struct LocalQuery {
       try await run.load(inputs[rows.input].table, rowCount: rows.count, values: rows.values)
     }
     while let fetches = schedule.beginRound() {
-      let byShard = Dictionary(grouping: fetches.indices) { fetches[$0].fragment.shardID }
-      let groups = byShard.keys.sorted().compactMap { byShard[$0] }
-      var meter =
-        scope.cancellation.shardWork == nil
-        ? nil : RoundMeter(fetches.map { $0.fragment.name(in: inputs[$0.input].table) })
-      defer { meter?.end(in: scope) }
-      let readers = try await reading.readers(groups.map { $0.map { fetches[$0].fragment } }, at: snapshot, scope)
-      defer { for reader in readers { reader.close() } }
-      do throws(SQLError) {
-        for (reader, group) in zip(readers, groups) {
-          while let rows = try await reader.next() {
-            try scope.check()
-            meter?.count(rows, ofFetch: group[rows.fragment])
-            let ready = try schedule.receive(rows.values, count: rows.rowCount, ofFetch: group[rows.fragment])
-            if let ready { try await load(ready) }
-          }
-        }
-        for rows in try schedule.endRound() { try await load(rows) }
-      } catch {
-        throw .failed(error)
+      try await read(fetches.map(\.fragment), input: { inputs[fetches[$0].input].table }, at: snapshot) {
+        (rows, place) throws(SQLError) in
+        if let ready = try schedule.receive(rows.values, count: rows.rowCount, ofFetch: place) { try await load(ready) }
       }
+      try await failingAsync { () throws(SQLError) in for rows in try schedule.endRound() { try await load(rows) } }
+    }
+  }
+
+  /// Sends one request to each shard. Both closures get the index of a fragment; `input` names it for EXPLAIN.
+  func read(
+    _ fragments: [Fragment], input: (Int) -> String, at snapshot: ClusterSnapshot?,
+    receive: @LoopActor (ShardReader.Rows, Int) async throws(SQLError) -> Void
+  ) async throws(AttemptFailure) {
+    let byShard = Dictionary(grouping: fragments.indices) { fragments[$0].shardID }
+    let groups = byShard.keys.sorted().compactMap { byShard[$0] }
+    var meter =
+      scope.cancellation.shardWork == nil
+      ? nil : RoundMeter(fragments.indices.map { fragments[$0].name(in: input($0)) })
+    defer { meter?.end(in: scope) }
+    let readers = try await reading.readers(groups.map { $0.map { fragments[$0] } }, at: snapshot, scope)
+    defer { for reader in readers { reader.close() } }
+    do throws(SQLError) {
+      for (reader, group) in zip(readers, groups) {
+        while let rows = try await reader.next() {
+          try scope.check()
+          meter?.count(rows, ofFetch: group[rows.fragment])
+          try await receive(rows, group[rows.fragment])
+        }
+      }
+    } catch {
+      throw .failed(error)
     }
   }
 

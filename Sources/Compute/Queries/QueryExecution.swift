@@ -64,9 +64,9 @@ package struct QueryExecution {
     case .pushdown(let fragment):
       return try await read([fragment], columnCount: plan.columnCount, scope)
     case .merge(let fragments, let merge): return try await self.merge(fragments, merge, scope)
-    case .local(let inputs, let sql, let values):
+    case .local(let inputs, let sql, let values, let lookups):
       let query = LocalQuery(reading: self, inputs: inputs, scope: scope)
-      return try await query.open(sql, values, columnCount: plan.columnCount)
+      return try await query.open(sql, values, lookups: lookups, columnCount: plan.columnCount)
     }
   }
 

@@ -47,6 +47,7 @@ package final class StatementScope {
   package var frozenValues: FrozenValues?
   /// With `shardWork`: what each fragment of an input has done, by `Fragment.name`.
   package var fragmentWork: [String: Explanation.Work] = [:]
+  package var abandonedLookups: Set<String> = []
   private var snapshot: SharedSnapshot?
   /// That of the last STABLE function which a VOLATILE one has called by itself.
   private var snapshotOfCall: (number: Int, snapshot: SharedSnapshot)?

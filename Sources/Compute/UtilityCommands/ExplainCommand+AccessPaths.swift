@@ -16,7 +16,7 @@ extension ExplainCommand {
     switch plan.bind(parameters) {
     case .pushdown(let fragment): fragments = [fragment]
     case .merge(let all, _): fragments = Array(all.prefix(1))
-    case .local(let inputs, _, _):
+    case .local(let inputs, _, _, _):
       fragments = inputs.compactMap { $0.fragments?.first }
     }
     var paths: [(sql: String, lines: [(text: String, isNested: Bool)])] = []

@@ -61,6 +61,7 @@ struct ExplainCommand {
         return (nil, tag.split(separator: " ").last.flatMap { Int($0) } ?? 0)
       }
       (findings.work, findings.fragmentWork) = (work, scope.fragmentWork)
+      findings.abandonedLookups = scope.abandonedLookups
       summary.append(("Execution Time", Self.milliseconds(work.lastMicroseconds)))
     }
     if !(hasSummary ?? isAnalyze) { summary = [] }

@@ -90,7 +90,9 @@ extension QueryPlan {
     case .local(let plan):
       let inputs = plan.inputs.compactMap { $0.bind(tablets) }
       guard inputs.count == plan.inputs.count else { return nil }
-      return .local(inputs, sql: plan.sql, parameters: plan.parameters.map { $0.bound(parameters) })
+      return .local(
+        inputs, sql: plan.sql, parameters: plan.parameters.map { $0.bound(parameters) },
+        lookups: plan.lookups.flatMap { BoundLookups($0, tablets) })
     }
   }
 
@@ -106,7 +108,7 @@ extension QueryPlan {
 }
 
 extension LocalInput {
-  fileprivate func bind(_ tablets: BoundTablets) -> BoundInput? {
+  func bind(_ tablets: BoundTablets) -> BoundInput? {
     let parameters = tablets.parameters
     var bound = BoundInput(
       table: table, createSQL: createSQL, columnCount: columnCount, source: .fragments([]),

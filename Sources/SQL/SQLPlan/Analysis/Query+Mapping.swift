@@ -103,6 +103,8 @@ extension RangeTable {
         case .subquery(let inner): replace(id, .subquery(nested(inner)))
         case .setFunction(let function): replace(id, .setFunction(function.mapArguments(part)))
         case .lockstep(let all): replace(id, .lockstep(all.map { $0.mapArguments(part) }))
+        case .lookup(let number, let columns, let values):
+          replace(id, .lookup(number, columns: columns, arguments: values.map(part)))
         case .single(let values): replace(id, .single(values.map(part)))
         default: break
         }

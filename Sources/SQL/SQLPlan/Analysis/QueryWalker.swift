@@ -57,7 +57,7 @@ struct QueryWalker {
     case .subquery(let query): if entersIslands || !rangeTable[id].isIsland { walk(query) }
     case .setFunction(let function): for argument in function.arguments { walk(argument) }
     case .lockstep(let functions): for argument in functions.flatMap(\.arguments) { walk(argument) }
-    case .single(let values): for value in values { walk(value) }
+    case .single(let values), .lookup(_, _, let values): for value in values { walk(value) }
     default: break
     }
   }

@@ -23,6 +23,8 @@ struct RangeTable {
     case lockstep([SetFunction])
     /// A function in FROM that returns one row.
     case single([TypedExpression])
+    /// A table whose rows the compute node asks for by these values: an index into `LookupPlan.lookups`, and the fetched columns.
+    case lookup(Int, columns: [Int], arguments: [TypedExpression])
     /// The `excluded` row of ON CONFLICT.
     case excluded
   }

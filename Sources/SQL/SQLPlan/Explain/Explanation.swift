@@ -42,6 +42,8 @@ package struct Explanation: Sendable {
     package var work: Work?
     /// By `Fragment.name`.
     package var fragmentWork: [String: Work] = [:]
+    /// The local SQL of the plans with lookups that gave way to ordinary ones.
+    package var abandonedLookups: Set<String> = []
 
     package init() {}
   }
@@ -188,10 +190,12 @@ private struct Builder {
       node.details += relations.compactMap(partitions)
       node.children = scans(fragments, relations, plan.estimate)
       return node
-    case .local(let inputs, let sql, _):
+    case .local(let inputs, let sql, _, let lookups):
+      if let lookups, !findings.abandonedLookups.contains(lookups.sql) { return local(lookups, plan) }
       var node = Explanation.Node(
         title: "Local Query  (\(inputs.isEmpty ? "no tables" : "tier 3: on the compute node"))", type: "Local Query",
         properties: inputs.isEmpty ? [] : [("Tier", .number(3))], details: [("Local SQL", sql)])
+      if lookups != nil { node.details.append(("Lookups", "abandoned")) }
       node.children = inputs.compactMap { input($0, plan) }
       if node.children.count == 1 {
         node.properties += node.children[0].properties.filter { $0.name == "Relation Name" }
@@ -202,6 +206,24 @@ private struct Builder {
       }
       return node
     }
+  }
+
+  private func local(_ lookups: BoundLookups, _ plan: QueryPlan) -> Explanation.Node {
+    let tables = lookups.plan.lookups.enumerated().map { number, lookup in
+      let (access, first) = (lookup.access, lookups.firstRows(number))
+      var estimate = access.estimate
+      if let first { estimate = RowEstimate(rows: min(estimate.rows, Double(first))) }
+      return withTotals(
+        Explanation.Node(
+          title: "Remote Lookup on \(access.name) as \(lookup.name)", type: "Remote Lookup",
+          properties: [("Relation Name", .text(access.name)), ("Alias", .text(lookup.name))],
+          details: first.map { [("First Rows", "\($0)")] } ?? [],
+          children: scans(lookups.examples(number), [access], estimate, input: lookup.name), estimate: estimate))
+    }
+    return Explanation.Node(
+      title: "Local Query  (tier 3: on the compute node)", type: "Local Query", properties: [("Tier", .number(3))],
+      details: [("Local SQL", lookups.sql)],
+      children: lookups.plan.local.steps.nodes(over: lookups.inputs.compactMap { input($0, plan) } + tables))
   }
 
   private func input(_ input: BoundInput, _ plan: QueryPlan) -> Explanation.Node? {
@@ -217,13 +239,7 @@ private struct Builder {
       if !input.narrowing.links.isEmpty || input.narrowing.prefix != nil, !node.children.isEmpty {
         node.children[0].children = []
       }
-      guard findings.work != nil else { return node }
-      // Its fragments run side by side.
-      let parts = node.children.compactMap(\.actual)
-      var work = parts.max { $0.lastMicroseconds < $1.lastMicroseconds } ?? Explanation.Work()
-      (work.rows, work.sizeBytes) = (parts.map(\.rows).reduce(0, +), parts.map(\.sizeBytes).reduce(0, +))
-      node.actual = work
-      return node
+      return withTotals(node)
     case (.virtual(let relation, _, _), _) where relation.content == .given:
       return Explanation.Node(
         title: "CTE Scan on \(relation.name) as \(input.table)", type: "CTE Scan",
@@ -236,6 +252,16 @@ private struct Builder {
         ])
     default: return nil
     }
+  }
+
+  /// Adds up the work of the node's fragments, which run side by side.
+  private func withTotals(_ given: Explanation.Node) -> Explanation.Node {
+    guard findings.work != nil else { return given }
+    let parts = given.children.compactMap(\.actual)
+    var (node, work) = (given, parts.max { $0.lastMicroseconds < $1.lastMicroseconds } ?? Explanation.Work())
+    (work.rows, work.sizeBytes) = (parts.map(\.rows).reduce(0, +), parts.map(\.sizeBytes).reduce(0, +))
+    node.actual = work
+    return node
   }
 
   private func narrowing(_ narrowing: Narrowing) -> [(name: String, value: String)] {

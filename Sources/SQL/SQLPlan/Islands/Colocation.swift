@@ -71,7 +71,7 @@ extension Rewriter {
     walker.onRelation = { [rangeTable] id in
       switch rangeTable[id].source {
       case .table: if !tables.contains(id) { tables.append(id) }
-      case .virtual: isPossible = false
+      case .virtual, .lookup: isPossible = false
       case .commonTable(let common): if !commonTables.contains(common) { isPossible = false }
       default: if rangeTable[id].isIsland { isPossible = false }
       }

@@ -60,6 +60,7 @@ package struct FetchSchedule {
   private var prefixRows: Int?
   private var limit = 0
   private var isPrefixCut = false
+  package private(set) var loadedRows = 0
 
   /// - Parameter takesChances: whether it may ask for rows that it then drops. Not if asking locks them.
   package init(_ inputs: [BoundInput], takesChances: Bool = true) {
@@ -199,7 +200,8 @@ package struct FetchSchedule {
     let known = narrowing.links.compactMap { link -> Keys? in
       let source = states[link.source]
       guard source.isFetched, let keys = source.keys[link.sourceColumn] else { return nil }
-      return keys.count <= Self.fewRows || source.isSelective ? (link, keys) : nil
+      let isRare = narrowing.estimate != nil && link.access <= .indexed && Self.share((link, keys)) < 0.1
+      return keys.count <= Self.fewRows || source.isSelective || isRare ? (link, keys) : nil
     }
     func order(_ keys: Keys) -> (Int, Double) {
       let work = narrowing.estimate == nil ? Double(keys.keys.count) : Self.share(keys) * keys.link.access.cost
@@ -324,6 +326,7 @@ package struct FetchSchedule {
   }
 
   package mutating func noteKeys(of rows: Rows) throws(SQLError) {
+    loadedRows += rows.count
     for column in states[rows.input].keys.keys.sorted() {
       guard var keys = states[rows.input].keys.removeValue(forKey: column) else { continue }
       let isUsable: Bool? = rows.values.withUnsafeBytes { [width = inputs[rows.input].columnCount] bytes in

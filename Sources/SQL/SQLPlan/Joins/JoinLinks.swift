@@ -40,6 +40,14 @@ struct JoinLinks {
     }
   }
 
+  /// The relations whose keys narrow a table by this condition.
+  func sources(of condition: TypedExpression, for relation: Int) -> Set<Int> {
+    var single = self
+    single.links = []
+    single.collect(condition, [relation])
+    return Set(single.links.filter { $0.column.relation == relation }.map(\.source.relation))
+  }
+
   /// - Parameter relations: those whose rows are lost if the condition is not true for them.
   private mutating func collect(_ condition: TypedExpression, _ relations: Set<Int>) {
     switch condition {

@@ -79,7 +79,7 @@ struct LocalPlanner {
     var writer = shards.writer(for: &written, at: .compute, tables: tables, usedColumns: parts.usedColumns)
     let text = try writer.query(written)
     var plan = LocalPlan(inputs: inputs, sql: text.plain, parameters: writer.parameters(of: text))
-    if !fetched.isEmpty { plan.steps = LocalSteps(query, QueryEstimates(shards: shards)) }
+    if !shards.planned.isEmpty { plan.steps = LocalSteps(query, QueryEstimates(shards: shards)) }
     return plan
   }
 

@@ -122,14 +122,15 @@ final class QueryPlanner {
   }
 
   private func distributed(_ relations: [RelationAccess], isHashed: Bool) throws(SQLError) -> [DistributedPlan] {
+    let isPushedDown = !parts.mustStayLocal && parts.virtuals.isEmpty && areTogether(relations)
+    let rules = isPushedDown || relations.isEmpty ? rules.subtracting([.lookUpRows]) : rules
     let plain = rules.subtracting([.pushSubqueries, .splitLimit, .colocateJoins, .groupJoins, .joinSubqueries])
     // Rows are locked by the columns that identify them, and islands would hide those.
     if parts.identifiesRows(rangeTable) {
       return [try distributed(by: plain.subtracting([.splitAggregates, .mergeSubqueries])).plan]
     }
-    let isPushedDown = !parts.mustStayLocal && parts.virtuals.isEmpty && areTogether(relations)
     let best = try distributed(by: isHashed ? rules.subtracting([.colocateJoins]) : isPushedDown ? plain : rules)
-    return best.isPlain ? [best.plan] : [best.plan, try distributed(by: plain).plan]
+    return best.isPlain ? [best.plan] : [best.plan, try distributed(by: plain.subtracting([.lookUpRows])).plan]
   }
 
   /// - Returns: also whether it can be the last of `QueryPlan.distributed`.
@@ -156,7 +157,25 @@ final class QueryPlanner {
     }
     let joined = joiningSubqueries(of: query, for: .existence, rewriter)
     var isPlain = joined == query
-    let cut = rewriter.rewrite(joined) { query, isRoot in
+    let cut = cutting(joined, rewriter, isPlain: &isPlain)
+    var local = try localPlan(cut, rewriter)
+    if rules.contains(.lookUpRows) {
+      let planner = LookupPlanner(shards: merged, rules: rules, ordinary: cut, rewriter.rangeTable)
+      local.lookups = try planner.plan(query) { (query, rewriter) throws(SQLError) in
+        var isPlain = true
+        return try localPlan(cutting(query, rewriter, isPlain: &isPlain), rewriter)
+      }
+    }
+    let hasJoins = local.inputs.contains {
+      if case .tablets(let placement, _) = $0.source { placement.relations.count > 1 } else { false }
+    }
+    return (.local(local), isPlain && !hasJoins)
+  }
+
+  /// The query with islands.
+  private func cutting(_ query: Query, _ rewriter: Rewriter, isPlain: inout Bool) -> Query {
+    let rules = rewriter.rules
+    return rewriter.rewrite(query) { query, isRoot in
       var whole = rules.contains(.pushSubqueries) && !isRoot ? PushSubqueries(rewriter: rewriter).apply(to: query) : nil
       if whole == nil, rules.contains(.splitLimit) { whole = SplitLimit(rewriter: rewriter).apply(to: query) }
       if whole != nil { isPlain = false }
@@ -165,12 +184,11 @@ final class QueryPlanner {
       guard rules.contains(.groupJoins) else { return split }
       return GroupJoins(rewriter: rewriter, shared: collector.shared).apply(to: split ?? query) ?? split
     }
-    let local = try LocalPlanner(cut, rewriter, shards: shards(rewriter.rangeTable), catalogLinks: collector.links)
+  }
+
+  private func localPlan(_ cut: Query, _ rewriter: Rewriter) throws(SQLError) -> LocalPlan {
+    try LocalPlanner(cut, rewriter, shards: shards(rewriter.rangeTable), catalogLinks: collector.links)
       .plan(isRepeatable: !parts.isVolatile && !parts.mustStayLocal)
-    let hasJoins = local.inputs.contains {
-      if case .tablets(let placement, _) = $0.source { placement.relations.count > 1 } else { false }
-    }
-    return (.local(local), isPlain && !hasJoins)
   }
 }
 

@@ -4,6 +4,7 @@ package struct LocalPlan: Sendable {
   package var sql: String
   package var parameters: [PlanParameter]
   var steps = LocalSteps()
+  var lookups: LookupPlan?
 }
 
 /// A table that is created and filled in the compute node's SQLite before the statement runs.

@@ -358,7 +358,8 @@ package enum BoundQuery: Sendable {
   /// The fragment's rows are the result.
   case pushdown(Fragment)
   case merge([Fragment], MergePlan)
-  case local([BoundInput], sql: String, parameters: [PlanParameter])
+  /// The lookups are tried first.
+  indirect case local([BoundInput], sql: String, parameters: [PlanParameter], lookups: BoundLookups?)
 }
 
 /// A statement that changes rows.

@@ -25,6 +25,10 @@ final class Rewriter {
     func below(_ query: Query) -> Query {
       for id in query.ownRelations where !rangeTable[id].isIsland && visited.insert(id).inserted {
         if case .subquery(let inner) = rangeTable[id].source { rangeTable.replace(id, .subquery(nested(inner))) }
+        if case .lookup(let number, let columns, let values) = rangeTable[id].source {
+          let arguments = values.map { $0.mapQueries(nested) }
+          rangeTable.replace(id, .lookup(number, columns: columns, arguments: arguments))
+        }
       }
       var hasSubquery = false
       query.forEachOwnExpression { hasSubquery = hasSubquery || $0.hasSubquery }

@@ -19,6 +19,7 @@ package enum Rule: String, CaseIterable, Sendable {
   case hashLargeJoins = "hash_large_joins"
   case fetchByKeys = "fetch_by_keys"
   case fetchFirstRows = "fetch_first_rows"
+  case lookUpRows = "look_up_rows"
   case fuseArithmetic = "fuse_arithmetic"
 
   package var settingName: String { "kunlog.enable_" + rawValue }
@@ -44,6 +45,7 @@ package enum Rule: String, CaseIterable, Sendable {
     case .orderJoins: "Orders the tables of a join on a shard by their statistics."
     case .hashLargeJoins: "Aggregates a large join on the compute node, although one shard has all its tables."
     case .fetchByKeys: "Fetches a table's rows by the keys that another table has."
+    case .lookUpRows: "Asks shards for a table's rows by values that the query computes, if an index finds them."
     case .fetchFirstRows: "Fetches only the first rows of the table that decides the order of a query with LIMIT."
     }
   }

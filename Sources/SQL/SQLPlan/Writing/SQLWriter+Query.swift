@@ -304,6 +304,8 @@ extension SQLWriter {
     case .lockstep(let functions): return try lockstep(functions, id)
     case .single(let values) where isPacked(id): return try packed(values, id)
     case .single(let values): return "(\(try source(Query(Select(targets: values))))) AS r\(id)"
+    case .lookup(let number, _, let arguments):
+      return "json_each(\(SQLText.call("pg_lookup", ["\(number)"] + (try list(arguments))))) AS r\(id)"
     case .excluded: throw SQLError(.internalError, "excluded in FROM")
     }
   }

@@ -130,6 +130,9 @@ struct SQLWriter {
     case .excluded:
       guard tables[relation] == .excluded else { return "c\(index + 1)" }
       return "excluded.\(name: entry.columns[index].name)"
+    case .lookup(_, let columns, _):
+      guard let place = columns.firstIndex(of: index) else { throw SQLError(.internalError, "a lookup lacks a column") }
+      return "pg_lookup_value(r\(relation).value + \(place))"
     default: return isPacked(relation) ? packedColumn(relation, index) : "r\(relation).c\(index + 1)"
     }
   }

@@ -1,0 +1,37 @@
+import SQLPlan
+import SQLTypes
+import SQLite
+import Synchronization
+
+/// The lookups of one query. The loop fills them, and SQLite reads them on the statement's thread.
+package final class SharedLookups: Sendable {
+  private let rounds: Mutex<LookupRounds>
+
+  package init(_ lookups: BoundLookups) { rounds = Mutex(LookupRounds(lookups)) }
+
+  package func use<Result: Sendable, Failure>(_ body: (inout LookupRounds) throws(Failure) -> Result) throws(Failure)
+    -> Result
+  {
+    try rounds.withLock { (rounds) throws(Failure) in try body(&rounds) }
+  }
+
+  static func functions(_ current: @escaping @Sendable () -> SharedLookups?) -> [ScalarFunction] {
+    func function(
+      _ name: String, _ body: @escaping @Sendable ([StoredValue], inout LookupRounds) throws(SQLError) -> StoredValue
+    ) -> ScalarFunction {
+      ScalarFunction(name, -1, isStrict: false, isDeterministic: false) { (arguments, _) throws(SQLError) in
+        guard let lookups = current() else { throw SQLError(.internalError, "the query has no lookups") }
+        return try lookups.use { (rounds) throws(SQLError) in try body(arguments.all, &rounds) }
+      }
+    }
+    return [
+      function("pg_lookup") { (arguments, rounds) throws(SQLError) in
+        .text(try rounds.rows(of: Int(arguments[0].integerValue ?? 0), Array(arguments.dropFirst())))
+      },
+      function("pg_lookup_value") { arguments, rounds in
+        arguments[0].integerValue.map { rounds.value(at: Int($0)) } ?? .null
+      },
+      function("pg_lookups_done") { _, rounds in .boolean(rounds.isDone) },
+    ]
+  }
+}

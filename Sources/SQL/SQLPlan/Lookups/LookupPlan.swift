@@ -1,0 +1,74 @@
+import SQLTypes
+
+/// A plan of tier 3 that asks for the rows of some tables by values which the query computes. It is tried before the ordinary one.
+///
+/// The compute node runs the query dry, fetches the lookups that it has missed, and repeats this until it misses none.
+final class LookupPlan: Sendable {
+  let local: LocalPlan
+  let lookups: [TableLookup]
+  /// The cost of fetching those tables whole.
+  let budgetRows: Int
+
+  init(local: LocalPlan, lookups: [TableLookup], budgetRows: Int) {
+    (self.local, self.lookups, self.budgetRows) = (local, lookups, budgetRows)
+  }
+}
+
+/// How shards find a table's rows. In `access` and `templates`, $1, $2 … are the lookup's arguments.
+struct TableLookup: Sendable {
+  /// For EXPLAIN.
+  var name: String
+  /// Index into `QueryPlan.relations`.
+  var relation: Int
+  var access: RelationAccess
+  /// Each runs on each tablet, with a LIMIT appended.
+  var templates: [SQLTemplate]
+  /// If there are any, their sum is the number of rows that matter.
+  var firstRows: [PlanParameter]
+}
+
+/// A `LookupPlan` with parameter values.
+package struct BoundLookups: Sendable {
+  package var inputs: [BoundInput]
+  package var parameters: [PlanParameter]
+  let plan: LookupPlan
+  /// For each lookup, with their routes for this execution.
+  private let tablets: [[TabletTarget]]
+  private let values: [StoredValue]
+
+  init?(_ plan: LookupPlan, _ bound: BoundTablets) {
+    (self.plan, values) = (plan, bound.parameters)
+    inputs = plan.local.inputs.compactMap { $0.bind(bound) }
+    parameters = plan.local.parameters.map { $0.bound(bound.parameters) }
+    tablets = plan.lookups.map { bound.remaining[$0.relation] }
+    guard inputs.count == plan.local.inputs.count else { return nil }
+  }
+
+  package var sql: String { plan.local.sql }
+
+  /// One for each tablet that may be read.
+  package var fragments: [Fragment] { inputs.flatMap { $0.fragments ?? [] } + tablets.indices.flatMap(examples) }
+
+  package func name(of lookup: Int) -> String { plan.lookups[lookup].name }
+
+  func examples(_ lookup: Int) -> [Fragment] {
+    tablets[lookup].map { plan.lookups[lookup].templates[0].fragment([$0], []) }
+  }
+
+  func fragments(_ lookup: Int, _ arguments: [StoredValue]) -> [Fragment] {
+    let kept = Set(plan.lookups[lookup].access.remaining(arguments).map(\.tabletID))
+    return tablets[lookup].filter { kept.contains($0.tabletID) }.flatMap { tablet in
+      plan.lookups[lookup].templates.map { $0.fragment([tablet], arguments) }
+    }
+  }
+
+  /// How many rows of each fragment matter; nil for all.
+  func firstRows(_ lookup: Int) -> Int? {
+    var sum: Int?
+    for count in plan.lookups[lookup].firstRows {
+      guard case .constant(.integer(let rows)) = count.bound(values), (0...1 << 40).contains(rows) else { return nil }
+      sum = (sum ?? 0) + Int(rows)
+    }
+    return sum
+  }
+}

@@ -1,0 +1,169 @@
+import Metadata
+import SQLTypes
+
+/// Finds the tables of which a plan would fetch far more rows than an index needs, and makes them lookups (`LookupPlan`).
+///
+/// A lookup returns at least the rows that matter. The query keeps the conditions, order and LIMIT that the lookup is made from.
+struct LookupPlanner {
+  /// For a table that was never analysed.
+  private static let assumedRows = 20_000.0
+  /// Within SQLite's limit for a function.
+  private static let maximumArguments = 100
+
+  private let rewriter: Rewriter
+  private let shards: ShardQueries
+  /// The islands of the ordinary plan: their tables, and the conjuncts that they apply.
+  private let islands: [(tables: [Int], conjuncts: [TypedExpression])]
+
+  /// - Parameters:
+  ///   - shards: with the range table from before the query was cut.
+  ///   - rules: those of the ordinary plan.
+  ///   - ordinary: the query as the ordinary plan has cut it.
+  init(shards: ShardQueries, rules: Set<Rule>, ordinary: Query, _ rangeTable: RangeTable) {
+    self.shards = shards
+    // These rules would move the columns that the arguments of lookups name.
+    let rules = rules.subtracting([.groupJoins, .joinSubqueries])
+    rewriter = Rewriter(rangeTable: shards.rangeTable, image: shards.image, rules: rules)
+    islands = QueryParts(of: ordinary, rangeTable).islands.map { id in
+      var (tables, conjuncts) = ([Int](), [TypedExpression]())
+      var walker = QueryWalker(rangeTable: rangeTable)
+      walker.onRelation = { tables.append($0) }
+      walker.onExpression = { conjuncts += $0.conjuncts }
+      walker.walk(relation: id)
+      return (tables, conjuncts)
+    }
+  }
+
+  /// - Parameter finish: plans the rest of the query.
+  func plan(_ given: Query, finish: (Query, Rewriter) throws(SQLError) -> LocalPlan) throws(SQLError) -> LookupPlan? {
+    guard let root = withGuardedEffects(given) else { return nil }
+    let loops = loops(in: root)
+    let searches = needed(loops.flatMap(\.searches), root)
+    let sizes = searches.compactMap { TableEstimates($0.relation, shards.rangeTable, shards.image) }
+      .map { $0.isAnalyzed ? $0.rows : Self.assumedRows }
+    guard sizes.contains(where: { $0 > Double(FetchSchedule.fewRows) }) else { return nil }
+    let used = QueryParts(of: root, rewriter.rangeTable).usedColumns
+    var lookups: [TableLookup] = []
+    var sources: [RangeTable.Source] = []
+    for search in searches {
+      let columns = used[search.relation]?.sorted() ?? []
+      var arguments = LookupArguments(relation: search.relation, rangeTable: rewriter.rangeTable)
+      lookups.append(try lookup(search, "l\(lookups.count)", columns, &arguments))
+      guard arguments.values.count <= Self.maximumArguments else { return nil }
+      sources.append(.lookup(sources.count, columns: columns, arguments: arguments.values))
+    }
+    for (search, source) in zip(searches, sources) { rewriter.rangeTable.replace(search.relation, source) }
+    let changed = loops.filter { loop in searches.contains { loop.order.contains($0.relation) } }
+    guard let query = ordering(changed, in: root) else { return nil }
+    let (local, budget) = (try finish(query, rewriter), sizes.reduce(0, +))
+    // Next to a scan of that size, lookups would save little.
+    let scans = local.inputs.map(\.narrowing).filter { !$0.isIsland && $0.filter == nil && $0.prefix == nil }
+    guard !scans.contains(where: { $0.links.isEmpty && $0.estimate?.rows ?? 0 > budget / 2 }) else { return nil }
+    return LookupPlan(local: local, lookups: lookups, budgetRows: Int(min(budget, 1e15)))
+  }
+
+  /// The query, in which dry runs skip the columns that have effects. nil if other parts have effects.
+  private func withGuardedEffects(_ query: Query) -> Query? {
+    var (guarded, rest) = (query, query)
+    if case .select(var select) = query.body, select.distinct == .no, !select.isGrouped, !select.hasWindows,
+      SharedValues(select, query) == nil
+    {
+      var others = select
+      let isFinal = TypedExpression.call(.init(signature: Self.isFinal, arguments: [], type: .bool))
+      for (place, target) in select.targets.enumerated()
+      where (target.isVolatile || target.mustStayLocal) && !target.hasSubquery {
+        select.targets[place] = .caseWhen([.init(condition: isFinal, result: target)], otherwise: nil, target.type)
+        others.targets[place] = .constant(.null, target.type)
+      }
+      (guarded, rest) = (query.with(select), query.with(others))
+    }
+    let parts = QueryParts(of: rest, rewriter.rangeTable)
+    return parts.isVolatile || parts.mustStayLocal ? nil : guarded
+  }
+
+  private static let isFinal = FunctionSignature(
+    kind: .function, name: "pg_lookups_done", argumentTypes: [], resultType: .bool, isStrict: false,
+    implementation: .sqlite("pg_lookups_done"))
+
+  private func loops(in root: Query) -> [NestedLoops] {
+    var (queries, existences, hasRightJoin) = ([Query](), [Query](), false)
+    var walker = QueryWalker(rangeTable: rewriter.rangeTable)
+    walker.onQuery = {
+      guard case .select(let select) = $0.body, !select.from.isEmpty else { return }
+      queries.append($0)
+      if select.from.contains(where: \.hasRightOrFullJoin) { hasRightJoin = true }
+    }
+    walker.onExpression = {
+      $0.visit(intoQueries: false) {
+        if case .subquery(let subquery) = $0, subquery.kind == .exists { existences.append(subquery.query) }
+      }
+    }
+    walker.walk(root)
+    // SQLite reads the sides of such a join a second time, without the rows that give a lookup its arguments.
+    guard !hasRightJoin else { return [] }
+    queries = queries.withoutRepeats
+    // Grouping sets read one relation in several ways.
+    let readers = Dictionary(grouping: queries.flatMap(\.ownRelations)) { $0 }
+    return queries.filter { $0.ownRelations.allSatisfy { readers[$0]?.count == 1 } }.compactMap {
+      NestedLoops($0, isExistence: existences.contains($0), rewriter, predicates: shards.predicates)
+    }
+  }
+
+  /// The searches that neither islands nor keys replace. A lookup has no keys for other tables, so it may need further ones.
+  private func needed(_ searches: [NestedLoops.Search], _ root: Query) -> [NestedLoops.Search] {
+    guard !searches.isEmpty else { return [] }
+    let links = JoinLinks(rangeTable: rewriter.rangeTable, query: root, filters: [])
+    var chosen: Set<Int> = []
+    func isReplaced(_ search: NestedLoops.Search) -> Bool {
+      let island = islands.first { $0.tables.contains(search.relation) && chosen.isDisjoint(with: $0.tables) }
+      let open = search.conjuncts.filter { island?.conjuncts.contains($0) != true }
+      if open.isEmpty { return island != nil || root.ownRelations == [search.relation] }
+      if search.first != nil, search.rows ?? 0 > NestedLoops.fewRows { return false }
+      return open.allSatisfy { !links.sources(of: $0, for: search.relation).isSubset(of: chosen) }
+    }
+    while let next = searches.first(where: { !chosen.contains($0.relation) && !isReplaced($0) }) {
+      chosen.insert(next.relation)
+    }
+    return searches.filter { chosen.contains($0.relation) }
+  }
+
+  /// nil if a join is out of the rewriter's reach, in the arguments of a function.
+  private func ordering(_ loops: [NestedLoops], in root: Query) -> Query? {
+    let result = rewriter.rewrite(root) { query, _ in loops.first { $0.query == query }?.ordered }
+    var isOrdered = true
+    var walker = QueryWalker(rangeTable: rewriter.rangeTable)
+    walker.onQuery = { query in
+      if loops.contains(where: { $0.query == query && $0.ordered != query }) { isOrdered = false }
+    }
+    walker.walk(result)
+    return isOrdered ? result : nil
+  }
+
+  private func lookup(
+    _ search: NestedLoops.Search, _ name: String, _ columns: [Int], _ arguments: inout LookupArguments
+  )
+    throws(SQLError) -> TableLookup
+  {
+    let (id, entry) = (search.relation, shards.rangeTable[search.relation])
+    guard case .table(let table) = entry.source else { preconditionFailure("no table") }
+    let conditions = ((shards.predicates[id] ?? []) + search.conditions).map { arguments.extract(from: $0) }
+    let targets = columns.map { TypedExpression.column(relation: id, index: $0, entry.columns[$0].type) }
+    let own = ShardQueries(
+      rangeTable: shards.rangeTable, image: shards.image, rules: shards.rules, predicates: [id: conditions],
+      planned: [id])
+    var templates: [SQLTemplate] = []
+    for order in search.first?.orders ?? [[]] {
+      let present: [TypedExpression] =
+        search.first?.skipsNulls == true ? [.isNull(order[0].expression, isNegated: true)] : []
+      var query = Query(Select(targets: targets, from: [.relation(id)], condition: .all(conditions + present)))
+      query.orderBy = order.map { $0.by(arguments.extract(from: $0.expression)) }
+      var writer = own.writer(for: &query, tables: [id])
+      let text = try writer.query(query)
+      templates.append(writer.template(text, columnCount: max(1, columns.count)))
+    }
+    return TableLookup(
+      name: name, relation: shards.planned.firstIndex(of: id) ?? 0,
+      access: RelationAccess(table: table, image: shards.image, relation: id, conditions: conditions),
+      templates: templates, firstRows: search.first?.counts ?? [])
+  }
+}

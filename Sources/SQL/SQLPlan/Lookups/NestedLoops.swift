@@ -1,0 +1,224 @@
+import SQLTypes
+
+/// An order in which one SELECT can read its FROM, so that indexes find each table's rows by the values of the earlier ones.
+struct NestedLoops {
+  /// How a table could be looked up.
+  struct Search {
+    var relation: Int
+    /// What shards apply beside the table's own conditions.
+    var conditions: [TypedExpression]
+    /// The conjuncts of the query from which these come.
+    var conjuncts: [TypedExpression]
+    var first: FirstRows?
+    /// An estimate for one lookup, without `first`; nil without statistics.
+    var rows: Double?
+  }
+
+  /// Only the first rows in each of these orders matter.
+  struct FirstRows {
+    var orders: [[SortKey]]
+    /// Their number is the sum.
+    var counts: [PlanParameter]
+    /// For min and max.
+    var skipsNulls = false
+  }
+
+  /// A condition that shards can apply once the rows of some other relations are known.
+  private struct Tie {
+    var conjunct: TypedExpression
+    var condition: TypedExpression
+    var needed: Set<Int>
+    /// False if the conjunct only implies the condition.
+    var isExact: Bool
+  }
+
+  /// So many rows cost about as much as a request.
+  static let fewRows = 100.0
+
+  let query: Query
+  private(set) var order: [Int] = []
+  private(set) var searches: [Search] = []
+  private let select: Select
+  private let rewriter: Rewriter
+  private let predicates: [Int: [TypedExpression]]
+  private var inner: [TypedExpression] = []
+  /// The conditions of left joins, by their right sides.
+  private var left: [Int: [TypedExpression]] = [:]
+  private var indexes: [Int: IndexSearch] = [:]
+  private var ties: [Int: [Tie]] = [:]
+
+  /// - Parameter isExistence: only EXISTS reads the query.
+  init?(_ query: Query, isExistence: Bool, _ rewriter: Rewriter, predicates: [Int: [TypedExpression]]) {
+    guard case .select(let select) = query.body, !select.isOrdered else { return nil }
+    (self.query, self.select, self.rewriter, self.predicates) = (query, select, rewriter, predicates)
+    for node in select.from where !flatten(node) { return nil }
+    inner += select.condition?.conjuncts ?? []
+    var pending = query.ownRelations
+    for id in pending {
+      indexes[id] = IndexSearch(id, rewriter.rangeTable, rewriter.image, predicates: own(id))
+      if indexes[id] != nil { ties[id] = conjuncts(on: id).flatMap { ties(of: $0, id) } }
+    }
+    let first = firstRows(isExistence: isExistence)
+    while !pending.isEmpty {
+      let ready = pending.filter { $0 == pending[0] || !followsEarlierEntries($0) }
+      var next = ready.first(where: isStart)
+      if next == nil {
+        let found = ready.compactMap { search($0, without: Set(pending), first: first) }
+        if let best = found.min(by: { $0.rows ?? 1 < $1.rows ?? 1 }) {
+          searches.append(best)
+          next = best.relation
+        }
+      }
+      let chosen = next ?? ready.min { rank($0) < rank($1) } ?? pending[0]
+      order.append(chosen)
+      pending.removeAll { $0 == chosen }
+    }
+  }
+
+  /// The query with FROM in this order. SQLite may lose the arguments of a function in FROM that come from its right.
+  var ordered: Query {
+    var select = select
+    select.condition = .all(inner)
+    select.from = [
+      order.dropFirst().reduce(.relation(order[0])) {
+        .join(left[$1] == nil ? .inner : .left, $0, .relation($1), condition: .all(left[$1] ?? []))
+      }
+    ]
+    return query.with(select)
+  }
+
+  private mutating func flatten(_ node: FromNode) -> Bool {
+    switch node {
+    case .relation: return true
+    case .join(.inner, let first, let second, let condition):
+      defer { inner += condition?.conjuncts ?? [] }
+      return flatten(first) && flatten(second)
+    case .join(.left, let first, .relation(let id), let condition):
+      left[id] = condition?.conjuncts ?? []
+      return flatten(first)
+    case .join: return false
+    }
+  }
+
+  // MARK: Choosing
+
+  private func followsEarlierEntries(_ id: Int) -> Bool {
+    if left[id] != nil || rewriter.rangeTable[id].isLateral { return true }
+    switch rewriter.rangeTable[id].source {
+    case .setFunction(let function): return function.isLateral
+    case .lockstep(let functions): return functions.contains(where: \.isLateral)
+    case .single(let values): return values.contains { !named(by: $0).isEmpty }
+    default: return false
+    }
+  }
+
+  /// Whether values of other relations could not make it much cheaper.
+  private func isStart(_ id: Int) -> Bool {
+    guard let index = indexes[id] else { return true }
+    return index.best(own(id)).map { $0.rows <= (index.estimates.isAnalyzed ? Self.fewRows : 1) } == true
+  }
+
+  /// The least is the best table to begin with.
+  private func rank(_ id: Int) -> (Int, Double) {
+    guard let index = indexes[id] else { return (0, 0) }
+    if let match = index.best(own(id)) { return (0, match.rows) }
+    if query.limit != nil, query.orderBy.first?.expression.relations == [id] { return (1, 0) }
+    return (search(id, without: [], first: nil) == nil ? 2 : 3, index.estimates.estimate(own(id)).rows)
+  }
+
+  private func search(_ id: Int, without unknown: Set<Int>, first: FirstRows?) -> Search? {
+    guard let index = indexes[id] else { return nil }
+    let usable = (ties[id] ?? []).filter { $0.needed.isDisjoint(with: unknown) }
+    let match = index.best(usable.map(\.condition) + own(id))
+    var used = usable.filter { match?.conditions.contains($0.condition) == true }
+    // An equality without an index is better left to the compute node's hash table.
+    let isHashed = usable.contains { index.compared(by: $0.condition)?.isEquality == true }
+    guard !used.isEmpty || first != nil && !isHashed else { return nil }
+    let rows = match?.rows ?? index.estimates.rows
+    let conjuncts = (used.isEmpty ? usable : used).map(\.conjunct)
+    if first != nil { used = usable }
+    return Search(
+      relation: id, conditions: used.map(\.condition), conjuncts: conjuncts, first: first,
+      rows: index.estimates.isAnalyzed ? rows : nil)
+  }
+
+  // MARK: Conditions
+
+  private func own(_ id: Int) -> [TypedExpression] { predicates[id] ?? [] }
+
+  private func named(by value: TypedExpression) -> Set<Int> {
+    QueryWalker.outerRelations(of: value, rewriter.rangeTable)
+  }
+
+  private func conjuncts(on id: Int) -> [TypedExpression] {
+    (left[id] ?? inner).filter { named(by: $0).contains(id) && !own(id).contains($0) }
+  }
+
+  private func ties(of conjunct: TypedExpression, _ id: Int) -> [Tie] {
+    var (conditions, isExact) = ([conjunct], true)
+    if case .subquery(let subquery) = conjunct, case .compare(let tests, let operators, isAll: false) = subquery.kind,
+      operators.allSatisfy(\.isNativeEquality)
+    {
+      conditions = tests.indices.compactMap { membership(tests[$0], operators[$0], column: $0, of: subquery.query) }
+      isExact = tests.count == 1
+    }
+    return conditions.filter { named(by: $0).contains(id) && isPushable($0, id) }.map {
+      Tie(conjunct: conjunct, condition: $0, needed: named(by: $0).subtracting([id]), isExact: isExact)
+    }
+  }
+
+  /// IN as `= ANY (ARRAY(…))`, so that the subquery is one value. Only for types whose values an array keeps exactly.
+  private func membership(_ test: TypedExpression, _ equality: FunctionSignature, column: Int, of rows: Query)
+    -> TypedExpression?
+  {
+    let type = rows.columns[column].type
+    let exact: [SQLType] = [.int2, .int4, .int8, .numeric, .text, .varchar, .uuid, .date, .timestamp, .timestamptz]
+    guard exact.contains(where: { $0.oid == type.oid }), type != .unsignedBigint, test.type.comparesLike(type),
+      let array = type.base.arrayType
+    else { return nil }
+    var values = rows
+    if rows.columns.count > 1 {
+      let id = rewriter.rangeTable.add(rows, name: "")
+      values = Query(Select(targets: [.column(relation: id, index: column, type)], from: [.relation(id)]))
+    }
+    return .quantified(
+      equality, isAll: false, test, array: .subquery(TypedSubquery(kind: .array(array), query: values)))
+  }
+
+  private func isPushable(_ value: TypedExpression, _ id: Int) -> Bool {
+    var arguments = LookupArguments(relation: id, rangeTable: rewriter.rangeTable)
+    return !value.hasAggregate && arguments.extract(from: value).isPushable
+  }
+
+  /// nil unless the query reads one table, and shards can apply all conditions on it.
+  private func firstRows(isExistence: Bool) -> FirstRows? {
+    guard select.from.count == 1, case .relation(let id) = select.from[0], let ties = ties[id], !select.hasWindows,
+      ties.filter(\.isExact).map(\.conjunct) == conjuncts(on: id)
+    else { return nil }
+    if select.isGrouped { return extremes(id) }
+    let keys = query.orderBy.filter { named(by: $0.expression).contains(id) }
+    guard select.distinct == .no, let limit = isExistence ? .constant(.integer(1)) : query.limit?.planParameter,
+      let offset = query.offset == nil ? .constant(.integer(0)) : query.offset?.planParameter,
+      keys.allSatisfy({ isPushable($0.expression, id) })
+    else { return nil }
+    return FirstRows(orders: [keys], counts: [limit, offset])
+  }
+
+  private func extremes(_ id: Int) -> FirstRows? {
+    let outputs = select.outputs(query)
+    var (orders, results) = ([[SortKey]](), [TypedExpression: TypedExpression]())
+    for call in outputs.flatMap(\.aggregates).withoutRepeats {
+      guard ["min", "max"].contains(call.signature.name), call.signature.parts != nil, !call.signature.hasLanguage,
+        call.filter == nil, let value = call.arguments.first, case .column(id, _, _) = value.unwrapped
+      else { return nil }
+      let isGreatest = call.signature.name == "max"
+      orders.append([SortKey(expression: value, isDescending: isGreatest, nullsFirst: !isGreatest)])
+      results[.aggregate(call)] = .constant(.null, call.type)
+    }
+    // MySQL's dialect allows columns outside of aggregates.
+    guard select.groupBy.isEmpty, !orders.isEmpty,
+      !outputs.contains(where: { named(by: $0.replacing(results)).contains(id) })
+    else { return nil }
+    return FirstRows(orders: orders, counts: [.constant(.integer(1))], skipsNulls: true)
+  }
+}
