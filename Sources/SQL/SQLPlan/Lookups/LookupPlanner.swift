@@ -65,15 +65,16 @@ struct LookupPlanner {
   /// The query, in which dry runs skip the columns that have effects. nil if other parts have effects.
   private func withGuardedEffects(_ query: Query) -> Query? {
     var (guarded, rest) = (query, query)
-    if case .select(var select) = query.body, select.distinct == .no, !select.isGrouped, !select.hasWindows,
-      SharedValues(select, query) == nil
-    {
+    if case .select(var select) = query.body, select.distinct == .no, !select.isGrouped, !select.hasWindows {
       var others = select
+      // Such values are computed in FROM, beyond any guard. Those that a shard could compute have no effects.
+      let hasShared = SharedValues(select, query) != nil
       let isFinal = TypedExpression.call(.init(signature: Self.isFinal, arguments: [], type: .bool))
       for (place, target) in select.targets.enumerated()
       where (target.isVolatile || target.mustStayLocal) && !target.hasSubquery {
+        if !hasShared || !target.mustStayLocal { others.targets[place] = .constant(.null, target.type) }
+        guard !hasShared else { continue }
         select.targets[place] = .caseWhen([.init(condition: isFinal, result: target)], otherwise: nil, target.type)
-        others.targets[place] = .constant(.null, target.type)
       }
       (guarded, rest) = (query.with(select), query.with(others))
     }
