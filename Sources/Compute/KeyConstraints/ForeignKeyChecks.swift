@@ -170,11 +170,30 @@ package struct ForeignKeyChecks {
 
   /// Those of the keys that the referenced table does not have. The rows of the others are locked.
   func missing(
-    _ keys: [[StoredValue]], _ key: ForeignKeyDefinition
+    _ keys: [[StoredValue]], _ key: ForeignKeyDefinition, tries: Int = 0
   ) async throws(SQLError) -> [[StoredValue]] {
     guard !keys.isEmpty else { return [] }
+    guard tries < 20 else {
+      throw SQLError(.serializationFailure, "could not serialize access due to concurrent update")
+    }
     let found = try await access.lockReferenced(keys, by: key)
-    return keys.filter { !found.contains($0) }
+    let missing = keys.filter { !found.contains($0) }
+    guard !missing.isEmpty, try await wereOverlooked(missing, key) else { return missing }
+    return try await self.missing(missing, key, tries: tries + 1)
+  }
+
+  /// The pieces are asked at different moments, between which a row may go from one to another. A query sees one moment.
+  private func wereOverlooked(_ keys: [[StoredValue]], _ key: ForeignKeyDefinition) async throws(SQLError) -> Bool {
+    guard !access.isRepeatableRead, let index = access.image.index(for: key), access.image.spansPieces(index) else {
+      return false
+    }
+    let places = index.parts.compactMap { key.referencedColumns.firstIndex(of: $0.column) }
+    for part in BoundKeyStatement.batches(keys.map { key in places.map { key[$0] } }, of: access.batchSize) {
+      if try await !access.newestRows(of: BoundKeyStatement(.index(index.id, .findOne), keys: part)).isEmpty {
+        return true
+      }
+    }
+    return false
   }
 
   /// Those of the keys to which rows refer.

@@ -43,7 +43,9 @@ package struct PipelinedWrites {
     do { outcome = try await write(runs, scope) } catch {
       try scope.check()
       // Such errors are not about a statement's values, or would come only after another wait.
-      if case .failed(let error) = error, ["08", "40", "55", "57"].contains(where: error.sqlState.rawValue.hasPrefix) {
+      if case .failed(let error) = error, ["08", "40", "55", "57"].contains(where: error.sqlState.rawValue.hasPrefix),
+        !(error.isAboutMovedRow && analyzed.followsMovedRows(in: session.image))
+      {
         throw error
       }
     }

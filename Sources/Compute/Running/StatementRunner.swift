@@ -99,7 +99,14 @@ package final class StatementRunner {
     // A query by itself has begun without a transaction.
     if session.transaction == nil { transactions.beginStatement(isLast: endsTransaction) }
     // Even a stopped statement must learn what has become of its request.
-    do { return try await rest() } catch { try await transactions.prepareAttempt(after: error, number: 1, known: 0) }
+    do { return try await rest() } catch {
+      // After a moved row, the shard has undone the only fragment. An INSERT has more, for its foreign keys.
+      var follows = false
+      if case .failed(let cause) = error, cause.isAboutMovedRow, command.kind != .insert {
+        follows = command.analyzed?.followsMovedRows(in: session.image) == true
+      }
+      if !follows { try await transactions.prepareAttempt(after: error, number: 1, known: 0) }
+    }
     // The next attempt computes the values again.
     session.valueWarnings?.forget(after: 0)
     let isAlone = session.transaction?.isBlock == false
@@ -168,32 +175,44 @@ package final class StatementRunner {
       options.mayCommit =
         options.mayCommit && session.transaction?.isBlock != true && !session.hasOwnCatalog && analyzed.parts.isEmpty
         && !analyzed.dependencies.runsRoutines
-      guard !analyzed.parts.isEmpty, analyzed.searchesInParts, let transaction = session.transaction,
-        !transaction.isRepeatableRead, !transaction.writesNewest
+      let sharesSnapshot =
+        !analyzed.parts.isEmpty && analyzed.searchesInParts && session.transaction?.writesNewest == false
+      guard let transaction = session.transaction, !transaction.isRepeatableRead,
+        case let followsRows = analyzed.followsMovedRows(in: session.image), sharesSnapshot || followsRows
       else { return try await run(analyzed, parameters, scope, options) }
-      return try await onOneSnapshot(transaction, scope) { () throws(AttemptFailure) in
+      return try await repeating(in: transaction, sharesSnapshot: sharesSnapshot, followsRows: followsRows, scope) {
+        () throws(AttemptFailure) in
         try await run(analyzed, parameters, scope, options)
       }
     }
   }
 
-  /// Under READ COMMITTED: undoes and repeats the statement if one of its searches could not keep to the snapshot of the others.
-  private func onOneSnapshot(
-    _ transaction: SessionTransaction, _ scope: StatementScope, _ body: () async throws(AttemptFailure) -> Outcome
+  /// Under READ COMMITTED: undoes and repeats the statement if one of its searches could not keep to the snapshot of the others,
+  /// or one of its rows has gone to another piece.
+  private func repeating(
+    in transaction: SessionTransaction, sharesSnapshot: Bool, followsRows: Bool, _ scope: StatementScope,
+    _ body: () async throws(AttemptFailure) -> Outcome
   ) async throws(AttemptFailure) -> Outcome {
     let (start, savepoint) = (AttemptStart(session), transactions.setSavepoint(in: transaction))
     defer {
       transaction.machine.release(savepoint)
       scope.searchSnapshot = nil
     }
+    let firstID = session.sequences.firstOfStatement
     var tries = ConflictTries()
     while true {
       try await tries.begin(scope)
-      scope.searchSnapshot = scope.sharedSnapshot(isNeeded: true)
-      scope.searchSnapshot?.snapshot = nil
-      do { return try await body() } catch {
-        guard case .failed(let failure) = error, failure.cause == .searchLeftSnapshot else { throw error }
+      if sharesSnapshot {
+        scope.searchSnapshot = scope.sharedSnapshot(isNeeded: true)
+        scope.searchSnapshot?.snapshot = nil
       }
+      do { return try await body() } catch {
+        guard case .failed(let failure) = error,
+          sharesSnapshot && failure.cause == .searchLeftSnapshot || followsRows && failure.isAboutMovedRow
+        else { throw error }
+      }
+      scope.forgetSnapshot()
+      session.sequences.firstOfStatement = firstID
       try await failingAsync { () throws(SQLError) in
         try await transactions.rollBack(transaction, to: savepoint)
         try await start.restore()

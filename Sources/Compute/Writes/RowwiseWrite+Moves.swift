@@ -11,6 +11,13 @@ extension RowwiseWrite {
     guard plan.conflict == nil || !changes.contains(where: \.leavesPartition) else {
       throw SQLError(.featureNotSupported, "ON CONFLICT DO UPDATE cannot move a row to another partition")
     }
+    guard mayReinsert || !changes.contains(where: { $0.leavesTablet && !$0.leavesPartition }) else {
+      throw SQLError(
+        .featureNotSupported,
+        "changing the split key of \"\(plan.table.name)\" is not supported while a publication has only some of its changes",
+        detail: "A row that changes its piece is published as a delete and an insert.",
+        hint: "Publish inserts, updates and deletes, or split the table by another column.")
+    }
     guard !changes.contains(where: meetsTriggers) else {
       var moved: [Change] = []
       for change in changes { moved += try await moveThroughTriggers(change) }

@@ -37,7 +37,19 @@ extension WriteExecution {
         if session.sequences.firstOfStatement == nil { session.sequences.firstOfStatement = value }
         if automatic.check != nil { session.dialect.generatedKeys?.unsent.insert(value) }
       }
+      if automatic.check?.missesOtherPartitions == true {
+        try await refuseTaken(run.map { rows[$0][column] }, automatic)
+      }
     }
+  }
+
+  /// Does for all pieces what a tablet does for its own rows: see `InsertPlan.AutoIncrement.check`.
+  private func refuseTaken(_ values: [StoredValue], _ automatic: InsertPlan.AutoIncrement) async throws(SQLError) {
+    guard let keys = session.dialect.generatedKeys, let id = automatic.check?.tableID, session.image.isSplit(id),
+      try await highestValue(automatic.column, of: id, among: values) != 0
+    else { return }
+    keys.sequence = automatic.sequence
+    throw SQLError(.generatedValueTaken, "Rows keep taking the next values of AUTO_INCREMENT; repeat the statement")
   }
 
   /// What `number` and `markingGenerated` would make of one row; nil if they would have to wait. A generated value is not used up.
@@ -91,13 +103,21 @@ extension WriteExecution {
   }
 
   /// The highest value of an integer column, whatever the role may read; 0 without rows.
-  func highestValue(_ column: Int, of id: ObjectID) async throws(SQLError) -> Int64 {
+  ///
+  /// - Parameter values: consecutive ones, to which it is limited.
+  func highestValue(_ column: Int, of id: ObjectID, among values: [StoredValue] = []) async throws(SQLError) -> Int64 {
     guard let table = session.image.tables[id], let schema = session.image.schemas[table.schemaID] else { return 0 }
     let names = [table.columns[column].name, schema.name, table.name].map(TextFunctions.quoteIdentifier)
-    let sql = "SELECT pg_catalog.max(\(names[0])) FROM \(names[1]).\(names[2])"
+    // A global index finds listed values, but no range.
+    let bounds = values.count > 32 ? [values[0], values[values.count - 1]] : values
+    let test =
+      values.count > 32 ? "BETWEEN $1 AND $2" : "IN (\(bounds.indices.map { "$\($0 + 1)" }.joined(separator: ", ")))"
+    let sql =
+      "SELECT pg_catalog.max(\(names[0])) FROM \(names[1]).\(names[2])"
+      + (values.isEmpty ? "" : " WHERE \(names[0]) \(test)")
     return try await transactions.onNewestRows { () throws(SQLError) in
       try await session.inScope { scope throws(SQLError) in
-        try await internalStatements.rows(of: InternalStatement(sql), scope).values.first?.integerValue ?? 0
+        try await internalStatements.rows(of: InternalStatement(sql, bounds), scope).values.first?.integerValue ?? 0
       }
     }
   }

@@ -63,5 +63,6 @@ struct MovedRowCheck {
 extension SQLError {
   static let rowHasMoved = SQLError(
     .serializationFailure, "tuple to be locked was already moved to another partition due to concurrent update",
-    hint: "Retry the transaction.")
+    hint: "Retry the transaction."
+  ).caused(by: .rowMoved)
 }

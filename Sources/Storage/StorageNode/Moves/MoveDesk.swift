@@ -164,7 +164,9 @@ final class MoveDesk {
   ) async throws -> Kunlog_Storage_V1_MoveStepResponse {
     try await catchUp(request.metadataIndex)
     let id = MigrationID(rawValue: request.migrationID)
-    if case .snapshot? = request.step {
+    // Only the leader knows the writers for which such a split must wait.
+    let awaitsWriters = feed.image.migrations.open[id].map { PieceRouter.needsWholeRows($0.plan, feed.image) } == true
+    if case .snapshot? = request.step, !awaitsWriters {
     } else {
       guard machine.isLeader else {
         let status = replica.status
