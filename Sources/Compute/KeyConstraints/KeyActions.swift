@@ -14,8 +14,12 @@ package struct KeyActions {
 
   private var checks: ForeignKeyChecks { ForeignKeyChecks(access) }
   private let access: any KeyAccess
+  private let restricted: Set<ObjectID>
 
-  package init(_ access: any KeyAccess) { self.access = access }
+  /// - Parameter restricted: tables whose foreign keys act as RESTRICT.
+  package init(_ access: any KeyAccess, restricted: Set<ObjectID> = []) {
+    (self.access, self.restricted) = (access, restricted)
+  }
 
   /// Follows the deleted and the changed keys in the rounds of `CascadeOrder`.
   ///
@@ -82,7 +86,7 @@ package struct KeyActions {
 
   private func act(on changes: Changes, _ reference: Reference, _ cascade: Cascade) async throws(SQLError) {
     guard let table = access.image.tables[reference.tableID] else { return }
-    guard reference.action(for: changes) != .restrict else {
+    guard reference.action(for: changes) != .restrict, !restricted.contains(table.id) else {
       return try await checks.refuse(checks.used(changes.map(\.old), reference), reference)
     }
     try await cascade(statements(for: changes, reference, table), table)

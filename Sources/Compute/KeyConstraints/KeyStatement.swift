@@ -40,6 +40,9 @@ package struct KeyStatement: Sendable, Hashable {
 
   /// A measure of the work to plan it.
   package var comparisonCount: Int { keyCount * isNull.count }
+
+  /// Whether it carries out ON DELETE SET NULL or SET DEFAULT.
+  package var resetsAfterDelete: Bool { if case .foreignKey(_, .reset(_, true)) = subject { true } else { false } }
 }
 
 /// A `KeyStatement` with the values of its parameters.

@@ -12,6 +12,7 @@ struct MySQLDialect: Dialect {
   var generatedKeys: GeneratedKeys? { backend?.generatedKeys }
   var programHost: (any ProgramHost)? { backend }
   var upsertsRowTwice: Bool { true }
+  var restrictsReturningActions: Bool { true }
   var letsKeysChangeRows: Bool { false }
   var writesNewestRows: Bool { true }
   var sendsWholeResults: Bool { true }

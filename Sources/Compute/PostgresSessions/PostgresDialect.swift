@@ -8,6 +8,7 @@ package struct PostgresDialect: Dialect {
   package var chosenSchema: String? { nil }
   package var generatedKeys: GeneratedKeys? { nil }
   package var upsertsRowTwice: Bool { false }
+  package var restrictsReturningActions: Bool { false }
   package var letsKeysChangeRows: Bool { true }
   package var writesNewestRows: Bool { false }
   package var sendsWholeResults: Bool { false }

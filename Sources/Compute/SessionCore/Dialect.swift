@@ -14,6 +14,8 @@ package protocol Dialect {
   var generatedKeys: GeneratedKeys? { get }
   /// Whether an upsert may change the same row twice.
   var upsertsRowTwice: Bool { get }
+  /// Whether the updates that follow from a delete fail if they return to a table, as InnoDB's do.
+  var restrictsReturningActions: Bool { get }
   /// Whether NO ACTION lets a referenced key go if another row of the statement takes it.
   var letsKeysChangeRows: Bool { get }
   /// Whether REPEATABLE READ is InnoDB's: see `SessionTransaction.writesNewest`.

@@ -45,6 +45,8 @@ package final class StatementEnd {
   /// Checks that have failed for rows which an action may still change.
   private var repeatedChecks: [CheckedKeys] = []
   private var newReferences: NewReferences?
+  /// The tables that the running chain of actions has updated since a delete: see `Dialect.restrictsReturningActions`.
+  private var updatedSinceDelete: Set<ObjectID> = []
   /// By table: the statement triggers of its last UPDATE.
   var updateTriggers: [ObjectID: [ObjectID]] = [:]
   var tracked = TrackedRows()
@@ -186,7 +188,14 @@ package final class StatementEnd {
     // PostgreSQL's actions are triggers, which all run at one depth.
     let depth = session.routines.triggerDepth
     if !outer { session.routines.triggerDepth += 1 }
+    let updated = updatedSinceDelete
+    if session.dialect.restrictsReturningActions,
+      !updated.isEmpty || statements.contains(where: \.statement.resetsAfterDelete)
+    {
+      updatedSinceDelete.insert(table.id)
+    }
     defer {
+      updatedSinceDelete = updated
       (session.routines.isKeyAction, session.routines.triggerDepth) = (outer, depth)
       if owner != nil { session.settings.leave() }
     }
@@ -231,7 +240,8 @@ package final class StatementEnd {
 
   private func carryOutActions(for keys: CheckedKeys) async throws(SQLError) {
     try await newReferences?.noteActions(for: keys)
-    try await KeyActions(writes.keyAccess(scope)).run(keys, oldestFirst: isBreadthFirst) {
+    let actions = KeyActions(writes.keyAccess(scope), restricted: updatedSinceDelete)
+    try await actions.run(keys, oldestFirst: isBreadthFirst) {
       (statements, table) throws(SQLError) in
       try await cascade(statements, on: table)
     }

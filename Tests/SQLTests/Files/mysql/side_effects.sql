@@ -39,3 +39,13 @@ SELECT @n;
 -- A decimal parameter's scale counts within an expression too.
 PREPARE scaled FROM 'SELECT concat(coalesce(CAST(nullif(id, 2) AS decimal(8,3)), ?)) AS a, concat(? / 3) AS b FROM moved';
 EXECUTE scaled USING 1.0, 1.0;
+-- An update that follows from a delete must not return to its table.
+CREATE TABLE badge (id int PRIMARY KEY);
+CREATE TABLE holder (id int PRIMARY KEY, badge int UNIQUE, mentor int,
+  FOREIGN KEY (badge) REFERENCES badge (id) ON DELETE SET NULL,
+  FOREIGN KEY (mentor) REFERENCES holder (badge) ON UPDATE CASCADE);
+INSERT INTO badge VALUES (1), (2);
+INSERT INTO holder VALUES (1, 1, NULL), (2, 2, 1);
+DELETE FROM badge WHERE id = 1;
+DELETE FROM badge WHERE id = 2;
+SELECT * FROM holder;
