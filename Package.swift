@@ -524,8 +524,8 @@ let package = Package(
           "Maintenance",
           [
             "EventLoop", "Execution", "LocalSQL", "Metadata", "OperationsWire", "Planning", "PreparedStatements",
-            "ProtocolOperations", "ProtocolStorage", "SQLPlan", "SQLTree", "SQLTypes", "SessionCore", "SessionModel",
-            "TableLocking", logging,
+            "ProtocolOperations", "ProtocolStorage", "RowStreams", "SQLPlan", "SQLTree", "SQLTypes", "SessionCore",
+            "SessionModel", "ShardClient", "TableLocking", "TabletSQL", "WriteRequests", logging,
           ], optimizedForSize),
 
         tests(

@@ -31,6 +31,10 @@ package enum OperationMethods {
     service: sessions, method: "LockTables")
   package static let admitImport = RPCMethod<Kunlog_Operations_V1_ImportAdmission, Kunlog_Operations_V1_ImportLogin>(
     service: sessions, method: "AdmitImport")
+  package static let verifyIndex = RPCMethod<
+    Kunlog_Operations_V1_VerifyIndexRequest, Kunlog_Operations_V1_IndexVerdict
+  >(
+    service: sessions, method: "VerifyIndex")
   package static let join = RPCMethod<Kunlog_Operations_V1_JoinRequest, Kunlog_Operations_V1_Done>(
     service: sessions, method: "Join")
 }

@@ -81,6 +81,8 @@ extension TableDefinition {
 extension Image {
   /// Whether other sessions can use the relation: it is committed, and not temporary.
   package func isShared(_ relation: ObjectID) -> Bool {
-    (asTable(relation)?.schemaID ?? sequences[relation]?.schemaID).map { schemas[$0]?.session == nil } ?? false
+    (asTable(relation)?.schemaID ?? sequences[relation]?.schemaID).map {
+      $0 != GlobalIndexes.schemaID && schemas[$0]?.session == nil
+    } ?? false
   }
 }

@@ -62,13 +62,21 @@ package final class ClusterSnapshot {
   }
 
   /// Gives a tablet the route that it had at the timestamp, if that is known.
-  package var routes: (TabletTarget) -> TabletTarget {
+  package func routes(in newest: Image) -> (TabletTarget) -> TabletTarget {
     { [image, laterImage] present in
       guard let route = image.tablets[present.tabletID], route.epoch < present.epoch, route.copies.isEmpty,
         laterImage?.tablets[present.tabletID]?.epoch == route.epoch
       else { return present }
       var former = present
       (former.shardID, former.epoch, former.copies, former.isFormer) = (route.shardID, route.epoch, [], true)
+      if let old = image.tables[route.tableID], old.definitionIndex != present.definitionIndex,
+        let new = newest.tables[old.id], new.definitionIndex == present.definitionIndex, new.isStored(like: old),
+        !GlobalIndexes(newest).states(of: old.id).isEmpty,
+        newest.migrations.hasBegun(with: route, before: new.definitionIndex)
+      {
+        // A global index has given the table a new `definitionIndex` since the tablet left, but the same columns.
+        former.definitionIndex = old.definitionIndex
+      }
       return former
     }
   }
@@ -101,6 +109,16 @@ package final class ClusterSnapshot {
     fragments.contains {
       $0.tablets.contains { tablet in image.tablets[tablet.id]?.epoch ?? 1 < tablet.epoch }
     }
+  }
+}
+
+extension MigrationTable {
+  /// Whether the last migration that started from this route did so before the record.
+  fileprivate func hasBegun(with route: TabletDefinition, before index: UInt64) -> Bool {
+    let own = (Array(open.values) + Array(ended.values)).filter {
+      $0.plan.sourceTablets.contains(route.id) && ($0.plan.tabletID != route.id || $0.plan.epoch == route.epoch)
+    }
+    return own.allSatisfy { $0.startedIndex < index }
   }
 }
 

@@ -168,6 +168,9 @@ package final class ComputeNode {
     services.loop.peers.serve(on: server, tls: configuration.nodeTLS)
     services.loop.olderPeers.serve(on: server, tls: configuration.nodeTLS)
     server.handle(OperationMethods.admitImport) { [self] request, _ in try await admit(request) }
+    server.handle(OperationMethods.verifyIndex) { [maintenance] request, _ in
+      await maintenance.globalIndexes.verify(request)
+    }
     try startServer()
     metadata.observe(withOutcomes: false) { [weak self] _ in
       self?.storage.meetTargets()
@@ -202,6 +205,7 @@ package final class ComputeNode {
     server.health.set("", .serving)
     server.health.set(Self.startedService, .serving)
     maintenance.statistics.start(host, dialect: .postgres)
+    if isFirstLoop { maintenance.globalIndexes.start(host, dialect: .postgres) }
     loops?.setServing(listener != nil)
     keepHouse(everyMilliseconds: Self.housekeepingMilliseconds)
     followLog()
@@ -263,6 +267,7 @@ package final class ComputeNode {
   private func followLog() {
     guard housekeeping?.isActive == true else { return }
     if isFirstLoop { maintenance.adjustViewKeepers(host, dialect: .postgres) }
+    maintenance.globalIndexes.wake()
     lookForDeparture()
   }
 

@@ -18,6 +18,7 @@ extension DefinitionCommands {
       session.report(.skipped(.missingRelation(statement.name.name)))
       return
     }
+    if statement.setsIndexOptions { return try await alterIndexOptions(statement, text: text) }
     if case .attachIndex(let part)? = statement.actions.first { return try await attachIndex(part, to: statement.name) }
     let table = try session.catalog.table(statement.name, text: text)
     try session.catalog.checkOwner(of: .table(table))

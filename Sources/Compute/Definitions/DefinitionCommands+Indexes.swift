@@ -54,6 +54,7 @@ extension DefinitionCommands {
     let drafted = IndexDefinition(
       id: table.id, schemaID: table.schemaID, name: "", tableID: table.id, parts: draft.parts, isUnique: false,
       options: draft.options)
+    noteIfLocal(drafted)
     if !draft.options.isOrdered, KeyTable.tables(of: drafted, in: table).isEmpty {
       session.report(
         SQLNotice(
@@ -107,7 +108,7 @@ extension DefinitionCommands {
     (options.nullsAreEqual, options.exclusion) = (statement.nullsAreEqual && statement.isUnique, statement.operators)
     if options.hasOwnConflicts { try session.requireLevel(FeatureLevel.textSearch, for: "this constraint") }
     if session.image.featureLevel >= FeatureLevel.textSearch {
-      options.parameters = statement.options.map { "\($0.name)=\($0.value == .none ? "true" : $0.value.text)" }
+      for option in statement.options { options.parameters.append("\(option.name)=\(try indexParameter(option))") }
     }
     options.hasTypedKeys =
       !options.isOrdered && session.image.featureLevel >= FeatureLevel.textSearch

@@ -123,6 +123,7 @@ struct DefinitionCommands {
   private static func commandName(_ tree: Statement) -> String {
     switch tree {
     case .createTable: "CREATE TABLE"
+    case .alterTable(let statement) where statement.setsIndexOptions: "ALTER INDEX"
     case .alterTable(let statement):
       if case .attachIndex? = statement.actions.first { "ALTER INDEX" } else { "ALTER TABLE" }
     case .alterObject(let statement): "ALTER \(statement.kind.rawValue.uppercased())"

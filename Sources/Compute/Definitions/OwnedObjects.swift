@@ -93,7 +93,9 @@ struct OwnedObjects {
   private func firstHarmed(_ before: Image, _ after: Image, sparing lost: Set<ObjectID>) -> ObjectID? {
     let all = Array(before.relationNames.values) + before.functions.keys + before.types.keys
     return all.filter { id in
-      guard !lost.contains(id), before.privilegeTarget(id) != nil else { return false }
+      guard !lost.contains(id), before.privilegeTarget(id) != nil, before.tables[id]?.isEntryTable != true else {
+        return false
+      }
       // A partition goes with its table, whoever owns it.
       if let parent = before.tables[id]?.partition?.parentID, after.tables[parent] == nil { return false }
       if after.privilegeTarget(id) == nil { return true }

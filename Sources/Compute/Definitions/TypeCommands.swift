@@ -215,7 +215,7 @@ struct TypeCommands {
       }
     }
     guard let scope = session.state.scope else { return }
-    for table in image.tables.values.sorted(by: { $0.id < $1.id }) where table.partition == nil {
+    for table in image.tables.values.sorted(by: { $0.id < $1.id }) where table.partition == nil && !table.isEntryTable {
       let columns = table.columns.filter { oids.contains($0.type.oid) }
       guard !columns.isEmpty else { continue }
       let alteration = TableAlteration(session.definitions, table.id, text: "", scope)

@@ -10,6 +10,7 @@ import SessionModel
 @LoopActor
 package final class NodeMaintenance: Maintainer {
   package let statistics = StatisticsKeeper()
+  package let globalIndexes = GlobalIndexKeeper()
   private var views: [ObjectID: ViewKeeper] = [:]
 
   package init() {}
@@ -25,6 +26,7 @@ package final class NodeMaintenance: Maintainer {
   package func stop() {
     for keeper in views.values { keeper.stop() }
     statistics.stop()
+    globalIndexes.stop()
   }
 
   package func analyze(_ tables: [ObjectID], in session: ComputeSession) async throws(SQLError) {

@@ -179,7 +179,7 @@ extension MySQLTableChanges {
   /// What gives a copy of the table its owner, privileges, triggers and policies.
   private func commands(passingTo copy: TableDefinition) -> [Command] {
     var commands: [Command] = copy.ownerID == table.ownerID ? [] : [.alterObject(copy.id, .owner(table.ownerID))]
-    for var attachment in session.image.attachments[table.id] ?? [] where !attachment.isStatistics {
+    for var attachment in session.image.attachments[table.id] ?? [] where !attachment.isInternal {
       (attachment.id, attachment.parentID) = (ObjectID(rawValue: 0), copy.id)
       commands.append(.attachment(.set(attachment)))
     }

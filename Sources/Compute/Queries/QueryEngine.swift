@@ -72,7 +72,7 @@ package final class QueryEngine {
     let image = transactions.imageBeforeSplits(of: tables) ?? session.image
     let kept = Set(
       transaction.announcedTables.flatMap { PartitionTree($0, image: image).leaves }.map(
-        transaction.formerRoutes ?? { $0 }))
+        transaction.routingSnapshot?.routes(in: session.image) ?? { $0 }))
     for (shard, tablets) in Dictionary(grouping: kept, by: \.shardID).sorted(by: { $0.key < $1.key }) {
       let request = queries.request(
         shard, tablets.map { ShardFragment(.query, tablets: [$0.reference], sql: "SELECT 1 WHERE 0", resultColumns: 1) }

@@ -44,7 +44,9 @@ package struct QueryExecution {
   }
 
   /// Where tablets were at the snapshot that a plain query reads; nil: they must be read where they are.
-  package var formerRoutes: ((TabletTarget) -> TabletTarget)? { shared?.routes ?? session.transaction?.formerRoutes }
+  package var formerRoutes: ((TabletTarget) -> TabletTarget)? {
+    (shared ?? session.transaction?.routingSnapshot)?.routes(in: session.image)
+  }
 
   /// Starts a query. The source delivers its rows.
   ///

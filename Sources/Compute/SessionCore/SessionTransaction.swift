@@ -146,13 +146,13 @@ package final class SessionTransaction {
     return machine.mustJoin(shard) || altersTables
   }
 
-  /// Where tablets were at its snapshot; nil: they must be read where they are. Under SERIALIZABLE, only a transaction that
+  /// The snapshot by whose routes it reads tablets; nil: they must be read where they are. Under SERIALIZABLE, only a transaction that
   /// cannot write does without the check of their present rows.
-  package var formerRoutes: ((TabletTarget) -> TabletTarget)? {
+  package var routingSnapshot: ClusterSnapshot? {
     guard replicaReading != nil || isRepeatableRead && !readsNewest && (!isSerializable || machine.cannotWrite) else {
       return nil
     }
-    return snapshot?.routes
+    return snapshot
   }
 
   /// Says in a request what it is to see. Throws if it names a tablet's new shard, which cannot go back to the snapshot.

@@ -122,7 +122,7 @@ extension TransactionControl {
 
   package func imageBeforeSplits(of tables: some Sequence<ObjectID>) -> Image? {
     guard let transaction = session.transaction, !transaction.readsNewest, !skipsSnapshotOfQueries else { return nil }
-    let snapshot = transaction.formerRoutes == nil ? transaction.querySnapshot.snapshot : transaction.snapshot
+    let snapshot = transaction.routingSnapshot == nil ? transaction.querySnapshot.snapshot : transaction.snapshot
     return snapshot?.beforeSplits(of: tables, in: session.image, isUsed: transaction.mayHaveWritten)
   }
 

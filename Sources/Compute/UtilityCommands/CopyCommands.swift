@@ -149,7 +149,7 @@ struct CopyCommands {
       !session.state.settings.flag("row_security"),
       partition.columns.allSatisfy({ $0.isGenerated || columns.contains($0.name) }),
       chain[...top].allSatisfy({
-        (image.attachments[$0.id] ?? []).allSatisfy { $0.isStatistics || $0.membership != nil }
+        (image.attachments[$0.id] ?? []).allSatisfy { $0.isInternal || $0.membership != nil }
       }),
       image.privileges(of: session.roleID, on: chain[top].id).contains(.insert)
     else { return nil }

@@ -108,7 +108,8 @@ package struct WriteChunks {
         resultColumns: source.fragment.columnCount)
       (fragment.movesRows, fragment.locksGaps, fragment.beganAt) = (source.movesRows, source.locksGaps, source.beganAt)
       fragment.counting = source.fragment.counting
-      if source.isLookup { (fragment.unchangedStrength, fragment.lockWait) = (source.strength, source.lockWait) }
+      fragment.lockWait = source.lockWait
+      if source.isLookup { fragment.unchangedStrength = source.strength }
       chunk.fragments.append(fragment)
       chunk.sources.append((source, first))
       if row == source.rows.count { (place, row) = (place + 1, 0) }

@@ -26,7 +26,7 @@ public struct ClusterImage: Sendable {
   }
 
   /// Of all databases, by id; partitions too.
-  public var tables: [Table] { image.tables.keys.sorted().compactMap(table) }
+  public var tables: [Table] { image.tables.values.filter { !$0.isEntryTable }.map(\.id).sorted().compactMap(table) }
 
   /// Of all tablets, by id.
   public var routes: [Route] { image.tablets.keys.sorted().compactMap(route) }

@@ -24,6 +24,7 @@ package func decide(
     if request.definingTransaction == nil {
       try IndexDecider(decision).settleValueColumns(since: image)
       TableFactDecider(decision).removeOrphans(since: image)
+      try GlobalIndexDecider(decision).settle(since: image)
     }
     try PlacementDecider(decision).checkGroups()
     // With a transaction's commit, its tablets have their definitions already.

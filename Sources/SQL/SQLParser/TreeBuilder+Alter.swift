@@ -8,7 +8,13 @@ extension TreeBuilder {
     let name = relationName(relation)
     let commands = body.list("cmds").map { $0["AlterTableCmd"] ?? $0 }
     if body.string("objtype") == "OBJECT_TYPE" { return try alterAttributes(name, commands) }
-    guard body.string("objtype") == "OBJECT_TABLE" || commands.first?.string("subtype") == "AT_AttachPartition" else {
+    let setsIndexOptions =
+      body.string("objtype") == "OBJECT_INDEX"
+      && commands.allSatisfy { ["AT_SetRelOptions", "AT_ResetRelOptions"].contains($0.string("subtype")) }
+    guard
+      body.string("objtype") == "OBJECT_TABLE" || setsIndexOptions
+        || commands.first?.string("subtype") == "AT_AttachPartition"
+    else {
       // ALTER VIEW, ALTER SEQUENCE and their like arrive here with OWNER TO.
       guard let kind = Self.kind(body.string("objtype")), commands.count == 1,
         commands[0].string("subtype") == "AT_ChangeOwner"
@@ -25,6 +31,7 @@ extension TreeBuilder {
           change: .owner(try roleName(commands[0]["newowner"]))))
     }
     var statement = AlterTableStatement(name: name, ifExists: body.flag("missing_ok"))
+    statement.setsIndexOptions = setsIndexOptions
     for command in commands {
       let list = command["def"]?["List"]?.list("items") ?? []
       switch command.string("subtype") {

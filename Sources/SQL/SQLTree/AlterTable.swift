@@ -6,6 +6,8 @@ package struct AlterTableStatement: Sendable, Hashable {
   package var set: [DefinitionOption] = []
   /// RESET (…), without values.
   package var reset: [DefinitionOption] = []
+  /// It is ALTER INDEX with only `set` and `reset`.
+  package var setsIndexOptions = false
   /// All else that it does, in order.
   package var actions: [AlterTableAction] = []
   package init(name: RelationName, ifExists: Bool) {

@@ -137,7 +137,7 @@ extension CatalogView {
     ],
     "kunlog": [
       "table_groups": { KunlogSchema($0).tableGroups() }, "schema_changes": { KunlogSchema($0).schemaChanges() },
-      "pieces": { KunlogSchema($0).pieces() },
+      "pieces": { KunlogSchema($0).pieces() }, "global_indexes": { KunlogSchema($0).globalIndexes() },
     ],
   ]
 }

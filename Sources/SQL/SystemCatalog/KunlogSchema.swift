@@ -26,7 +26,7 @@ struct KunlogSchema: CatalogPart {
 
   /// kunlog.pieces: the tablets of split tables.
   func pieces() -> [CatalogRow] {
-    let split = image.tabletsOfTable.keys.filter(image.isSplit)
+    let split = image.tabletsOfTable.keys.filter { image.isSplit($0) && image.tables[$0]?.isEntryTable == false }
     let shown = split.filter { image.showsActivity(of: rootTable($0), to: objects.sessionRole) }
     return shown.sorted().flatMap(image.pieces).map { tablet -> CatalogRow in
       [
@@ -34,6 +34,26 @@ struct KunlogSchema: CatalogPart {
         "tablet": .integer(Int64(clamping: tablet.id.rawValue)), "shard": .integer(Int64(tablet.shardID.rawValue)),
         "bound": image.boundText(of: tablet).map { .text($0) } ?? .null,
         "is_automatic": .boolean(tablet.piece?.isAutomatic == true),
+      ]
+    }
+  }
+
+  /// kunlog.global_indexes: those that exist, are about to be built, or have failed.
+  func globalIndexes() -> [CatalogRow] {
+    let all = GlobalIndexes(image)
+    return objects.indexes.compactMap { index -> CatalogRow? in
+      let (global, state) = (all.of(index: index), all.state(of: index) ?? GlobalIndexState(indexID: index.id))
+      guard global != nil || all.wanted(index) != nil, let table = image.tables[index.tableID],
+        image.showsActivity(of: rootTable(table.id), to: objects.sessionRole)
+      else { return nil }
+      let columns = global?.columns.map { table.columns[$0 - 1].name }.joined(separator: ", ")
+      return [
+        "table_name": .text("\(names.schemaName(table.schemaID)).\(table.name)"), "index_name": .text(index.name),
+        "state": .text(state.status),
+        "rows_done": state.phase == .filling ? .integer(Int64(clamping: state.progress.rowCount)) : .null,
+        "pieces": global.map { .integer(Int64(image.tablets(of: $0.entryTable.id).count)) } ?? .null,
+        "columns": columns.map { .text($0) } ?? .null,
+        "failure": state.failure.map { .text(image.remark($0, about: table.id, for: objects.sessionRole)) } ?? .null,
       ]
     }
   }

@@ -54,6 +54,49 @@ import Testing
     #expect(fixture.image.tabletCounts[ShardID(rawValue: 1)] == 1)
   }
 
+  /// A table in two pieces, with a readable global index on `name`.
+  private func indexed() throws -> (Fixture, GlobalIndex) {
+    var fixture = try cluster()
+    try fixture.append(.alterTable(try fixture.id("t"), [.addKey(KeyDraft(kind: .unique, columns: ["name"]))]))
+    try carryOut(Reshaping(splitting: try pieces(fixture)[0], into: 2), &fixture)
+    let index = try fixture.index("t_name_key")
+    try fixture.append(
+      .migration(.globalIndex(index.id, .request(.init()))), .migration(.globalIndex(index.id, .begin)))
+    let global = try #require(GlobalIndexes(fixture.image).of(index: index))
+    try fixture.append(.migration(.globalIndex(index.id, .complete(entryTableID: global.entryTable.id))))
+    return (fixture, global)
+  }
+
+  @Test func entriesAreSpreadOverTheShardsAndRetiredByAMerge() throws {
+    var (fixture, global) = try indexed()
+    #expect(global.columns == [2, 1] && global.keyCount == 1 && global.enforcesUniqueness)
+    #expect(fixture.image.tablets(of: global.entryTable.id).map(\.shardID.rawValue) == [1, 2])
+    try carryOut(Reshaping(merging: try pieces(fixture), fixture.image), &fixture)
+    #expect(GlobalIndexes(fixture.image).of(index: global.index)?.phase == .retiring)
+    try fixture.append(.migration(.globalIndex(global.index.id, .end(entryTableID: global.entryTable.id))))
+    #expect(fixture.image.tablets.count == 1)
+  }
+
+  @Test func definitionsDropOnlyTheEntriesThatTheyOutdate() throws {
+    let (start, global) = try indexed()
+    let table = global.index.tableID
+    let cases: [(command: Command, keepsEntries: Bool, buildsAgain: Bool)] = [
+      (.alterTable(table, [.renameColumn("name", to: "n")]), true, false),
+      (.alterTable(table, [.setType("name", .text, storageExpression: "'x'")]), false, true),
+      (.alterTable(table, [.setType("id", .int8, storageExpression: nil)]), false, true),
+      (.truncateTables([table], restartsSequences: false), false, true),
+      (.alterTable(table, [.dropConstraint("t_pkey")]), false, false),
+      (.alterTable(table, [.dropColumn("name")]), false, false),
+      (.dropTables([table], isCascade: false), false, false),
+    ]
+    for (command, keepsEntries, buildsAgain) in cases {
+      var fixture = start
+      try fixture.append(command)
+      #expect(fixture.image.isSplit(global.entryTable.id) == keepsEntries, "\(command)")
+      #expect(GlobalIndexes(fixture.image).isBuilding(table) == buildsAgain, "\(command)")
+    }
+  }
+
   @Test func rangesCoverEachKeyOnce() throws {
     var fixture = try cluster()
     try carryOut(Reshaping(splitting: try pieces(fixture)[0], at: [.integer(10), .integer(20)]), &fixture)

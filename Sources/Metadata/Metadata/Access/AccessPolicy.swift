@@ -116,6 +116,7 @@ package enum AccessMethod: String, Sendable, Hashable, CaseIterable {
   case deliver = "kunlog.operations.v1.Sessions/Deliver"
   case join = "kunlog.operations.v1.Sessions/Join"
   case admitImport = "kunlog.operations.v1.Sessions/AdmitImport"
+  case verifyIndex = "kunlog.operations.v1.Sessions/VerifyIndex"
   case healthCheck = "grpc.health.v1.Health/Check"
   case healthWatch = "grpc.health.v1.Health/Watch"
   case reflection = "grpc.reflection.v1.ServerReflection/ServerReflectionInfo"
@@ -138,7 +139,7 @@ extension AccessPolicy {
     case .resolve, .fence, .advisoryLocks, .deliver: .compute
     case .moveStep, .admitImport: [.manager, .admin]
     case .readMovedRows, .readMovedChanges, .readTablet: .storage
-    case .tabletChecksums, .markShardLog, .rebuildTablet: [.manager, .admin, .operator]
+    case .tabletChecksums, .markShardLog, .rebuildTablet, .verifyIndex: [.manager, .admin, .operator]
     case .transactions: [.compute, .manager, .admin, .operator, .reader]
     case .keepForBackup, .readSnapshot, .readShardLog, .tabletConflicts, .resumeTablet: .admin
     case .readMetadataCopy, .readOutcomes: .admin

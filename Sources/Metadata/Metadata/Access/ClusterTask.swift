@@ -2,6 +2,7 @@
 package enum ClusterTask: String, Sendable {
   case analyze = "automatic analyze"
   case refresh = "continuous refresh"
+  case globalIndex = "global index"
   case scheduler = "event scheduler"
   /// The body of an event, which runs as its definer.
   case event = "scheduled event"

@@ -53,6 +53,8 @@ package struct Attachment: Sendable, Hashable {
   package var policy: Policy? { if case .policy(let policy) = content { policy } else { nil } }
   package var property: Property? { if case .property(let value) = content { value } else { nil } }
   package var isStatistics: Bool { topic == .statistics }
+  /// Whether it changes only how fast statements run.
+  package var isInternal: Bool { isStatistics || globalIndex != nil }
   package var option: String? { if case .option(let value) = content { value } else { nil } }
 
   /// Whether SQL creates and drops it by name, unlike a property or an option.

@@ -44,7 +44,7 @@ package struct IndexOptions: Sendable, Hashable {
   package var nullsAreEqual = false
   /// Of an exclusion constraint: for each part, the operator by which two rows must not agree.
   package var exclusion: [String] = []
-  /// WITH (…), each as `name=value`. They are only shown.
+  /// WITH (…), each as `name=value`. Except for `global`, they are only shown.
   package var parameters: [String] = []
 
   package init(

@@ -98,6 +98,7 @@ extension Command {
     case .transaction: (FeatureLevel.coordination, "transactions over several shards")
     case .manager: (FeatureLevel.coordination, "elections of managers")
     case .migration(.plan(_, _, _, _, _, let options)) where options.givesWay: (FeatureLevel.pieces, "splits of tables")
+    case .migration(.globalIndex): (FeatureLevel.scaling, "global indexes")
     case .migration: (FeatureLevel.coordination, "migrations")
     case .privilege: (FeatureLevel.coordination, "privileges")
     case .materializedView: (FeatureLevel.coordination, "materialized views")

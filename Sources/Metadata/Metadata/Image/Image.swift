@@ -247,7 +247,7 @@ extension Image {
 
   /// The table or partition of a tablet, with its schema; nil: it was dropped.
   package func tableName(of tablet: TabletID) -> String? {
-    tablets[tablet].flatMap { tables[$0.tableID] }.map { "\(schemas[$0.schemaID]?.name ?? "").\($0.name)" }
+    tablets[tablet].flatMap { tables[$0.tableID] }.map { $0.qualifiedName(in: self) }
   }
 }
 

@@ -3,12 +3,13 @@ import SQLTypes
 /// An addition to an index of a split table that finds rows without asking every piece (docs/design/global-indexes.md).
 ///
 /// Its entries are the rows of a hidden table. A row has one entry, unless one of its `keyColumns` is NULL: then it has none.
-/// Every change of `phase` gives the table a new `version`. The first phase also gives it a new `definitionIndex`.
+/// The table gets a new `version` when the index appears or disappears, and when `isReadable` changes.
 package struct GlobalIndex: Sendable, Hashable {
   /// Writers maintain the entries in every phase, and an entry that exists is always right.
   ///
   /// In the phases other than `readable`, a row's entry may be missing. So writers delete the old entry if it exists, then
   /// insert the new one, and still check a unique value in all pieces.
+  /// They must change the newest entries: the builder may have added one after their snapshot.
   package enum Phase: Int, Sendable {
     case writeOnly = 1
     /// A builder adds the entries of older rows. It holds a row's lock while it adds the entry.
@@ -74,7 +75,7 @@ package struct GlobalIndexState: Sendable, Hashable {
 
   /// One word or two: `waiting`, `failed`, or the phase.
   package var status: String {
-    guard entryTableID != nil else { return failure == nil ? "waiting" : "failed" }
+    guard entryTableID != nil, failure == nil else { return failure == nil ? "waiting" : "failed" }
     return phase == .writeOnly ? "write-only" : "\(phase)"
   }
 
@@ -87,7 +88,9 @@ package struct GlobalIndexState: Sendable, Hashable {
 /// How far a global index is filled.
 package struct GlobalIndexProgress: Sendable, Hashable {
   package var rowCount: UInt64
-  /// The rows up to this row key have their entries. Empty at the start.
+  /// The pieces with lower ids are done.
+  package var tabletID = TabletID(rawValue: 0)
+  /// That piece's rows up to this row key have their entries. Empty at its start.
   package var lastKey: [StoredValue]
   package init(rowCount: UInt64 = 0, lastKey: [StoredValue] = []) {
     (self.rowCount, self.lastKey) = (rowCount, lastKey)
@@ -96,8 +99,8 @@ package struct GlobalIndexProgress: Sendable, Hashable {
 
 /// Commands about the global index of one index: `Command.migration(.globalIndex(indexID, …))`.
 package enum GlobalIndexCommand: Sendable, Hashable {
-  /// Asks for it, before or after the split. A compute node builds it once it fits and no migration of the table is open,
-  /// with a piece beside each piece of the table. `WITH (global = false)` overrides the request.
+  /// Asks for it, before or after the split. A compute node builds it once it fits and no migration of the table is open.
+  /// Other options than before rebuild it. `WITH (global = false)` overrides the request.
   case request(GlobalIndex.Options)
   /// Takes the request back.
   case withdraw
@@ -105,14 +108,18 @@ package enum GlobalIndexCommand: Sendable, Hashable {
   case begin
   case advance(entryTableID: ObjectID, GlobalIndexProgress)
   case complete(entryTableID: ObjectID)
-  /// Drops the entry table of an index that is not readable.
-  case end(entryTableID: ObjectID, failure: String?)
+  /// Without a failure, the index is built again afterwards.
+  case retire(entryTableID: ObjectID, failure: String?)
+  /// Drops the entry table of a retiring index.
+  case end(entryTableID: ObjectID)
 }
 
 /// The global indexes of an image.
 package struct GlobalIndexes {
   /// The `schemaID` of entry tables: PostgreSQL's `pg_toast`, which no image has.
   package static let schemaID = ObjectID(rawValue: 99)
+  /// What operators see in its place.
+  package static let schemaName = "(global index)"
 
   let image: Image
 
@@ -158,6 +165,25 @@ package struct GlobalIndexes {
     }
   }
 
+  /// The tables with a global index to build or to drop, ascending. Reads the whole catalog.
+  package var tablesWithWork: [ObjectID] {
+    guard image.featureLevel >= FeatureLevel.scaling else { return [] }
+    var found: Set<ObjectID> = []
+    for (id, tablets) in image.tabletsOfTable where tablets.count > 1 && isBuilding(id) { found.insert(id) }
+    for (id, all) in image.attachments where all.contains(where: { $0.globalIndex?.phase == .retiring }) {
+      found.insert(id)
+    }
+    return found.sorted()
+  }
+
+  /// Whether no build may begin now, because its new `definitionIndex` would end a migration or a schema change.
+  package func mustWait(_ table: TableDefinition) -> Bool {
+    image.ancestry(of: table).contains { image.schemaChanges.ofObject[$0.id] != nil }
+      || image.tablets(of: table.id).contains {
+        image.migrations.open(of: $0.id).map { $0.phase.isForward || $0.phase == .reversing } ?? false
+      }
+  }
+
   /// nil if the index should not be global, or cannot be.
   package func wanted(_ index: IndexDefinition) -> GlobalIndex.Options? {
     let request = state(of: index)?.request
@@ -188,6 +214,10 @@ extension TableDefinition {
 
   package var indexOfEntries: ObjectID? {
     isEntryTable ? options[Self.entriesOption].flatMap { UInt32($0) }.map { ObjectID(rawValue: $0) } : nil
+  }
+
+  func qualifiedName(in image: Image) -> String {
+    "\(isEntryTable ? GlobalIndexes.schemaName : image.schemas[schemaID]?.name ?? "").\(name)"
   }
 
   /// The name of a column, from 1, in entry tables. It lasts through renames, and drops of other columns.

@@ -228,6 +228,6 @@ extension Image {
 
   /// The same, as a name with its schema.
   package func tableName(of plan: MigrationPlan) -> String? {
-    table(of: plan).map { "\(schemas[$0.schemaID]?.name ?? "").\($0.name)" }
+    table(of: plan).map { $0.qualifiedName(in: self) }
   }
 }

@@ -159,7 +159,7 @@ package struct ShardClassifier {
 extension Image {
   /// The class set by a table, or by the nearest table of which it is a partition.
   package func statedClass(of table: TableDefinition) -> String {
-    var table = table
+    var table = table.indexOfEntries.flatMap { indexes[$0] }.flatMap { tables[$0.tableID] } ?? table
     while true {
       if let name = table.options[TableDefinition.classOption] { return name }
       guard let parent = table.partition.flatMap({ tables[$0.parentID] }) else { return ShardClass.hot }

@@ -305,7 +305,7 @@ extension TableDefinition {
   package static func isProvisional(_ definitionIndex: UInt64) -> Bool { definitionIndex >= provisionalBit }
 
   /// Whether tablets of both hold the same, apart from indexes.
-  func isStored(like other: TableDefinition) -> Bool {
+  package func isStored(like other: TableDefinition) -> Bool {
     guard columns.count == other.columns.count else { return false }
     var same = other
     (same.schemaID, same.name, same.ownerID, same.options) = (schemaID, name, ownerID, options)

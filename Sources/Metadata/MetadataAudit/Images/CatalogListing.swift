@@ -126,7 +126,7 @@ package struct ShardDetails: Sendable, Equatable, Codable {
 extension Image {
   /// All tables, by schema and name.
   package var tableSummaries: [TableSummary] {
-    tables.values.map(summary).sorted { ($0.name, $0.id) < ($1.name, $1.id) }
+    tables.values.filter { !$0.isEntryTable }.map(summary).sorted { ($0.name, $0.id) < ($1.name, $1.id) }
   }
 
   /// One table; nil if there is none with that name (or id).
@@ -159,7 +159,7 @@ extension Image {
 
   /// Existing names similar to that of a missing table.
   package func tablesLike(_ reference: ObjectReference) -> [String] {
-    let names = tables.values.map { table -> String in
+    let names = tables.values.filter { !$0.isEntryTable }.map { table -> String in
       let schema = schemas[table.schemaID]?.name ?? ""
       return schema == "public" ? table.name : "\(schema).\(table.name)"
     }

@@ -88,7 +88,7 @@ extension Image {
   }
 
   func qualified(_ name: String, in schemaID: ObjectID) -> String {
-    "\(schemas[schemaID]?.name ?? "\(schemaID)").\(name)"
+    "\(schemas[schemaID]?.name ?? (schemaID == GlobalIndexes.schemaID ? GlobalIndexes.schemaName : "\(schemaID)")).\(name)"
   }
 
   func roleName(_ id: ObjectID) -> String { role(id)?.name ?? "\(id)" }

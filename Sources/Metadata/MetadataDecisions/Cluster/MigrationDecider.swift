@@ -19,7 +19,7 @@ struct MigrationDecider {
     case .fail(let id, let reason): try fail(id, reason)
     case .reverse(let id, let reason): try reverse(id, reason)
     case .giveUpReverse(let id, let attempt, let isLost, let reason): try giveUpReverse(id, attempt, isLost, reason)
-    case .globalIndex: throw Rejection(.featureNotSupported, "global indexes are not supported")
+    case .globalIndex(let id, let command): try GlobalIndexDecider(decision).decide(command, of: id)
     case .complete(let id): try complete(id)
     case .expireCut(let id, let attempt, let reason): try expireCut(id, attempt, reason)
     case .report(let id, let attempt, let progress):

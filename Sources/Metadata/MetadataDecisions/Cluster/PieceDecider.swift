@@ -158,8 +158,8 @@ struct PieceDecider {
     let changed = Set(decision.events.flatMap(\.parts).compactMap { $0.redefinedTable(before) })
     guard !changed.isEmpty else { return }
     for migration in image.migrations.open.values.sorted(by: { $0.plan.id < $1.plan.id })
-    where migration.phase.isForward && migration.plan.options.givesWay {
-      guard let table = before.table(of: migration.plan),
+    where migration.phase.isForward {
+      guard let table = before.table(of: migration.plan), migration.plan.options.givesWay || table.isEntryTable,
         before.ancestry(of: table).contains(where: { changed.contains($0.id) })
       else { continue }
       decision.emit(.migration(.failed(migration.plan.id, reason: "a statement has changed the table")))
@@ -189,10 +189,20 @@ struct PieceDecider {
   }
 }
 
+extension TableDefinition {
+  /// That is so when one of its global indexes has changed its phase.
+  fileprivate func differsOnlyInVersion(from other: TableDefinition?) -> Bool {
+    var other = other
+    other?.version = version
+    return other == self
+  }
+}
+
 extension Event {
   /// The table whose tablets it changes, drops or is about to copy, or whose place it changes.
   fileprivate func redefinedTable(_ image: Image) -> ObjectID? {
     switch self {
+    case .tableAltered(let table, false) where table.differsOnlyInVersion(from: image.tables[table.id]): nil
     case .tableAltered(let table, _): table.id
     case .indexCreated(let index): index.tableID
     case .indexDropped(let id): image.indexes[id]?.tableID

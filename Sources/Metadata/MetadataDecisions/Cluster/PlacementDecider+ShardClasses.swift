@@ -135,6 +135,9 @@ extension PlacementDecider {
   func setTableOptions(
     _ id: ObjectID, _ set: [String: String], _ reset: Set<String>
   ) throws(Rejection) {
+    if let index = decision.image.indexes[id] {
+      return try GlobalIndexDecider(decision).setOptions(of: index, set, reset)
+    }
     let table = try decision.table(id)
     try decision.checkIsPlainTable(id)
     try checkMayBeSet(Array(set.keys) + Array(reset))

@@ -138,7 +138,7 @@ struct TypeDecider {
       try AttachmentDecider(decision).dropRoutines(
         needing: [type.id, type.arrayID], decision.description(type), isCascade)
       let oids: Set<UInt32> = [type.id.rawValue, type.arrayID.rawValue]
-      for table in decision.image.tables.values.sorted(by: { $0.id < $1.id }) {
+      for table in decision.image.tables.values.sorted(by: { $0.id < $1.id }) where !table.isEntryTable {
         for column in table.columns where oids.contains(column.type.oid) {
           hasColumns = true
           reasons.append(

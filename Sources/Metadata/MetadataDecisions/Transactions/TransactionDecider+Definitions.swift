@@ -19,6 +19,7 @@ extension TransactionDecider {
     for command in commands { try RequestDecider(inner).decide(command) }
     try IndexDecider(inner).settleValueColumns(since: before)
     TableFactDecider(inner).removeOrphans(since: before)
+    try GlobalIndexDecider(inner).settle(since: before)
     AlterTableDecider(inner).joinAlterations(since: before)
     guard !inner.events.isEmpty else { return }
     for case .migration in inner.events {

@@ -31,7 +31,8 @@ extension GlobalIndexCommand {
     case .begin: message.begin = true
     case .advance(let table, let progress): (message.entryTableID, message.progress) = (table.rawValue, progress.wire)
     case .complete(let table): (message.entryTableID, message.complete) = (table.rawValue, true)
-    case .end(let table, let failure): (message.entryTableID, message.end) = (table.rawValue, failure ?? "")
+    case .end(let table): (message.entryTableID, message.end) = (table.rawValue, true)
+    case .retire(let table, let failure): (message.entryTableID, message.retire) = (table.rawValue, failure ?? "")
     }
     return .advanceGlobalIndex(message)
   }
@@ -51,7 +52,8 @@ extension MigrationCommand {
       case .begin: .begin
       case .progress(let progress): .advance(entryTableID: table, GlobalIndexProgress(wire: progress))
       case .complete: .complete(entryTableID: table)
-      case .end(let failure): .end(entryTableID: table, failure: failure.isEmpty ? nil : failure)
+      case .end: .end(entryTableID: table)
+      case .retire(let failure): .retire(entryTableID: table, failure: failure.isEmpty ? nil : failure)
       }
     self = .globalIndex(ObjectID(rawValue: wire.indexID), step)
   }
@@ -69,10 +71,11 @@ extension GlobalIndex.Options {
 
 extension GlobalIndexProgress {
   fileprivate var wire: Kunlog_Metadata_V1_GlobalIndex.Progress {
-    .with { ($0.rowCount, $0.lastKey) = (rowCount, lastKey.map(\.wire)) }
+    .with { ($0.rowCount, $0.tabletID, $0.lastKey) = (rowCount, tabletID.rawValue, lastKey.map(\.wire)) }
   }
 
   fileprivate init(wire: Kunlog_Metadata_V1_GlobalIndex.Progress) {
     self.init(rowCount: wire.rowCount, lastKey: wire.lastKey.map { StoredValue(wire: $0) })
+    tabletID = TabletID(rawValue: wire.tabletID)
   }
 }

@@ -1446,6 +1446,7 @@ package nonisolated struct Kunlog_Metadata_V1_PartitioningDraft: Sendable {
 }
 
 /// ALTER TABLE … SET (…), RESET (…). Of a table in a table group, `shard_class` and `cold_after` change for the whole group.
+/// Since feature level 20, the id may be that of an index.
 package nonisolated struct Kunlog_Metadata_V1_SetTableOptions: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for

@@ -127,8 +127,10 @@ package nonisolated struct Kunlog_Metadata_V1_GlobalIndex: Sendable {
 
     package var rowCount: UInt64 = 0
 
-    /// The rows up to this primary key have their entries.
+    /// The tablet's rows up to this primary key have their entries, as have all rows of earlier tablets.
     package var lastKey: [Kunlog_Metadata_V1_Value] = []
+
+    package var tabletID: UInt64 = 0
 
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -201,11 +203,20 @@ package nonisolated struct Kunlog_Metadata_V1_AdvanceGlobalIndex: Sendable {
     set {step = .complete(newValue)}
   }
 
-  /// Drops the entry table. The text, if any, is why the build has failed.
-  package var end: String {
+  /// The text, if any, is why the build has failed.
+  package var retire: String {
+    get {
+      if case .retire(let v)? = step {return v}
+      return String()
+    }
+    set {step = .retire(newValue)}
+  }
+
+  /// Drops the entry table.
+  package var end: Bool {
     get {
       if case .end(let v)? = step {return v}
-      return String()
+      return false
     }
     set {step = .end(newValue)}
   }
@@ -216,8 +227,10 @@ package nonisolated struct Kunlog_Metadata_V1_AdvanceGlobalIndex: Sendable {
     case begin(Bool)
     case progress(Kunlog_Metadata_V1_GlobalIndex.Progress)
     case complete(Bool)
-    /// Drops the entry table. The text, if any, is why the build has failed.
-    case end(String)
+    /// The text, if any, is why the build has failed.
+    case retire(String)
+    /// Drops the entry table.
+    case end(Bool)
 
   }
 
@@ -333,7 +346,7 @@ nonisolated extension Kunlog_Metadata_V1_GlobalIndex.Options: SwiftProtobuf.Mess
 
 nonisolated extension Kunlog_Metadata_V1_GlobalIndex.Progress: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = Kunlog_Metadata_V1_GlobalIndex.protoMessageName + ".Progress"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}row_count\0\u{3}last_key\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}row_count\0\u{3}last_key\0\u{3}tablet_id\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -343,6 +356,7 @@ nonisolated extension Kunlog_Metadata_V1_GlobalIndex.Progress: SwiftProtobuf.Mes
       switch fieldNumber {
       case 1: try { try decoder.decodeSingularUInt64Field(value: &self.rowCount) }()
       case 2: try { try decoder.decodeRepeatedMessageField(value: &self.lastKey) }()
+      case 3: try { try decoder.decodeSingularUInt64Field(value: &self.tabletID) }()
       default: break
       }
     }
@@ -355,12 +369,16 @@ nonisolated extension Kunlog_Metadata_V1_GlobalIndex.Progress: SwiftProtobuf.Mes
     if !self.lastKey.isEmpty {
       try visitor.visitRepeatedMessageField(value: self.lastKey, fieldNumber: 2)
     }
+    if self.tabletID != 0 {
+      try visitor.visitSingularUInt64Field(value: self.tabletID, fieldNumber: 3)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Metadata_V1_GlobalIndex.Progress, rhs: Kunlog_Metadata_V1_GlobalIndex.Progress) -> Bool {
     if lhs.rowCount != rhs.rowCount {return false}
     if lhs.lastKey != rhs.lastKey {return false}
+    if lhs.tabletID != rhs.tabletID {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -407,7 +425,7 @@ nonisolated extension Kunlog_Metadata_V1_RequestGlobalIndex: SwiftProtobuf.Messa
 
 nonisolated extension Kunlog_Metadata_V1_AdvanceGlobalIndex: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".AdvanceGlobalIndex"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}index_id\0\u{3}entry_table_id\0\u{1}begin\0\u{1}progress\0\u{1}complete\0\u{1}end\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}index_id\0\u{3}entry_table_id\0\u{1}begin\0\u{1}progress\0\u{1}complete\0\u{1}retire\0\u{1}end\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -451,6 +469,14 @@ nonisolated extension Kunlog_Metadata_V1_AdvanceGlobalIndex: SwiftProtobuf.Messa
         try decoder.decodeSingularStringField(value: &v)
         if let v = v {
           if self.step != nil {try decoder.handleConflictingOneOf()}
+          self.step = .retire(v)
+        }
+      }()
+      case 7: try {
+        var v: Bool?
+        try decoder.decodeSingularBoolField(value: &v)
+        if let v = v {
+          if self.step != nil {try decoder.handleConflictingOneOf()}
           self.step = .end(v)
         }
       }()
@@ -483,9 +509,13 @@ nonisolated extension Kunlog_Metadata_V1_AdvanceGlobalIndex: SwiftProtobuf.Messa
       guard case .complete(let v)? = self.step else { preconditionFailure() }
       try visitor.visitSingularBoolField(value: v, fieldNumber: 5)
     }()
+    case .retire?: try {
+      guard case .retire(let v)? = self.step else { preconditionFailure() }
+      try visitor.visitSingularStringField(value: v, fieldNumber: 6)
+    }()
     case .end?: try {
       guard case .end(let v)? = self.step else { preconditionFailure() }
-      try visitor.visitSingularStringField(value: v, fieldNumber: 6)
+      try visitor.visitSingularBoolField(value: v, fieldNumber: 7)
     }()
     case nil: break
     }

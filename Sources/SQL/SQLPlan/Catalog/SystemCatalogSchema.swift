@@ -27,6 +27,8 @@ enum SystemCatalogSchema {
     statement:text started_index:int8 changed_index:int8
     kunlog continuous_views 13706 | view:regclass lag_milliseconds:int8 full_refreshes:int8 node:int8 failure:text
     kunlog table_groups 13703 | table_group:text partition_bound:text table_name:text tablet:int8 shard:int4
+    kunlog global_indexes 13720 | table_name:text index_name:text state:text rows_done:int8 pieces:int4 \
+    columns:text failure:text
     kunlog pieces 13707 | table_name:text tablet:int8 shard:int4 bound:text is_automatic:bool
     kunlog history 13708 | record:int8 ordinal:int4 time:timestamptz login:text role:text node:text kind:text \
     object_kind:text object:text statement:text payload:jsonb

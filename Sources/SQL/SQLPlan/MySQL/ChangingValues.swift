@@ -59,7 +59,7 @@ extension ChangingValues {
   private static func changedColumns(of statement: Statement, _ written: [ObjectID], in image: Image) -> [String]? {
     guard case .update(let update) = statement, update.from.isEmpty, written.count == 1,
       let table = image.tables[written[0]], table.name == update.table.name,
-      image.attachments[table.id]?.isEmpty != false
+      image.attachments[table.id]?.allSatisfy(\.isInternal) != false
     else { return nil }
     let assigned = Set(update.assignments.flatMap(\.targets).map { $0.column.lowercased() })
     let keys = image.references(to: table.id).flatMap(\.key.referencedColumns).map { table.columns[$0 - 1] }

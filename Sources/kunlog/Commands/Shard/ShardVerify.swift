@@ -15,6 +15,9 @@ struct ShardVerify: AsyncParsableCommand {
       All replicas checksum their tables at the same log position, while clients keep working. If the leader differs \
       from the majority, it first hands over leadership. If no majority agrees, nothing is overwritten. The exit \
       status is 0 if all replicas answered and are identical at the end.
+
+      A compute node also compares each global index that has entries on these shards with its table. One that differs \
+      is rebuilt, and the exit status is 1.
       """)
 
   @OptionGroup var cluster: ClusterOptions
@@ -24,6 +27,17 @@ struct ShardVerify: AsyncParsableCommand {
 
   @Argument(help: "Shards, by number or name (default: all).")
   var shards: [String] = []
+
+  private struct Document: Encodable {
+    var shards: [Row]
+    var indexes: [IndexRow]
+  }
+
+  private struct IndexRow: Encodable {
+    var name: String
+    var sound: Bool
+    var text: String
+  }
 
   private struct Row: Encodable {
     struct Finding: Encodable {
@@ -81,7 +95,38 @@ struct ShardVerify: AsyncParsableCommand {
       if !json { StandardStream.output.write(row.text + "\n") }
       rows.append(row)
     }
-    if json { StandardStream.output.write(JSONOutput.text(["shards": rows]) + "\n") }
-    guard rows.allSatisfy(\.sound) else { throw ExitCode.failure }
+    var indexes: [IndexRow] = []
+    for global in image.tables.values.compactMap(GlobalIndexes(image).of(entryTable:)).sorted(by: {
+      $0.index.id < $1.index.id
+    })
+    where global.isReadable && image.tablets(of: global.entryTable.id).contains(where: { ids.contains($0.shardID) }) {
+      let row = await verify(global.index, image, channels)
+      if !json { StandardStream.output.write("global index \(row.name): \(row.text)\n") }
+      indexes.append(row)
+    }
+    if json { StandardStream.output.write(JSONOutput.text(Document(shards: rows, indexes: indexes)) + "\n") }
+    guard rows.allSatisfy(\.sound), indexes.allSatisfy(\.sound) else { throw ExitCode.failure }
+  }
+
+  /// Asks one compute node after another, until one has compared the index.
+  @LoopActor
+  private func verify(_ index: IndexDefinition, _ image: Image, _ channels: NodeChannels) async -> IndexRow {
+    var failure = "there is no compute node"
+    for node in image.nodes.values.filter({ $0.role == .compute }).sorted(by: { $0.id < $1.id }) {
+      do {
+        let verdict = try await channels[node].unary(
+          OperationMethods.verifyIndex, .with { ($0.indexID, $0.metadataIndex) = (index.id.rawValue, image.index) },
+          timeoutMilliseconds: 24 * 3_600_000)
+        failure = verdict.failure
+        guard failure.isEmpty else { continue }
+        let isSound = verdict.difference.isEmpty
+        return IndexRow(
+          name: index.name, sound: isSound,
+          text: isSound ? "agrees with its table" : "\(verdict.difference); it is being rebuilt")
+      } catch {
+        failure = "\(error)"
+      }
+    }
+    return IndexRow(name: index.name, sound: false, text: "NOT verified: \(failure)")
   }
 }
