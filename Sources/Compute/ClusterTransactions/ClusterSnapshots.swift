@@ -104,6 +104,15 @@ package final class ClusterSnapshot {
     return result
   }
 
+  /// Whether the global index was readable at the timestamp, on the routes that the source names.
+  package func hasEntries(of source: EntrySource) -> Bool {
+    // The timestamp of a past moment is later than that moment.
+    pastMicroseconds == nil && timestamp.metadataIndex >= source.global.readableSince
+      && source.entries.leaves.allSatisfy {
+        image.tablets[$0.tabletID]?.epoch == $0.epoch && (points == nil || points?[$0.shardID] != nil)
+      }
+  }
+
   /// Whether one of the tablets has moved since, or comes from a later split.
   package func predatesRoute(of fragments: [ShardFragment]) -> Bool {
     fragments.contains {

@@ -31,9 +31,20 @@ package final class PreparedRoutes {
   /// Empty if more than `pruning` can change the fragment.
   private var fragments: [Route?] = []
 
-  init(_ analyzed: AnalyzedStatement) {
+  /// The routes of `QueryPlan.covered`, unless some values lead to one piece of the table itself.
+  package private(set) var covered: (query: CoveredQuery, routes: PreparedRoutes)?
+
+  convenience init(_ analyzed: AnalyzedStatement) {
+    self.init(analyzed, analyzed.plan)
+    guard case .query(let plan) = analyzed.plan, plan.locks == nil, pruning == nil, let query = plan.covered else {
+      return
+    }
+    covered = (query, PreparedRoutes(analyzed, .query(query.plan)))
+  }
+
+  private init(_ analyzed: AnalyzedStatement, _ routed: Plan) {
     let (template, relations): (SQLTemplate?, [RelationAccess]) =
-      switch analyzed.plan {
+      switch routed {
       case .query(let plan): (plan.pushdown, plan.relations)
       case .write(.modify(let plan)): (plan.template, [plan.relation])
       case .write: (nil, [])

@@ -22,8 +22,9 @@ struct LocalQuery {
     _ sql: String, _ parameters: [PlanParameter], lookups: BoundLookups?, columnCount: Int
   ) async throws(AttemptFailure) -> any BatchSource {
     let schedule = self.schedule
-    let fragments = inputs.flatMap { $0.fragments ?? [] } + (lookups?.fragments ?? [])
-    let hasRounds = schedule.hasRounds || lookups != nil
+    let entries = (inputs + (lookups?.inputs ?? [])).flatMap(\.entrySources).filter { reading.trusts($0) }
+    let fragments = inputs.flatMap { $0.fragments ?? [] } + (lookups?.fragments ?? []) + entries.flatMap(\.candidates)
+    let hasRounds = schedule.hasRounds || lookups != nil || !entries.isEmpty
     let requests = hasRounds ? fragments.map { [$0] } : reading.grouped(fragments)
     func attempt(at snapshot: ClusterSnapshot?) async throws(AttemptFailure) -> any BatchSource {
       if let lookups {
@@ -100,7 +101,11 @@ struct LocalQuery {
     func load(_ rows: FetchSchedule.Rows) async throws(SQLError) {
       try await run.load(inputs[rows.input].table, rowCount: rows.count, values: rows.values)
     }
-    while let fetches = schedule.beginRound() {
+    while var fetches = schedule.beginRound() {
+      for (input, probes) in schedule.probes(for: fetches) {
+        let empty = try await PieceFinder(reading, scope).emptyPieces(probes, at: snapshot)
+        schedule.skip(empty ?? [], of: input, in: &fetches)
+      }
       try await read(fetches.map(\.fragment), input: { inputs[fetches[$0].input].table }, at: snapshot) {
         (rows, place) throws(SQLError) in
         if let ready = try schedule.receive(rows.values, count: rows.rowCount, ofFetch: place) { try await load(ready) }

@@ -186,10 +186,14 @@ extension QueryExecution {
     reading.locksGaps = session.transaction?.mayLockGaps == true && locks.wait != .skipLocked
     let isOnShards = plan.rowLocks != nil && !query.isLocal
     let skips = locks.wait == .skipLocked
+    if isOnShards, searchSnapshot == nil, let rows = try await reading.uniqueRows(of: query, locks: true, scope) {
+      return rows
+    }
     // Each tablet would lock rows up to the LIMIT, also those that the merge leaves out.
     if isOnShards, searchSnapshot == nil, !query.isLimitedMerge {
-      if case .merge(let fragments, _) = query, !skips {
-        reading.beginning = try await engine.transactions.beginning(of: fragments, scope)
+      if case .merge(let fragments, let merge) = query, !skips {
+        let needed = try await PieceFinder(reading, scope).needed(among: fragments, merge.probes)
+        (query, reading.beginning) = (.merge(needed.fragments, merge), needed.beginning)
       }
       do throws(AttemptFailure) {
         func read() async throws(AttemptFailure) -> RowStore {

@@ -40,7 +40,7 @@ extension QueryExecution {
 
   /// Whether the query needs a snapshot, and nothing else will use it.
   private var takesOwnSnapshot: Bool {
-    guard shared == nil, note == nil, beginning == nil else { return false }
+    guard shared == nil, note == nil, beginning == nil, entrySnapshot == nil else { return false }
     guard let transaction = session.transaction else { return true }
     return transaction.snapshot == nil && !transaction.isRepeatableRead && transaction.replicaReading == nil
       && !transaction.readsNewest

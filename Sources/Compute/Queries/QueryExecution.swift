@@ -34,6 +34,10 @@ package struct QueryExecution {
   var callsVolatileRoutines = false
   /// The savepoint whose later changes it does not see: see `StatementScope.startSavepoint`.
   package var hiddenSince: UInt32?
+  /// Whether its fragments read the entries of a global index.
+  var readsEntries = false
+  /// The snapshot at which entries have chosen its fragments.
+  var entrySnapshot: ClusterSnapshot?
 
   /// Which copies of mirror tables the next query reads.
   package var copyChoice: CopyChoice {
@@ -55,6 +59,7 @@ package struct QueryExecution {
     _ plan: QueryPlan, _ parameters: [StoredValue], _ scope: StatementScope, copies: CopyChoice? = nil
   ) async throws(AttemptFailure) -> any BatchSource {
     try await failingAsync { () throws(SQLError) in try await self.checkRowCounts(plan.rowCounts, parameters) }
+    if plan.covered != nil, let source = try await openCovered(plan, parameters, scope) { return source }
     let route = plan.locks == nil && plan.rowLocks == nil ? formerRoutes : nil
     return try await open(plan.bind(parameters, reading: copies ?? copyChoice, route: route), plan, scope)
   }
@@ -65,6 +70,8 @@ package struct QueryExecution {
     switch query {
     case .pushdown(let fragment):
       return try await read([fragment], columnCount: plan.columnCount, scope)
+    case .merge(let fragments, let merge) where !merge.probes.isEmpty:
+      return try await mergeByEntries(fragments, merge, scope)
     case .merge(let fragments, let merge): return try await self.merge(fragments, merge, scope)
     case .local(let inputs, let sql, let values, let lookups):
       let query = LocalQuery(reading: self, inputs: inputs, scope: scope)
@@ -122,7 +129,7 @@ package struct QueryExecution {
     }
   }
 
-  private func merge(
+  func merge(
     _ fragments: [Fragment], _ plan: MergePlan, _ scope: StatementScope
   ) async throws(AttemptFailure) -> any BatchSource {
     let bounds = try await failingAsync { () throws(SQLError) in
@@ -189,6 +196,8 @@ package struct QueryExecution {
 
   func mustJoin(_ shard: ShardID) -> Bool {
     guard let transaction = session.transaction else { return false }
+    // A view of entries would only tie the transaction to their tablet. SERIALIZABLE takes them as hints.
+    if readsEntries { return !transaction.isSerializable && transaction.shards.hasChanges(on: shard) }
     // SKIP LOCKED must tell the transaction's own locks from others.
     if transaction.mustJoin(shard) || locksGaps || skipsUnless != nil { return true }
     // The shard then keeps its view of the snapshot for the next query.
@@ -214,7 +223,7 @@ package struct QueryExecution {
     async throws(AttemptFailure)
     -> ClusterSnapshot?
   {
-    var snapshot = shared
+    var snapshot = shared ?? entrySnapshot
     if snapshot == nil {
       snapshot = try await engine.snapshot(for: groups, isNeeded: note != nil, areCandidates: areCandidates, scope)
     }
@@ -245,7 +254,7 @@ package struct QueryExecution {
       for reader in readers {
         do {
           try await prime(reader)
-          session.transaction?.used(reader.request.fragments)
+          if !readsEntries { session.transaction?.used(reader.request.fragments) }
         } catch {
           // The next attempt must know which of the other shards have the transaction.
           guard case .replan(let index) = error, !reader.request.transactionID.isEmpty else { throw error }

@@ -67,6 +67,15 @@ private struct ShortPath {
   private func route(_ routes: PreparedRoutes, _ queries: QueryExecution, locks: Bool) -> PreparedRoutes.Route? {
     let formerRoutes = locks ? nil : queries.formerRoutes
     if formerRoutes == nil, let known = routes.route(for: values) { return known }
+    // At a snapshot, the general path reads the table if the entries have lost that moment.
+    if let (covered, routes) = routes.covered, session.transaction?.snapshot == nil, queries.shared == nil,
+      queries.trusts(covered.source)
+    {
+      if let known = routes.route(for: values) { return known }
+      guard covered.plan.relations[0].remaining(values).count == 1, case .pushdown(let only) = covered.plan.bind(values)
+      else { return nil }
+      return routes.keep(only, for: values)
+    }
     let spread = CopyChoice.nearest(Int(truncatingIfNeeded: session.statementMicroseconds))
     let copies = locks ? .first : session.transaction == nil ? spread : queries.copyChoice
     guard case .pushdown(let only)? = queryPlan?.bind(values, reading: copies, route: formerRoutes) else { return nil }

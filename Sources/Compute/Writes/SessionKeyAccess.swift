@@ -2,6 +2,7 @@ import EventLoop
 import KeyConstraints
 import Metadata
 import Planning
+import Queries
 import SQLPlan
 import SQLTypes
 import SessionCore
@@ -65,13 +66,26 @@ struct SessionKeyAccess: KeyAccess {
     try await writes.lockCommands.take([TableLock(key.referencedTableID, .rowShare)])
     return try await writes.transactions.withReplanning(scope) { () throws(AttemptFailure) in
       guard let lookup = writes.keyLookup(key, .find) else { return Set<[StoredValue]>() }
-      let fragments = lookup.fragments(keys, near: session.transaction?.shards.joined ?? []).map { part in
-        WriteFragment(fragment: part.fragment, rows: part.rows.map { keys[$0] }, kind: .rowLocks)
-      }
-      var outcome = WriteOutcome(columnCount: key.columns.count)
-      try await writes.writer.shards(scope).send(fragments, &outcome)
-      return Set(outcome.rows?.rows ?? [])
+      let pieces = try await PieceFinder(writes.queries, scope).likelyPieces(of: keys, lookup)
+      let found = try await lock(keys, in: pieces, lookup)
+      let missed = pieces.keys.sorted().map { keys[$0] }.filter { !found.contains($0) }
+      return missed.isEmpty ? found : found.union(try await lock(missed, in: [:], lookup))
     }
+  }
+
+  /// - Parameter pieces: by the index of a key, the only piece to ask for it.
+  private func lock(_ keys: [[StoredValue]], in pieces: [Int: TabletID], _ lookup: KeyLookup)
+    async throws(AttemptFailure) -> Set<[StoredValue]>
+  {
+    let fragments = lookup.fragments(keys, near: session.transaction?.shards.joined ?? []).map { part in
+      let tablet = part.fragment.tablets[0].tabletID
+      return WriteFragment(
+        fragment: part.fragment, rows: part.rows.compactMap { pieces[$0] ?? tablet == tablet ? keys[$0] : nil },
+        kind: .rowLocks)
+    }
+    var outcome = WriteOutcome(columnCount: keys.first?.count ?? 0)
+    try await writes.writer.shards(scope).send(fragments.filter { !$0.rows.isEmpty }, &outcome)
+    return Set(outcome.rows?.rows ?? [])
   }
 
   func lockValues(_ hashes: [UInt64], in table: TableDefinition) async throws(SQLError) {

@@ -115,12 +115,22 @@ package final class WriteExecution {
     _ plan: ModifyPlan, _ parameters: [StoredValue], _ outcome: inout WriteOutcome, _ scope: StatementScope,
     mayCommit: Bool
   ) async throws(AttemptFailure) {
-    let bound = plan.bind(parameters)
-    let beginning = try await transactions.beginning(of: bound, scope)
+    var reading = queries
+    reading.locksGaps = session.transaction?.locksGaps == true
+    let (all, probes, finder) = (plan.bind(parameters), plan.relation.probes(parameters), PieceFinder(reading, scope))
+    if let likely = try await finder.likely(among: all, probes, locks: true) {
+      // It cannot commit with the request, because the row may have left the piece.
+      let fragments = try await failingAsync { () throws(SQLError) in try await self.fragments(likely) }
+      try await writer.shards(scope).send(fragments, &outcome)
+      if likely.isEmpty || outcome.affected > 0 { return }
+      outcome = WriteOutcome(returning: outcome.rows?.columnCount ?? 0, checks: plan.checks, session)
+    }
+    let (bound, beginning) = try await finder.needed(among: all, probes)
     defer { extendLifetime(beginning) }
     let fragments = try await failingAsync { () throws(SQLError) in try await self.fragments(bound, beginning) }
     func send() async throws(AttemptFailure) {
-      try await writer.shards(scope).send(fragments, &outcome, mayCommit: mayCommit && plan.checks == nil)
+      try await writer.shards(scope).send(
+        fragments, &outcome, mayCommit: mayCommit && plan.checks == nil && bound.count == all.count)
     }
     if fragments.count > 1, let search = plan.lockOrder.first {
       if try await writer.ifRowsAreFree(send) != nil { return }

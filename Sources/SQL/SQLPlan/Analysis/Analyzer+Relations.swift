@@ -88,6 +88,9 @@ extension Analyzer {
     for column in table.columns { typing.use(column.type) }
     guard table.partitioning != nil else {
       for tablet in planner.image.tablets(of: table.id) { dependencies.tablets[tablet.id] = tablet }
+      for entries in GlobalIndexes(planner.image).states(of: table.id).compactMap(\.entryTableID) {
+        for tablet in planner.image.tablets(of: entries) { dependencies.tablets[tablet.id] = tablet }
+      }
       return
     }
     let partitions = planner.image.partitions(of: table.id)

@@ -86,6 +86,7 @@ extension QueryPlan {
     case .merge(var plan):
       guard let places = tablets.places(plan.placement) else { return nil }
       (plan.limit, plan.offset) = (plan.limit?.bound(parameters), plan.offset?.bound(parameters))
+      plan.probes = plan.placement.drivers.flatMap { relations[$0].probes(parameters) }
       return .merge(places.map { locking(plan.template.fragment($0, parameters)) }, plan)
     case .local(let plan):
       let inputs = plan.inputs.compactMap { $0.bind(tablets) }
@@ -118,6 +119,7 @@ extension LocalInput {
       guard let places = tablets.places(placement) else { return nil }
       bound.source = .fragments(places.map { template.fragment($0, parameters) })
       bound.origin = (placement, template, parameters)
+      bound.searches = placement.drivers.flatMap { tablets.relations[$0].searches }
     case .virtual(let relation, let columns, let key):
       bound.source = .virtual(relation, columns: columns, key: key?.bound(parameters))
     }

@@ -166,7 +166,9 @@ private struct Builder {
   // MARK: - Queries
 
   private func query(_ plan: QueryPlan) -> Explanation.Node {
-    var node = tier(plan)
+    let covered = plan.covered(for: parameters)
+    var node = tier(covered?.plan ?? plan)
+    if let covered { node.details.insert(("Global Index Only", covered.source.global.index.name), at: 0) }
     node.estimate = plan.estimate
     return node
   }
@@ -187,7 +189,7 @@ private struct Builder {
       if let limit = merge.limit { node.details.append(("Limit", text(limit))) }
       if let offset = merge.offset { node.details.append(("Offset", text(offset))) }
       let relations = merge.placement.relations.map { plan.relations[$0] }
-      node.details += relations.compactMap(partitions)
+      node.details += relations.compactMap(partitions) + globalIndexes(merge.probes.map(\.source))
       node.children = scans(fragments, relations, plan.estimate)
       return node
     case .local(let inputs, let sql, _, let lookups):
@@ -233,7 +235,7 @@ private struct Builder {
       var node = Explanation.Node(
         title: "Remote Scan on \(relations.map(\.name).joined(separator: ", ")) as \(input.table)", type: "Remote Scan",
         properties: [("Relation Name", .text(relations[0].name)), ("Alias", .text(input.table))],
-        details: relations.compactMap(partitions) + narrowing(input.narrowing),
+        details: relations.compactMap(partitions) + narrowing(input.narrowing) + globalIndexes(input.entrySources),
         children: scans(fragments, relations, input.estimate, input: input.table), estimate: input.estimate)
       // With keys or a limit, its shards take other steps.
       if !input.narrowing.links.isEmpty || input.narrowing.prefix != nil, !node.children.isEmpty {
@@ -268,6 +270,11 @@ private struct Builder {
     let links = narrowing.links.map { "\($0.name) from i\($0.source)" }
     return (links.isEmpty ? [] : [("Keys", links.joined(separator: ", "))])
       + (narrowing.prefix.map { [("First Rows For Limit", text($0.limit))] } ?? [])
+  }
+
+  private func globalIndexes(_ sources: [EntrySource]) -> [(name: String, value: String)] {
+    let names = Set(texts: sources.map(\.global.index.name)).map(\.text).sorted()
+    return names.isEmpty ? [] : [("Pieces From Global Index", names.joined(separator: ", "))]
   }
 
   private func partitions(_ access: RelationAccess) -> (name: String, value: String)? {
@@ -329,7 +336,8 @@ private struct Builder {
   private func modify(_ plan: ModifyPlan, _ command: AnalyzedStatement.Command) -> Explanation.Node {
     let word = command == .delete ? "Delete" : "Update"
     var node = write(word, plan.relation.name)
-    node.details = [plan.relation].compactMap(partitions)
+    node.details =
+      [plan.relation].compactMap(partitions) + globalIndexes(plan.relation.probes(parameters).map(\.source))
     node.children = scans(plan.bind(parameters), [plan.relation], plan.relation.estimate, verb: word)
     return node
   }

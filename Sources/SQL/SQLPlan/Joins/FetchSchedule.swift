@@ -281,6 +281,28 @@ package struct FetchSchedule {
     }
   }
 
+  /// For each input of the round that has any: the questions to global indexes that may spare some of its fetches.
+  package func probes(for fetches: [Fetch]) -> [(input: Int, probes: [EntryProbe])] {
+    inputs.indices.compactMap { input in
+      guard !inputs[input].entrySources.isEmpty, let values = inputs[input].origin?.values else { return nil }
+      let tablets = fetches.filter { $0.input == input }.flatMap(\.fragment.tablets)
+      var probes = inputs[input].searches.compactMap { $0.probe(values, among: tablets) }
+      for (link, keys) in usableLinks(input) where probes.isEmpty {
+        probes = link.searches.compactMap { $0.probe(keys, of: link, values, among: tablets) }
+      }
+      return probes.isEmpty ? nil : (input, probes)
+    }
+  }
+
+  /// Takes an input's fetches from these pieces out of the round, before it is sent.
+  package mutating func skip(_ pieces: Set<TabletID>, of input: Int, in fetches: inout [Fetch]) {
+    for place in fetches.indices.reversed()
+    where fetches[place].input == input && fetches[place].fragment.uses(anyOf: pieces) {
+      fetches.remove(at: place)
+      round.remove(at: place)
+    }
+  }
+
   // MARK: Answers
 
   /// Takes rows of one of the round's fetches. Returns them if they can be loaded at once.
@@ -376,7 +398,7 @@ extension Narrowing.Link {
   }
 
   /// - Parameter isSearched: whether SQLite may use an index for it.
-  fileprivate func condition(parameter: Int, isSearched: Bool) -> String {
+  func condition(parameter: Int, isSearched: Bool) -> String {
     "\(isSearched ? "" : "+")\(sql) IN (SELECT \(keyText) FROM json_each(?\(parameter)))"
   }
 }

@@ -31,6 +31,8 @@ package struct Narrowing: Sendable {
     var distinctValues: Double
     /// Set if the column is a partition key.
     var partitioning: (tree: PartitionTree, column: Int)?
+    /// The global indexes that begin with the column.
+    var searches: [EntrySearch] = []
   }
 
   /// The query's first rows come from the first rows of this input.

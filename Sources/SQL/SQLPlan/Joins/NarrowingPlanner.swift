@@ -102,6 +102,10 @@ struct NarrowingPlanner {
     if PruningBuilder(relation: id, tree: tree).alternatives([condition]) != nil {
       planned.partitioning = (tree, index)
     }
+    if PruningBuilder(relation: id, columns: [index]).alternatives([condition]) != nil {
+      let entries = EntryPlanner(id, where: shards.predicates[id] ?? [], rangeTable, shards.image, shards.rules)
+      planned.searches = entries?.searches(joined: index) ?? []
+    }
     return planned
   }
 

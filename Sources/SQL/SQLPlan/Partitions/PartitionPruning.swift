@@ -9,6 +9,8 @@ package struct PartitionPruning: Sendable {
     package enum Test: Sendable, Hashable {
       /// Equal to one of these.
       case among([PlanParameter])
+      /// Equal to an element of this array.
+      case element(PlanParameter, ElementForm)
       case compare(Comparison, PlanParameter)
       case isNull
     }
@@ -18,6 +20,38 @@ package struct PartitionPruning: Sendable {
     package init(column: Int, test: Test) {
       self.column = column
       self.test = test
+    }
+  }
+
+  /// How the texts of an array's elements become stored values.
+  package enum ElementForm: Sendable {
+    case integer, text, uuid
+
+    /// The elements of a longer array probably lead to every partition.
+    private static let maximumBytes = 16 << 10
+
+    init?(_ type: SQLType) {
+      switch type.oid {
+      case SQLType.int2.oid, SQLType.int4.oid, SQLType.int8.oid: self = .integer
+      case SQLType.text.oid, SQLType.varchar.oid: self = .text
+      case SQLType.uuid.oid: self = .uuid
+      default: return nil
+      }
+    }
+
+    /// The elements other than NULL; nil if they are unknown.
+    fileprivate func elements(of array: StoredValue?) -> [StoredValue]? {
+      guard let text = array?.textValue, text.utf8.count <= Self.maximumBytes,
+        let texts = try? ArrayText.parse(text).texts.compactMap(\.self)
+      else { return nil }
+      let values = texts.compactMap { text -> StoredValue? in
+        switch self {
+        case .integer: Int64(text).map(StoredValue.integer)
+        case .text: .text(text)
+        case .uuid: (try? ByteaText.parseUUID(text)).map(StoredValue.blob)
+        }
+      }
+      return values.count == texts.count ? values : nil
     }
   }
 
@@ -65,6 +99,10 @@ package struct PartitionPruning: Sendable {
           // A value computed only at the storage node prunes nothing.
           guard !known.contains(nil) else { continue }
           let present = known.compactMap { $0 }.filter { !$0.isNull }
+          if present.isEmpty { return nil }
+          values[condition.column] = Known.both(values[condition.column], present)
+        case .element(let array, let form):
+          guard let present = form.elements(of: Known.value(array, parameters)) else { continue }
           if present.isEmpty { return nil }
           values[condition.column] = Known.both(values[condition.column], present)
         case .compare(let comparison, let parameter):

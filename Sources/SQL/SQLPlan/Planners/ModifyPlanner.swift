@@ -189,6 +189,13 @@ struct ModifyPlanner {
       relation: RelationAccess(table: table, image: image, relation: target, conditions: condition?.conjuncts ?? []),
       template: writer.template(text, columnCount: returned.count), isKeyed: givesKey, checks: checks)
     plan.template.counting = analyzer.writes.updateCounting
+    // MySQL does not count a row that keeps its values, so a second run may compute them again.
+    let isRepeatable =
+      plan.template.counting == nil ? condition?.isVolatile != true : !computed.contains(where: \.isVolatile)
+    plan.relation.searches =
+      EntryPlanner(
+        target, where: condition?.conjuncts ?? [], analyzer.rangeTable, image, analyzer.planner.session.rules)?
+      .searches(isRepeatable: isRepeatable) ?? []
     if let counter, let value = assigned[counter.column] {
       guard value.relations.isEmpty, !value.isVolatile,
         let parameter = try analyzer.writes.rowParameter(value.probingFits)

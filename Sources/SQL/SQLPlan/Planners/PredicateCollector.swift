@@ -197,6 +197,8 @@ struct PruningBuilder {
   let relation: Int
   let columns: Set<Int>
 
+  init(relation: Int, columns: Set<Int>) { (self.relation, self.columns) = (relation, columns) }
+
   init(relation: Int, tree: PartitionTree) {
     self.relation = relation
     var (columns, unreliable) = (Set<Int>(), Set<Int>())
@@ -237,6 +239,13 @@ struct PruningBuilder {
       let values = items.compactMap { isComparable($0.type, type) ? $0.planParameter : nil }
       guard values.count == items.count else { return nil }
       return [[PartitionPruning.Condition(column: column, test: .among(values))]]
+    case .quantified(let signature, false, let value, let array) where signature.isNativeEquality:
+      if case .array(let items, _) = array.unwrapped { return alternatives(.inList(value, items, isNegated: false)) }
+      guard let (column, type) = column(value), let element = array.type.elementType, isComparable(element, type),
+        type.oid != SQLType.bpchar.oid, let form = PartitionPruning.ElementForm(element),
+        let values = array.planParameter
+      else { return nil }
+      return [[PartitionPruning.Condition(column: column, test: .element(values, form))]]
     case .isNull(let value, false):
       guard let (column, _) = column(value) else { return nil }
       return [[PartitionPruning.Condition(column: column, test: .isNull)]]

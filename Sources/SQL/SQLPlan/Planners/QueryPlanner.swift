@@ -71,6 +71,9 @@ final class QueryPlanner {
       distributed: isCertain ? [] : try distributed(relations, isHashed: isHashed),
       columnCount: query.columns.count, rowCounts: rowCounts)
     plan.estimate = QueryEstimates(shards: shards(rangeTable)).estimate(query)
+    if relations.count == 1, !relations[0].searches.isEmpty, let id = parts.tables.first {
+      plan.covered = entries(id)?.covered(plan, columns: parts.usedColumns[id] ?? [], addsOrder: keepsScanOrder)
+    }
     return plan
   }
 
@@ -112,7 +115,13 @@ final class QueryPlanner {
 
   private func access(_ id: Int) -> RelationAccess {
     guard case .table(let table) = rangeTable[id].source else { preconditionFailure("no table") }
-    return RelationAccess(table: table, image: image, relation: id, conditions: collector.predicates[id] ?? [])
+    var access = RelationAccess(table: table, image: image, relation: id, conditions: collector.predicates[id] ?? [])
+    access.searches = entries(id)?.searches(isRepeatable: !parts.isVolatile) ?? []
+    return access
+  }
+
+  private func entries(_ id: Int) -> EntryPlanner? {
+    EntryPlanner(id, where: collector.predicates[id] ?? [], rangeTable, image, rules)
   }
 
   /// Whether one fragment can read all tables.

@@ -40,6 +40,8 @@ package struct BoundInput: Sendable {
   var estimate: RowEstimate
   /// What the fragments were made from.
   var origin: (placement: Placement, template: SQLTemplate, values: [StoredValue])?
+  /// Those of the relations that prune its fragments.
+  var searches: [EntrySearch] = []
 
   /// Those that fetch all rows that meet the table's own conditions; nil for a relation of the catalog.
   package var fragments: [Fragment]? { if case .fragments(let all) = source { all } else { nil } }

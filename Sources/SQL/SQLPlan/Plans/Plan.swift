@@ -268,6 +268,8 @@ package struct QueryPlan: Sendable {
   package var examinedRows: [QueryPlan] = []
   /// What to lock first under InnoDB's REPEATABLE READ, if the query is part of a write or computes an expression.
   package var readLocks: [ReadLock] = []
+  /// What may run in its place: see `covered(for:)`.
+  package var covered: CoveredQuery?
   var estimate = RowEstimate()
   package init(
     relations: [RelationAccess], pushdown: SQLTemplate?, distributed: [DistributedPlan], columnCount: Int,
@@ -303,6 +305,8 @@ package struct RelationAccess: Sendable {
   package var tabletNames: [String]
   /// nil if nothing can be pruned.
   package var pruning: PartitionPruning?
+  /// At most one for the table, or for each of its partitions.
+  var searches: [EntrySearch] = []
   /// For EXPLAIN: its id in the range table, the name of its primary key, and the rows that meet its conditions.
   var rangeID = 0
   var keyName: String?
@@ -336,6 +340,8 @@ package struct MergePlan: Sendable {
   package var offset: PlanParameter?
   /// The number of leading columns that belong to the result; the others are merge keys.
   package var visibleColumns: Int
+  /// Set by `bind`.
+  package var probes: [EntryProbe] = []
 }
 
 /// A column by which sorted rows are merged.

@@ -187,6 +187,8 @@ package struct KeyLookup: Sendable {
   private let isNumeric: [Bool]
   private let tree: PartitionTree
   private let template: SQLTemplate
+  /// Set if a global index can tell the piece of a key, and the key itself cannot.
+  package let entries: EntrySource?
 
   /// What the fragments do for each key.
   package enum Purpose: Sendable {
@@ -208,6 +210,14 @@ package struct KeyLookup: Sendable {
     isNumeric = table.columns.map { $0.type.oid == SQLType.numeric.oid }
     tree = PartitionTree(table.id, image: image)
     template = Self.template(table, columns.map { table.columns[$0].name }, image: image, purpose)
+    entries = EntrySource.all(of: table.id, in: image).first { [columns] in
+      $0.global.enforcesUniqueness && Set($0.keyColumns) == Set(columns) && !columns.contains($0.splitColumn)
+    }
+  }
+
+  /// See `EntrySource.fragments(finding:columns:)`.
+  package func entryFragments(_ keys: ArraySlice<[StoredValue]>) -> [Fragment] {
+    entries?.fragments(finding: keys, columns: columns) ?? []
   }
 
   /// The text that locks rows by these columns and returns their values.

@@ -21,6 +21,7 @@ package enum Rule: String, CaseIterable, Sendable {
   case fetchFirstRows = "fetch_first_rows"
   case lookUpRows = "look_up_rows"
   case fuseArithmetic = "fuse_arithmetic"
+  case globalIndexes = "global_indexes"
 
   package var settingName: String { "kunlog.enable_" + rawValue }
 
@@ -35,6 +36,7 @@ package enum Rule: String, CaseIterable, Sendable {
     case .joinSubqueries: "Makes a correlated subquery a join with its groups, if statistics show that they repeat."
     case .groupJoins: "Joins those tables of a query on the shards that lie together partition by partition."
     case .fuseArithmetic: "Computes sums and products of numerics in one step."
+    case .globalIndexes: "Reads a global index instead of asking every piece of a split table."
     case .pushConditions: "Lets shards filter each table by the conditions that concern only it."
     case .implyFromOr: "Finds conditions for single tables in an OR over several."
     case .mergeSubqueries: "Makes a view or subquery that only joins and filters a part of the query around it."

@@ -1,0 +1,114 @@
+import Metadata
+import SQLTypes
+
+/// Plans the question to a global index in which pieces a relation's rows are.
+struct EntrySearch: Sendable {
+  let source: EntrySource
+  /// Returns the split column of each matching entry.
+  let template: SQLTemplate
+  /// Of the entry table's pieces.
+  let pruning: PartitionPruning
+  /// See `EntryProbe.isUnique`.
+  let isUnique: Bool
+
+  /// For the relation's own conditions; nil if asking would not pay.
+  func probe(_ values: [StoredValue], among tablets: [TabletTarget]) -> EntryProbe? {
+    let leaves = pruning.leaves(parameters: values)
+    guard pays(asking: leaves.count, among: tablets) else { return nil }
+    return EntryProbe(
+      source: source, fragments: leaves.map { template.fragment([source.entries.leaves[$0]], values) },
+      isUnique: isUnique && tablets.allSatisfy { $0.tableID == source.table.id })
+  }
+
+  /// For the keys of a join.
+  func probe(_ keys: KeySet, of link: Narrowing.Link, _ values: [StoredValue], among tablets: [TabletTarget])
+    -> EntryProbe?
+  {
+    guard keys.count <= source.maximumEntries, case let parts = keys.split(by: source.entries.leaf),
+      pays(asking: parts.count, among: tablets)
+    else { return nil }
+    let fragments = parts.sorted { $0.key < $1.key }.map { leaf, keys in
+      var fragment = template.fragment([source.entries.leaves[leaf]], values)
+      fragment.parameters.append(.constant(.text(keys.json)))
+      let condition = link.condition(parameter: fragment.parameters.count, isSearched: true)
+      fragment.sql = template.sql(fragment.tablets, values, keys: [condition])
+      return fragment
+    }
+    return EntryProbe(source: source, fragments: fragments, isUnique: false)
+  }
+
+  /// At worst, the entries add half as many requests as the pieces get.
+  fileprivate func pays(asking count: Int, among tablets: [TabletTarget]) -> Bool {
+    let pieces = tablets.filter { $0.tableID == source.table.id }
+    // A few pieces on one shard take one request anyway.
+    return 2 * max(1, count) <= pieces.count
+      && (pieces.count > 8 || pieces.contains { $0.shardID != pieces[0].shardID })
+  }
+}
+
+/// An `EntrySearch` with its values.
+package struct EntryProbe: Sendable {
+  package let source: EntrySource
+  package let fragments: [Fragment]
+  /// At most one row of the relation matches, and a run of the statement that finds no row can be repeated unnoticed.
+  package let isUnique: Bool
+
+  /// The pieces without a matching row, given the values that the fragments have returned; nil if those may be incomplete.
+  package func emptyPieces(_ found: [StoredValue]) -> Set<TabletID>? {
+    let pieces = found.compactMap(source.piece)
+    guard found.count <= source.maximumEntries, pieces.count == found.count else { return nil }
+    return Set(source.pieces.leaves.map(\.tabletID)).subtracting(pieces)
+  }
+}
+
+extension RelationAccess {
+  package func probes(_ values: [StoredValue]) -> [EntryProbe] {
+    guard !searches.isEmpty else { return [] }
+    let tablets = remaining(values)
+    return searches.compactMap { $0.probe(values, among: tablets) }
+  }
+}
+
+extension BoundInput {
+  /// The global indexes that its fetches may read.
+  package var entrySources: [EntrySource] {
+    (searches + narrowing.links.flatMap(\.searches)).filter {
+      $0.pays(asking: 1, among: fragments?.flatMap(\.tablets) ?? [])
+    }.map(\.source)
+  }
+}
+
+extension Fragment {
+  package func uses(anyOf pieces: Set<TabletID>) -> Bool { tablets.contains { pieces.contains($0.tabletID) } }
+}
+
+/// A query of one table for which a global index has all columns.
+package final class CoveredQuery: Sendable {
+  package let source: EntrySource
+  /// Reads entries in place of rows. Without a `distributed` plan, it needs values that lead to one piece.
+  package let plan: QueryPlan
+
+  init(_ original: QueryPlan, by search: EntrySearch, merges: Bool) {
+    let (source, name) = (search.source, search.source.global.index.name)
+    var plan = original
+    plan.relations[0].tablets = source.entries.leaves
+    plan.relations[0].tabletNames = source.entries.leaves.map { _ in name }
+    (plan.relations[0].pruning, plan.relations[0].searches, plan.relations[0].keyName) = (search.pruning, [], name)
+    (plan.pushdown, plan.distributed) = (original.pushdown.map(source.reading), [])
+    if merges, case .merge(var merge)? = original.distributed.first {
+      merge.template = source.reading(merge.template)
+      plan.distributed = [.merge(merge)]
+    }
+    (self.source, self.plan) = (source, plan)
+  }
+}
+
+extension QueryPlan {
+  /// `covered`, if it can run with these values and asks fewer pieces than the table's plan.
+  package func covered(for values: [StoredValue]) -> CoveredQuery? {
+    guard let covered, locks == nil, rowLocks == nil else { return nil }
+    let count = covered.plan.relations[0].remaining(values).count
+    return count < relations[0].remaining(values).count && (count == 1 || !covered.plan.distributed.isEmpty)
+      ? covered : nil
+  }
+}

@@ -1,0 +1,93 @@
+import Metadata
+import SQLTypes
+import TabletSQL
+
+/// A readable global index as plans use it (docs/design/global-index-reads.md). A class, because each execution passes it on.
+package final class EntrySource: Sendable {
+  package let global: GlobalIndex
+  /// The pieces of the entry table. Its key column has the position that it has in the indexed table.
+  package let entries: PartitionTree
+  /// The pieces of the indexed table.
+  package let pieces: PartitionTree
+  let table: TableDefinition
+
+  /// nil if entries cannot be read, or cannot tell a row's piece.
+  private init?(_ global: GlobalIndex, _ image: Image) {
+    guard global.isReadable, let table = image.tables[global.index.tableID], let key = image.pieceKey(of: table.id),
+      global.columns.contains(key.column)
+    else { return nil }
+    var entries = PartitionTree(global.entryTable.id, image: image)
+    guard !entries.root.isLoose, !entries.leaves.isEmpty else { return nil }
+    if entries.root.isSplit { entries.root.keyColumns = [global.columns[0] - 1] }
+    (self.global, self.entries, self.table) = (global, entries, table)
+    pieces = PartitionTree(table.id, image: image)
+    guard pieces.root.canPrune(by: key.type), entries.root.keyTypes.allSatisfy(entries.root.canPrune) else {
+      return nil
+    }
+  }
+
+  /// Those of a table or of one partition.
+  static func all(of table: ObjectID, in image: Image) -> [EntrySource] {
+    GlobalIndexes(image).of(table: table).compactMap { EntrySource($0, image) }
+  }
+
+  /// Positions in the indexed table, from 0.
+  var firstColumn: Int { global.columns[0] - 1 }
+  var splitColumn: Int { pieces.root.keyColumns[0] }
+  var keyColumns: [Int] { global.keyColumns.map { $0 - 1 } }
+
+  /// More entries than these probably name every piece.
+  var maximumEntries: Int { min(max(64, 8 * pieces.leaves.count), 512) }
+
+  /// Fragments without SQL, which tell a snapshot that the entries may be read.
+  package var candidates: [Fragment] {
+    entries.leaves.map {
+      Fragment(shardID: $0.shardID, tablets: [$0], sql: "", parameters: [], columnCount: 0, isWrite: false)
+    }
+  }
+
+  /// The piece of a row with this value in `splitColumn`.
+  package func piece(of value: StoredValue) -> TabletID? {
+    pieces.leaf(forKey: value).map { pieces.leaves[$0].tabletID }
+  }
+
+  /// Makes SQL for a piece of the table read a piece of the entries. SQLite flattens the subquery that renames their columns.
+  func reading(_ template: SQLTemplate) -> SQLTemplate {
+    let names = zip(global.entryTable.columns, global.columns).map {
+      "\(TabletSchema.quoted($0.name)) AS \(TabletSchema.quoted(table.columns[$1 - 1].name))"
+    }
+    var result = template
+    result.parts = template.parts.flatMap { part -> [SQLTemplate.Part] in
+      part == .table(0) ? [.text("(SELECT \(names.joined(separator: ", ")) FROM "), part, .text(")")] : [part]
+    }
+    return result
+  }
+
+  /// Queries for whole keys of a unique index. They return the index of each key that has an entry, and its value of `splitColumn`.
+  ///
+  /// - Parameter columns: the position of each part of the keys in the table, from 0.
+  func fragments(finding keys: ArraySlice<[StoredValue]>, columns: [Int]) -> [Fragment] {
+    guard let first = columns.firstIndex(of: firstColumn) else { return [] }
+    let name = { (column: Int) in "e." + TabletSchema.quoted(self.table.columns[column].name) }
+    let tests = columns.enumerated().map { "\(name($1)) = k.column\($0 + 2)" }.joined(separator: " AND ")
+    let row = "(?" + String(repeating: ", ?", count: columns.count) + ")"
+    let groups = Dictionary(grouping: keys.indices) { entries.leaf(forKey: keys[$0][first]) ?? 0 }
+    return groups.sorted { $0.key < $1.key }.map { leaf, places in
+      let rows = places.map { _ in row }.joined(separator: ", ")
+      let template = SQLTemplate(
+        parts: [
+          .text("SELECT k.column1, \(name(splitColumn)) FROM (VALUES \(rows)) AS k CROSS JOIN "), .table(0),
+          .text(" AS e WHERE \(tests)"),
+        ], parameters: places.flatMap { [StoredValue.integer(Int64($0))] + keys[$0] }.map { .constant($0) },
+        columnCount: 2)
+      return reading(template).fragment([entries.leaves[leaf]], [])
+    }
+  }
+}
+
+extension PartitionTree {
+  /// For a table without partitions.
+  func leaf(forKey value: StoredValue) -> Int? {
+    root.leaf ?? root.child(forKey: [value]).flatMap { root.children[$0].node.leaf }
+  }
+}
