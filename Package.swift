@@ -617,7 +617,8 @@ let package = Package(
       tests(
         "SQLTests",
         [
-          "BinaryCoding", "CLibPQ", "CMariaDB", "EventLoop", "Metadata", "MetadataClient", "SQLTypes", "TestAddresses",
+          "BinaryCoding", "CLibPQ", "CMariaDB", "Coordination", "EventLoop", "Metadata", "MetadataClient", "SQLTypes",
+          "TestAddresses",
           "TestCluster",
         ],
         exclude: ["Files", "README.md"]),

@@ -1,3 +1,4 @@
+import Coordination
 import EventLoop
 import Metadata
 import MetadataClient
@@ -21,7 +22,9 @@ final class Splitter {
   private func split() async throws {
     try await client.catchUp()
     let whole = client.image.tablets.values.filter { $0.piece == nil && tried.insert($0.tableID).inserted }
-    try await migrate(whole.map { ($0, $0.shardID, Reshaping(splitting: $0, into: 3)) })
+    let (image, planner) = (client.image, LayoutPlanner(client.image))
+    let members = whole.map { image.tables[$0.tableID].map { planner.layout(of: $0, pieces: 3).members[0] } }
+    try await migrate(zip(whole, members).map { ($0, $0.shardID, $1?.reshapings(into: 3, image)?.first) })
     let last = whole.compactMap { client.image.tablets(of: $0.tableID).dropFirst(2).first }
     try await migrate(last.map { ($0, ShardID(rawValue: 3 - $0.shardID.rawValue), nil) })
   }

@@ -134,18 +134,17 @@ import Testing
     }
   }
 
-  @Test func theKeyKeepsItsValuesAndANewUniqueIndexOutdatesPlans() throws {
+  @Test func onlyNewValuesOfTheKeyLoosenThePiecesAndANewUniqueIndexOutdatesPlans() throws {
     var fixture = try cluster()
     let id = try fixture.id("t")
     try carryOut(Reshaping(splitting: try pieces(fixture)[0], into: 2), &fixture)
-    #expect(fixture.rejection(.alterTable(id, [.setType("id", .int8, storageExpression: nil)])) == nil)
-    #expect(
-      fixture.rejection(.alterTable(id, [.setType("id", .int8, storageExpression: "1")]))?.sqlState
-        == .featureNotSupported)
+    try fixture.append(.alterTable(id, [.setType("id", .int8, storageExpression: nil)]))
     try fixture.append(.createIndex(IndexDraft(name: "u", tableID: id, parts: [.init(column: 2)], isUnique: true)))
     #expect(try fixture.table("t").definitionIndex == fixture.image.index)
     #expect(fixture.image.indexes(of: id).map(fixture.image.spansPieces) == [false, true])
     try fixture.append(.alterTable(id, [.dropConstraint("t_pkey")]))
+    #expect(try bounds(fixture) == ["hash of id % 2 = 0", "hash of id % 2 = 1"])
+    try fixture.append(.alterTable(id, [.setType("id", .int8, storageExpression: "1")]))
     #expect(try bounds(fixture) == ["any rows", "any rows"])
   }
 

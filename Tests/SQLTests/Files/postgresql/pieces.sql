@@ -363,3 +363,26 @@ SELECT * FROM locker;
 --> 7 | 1 | 1
 --> 8 | 8 | NULL
 --> 9 | 9 | 2
+-- A child is cut by its foreign key. Its primary key stays unique, and a waiter follows a row to another piece.
+CREATE TABLE crate (id int PRIMARY KEY);
+CREATE TABLE bottle (id int PRIMARY KEY, crate_id bigint REFERENCES crate ON DELETE CASCADE, n int);
+INSERT INTO crate SELECT generate_series(1, 9);
+INSERT INTO bottle SELECT g, nullif(g, 6), 0 FROM generate_series(1, 6) g;
+INSERT INTO bottle SELECT 1, g, 1 FROM generate_series(2, 9) g ON CONFLICT DO NOTHING;
+BEGIN;
+UPDATE bottle SET crate_id = crate_id + 1;
+-- session: b
+UPDATE bottle SET n = n + 1;
+-- session: main
+COMMIT;
+-- session: b
+\answer
+-- session: main
+SELECT b.*, c.id FROM bottle b LEFT JOIN crate c ON c.id = b.crate_id ORDER BY b.id;
+SELECT id FROM bottle WHERE crate_id IS NULL;
+-- A split key can change its type, and be dropped.
+ALTER TABLE bottle DROP crate_id;
+ALTER TABLE crate ALTER id TYPE text USING 'c' || id;
+SELECT count(*) FROM crate WHERE id IN ('c1', 'c2', 'c3');
+INSERT INTO crate SELECT 'c' || g FROM generate_series(1, 10) g ON CONFLICT DO NOTHING;
+SELECT count(*) FROM bottle WHERE id = 3;
