@@ -78,7 +78,7 @@ struct GlobalIndexDecider {
     for id in Set(changed).sorted() {
       for var state in GlobalIndexes(image.tables[id] == nil ? before : image).states(of: id) {
         if let index = image.indexes[state.indexID], let table = image.tables[id] {
-          if let global = indexes.of(index: index), !emptied.contains(id), matches(global, table, before.tables[id]) {
+          if let global = indexes.of(index: index), !emptied.contains(id), matches(global, table, before) {
             if !isUseful(global) { state.phase = .retiring }
           } else {
             dropEntries(&state)
@@ -94,7 +94,8 @@ struct GlobalIndexDecider {
   }
 
   /// Whether the entries still have the rows' values, under a key that every row will have.
-  private func matches(_ global: GlobalIndex, _ table: TableDefinition, _ old: TableDefinition?) -> Bool {
+  private func matches(_ global: GlobalIndex, _ table: TableDefinition, _ before: Image) -> Bool {
+    let old = before.tables[table.id]
     let converted = table.conversions.filter { old?.conversions.contains($0) != true }.map(\.attribute)
     for (column, copy) in zip(global.columns, global.entryTable.columns) {
       let type = table.columns[column - 1].type.withoutDomain
@@ -102,12 +103,10 @@ struct GlobalIndexDecider {
         !converted.contains(table.attributeNumber(ofColumn: column))
       else { return false }
     }
-    guard let rowKey = image.rowKey(of: table.id)?.parts.map(\.column), !table.isMirror else { return false }
-    guard !global.enforcesUniqueness else {
-      return global.keyColumns == table.leadingColumns(of: global.index) && rowKey.allSatisfy(global.columns.contains)
-    }
-    return rowKey.allSatisfy(global.keyColumns.contains)
-      && global.keyColumns.dropFirst().allSatisfy { table.columns[$0 - 1].isNotNull }
+    guard image.rowKey(of: table.id)?.id == before.rowKey(of: table.id)?.id, !table.isMirror else { return false }
+    return global.enforcesUniqueness
+      ? global.keyColumns == table.leadingColumns(of: global.index)
+      : global.keyColumns.dropFirst().allSatisfy { table.columns[$0 - 1].isNotNull }
   }
 
   private func isUseful(_ global: GlobalIndex) -> Bool {
