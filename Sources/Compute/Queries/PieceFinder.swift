@@ -9,7 +9,7 @@ import TransactionSteps
 
 /// Asks global indexes which pieces a statement needs. Where entries cannot tell, it names all pieces.
 ///
-/// docs/design/global-index-reads.md says why no row is missed.
+/// docs/design/global-indexes.md says why no row is missed.
 @LoopActor
 package struct PieceFinder {
   /// One request looks up at most this many values of referenced keys.

@@ -83,15 +83,16 @@ struct EntryPlanner {
   func covered(_ plan: QueryPlan, columns: Set<Int>, addsOrder: Bool) -> CoveredQuery? {
     guard let search = plan.relations[0].searches.first, search.source.table.id == table.id,
       plan.pushdown?.readsKeyTables == false, case let global = search.source.global,
-      columns.allSatisfy({ global.columns.contains($0 + 1) }), search.isUnique || isOnlyAccessPath(global.index)
+      columns.allSatisfy({ global.columns.contains($0 + 1) }), search.isUnique || isOnlyAccessPath(global)
     else { return nil }
     return CoveredQuery(plan, by: search, merges: !addsOrder || global.columns.count == table.columns.count)
   }
 
   /// Whether a piece would search this index too, and meet its rows in the order of the entries.
-  private func isOnlyAccessPath(_ index: IndexDefinition) -> Bool {
+  private func isOnlyAccessPath(_ global: GlobalIndex) -> Bool {
+    let index = global.index
     let fixed = conditions.compactMap { estimates.fixedColumn($0)?.column } + [index.parts[0].column - 1]
-    return table.leadingColumns(of: index).count == index.parts.count && index.servesAllRows
+    return global.keyColumns.starts(with: index.parts.map(\.column)) && index.servesAllRows
       && !index.parts.contains(where: \.isDescending)
       && !estimates.indexes.contains { $0.id != index.id && fixed.contains($0.parts[0].column - 1) }
   }

@@ -2,7 +2,7 @@ import Metadata
 import SQLTypes
 import TabletSQL
 
-/// A readable global index as plans use it (docs/design/global-index-reads.md). A class, because each execution passes it on.
+/// A readable global index as plans use it (docs/design/global-indexes.md). A class, because each execution passes it on.
 package final class EntrySource: Sendable {
   package let global: GlobalIndex
   /// The pieces of the entry table. Its key column has the position that it has in the indexed table.
