@@ -10,6 +10,8 @@ extension NodeActivity {
       sum.rows += other.rows
       sum.total += other.total
       sum.sumOfSquares += other.sumOfSquares
+      sum.shardRequests += other.shardRequests
+      sum.twoPhaseCommits += other.twoPhaseCommits
       return sum
     }
   }

@@ -4,6 +4,7 @@ import RPC
 package typealias NodeDescription = Kunlog_Operations_V1_NodeDescription
 package typealias MachineStatus = Kunlog_Operations_V1_MachineStatus
 package typealias NodeActivity = Kunlog_Operations_V1_NodeActivity
+package typealias NodeWorkload = Kunlog_Operations_V1_NodeWorkload
 package typealias SessionLocks = Kunlog_Operations_V1_SessionLocks
 
 /// The methods of the services in `kunlog.operations.v1`.
@@ -21,6 +22,8 @@ package enum OperationMethods {
   private static let sessions = "kunlog.operations.v1.Sessions"
   package static let activity = RPCMethod<Kunlog_Operations_V1_ActivityRequest, NodeActivity>(
     service: sessions, method: "Activity")
+  package static let workload = RPCMethod<Kunlog_Operations_V1_DescribeRequest, NodeWorkload>(
+    service: sessions, method: "Workload")
   package static let stopSession = RPCMethod<Kunlog_Operations_V1_StopRequest, Kunlog_Operations_V1_Done>(
     service: sessions, method: "Stop")
   package static let deliver = RPCMethod<Kunlog_Operations_V1_PeerMessage, Kunlog_Operations_V1_PeerAnswer>(

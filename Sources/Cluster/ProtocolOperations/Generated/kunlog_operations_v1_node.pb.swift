@@ -602,6 +602,10 @@ package nonisolated struct Kunlog_Operations_V1_NodeActivity: Sendable {
 
     package var sumOfSquares: Double = 0
 
+    package var shardRequests: UInt64 = 0
+
+    package var twoPhaseCommits: UInt64 = 0
+
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
     package init() {}
@@ -713,6 +717,75 @@ package nonisolated struct Kunlog_Operations_V1_NodeActivity: Sendable {
 
     /// As EXPLAIN shows it; empty if it has none.
     package var plan: String = String()
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+  }
+
+  package init() {}
+}
+
+package nonisolated struct Kunlog_Operations_V1_NodeWorkload: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var statements: [Kunlog_Operations_V1_NodeWorkload.Statement] = []
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  /// Columns are attribute numbers.
+  package nonisolated struct TableUse: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var tableID: UInt32 = 0
+
+    /// Columns that equal one value, and those that equal one of several.
+    package var given: [UInt32] = []
+
+    package var listed: [UInt32] = []
+
+    /// Columns of one statement that have the same number here are equal.
+    package var joined: Dictionary<UInt32,UInt32> = [:]
+
+    package var read: [UInt32] = []
+
+    package var updated: [UInt32] = []
+
+    package var inserts: Bool = false
+
+    package var deletes: Bool = false
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+  }
+
+  /// All statements that use tables in the same way.
+  package nonisolated struct Statement: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var uses: [Kunlog_Operations_V1_NodeWorkload.TableUse] = []
+
+    /// pg_stat_statements.queryid of one of them.
+    package var queryID: UInt64 = 0
+
+    package var calls: Double = 0
+
+    package var rows: Double = 0
+
+    /// The time of all calls, had each been as quick as the quickest.
+    package var leastMilliseconds: Double = 0
+
+    /// The calls that wrote after another statement of their transaction, and the table that such a transaction wrote first.
+    package var laterWrites: Double = 0
+
+    package var firstWrittenTableID: UInt32 = 0
 
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -1932,7 +2005,7 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity.Session: SwiftProtobuf.M
 
 nonisolated extension Kunlog_Operations_V1_NodeActivity.Statement: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = Kunlog_Operations_V1_NodeActivity.protoMessageName + ".Statement"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}user\0\u{1}database\0\u{1}query\0\u{1}calls\0\u{1}rows\0\u{1}total\0\u{1}minimum\0\u{1}maximum\0\u{3}sum_of_squares\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}user\0\u{1}database\0\u{1}query\0\u{1}calls\0\u{1}rows\0\u{1}total\0\u{1}minimum\0\u{1}maximum\0\u{3}sum_of_squares\0\u{3}shard_requests\0\u{3}two_phase_commits\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1949,6 +2022,8 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity.Statement: SwiftProtobuf
       case 7: try { try decoder.decodeSingularDoubleField(value: &self.minimum) }()
       case 8: try { try decoder.decodeSingularDoubleField(value: &self.maximum) }()
       case 9: try { try decoder.decodeSingularDoubleField(value: &self.sumOfSquares) }()
+      case 10: try { try decoder.decodeSingularUInt64Field(value: &self.shardRequests) }()
+      case 11: try { try decoder.decodeSingularUInt64Field(value: &self.twoPhaseCommits) }()
       default: break
       }
     }
@@ -1982,6 +2057,12 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity.Statement: SwiftProtobuf
     if self.sumOfSquares.bitPattern != 0 {
       try visitor.visitSingularDoubleField(value: self.sumOfSquares, fieldNumber: 9)
     }
+    if self.shardRequests != 0 {
+      try visitor.visitSingularUInt64Field(value: self.shardRequests, fieldNumber: 10)
+    }
+    if self.twoPhaseCommits != 0 {
+      try visitor.visitSingularUInt64Field(value: self.twoPhaseCommits, fieldNumber: 11)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1995,6 +2076,8 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity.Statement: SwiftProtobuf
     if lhs.minimum != rhs.minimum {return false}
     if lhs.maximum != rhs.maximum {return false}
     if lhs.sumOfSquares != rhs.sumOfSquares {return false}
+    if lhs.shardRequests != rhs.shardRequests {return false}
+    if lhs.twoPhaseCommits != rhs.twoPhaseCommits {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -2213,6 +2296,161 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity.SlowStatement: SwiftProt
     if lhs.start != rhs.start {return false}
     if lhs.milliseconds != rhs.milliseconds {return false}
     if lhs.plan != rhs.plan {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Operations_V1_NodeWorkload: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".NodeWorkload"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}statements\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeRepeatedMessageField(value: &self.statements) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.statements.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.statements, fieldNumber: 1)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Operations_V1_NodeWorkload, rhs: Kunlog_Operations_V1_NodeWorkload) -> Bool {
+    if lhs.statements != rhs.statements {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Operations_V1_NodeWorkload.TableUse: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = Kunlog_Operations_V1_NodeWorkload.protoMessageName + ".TableUse"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}table_id\0\u{1}given\0\u{1}listed\0\u{1}joined\0\u{1}read\0\u{1}updated\0\u{1}inserts\0\u{1}deletes\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt32Field(value: &self.tableID) }()
+      case 2: try { try decoder.decodeRepeatedUInt32Field(value: &self.given) }()
+      case 3: try { try decoder.decodeRepeatedUInt32Field(value: &self.listed) }()
+      case 4: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufUInt32,SwiftProtobuf.ProtobufUInt32>.self, value: &self.joined) }()
+      case 5: try { try decoder.decodeRepeatedUInt32Field(value: &self.read) }()
+      case 6: try { try decoder.decodeRepeatedUInt32Field(value: &self.updated) }()
+      case 7: try { try decoder.decodeSingularBoolField(value: &self.inserts) }()
+      case 8: try { try decoder.decodeSingularBoolField(value: &self.deletes) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.tableID != 0 {
+      try visitor.visitSingularUInt32Field(value: self.tableID, fieldNumber: 1)
+    }
+    if !self.given.isEmpty {
+      try visitor.visitPackedUInt32Field(value: self.given, fieldNumber: 2)
+    }
+    if !self.listed.isEmpty {
+      try visitor.visitPackedUInt32Field(value: self.listed, fieldNumber: 3)
+    }
+    if !self.joined.isEmpty {
+      try visitor.visitMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufUInt32,SwiftProtobuf.ProtobufUInt32>.self, value: self.joined, fieldNumber: 4)
+    }
+    if !self.read.isEmpty {
+      try visitor.visitPackedUInt32Field(value: self.read, fieldNumber: 5)
+    }
+    if !self.updated.isEmpty {
+      try visitor.visitPackedUInt32Field(value: self.updated, fieldNumber: 6)
+    }
+    if self.inserts != false {
+      try visitor.visitSingularBoolField(value: self.inserts, fieldNumber: 7)
+    }
+    if self.deletes != false {
+      try visitor.visitSingularBoolField(value: self.deletes, fieldNumber: 8)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Operations_V1_NodeWorkload.TableUse, rhs: Kunlog_Operations_V1_NodeWorkload.TableUse) -> Bool {
+    if lhs.tableID != rhs.tableID {return false}
+    if lhs.given != rhs.given {return false}
+    if lhs.listed != rhs.listed {return false}
+    if lhs.joined != rhs.joined {return false}
+    if lhs.read != rhs.read {return false}
+    if lhs.updated != rhs.updated {return false}
+    if lhs.inserts != rhs.inserts {return false}
+    if lhs.deletes != rhs.deletes {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Operations_V1_NodeWorkload.Statement: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = Kunlog_Operations_V1_NodeWorkload.protoMessageName + ".Statement"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}uses\0\u{3}query_id\0\u{1}calls\0\u{1}rows\0\u{3}least_milliseconds\0\u{3}later_writes\0\u{3}first_written_table_id\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeRepeatedMessageField(value: &self.uses) }()
+      case 2: try { try decoder.decodeSingularFixed64Field(value: &self.queryID) }()
+      case 3: try { try decoder.decodeSingularDoubleField(value: &self.calls) }()
+      case 4: try { try decoder.decodeSingularDoubleField(value: &self.rows) }()
+      case 5: try { try decoder.decodeSingularDoubleField(value: &self.leastMilliseconds) }()
+      case 6: try { try decoder.decodeSingularDoubleField(value: &self.laterWrites) }()
+      case 7: try { try decoder.decodeSingularUInt32Field(value: &self.firstWrittenTableID) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.uses.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.uses, fieldNumber: 1)
+    }
+    if self.queryID != 0 {
+      try visitor.visitSingularFixed64Field(value: self.queryID, fieldNumber: 2)
+    }
+    if self.calls.bitPattern != 0 {
+      try visitor.visitSingularDoubleField(value: self.calls, fieldNumber: 3)
+    }
+    if self.rows.bitPattern != 0 {
+      try visitor.visitSingularDoubleField(value: self.rows, fieldNumber: 4)
+    }
+    if self.leastMilliseconds.bitPattern != 0 {
+      try visitor.visitSingularDoubleField(value: self.leastMilliseconds, fieldNumber: 5)
+    }
+    if self.laterWrites.bitPattern != 0 {
+      try visitor.visitSingularDoubleField(value: self.laterWrites, fieldNumber: 6)
+    }
+    if self.firstWrittenTableID != 0 {
+      try visitor.visitSingularUInt32Field(value: self.firstWrittenTableID, fieldNumber: 7)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Operations_V1_NodeWorkload.Statement, rhs: Kunlog_Operations_V1_NodeWorkload.Statement) -> Bool {
+    if lhs.uses != rhs.uses {return false}
+    if lhs.queryID != rhs.queryID {return false}
+    if lhs.calls != rhs.calls {return false}
+    if lhs.rows != rhs.rows {return false}
+    if lhs.leastMilliseconds != rhs.leastMilliseconds {return false}
+    if lhs.laterWrites != rhs.laterWrites {return false}
+    if lhs.firstWrittenTableID != rhs.firstWrittenTableID {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

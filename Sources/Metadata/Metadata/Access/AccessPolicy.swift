@@ -110,6 +110,7 @@ package enum AccessMethod: String, Sendable, Hashable, CaseIterable {
   case resumeTablet = "kunlog.storage.v1.Tablets/Resume"
   case describeNode = "kunlog.operations.v1.Node/Describe"
   case sessionActivity = "kunlog.operations.v1.Sessions/Activity"
+  case workload = "kunlog.operations.v1.Sessions/Workload"
   case stopSession = "kunlog.operations.v1.Sessions/Stop"
   case notify = "kunlog.operations.v1.Sessions/Notify"
   case lockTables = "kunlog.operations.v1.Sessions/LockTables"
@@ -132,7 +133,7 @@ extension AccessPolicy {
     case .readImage, .readIndex, .subscribe, .metadataStatus, .imageAt: .everybody
     case .logHead, .proveRecord, .proveConsistency, .searchHistory: .everybody
     case .listMembers, .chronicle, .logStatus, .verifyLog: [.meta, .manager, .admin, .operator, .reader]
-    case .changeMembers, .transferLeadership: [.manager, .admin, .operator]
+    case .changeMembers, .transferLeadership, .workload: [.manager, .admin, .operator]
     case .exchange, .installSnapshot: AccessRoles(node)
     case .execute, .executeSeries, .commit, .prepare, .finish, .hold, .rollback, .keepAlive, .notify, .touched: .compute
     case .confirm, .vacuum, .lockTables, .join, .beginStream, .closeStream, .readStream: .compute

@@ -13,6 +13,7 @@ package struct RebalanceSettings: Sendable, Equatable {
   package static let automaticName = "rebalance.automatic"
   package static let migrationsName = "rebalance.migrations"
   package static let splitBytesName = "rebalance.split-bytes"
+  package static let splitLoadName = "rebalance.split-load"
   /// Set by the manager: the numbers of shards, with commas.
   package static let crowdedName = "rebalance.crowded"
   package static let standardMigrations = 4
@@ -23,6 +24,8 @@ package struct RebalanceSettings: Sendable, Equatable {
   package var maximumMigrations: Int
   /// A table counts as large from this size on.
   package var splitBytes: UInt64
+  /// A shard is short of capacity if its leader uses this much of its event loop or of its cores.
+  package var splitLoadPercent: Int
   /// Shards that get no new tables while there are others.
   package var crowded: [ShardID]
 
@@ -33,6 +36,7 @@ package struct RebalanceSettings: Sendable, Equatable {
     maximumMigrations = min(max(migrations, 1), 64)
     let bytes = image.settings[Self.splitBytesName].flatMap { UInt64($0) } ?? Self.standardSplitBytes
     splitBytes = min(max(bytes, 1 << 20), 1 << 50)
+    splitLoadPercent = max(1, image.settings[Self.splitLoadName].flatMap { Int($0) } ?? 60)
     crowded = (image.settings[Self.crowdedName] ?? "").split(separator: ",").compactMap { UInt32($0) }.map(ShardID.init)
   }
 }

@@ -2014,6 +2014,17 @@ package nonisolated struct Kunlog_Storage_V1_StatusResponse: @unchecked Sendable
     set {_uniqueStorage()._archivedMetadataIndexes = newValue}
   }
 
+  /// With `usage`: the processor time of the event loop, and that of the process divided by its cores; 0: unknown.
+  package var loopMicroseconds: UInt64 {
+    get {_storage._loopMicroseconds}
+    set {_uniqueStorage()._loopMicroseconds = newValue}
+  }
+
+  package var microsecondsPerCore: UInt64 {
+    get {_storage._microsecondsPerCore}
+    set {_uniqueStorage()._microsecondsPerCore = newValue}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -4852,7 +4863,7 @@ nonisolated extension Kunlog_Storage_V1_TabletUsage: SwiftProtobuf.Message, Swif
 
 nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".StatusResponse"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}shard_id\0\u{3}node_id\0\u{1}role\0\u{1}term\0\u{3}leader_node_id\0\u{3}commit_index\0\u{3}applied_index\0\u{3}last_index\0\u{3}metadata_index\0\u{1}tablets\0\u{3}size_bytes\0\u{3}open_transactions\0\u{1}usage\0\u{3}disk_free_bytes\0\u{3}disk_total_bytes\0\u{4}\u{5}feature_level\0\u{3}set_aside_tablet_ids\0\u{3}awaited_node_ids\0\u{3}slot_lag_bytes\0\u{3}archived_metadata_indexes\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}shard_id\0\u{3}node_id\0\u{1}role\0\u{1}term\0\u{3}leader_node_id\0\u{3}commit_index\0\u{3}applied_index\0\u{3}last_index\0\u{3}metadata_index\0\u{1}tablets\0\u{3}size_bytes\0\u{3}open_transactions\0\u{1}usage\0\u{3}disk_free_bytes\0\u{3}disk_total_bytes\0\u{4}\u{5}feature_level\0\u{3}set_aside_tablet_ids\0\u{3}awaited_node_ids\0\u{3}slot_lag_bytes\0\u{3}archived_metadata_indexes\0\u{4}\u{6}loop_microseconds\0\u{3}microseconds_per_core\0")
 
   fileprivate class _StorageClass {
     var _shardID: UInt32 = 0
@@ -4875,6 +4886,8 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
     var _awaitedNodeIds: [UInt64] = []
     var _slotLagBytes: Dictionary<String,UInt64> = [:]
     var _archivedMetadataIndexes: Dictionary<Int64,UInt64> = [:]
+    var _loopMicroseconds: UInt64 = 0
+    var _microsecondsPerCore: UInt64 = 0
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -4905,6 +4918,8 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
       _awaitedNodeIds = source._awaitedNodeIds
       _slotLagBytes = source._slotLagBytes
       _archivedMetadataIndexes = source._archivedMetadataIndexes
+      _loopMicroseconds = source._loopMicroseconds
+      _microsecondsPerCore = source._microsecondsPerCore
     }
   }
 
@@ -4943,6 +4958,8 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
         case 22: try { try decoder.decodeRepeatedUInt64Field(value: &_storage._awaitedNodeIds) }()
         case 23: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufString,SwiftProtobuf.ProtobufUInt64>.self, value: &_storage._slotLagBytes) }()
         case 24: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufInt64,SwiftProtobuf.ProtobufUInt64>.self, value: &_storage._archivedMetadataIndexes) }()
+        case 30: try { try decoder.decodeSingularUInt64Field(value: &_storage._loopMicroseconds) }()
+        case 31: try { try decoder.decodeSingularUInt64Field(value: &_storage._microsecondsPerCore) }()
         default: break
         }
       }
@@ -5011,6 +5028,12 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
       if !_storage._archivedMetadataIndexes.isEmpty {
         try visitor.visitMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufInt64,SwiftProtobuf.ProtobufUInt64>.self, value: _storage._archivedMetadataIndexes, fieldNumber: 24)
       }
+      if _storage._loopMicroseconds != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._loopMicroseconds, fieldNumber: 30)
+      }
+      if _storage._microsecondsPerCore != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._microsecondsPerCore, fieldNumber: 31)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -5040,6 +5063,8 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
         if _storage._awaitedNodeIds != rhs_storage._awaitedNodeIds {return false}
         if _storage._slotLagBytes != rhs_storage._slotLagBytes {return false}
         if _storage._archivedMetadataIndexes != rhs_storage._archivedMetadataIndexes {return false}
+        if _storage._loopMicroseconds != rhs_storage._loopMicroseconds {return false}
+        if _storage._microsecondsPerCore != rhs_storage._microsecondsPerCore {return false}
         return true
       }
       if !storagesAreEqual {return false}
