@@ -46,6 +46,9 @@ package protocol MetadataAccess: AnyObject {
   /// The metadata before the first change of a route after a time, in microseconds since 1970; nil if this node has seen none.
   func imageBeforeMoves(after time: Int64) -> Image?
 
+  /// Returns once the local image has all that was committed before the call.
+  func catchUp() async throws(SQLError)
+
   /// Throws 08006 if the log has been silent for some seconds and does not answer now.
   func checkReachable() async throws(SQLError)
 

@@ -96,7 +96,10 @@ package final class MetadataClientAccess: MetadataAccess {
   }
 
   package func checkReachable() async throws(SQLError) {
-    guard client.silenceMilliseconds > Self.silenceMilliseconds else { return }
+    if client.silenceMilliseconds > Self.silenceMilliseconds { try await catchUp() }
+  }
+
+  package func catchUp() async throws(SQLError) {
     do { try await client.catchUp() } catch { throw error.sqlError }
   }
 

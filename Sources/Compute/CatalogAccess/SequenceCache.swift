@@ -9,16 +9,17 @@ import SQLTypes
 /// demand up to `maximumRange`. Values that are still unused when the process ends leave a gap, as in PostgreSQL.
 /// Changing a sequence (ALTER SEQUENCE, setval) discards the reserved values at every node.
 ///
-/// Values rise with time over all loops: a range expires once it is old and another loop has reserved later values. A loop that is
-/// alone with a sequence keeps its range, and so leaves no gap.
+/// Values rise with time over all loops, because a range expires. The loop then asks the log: its own image may be stale, after a
+/// pause for example. If no other loop has reserved later values, it keeps the range, and so leaves no gap.
 @LoopActor
 package final class SequenceCache {
   /// Maximum number of values that are reserved ahead of need.
   private static let maximumRange: Int64 = 1024
-  /// When a range becomes old. The rest of a second is for the news of other reservations.
-  private static let lifeMilliseconds = 800
-  /// How long statements wait for the log before they use an expired range. It covers an election.
-  private static var patienceMilliseconds: Int { RoundTrip.extend(1000) }
+  /// How long a range lasts, from the request that has reserved or renewed it.
+  private static let lifeNanoseconds: UInt64 = 800_000_000
+  /// How long the log must fail to answer before expired ranges are used. It covers an election and a change of the followed node.
+  private static var patienceNanoseconds: UInt64 { UInt64(RoundTrip.extend(3000)) * 1_000_000 }
+  private static let tickMilliseconds = 100
 
   private struct Range {
     var next: Int64
@@ -33,16 +34,16 @@ package final class SequenceCache {
     /// The last value, and the number of values at first.
     var last: Int64
     var count: Int64
-    /// Set by a timer, so that `upcoming` and `cached` agree within one turn of the loop.
-    var isOld = false
+    /// Statements that ask from then on, by `Loop.now`, must renew the range first.
+    var expiresAt: UInt64
   }
 
   private let metadata: any MetadataAccess
   private var ranges: [ObjectID: Range] = [:]
   /// Sessions that wait for a reservation in progress, by sequence, instead of making another one.
   private var waiting: [ObjectID: [UnsafeContinuation<Void, Never>]] = [:]
-  /// The timers that make ranges old.
-  private var aging: [ObjectID: LoopTimer] = [:]
+  /// The period in which this loop has been running and waiting in vain for a renewal, by `Loop.now`.
+  private var silence: (start: UInt64, end: UInt64)?
   /// Indexes of records that reset a sequence while it was being reserved.
   private var resets: [ObjectID: UInt64] = [:]
 
@@ -68,16 +69,17 @@ package final class SequenceCache {
   }
 
   /// How many consecutive values can be handed out.
-  package func available(_ id: ObjectID) -> Int64 {
-    let (count, isExpired) = unused(id)
-    return isExpired ? 0 : count
+  ///
+  /// - Parameter time: when the statement first asked for them. So a slow answer of the log still serves those who have waited for it.
+  package func available(_ id: ObjectID, at time: UInt64 = Loop.now) -> Int64 {
+    time < ranges[id]?.expiresAt ?? 0 ? unused(id) : 0
   }
 
-  private func unused(_ id: ObjectID) -> (count: Int64, isExpired: Bool) {
+  private func unused(_ id: ObjectID) -> Int64 {
     guard let range = ranges[id], let sequence = metadata.image.sequenceOfAnyone(id),
       range.definition == Self.essence(sequence)
-    else { return (0, false) }
-    return (range.remaining, range.isOld && sequence.cache == 1 && sequence.lastReserved != range.last)
+    else { return 0 }
+    return range.remaining
   }
 
   /// Skips the reserved values up to one that a row was given by hand.
@@ -100,8 +102,13 @@ package final class SequenceCache {
   package private(set) var givenCount = 0
 
   /// The next reserved value; nil if the log must be asked.
-  package func cached(_ id: ObjectID) -> Int64? {
-    guard available(id) > 0, var range = ranges[id] else { return nil }
+  package func cached(_ id: ObjectID, at time: UInt64 = Loop.now) -> Int64? {
+    time < ranges[id]?.expiresAt ?? 0 ? take(id) : nil
+  }
+
+  /// The value that `upcoming` or `available` has just promised, even if its range has expired since.
+  package func take(_ id: ObjectID) -> Int64? {
+    guard unused(id) > 0, var range = ranges[id] else { return nil }
     let value = range.next
     range.remaining -= 1
     if range.remaining > 0 { range.next += range.increment }
@@ -113,13 +120,17 @@ package final class SequenceCache {
   /// What `cached` would return.
   package func upcoming(_ id: ObjectID) -> Int64? { available(id) > 0 ? ranges[id]?.next : nil }
 
+  /// No later value of this loop comes before it. nil if none is reserved.
+  package func firstUnused(_ id: ObjectID) -> Int64? { unused(id) > 0 ? ranges[id]?.next : nil }
+
   /// The next value.
   ///
   /// - Parameter demand: how many values the statement needs; they are reserved together.
   /// - Throws: 2200H at the end of the sequence.
   package func next(_ id: ObjectID, principal: String, demand: Int64 = 1) async throws(SQLError) -> Int64 {
+    let askedAt = Loop.now
     while true {
-      if let value = cached(id) { return value }
+      if let value = cached(id, at: askedAt) { return value }
       try await extend(id, principal: principal, demand: demand)
     }
   }
@@ -128,41 +139,53 @@ package final class SequenceCache {
   package func extend(_ id: ObjectID, principal: String, demand: Int64) async throws(SQLError) {
     guard waiting[id] == nil else { return await withUnsafeContinuation { waiting[id]?.append($0) } }
     waiting[id] = []
-    if case (1..., true) = unused(id) {
+    if unused(id) > 0, available(id) == 0 {
       return await withUnsafeContinuation {
         waiting[id]?.append($0)
-        LoopActor.start { await self.replace(id, principal: principal, demand: demand) }
+        LoopActor.start { await self.renew(id, principal: principal, demand: demand) }
       }
     }
     defer { endReservation(id) }
     try await reserve(id, principal: principal, demand: demand)
   }
 
-  /// Replaces an expired range. If the log does not answer, or the sequence is at its end, the range is used rather than failing.
-  private func replace(_ id: ObjectID, principal: String, demand: Int64) async {
-    let patience = LoopTimer(afterMilliseconds: Self.patienceMilliseconds) { [self] in
-      ranges[id]?.isOld = false
-      for continuation in waiting.updateValue([], forKey: id) ?? [] { continuation.resume() }
+  /// Keeps or replaces an expired range. If the log is unreachable, or the sequence is at its end, the range is used rather than failing.
+  private func renew(_ id: ObjectID, principal: String, demand: Int64) async {
+    let timer = LoopTimer(afterMilliseconds: Self.tickMilliseconds, repeatMilliseconds: Self.tickMilliseconds) {
+      [self] in noteSilence(id)
     }
-    do { try await reserve(id, principal: principal, demand: demand) } catch {
-      makeOld(id, afterMilliseconds: Self.lifeMilliseconds)
+    defer {
+      timer.cancel()
+      endReservation(id)
     }
-    patience.cancel()
-    endReservation(id)
+    let askedAt = Loop.now
+    var needsNew: Bool { metadata.image.sequenceOfAnyone(id)?.lastReserved != ranges[id]?.last || unused(id) < demand }
+    do throws(SQLError) {
+      if !needsNew { try await metadata.catchUp() }
+      if needsNew { try await reserve(id, principal: principal, demand: demand) } else { prolong(id, from: askedAt) }
+      silence = nil
+    } catch {
+      if error.sqlState.rawValue == "2200H" { return prolong(id, from: askedAt) }
+      // One failure proves little: a pause of this process ends a request too. The waiting statements try again.
+      try? await loopSleep(milliseconds: 2 * Self.tickMilliseconds)
+    }
   }
+
+  private func noteSilence(_ id: ObjectID) {
+    let now = Loop.now
+    // After a gap nobody has asked, or this process was paused.
+    let start = silence.flatMap { now < $0.end + Self.lifeNanoseconds ? $0.start : nil } ?? now
+    silence = (start, now)
+    guard now >= start + Self.patienceNanoseconds else { return }
+    prolong(id, from: now - Self.lifeNanoseconds / 2)
+    for continuation in waiting.updateValue([], forKey: id) ?? [] { continuation.resume() }
+  }
+
+  private func prolong(_ id: ObjectID, from time: UInt64) { ranges[id]?.expiresAt = time + Self.lifeNanoseconds }
 
   private func endReservation(_ id: ObjectID) {
     resets[id] = nil
     for continuation in waiting.removeValue(forKey: id) ?? [] { continuation.resume() }
-  }
-
-  private func makeOld(_ id: ObjectID, afterMilliseconds delay: Int) {
-    ranges[id]?.isOld = false
-    aging[id]?.cancel()
-    aging[id] = LoopTimer(afterMilliseconds: delay) { [self] in
-      ranges[id]?.isOld = true
-      aging[id] = nil
-    }
   }
 
   private func reserve(_ id: ObjectID, principal: String, demand: Int64) async throws(SQLError) {
@@ -179,13 +202,12 @@ package final class SequenceCache {
       else { continue }
       if let reset = resets[id], reset > answer.index { continue }
       // What is left stays if the new values follow it.
-      let left = ranges[id].map { $0.next &+ $0.remaining &* $0.increment } == first ? unused(id).count : 0
+      let left = ranges[id].map { $0.next &+ $0.remaining &* $0.increment } == first ? unused(id) : 0
       ranges[id] = Range(
         next: first &- left &* current.increment, remaining: left + reserved, increment: current.increment,
         nextCount: min(count, Self.maximumRange / 2) * 2,
-        definition: Self.essence(current), reservedAt: Loop.now, last: last, count: left + reserved)
-      // Others may have overtaken it since the request. The statements that have waited still get their values.
-      makeOld(id, afterMilliseconds: max(100, Self.lifeMilliseconds - Int((Loop.now - askedAt) / 1_000_000)))
+        definition: Self.essence(current), reservedAt: Loop.now, last: last, count: left + reserved,
+        expiresAt: current.cache > 1 ? .max : askedAt + Self.lifeNanoseconds)
     }
   }
 
@@ -194,7 +216,7 @@ package final class SequenceCache {
   private func nextCount(_ id: ObjectID) -> Int64 {
     guard let range = ranges[id], Loop.now < range.reservedAt + 1_000_000_000 else { return 1 }
     if range.remaining == 0 { return range.nextCount }
-    return range.isOld ? min(range.count - range.remaining, Self.maximumRange) : 1
+    return Loop.now >= range.expiresAt ? min(range.count - range.remaining, Self.maximumRange) : 1
   }
 
   /// The part of a definition whose change voids reserved values. `resumesAt` changes with setval and RESTART.

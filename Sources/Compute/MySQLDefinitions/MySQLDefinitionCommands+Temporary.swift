@@ -35,7 +35,7 @@ extension MySQLDefinitionCommands {
       (definition.name, definition.isTemporary) = (RelationName(name: table.name), true)
       let counter = counter(of: table)
       if let counter {
-        let next = session.services.sequences.upcoming(counter.id) ?? counter.nextUnreserved
+        let next = session.services.sequences.firstUnused(counter.id) ?? counter.nextUnreserved
         session.state.sequences.keptCounters[counter.id] = next &- 1
       }
       runner.temporaryChanges.append(.created(table.id, definition, rows: runner.selectedRows, counter: counter?.id))

@@ -1,3 +1,4 @@
+import EventLoop
 import Metadata
 import Planning
 import SQLPlan
@@ -25,13 +26,14 @@ extension WriteExecution {
         try await advance(id, past: highestValue(column, of: check.tableID))
         sequences.caughtUp.insert(id)
       }
-      while sequences.available(id) < run.count {
+      let askedAt = Loop.now
+      while sequences.available(id, at: askedAt) < run.count {
         try await session.waiting { () throws(SQLError) in
           try await sequences.extend(id, principal: user, demand: Int64(run.count))
         }
       }
       for place in run {
-        guard let value = sequences.cached(id) else { break }
+        guard let value = sequences.take(id) else { break }
         rows[place][column] = .integer(value)
         session.sequences.gave(value, id)
         if session.sequences.firstOfStatement == nil { session.sequences.firstOfStatement = value }

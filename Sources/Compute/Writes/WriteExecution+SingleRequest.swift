@@ -29,7 +29,8 @@ extension WriteExecution {
       guard commits || keptCounter(of: modify.relation.tableID) == nil else { return nil }
       if let (sequence, value) = modify.counter {
         guard let assigned = expressions.evaluateAtOnce([value], with: parameters)?.first?.integerValue,
-          let next = session.services.sequences.upcoming(sequence) ?? session.image.sequences[sequence]?.nextUnreserved,
+          let next = session.services.sequences.firstUnused(sequence)
+            ?? session.image.sequences[sequence]?.nextUnreserved,
           assigned < next
         else { return nil }
       }
@@ -78,7 +79,7 @@ extension WriteExecution {
     ]
     let lookups = plan.checks == nil ? [] : referenceLocks(inserts, rows, plan)
     guard let lookups, let chunk = chunk(inserts + lookups) else { return nil }
-    if let sequence, let value = session.services.sequences.cached(sequence) { session.sequences.gave(value, sequence) }
+    if let sequence, let value = session.services.sequences.take(sequence) { session.sequences.gave(value, sequence) }
     if let automatic = plan.autoIncrement, case let value = rows[0][automatic.column].integerValue {
       if isGenerated { session.sequences.firstOfStatement = value } else { session.sequences.givenInStatement = value }
     }

@@ -55,6 +55,8 @@ final class ObservedMetadata: MetadataAccess {
     try await real.searchHistory(query, take: take)
   }
 
+  func catchUp() async throws(SQLError) { try await real.catchUp() }
+
   func checkReachable() async throws(SQLError) { try await real.checkReachable() }
 
   func append(_ request: AppendRequest) async throws(SQLError) -> (index: UInt64, events: [Event]) {
