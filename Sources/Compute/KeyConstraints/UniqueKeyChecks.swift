@@ -56,9 +56,7 @@ package struct UniqueKeyChecks {
         detail: detail?.conflict(index.parts, found, with: "existing key"), schema: schema, table: table.name,
         constraint: index.name)
     }
-    let error = SQLError(
-      .uniqueViolation, "duplicate key value violates unique constraint \"\(index.name)\"", schema: schema,
-      table: table.name, constraint: index.name)
+    let error = SQLError.duplicate(in: index, of: table, access.image)
     return detail?.explain(error, duplicate: found, of: index.parts) ?? error
   }
 

@@ -65,3 +65,12 @@ package struct ViolationDetail {
     return String(text.prefix(Self.maximumValueBytes)) + "..."
   }
 }
+
+extension SQLError {
+  /// 23505, without its detail.
+  package static func duplicate(in index: IndexDefinition, of table: TableDefinition, _ image: Image) -> SQLError {
+    SQLError(
+      .uniqueViolation, "duplicate key value violates unique constraint \"\(index.name)\"",
+      schema: image.schemas[table.schemaID]?.name, table: table.name, constraint: index.name)
+  }
+}

@@ -143,6 +143,8 @@ package struct ClockQuestion: Sendable, Equatable {
 package enum ShardAnswer: Sendable, Equatable {
   /// Rows of the fragment at this place in the request, as `RowCodec` encodes them.
   case rows(fragment: Int, rowCount: Int, values: [UInt8])
+  /// See `ShardFragment.reportsChanges`.
+  case changes(fragment: Int, rowCount: Int, values: [UInt8])
   /// A fragment has finished. `affected` counts the rows that it changed in all its runs.
   case done(fragment: Int, affected: Int)
   /// The transaction is committed. This is the last answer to a request that commits.

@@ -90,7 +90,7 @@ package final class ShardReader: StatementResource {
           return Rows(fragment: fragment, rowCount: rowCount, values: values)
         case .done(let fragment, let count): affected[fragment, default: 0] += count
         case .committed: isCommitted = true
-        case .prepared: break
+        case .prepared, .changes: break
         }
       }
       return nil
@@ -115,7 +115,7 @@ package final class ShardReader: StatementResource {
       case nil: end()
       case .rows(_, let count, _)?: rowCount += count
       case .done(let fragment, let count)?: if request.fragments[fragment].resultColumns == 0 { rowCount += count }
-      case .committed?, .prepared?: break
+      case .committed?, .prepared?, .changes?: break
       }
       return answer
     } catch {

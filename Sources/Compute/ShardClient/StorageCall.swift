@@ -417,7 +417,7 @@ private struct PassedAnswers {
       digest.combine(fragment)
       values.withUnsafeBytes { digest.combine(bytes: $0) }
     case .done(let fragment, _): digest.combine(-1 - fragment)
-    case .committed, .prepared: break
+    case .committed, .prepared, .changes: break
     }
   }
 }

@@ -52,8 +52,13 @@ enum StorageMessages {
   /// The rows and counts of a response.
   static func answers(_ response: Kunlog_Storage_V1_ExecuteResponse) -> [ShardAnswer] {
     if response.hasAllRowCount { return answers(allRows: Int(response.allRowCount), Array(response.allValues)) }
-    return response.rows.map { .rows(fragment: Int($0.fragment), rowCount: Int($0.rowCount), values: Array($0.values)) }
-      + response.done.map { .done(fragment: Int($0.fragment), affected: Int($0.affected)) }
+    let batches: [ShardAnswer] = response.rows.map {
+      let (fragment, count, values) = (Int($0.fragment), Int($0.rowCount), Array($0.values))
+      return $0.isReport
+        ? .changes(fragment: fragment, rowCount: count, values: values)
+        : .rows(fragment: fragment, rowCount: count, values: values)
+    }
+    return batches + response.done.map { .done(fragment: Int($0.fragment), affected: Int($0.affected)) }
   }
 
   static func answers(allRows count: Int, _ values: [UInt8]) -> [ShardAnswer] {

@@ -16,6 +16,8 @@ package final class ShardWriter {
   let admission: Admission
   /// So many of its next writes on several shards go to one after another: see `ShardWrites`.
   var orderedWrites = 0
+  /// By entry table, as of an index of the catalog.
+  var entryRouters: (index: UInt64?, known: [ObjectID: EntryRouter]) = (nil, [:])
   /// If not, writes and locking queries fail with 55P03 when a row is not free.
   package private(set) var waitsForLocks = true
 

@@ -10,7 +10,7 @@ import ShardClient
 // A shard that has prepared holds up readers, and cannot undo the statement. So no other shard may wait or take long: the rows are few,
 // and they are only added. Whatever goes wrong aborts the transaction, and the statement takes the usual way.
 extension ShardWrites {
-  private static let maximumRows = 1000
+  static let maximumRows = 1000
 
   /// False: nothing was written.
   func commitWithRequests(_ queues: [WriteChunks], _ transaction: SessionTransaction, _ outcome: inout WriteOutcome)

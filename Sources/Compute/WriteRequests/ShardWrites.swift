@@ -2,6 +2,7 @@ import Coordination
 import EventLoop
 import KeyConstraints
 import Metadata
+import RowStreams
 import SQLTypes
 import SessionCore
 import ShardClient
@@ -35,7 +36,9 @@ package struct ShardWrites {
     guard let transaction = session.transaction else { return }
     let fragments = mayCommit || transaction.watches.isEmpty ? fragments : fragments.map(returningWatchedKeys)
     outcome.rowNumbers = []
-    if needsRowOrder(fragments) {
+    if fragments.contains(where: { $0.affectedEntries != nil }) {
+      try await sendWithEntries(fragments, transaction, &outcome, mayCommit: mayCommit, isFirst: isFirst)
+    } else if needsRowOrder(fragments) {
       try await sendInRowOrder(fragments, &outcome, mayCommit: mayCommit, isFirst: isFirst)
     } else {
       try await transmit(fragments, &outcome, mayCommit: mayCommit, isFirst: isFirst)
@@ -80,6 +83,9 @@ package struct ShardWrites {
           if let known = answered.popFirst() { known } else { try await start(chunk, transaction, commits: commits) }
         try await finish(reader, chunk, isFirst: isFirst, &outcome)
         transaction.used(chunk.fragments)
+        for (source, sent) in zip(chunk.sources, chunk.fragments) {
+          source.fragment.entryBatch?.writtenCount += sent.parameterRows
+        }
         isFirst = false
       }
     }
@@ -100,7 +106,8 @@ package struct ShardWrites {
       && fragments.allSatisfy {
         !$0.kind.locksTablet
           && ($0.isPerRow
-            || outcome.rows == nil && !transaction.isRepeatableRead && !transaction.shards.knows($0.fragment.shardID))
+            || outcome.rows == nil && $0.affectedEntries == nil && !transaction.isRepeatableRead
+              && !transaction.shards.knows($0.fragment.shardID))
       }
   }
 
@@ -119,7 +126,9 @@ package struct ShardWrites {
     var failures: [ShardFailure?] = []
     for reader in readers { failures.append(await reader.readAhead()) }
     guard var kept = failures.firstIndex(where: { $0 != nil }) else { return readers }
-    if failures[kept]?.isLockConflict != true || !writer.waitsForLocks {
+    if failures[kept]?.isRefusal == true, round.contains(where: \.isAccompanied) {
+      kept = 0
+    } else if failures[kept]?.isLockConflict != true || !writer.waitsForLocks {
       kept += 1
     } else if isTrial {
       kept = 0
@@ -178,7 +187,7 @@ package struct ShardWrites {
       lockTimeoutMilliseconds: lockTimeoutMilliseconds ?? session.statementSettings.lockTimeoutMilliseconds)
     transaction.address(request, transaction.machine.header(for: chunk.shardID))
     if commits { (request.transactionID, request.sender) = (session.transactionName(), session.epoch) }
-    try transaction.setSnapshot(of: request)
+    if !chunk.fragments[0].ignoresSnapshot { try transaction.setSnapshot(of: request) }
     return request
   }
 
@@ -216,6 +225,9 @@ package struct ShardWrites {
         switch answer {
         case .rows(let fragment, _, _):
           if !chunk.sources[fragment].fragment.isNumbered, !request.commits { try await outcome.storeRows() }
+        case .changes(let place, let rowCount, let values):
+          guard case .reports(let store) = chunk.sources[place].fragment.maintenance else { break }
+          try await store.append(ShardReader.Rows(fragment: place, rowCount: rowCount, values: values))
         case .done: finished += 1
         case .committed, .prepared: return session.settle(scope)
         }
@@ -278,6 +290,11 @@ package struct ShardWrites {
       let (source, firstRow) = chunk.sources[violation.fragment]
       let index = firstRow + violation.parameterRow
       if source.isInsert, source.rows.indices.contains(index) { row = source.rows[index] }
+    }
+    if violation.kind == .unique, chunk.sources.indices.contains(violation.fragment),
+      let batch = chunk.sources[violation.fragment].fragment.entryBatch
+    {
+      return duplicate(row, in: batch.index) ?? worded
     }
     let detail = ViolationDetail(table: table, image: session.image, context: session.conversionContext)
     guard violation.kind != .unique else { return detail.explain(worded, duplicateRow: row) }

@@ -1,5 +1,6 @@
 import Coordination
 import Metadata
+import RowStreams
 import SQLPlan
 import SQLTypes
 import StorageModel
@@ -32,6 +33,18 @@ package struct WriteFragment {
   var isByKey: Bool
   /// The number of trailing result columns that are only for `WatchedWrites`.
   var watchedKeyColumns = 0
+  var maintenance = Maintenance.absent
+
+  /// Its part in keeping global indexes right. Only `ShardWrites.send` gives it one.
+  enum Maintenance {
+    /// The shard refuses to change an indexed column.
+    case absent
+    case reports(to: RowStore)
+    /// The entries of its rows are sent with it.
+    case isAccompanied
+    /// It writes entries.
+    case writes(EntryBatch)
+  }
 
   package init(
     fragment: Fragment, rows: [[StoredValue]], kind: ShardFragment.Kind = .change, isInsert: Bool = false,
@@ -45,6 +58,11 @@ package struct WriteFragment {
     (self.locksGaps, self.beganAt, self.strength, self.lockWait) = (locksGaps, beganAt, strength, lockWait)
   }
 
+  /// The global indexes whose entries it may affect.
+  package var affectedEntries: EntryLayout? {
+    isLookup || kind.locksTablet || fragment.entryEffect == .unchanged ? nil : fragment.tablets.first?.entries
+  }
+  var entryBatch: EntryBatch? { if case .writes(let batch) = maintenance { batch } else { nil } }
   var isLookup: Bool { kind.changesNothing }
   /// Whether each run writes or locks at most one row.
   var isPerRow: Bool { isInsert || isLookup || isByKey || fragment.isKeyed }
@@ -110,6 +128,13 @@ package struct WriteChunks {
       fragment.counting = source.fragment.counting
       fragment.lockWait = source.lockWait
       if source.isLookup { fragment.unchangedStrength = source.strength }
+      if let entries = source.fragment.tablets.first?.entries { fragment.indexedColumns = entries.tabletColumns }
+      switch source.maintenance {
+      case .absent: break
+      case .reports: fragment.reportsChanges = true
+      case .isAccompanied: fragment.indexedColumns = []
+      case .writes(let batch): fragment.ignoresSnapshot = batch.ignoresSnapshot
+      }
       chunk.fragments.append(fragment)
       chunk.sources.append((source, first))
       if row == source.rows.count { (place, row) = (place + 1, 0) }

@@ -83,8 +83,9 @@ package struct WriteOutcome {
         isNumbered: chunk.sources[fragment].fragment.isNumbered)
     case .done(let fragment, let affected):
       let source = chunk.sources[fragment].fragment
+      guard source.entryBatch == nil else { return }
       if source.isLookup { lookedUp += affected } else { add(affected, by: source.fragment) }
-    case .committed, .prepared: break
+    case .committed, .prepared, .changes: break
     }
   }
 

@@ -19,6 +19,7 @@ extension WriteExecution {
     _ scope: StatementScope
   ) async throws(AttemptFailure) -> Bool {
     guard plan.checks != nil, checksForeignKeys, session.transaction?.shards.joined.isEmpty == true,
+      fragments.allSatisfy({ $0.affectedEntries == nil }),
       let lookups = lookups(fragments, rows, plan, for: [.lock, .require])
     else { return false }
     var tried = outcome
@@ -73,7 +74,8 @@ extension WriteExecution {
       for purpose in purposes {
         guard let lookup = keyLookup(key, purpose) else { return nil }
         let parts = lookup.fragments(needed.keys, near: [shard])
-        guard parts.allSatisfy({ $0.fragment.shardID == shard }),
+        // Entries go to other shards anyway, and the locks can go with them.
+        guard fragments[0].affectedEntries != nil || parts.allSatisfy({ $0.fragment.shardID == shard }),
           parts.reduce(0, { $0 + $1.rows.count }) == needed.keys.count
         else { return nil }
         lookups += parts.map { part in

@@ -87,7 +87,7 @@ extension WriteExecution {
   }
 
   private func chunk(_ fragments: [WriteFragment]) -> WriteChunk? {
-    guard !writer.isWatched(fragments[0]) else { return nil }
+    guard !writer.isWatched(fragments[0]), fragments[0].affectedEntries == nil else { return nil }
     var chunks = WriteChunks(fragments, to: fragments[0].fragment.shardID)
     let chunk = chunks.next()
     return chunks.isAtEnd ? chunk : nil

@@ -482,6 +482,8 @@ package struct EngineOutcome: Sendable {
 package struct EncodedRows: Sendable {
   package var count: Int
   package var bytes: [UInt8]
+  /// They are not the fragment's result: see `ShardFragment.reportsChanges`.
+  package var isReport = false
   package init(count: Int, bytes: [UInt8]) {
     self.count = count
     self.bytes = bytes

@@ -79,6 +79,12 @@ package struct ShardFragment: Sendable, Equatable {
   package var movesRows = false
   /// Until the transaction ends, inserts wait if they would change what it finds.
   package var locksGaps = false
+  /// The columns of the written tablet, from 0, that global indexes copy. Changing them is an error without `reportsChanges`.
+  package var indexedColumns: [Int] = []
+  /// It returns the old and new values of those columns, for each row in which they change.
+  package var reportsChanges = false
+  /// It writes as under READ COMMITTED, whatever its transaction's level.
+  package var ignoresSnapshot = false
   package private(set) var advisoryLock: AdvisoryLock?
   /// How a write counts updated rows; nil: once each.
   package var counting: RowCounting?
@@ -128,6 +134,9 @@ extension UnsafePointer<ShardFragment> {
       && pointee.lockWait == other.pointee.lockWait
       && pointee.heldRows == other.pointee.heldRows && pointee.beganAt == other.pointee.beganAt
       && pointee.movesRows == other.pointee.movesRows
+      && pointee.indexedColumns == other.pointee.indexedColumns
+      && pointee.reportsChanges == other.pointee.reportsChanges
+      && pointee.ignoresSnapshot == other.pointee.ignoresSnapshot
       && pointee.locksGaps == other.pointee.locksGaps && pointee.counting == other.pointee.counting
       && pointee.resultColumns == other.pointee.resultColumns
   }

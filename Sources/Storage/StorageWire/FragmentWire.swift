@@ -20,6 +20,8 @@ extension ShardFragment {
       resultColumns: Int(wire.resultColumns))
     movesRows = wire.movesRows
     locksGaps = wire.locksGaps
+    indexedColumns = wire.indexedColumns.map(Int.init)
+    (reportsChanges, ignoresSnapshot) = (wire.reportsChanges, wire.ignoresSnapshot)
     if wire.hasBeganAt { beganAt = Timestamp(wire: wire.beganAt) }
     if wire.hasCounting {
       counting = RowCounting(
@@ -44,6 +46,8 @@ extension ShardFragment {
       $0.kind = kind.wire
       $0.movesRows = movesRows
       $0.locksGaps = locksGaps
+      $0.indexedColumns = indexedColumns.map(UInt32.init)
+      ($0.reportsChanges, $0.ignoresSnapshot) = (reportsChanges, ignoresSnapshot)
       if let beganAt { $0.beganAt = beganAt.wire }
       $0.locking = locking.wire
       $0.resultColumns = UInt32(clamping: resultColumns)

@@ -44,6 +44,8 @@ package struct PartitionTree: Sendable {
       tableID: table.id, name: table.name, strategy: table.partitioning?.strategy, keyColumns: [], keyNames: [],
       keyTypes: [], children: [])
     guard let partitioning = table.partitioning else {
+      let (first, entries) = (leaves.count, EntryLayout(table, image))
+      defer { for place in first..<leaves.count { leaves[place].entries = entries } }
       if let tablet = image.tablet(of: table.id) { return makeLeaf(node, tablet, table) }
       let leaf = node
       for tablet in image.pieces(of: table.id) {

@@ -121,8 +121,9 @@ struct InsertPlanner {
     for index in table.columns.indices where !given.prefix(width).contains(index) {
       defaults[index] = try analyzer.writes.omittedValue(index, of: table)
     }
-    // The keys of an upsert's rows are compared with each other before they reach a tablet.
-    let compared = rows.count > 1 && statement.onConflict != nil && statement.mysql == nil ? uniqueColumns : []
+    // The keys of an upsert's rows are compared with each other before they reach a tablet. Entries need final values too.
+    let isCompared = rows.count > 1 && statement.onConflict != nil && statement.mysql == nil
+    let compared = indexedColumns.union(isCompared || statement.replaces && hasGuardedKeys ? uniqueColumns : [])
     for row in rows {
       guard row.count == width else {
         if statement.mysql != nil { try checkCount(row.count, extra: -1) }
@@ -187,6 +188,8 @@ struct InsertPlanner {
     let parts = analyzer.planner.image.indexes(of: table.id).filter(\.isUnique).flatMap(\.parts)
     return parts.contains { $0.expression != nil } ? Set(table.columns.indices) : Set(parts.map { $0.column - 1 })
   }
+
+  private var indexedColumns: Set<Int> { EntryLayout.columns(below: table, analyzer.planner.image) }
 
   /// $n for a `varchar(n)` or the like: the tablet checks the length, so rows need no SQLite on the compute node.
   private func unfitted(_ value: TypedExpression, _ index: Int) -> PlanParameter? {
@@ -388,6 +391,7 @@ struct InsertPlanner {
     for (index, value) in try analyzer.writes.generatedValues(table, of: id) {
       places[index] = try generatedPlace(value, places, id, writer)
     }
+    let givesEntries = indexedColumns.allSatisfy { places[$0] == SQLText(parameter: $0 + 1) }
     if let autoIncrement, autoIncrement.check != nil {
       places[autoIncrement.column] = checkedPlace(of: autoIncrement.column, places)
     }
@@ -428,6 +432,7 @@ struct InsertPlanner {
       }
     (plan.autoIncrement, plan.guardedKeys) = (autoIncrement, try guardedKeys(scope))
     plan.template.counting = statement.counting
+    if plan.isPlain, givesEntries { plan.template.entryEffect = .ofParameters }
     return (plan, columns)
   }
 
@@ -457,12 +462,13 @@ struct InsertPlanner {
 
   var inference: ArbiterInference { ArbiterInference(analyzer: analyzer, table: table) }
 
+  var hasGuardedKeys: Bool {
+    analyzer.planner.image.indexes(ofFamily: table.id).contains(where: analyzer.planner.image.isGuarded)
+  }
+
   /// See `InsertPlan.guardedKeys`.
   private func guardedKeys(_ scope: Scope) throws(SQLError) -> [UniqueKey] {
-    let image = analyzer.planner.image
-    guard statement.onConflict != nil || statement.replaces,
-      image.indexes(ofFamily: table.id).contains(where: image.isGuarded)
-    else { return [] }
+    guard statement.onConflict != nil || statement.replaces, hasGuardedKeys else { return [] }
     let index =
       if let conflict = statement.onConflict { try inference.arbiter(conflict, scope) } else { IndexDefinition?.none }
     let keys = try UniqueKey.guarded(of: table, arbiter: index, isWritten: false, analyzer.planner)

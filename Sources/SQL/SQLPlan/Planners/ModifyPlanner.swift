@@ -196,6 +196,9 @@ struct ModifyPlanner {
       EntryPlanner(
         target, where: condition?.conjuncts ?? [], analyzer.rangeTable, image, analyzer.planner.session.rules)?
       .searches(isRepeatable: isRepeatable) ?? []
+    if action.event == .update, EntryLayout.columns(below: table, image).isDisjoint(with: assigned.keys) {
+      plan.template.entryEffect = .unchanged
+    }
     if let counter, let value = assigned[counter.column] {
       guard value.relations.isEmpty, !value.isVolatile,
         let parameter = try analyzer.writes.rowParameter(value.probingFits)

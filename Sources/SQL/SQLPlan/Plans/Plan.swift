@@ -135,6 +135,8 @@ package struct TabletTarget: Sendable, Hashable {
   package var copies: [ShardID]
   /// This was its route at the snapshot that is read. It has moved since.
   package var isFormer = false
+  /// nil if its table has no global index.
+  package var entries: EntryLayout?
   package init(
     tableID: ObjectID, tabletID: TabletID, shardID: ShardID, epoch: UInt64, definitionIndex: UInt64 = 0,
     copies: [ShardID] = []
@@ -179,6 +181,7 @@ package struct SQLTemplate: Sendable, Hashable {
   package var columnCount: Int
   /// See `ShardFragment.counting`.
   package var counting: RowCounting?
+  var entryEffect = EntryEffect.unknown
 
   package init(parts: [Part], parameters: [PlanParameter], columnCount: Int) {
     self.parts = parts
@@ -231,6 +234,7 @@ package struct Fragment: Sendable, Hashable {
   package var lockWait = LockWait.block
   /// Repeats another fragment's change on a further copy of a mirror table: must change as many rows, not counted.
   package var isCopy = false
+  package var entryEffect = EntryEffect.unknown
   package var counting: RowCounting?
   package init(
     shardID: ShardID, tablets: [TabletTarget], sql: String, parameters: [PlanParameter], columnCount: Int,

@@ -444,6 +444,25 @@ package nonisolated struct Kunlog_Storage_V1_Fragment: @unchecked Sendable {
     set {_uniqueStorage()._kind = newValue}
   }
 
+  /// The columns of the written tablet, from 0, that global indexes copy. A write that changes one, or inserts or deletes a
+  /// row, fails unless it has `reports_changes`. Since feature level 20, as the next two.
+  package var indexedColumns: [UInt32] {
+    get {_storage._indexedColumns}
+    set {_uniqueStorage()._indexedColumns = newValue}
+  }
+
+  /// Those changes are returned, see `RowBatch.is_report`. The request must not commit or prepare.
+  package var reportsChanges: Bool {
+    get {_storage._reportsChanges}
+    set {_uniqueStorage()._reportsChanges = newValue}
+  }
+
+  /// The write works as under READ COMMITTED, whatever its transaction's level.
+  package var ignoresSnapshot: Bool {
+    get {_storage._ignoresSnapshot}
+    set {_uniqueStorage()._ignoresSnapshot = newValue}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -1090,6 +1109,9 @@ package nonisolated struct Kunlog_Storage_V1_RowBatch: Sendable {
   package var rowCount: UInt32 = 0
 
   package var values: Data = Data()
+
+  /// Each row is a change: the old values of `indexed_columns`, then the new ones. They are all null where there is no row.
+  package var isReport: Bool = false
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -2149,7 +2171,7 @@ nonisolated extension Kunlog_Storage_V1_TabletReference: SwiftProtobuf.Message, 
 
 nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Fragment"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}tablets\0\u{1}sql\0\u{1}parameters\0\u{3}parameter_columns\0\u{3}parameter_rows\0\u{3}is_write\0\u{3}result_columns\0\u{1}locking\0\u{3}lock_only\0\u{3}unchanged_strength\0\u{3}row_locks\0\u{3}lock_wait\0\u{3}advisory_lock\0\u{1}counting\0\u{3}moves_rows\0\u{3}locks_gaps\0\u{3}began_at\0\u{3}changes_nothing\0\u{3}locks_values\0\u{1}kind\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}tablets\0\u{1}sql\0\u{1}parameters\0\u{3}parameter_columns\0\u{3}parameter_rows\0\u{3}is_write\0\u{3}result_columns\0\u{1}locking\0\u{3}lock_only\0\u{3}unchanged_strength\0\u{3}row_locks\0\u{3}lock_wait\0\u{3}advisory_lock\0\u{1}counting\0\u{3}moves_rows\0\u{3}locks_gaps\0\u{3}began_at\0\u{3}changes_nothing\0\u{3}locks_values\0\u{1}kind\0\u{3}indexed_columns\0\u{3}reports_changes\0\u{3}ignores_snapshot\0")
 
   fileprivate class _StorageClass {
     var _tablets: [Kunlog_Storage_V1_TabletReference] = []
@@ -2172,6 +2194,9 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
     var _beganAt: Kunlog_Storage_V1_Timestamp? = nil
     var _changesNothing: Bool = false
     var _kind: Kunlog_Storage_V1_FragmentKind = .unspecified
+    var _indexedColumns: [UInt32] = []
+    var _reportsChanges: Bool = false
+    var _ignoresSnapshot: Bool = false
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -2202,6 +2227,9 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
       _beganAt = source._beganAt
       _changesNothing = source._changesNothing
       _kind = source._kind
+      _indexedColumns = source._indexedColumns
+      _reportsChanges = source._reportsChanges
+      _ignoresSnapshot = source._ignoresSnapshot
     }
   }
 
@@ -2240,6 +2268,9 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
         case 18: try { try decoder.decodeSingularBoolField(value: &_storage._changesNothing) }()
         case 19: try { try decoder.decodeSingularBoolField(value: &_storage._locksValues) }()
         case 20: try { try decoder.decodeSingularEnumField(value: &_storage._kind) }()
+        case 21: try { try decoder.decodeRepeatedUInt32Field(value: &_storage._indexedColumns) }()
+        case 22: try { try decoder.decodeSingularBoolField(value: &_storage._reportsChanges) }()
+        case 23: try { try decoder.decodeSingularBoolField(value: &_storage._ignoresSnapshot) }()
         default: break
         }
       }
@@ -2312,6 +2343,15 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
       if _storage._kind != .unspecified {
         try visitor.visitSingularEnumField(value: _storage._kind, fieldNumber: 20)
       }
+      if !_storage._indexedColumns.isEmpty {
+        try visitor.visitPackedUInt32Field(value: _storage._indexedColumns, fieldNumber: 21)
+      }
+      if _storage._reportsChanges != false {
+        try visitor.visitSingularBoolField(value: _storage._reportsChanges, fieldNumber: 22)
+      }
+      if _storage._ignoresSnapshot != false {
+        try visitor.visitSingularBoolField(value: _storage._ignoresSnapshot, fieldNumber: 23)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -2341,6 +2381,9 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
         if _storage._beganAt != rhs_storage._beganAt {return false}
         if _storage._changesNothing != rhs_storage._changesNothing {return false}
         if _storage._kind != rhs_storage._kind {return false}
+        if _storage._indexedColumns != rhs_storage._indexedColumns {return false}
+        if _storage._reportsChanges != rhs_storage._reportsChanges {return false}
+        if _storage._ignoresSnapshot != rhs_storage._ignoresSnapshot {return false}
         return true
       }
       if !storagesAreEqual {return false}
@@ -3310,7 +3353,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
 
 nonisolated extension Kunlog_Storage_V1_RowBatch: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".RowBatch"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}fragment\0\u{3}row_count\0\u{1}values\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}fragment\0\u{3}row_count\0\u{1}values\0\u{3}is_report\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -3321,6 +3364,7 @@ nonisolated extension Kunlog_Storage_V1_RowBatch: SwiftProtobuf.Message, SwiftPr
       case 1: try { try decoder.decodeSingularUInt32Field(value: &self.fragment) }()
       case 2: try { try decoder.decodeSingularUInt32Field(value: &self.rowCount) }()
       case 3: try { try decoder.decodeSingularBytesField(value: &self.values) }()
+      case 4: try { try decoder.decodeSingularBoolField(value: &self.isReport) }()
       default: break
       }
     }
@@ -3336,6 +3380,9 @@ nonisolated extension Kunlog_Storage_V1_RowBatch: SwiftProtobuf.Message, SwiftPr
     if !self.values.isEmpty {
       try visitor.visitSingularBytesField(value: self.values, fieldNumber: 3)
     }
+    if self.isReport != false {
+      try visitor.visitSingularBoolField(value: self.isReport, fieldNumber: 4)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -3343,6 +3390,7 @@ nonisolated extension Kunlog_Storage_V1_RowBatch: SwiftProtobuf.Message, SwiftPr
     if lhs.fragment != rhs.fragment {return false}
     if lhs.rowCount != rhs.rowCount {return false}
     if lhs.values != rhs.values {return false}
+    if lhs.isReport != rhs.isReport {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

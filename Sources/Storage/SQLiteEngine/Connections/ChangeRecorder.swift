@@ -69,6 +69,9 @@ final class ChangeRecorder {
   var logsUnchangedRows = false
   /// Whether updates are logged with all old values.
   var logsWholeRows = false
+  /// See `ShardFragment`. If one of them changes, the old values of all are recorded, for `ChangeReport`.
+  var indexedColumns: [Int] = []
+  var reportsChanges = false
   /// The rows that an INSERT has been given, as inserts in `ChangeFormat`; nil: they are not noted.
   var proposedRows: [UInt8]?
 
@@ -103,6 +106,7 @@ final class ChangeRecorder {
 
   func reset() {
     (failure, hasInserted, proposedRows) = (nil, false, nil)
+    indexedColumns = []
     unchangedRows.reset(header)
     changes.reset(header)
   }
@@ -170,6 +174,9 @@ final class ChangeRecorder {
       proposedRows?.append(contentsOf: values)
       return
     }
+    guard indexedColumns.isEmpty || reportsChanges || kind == .update && keepsIndexedColumns else {
+      return sqlite3_result_error(context, "the write does not maintain the table's global indexes", -1)
+    }
     counts.all += 1
     if kind == .update {
       recordUpdate()
@@ -186,6 +193,10 @@ final class ChangeRecorder {
       failure = error
       sqlite3_interrupt(sqlite3_context_db_handle(context))
     }
+  }
+
+  private var keepsIndexedColumns: Bool {
+    indexedColumns.allSatisfy { values[places[$0]] == values[places[columnCount + $0]] }
   }
 
   private func recordUpdate() {
@@ -213,6 +224,7 @@ final class ChangeRecorder {
     for group in columnGroups where group.contains(where: { isChanged[$0] }) {
       for column in group { isNeeded[column] = true }
     }
+    if !keepsIndexedColumns { for column in indexedColumns { isNeeded[column] = true } }
     appendUpdate(old: isNeeded, new: isChanged, to: &changes.tail)
   }
 

@@ -140,6 +140,11 @@ extension EngineStatement {
     }
     connection.setSession(session)
     connection.recorder?.logsWholeRows = session.logsWholeRows
+    guard fragment.indexedColumns.allSatisfy({ $0 < connection.recorder?.columnCount ?? 0 }) else {
+      throw EngineFailure(error: SQLError(.protocolViolation, "the tablet lacks an indexed column"))
+    }
+    connection.recorder?.indexedColumns = fragment.indexedColumns
+    connection.recorder?.reportsChanges = fragment.reportsChanges
     // InnoDB does not write such rows either. Older compute nodes mark the locks of foreign keys only by their strength.
     connection.recorder?.logsUnchangedRows =
       !fragment.kind.changesNothing && fragment.counting == nil && fragment.unchangedStrength == .noKeyUpdate

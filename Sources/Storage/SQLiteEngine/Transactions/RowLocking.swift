@@ -114,7 +114,8 @@ final class RowLocking: Sendable {
     return names.map { Row($0, .update) }
   }
 
-  private static func read(
+  /// Passes each change: its kind, the bytes, and the places of the values in its first and second row.
+  static func read(
     _ changeset: [UInt8],
     _ body: (ChangeFormat.Kind, UnsafeRawBufferPointer, [Range<Int>], [Range<Int>]) -> Void
   ) throws(ChangeReader.Failure) {

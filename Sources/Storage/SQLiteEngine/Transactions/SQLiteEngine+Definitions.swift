@@ -20,6 +20,8 @@ extension SQLiteEngine {
     if let lock = fragment.advisoryLock { return try await advise(lock, fragment.lockWait, transaction) }
     try checkDefinitions(fragment, transaction)
     transaction.hasGivenRows = false
+    let ignored = fragment.ignoresSnapshot ? transaction.snapshot.take() : nil
+    defer { if let ignored { transaction.snapshot = ignored } }
     let checkedRows: @LoopActor (EncodedRows) async -> Bool = { batch in
       if !transaction.hasGivenRows {
         guard self.redefinition(of: fragment, transaction) == nil else { return false }

@@ -104,7 +104,7 @@ extension SQLiteEngine {
     let affected: UInt64
     do throws(EngineFailure) {
       affected = try await perform(fragment, transaction, session) { batch in
-        statement.add(batch.bytes)
+        if !batch.isReport { statement.add(batch.bytes) }
         return await rows(batch)
       }
     } catch {

@@ -48,6 +48,7 @@ extension SQLiteEngine {
     do throws(EngineFailure) {
       try await movedRows?.run(on: [history], session)
       for batch in written.rows where await !rows(batch) { throw EngineFailure(error: .canceled) }
+      try await ChangeReport(fragment)?.send(written.changes, to: rows, workers)
     } catch {
       view.undo(to: mark)
       throw error

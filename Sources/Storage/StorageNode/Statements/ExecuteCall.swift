@@ -215,6 +215,9 @@ final class ExecuteCall {
       }
       guard fragment.parameterRows <= 1 << 20, fragment.parameterColumns <= 1 << 16, fragment.resultColumns <= 1 << 16
       else { throw protocolViolation("a fragment has too many parameters or columns") }
+      guard !fragment.reportsChanges || !request.commit && preparation == nil else {
+        throw protocolViolation("a write cannot commit before its global indexes have its changes")
+      }
     }
     guard
       !request.hasReplicaPoint
@@ -551,6 +554,7 @@ final class ExecuteCall {
         $0.fragment = UInt32(fragment)
         $0.rowCount = UInt32(rows.count)
         $0.values = Data(rows.bytes)
+        $0.isReport = rows.isReport
       })
     pendingBytes += rows.bytes.count
   }

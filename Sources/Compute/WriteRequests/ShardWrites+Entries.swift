@@ -1,0 +1,180 @@
+import EventLoop
+import KeyConstraints
+import Metadata
+import RowStreams
+import SQLPlan
+import SQLTypes
+import SessionCore
+import ShardClient
+
+/// Entries of a global index to insert or delete.
+final class EntryBatch {
+  let index: GlobalIndex
+  let entries: [[StoredValue]]
+  let inserts: Bool
+  let ignoresSnapshot: Bool
+  /// The number of leading entries that a shard has confirmed.
+  var writtenCount = 0
+
+  init(_ index: GlobalIndex, _ entries: [[StoredValue]], inserts: Bool, ignoresSnapshot: Bool) {
+    (self.index, self.entries, self.inserts, self.ignoresSnapshot) = (index, entries, inserts, ignoresSnapshot)
+  }
+
+  func with(_ entries: [[StoredValue]]) -> EntryBatch {
+    EntryBatch(index, entries, inserts: inserts, ignoresSnapshot: ignoresSnapshot)
+  }
+}
+
+// Keeps global indexes right. Shards report what a write has changed in the indexed columns, and the entries follow before `send`
+// returns. So a row is always locked before its entries, and whatever undoes the one undoes the others.
+extension ShardWrites {
+  func sendWithEntries(
+    _ given: [WriteFragment], _ transaction: SessionTransaction, _ outcome: inout WriteOutcome, mayCommit: Bool,
+    isFirst: Bool
+  ) async throws(AttemptFailure) {
+    if try await insertBesideEntries(given, transaction, &outcome, mayCommit: mayCommit && isFirst) { return }
+    var (fragments, reports) = (given, [(layout: EntryLayout, changes: RowStore)]())
+    for place in fragments.indices {
+      guard let layout = fragments[place].affectedEntries else { continue }
+      let known = reports.last { $0.layout == layout }?.changes
+      let changes = known ?? RowStore(columnCount: 2 * layout.columns.count, session)
+      if known == nil { reports.append((layout, changes)) }
+      fragments[place].maintenance = .reports(to: changes)
+    }
+    if needsRowOrder(fragments) {
+      try await sendInRowOrder(fragments, &outcome, mayCommit: false, isFirst: isFirst)
+    } else {
+      try await transmit(fragments, &outcome, isFirst: isFirst)
+    }
+    // Several runs may change a row twice, so their changes are netted as a whole. Their parameters are in memory too.
+    let areRuns = fragments.contains { $0.rows.count > 1 } || fragments.allSatisfy(\.isPerRow)
+    for (layout, changes) in reports where changes.rowCount > 0 {
+      try await follow(changes, layout, sliceRows: areRuns ? changes.rowCount : changes.sliceRows, transaction)
+    }
+  }
+
+  /// Deletes all old entries before it inserts a new one, because a unique value may pass from one row to another.
+  private func follow(_ changes: RowStore, _ layout: EntryLayout, sliceRows: Int, _ transaction: SessionTransaction)
+    async throws(AttemptFailure)
+  {
+    for steps in changes.rowCount <= sliceRows ? [[false, true]] : [[false], [true]] {
+      let slices = RowSlices(changes.source(), scope.cancellation, size: sliceRows)
+      while let slice = try await failingAsync({ () throws(SQLError) in try await slices.next() }) {
+        var batches: [EntryBatch] = []
+        for (place, index) in layout.indexes.enumerated() {
+          let (removed, added) = layout.difference(in: place, after: slice)
+          let ignores = !transaction.snapshotHasEntries(of: index)
+          batches += steps.map { EntryBatch(index, $0 ? added : removed, inserts: $0, ignoresSnapshot: ignores) }
+        }
+        // A request has one snapshot for all its fragments.
+        for ignores in [false, true] {
+          try await write(batches.filter { $0.ignoresSnapshot == ignores && !$0.entries.isEmpty })
+        }
+      }
+    }
+  }
+
+  /// The rows are written by now, so a stale route repeats only the entries that are left, not the statement.
+  private func write(_ batches: [EntryBatch]) async throws(AttemptFailure) {
+    guard !batches.isEmpty else { return }
+    var rest = batches
+    try await failingAsync { () throws(SQLError) in
+      try await writer.transactions.withReplanning(scope) { () throws(AttemptFailure) in
+        let fragments = try routed(rest)
+        var outcome = WriteOutcome(columnCount: 0)
+        do throws(AttemptFailure) { try await transmit(fragments, &outcome, isFirst: false) } catch {
+          guard case .movedMidway(let index) = error else { throw error }
+          rest = fragments.compactMap(\.entryBatch).map { $0.with(Array($0.entries.dropFirst($0.writtenCount))) }
+          throw .replan(atLeast: index)
+        }
+      }
+    }
+  }
+
+  private func routed(_ batches: [EntryBatch]) throws(AttemptFailure) -> [WriteFragment] {
+    if session.sharedCatalogIndex == nil || writer.entryRouters.index != session.sharedCatalogIndex {
+      writer.entryRouters = (session.sharedCatalogIndex, [:])
+    }
+    var fragments: [WriteFragment] = []
+    for batch in batches {
+      let id = batch.index.entryTable.id
+      guard let router = writer.entryRouters.known[id] ?? EntryRouter(batch.index, session.image) else {
+        // The index was dropped, and the plan has no other check for duplicates.
+        if batch.index.refusesDuplicates, batch.inserts { throw .failed(.movedMidway) }
+        continue
+      }
+      writer.entryRouters.known[id] = router
+      let parts = try failing { () throws(SQLError) in try router.fragments(batch.entries, inserts: batch.inserts) }
+      for part in parts {
+        var write = WriteFragment(
+          fragment: part.fragment, rows: part.rows.map { batch.entries[$0] }, kind: batch.inserts ? .insert : .change,
+          isInsert: batch.inserts)
+        write.maintenance = .writes(batch.with(write.rows))
+        fragments.append(write)
+      }
+    }
+    return fragments
+  }
+
+  /// Sends the rows of a plain INSERT and their entries at once. False: nothing was done. This waits for no lock and reports no
+  /// violation, since both must come in the usual order.
+  private func insertBesideEntries(
+    _ given: [WriteFragment], _ transaction: SessionTransaction, _ outcome: inout WriteOutcome, mayCommit: Bool
+  ) async throws(AttemptFailure) -> Bool {
+    guard !transaction.isRepeatableRead, transaction.snapshot == nil, given.rowCount <= Self.maximumRows,
+      given.allSatisfy({ $0.isLookup || $0.fragment.entryEffect == .ofParameters })
+    else { return false }
+    var (fragments, rows) = (given, [(layout: EntryLayout, values: [ArraySlice<StoredValue>])]())
+    for place in fragments.indices {
+      guard let layout = fragments[place].affectedEntries else { continue }
+      fragments[place].maintenance = .isAccompanied
+      if rows.last?.layout != layout { rows.append((layout, [])) }
+      rows[rows.count - 1].values += fragments[place].rows.map { row in layout.columns.map { row[$0] }[...] }
+    }
+    fragments += try routed(
+      rows.flatMap { layout, values in
+        layout.indexes.enumerated().map { place, index in
+          EntryBatch(
+            index, values.compactMap { layout.entry(in: place, for: $0) }, inserts: true, ignoresSnapshot: false)
+        }
+      })
+    // A request that commits runs its rows first, so its errors are the usual ones.
+    return try await transmit(fragments, &outcome, mayCommit: mayCommit, isFirst: true, isTrial: true)
+  }
+
+  /// Words a duplicate entry as a violation of the table's own index. Entries that have a row's key repeat only if that does.
+  func duplicate(_ entry: [StoredValue], in global: GlobalIndex) -> SQLError? {
+    let image = session.image
+    guard let table = image.tables[global.index.tableID],
+      let index = global.enforcesUniqueness ? image.indexes[global.index.id] : image.rowKey(of: table.id)
+    else { return nil }
+    var row = [StoredValue](repeating: .null, count: table.columns.count)
+    for (column, value) in zip(global.columns, entry) where column <= row.count { row[column - 1] = value }
+    return ViolationDetail(table: table, image: image, context: session.conversionContext)
+      .explain(.duplicate(in: index, of: table, image), duplicateRow: row)
+  }
+}
+
+extension SessionTransaction {
+  /// If not, it never reads them as of a snapshot of its own, and must not conflict with the builder that has added them since.
+  fileprivate func snapshotHasEntries(of index: GlobalIndex) -> Bool {
+    isRepeatableRead && index.readableSince > 0 && snapshot?.timestamp.metadataIndex ?? 0 >= index.readableSince
+  }
+}
+
+extension WriteChunk {
+  /// Whether it belongs to a try of `insertBesideEntries`.
+  var isAccompanied: Bool {
+    sources.contains { if case .isAccompanied = $0.fragment.maintenance { true } else { false } }
+  }
+}
+
+extension ShardFailure {
+  /// Whether the shard has answered, and the transaction can go on there.
+  var isRefusal: Bool {
+    switch self {
+    case .statement, .staleRoute: true
+    case .unavailable, .interrupted, .transactionLost, .cancelled: false
+    }
+  }
+}

@@ -1,0 +1,118 @@
+import Metadata
+import SQLTypes
+import TabletSQL
+
+/// The global indexes of a table as a plan knows them, and how their entries follow from rows.
+///
+/// A write maintains exactly these. If it also wrote the entries of a newer index, an older writer could leave them outdated.
+package final class EntryLayout: Sendable, Hashable {
+  package let indexes: [GlobalIndex]
+  /// The table's columns that any entry has, from 0.
+  package let columns: [Int]
+  /// The same as tablets number them.
+  package let tabletColumns: [Int]
+  /// For each index, the places of its columns in `columns`.
+  private let places: [[Int]]
+
+  /// nil if it has none.
+  init?(_ table: TableDefinition, _ image: Image) {
+    indexes = GlobalIndexes(image).of(table: table.id)
+    guard !indexes.isEmpty else { return nil }
+    let numbers = Set(indexes.flatMap(\.columns)).sorted()
+    (columns, tabletColumns) = (numbers.map { $0 - 1 }, numbers.map { table.attributeNumber(ofColumn: $0) - 1 })
+    places = indexes.map { $0.columns.compactMap(numbers.firstIndex) }
+  }
+
+  /// The columns of the table, from 0, that the global indexes of it or its partitions have.
+  static func columns(below table: TableDefinition, _ image: Image) -> Set<Int> {
+    Set(image.leaves(of: table.id).flatMap { EntryLayout($0, image)?.columns ?? [] })
+  }
+
+  /// The entry in one of `indexes` for a row's values of `columns`; nil if the row has none.
+  package func entry(in index: Int, for values: ArraySlice<StoredValue>) -> [StoredValue]? {
+    let entry = places[index].map { values[values.startIndex + $0] }
+    return entry.prefix(indexes[index].keyCount).contains(.null) ? nil : entry
+  }
+
+  /// The entries to delete and then to insert for a series of changes. Those that come and go again, or stay, are left out.
+  ///
+  /// - Parameter changes: the old values of `columns`, then the new ones.
+  package func difference(in index: Int, after changes: [ArraySlice<StoredValue>]) -> (
+    removed: [[StoredValue]], added: [[StoredValue]]
+  ) {
+    var entries: [(values: [StoredValue], balance: Int)] = []
+    // By bytes, because an entry must have the row's own form of a value: -0 is not 0.
+    var known: [[UInt8]: Int] = [:]
+    func count(_ values: ArraySlice<StoredValue>, _ step: Int) {
+      guard let entry = entry(in: index, for: values) else { return }
+      let name = RowCodec.encode(entry)
+      if let place = known[name] { return entries[place].balance += step }
+      known[name] = entries.count
+      entries.append((entry, step))
+    }
+    for change in changes {
+      count(change.prefix(columns.count), -1)
+      count(change.suffix(columns.count), 1)
+    }
+    return (
+      entries.filter { $0.balance < 0 }.map(\.values),
+      entries.flatMap { repeatElement($0.values, count: max(0, $0.balance)) }
+    )
+  }
+
+  package static func == (left: EntryLayout, right: EntryLayout) -> Bool {
+    left.indexes.elementsEqual(right.indexes) { $0.entryTable.id == $1.entryTable.id }
+  }
+
+  package func hash(into hasher: inout Hasher) { hasher.combine(indexes.count) }
+}
+
+/// What the planner knows about a write's effect on the entries of global indexes.
+package enum EntryEffect: Sendable {
+  /// Only the shard can tell.
+  case unknown
+  /// It assigns none of their columns.
+  case unchanged
+  /// Each run inserts a row, whose indexed columns are exactly its parameters.
+  case ofParameters
+}
+
+/// Makes the fragments that write an entry table.
+package struct EntryRouter: Sendable {
+  private let router: PartitionRouter
+  private let insertion: SQLTemplate
+  private let deletion: SQLTemplate
+
+  /// nil if the entry table no longer exists.
+  package init?(_ index: GlobalIndex, _ image: Image) {
+    router = PartitionRouter(tree: PartitionTree(index.entryTable.id, image: image))
+    guard !router.tree.leaves.isEmpty else { return nil }
+    let names = index.entryTable.columns.map { TabletSchema.quoted($0.name) }
+    let places = names.indices.map { "?\($0 + 1)" }
+    func list(_ items: [String]) -> String { "(\(items.joined(separator: ", ")))" }
+    func template(_ head: String, _ tail: String) -> SQLTemplate {
+      SQLTemplate(parts: [.text(head), .table(0), .text(tail)], parameters: [], columnCount: 0)
+    }
+    insertion = template("INSERT INTO ", " \(list(names)) VALUES \(list(places))")
+    // While the index is filled, the entry with a row's unique value may be that of an unchecked duplicate.
+    let tests =
+      zip(names, places).prefix(index.keyCount).map { "\($0) = \($1)" } + ["\(list(names)) IS \(list(places))"]
+    deletion = template("DELETE FROM ", " WHERE " + tests.joined(separator: " AND "))
+  }
+
+  /// The parameters of each run are an entry.
+  package func fragments(_ entries: [[StoredValue]], inserts: Bool) throws(SQLError) -> [RoutedRows] {
+    var byLeaf: [Int: [Int]] = [:]
+    for (place, entry) in entries.enumerated() { byLeaf[try router.leaf(for: entry), default: []].append(place) }
+    return byLeaf.keys.sorted().map { leaf in
+      let fragment = (inserts ? insertion : deletion).fragment(
+        [router.tree.leaves[leaf]], [], isWrite: true, isKeyed: true)
+      return RoutedRows(fragment: fragment, rows: byLeaf[leaf] ?? [])
+    }
+  }
+}
+
+extension GlobalIndex {
+  /// Whether a duplicate cannot get past its entries, so that nobody needs to look in all pieces.
+  package var refusesDuplicates: Bool { isReadable && enforcesUniqueness }
+}
