@@ -512,7 +512,9 @@ let package = Package(
             "SQLTypes", "SQLite", "Settings", "SystemCatalog", "TabletSQL",
           ], optimizedForSize),
         target("RowStreams", ["Cancellation", "EventLoop", "LocalSQL", "SQLTypes", "SessionModel", "ShardClient"]),
-        target("KeyConstraints", ["EventLoop", "Metadata", "SQLPlan", "SQLTree", "SQLTypes"], optimizedForSize),
+        target(
+          "KeyConstraints", ["EventLoop", "Metadata", "MySQLValues", "SQLPlan", "SQLTree", "SQLTypes"], optimizedForSize
+        ),
         target(
           "SystemViews",
           [

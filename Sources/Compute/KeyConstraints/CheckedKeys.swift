@@ -67,6 +67,15 @@ package struct CheckedKeys {
     }
   }
 
+  /// Adds the keys of further inserted rows.
+  package mutating func add(inserted other: CheckedKeys) {
+    (rowCount, halfNull) = (rowCount + other.rowCount, other.halfNull ?? halfNull)
+    for place in needed.indices { for key in other.needed[place].keys { needed[place].insert(key) } }
+    for place in distinct.indices { for key in other.distinct[place].keys { distinct[place].insert(key) } }
+  }
+
+  mutating func takeDistinct(at place: Int) -> [[StoredValue]] { exchange(&distinct[place], with: KeySet()).keys }
+
   /// - Parameter old: nil for an inserted row.
   package mutating func addNewReferences(of row: [StoredValue], old: [StoredValue]?) {
     for key in checks.referencing.map(\.reference.key) {

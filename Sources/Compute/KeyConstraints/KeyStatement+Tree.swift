@@ -80,6 +80,8 @@ extension KeyStatement {
       }
       (core.groupBy, core.having) = (operands, .all(having))
       return .select(SelectStatement(core, isLimitedToOne: true))
+    case .locate(let column):
+      return .select(SelectStatement(rows.select(operands + [.named(table.columns[column].name)])))
     case .findOne: return .select(SelectStatement(rows.select([.one]), isLimitedToOne: true))
     case .lock:
       let isOfColumns = partial.isEmpty && index.parts.allSatisfy { $0.expression == nil }

@@ -24,6 +24,8 @@ package struct KeyStatement: Sendable, Hashable {
     /// Return any key that two rows of a unique index have. It takes no keys.
     case findDuplicate
     case findOne
+    /// Return each key that a row has, followed by the value of this column, from 0.
+    case locate(Int)
     case lock
     case delete
   }

@@ -3,8 +3,8 @@ import Metadata
 import SQLPlan
 import SQLTypes
 
-/// Enforces what a tablet cannot: deferrable keys, those that span the pieces of a table, NULLS NOT DISTINCT, and exclusion
-/// constraints.
+/// Enforces what a tablet cannot: deferrable keys, those that span the pieces of a table without a global index, NULLS NOT
+/// DISTINCT, and exclusion constraints.
 ///
 /// Written values are locked: by the tablet that has the row, and for the last three also at the tablet that is the value's home.
 /// So no other transaction can commit a row with one of them, and it is enough to count the newest rows.
@@ -12,7 +12,7 @@ import SQLTypes
 package struct UniqueKeyChecks {
   typealias Value = [StoredValue]
 
-  private let access: any KeyAccess
+  let access: any KeyAccess
 
   package init(_ access: any KeyAccess) { self.access = access }
 
@@ -60,63 +60,10 @@ package struct UniqueKeyChecks {
     return detail?.explain(error, duplicate: found, of: index.parts) ?? error
   }
 
-  // MARK: Rows that are about to be inserted
-
-  /// Whether ON CONFLICT applies to one of the rows because of another piece's row, or could because of each other. Nobody else
-  /// can give a row their values afterwards.
-  package func mayConflict(_ rows: [[StoredValue]], _ plan: InsertPlan) async throws(SQLError) -> Bool {
-    for (index, table, values) in try await claim(rows, plan) {
-      guard Set(values.map { name(of: $0, index, table) }).count == values.count else { return true }
-      for part in BoundKeyStatement.batches(values, of: access.batchSize) {
-        guard try await !access.newestRows(of: index.statement(.findOne, keys: part)).isEmpty else { continue }
-        guard rows.count == 1 else { return true }
-        // The row may be about to go, or be younger than the snapshot.
-        if try await lockRows(part, index) { return true }
-        guard !access.isRepeatableRead else {
-          throw SQLError(.serializationFailure, "could not serialize access due to concurrent update")
-        }
-      }
-    }
-    return false
-  }
-
-  /// REPLACE: deletes the rows of all pieces that have a value of one of these rows. Returns their number.
-  package func removeRows(inTheWayOf rows: [[StoredValue]], _ plan: InsertPlan) async throws(SQLError)
-    -> Int
-  {
-    var count = 0
-    for (index, _, values) in try await claim(rows, plan) {
-      for part in BoundKeyStatement.batches(values, of: access.batchSize) {
-        count += try await access.write(index.statement(.delete, keys: part))
-      }
-    }
-    return count
-  }
-
-  /// Locks the values that the rows have in the plan's `guardedKeys`, and returns them.
-  private func claim(_ rows: [[StoredValue]], _ plan: InsertPlan) async throws(SQLError)
-    -> [(IndexDefinition, TableDefinition, [Value])]
-  {
-    let tables = try rows.map { (row) throws(SQLError) in
-      plan.router.tree.leaves[try plan.router.leaf(for: row)].tableID
-    }
-    var claimed: [(IndexDefinition, TableDefinition, [Value])] = []
-    for key in plan.guardedKeys {
-      guard let index = access.image.indexes[key.indexID], let table = access.image.tables[index.tableID] else {
-        continue
-      }
-      let inputs = zip(rows, tables).filter { $1 == table.id }.map { row, _ in key.columns.map { row[$0] } }
-      let values = try await values(of: key, index, inputs)
-      try await lock(values, index)
-      claimed.append((index, table, values))
-    }
-    return claimed
-  }
-
   // MARK: Values
 
   /// Those of the rows' values that can conflict without the tablet noticing it.
-  private func values(of key: UniqueKey, _ index: IndexDefinition, _ inputs: [[StoredValue]]) async throws(SQLError)
+  func values(of key: UniqueKey, _ index: IndexDefinition, _ inputs: [[StoredValue]]) async throws(SQLError)
     -> [Value]
   {
     var values = inputs
@@ -129,7 +76,7 @@ package struct UniqueKeyChecks {
   }
 
   /// The same number for values that can conflict. Others that share one only wait for each other.
-  private func name(of value: Value, _ index: IndexDefinition, _ table: TableDefinition) -> UInt64 {
+  func name(of value: Value, _ index: IndexDefinition, _ table: TableDefinition) -> UInt64 {
     let types = index.parts.map { ($0.expression?.type ?? table.columns[$0.column - 1].type).withoutDomain }
     let hashed = types.indices.filter { !index.options.isExclusion || index.options.exclusion[$0] == "=" }.map {
       (value[$0], types[$0])
@@ -140,19 +87,19 @@ package struct UniqueKeyChecks {
   }
 
   /// Locks values at their homes, if the index is guarded.
-  private func lock(_ values: [Value], _ index: IndexDefinition) async throws(SQLError) {
+  func lock(_ values: [Value], _ index: IndexDefinition) async throws(SQLError) {
     guard let table = access.image.tables[index.tableID], access.image.isGuarded(index) else { return }
     try await access.lockValues(values.map { name(of: $0, index, table) }.sorted(), in: table)
   }
 
   /// Waits for those who take rows with these values out of the index, as they lock no value at its home. Returns whether a row stays.
-  private func lockRows(_ values: [Value], _ index: IndexDefinition) async throws(SQLError) -> Bool {
+  func lockRows(_ values: [Value], _ index: IndexDefinition) async throws(SQLError) -> Bool {
     try await !access.rows(of: index.statement(.lock, keys: values)).isEmpty
   }
 }
 
 extension IndexDefinition {
-  fileprivate func statement(_ purpose: KeyStatement.IndexPurpose, keys: [[StoredValue]]) -> BoundKeyStatement {
+  func statement(_ purpose: KeyStatement.IndexPurpose, keys: [[StoredValue]]) -> BoundKeyStatement {
     BoundKeyStatement(.index(id, purpose), keys: keys)
   }
 }

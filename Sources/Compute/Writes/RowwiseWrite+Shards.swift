@@ -3,6 +3,7 @@ import Queries
 import RowStreams
 import SQLPlan
 import SQLTypes
+import SessionCore
 import WriteRequests
 
 // How a rowwise write finds and changes the rows on the shards.
@@ -103,19 +104,49 @@ extension RowwiseWrite {
 
   /// Returns the rows that were inserted. ON CONFLICT also applies to those whose value another piece has.
   func insertUnlessInConflict(_ changes: [Change]) async throws -> [Change] {
-    guard let insertion = plan.insertion, !insertion.guardedKeys.isEmpty,
-      try await UniqueKeyChecks(writes.keyAccess(scope)).mayConflict(changes.compactMap(\.new), insertion)
-    else {
-      let written = try await sendInserts(changes)
-      outcome.offered += changes.count
-      return written
+    outcome.offered += changes.count
+    guard let insertion = plan.insertion, !insertion.guardedKeys.isEmpty else { return try await sendInserts(changes) }
+    let speculation = SpeculativeInsert(plan: insertion, parameters: parameters, writes: writes, scope: scope)
+    var written: [Change] = []
+    try await speculation.inParts(of: changes.count) { part, isRepeated in
+      let rows = changes[part].compactMap(\.new)
+      if try await speculation.checks.mayConflict(rows, insertion, locks: plan.conflict == nil) {
+        return rows.count == 1
+      }
+      guard let sent = try await speculation.insert(rows, isRepeated: isRepeated) else { return false }
+      written += try accept(sent)
+      return true
     }
-    guard changes.count > 1 else {
-      outcome.offered += 1
-      return []
+    return written
+  }
+
+  /// Leaves `RowwisePlan.upsert` to the tablets. Only a row that they cannot handle takes the way of single rows.
+  func upsertOnPieces(_ changes: [Change], _ batched: InsertPlan) async throws {
+    let speculation = SpeculativeInsert(plan: batched, parameters: parameters, writes: writes, scope: scope)
+    if arbiter == nil { arbiter = InsertArbiter(batched) }
+    try await speculation.inParts(of: changes.count) { part, _ in
+      let (rows, before) = (changes[part].compactMap(\.new), (affected: outcome.affected, offered: outcome.offered))
+      let written: Set<Int>
+      if let sent = try await speculation.insert(rows, isRepeated: false) {
+        try await record(accept(sent))
+        (outcome.affected, written) = (before.affected + sent.affected, Set(sent.rowNumbers))
+      } else {
+        guard rows.count == 1 else { return false }
+        try await upsert(changes[part.lowerBound])
+        written = outcome.affected > before.affected ? [0] : []
+      }
+      outcome.offered = before.offered + rows.count
+      guard let key = batched.arbiter else { return true }
+      let keys = try await writes.completed(rows.map { row in key.parts.map { $0.bound(row) } })
+      try arbiter?.check(keys) { written.contains($0) }
+      return true
     }
-    let half = changes.count / 2
-    return try await insertUnlessInConflict(Array(changes[..<half])) + insertUnlessInConflict(Array(changes[half...]))
+  }
+
+  /// Notes the keys of rows that tablets have returned.
+  private func accept(_ sent: WriteOutcome) throws -> [Change] {
+    if let new = sent.keys { keys[.insert, default: CheckedKeys(new.checks)].add(inserted: new) }
+    return try (sent.rows?.rows ?? []).map { Change(event: .insert, leaf: try leaf(for: $0), new: $0) }
   }
 
   /// - Parameter isChecked: false for rows that come back to their table, and are checked as updated ones.
@@ -199,7 +230,7 @@ extension RowwiseWrite {
   /// ON CONFLICT DO UPDATE, and REPLACE. Others may delete the row in the way before it is locked.
   func upsert(_ proposed: Change) async throws {
     guard let (search, count) = plan.conflict, let new = proposed.new else { return }
-    var misses = 0
+    var (misses, tries) = (0, ConflictTries())
     while misses < 20 {
       let inserted = try await write([proposed])
       guard inserted.isEmpty else { return try await record(inserted) }
@@ -208,7 +239,7 @@ extension RowwiseWrite {
       try await forEachSlice(of: lockedRows(search, values), search) { first = first ?? $0.first }
       first?.parameters = values
       guard let found = first else {
-        misses += 1
+        if session.transaction?.isRepeatableRead == true { misses += 1 } else { try await tries.begin(scope) }
         continue
       }
       if found.event == .delete {

@@ -51,6 +51,8 @@ package final class RowwiseWrite {
   var upserted: Set<[StoredValue]> = []
   /// Their values of AUTO_INCREMENT.
   private var writtenKeys: [StoredValue] = []
+  /// Takes the place of `upserted` for `RowwisePlan.upsert`.
+  var arbiter: InsertArbiter?
   /// The rows of the search, locked.
   private var found: RowStore?
   /// Rows that `reinsertsRows` has removed.
@@ -213,6 +215,9 @@ package final class RowwiseWrite {
     }
     let changes = try rows.map { Change(event: .insert, leaf: hasMySQLTriggers ? nil : try leaf(for: $0), new: $0) }
     guard plan.conflict != nil else { return try await apply(changes) }
+    if let batched = plan.upsert, !plan.isStepwise, !hasMySQLTriggers {
+      return try await upsertOnPieces(changes, batched)
+    }
     if changes.count >= session.services.batches.triedRows, !hasTriggers, !plan.isStepwise,
       try await insertIfAllAreNew(changes)
     {
@@ -417,7 +422,7 @@ package final class RowwiseWrite {
       let counting = change.event == .update ? plan.counting : nil
       outcome.affected += counting.map { Int(change.old == change.new ? $0.unchanged : $0.changed) } ?? 1
     }
-    for change in changes where transitions != nil || plan.conflict != nil || plan.tracksRows {
+    for change in changes where transitions != nil || plan.conflict != nil && arbiter == nil || plan.tracksRows {
       try keep(change)
       if change.event == .insert { noteNewReferences(of: change) }
       if plan.tracksRows { end.tracked.add(change) }

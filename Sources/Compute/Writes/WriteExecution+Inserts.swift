@@ -110,18 +110,19 @@ extension WriteExecution {
     var openKeys: [[StoredValue]] = []
     /// Whether that check may fail even if no other rows come before.
     var repeatsKeys = false
-    /// The rows that REPLACE has deleted for them beforehand.
-    var replaced = 0
+    /// Set in place of `fragments` if REPLACE may have to delete rows of other pieces.
+    var replacement: (insertion: SpeculativeInsert, rows: [[StoredValue]])?
   }
 
   private func slice(
     _ plan: InsertPlan, _ rows: [[StoredValue]], _ parameters: [StoredValue], _ arbiter: inout InsertArbiter,
     _ scope: StatementScope
   ) async throws(SQLError) -> Slice {
-    var slice = Slice(fragments: try await routed(plan, rows, parameters), count: rows.count)
-    if !plan.guardedKeys.isEmpty {
-      slice.replaced = try await UniqueKeyChecks(keyAccess(scope)).removeRows(inTheWayOf: rows, plan)
+    guard plan.guardedKeys.isEmpty else {
+      let insertion = SpeculativeInsert(plan: plan, parameters: parameters, writes: self, scope: scope)
+      return Slice(fragments: [], count: rows.count, replacement: (insertion, rows))
     }
+    var slice = Slice(fragments: try await routed(plan, rows, parameters), count: rows.count)
     guard let key = plan.arbiter else { return slice }
     let keys = try await completed(rows.map { row in key.parts.map { $0.bound(row) } })
     if key.isConditional {
@@ -138,10 +139,12 @@ extension WriteExecution {
     mayCommit: Bool, isFirst: Bool
   ) async throws(AttemptFailure) {
     try await failingAsync { () throws(SQLError) in try await outcome.storeRows() }
+    outcome.offered += slice.count
+    if let (insertion, rows) = slice.replacement {
+      do { return try await insertion.replace(rows, &outcome, isFirst: isFirst) } catch { throw AttemptFailure(error) }
+    }
     try await writer.shards(scope).send(
       slice.fragments, &outcome, mayCommit: mayCommit && !slice.repeatsKeys, isFirst: isFirst)
-    outcome.affected += slice.replaced
-    outcome.offered += slice.count
     guard !slice.openKeys.isEmpty else { return }
     let written = Set(outcome.rowNumbers)
     do { try arbiter.check(slice.openKeys) { written.contains($0) } } catch { throw .failed(error) }
@@ -179,9 +182,13 @@ extension WriteExecution {
 
   /// Groups rows by tablet. Each row is followed by the values that the fragment itself needs.
   ///
-  /// - Parameter known: the rows' index values, if the caller has computed them.
+  /// - Parameters:
+  ///   - known: the rows' index values, if the caller has computed them.
+  ///   - guests: see `UniqueKeyChecks.guests`.
   package func routed(
-    _ plan: InsertPlan, _ given: [[StoredValue]], _ parameters: [StoredValue], indexValues known: [[StoredValue]]? = nil
+    _ plan: InsertPlan, _ given: [[StoredValue]], _ parameters: [StoredValue],
+    indexValues known: [[StoredValue]]? = nil,
+    guests: [Int: Int] = [:]
   ) async throws(SQLError) -> [WriteFragment] {
     var rows = markingGenerated(given, plan.autoIncrement)
     if !plan.computed.indexValues.isEmpty {
@@ -190,11 +197,11 @@ extension WriteExecution {
     }
     var fragments: [WriteFragment] = []
     var common: [StoredValue] = []
-    for group in try plan.route(rows, parameters: parameters) {
+    for group in try plan.route(rows, parameters: parameters, guests: guests) {
       // Copies use the values of the first one, which comes before them.
       if !group.fragment.isCopy { common = try await expressions.evaluate(group.fragment.parameters) }
       let values: [[StoredValue]] = group.rows.map { index in
-        let rest = plan.numbersRows ? [.integer(Int64(index))] + common : common
+        let rest = plan.numbersRows ? [.integer(Int64(guests[index] == nil ? index : ~index))] + common : common
         return rest.isEmpty ? rows[index] : rows[index] + rest
       }
       fragments.append(

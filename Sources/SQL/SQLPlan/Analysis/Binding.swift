@@ -152,9 +152,14 @@ extension ModifyPlan {
 
 extension InsertPlan {
   /// Routes complete rows to their tablets; fragments in partition order. Throws 23514 if no partition accepts a row.
-  package func route(_ rows: [[StoredValue]], parameters: [StoredValue]) throws(SQLError) -> [RoutedRows] {
+  package func route(_ rows: [[StoredValue]], parameters: [StoredValue], guests: [Int: Int] = [:]) throws(SQLError)
+    -> [RoutedRows]
+  {
     var byLeaf: [Int: [Int]] = [:]
-    for (index, row) in rows.enumerated() { byLeaf[try router.leaf(for: row), default: []].append(index) }
+    for (index, row) in rows.enumerated() {
+      let home = try router.leaf(for: row)
+      byLeaf[guests[index] ?? home, default: []].append(index)
+    }
     return byLeaf.keys.sorted().flatMap { leaf in
       template.fragment([router.tree.leaves[leaf]], parameters, isWrite: true, isKeyed: true).forAllCopies.map {
         RoutedRows(fragment: $0, rows: byLeaf[leaf] ?? [])

@@ -166,6 +166,13 @@ package struct PartitionRouter: Sendable {
     try descend(from: tree.root, isBelow: onlyBelow == nil, row, entersPieces: { _ in true }) { $0.leaf ?? 0 }
   }
 
+  /// The leaf in the row's partition that holds this split key.
+  package func piece(for row: [StoredValue], withKey key: StoredValue) throws(SQLError) -> Int {
+    try descend(from: tree.root, isBelow: onlyBelow == nil, row, entersPieces: \.isLoose) { node in
+      node.leaf ?? node.child(forKey: [key]).flatMap { node.children[$0].node.leaf } ?? 0
+    }
+  }
+
   /// The leaves that may have a row of which only some columns are known. Those must include the partitions' keys.
   func leaves(for row: [StoredValue], knowing columns: [Int]) throws(SQLError) -> [Int] {
     try descend(from: tree.root, isBelow: onlyBelow == nil, row) {

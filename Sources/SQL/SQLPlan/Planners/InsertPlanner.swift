@@ -13,7 +13,9 @@ struct InsertPlanner {
   let given: [Int]
   /// See `InsertPlan.AutoIncrement`.
   private let remembersExisting: Bool
-  private let isRowwise: Bool
+  let isRowwise: Bool
+  /// Whether it plans `RowwisePlan.upsert`.
+  var isForPieces = false
   /// Columns whose values are sent as unchanged parameters: the tablet applies the column's type modifier.
   private let fittedAtTablet = FittedColumns()
 
@@ -183,14 +185,6 @@ struct InsertPlanner {
     }
   }
 
-  /// The columns that unique indexes may read, as indexes from 0.
-  private var uniqueColumns: Set<Int> {
-    let parts = analyzer.planner.image.indexes(of: table.id).filter(\.isUnique).flatMap(\.parts)
-    return parts.contains { $0.expression != nil } ? Set(table.columns.indices) : Set(parts.map { $0.column - 1 })
-  }
-
-  private var indexedColumns: Set<Int> { EntryLayout.columns(below: table, analyzer.planner.image) }
-
   /// $n for a `varchar(n)` or the like: the tablet checks the length, so rows need no SQLite on the compute node.
   private func unfitted(_ value: TypedExpression, _ index: Int) -> PlanParameter? {
     guard !isRowwise, case .call(let call) = value, call.arguments.count == 3,
@@ -356,14 +350,16 @@ struct InsertPlanner {
     analyzer.require(.insert, on: id, columns: given)
     if statement.replaces { analyzer.require(.delete, on: id) }
     // RETURNING may add a hidden column to the table, so it is analysed before the writer is created.
-    var (returning, columns) = try analyzer.writes.returningTargets(statement.returning, scope)
+    var (returning, columns) = try analyzer.writes.returningTargets(isForPieces ? [] : statement.returning, scope)
     let autoIncrement = autoIncrement
-    if let autoIncrement, autoIncrement.isReturned {
+    if isForPieces {
+      returning = table.columns.indices.map { analyzer.writes.column($0, of: id) }
+    } else if let autoIncrement, autoIncrement.isReturned {
       returning = [analyzer.writes.column(autoIncrement.column, of: id)]
     }
     let hasSeveralRows = if case .values(let rows) = source { rows.count > 1 } else { true }
     // Numbers restore the order of rows that partitions return, and tell which rows a conditional upsert has written.
-    var numbersRows = hasSeveralRows && analyzer.planner.image.isDivided(table) && !returning.isEmpty
+    var numbersRows = (hasSeveralRows || isForPieces) && analyzer.planner.image.isDivided(table) && !returning.isEmpty
     if hasSeveralRows, case .update(_, _?)? = statement.onConflict?.action { numbersRows = true }
     let computed = try isRowwise ? ComputedValues(.all, of: table, analyzer) : ComputedValues()
     let rowWidth = table.columns.count + (autoIncrement?.check == nil ? 0 : 1) + computed.indexColumns.count
@@ -412,7 +408,7 @@ struct InsertPlanner {
     analyzer.dependencies.useFunctions(of: checks)
     let returned = returning + writer.writtenColumns(checks?.written ?? [], of: table, id)
     text += try writer.returning(returned)
-    if numbersRows { text += "\(trusted: returned.isEmpty ? " RETURNING" : ",") \(parameter: rowWidth + 1)" }
+    if numbersRows { text += "\(trusted: returned.isEmpty ? " RETURNING" : ",") \(rowNumber(parameter: rowWidth + 1))" }
     let root = analyzer.writes.root(of: table)
     if root.id != table.id { analyzer.use(root) }
     let router = PartitionRouter(
@@ -462,24 +458,6 @@ struct InsertPlanner {
 
   var inference: ArbiterInference { ArbiterInference(analyzer: analyzer, table: table) }
 
-  var hasGuardedKeys: Bool {
-    analyzer.planner.image.indexes(ofFamily: table.id).contains(where: analyzer.planner.image.isGuarded)
-  }
-
-  /// See `InsertPlan.guardedKeys`.
-  private func guardedKeys(_ scope: Scope) throws(SQLError) -> [UniqueKey] {
-    guard statement.onConflict != nil || statement.replaces, hasGuardedKeys else { return [] }
-    let index =
-      if let conflict = statement.onConflict { try inference.arbiter(conflict, scope) } else { IndexDefinition?.none }
-    let keys = try UniqueKey.guarded(of: table, arbiter: index, isWritten: false, analyzer.planner)
-    guard keys.isEmpty || isRowwise || statement.onConflict == nil else {
-      throw analyzer.unsupported(
-        "ON CONFLICT in this place, for an exclusion constraint, NULLS NOT DISTINCT or a key by which the table is not split"
-      )
-    }
-    return keys
-  }
-
   private func onConflict(
     _ conflict: OnConflict, _ scope: Scope, _ writer: inout SQLWriter, _ id: Int, hasSeveralRows: Bool
   ) throws(SQLError) -> (SQLText, InsertArbiter.Key?) {
@@ -513,7 +491,7 @@ struct InsertPlanner {
     // Unqualified names refer to the existing row.
     updateScope.items.append(Scope.Item(name: "excluded", columns: columns, visibleColumns: []))
     let values = try analyzer.writes.assignments(items, table, updateScope)
-    let keyColumns = analyzer.writes.partitionColumns(table)
+    let keyColumns = try fixedColumns(under: values, id, excluded: excluded, hasSeveralRows: hasSeveralRows)
     // The existing and the new row have equal values in the conflict columns.
     func staysAsItWas(_ column: Int, _ value: TypedExpression) -> Bool {
       guard case .column(let relation, column, _) = value.unwrapped else { return false }

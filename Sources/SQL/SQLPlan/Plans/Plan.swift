@@ -413,6 +413,8 @@ package struct InsertPlan: Sendable {
   }
   /// The keys to which ON CONFLICT or REPLACE apply although the row in the way may be in another piece.
   package var guardedKeys: [UniqueKey] = []
+  /// The other keys to which ON DUPLICATE KEY UPDATE applies, if there are `guardedKeys`.
+  package var localKeys: [UniqueKey] = []
   /// Only the insertion of a `RowwisePlan` has any.
   package var computed = ComputedValues()
   package var autoIncrement: AutoIncrement?

@@ -11,6 +11,8 @@ package struct UniqueKey: Sendable, Hashable {
   package var parts: [PlanParameter]?
   /// Whether values with nulls count. Then `parts` has one more at the end, which is null only if the row is not in the index.
   package var nullsAreEqual: Bool
+  /// The column, from 0, that tells the piece of a row with the value; nil if none does, or that piece would not see a conflict.
+  package private(set) var pieceColumn: Int?
   /// The functions that `parts` calls or has inlined.
   private(set) var functions: [ExactText: [FunctionDefinition]] = [:]
 
@@ -18,6 +20,9 @@ package struct UniqueKey: Sendable, Hashable {
   init(_ index: IndexDefinition, _ table: TableDefinition, isWritten: Bool, _ planner: Planner) throws(SQLError) {
     indexID = index.id
     nullsAreEqual = index.options.nullsAreEqual
+    if index.isAlwaysUnique, !index.options.hasOwnConflicts {
+      pieceColumn = planner.image.pieceKey(of: table.id).map { $0.column - 1 }
+    }
     columns = index.parts.map { $0.column - 1 }
     guard index.options.condition != nil || columns.contains(where: { $0 < 0 || table.columns[$0].isGenerated }) else {
       return

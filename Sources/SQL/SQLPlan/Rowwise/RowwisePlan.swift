@@ -110,6 +110,8 @@ package struct RowwisePlan: Sendable {
   package var conflict: (search: Search, parameterCount: Int)?
   /// It returns the rows as they are written. An UPDATE has one if rows can move.
   package var insertion: InsertPlan?
+  /// Set if tablets can run the whole upsert once each row is sent to the right piece. It returns whole rows too.
+  package var upsert: InsertPlan?
   package var changes: [Trigger.Kind: KeyedChange] = [:]
   /// A row may get a unique key that another one is about to lose. So all are removed before any comes back.
   package var reinsertsRows = false

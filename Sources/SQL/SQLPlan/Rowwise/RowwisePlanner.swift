@@ -204,7 +204,9 @@ final class RowwisePlanner {
     let indexes = arbiter.map { [$0] } ?? MySQLTable(table, analyzer.planner.image).uniqueKeys
     // This finds the statement's last parameters.
     _ = try conflictAction(assignments, condition)
-    return try complete(rows, conflict: self.conflict(assignments, condition, indexes), checksOldRows: true)
+    var plan = try complete(rows, conflict: self.conflict(assignments, condition, indexes), checksOldRows: true)
+    if !deletesReplaced, target.named.id == table.id { plan.upsert = inserter.upsertOnPieces(of: plan, source) }
+    return plan
   }
 
   private var parameterCount: Int { analyzer.variables?.places.count ?? analyzer.parameterTypes.count }
