@@ -1,5 +1,7 @@
+import CatalogAccess
 import EventLoop
 import Execution
+import Metadata
 import SQLTypes
 import SessionModel
 import Testing
@@ -15,6 +17,19 @@ import Testing
     #expect(failure?.message == "cannot drop sequence s because other objects depend on it")
     #expect(failure?.detail == "default value for column a of table uses depends on sequence s")
     try await cluster.run("drop sequence other; drop table uses; drop sequence s")
+  }
+
+  @Test func `An expired range is kept only if no other loop has reserved later values`() async throws {
+    let cluster = try await SQLCluster()
+    try await cluster.run("create sequence alone; create sequence shared")
+    let ids = cluster.metadata.image.sequences.keys.sorted()
+    let (own, other) = (SequenceCache(metadata: cluster.metadata), SequenceCache(metadata: cluster.metadata))
+    for id in ids { #expect(try await own.next(id, principal: "abc", demand: 10) == 1) }
+    #expect(try await other.next(ids[1], principal: "abc") == 11)
+    try await loopSleep(milliseconds: 900)
+    #expect(own.cached(ids[0]) == nil, "the image may be stale")
+    #expect(try await own.next(ids[0], principal: "abc") == 2)
+    #expect(try await own.next(ids[1], principal: "abc") == 12)
   }
 
   @Test func `Columns may be arrays`() async throws {
