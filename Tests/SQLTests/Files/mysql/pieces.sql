@@ -49,3 +49,9 @@ SELECT id FROM scanned WHERE score > 4 LIMIT 2;
 UPDATE scanned SET note = upper(note) LIMIT 4;
 DELETE FROM scanned LIMIT 2;
 SELECT group_concat(note) AS notes FROM scanned;
+-- Rows of one statement that meet each other, or two stored rows.
+CREATE TABLE price (id int PRIMARY KEY, article varchar(9) UNIQUE, cents int);
+SELECT count(*) FROM price;
+REPLACE INTO price VALUES (1, 'bolt', 1), (2, 'BOLT', 2), (3, 'nut', 3), (4, 'bolt', 4), (5, 'pin', 5);
+INSERT INTO price VALUES (6, 'nail', 1), (7, 'nail', 2), (8, 'nut', 10), (3, 'bolt', 20), (4, 'pin', 30) ON DUPLICATE KEY UPDATE cents = cents + VALUES(cents);
+SELECT * FROM price ORDER BY id;

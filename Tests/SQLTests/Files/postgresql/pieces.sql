@@ -386,3 +386,14 @@ ALTER TABLE crate ALTER id TYPE text USING 'c' || id;
 SELECT count(*) FROM crate WHERE id IN ('c1', 'c2', 'c3');
 INSERT INTO crate SELECT 'c' || g FROM generate_series(1, 10) g ON CONFLICT DO NOTHING;
 SELECT count(*) FROM bottle WHERE id = 3;
+-- Upserts whose rows meet those of other pieces.
+CREATE TABLE article (id int PRIMARY KEY, code varchar(9) UNIQUE, n int NOT NULL);
+INSERT INTO article SELECT g, 'c' || g, 0 FROM generate_series(1, 6) g;
+SELECT count(*) FROM article;
+INSERT INTO article SELECT 10 + g, 'c' || g, g FROM generate_series(3, 8) g ON CONFLICT (code) DO UPDATE SET n = excluded.n WHERE article.id <> 4 RETURNING *;
+INSERT INTO article SELECT 20 + g, 'c' || g, g FROM generate_series(1, 4) g ON CONFLICT (code) DO UPDATE SET id = excluded.id RETURNING *;
+INSERT INTO article SELECT 30 + g, 'c' || 8 + g % 3, g FROM generate_series(1, 7) g ON CONFLICT DO NOTHING RETURNING *;
+INSERT INTO article SELECT 40 + g, 'twice', g FROM generate_series(1, 4) g ON CONFLICT (code) DO UPDATE SET n = 1;
+INSERT INTO article VALUES (50, 'c1', NULL) ON CONFLICT (code) DO NOTHING;
+UPDATE article SET code = 'c1' WHERE id = 6;
+SELECT * FROM article WHERE id IN (21, 22, 23, 24, 31, 32) ORDER BY id;
