@@ -10,7 +10,17 @@ struct KeepScanOrder {
   private var rangeTable: RangeTable { rewriter.rangeTable }
 
   func apply(to root: Query) -> Query {
-    rewriter.rewrite(root) { query, isRoot in ordered(query, isShown: isRoot || query.limit != nil) }
+    // SQLite cannot sort the terms of a recursion.
+    var (walker, recursive) = (QueryWalker(rangeTable: rangeTable), Set<Query>())
+    walker.onQuery = {
+      for table in $0.commonTables where table.isRecursive {
+        if case .setOperation(_, _, _, let term) = table.query.body { recursive.formUnion([table.query, term]) }
+      }
+    }
+    walker.walk(root)
+    return rewriter.rewrite(root) { query, isRoot in
+      recursive.contains(query) ? nil : ordered(query, isShown: isRoot || query.limit != nil)
+    }
   }
 
   /// - Parameter isShown: whether the order of its own rows matters.
