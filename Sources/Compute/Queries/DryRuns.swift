@@ -10,7 +10,7 @@ import ShardClient
 /// Finds out which lookups a query makes, and fetches them in batches. The run that returns rows then needs no shard.
 @LoopActor
 struct DryRuns {
-  private let query: LocalQuery
+  private var query: LocalQuery
   private let lookups: BoundLookups
   private let rounds: SharedLookups
   private let run: any LocalRun
@@ -22,6 +22,7 @@ struct DryRuns {
   ) {
     (self.query, self.lookups, self.run, self.columnCount, self.snapshot) = (query, lookups, run, columnCount, snapshot)
     rounds = SharedLookups(lookups)
+    self.query.reading.isTrial = true
     run.attach(rounds)
   }
 
@@ -37,11 +38,16 @@ struct DryRuns {
         return hasEnded
       }
       guard let fragments = rounds.use({ $0.beginRound() }) else { return false }
-      try await query.read(fragments, input: { _ in lookups.name(of: missed) }, at: snapshot) {
-        (rows, place) throws(SQLError) in
-        try rounds.use { (rounds) throws(SQLError) in
-          try rounds.receive(rows.values, count: rows.rowCount, ofFragment: place)
+      do throws(AttemptFailure) {
+        try await query.read(fragments, input: { _ in lookups.name(of: missed) }, at: snapshot) {
+          (rows, place) throws(SQLError) in
+          try rounds.use { (rounds) throws(SQLError) in
+            try rounds.receive(rows.values, count: rows.rowCount, ofFragment: place)
+          }
         }
+      } catch {
+        guard case .failed(let cause) = error, cause.sqlState.rawValue.hasPrefix("22") else { throw error }
+        return false
       }
       rounds.use { $0.endRound() }
     }

@@ -12,7 +12,7 @@ import SystemCatalog
 /// Runs a query in the compute node's SQLite, over the rows that a `FetchSchedule` asks of the shards.
 @LoopActor
 struct LocalQuery {
-  let reading: QueryExecution
+  var reading: QueryExecution
   let inputs: [BoundInput]
   let scope: StatementScope
 
@@ -27,7 +27,8 @@ struct LocalQuery {
     let hasRounds = schedule.hasRounds || lookups != nil || !entries.isEmpty
     let requests = hasRounds ? fragments.map { [$0] } : reading.grouped(fragments)
     func attempt(at snapshot: ClusterSnapshot?) async throws(AttemptFailure) -> any BatchSource {
-      if let lookups {
+      // A cursor or a stepwise write computes later rows with later settings.
+      if let lookups, !(lookups.readsSettings && (scope.isComputedByFetch || reading.isStepwise)) {
         let query = LocalQuery(reading: reading, inputs: lookups.inputs, scope: scope)
         let source = try await query.run(
           lookups.sql, lookups.parameters, columnCount, query.schedule, lookups, at: snapshot)
@@ -136,6 +137,7 @@ struct LocalQuery {
         }
       }
     } catch {
+      await reading.awaitTrial(readers)
       throw .failed(error)
     }
   }

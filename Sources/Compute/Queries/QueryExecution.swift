@@ -30,6 +30,8 @@ package struct QueryExecution {
   package var isReadAtOnce = false
   /// The compute node computes no row before the last one has been used.
   package var isStepwise = false
+  /// Another plan may take over if a request fails.
+  var isTrial = false
   /// Whether its functions may change the rows that it locks.
   var callsVolatileRoutines = false
   /// The savepoint whose later changes it does not see: see `StatementScope.startSavepoint`.
@@ -169,9 +171,9 @@ package struct QueryExecution {
     }
   }
 
-  /// A try to lock rows without waiting is undone next, so all its requests must have ended.
-  private func awaitTrial(_ readers: [ShardReader]) async {
-    for reader in readers where !engine.writer.waitsForLocks {
+  /// The transaction goes on after a failed try, so all requests of the try must have ended.
+  func awaitTrial(_ readers: [ShardReader]) async {
+    for reader in readers where isTrial || !engine.writer.waitsForLocks {
       if case .staleRoute? = await reader.readAhead() { session.transaction?.refused(reader.request) }
     }
   }

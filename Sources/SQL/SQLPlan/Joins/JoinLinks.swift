@@ -135,7 +135,9 @@ struct JoinLinks {
   }
 
   private func narrowed(column index: Int, of query: Query) -> [Column] {
-    guard query.limit == nil, query.offset == nil else { return [] }
+    // Keys may pass the fence around a table with row security: comparing them cannot fail.
+    let isFence = query.offset == .constant(.integer(0), .int8) && !query.isVolatile(rangeTable)
+    guard query.limit == nil, query.offset == nil || isFence else { return [] }
     switch query.body {
     case .select(let select):
       if case .on = select.distinct { return [] }

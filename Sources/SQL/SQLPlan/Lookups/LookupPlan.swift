@@ -8,9 +8,11 @@ final class LookupPlan: Sendable {
   let lookups: [TableLookup]
   /// The cost of fetching those tables whole.
   let budgetRows: Int
+  /// Whether a changed setting could lead to lookups that the dry runs have not made.
+  let readsSettings: Bool
 
-  init(local: LocalPlan, lookups: [TableLookup], budgetRows: Int) {
-    (self.local, self.lookups, self.budgetRows) = (local, lookups, budgetRows)
+  init(local: LocalPlan, lookups: [TableLookup], budgetRows: Int, readsSettings: Bool) {
+    (self.local, self.lookups, self.budgetRows, self.readsSettings) = (local, lookups, budgetRows, readsSettings)
   }
 }
 
@@ -25,6 +27,8 @@ struct TableLookup: Sendable {
   var templates: [SQLTemplate]
   /// If there are any, their sum is the number of rows that matter.
   var firstRows: [PlanParameter]
+  /// Runs instead if the first argument is NULL: `NULL IN (…)` depends on whether the table has any row.
+  var forNull: SQLTemplate?
 }
 
 /// A `LookupPlan` with parameter values.
@@ -45,6 +49,7 @@ package struct BoundLookups: Sendable {
   }
 
   package var sql: String { plan.local.sql }
+  package var readsSettings: Bool { plan.readsSettings }
 
   /// One for each tablet that may be read.
   package var fragments: [Fragment] { inputs.flatMap { $0.fragments ?? [] } + tablets.indices.flatMap(examples) }
@@ -56,6 +61,9 @@ package struct BoundLookups: Sendable {
   }
 
   func fragments(_ lookup: Int, _ arguments: [StoredValue]) -> [Fragment] {
+    if let anyRow = plan.lookups[lookup].forNull, arguments[0] == .null {
+      return tablets[lookup].map { anyRow.fragment([$0], []) }
+    }
     let kept = Set(plan.lookups[lookup].access.remaining(arguments).map(\.tabletID))
     return tablets[lookup].filter { kept.contains($0.tabletID) }.flatMap { tablet in
       plan.lookups[lookup].templates.map { $0.fragment([tablet], arguments) }

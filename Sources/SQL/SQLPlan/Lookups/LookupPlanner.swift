@@ -36,9 +36,9 @@ struct LookupPlanner {
 
   /// - Parameter finish: plans the rest of the query.
   func plan(_ given: Query, finish: (Query, Rewriter) throws(SQLError) -> LocalPlan) throws(SQLError) -> LookupPlan? {
-    guard let root = withGuardedEffects(given) else { return nil }
+    guard let (root, readsSettings) = withGuardedEffects(given) else { return nil }
     let loops = loops(in: root)
-    let searches = needed(loops.flatMap(\.searches), root)
+    let searches = needed(searches(of: loops, in: root), root)
     let sizes = searches.compactMap { TableEstimates($0.relation, shards.rangeTable, shards.image) }
       .map { $0.isAnalyzed ? $0.rows : Self.assumedRows }
     guard sizes.contains(where: { $0 > Double(FetchSchedule.fewRows) }) else { return nil }
@@ -59,11 +59,11 @@ struct LookupPlanner {
     // Next to a scan of that size, lookups would save little.
     let scans = local.inputs.map(\.narrowing).filter { !$0.isIsland && $0.filter == nil && $0.prefix == nil }
     guard !scans.contains(where: { $0.links.isEmpty && $0.estimate?.rows ?? 0 > budget / 2 }) else { return nil }
-    return LookupPlan(local: local, lookups: lookups, budgetRows: Int(min(budget, 1e15)))
+    return LookupPlan(local: local, lookups: lookups, budgetRows: Int(min(budget, 1e15)), readsSettings: readsSettings)
   }
 
   /// The query, in which dry runs skip the columns that have effects. nil if other parts have effects.
-  private func withGuardedEffects(_ query: Query) -> Query? {
+  private func withGuardedEffects(_ query: Query) -> (Query, readsSettings: Bool)? {
     var (guarded, rest) = (query, query)
     if case .select(var select) = query.body, select.distinct == .no, !select.isGrouped, !select.hasWindows {
       var others = select
@@ -79,7 +79,31 @@ struct LookupPlanner {
       (guarded, rest) = (query.with(select), query.with(others))
     }
     let parts = QueryParts(of: rest, rewriter.rangeTable)
-    return parts.isVolatile || parts.mustStayLocal ? nil : guarded
+    guard !parts.isVolatile, !parts.mustStayLocal else { return nil }
+    let readsSettings = mayReadSettings(rest)
+    let mayChangeThem = query.ownExpressions.contains { value in
+      value.contains {
+        if case .call(let call) = $0 { $0.isVolatileRoutine || call.signature.name == "set_config" } else { false }
+      }
+    }
+    return readsSettings && mayChangeThem ? nil : (guarded, readsSettings)
+  }
+
+  /// Whether the compute node calls a STABLE function. Shards have applied the tables' own conditions before it begins.
+  private func mayReadSettings(_ query: Query) -> Bool {
+    let pushed = Set(shards.predicates.values.joined())
+    var (walker, isFound) = (QueryWalker(rangeTable: rewriter.rangeTable), false)
+    walker.onExpression = {
+      for part in $0.conjuncts where !pushed.contains(part) {
+        part.visit(intoQueries: false) {
+          if case .call(let call) = $0, call.signature.volatility == .stable, call.signature.name != "now" {
+            isFound = true
+          }
+        }
+      }
+    }
+    walker.walk(query)
+    return isFound
   }
 
   private static let isFinal = FunctionSignature(
@@ -108,6 +132,21 @@ struct LookupPlanner {
     return queries.filter { $0.ownRelations.allSatisfy { readers[$0]?.count == 1 } }.compactMap {
       NestedLoops($0, isExistence: existences.contains($0), rewriter, predicates: shards.predicates)
     }
+  }
+
+  private func searches(of loops: [NestedLoops], in root: Query) -> [NestedLoops.Search] {
+    let joined = loops.flatMap(\.searches)
+    let tests = loops.flatMap { MembershipTests(rewriter: rewriter).searches(in: $0.query) }
+    // A subquery that gives another lookup its values needs all its rows.
+    var taken = Set(joined.map(\.relation))
+    var walker = QueryWalker(rangeTable: rewriter.rangeTable)
+    walker.onRelation = { taken.insert($0) }
+    for condition in joined.flatMap(\.conditions) { walker.walk(condition) }
+    // Nor can one lookup serve the copies of a subquery.
+    var uses: [Int: Int] = [:]
+    walker.onRelation = { uses[$0, default: 0] += 1 }
+    walker.walk(root)
+    return joined + tests.filter { !taken.contains($0.relation) && uses[$0.relation] == 1 }
   }
 
   /// The searches that neither islands nor keys replace. A lookup has no keys for other tables, so it may need further ones.
@@ -147,24 +186,29 @@ struct LookupPlanner {
   {
     let (id, entry) = (search.relation, shards.rangeTable[search.relation])
     guard case .table(let table) = entry.source else { preconditionFailure("no table") }
+    arguments.values = [search.tested].compactMap(\.self)
     let conditions = ((shards.predicates[id] ?? []) + search.conditions).map { arguments.extract(from: $0) }
     let targets = columns.map { TypedExpression.column(relation: id, index: $0, entry.columns[$0].type) }
     let own = ShardQueries(
       rangeTable: shards.rangeTable, image: shards.image, rules: shards.rules, predicates: [id: conditions],
       planned: [id])
+    func template(_ conditions: [TypedExpression], _ order: [SortKey]) throws(SQLError) -> SQLTemplate {
+      var query = Query(Select(targets: targets, from: [.relation(id)], condition: .all(conditions)))
+      query.orderBy = order
+      var writer = own.writer(for: &query, tables: [id])
+      let text = try writer.query(query)
+      return writer.template(text, columnCount: max(1, columns.count))
+    }
     var templates: [SQLTemplate] = []
     for order in search.first?.orders ?? [[]] {
       let present: [TypedExpression] =
         search.first?.skipsNulls == true ? [.isNull(order[0].expression, isNegated: true)] : []
-      var query = Query(Select(targets: targets, from: [.relation(id)], condition: .all(conditions + present)))
-      query.orderBy = order.map { $0.by(arguments.extract(from: $0.expression)) }
-      var writer = own.writer(for: &query, tables: [id])
-      let text = try writer.query(query)
-      templates.append(writer.template(text, columnCount: max(1, columns.count)))
+      templates.append(try template(conditions + present, order.map { $0.by(arguments.extract(from: $0.expression)) }))
     }
     return TableLookup(
       name: name, relation: shards.planned.firstIndex(of: id) ?? 0,
       access: RelationAccess(table: table, image: shards.image, relation: id, conditions: conditions),
-      templates: templates, firstRows: search.first?.counts ?? [])
+      templates: templates, firstRows: search.first?.counts ?? [],
+      forNull: search.tested == nil ? nil : try template([], []))
   }
 }

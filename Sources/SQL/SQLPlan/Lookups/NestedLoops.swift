@@ -12,6 +12,8 @@ struct NestedLoops {
     var first: FirstRows?
     /// An estimate for one lookup, without `first`; nil without statistics.
     var rows: Double?
+    /// See `MembershipTests`.
+    var tested: TypedExpression?
   }
 
   /// Only the first rows in each of these orders matter.

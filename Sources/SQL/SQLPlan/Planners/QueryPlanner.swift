@@ -170,7 +170,8 @@ final class QueryPlanner {
     var local = try localPlan(cut, rewriter)
     if rules.contains(.lookUpRows) {
       let planner = LookupPlanner(shards: merged, rules: rules, ordinary: cut, rewriter.rangeTable)
-      local.lookups = try planner.plan(query) { (query, rewriter) throws(SQLError) in
+      // The ordinary plan serves where this one cannot be written.
+      local.lookups = try? planner.plan(query) { (query, rewriter) throws(SQLError) in
         var isPlain = true
         return try localPlan(cutting(query, rewriter, isPlain: &isPlain), rewriter)
       }
