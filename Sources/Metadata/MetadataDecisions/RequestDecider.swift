@@ -30,6 +30,7 @@ package func decide(
     // With a transaction's commit, its tablets have their definitions already.
     if request.definingTransaction == nil { try PieceDecider(decision).redefineForNewIndexes() }
     PieceDecider(decision).giveWay(since: image)
+    AutomaticMirrorDecider(decision).giveWay(since: image)
     for table in decision.events.alteredTables {
       try AttachmentDecider(decision).checkAttachments(of: table, request.definingTransaction)
     }

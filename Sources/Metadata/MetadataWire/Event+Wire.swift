@@ -60,6 +60,12 @@ extension Event {
     case .roleDropped(let id): .roleDropped(.with { $0.roleID = id.rawValue })
     case .tabletCreated(let tablet): .tabletCreated(tablet.wire)
     case .tabletDropped(let id): .tabletDropped(.with { $0.tabletID = id.rawValue })
+    case .mirrorChanged(let id, let mirror):
+      .mirrorChanged(
+        .with {
+          $0.tabletID = id.rawValue
+          if let mirror { $0.mirror = mirror.wire }
+        })
     case .tabletCleared(let id, let generation):
       .tabletCleared(
         .with {

@@ -32,6 +32,8 @@ extension Event {
       case .roleDropped(let event): .roleDropped(ObjectID(rawValue: event.roleID))
       case .tabletCreated(let tablet): .tabletCreated(try TabletDefinition(wire: tablet))
       case .tabletDropped(let event): .tabletDropped(TabletID(rawValue: event.tabletID))
+      case .mirrorChanged(let event):
+        .mirrorChanged(TabletID(rawValue: event.tabletID), event.hasMirror ? try .init(wire: event.mirror) : nil)
       case .tabletCleared(let event):
         .tabletCleared(TabletID(rawValue: event.tabletID), generation: event.generation)
       case .noteRecorded(let event): .noteRecorded(topic: event.topic, content: [UInt8](event.content))
@@ -357,6 +359,8 @@ extension Command {
         )
       case .requestGlobalIndex(let command): .migration(MigrationCommand(wire: command))
       case .advanceGlobalIndex(let command): .migration(try MigrationCommand(wire: command))
+      case .changeMirror(let command):
+        .migration(.mirror(ObjectID(rawValue: command.tableID), try MirrorCommand(wire: command)))
       case .pauseMigration(let command):
         .migration(.pause(MigrationID(rawValue: command.migrationID), reason: command.reason))
       case .resumeMigration(let command): .migration(.resume(MigrationID(rawValue: command.migrationID)))

@@ -28,6 +28,7 @@ extension MigrationCommand {
           $0.reason = reason
         })
     case .globalIndex(let id, let command): command.wireKind(id)
+    case .mirror(let table, let command): .changeMirror(command.wire(table))
     case .resume(let id): .resumeMigration(.with { $0.migrationID = id.rawValue })
     case .retry(let id, let attempt, let resumesAt, let reason):
       .retryMigration(

@@ -84,6 +84,7 @@ extension TabletDefinition {
       $0.copies = copies.map(\.rawValue)
       if let piece { $0.piece = piece.wire }
       $0.isPinned = isPinned
+      if let automaticMirror { $0.automaticMirror = automaticMirror.wire }
     }
   }
 
@@ -95,6 +96,7 @@ extension TabletDefinition {
       copies: wire.copies.map(ShardID.init))
     if wire.hasPiece { piece = try Piece(wire: wire.piece) }
     isPinned = wire.isPinned
+    if wire.hasAutomaticMirror { automaticMirror = try AutomaticMirror(wire: wire.automaticMirror) }
   }
 }
 

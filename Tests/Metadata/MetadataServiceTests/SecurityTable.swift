@@ -91,6 +91,7 @@ func sample(_ kind: CommandKind) -> Command {
   case .advanceMigration: .migration(.advance(migration, attempt: 0, .transferred))
   case .requestGlobalIndex: .migration(.globalIndex(ObjectID(rawValue: 1), .withdraw))
   case .advanceGlobalIndex: .migration(.globalIndex(ObjectID(rawValue: 1), .begin))
+  case .changeMirror: .migration(.mirror(ObjectID(rawValue: 1), .close))
   case .pauseMigration: .migration(.pause(migration, reason: "test"))
   case .resumeMigration: .migration(.resume(migration))
   case .retryMigration: .migration(.retry(migration, attempt: 0, resumesAt: .planned, reason: "test"))

@@ -31,6 +31,7 @@ let goldenSamples: [Event] = {
     .viewDropped(object), .roleCreated(goldenRole), .roleAltered(goldenRole), .roleDropped(object),
     .tabletCreated(TabletDefinition(id: tablet, tableID: object, shardID: shard, epoch: 3, generation: 4)),
     .tabletDropped(tablet), .tabletCleared(tablet, generation: 5),
+    .mirrorChanged(tablet, AutomaticMirror(isWanted: true)),
     .noteRecorded(topic: "maintenance", content: Array("disk of node 4 replaced".utf8)),
   ]
   samples.append(.tableCreated(goldenTable))

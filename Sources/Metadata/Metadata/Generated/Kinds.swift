@@ -65,6 +65,7 @@ package enum EventKind: String, Sendable, Hashable, CaseIterable {
   case tabletCreated = "TabletCreated"
   case tabletDropped = "TabletDropped"
   case tabletCleared = "TabletCleared"
+  case mirrorChanged = "MirrorChanged"
   case noteRecorded = "NoteRecorded"
   case transactionDecided = "TransactionDecided"
   case transactionResolved = "TransactionResolved"
@@ -222,6 +223,7 @@ package enum CommandKind: String, Sendable, Hashable, CaseIterable {
   case reportImport = "ReportImport"
   case requestGlobalIndex = "RequestGlobalIndex"
   case advanceGlobalIndex = "AdvanceGlobalIndex"
+  case changeMirror = "ChangeMirror"
   /// For a setting that controls access.
   case setAccessSetting = "SetSetting access.*"
 }

@@ -44,6 +44,7 @@ extension Image {
     case .clusterRestored(let restored):
       (clusterID, clusterName) = (restored.clusterID, restored.name)
       streams.restore()
+      parts.tablets.closeMirrors()
     case .settingChanged(let name, let value): settings[name] = value
     case .noteRecorded(let topic, _): notes[topic, default: NoteTopic()].add(at: index)
     case .nodeRegistered(let node): nodes[node.id] = node
@@ -91,6 +92,7 @@ extension Image {
       parts.tablets.put(tablet)
       reserve(tablet.id)
     case .tabletCleared(let id, let generation): tablets[id]?.generation = generation
+    case .mirrorChanged(let id, let mirror): parts.tablets.setMirror(mirror, of: id)
     case .tabletDropped(let id): parts.tablets.drop(id)
     case .migration(let event): apply(event, at: index)
     case .transaction(.definitionsAdded(let id, let events)): define(events, in: id, at: index)
@@ -113,7 +115,9 @@ extension Image {
 
   private mutating func apply(_ event: MigrationEvent, at recordIndex: UInt64) {
     migrations.apply(event, at: recordIndex)
-    if case .routed(let route) = event { parts.tablets.apply(route, of: migrations.open[route.migrationID]?.plan) }
+    if case .routed(let route) = event {
+      parts.tablets.apply(route, of: migrations.open[route.migrationID]?.plan, at: recordIndex)
+    }
     if case .planned(let plan) = event, let last = plan.options.reshaping?.products.last { reserve(last.tabletID) }
   }
 

@@ -207,7 +207,7 @@ extension Image {
     get { objects.value.tablets.tabletsOfTable }
     _modify { yield &objects.value.tablets.tabletsOfTable }
   }
-  /// Tablets of mirror tables.
+  /// Tablets of mirror tables, and those with an automatic mirror.
   package var mirrors: TreeSet<TabletID> {
     get { objects.value.tablets.mirrors }
     _modify { yield &objects.value.tablets.mirrors }

@@ -68,6 +68,8 @@ package indirect enum Event: Sendable, Hashable {
   case tabletDropped(TabletID)
   /// TRUNCATE; the generation is the tablet's new one.
   case tabletCleared(TabletID, generation: UInt64)
+  /// Since feature level 20.
+  case mirrorChanged(TabletID, AutomaticMirror?)
 
   // Notes.
   /// A note by an operator or a tool, without any effect. Since feature level 2.
@@ -107,7 +109,7 @@ extension Event {
       .sequenceValueSet, .viewCreated, .viewReplaced, .viewDropped:
       .catalog
     case .roleCreated, .roleAltered, .roleDropped: .roles
-    case .tabletCreated, .tabletDropped, .tabletCleared: .placement
+    case .tabletCreated, .tabletDropped, .tabletCleared, .mirrorChanged: .placement
     case .noteRecorded: .notes
     case .transaction: .transactions
     case .manager: .managers

@@ -108,7 +108,7 @@ extension Event {
       .creates(
         DefinedObject(
           .tablet, .tablet(tablet.id), "\(tablet.id)", owners: [.object(tablet.tableID), .shard(tablet.shardID)]))
-    case .tabletCleared(let id, _): .concerns([.tablet(id)])
+    case .tabletCleared(let id, _), .mirrorChanged(let id, _): .concerns([.tablet(id)])
     case .tabletDropped(let id): .ends(.tablet(id))
     case .function(let event): event.effect
     case .transaction(let event): event.effect

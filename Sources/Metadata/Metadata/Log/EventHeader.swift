@@ -63,6 +63,7 @@ extension Event {
         concernsTablets: true)
     case .tabletDropped: EventHeader(.tabletDropped, since: 1, concernsTablets: true)
     case .tabletCleared: EventHeader(.tabletCleared, since: 1, concernsTablets: true)
+    case .mirrorChanged: EventHeader(.mirrorChanged, since: FeatureLevel.scaling, concernsTablets: true)
     case .noteRecorded: EventHeader(.noteRecorded, since: FeatureLevel.notes)
     case .function(let event): event.header
     case .transaction(let event): event.header

@@ -85,7 +85,7 @@ private struct SubjectResolver {
       subject.tabletID = tablet.id
       subject.shards = [tablet.shardID]
       setTable(tablet.tableID, &subject)
-    case .tabletDropped(let id), .tabletCleared(let id, _): setTablet(id, &subject)
+    case .tabletDropped(let id), .tabletCleared(let id, _), .mirrorChanged(let id, _): setTablet(id, &subject)
     case .transaction(.decided(_, _, let participants)): subject.shards = participants
     case .migration(let event): setMigration(event, &subject)
     case .materializedView(.created(let view)): setTable(view.tableID, &subject)

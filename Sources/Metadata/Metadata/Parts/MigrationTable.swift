@@ -301,6 +301,8 @@ package enum MigrationCommand: Sendable, Hashable {
   case expireCut(MigrationID, attempt: UInt32, reason: String)
   /// About the index with that id. Since feature level 20.
   case globalIndex(ObjectID, GlobalIndexCommand)
+  /// About the table with that id. Since feature level 20.
+  case mirror(ObjectID, MirrorCommand)
 
   var header: CommandHeader {
     switch self {
@@ -317,6 +319,7 @@ package enum MigrationCommand: Sendable, Hashable {
     case .globalIndex(_, .request), .globalIndex(_, .withdraw):
       CommandHeader(.requestGlobalIndex, always: [.compute, .manager, .admin, .operator])
     case .globalIndex: CommandHeader(.advanceGlobalIndex, always: [.compute, .admin])
+    case .mirror: CommandHeader(.changeMirror, always: [.compute, .manager, .admin, .operator])
     // A shard may lift a fence that no manager ends: this can only undo a cut.
     case .expireCut: CommandHeader(.expireCut, always: [.storage, .manager, .admin])
     }

@@ -12,7 +12,7 @@ struct TabletTable: ImagePart {
     drop(tablet.id)
     tablets[tablet.id] = tablet
     tabletsOfTable[tablet.tableID] = ((tabletsOfTable[tablet.tableID] ?? []) + [tablet.id]).sorted()
-    if tablet.isMirror { mirrors.insert(tablet.id) }
+    if tablet.isMirror || tablet.automaticMirror != nil { mirrors.insert(tablet.id) }
     for shard in tablet.holders { tabletCounts[shard, default: 0] += 1 }
   }
 
@@ -20,11 +20,22 @@ struct TabletTable: ImagePart {
     guard let tablet = tablets[id] else { return }
     tablets[id] = nil
     tabletsOfTable.remove(at: tablet.tableID) { $0 == id }
-    if tablet.isMirror { mirrors.remove(id) }
+    if tablet.isMirror || tablet.automaticMirror != nil { mirrors.remove(id) }
     for shard in tablet.holders { uncount(shard) }
   }
 
-  mutating func apply(_ route: TabletRoute, of plan: MigrationPlan?) {
+  mutating func setMirror(_ mirror: AutomaticMirror?, of id: TabletID) {
+    guard var tablet = tablets[id] else { return }
+    tablet.automaticMirror = mirror
+    put(tablet)
+  }
+
+  /// A restore may leave out the shards that have only copies.
+  mutating func closeMirrors() {
+    for id in mirrors { setMirror(tablets[id]?.automaticMirror?.closed, of: id) }
+  }
+
+  mutating func apply(_ route: TabletRoute, of plan: MigrationPlan?, at index: UInt64) {
     guard var tablet = tablets[route.tabletID] else { return }
     for shard in tablet.holders { uncount(shard) }
     if tablet.isMirror, let plan {
@@ -32,6 +43,10 @@ struct TabletTable: ImagePart {
       if !plan.options.dropsCopy { tablet.copies.append(route.shardID) }
       tablet.copies.sort()
       tablet.shardID = tablet.copies.first ?? route.shardID
+    } else if var mirror = tablet.automaticMirror, plan?.options.addsCopy == true {
+      (mirror.phase, mirror.sinceIndex) = (.serving, index)
+      mirror.copies = Set(mirror.copies + [route.shardID]).sorted()
+      tablet.automaticMirror = mirror
     } else {
       tablet.shardID = route.shardID
     }

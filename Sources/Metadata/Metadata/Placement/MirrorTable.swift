@@ -12,15 +12,19 @@ extension TabletDefinition {
   package var isMirror: Bool { !copies.isEmpty }
 
   /// Whether the shard has its rows.
-  package func isHeld(by shard: ShardID) -> Bool { copies.isEmpty ? shardID == shard : copies.contains(shard) }
+  package func isHeld(by shard: ShardID) -> Bool {
+    shardID == shard || (automaticMirror?.copies ?? copies).contains(shard)
+  }
 
-  /// All shards that have its rows, in ascending order.
+  /// All shards that have its rows, in ascending order. The copies of an automatic mirror do not count.
   package var holders: [ShardID] { copies.isEmpty ? [shardID] : copies }
 }
 
 extension Image {
   /// Tablets of mirror tables, by id.
-  package var mirrorTablets: [TabletDefinition] { mirrors.compactMap { tablets[$0] }.sorted { $0.id < $1.id } }
+  package var mirrorTablets: [TabletDefinition] {
+    mirrors.compactMap { tablets[$0] }.filter(\.isMirror).sorted { $0.id < $1.id }
+  }
 
   /// The missing copies of mirror tables: by tablet, then by shard.
   package var missingCopies: [(tablet: TabletDefinition, shard: ShardID)] {

@@ -64,6 +64,7 @@ package struct TabletDefinition: Sendable, Hashable {
   package var piece: Piece?
   /// Its table has named the shard, so the manager leaves it there. Since feature level 13.
   package var isPinned = false
+  package var automaticMirror: AutomaticMirror?
   package init(
     id: TabletID, tableID: ObjectID, shardID: ShardID, epoch: UInt64 = 1, generation: UInt64 = 1, copies: [ShardID] = []
   ) {

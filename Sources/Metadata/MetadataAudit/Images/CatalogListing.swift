@@ -32,7 +32,7 @@ package struct TableDetails: Sendable, Equatable, Codable {
     package var shard: UInt32
     package var epoch: UInt64
     package var generation: UInt64
-    /// Of a mirror table.
+    /// Of a mirror table or an automatic mirror.
     package var copies: [UInt32]?
     /// Of a piece: which rows it holds.
     package var bound: String?
@@ -198,7 +198,9 @@ extension Image {
   private func summary(_ tablet: TabletDefinition) -> TableDetails.Tablet {
     .init(
       id: tablet.id.rawValue, table: relationName(tablet.tableID), shard: tablet.shardID.rawValue, epoch: tablet.epoch,
-      generation: tablet.generation, copies: tablet.isMirror ? tablet.copies.map(\.rawValue) : nil,
+      generation: tablet.generation,
+      copies: tablet.isMirror || tablet.automaticMirror?.phase == .serving
+        ? (tablet.holders + (tablet.automaticMirror?.copies ?? [])).map(\.rawValue) : nil,
       bound: boundText(of: tablet))
   }
 

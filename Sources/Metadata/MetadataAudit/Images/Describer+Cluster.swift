@@ -56,7 +56,7 @@ extension Describer {
     var fields = Field.present([
       "table": names.qualified(tablet.tableID), "shard": "\(tablet.shardID)", "epoch": "\(tablet.epoch)",
       "generation": "\(tablet.generation)", "copies": tablet.copies.map(\.description).joined(separator: ", "),
-      "bound": image.boundText(of: tablet),
+      "bound": image.boundText(of: tablet), "automatic mirror": tablet.automaticMirror?.text,
     ])
     fields += Field.flags(["split automatically": tablet.piece?.isAutomatic == true, "pinned": tablet.isPinned])
     return ObjectDescription(kind: .tablet, id: "\(tablet.id)", name: "\(tablet.id)", fields: fields)

@@ -117,6 +117,7 @@ extension ImageTree {
         ImageEntry("generation", .number(tablet.generation)),
       ]
       if let bound = image.boundText(of: tablet) { entries.append(ImageEntry("bound", .text(bound))) }
+      if let mirror = tablet.automaticMirror { entries.append(ImageEntry("automatic_mirror", .text(mirror.text))) }
       if tablet.isMirror { entries.append(ImageEntry("copies", .list(tablet.copies.map(\.description)))) }
       if let migration = image.migrations.open(of: tablet.id) {
         entries.append(ImageEntry("migration", .number(migration.plan.id.rawValue)))

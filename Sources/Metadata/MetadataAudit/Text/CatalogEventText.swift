@@ -56,7 +56,7 @@ struct CatalogEventText {
     case .clusterCreated, .featureLevelRaised, .clusterRestored, .settingChanged, .nodeRegistered, .nodeAddressChanged,
       .nodeRemoved,
       .shardCreated, .replicaAdded, .replicaRemoved, .tabletCreated, .tabletDropped, .tabletCleared, .noteRecorded,
-      .transaction, .manager,
+      .mirrorChanged, .transaction, .manager,
       .migration, .schemaChange, .shard, .node, .stream:
       return ""
     }

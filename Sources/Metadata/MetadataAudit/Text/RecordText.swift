@@ -74,6 +74,7 @@ enum EventText {
       return "\(tablet.id) of \(names[tablet.tableID]) on \(place), epoch \(tablet.epoch)"
         + (tablet.piece == nil ? "" : ", a piece")
     case .tabletDropped(let id): return names[id]
+    case .mirrorChanged(let id, let mirror): return "\(names[id]): \(mirror?.text ?? "undone")"
     case .tabletCleared(let id, let generation): return "\(names[id]), generation \(generation)"
     case .noteRecorded(let topic, let content): return "\(topic): \(text(content))"
     case .transaction(let event): return event.text(names)

@@ -20,6 +20,7 @@ struct MigrationDecider {
     case .reverse(let id, let reason): try reverse(id, reason)
     case .giveUpReverse(let id, let attempt, let isLost, let reason): try giveUpReverse(id, attempt, isLost, reason)
     case .globalIndex(let id, let command): try GlobalIndexDecider(decision).decide(command, of: id)
+    case .mirror(let table, let command): try AutomaticMirrorDecider(decision).decide(command, table)
     case .complete(let id): try complete(id)
     case .expireCut(let id, let attempt, let reason): try expireCut(id, attempt, reason)
     case .report(let id, let attempt, let progress):
@@ -47,7 +48,7 @@ struct MigrationDecider {
     guard tablet.shardID != target || options.dropsCopy || options.reshaping != nil else {
       throw Rejection(.objectNotInPrerequisiteState, "tablet \(tabletID) is on shard \(target) already")
     }
-    if !tablet.isMirror, let table = decision.image.tables[tablet.tableID] {
+    if !tablet.isMirror, !options.addsCopy, let table = decision.image.tables[tablet.tableID] {
       try PlacementDecider(decision).checkClass(of: table, on: try decision.shard(target), from: tablet.shardID)
     }
     if let known = decision.image.migrations.open(of: tabletID) {
@@ -121,9 +122,14 @@ struct MigrationDecider {
       (.finish, .finishing), (.cutTarget, .reversing):
       true
     case (.route(let epoch, _, _, _), .routed), (.route(let epoch, _, _, _), .routedBack):
-      decision.image.tablets[migration.plan.tabletID]?.epoch == epoch &+ 1
+      decision.image.tablets[migration.plan.tabletID].map { $0.epoch == epoch &+ epochStep($0, migration.plan) } == true
     default: false
     }
+  }
+
+  /// The copy of an automatic mirror leaves the route as it is, so that open transactions and snapshots go on.
+  private func epochStep(_ tablet: TabletDefinition, _ plan: MigrationPlan) -> UInt64 {
+    plan.options.addsCopy && !tablet.isMirror ? 0 : 1
   }
 
   private func route(
@@ -148,7 +154,7 @@ struct MigrationDecider {
       .migration(
         .routed(
           TabletRoute(
-            migrationID: plan.id, tabletID: tablet.id, shardID: target, epoch: tablet.epoch + 1,
+            migrationID: plan.id, tabletID: tablet.id, shardID: target, epoch: tablet.epoch + epochStep(tablet, plan),
             shardIndex: shardIndex, rowsChecksum: rowsChecksum, followFrom: isKept ? followFrom : 0))))
     if let reshaping = plan.options.reshaping { PieceDecider(decision).replace(reshaping, on: target) }
   }

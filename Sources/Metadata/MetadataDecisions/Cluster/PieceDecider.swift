@@ -146,6 +146,8 @@ struct PieceDecider {
         id: product.tabletID, tableID: reshaping.tableID, shardID: shard, epoch: epoch,
         generation: sources.first?.generation ?? 1)
       (tablet.piece, tablet.isPinned) = (product.piece, sources.contains(where: \.isPinned))
+      tablet.automaticMirror = sources.compactMap(\.automaticMirror).first { $0.phase > .undone }
+      tablet.automaticMirror?.isWanted = false
       decision.emit(.tabletCreated(tablet))
     }
   }
@@ -200,7 +202,7 @@ extension TableDefinition {
 
 extension Event {
   /// The table whose tablets it changes, drops or is about to copy, or whose place it changes.
-  fileprivate func redefinedTable(_ image: Image) -> ObjectID? {
+  func redefinedTable(_ image: Image) -> ObjectID? {
     switch self {
     case .tableAltered(let table, false) where table.differsOnlyInVersion(from: image.tables[table.id]): nil
     case .tableAltered(let table, _): table.id

@@ -57,10 +57,10 @@ extension PlacementDecider {
         .objectNotInPrerequisiteState, "mirror table \"\(name)\" cannot move: it has a copy on every shard",
         hint: "The manager creates copies on added shards, and drops those on drained ones.")
     }
-    guard tablet.isMirror else {
+    guard tablet.isMirror || tablet.automaticMirror?.isWanted == true else {
       throw Rejection(.wrongObjectType, "\"\(name)\" is no mirror table: it has no copies")
     }
-    guard !tablet.copies.contains(target) else {
+    guard !tablet.isHeld(by: target) else {
       throw Rejection(
         .objectNotInPrerequisiteState, "shard \(target) has a copy of mirror table \"\(name)\" already")
     }

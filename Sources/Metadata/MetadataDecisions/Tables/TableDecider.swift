@@ -92,6 +92,7 @@ struct TableDecider {
     decision.emit(.tabletDropped(tablet.id))
     var empty = tablet
     (empty.id, empty.epoch, empty.generation) = (decision.image.nextTabletID, 1, 1)
+    empty.automaticMirror = tablet.automaticMirror?.isWanted == true ? AutomaticMirror(isWanted: true) : nil
     decision.emit(.tabletCreated(empty))
   }
 

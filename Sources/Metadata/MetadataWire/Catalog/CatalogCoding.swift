@@ -23,7 +23,7 @@ extension Event {
       guard index.isPlain else { return false }
       writer.nested(field) { $0.nested(Event.indexField) { index.write(to: &$0) } }
     case .tabletCreated(let tablet):
-      guard tablet.piece == nil, !tablet.isPinned else { return false }
+      guard tablet.piece == nil, !tablet.isPinned, tablet.automaticMirror == nil else { return false }
       writer.nested(field) { $0.nested(Event.tabletField) { tablet.write(to: &$0) } }
     default: return false
     }

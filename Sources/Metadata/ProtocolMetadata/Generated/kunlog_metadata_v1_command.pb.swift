@@ -831,6 +831,14 @@ package nonisolated struct Kunlog_Metadata_V1_Command: Sendable {
     set {kind = .advanceGlobalIndex(newValue)}
   }
 
+  package var changeMirror: Kunlog_Metadata_V1_ChangeMirror {
+    get {
+      if case .changeMirror(let v)? = kind {return v}
+      return Kunlog_Metadata_V1_ChangeMirror()
+    }
+    set {kind = .changeMirror(newValue)}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum OneOf_Kind: Equatable, Sendable {
@@ -952,6 +960,7 @@ package nonisolated struct Kunlog_Metadata_V1_Command: Sendable {
     /// Since feature level 20.
     case requestGlobalIndex(Kunlog_Metadata_V1_RequestGlobalIndex)
     case advanceGlobalIndex(Kunlog_Metadata_V1_AdvanceGlobalIndex)
+    case changeMirror(Kunlog_Metadata_V1_ChangeMirror)
 
   }
 
@@ -2396,7 +2405,7 @@ fileprivate nonisolated let _protobuf_package = "kunlog.metadata.v1"
 
 nonisolated extension Kunlog_Metadata_V1_Command: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Command"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}create_cluster\0\u{3}set_setting\0\u{3}register_node\0\u{3}update_node_address\0\u{3}remove_node\0\u{3}create_shard\0\u{3}add_replica\0\u{3}record_note\0\u{3}raise_feature_level\0\u{4}\u{b}create_schema\0\u{3}drop_schema\0\u{3}create_table\0\u{3}drop_tables\0\u{3}truncate_tables\0\u{3}create_index\0\u{3}drop_indexes\0\u{3}create_sequence\0\u{3}alter_sequence\0\u{3}drop_sequences\0\u{3}reserve_sequence\0\u{3}set_sequence_value\0\u{3}create_view\0\u{3}drop_views\0\u{3}create_role\0\u{3}alter_role\0\u{3}drop_role\0\u{3}set_table_options\0\u{3}alter_table\0\u{3}alter_object\0\u{3}grant_privileges\0\u{3}revoke_privileges\0\u{3}grant_roles\0\u{3}revoke_roles\0\u{3}create_materialized_view\0\u{3}refresh_materialized_view\0\u{3}drop_materialized_views\0\u{3}create_function\0\u{3}drop_functions\0\u{4}\u{2}plan_schema_change\0\u{3}complete_schema_change_step\0\u{3}fail_schema_change\0\u{3}pause_schema_change\0\u{3}resume_schema_change\0\u{3}state_schema_change\0\u{4}\u{5}decide_transaction\0\u{3}resolve_transaction\0\u{3}settle_transactions\0\u{3}add_definitions\0\u{3}undo_definitions\0\u{4}\u{6}elect_manager\0\u{3}resign_manager\0\u{4}\u{9}plan_migration\0\u{3}advance_migration\0\u{3}pause_migration\0\u{3}resume_migration\0\u{3}retry_migration\0\u{3}fail_migration\0\u{3}reverse_migration\0\u{3}give_up_reverse\0\u{3}complete_migration\0\u{3}report_migration\0\u{3}expire_cut\0\u{4}\u{a}drain_shard\0\u{3}undrain_shard\0\u{3}remove_shard\0\u{3}remove_replica\0\u{3}mark_node_failed\0\u{3}mark_node_well\0\u{3}drain_node\0\u{3}set_shard_class\0\u{3}set_shard_fullsync\0\u{3}set_node_loops\0\u{3}begin_epoch\0\u{3}fence_epoch\0\u{3}retire_epoch\0\u{4}\u{8}set_comment\0\u{3}create_database\0\u{3}drop_database\0\u{3}create_temporary_schema\0\u{3}create_type\0\u{3}replace_type\0\u{3}drop_types\0\u{3}create_extension\0\u{3}drop_extensions\0\u{4}\u{2}set_attachment\0\u{3}drop_attachment\0\u{3}alter_function\0\u{3}create_slot\0\u{3}hold_slot\0\u{3}advance_slot\0\u{3}invalidate_slot\0\u{3}drop_slot\0\u{3}plan_import\0\u{3}request_import\0\u{3}report_import\0\u{4}\u{a}request_global_index\0\u{3}advance_global_index\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}create_cluster\0\u{3}set_setting\0\u{3}register_node\0\u{3}update_node_address\0\u{3}remove_node\0\u{3}create_shard\0\u{3}add_replica\0\u{3}record_note\0\u{3}raise_feature_level\0\u{4}\u{b}create_schema\0\u{3}drop_schema\0\u{3}create_table\0\u{3}drop_tables\0\u{3}truncate_tables\0\u{3}create_index\0\u{3}drop_indexes\0\u{3}create_sequence\0\u{3}alter_sequence\0\u{3}drop_sequences\0\u{3}reserve_sequence\0\u{3}set_sequence_value\0\u{3}create_view\0\u{3}drop_views\0\u{3}create_role\0\u{3}alter_role\0\u{3}drop_role\0\u{3}set_table_options\0\u{3}alter_table\0\u{3}alter_object\0\u{3}grant_privileges\0\u{3}revoke_privileges\0\u{3}grant_roles\0\u{3}revoke_roles\0\u{3}create_materialized_view\0\u{3}refresh_materialized_view\0\u{3}drop_materialized_views\0\u{3}create_function\0\u{3}drop_functions\0\u{4}\u{2}plan_schema_change\0\u{3}complete_schema_change_step\0\u{3}fail_schema_change\0\u{3}pause_schema_change\0\u{3}resume_schema_change\0\u{3}state_schema_change\0\u{4}\u{5}decide_transaction\0\u{3}resolve_transaction\0\u{3}settle_transactions\0\u{3}add_definitions\0\u{3}undo_definitions\0\u{4}\u{6}elect_manager\0\u{3}resign_manager\0\u{4}\u{9}plan_migration\0\u{3}advance_migration\0\u{3}pause_migration\0\u{3}resume_migration\0\u{3}retry_migration\0\u{3}fail_migration\0\u{3}reverse_migration\0\u{3}give_up_reverse\0\u{3}complete_migration\0\u{3}report_migration\0\u{3}expire_cut\0\u{4}\u{a}drain_shard\0\u{3}undrain_shard\0\u{3}remove_shard\0\u{3}remove_replica\0\u{3}mark_node_failed\0\u{3}mark_node_well\0\u{3}drain_node\0\u{3}set_shard_class\0\u{3}set_shard_fullsync\0\u{3}set_node_loops\0\u{3}begin_epoch\0\u{3}fence_epoch\0\u{3}retire_epoch\0\u{4}\u{8}set_comment\0\u{3}create_database\0\u{3}drop_database\0\u{3}create_temporary_schema\0\u{3}create_type\0\u{3}replace_type\0\u{3}drop_types\0\u{3}create_extension\0\u{3}drop_extensions\0\u{4}\u{2}set_attachment\0\u{3}drop_attachment\0\u{3}alter_function\0\u{3}create_slot\0\u{3}hold_slot\0\u{3}advance_slot\0\u{3}invalidate_slot\0\u{3}drop_slot\0\u{3}plan_import\0\u{3}request_import\0\u{3}report_import\0\u{4}\u{a}request_global_index\0\u{3}advance_global_index\0\u{4}\u{4}change_mirror\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -3665,6 +3674,19 @@ nonisolated extension Kunlog_Metadata_V1_Command: SwiftProtobuf.Message, SwiftPr
           self.kind = .advanceGlobalIndex(v)
         }
       }()
+      case 155: try {
+        var v: Kunlog_Metadata_V1_ChangeMirror?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .changeMirror(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .changeMirror(v)
+        }
+      }()
       default: break
       }
     }
@@ -4063,6 +4085,10 @@ nonisolated extension Kunlog_Metadata_V1_Command: SwiftProtobuf.Message, SwiftPr
     case .advanceGlobalIndex?: try {
       guard case .advanceGlobalIndex(let v)? = self.kind else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 151)
+    }()
+    case .changeMirror?: try {
+      guard case .changeMirror(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 155)
     }()
     case nil: break
     }

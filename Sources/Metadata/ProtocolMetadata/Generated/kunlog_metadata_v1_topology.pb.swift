@@ -523,44 +523,174 @@ package nonisolated struct Kunlog_Metadata_V1_RemoveShard: Sendable {
 }
 
 /// Where the rows of one table or one partition are.
-package nonisolated struct Kunlog_Metadata_V1_Tablet: Sendable {
+package nonisolated struct Kunlog_Metadata_V1_Tablet: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
-  package var id: UInt64 = 0
+  package var id: UInt64 {
+    get {_storage._id}
+    set {_uniqueStorage()._id = newValue}
+  }
 
-  package var tableID: UInt32 = 0
+  package var tableID: UInt32 {
+    get {_storage._tableID}
+    set {_uniqueStorage()._tableID = newValue}
+  }
 
-  package var shardID: UInt32 = 0
+  package var shardID: UInt32 {
+    get {_storage._shardID}
+    set {_uniqueStorage()._shardID = newValue}
+  }
 
   /// Raised by each move.
-  package var epoch: UInt64 = 0
+  package var epoch: UInt64 {
+    get {_storage._epoch}
+    set {_uniqueStorage()._epoch = newValue}
+  }
 
   /// Raised by each TRUNCATE.
-  package var generation: UInt64 = 0
+  package var generation: UInt64 {
+    get {_storage._generation}
+    set {_uniqueStorage()._generation = newValue}
+  }
 
   /// Of a mirror table: all shards that have its rows, ascending; `shard_id` is the first. Since feature level 3.
-  package var copies: [UInt32] = []
+  package var copies: [UInt32] {
+    get {_storage._copies}
+    set {_uniqueStorage()._copies = newValue}
+  }
 
   /// Set if the table is split: its rows are in several tablets. Since feature level 13.
   package var piece: Kunlog_Metadata_V1_Piece {
-    get {_piece ?? Kunlog_Metadata_V1_Piece()}
-    set {_piece = newValue}
+    get {_storage._piece ?? Kunlog_Metadata_V1_Piece()}
+    set {_uniqueStorage()._piece = newValue}
   }
   /// Returns true if `piece` has been explicitly set.
-  package var hasPiece: Bool {self._piece != nil}
+  package var hasPiece: Bool {_storage._piece != nil}
   /// Clears the value of `piece`. Subsequent reads from it will return its default value.
-  package mutating func clearPiece() {self._piece = nil}
+  package mutating func clearPiece() {_uniqueStorage()._piece = nil}
 
   /// Its table has named the shard, so the manager leaves it there. Since feature level 13.
-  package var isPinned: Bool = false
+  package var isPinned: Bool {
+    get {_storage._isPinned}
+    set {_uniqueStorage()._isPinned = newValue}
+  }
+
+  package var automaticMirror: Kunlog_Metadata_V1_AutomaticMirror {
+    get {_storage._automaticMirror ?? Kunlog_Metadata_V1_AutomaticMirror()}
+    set {_uniqueStorage()._automaticMirror = newValue}
+  }
+  /// Returns true if `automaticMirror` has been explicitly set.
+  package var hasAutomaticMirror: Bool {_storage._automaticMirror != nil}
+  /// Clears the value of `automaticMirror`. Subsequent reads from it will return its default value.
+  package mutating func clearAutomaticMirror() {_uniqueStorage()._automaticMirror = nil}
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 
-  fileprivate var _piece: Kunlog_Metadata_V1_Piece? = nil
+  fileprivate var _storage = _StorageClass.defaultInstance
+}
+
+/// Read-only copies of an ordinary table (docs/design/moves.md). Since feature level 20.
+package nonisolated struct Kunlog_Metadata_V1_AutomaticMirror: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// The manager makes the missing copies.
+  package var isWanted: Bool = false
+
+  /// 0 undone, 1 referenced, 2 closing, 3 serving.
+  package var phase: UInt32 = 0
+
+  /// Ascending, without the tablet's own shard.
+  package var copies: [UInt32] = []
+
+  /// The record that added the last copy.
+  package var sinceIndex: UInt64 = 0
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+}
+
+/// The new state of a tablet's automatic mirror.
+package nonisolated struct Kunlog_Metadata_V1_MirrorChanged: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var tabletID: UInt64 = 0
+
+  /// Absent: it has none.
+  package var mirror: Kunlog_Metadata_V1_AutomaticMirror {
+    get {_mirror ?? Kunlog_Metadata_V1_AutomaticMirror()}
+    set {_mirror = newValue}
+  }
+  /// Returns true if `mirror` has been explicitly set.
+  package var hasMirror: Bool {self._mirror != nil}
+  /// Clears the value of `mirror`. Subsequent reads from it will return its default value.
+  package mutating func clearMirror() {self._mirror = nil}
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _mirror: Kunlog_Metadata_V1_AutomaticMirror? = nil
+}
+
+/// Asks for a table's automatic mirror, or undoes it.
+package nonisolated struct Kunlog_Metadata_V1_ChangeMirror: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var tableID: UInt32 = 0
+
+  package var step: Kunlog_Metadata_V1_ChangeMirror.OneOf_Step? = nil
+
+  package var isWanted: Bool {
+    get {
+      if case .isWanted(let v)? = step {return v}
+      return false
+    }
+    set {step = .isWanted(newValue)}
+  }
+
+  /// Drops the copies.
+  package var close: Bool {
+    get {
+      if case .close(let v)? = step {return v}
+      return false
+    }
+    set {step = .close(newValue)}
+  }
+
+  /// A lower phase. Changes nothing unless the mirror is closed and still has `since_index`.
+  package var lowerTo: UInt32 {
+    get {
+      if case .lowerTo(let v)? = step {return v}
+      return 0
+    }
+    set {step = .lowerTo(newValue)}
+  }
+
+  package var sinceIndex: UInt64 = 0
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package nonisolated enum OneOf_Step: Equatable, Sendable {
+    case isWanted(Bool)
+    /// Drops the copies.
+    case close(Bool)
+    /// A lower phase. Changes nothing unless the mirror is closed and still has `since_index`.
+    case lowerTo(UInt32)
+
+  }
+
+  package init() {}
 }
 
 /// The share of a split table's rows that one tablet holds.
@@ -1558,7 +1688,133 @@ nonisolated extension Kunlog_Metadata_V1_RemoveShard: SwiftProtobuf.Message, Swi
 
 nonisolated extension Kunlog_Metadata_V1_Tablet: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Tablet"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{3}table_id\0\u{3}shard_id\0\u{1}epoch\0\u{1}generation\0\u{1}copies\0\u{1}piece\0\u{3}is_pinned\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{3}table_id\0\u{3}shard_id\0\u{1}epoch\0\u{1}generation\0\u{1}copies\0\u{1}piece\0\u{3}is_pinned\0\u{3}automatic_mirror\0")
+
+  fileprivate class _StorageClass {
+    var _id: UInt64 = 0
+    var _tableID: UInt32 = 0
+    var _shardID: UInt32 = 0
+    var _epoch: UInt64 = 0
+    var _generation: UInt64 = 0
+    var _copies: [UInt32] = []
+    var _piece: Kunlog_Metadata_V1_Piece? = nil
+    var _isPinned: Bool = false
+    var _automaticMirror: Kunlog_Metadata_V1_AutomaticMirror? = nil
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _id = source._id
+      _tableID = source._tableID
+      _shardID = source._shardID
+      _epoch = source._epoch
+      _generation = source._generation
+      _copies = source._copies
+      _piece = source._piece
+      _isPinned = source._isPinned
+      _automaticMirror = source._automaticMirror
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularUInt64Field(value: &_storage._id) }()
+        case 2: try { try decoder.decodeSingularUInt32Field(value: &_storage._tableID) }()
+        case 3: try { try decoder.decodeSingularUInt32Field(value: &_storage._shardID) }()
+        case 4: try { try decoder.decodeSingularUInt64Field(value: &_storage._epoch) }()
+        case 5: try { try decoder.decodeSingularUInt64Field(value: &_storage._generation) }()
+        case 6: try { try decoder.decodeRepeatedUInt32Field(value: &_storage._copies) }()
+        case 7: try { try decoder.decodeSingularMessageField(value: &_storage._piece) }()
+        case 8: try { try decoder.decodeSingularBoolField(value: &_storage._isPinned) }()
+        case 9: try { try decoder.decodeSingularMessageField(value: &_storage._automaticMirror) }()
+        default: break
+        }
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      if _storage._id != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._id, fieldNumber: 1)
+      }
+      if _storage._tableID != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._tableID, fieldNumber: 2)
+      }
+      if _storage._shardID != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._shardID, fieldNumber: 3)
+      }
+      if _storage._epoch != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._epoch, fieldNumber: 4)
+      }
+      if _storage._generation != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._generation, fieldNumber: 5)
+      }
+      if !_storage._copies.isEmpty {
+        try visitor.visitPackedUInt32Field(value: _storage._copies, fieldNumber: 6)
+      }
+      try { if let v = _storage._piece {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 7)
+      } }()
+      if _storage._isPinned != false {
+        try visitor.visitSingularBoolField(value: _storage._isPinned, fieldNumber: 8)
+      }
+      try { if let v = _storage._automaticMirror {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 9)
+      } }()
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Metadata_V1_Tablet, rhs: Kunlog_Metadata_V1_Tablet) -> Bool {
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._id != rhs_storage._id {return false}
+        if _storage._tableID != rhs_storage._tableID {return false}
+        if _storage._shardID != rhs_storage._shardID {return false}
+        if _storage._epoch != rhs_storage._epoch {return false}
+        if _storage._generation != rhs_storage._generation {return false}
+        if _storage._copies != rhs_storage._copies {return false}
+        if _storage._piece != rhs_storage._piece {return false}
+        if _storage._isPinned != rhs_storage._isPinned {return false}
+        if _storage._automaticMirror != rhs_storage._automaticMirror {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Metadata_V1_AutomaticMirror: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".AutomaticMirror"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}is_wanted\0\u{1}phase\0\u{1}copies\0\u{3}since_index\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1566,14 +1822,53 @@ nonisolated extension Kunlog_Metadata_V1_Tablet: SwiftProtobuf.Message, SwiftPro
       // allocates stack space for every case branch when no optimizations are
       // enabled. https://github.com/apple/swift-protobuf/issues/1034
       switch fieldNumber {
-      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.id) }()
-      case 2: try { try decoder.decodeSingularUInt32Field(value: &self.tableID) }()
-      case 3: try { try decoder.decodeSingularUInt32Field(value: &self.shardID) }()
-      case 4: try { try decoder.decodeSingularUInt64Field(value: &self.epoch) }()
-      case 5: try { try decoder.decodeSingularUInt64Field(value: &self.generation) }()
-      case 6: try { try decoder.decodeRepeatedUInt32Field(value: &self.copies) }()
-      case 7: try { try decoder.decodeSingularMessageField(value: &self._piece) }()
-      case 8: try { try decoder.decodeSingularBoolField(value: &self.isPinned) }()
+      case 1: try { try decoder.decodeSingularBoolField(value: &self.isWanted) }()
+      case 2: try { try decoder.decodeSingularUInt32Field(value: &self.phase) }()
+      case 3: try { try decoder.decodeRepeatedUInt32Field(value: &self.copies) }()
+      case 4: try { try decoder.decodeSingularUInt64Field(value: &self.sinceIndex) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.isWanted != false {
+      try visitor.visitSingularBoolField(value: self.isWanted, fieldNumber: 1)
+    }
+    if self.phase != 0 {
+      try visitor.visitSingularUInt32Field(value: self.phase, fieldNumber: 2)
+    }
+    if !self.copies.isEmpty {
+      try visitor.visitPackedUInt32Field(value: self.copies, fieldNumber: 3)
+    }
+    if self.sinceIndex != 0 {
+      try visitor.visitSingularUInt64Field(value: self.sinceIndex, fieldNumber: 4)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Metadata_V1_AutomaticMirror, rhs: Kunlog_Metadata_V1_AutomaticMirror) -> Bool {
+    if lhs.isWanted != rhs.isWanted {return false}
+    if lhs.phase != rhs.phase {return false}
+    if lhs.copies != rhs.copies {return false}
+    if lhs.sinceIndex != rhs.sinceIndex {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Metadata_V1_MirrorChanged: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".MirrorChanged"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}tablet_id\0\u{1}mirror\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.tabletID) }()
+      case 2: try { try decoder.decodeSingularMessageField(value: &self._mirror) }()
       default: break
       }
     }
@@ -1584,42 +1879,97 @@ nonisolated extension Kunlog_Metadata_V1_Tablet: SwiftProtobuf.Message, SwiftPro
     // allocates stack space for every if/case branch local when no optimizations
     // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
     // https://github.com/apple/swift-protobuf/issues/1182
-    if self.id != 0 {
-      try visitor.visitSingularUInt64Field(value: self.id, fieldNumber: 1)
+    if self.tabletID != 0 {
+      try visitor.visitSingularUInt64Field(value: self.tabletID, fieldNumber: 1)
     }
-    if self.tableID != 0 {
-      try visitor.visitSingularUInt32Field(value: self.tableID, fieldNumber: 2)
-    }
-    if self.shardID != 0 {
-      try visitor.visitSingularUInt32Field(value: self.shardID, fieldNumber: 3)
-    }
-    if self.epoch != 0 {
-      try visitor.visitSingularUInt64Field(value: self.epoch, fieldNumber: 4)
-    }
-    if self.generation != 0 {
-      try visitor.visitSingularUInt64Field(value: self.generation, fieldNumber: 5)
-    }
-    if !self.copies.isEmpty {
-      try visitor.visitPackedUInt32Field(value: self.copies, fieldNumber: 6)
-    }
-    try { if let v = self._piece {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 7)
+    try { if let v = self._mirror {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
     } }()
-    if self.isPinned != false {
-      try visitor.visitSingularBoolField(value: self.isPinned, fieldNumber: 8)
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Metadata_V1_MirrorChanged, rhs: Kunlog_Metadata_V1_MirrorChanged) -> Bool {
+    if lhs.tabletID != rhs.tabletID {return false}
+    if lhs._mirror != rhs._mirror {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Metadata_V1_ChangeMirror: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".ChangeMirror"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}table_id\0\u{3}is_wanted\0\u{1}close\0\u{3}lower_to\0\u{3}since_index\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt32Field(value: &self.tableID) }()
+      case 2: try {
+        var v: Bool?
+        try decoder.decodeSingularBoolField(value: &v)
+        if let v = v {
+          if self.step != nil {try decoder.handleConflictingOneOf()}
+          self.step = .isWanted(v)
+        }
+      }()
+      case 3: try {
+        var v: Bool?
+        try decoder.decodeSingularBoolField(value: &v)
+        if let v = v {
+          if self.step != nil {try decoder.handleConflictingOneOf()}
+          self.step = .close(v)
+        }
+      }()
+      case 4: try {
+        var v: UInt32?
+        try decoder.decodeSingularUInt32Field(value: &v)
+        if let v = v {
+          if self.step != nil {try decoder.handleConflictingOneOf()}
+          self.step = .lowerTo(v)
+        }
+      }()
+      case 5: try { try decoder.decodeSingularUInt64Field(value: &self.sinceIndex) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if self.tableID != 0 {
+      try visitor.visitSingularUInt32Field(value: self.tableID, fieldNumber: 1)
+    }
+    switch self.step {
+    case .isWanted?: try {
+      guard case .isWanted(let v)? = self.step else { preconditionFailure() }
+      try visitor.visitSingularBoolField(value: v, fieldNumber: 2)
+    }()
+    case .close?: try {
+      guard case .close(let v)? = self.step else { preconditionFailure() }
+      try visitor.visitSingularBoolField(value: v, fieldNumber: 3)
+    }()
+    case .lowerTo?: try {
+      guard case .lowerTo(let v)? = self.step else { preconditionFailure() }
+      try visitor.visitSingularUInt32Field(value: v, fieldNumber: 4)
+    }()
+    case nil: break
+    }
+    if self.sinceIndex != 0 {
+      try visitor.visitSingularUInt64Field(value: self.sinceIndex, fieldNumber: 5)
     }
     try unknownFields.traverse(visitor: &visitor)
   }
 
-  package static func ==(lhs: Kunlog_Metadata_V1_Tablet, rhs: Kunlog_Metadata_V1_Tablet) -> Bool {
-    if lhs.id != rhs.id {return false}
+  package static func ==(lhs: Kunlog_Metadata_V1_ChangeMirror, rhs: Kunlog_Metadata_V1_ChangeMirror) -> Bool {
     if lhs.tableID != rhs.tableID {return false}
-    if lhs.shardID != rhs.shardID {return false}
-    if lhs.epoch != rhs.epoch {return false}
-    if lhs.generation != rhs.generation {return false}
-    if lhs.copies != rhs.copies {return false}
-    if lhs._piece != rhs._piece {return false}
-    if lhs.isPinned != rhs.isPinned {return false}
+    if lhs.step != rhs.step {return false}
+    if lhs.sinceIndex != rhs.sinceIndex {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

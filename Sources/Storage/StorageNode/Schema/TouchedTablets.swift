@@ -11,7 +11,7 @@ extension MetadataClient.Change {
     for event in events {
       switch event {
       case .tabletCreated(let tablet): touched.insert(tablet.id)
-      case .tabletDropped(let id), .tabletCleared(let id, _): touched.insert(id)
+      case .tabletDropped(let id), .tabletCleared(let id, _), .mirrorChanged(let id, _): touched.insert(id)
       case .tableAltered(let table, true): touched.formUnion(after.tabletsOfTable[table.id] ?? [])
       case .indexCreated(let index): touched.formUnion(after.tabletsOfTable[index.tableID] ?? [])
       case .indexDropped(let id):
