@@ -54,6 +54,7 @@ package final class ManagerNode {
   private var migrations: MigrationRunner!
   private var rebalancer: Rebalancer!
   private let mirrors: MirrorKeeper
+  private lazy var automaticMirrors = AutomaticMirrorKeeper(client: client) { [self] in channel(to: $0) }
   private let imports: ImportRunner
   private var keeper: ReplicaKeeper!
   private var verification: BackgroundVerification!
@@ -115,6 +116,7 @@ package final class ManagerNode {
         await self.resolver.resolve()
         if let epoch = self.election.epoch {
           await self.mirrors.run(epoch)
+          await self.automaticMirrors.run(epoch)
           await self.rebalancer.run(epoch)
         }
         self.isProbing = false

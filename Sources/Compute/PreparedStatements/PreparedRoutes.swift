@@ -57,7 +57,8 @@ package final class PreparedRoutes {
     let varying = relations.filter { $0.pruning != nil || $0.tablets.count != 1 }
     (self.analyzed, parameters, pruning) = (analyzed, template?.parameters ?? [], varying.first?.pruning)
     guard template?.dependsOnValues == false, varying.count == (pruning == nil ? 0 : 1),
-      relations.allSatisfy({ $0.tablets.allSatisfy(\.copies.isEmpty) })
+      relations.allSatisfy({ $0.tablets.allSatisfy(\.copies.isEmpty) }),
+      relations.count == 1 || !relations.contains(where: { $0.tablets.first?.hasAutomaticCopies == true })
     else { return }
     fragments = Array(repeating: nil, count: varying.first?.tablets.count ?? 1)
   }

@@ -180,7 +180,11 @@ extension QueryExecution {
     if plan.locks == nil, !plan.readLocks.isEmpty { try await lockReads(of: plan, parameters, scope) }
     // Rows of a mirror table are locked at its first copy.
     let locksMirror = locks.targets.contains { plan.relations[$0.relation].tablets.first?.copies.isEmpty == false }
-    let copies = locksMirror ? .first : copyChoice
+    var copies = locksMirror ? .first : copyChoice
+    copies.automaticUpTo = 0
+    for target in locks.targets where target.strength == .update {
+      try await engine.writer.undoMirrors(of: [plan.relations[target.relation]], isNoWait: locks.wait == .noWait)
+    }
     var query = plan.bind(parameters, reading: copies)
     var reading = engine.queries
     reading.locksGaps = session.transaction?.mayLockGaps == true && locks.wait != .skipLocked

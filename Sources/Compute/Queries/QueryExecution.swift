@@ -45,8 +45,13 @@ package struct QueryExecution {
   package var copyChoice: CopyChoice {
     guard let transaction = session.transaction else { return .nearest(0) }
     // Another copy may be younger than the transaction's snapshot.
-    if transaction.isRepeatableRead && transaction.isBlock || shared != nil { return .first }
-    return .nearest(Int(truncatingIfNeeded: transaction.number >> 10))
+    let hasSnapshot = transaction.isRepeatableRead && transaction.isBlock || shared != nil
+    var choice: CopyChoice = hasSnapshot ? .first : .nearest(Int(truncatingIfNeeded: transaction.number >> 10))
+    // A statement that writes may undo a mirror, and could not start again afterwards.
+    let mayWrite =
+      session.scope.map { $0.isWrite || $0.running?.dependencies.volatileRoutines.isEmpty == false } == true
+    choice.automaticUpTo = mayWrite ? 0 : min(transaction.automaticCopiesUpTo, shared?.timestamp.metadataIndex ?? .max)
+    return choice
   }
 
   /// Where tablets were at the snapshot that a plain query reads; nil: they must be read where they are.

@@ -155,6 +155,12 @@ package final class SessionTransaction {
     return snapshot
   }
 
+  /// See `CopyChoice.automaticUpTo`. Copies lack the transaction's definitions, and may be gone before SERIALIZABLE checks its reads.
+  package var automaticCopiesUpTo: UInt64 {
+    guard !isSerializable, replicaReading == nil, definitions == nil else { return 0 }
+    return snapshot?.timestamp.metadataIndex ?? .max
+  }
+
   /// Says in a request what it is to see. Throws if it names a tablet's new shard, which cannot go back to the snapshot.
   ///
   /// - Parameters:

@@ -56,6 +56,15 @@ package final class ShardWriter {
     return nil
   }
 
+  /// Call it before rows of these tables are locked against foreign keys.
+  package func undoMirrors(of relations: [RelationAccess], isNoWait: Bool) async throws(AttemptFailure) {
+    for relation in relations where relation.tablets.first?.automaticMirror != nil {
+      do { try await AutomaticMirrors(session).undoForKeyChange(relation.tableID, isNoWait: isNoWait) } catch {
+        throw .failed(error)
+      }
+    }
+  }
+
   // MARK: Locks on tablets
 
   /// NOWAIT waits this long for single writes, which hold a tablet for milliseconds.
@@ -99,6 +108,7 @@ package final class ShardWriter {
     let tablets = Set(locks.relations.flatMap { $0.remaining(parameters) }).sorted { $0.tabletID < $1.tabletID }
     guard !tablets.isEmpty else { return }
     do {
+      try await undoMirrors(of: locks.relations, isNoWait: locks.isNoWait)
       try await lock(tablets, scope, isNoWait: locks.isNoWait)
     } catch {
       guard locks.isNoWait, case .failed(let failure) = error, failure.sqlState == .lockNotAvailable else {

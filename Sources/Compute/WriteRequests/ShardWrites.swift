@@ -2,6 +2,7 @@ import Coordination
 import EventLoop
 import KeyConstraints
 import Metadata
+import PlanAdmission
 import RowStreams
 import SQLTypes
 import SessionCore
@@ -54,6 +55,12 @@ package struct ShardWrites {
     isTrial: Bool = false
   ) async throws(AttemptFailure) -> Bool {
     guard let transaction = session.transaction else { return true }
+    for write in fragments
+    where write.fragment.tablets.first?.automaticMirror != nil && !write.isLookup && !write.kind.locksTablet {
+      do { try await AutomaticMirrors(session).undoForWrite(write.fragment.tablets[0].tableID) } catch {
+        throw .failed(error)
+      }
+    }
     let byShard = Dictionary(grouping: fragments, by: \.fragment.shardID)
     let place = { (shard: ShardID) in (byShard[shard]![0].fragment.isCopy ? 1 : 0, shard) }
     var queues = byShard.keys.sorted { place($0) < place($1) }.map { WriteChunks(byShard[$0]!, to: $0) }
@@ -197,7 +204,7 @@ package struct ShardWrites {
     } else {
       let holds =
         !transaction.redefines(chunk.fragments)
-        && chunk.fragments.allSatisfy { $0.kind.changesNothing && !$0.kind.locksTablet }
+        && chunk.fragments.allSatisfy { !$0.isWrite || $0.kind.changesNothing && !$0.kind.locksTablet }
       transaction.machine.send(
         holds ? .holds : .writes, to: chunk.shardID, locksRows: chunk.fragments.contains(where: \.kind.changesNothing))
     }

@@ -63,7 +63,8 @@ package struct WriteFragment {
     isLookup || kind.locksTablet || fragment.entryEffect == .unchanged ? nil : fragment.tablets.first?.entries
   }
   var entryBatch: EntryBatch? { if case .writes(let batch) = maintenance { batch } else { nil } }
-  var isLookup: Bool { kind.changesNothing }
+  /// A query looks for keys at the copy of an automatic mirror.
+  var isLookup: Bool { kind.changesNothing || kind == .query }
   /// Whether each run writes or locks at most one row.
   var isPerRow: Bool { isInsert || isLookup || isByKey || fragment.isKeyed }
   var locking: WriteLocking { kind.locksTablet ? .tablet : fragment.isKeyed ? .keyedRows : .rows }
@@ -102,7 +103,11 @@ package struct WriteChunks {
   private var row = 0
 
   package init(_ fragments: [WriteFragment], to shardID: ShardID) {
-    (self.fragments, self.shardID) = (fragments.filter { !$0.rows.isEmpty }, shardID)
+    // Queries come first, so that the statement can be planned again if their copy is gone.
+    let hasQueries = fragments.count > 1 && fragments.contains { $0.kind == .query }
+    let ordered =
+      hasQueries ? fragments.filter { $0.kind == .query } + fragments.filter { $0.kind != .query } : fragments
+    (self.fragments, self.shardID) = (ordered.filter { !$0.rows.isEmpty }, shardID)
   }
 
   package var isAtEnd: Bool { place == fragments.count }

@@ -78,12 +78,15 @@ package struct WriteOutcome {
     switch answer {
     case .rows(let fragment, let rowCount, let values):
       guard !chunk.sources[fragment].fragment.fragment.isCopy else { return }
+      // See `KeyLookup.atCopy`.
+      if lookups != nil, chunk.fragments[fragment].kind == .query { return lookedUp -= rowCount }
       try add(
         ShardReader.Rows(fragment: fragment, rowCount: rowCount, values: values),
         isNumbered: chunk.sources[fragment].fragment.isNumbered)
     case .done(let fragment, let affected):
       let source = chunk.sources[fragment].fragment
       guard source.entryBatch == nil else { return }
+      if source.kind == .query { lookedUp += chunk.fragments[fragment].parameterRows }
       if source.isLookup { lookedUp += affected } else { add(affected, by: source.fragment) }
     case .committed, .prepared, .changes: break
     }

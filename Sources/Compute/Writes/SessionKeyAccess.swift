@@ -3,6 +3,7 @@ import KeyConstraints
 import Metadata
 import Planning
 import Queries
+import PlanAdmission
 import SQLPlan
 import SQLTypes
 import SessionCore
@@ -66,6 +67,17 @@ struct SessionKeyAccess: KeyAccess {
     try await writes.lockCommands.take([TableLock(key.referencedTableID, .rowShare)])
     return try await writes.transactions.withReplanning(scope) { () throws(AttemptFailure) in
       guard let lookup = writes.keyLookup(key, .find) else { return Set<[StoredValue]>() }
+      if let query = writes.queryAtCopy(lookup, among: Set(session.transaction?.shards.written ?? [])) {
+        var outcome = WriteOutcome(columnCount: key.columns.count)
+        do throws(AttemptFailure) {
+          try await writes.writer.shards(scope).send(
+            [WriteFragment(fragment: query, rows: keys, kind: .query)], &outcome)
+        } catch {
+          guard case .movedMidway(let index) = error else { throw error }
+          throw .replan(atLeast: index)
+        }
+        return Set(outcome.rows?.rows ?? [])
+      }
       let pieces = try await PieceFinder(writes.queries, scope).likelyPieces(of: keys, lookup)
       let found = try await lock(keys, in: pieces, lookup)
       let missed = pieces.keys.sorted().map { keys[$0] }.filter { !found.contains($0) }
@@ -122,6 +134,14 @@ extension WriteExecution {
   func keyLookup(_ key: ForeignKeyDefinition, _ purpose: KeyLookup.Purpose) -> KeyLookup? {
     session.services.keyLookups.lookup(
       key, purpose, catalogIndex: session.sharedCatalogIndex, image: session.image)
+  }
+
+  /// The lookup at the copy of an automatic mirror, if one of the shards has one that the transaction may use.
+  func queryAtCopy(_ lookup: KeyLookup, among shards: Set<ShardID>) -> Fragment? {
+    guard let query = lookup.atCopy(among: shards, upTo: session.transaction?.automaticCopiesUpTo ?? 0),
+      AutomaticMirrors(session).holdKeys(of: query.tablets[0].tableID)
+    else { return nil }
+    return query
   }
 
   /// Runs the deferred checks of these constraints; nil for all.

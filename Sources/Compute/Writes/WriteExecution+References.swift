@@ -73,6 +73,12 @@ extension WriteExecution {
       guard !needed.keys.isEmpty else { continue }
       for purpose in purposes {
         guard let lookup = keyLookup(key, purpose) else { return nil }
+        if let query = queryAtCopy(lookup, among: [shard]) {
+          if purpose == purposes.last {
+            lookups.append(WriteFragment(fragment: query, rows: needed.keys, kind: .query))
+          }
+          continue
+        }
         let parts = lookup.fragments(needed.keys, near: [shard])
         // Entries go to other shards anyway, and the locks can go with them.
         guard fragments[0].affectedEntries != nil || parts.allSatisfy({ $0.fragment.shardID == shard }),

@@ -53,6 +53,10 @@ package final class WriteExecution {
     _ analyzed: AnalyzedStatement, _ usual: WritePlan, _ parameters: [StoredValue], _ end: StatementEnd, mayCommit: Bool
   ) async throws(AttemptFailure) -> WriteOutcome {
     for locks in analyzed.subqueryLocks { try await writer.lock(locks, parameters, end.scope) }
+    // Before it locks rows that those for whom it waits may want.
+    for write in analyzed.writes where write.events.contains(.delete) {
+      do { try await AutomaticMirrors(session).undoForKeyChange(write.table) } catch { throw .failed(error) }
+    }
     var plan = usual
     if analyzed.stepwise != nil || analyzed.numbersRowsOnComputeNode {
       plan = try await failingAsync { () throws(SQLError) in try await choose(usual, of: analyzed) }

@@ -5,6 +5,8 @@ package struct TabletUsage: Sendable, Hashable {
   package var sizeBytes: UInt64
   /// Reads and writes since the leader's process started to serve.
   package var operations: UInt64
+  /// Those that changed rows, or locked them as a delete does.
+  package var writes: UInt64 = 0
   /// Those that came with others in one statement or transaction.
   package var tied: UInt64 = 0
   /// The tablet after which it was most often used in that way, and how often.

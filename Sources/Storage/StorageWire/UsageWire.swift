@@ -44,6 +44,7 @@ extension ShardUsage {
       for tablet in answer.usage {
         var one = TabletUsage(sizeBytes: tablet.sizeBytes, operations: tablet.reads &+ tablet.writes)
         (one.tied, one.withPartner) = (tablet.tied, tablet.withPartner)
+        one.writes = tablet.writes
         one.partner = tablet.partnerID == 0 ? nil : TabletID(rawValue: tablet.partnerID)
         usage.tablets[TabletID(rawValue: tablet.tabletID)] = one
       }

@@ -85,6 +85,7 @@ package struct PartitionTree: Sendable {
       TabletTarget(
         tableID: table.id, tabletID: tablet.id, shardID: tablet.shardID, epoch: tablet.epoch,
         definitionIndex: table.definitionIndex, copies: tablet.copies))
+    leaves[leaves.count - 1].automaticMirror = tablet.automaticMirror
     leafNames.append(table.name)
     return leaf
   }

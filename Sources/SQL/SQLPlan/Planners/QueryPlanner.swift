@@ -7,7 +7,7 @@ import SQLTypes
 /// An object, because each closure that uses it would copy all its fields.
 final class QueryPlanner {
   private let rangeTable: RangeTable
-  private let image: Image
+  private var image: Image
   private let rules: Set<Rule>
   private let query: Query
   private let parts: QueryParts
@@ -68,7 +68,7 @@ final class QueryPlanner {
       pushdown != nil && relations.count == 1 && relations[0].tablets.count == 1 && relations[0].pruning == nil
     var plan = QueryPlan(
       relations: relations, pushdown: pushdown,
-      distributed: isCertain ? [] : try distributed(relations, isHashed: isHashed),
+      distributed: isCertain ? [] : try withAndWithoutCopies(relations, isHashed: isHashed),
       columnCount: query.columns.count, rowCounts: rowCounts)
     plan.estimate = QueryEstimates(shards: shards(rangeTable)).estimate(query)
     if relations.count == 1, !relations[0].searches.isEmpty, let id = parts.tables.first {
@@ -128,6 +128,18 @@ final class QueryPlanner {
   private func areTogether(_ relations: [RelationAccess]) -> Bool {
     relations.count <= Colocation.maximumTablets && relations.allSatisfy { $0.tablets.count == 1 }
       && CopyChoice.nearest(0).together(relations.flatMap(\.tablets)) != nil
+  }
+
+  /// A statement that may not read the copies of automatic mirrors gets the plans that it would have without them.
+  private func withAndWithoutCopies(_ relations: [RelationAccess], isHashed: Bool) throws(SQLError) -> [DistributedPlan]
+  {
+    let plans = try distributed(relations, isHashed: isHashed)
+    let mirrors = relations.compactMap(\.tablets.first).filter(\.hasAutomaticCopies)
+    guard !mirrors.isEmpty else { return plans }
+    let present = image
+    defer { image = present }
+    for mirror in mirrors { image.tablets[mirror.tabletID]?.automaticMirror = nil }
+    return try plans.dropLast() + distributed(parts.tables.map(access), isHashed: isHashed)
   }
 
   private func distributed(_ relations: [RelationAccess], isHashed: Bool) throws(SQLError) -> [DistributedPlan] {

@@ -4,7 +4,7 @@ import Metadata
 extension AnalyzedStatement {
   /// Whether tablets run the whole plan once its parameters have values. It is then one request if those lead to one shard.
   package var fitsOneRequest: Bool {
-    guard isSimple else { return false }
+    guard isSimple, !undoesMirror else { return false }
     switch plan {
     case .query(let plan):
       return command == .select && !columns.isEmpty && plan.rowCounts.isEmpty
@@ -13,6 +13,14 @@ extension AnalyzedStatement {
     case .write(.modify(let plan)): return plan.checks == nil && plan.reinsertion == nil
     case .write(.insert(let plan)): return if case .values = plan.source { plan.guardedKeys.isEmpty } else { false }
     case .write(.rowwise): return false
+    }
+  }
+
+  private var undoesMirror: Bool {
+    let locks = if case .query(let plan) = plan { plan.locks != nil } else { false }
+    return dependencies.tablets.values.contains { tablet in
+      guard let phase = tablet.automaticMirror?.phase else { return false }
+      return locks ? phase > .undone : phase >= .closing && writes.contains { $0.table == tablet.tableID }
     }
   }
 

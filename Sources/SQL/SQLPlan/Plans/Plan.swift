@@ -133,6 +133,7 @@ package struct TabletTarget: Sendable, Hashable {
   package var definitionIndex: UInt64
   /// For a mirror table: all shards with a copy, in the order they are written. Else empty.
   package var copies: [ShardID]
+  package var automaticMirror: AutomaticMirror?
   /// This was its route at the snapshot that is read. It has moved since.
   package var isFormer = false
   /// nil if its table has no global index.

@@ -189,6 +189,8 @@ package struct KeyLookup: Sendable {
   private let isNumeric: [Bool]
   private let tree: PartitionTree
   private let template: SQLTemplate
+  /// For the copies of an automatic mirror.
+  private var copyTemplate: SQLTemplate?
   /// Set if a global index can tell the piece of a key, and the key itself cannot.
   package let entries: EntrySource?
 
@@ -215,6 +217,16 @@ package struct KeyLookup: Sendable {
     entries = EntrySource.all(of: table.id, in: image).first { [columns] in
       $0.global.enforcesUniqueness && Set($0.keyColumns) == Set(columns) && !columns.contains($0.splitColumn)
     }
+    guard tree.leaves.first?.hasAutomaticCopies == true else { return }
+    let names = key.referencedColumns.map { table.columns[$0 - 1].name }
+    copyTemplate = Self.template(table, names, image: image, purpose, isAtCopy: true)
+  }
+
+  /// A query on the copy of an automatic mirror on one of these shards, if it was made up to that record. It locks nothing.
+  /// For `lock`, it returns a row for each missing key.
+  package func atCopy(among shards: Set<ShardID>, upTo index: @autoclosure () -> UInt64) -> Fragment? {
+    guard let copyTemplate, let copy = tree.leaves[0].automaticCopy(among: shards, upTo: index()) else { return nil }
+    return copyTemplate.fragment([copy], [])
   }
 
   /// See `EntrySource.fragments(finding:columns:)`.
@@ -224,7 +236,7 @@ package struct KeyLookup: Sendable {
 
   /// The text that locks rows by these columns and returns their values.
   static func template(
-    _ table: TableDefinition, _ names: [String], image: Image, _ purpose: Purpose = .find
+    _ table: TableDefinition, _ names: [String], image: Image, _ purpose: Purpose = .find, isAtCopy: Bool = false
   ) -> SQLTemplate {
     // Writing a value to its own place locks the row and changes nothing. Indexed columns cost more.
     let indexed = Set(image.indexes(of: table.id).flatMap(\.parts).map { $0.column - 1 })
@@ -238,6 +250,10 @@ package struct KeyLookup: Sendable {
     let update = " SET \(touched) = \(touched) WHERE \(tests)"
     let parts: [SQLTemplate.Part]
     switch purpose {
+    case .find where isAtCopy: parts = [.text("SELECT \(values) FROM "), .table(0), .text(" WHERE \(tests)")]
+    case .lock where isAtCopy:
+      parts = [.text("SELECT 1 WHERE NOT EXISTS (SELECT 1 FROM "), .table(0), .text(" WHERE \(tests))")]
+      return SQLTemplate(parts: parts, parameters: [], columnCount: 1)
     case .find: parts = [.text("UPDATE "), .table(0), .text("\(update) RETURNING \(values)")]
     case .lock: parts = [.text("UPDATE "), .table(0), .text(update)]
     case .read:

@@ -2,6 +2,7 @@ import EventLoop
 import Metadata
 import SQLTypes
 import StorageEngine
+import StorageModel
 
 // Statements on a tablet that is about to move wait until it has moved, and are then planned again, or until the move
 // is given up. Statements that were planned for a newer definition of a table wait until the tablet is altered.
@@ -82,5 +83,13 @@ extension EngineFailure {
     failure.error = SQLError(
       .serializationFailure, "a table \(event) while the statement ran", hint: "Repeat the transaction.")
     return failure
+  }
+}
+
+extension ShardFragment {
+  /// Whether it changes rows of the tablet in that place, or locks them against foreign keys. An automatic mirror must be undone first.
+  func needsOnlyCopy(ofTablet place: Int) -> Bool {
+    guard isWrite else { return rowLocks.contains { $0.tablet == place && $0.strength == .update } }
+    return place == 0 && !kind.changesNothing && !kind.locksTablet
   }
 }

@@ -381,7 +381,11 @@ final class StorageService {
       $0.archivedMetadataIndexes = archivedMetadataIndexes()
       $0.openTransactions = UInt32(clamping: transactions.count)
       if usage {
-        $0.usage = statistics.sizes.sorted { $0.key < $1.key }.map { tablet, size in
+        // The load of a copy would be taken for that of its tablet.
+        let own = statistics.sizes.filter {
+          feed.route(of: $0.key)?.automaticMirror?.copies.contains(configuration.shardID) != true
+        }
+        $0.usage = own.sorted { $0.key < $1.key }.map { tablet, size in
           let uses = self.statistics.uses.counts[tablet]
           return .with {
             $0.tabletID = tablet.rawValue

@@ -33,7 +33,7 @@ package struct TabletUses {
       for place in fragment.tablets.indices {
         let tablet = fragment.tablets[place].id
         counts[tablet, default: Counts()].add(
-          isWrite: fragment.isWrite && place == 0, isTied: isTied, after: last == tablet ? nil : last)
+          isWrite: fragment.needsOnlyCopy(ofTablet: place), isTied: isTied, after: last == tablet ? nil : last)
         last = tablet
       }
     }

@@ -272,8 +272,10 @@ final class ExecuteCall {
 
   func checkRoutes() throws(Stop) {
     for place in fragments.indices {
-      for tablet in fragments[place].tablets where !tablet.isFormer {
-        if let stop = service.obstacle(to: tablet) { throw stop }
+      for (slot, tablet) in fragments[place].tablets.enumerated() where !tablet.isFormer {
+        let stop = service.obstacle(
+          to: tablet, at: readAt, needsOnlyCopy: fragments[place].needsOnlyCopy(ofTablet: slot))
+        if let stop { throw stop }
       }
     }
     guard request.hasSnapshot else { return }
@@ -482,7 +484,8 @@ final class ExecuteCall {
         if context.isCancelled { throw .gone }
         if !service.machine.isLeader, !isAtFollower { throw .notLeader }
         // The transaction has done nothing else here, so the client can replan.
-        if all.isEmpty || request.commit || !request.continues { try await replanWhereMoved(error) }
+        let isFirst = place <= fragments.firstIndex(where: \.isWrite) ?? 0
+        if isFirst || request.commit || !request.continues { try await replanWhereMoved(error) }
         throw .failure(Failures.message(error.forClients, fragment: place))
       }
     }

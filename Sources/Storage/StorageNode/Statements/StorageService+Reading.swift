@@ -20,7 +20,7 @@ extension StorageService {
     else { return nil }
     let tablet = fragment.tablets[0]
     guard reconciler.hasReached(max(metadataIndex, machine.state.metadataIndex)),
-      !moves.refuses(tablet.id, isWrite: false), !hasUnsettled([tablet.id]), obstacle(to: tablet) == nil,
+      !moves.refuses(tablet.id, isWrite: false), !hasUnsettled([tablet.id]), obstacle(to: tablet, at: snapshot) == nil,
       replica.mayRead()
     else { return nil }
     return engine.lookUp(fragment, session: session, in: id, at: snapshot ?? .never)
@@ -43,10 +43,17 @@ extension StorageService {
 
   /// Why a request cannot use a tablet as it was planned; nil if it can, or if the tablet is about to get the definition
   /// that was planned for.
-  func obstacle(to reference: ShardFragment.Tablet) -> ExecuteCall.Stop? {
+  func obstacle(
+    to reference: ShardFragment.Tablet, at snapshot: Timestamp?, needsOnlyCopy: @autoclosure () -> Bool = false
+  ) -> ExecuteCall.Stop? {
     let tablet = reference.id
     guard let route = feed.route(of: tablet), route.isHeld(by: configuration.shardID), route.epoch <= reference.epoch
     else { return .staleRoute(tablet, requiredIndex: feed.index) }
+    if let mirror = route.automaticMirror, mirror.phase >= .closing,
+      needsOnlyCopy() || route.shardID != configuration.shardID && snapshot?.metadataIndex ?? .max < mirror.sinceIndex
+    {
+      return .staleRoute(tablet, requiredIndex: feed.index)
+    }
     guard let summary = engine.tablets[tablet] else {
       // It is just being created or dropped, and the shard has not caught up with the metadata.
       return .staleRoute(tablet, requiredIndex: feed.index)

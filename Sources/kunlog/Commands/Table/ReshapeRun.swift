@@ -116,6 +116,30 @@ final class ReshapeRun {
     }
   }
 
+  /// Asks for a table's automatic mirror, and waits for its copies. If something is in the way, the manager makes them later.
+  func mirror(_ id: ObjectID) async throws {
+    guard image.featureLevel >= FeatureLevel.scaling, let table = image.tables[id], let first = image.tablet(of: id),
+      let size = await usages.ask(first.shardID)?.tablets[first.id]?.sizeBytes, size <= AutomaticMirror.maximumBytes,
+      (try? await client.append([.migration(.mirror(id, .setWanted(true)))])) != nil
+    else { return }
+    let missing = image.tablets[first.id]?.shardsToMirror(in: image) ?? []
+    for shard in missing where await usages.ask(shard)?.hasRoom(forBytes: size) == true {
+      // The manager may be quicker, and the log then refuses the plan.
+      for _ in 0...missing.count where image.tablets[first.id]?.isHeld(by: shard) == false {
+        let isPlanned = (try? await client.append([first.mirroring(to: shard)])) != nil
+        try await client.catchUp()
+        while let open = image.migrations.open(of: first.id), open.plan.options.addsCopy, open.phase != .failed {
+          try await loopSleep(milliseconds: 20)
+        }
+        if isPlanned { break }
+      }
+      guard image.tablets[first.id]?.isHeld(by: shard) == true else {
+        return print("\(name(of: table)): in use, so the manager will mirror it later")
+      }
+      print("\(name(of: table)): mirrored to shard \(shard)")
+    }
+  }
+
   /// Moves the pieces to the shard that has most of them.
   private func gather(_ pieces: [TabletDefinition]) async throws {
     let counts = Dictionary(pieces.map { ($0.shardID, 1) }, uniquingKeysWith: +)

@@ -39,7 +39,7 @@ struct TableSplit: AsyncParsableCommand {
   @Option(name: .long, help: "The column to use as the split key. A table that has another split key is cut again.")
   var by: String?
 
-  @Flag(name: .long, help: "Leave the other tables of the family as they are.")
+  @Flag(name: .long, help: "Leave the other tables of the family as they are, and mirror no table.")
   var alone = false
 
   @Flag(name: .long, help: "After the split, distribute the pieces evenly over the shards.")
@@ -59,7 +59,8 @@ struct TableSplit: AsyncParsableCommand {
     defer { run.stop() }
     let pieces = try run.pieces(piece.map { [$0] } ?? [])
     let column = try column(run)
-    var members = LayoutPlanner(run.image).layout(of: run.table, pieces: into ?? 2 * pieces.count, by: column).members
+    let layout = LayoutPlanner(run.image).layout(of: run.table, pieces: into ?? 2 * pieces.count, by: column)
+    var members = layout.members
     if piece != nil, run.image.isSplit(run.table.id) { members = [.init(run.table, run.image)] }
     if alone || !at.isEmpty { members = [members[0]] }
     // A new cut gathers the pieces, so it must spread them again.
@@ -77,6 +78,7 @@ struct TableSplit: AsyncParsableCommand {
       try await run.match(.init(index.entryTable, run.image))
       if spreads { try await run.spread([index.entryTable]) }
     }
+    for table in layout.mirrors where !alone { try await run.mirror(table) }
     run.showPieces()
   }
 
