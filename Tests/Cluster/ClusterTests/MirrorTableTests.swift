@@ -20,6 +20,27 @@ extension SecondLane {
       return lines.first { $0.contains("tablet ") && $0.contains("mirror") }.map(String.init) ?? ""
     }
 
+    @Test("An automatic mirror serves joins and foreign keys until a write undoes it")
+    func automaticMirror() throws {
+      let cluster = try Cluster()
+      let data = ["--data", cluster.data]
+      _ = try cluster.query(
+        "CREATE TABLE mirror (id int PRIMARY KEY, price int); INSERT INTO mirror VALUES (1, 1), (2, 2); "
+          + "CREATE TABLE lines (id int PRIMARY KEY, item int REFERENCES mirror); "
+          + "INSERT INTO lines SELECT g, 1 FROM generate_series(1, 100) g")
+      _ = try cluster.query("ANALYZE")
+      try cluster.kunlog(["table", "split", "lines", "--into", "2", "--spread"] + data)
+      let total = "SELECT sum(price) FROM lines JOIN mirror m ON m.id = item"
+      for id in 101...104 {
+        #expect(throws: (any Error).self) { try cluster.query("BEGIN; INSERT INTO lines VALUES (\(id), 3); COMMIT") }
+        _ = try cluster.query("INSERT INTO lines VALUES (\(id), 2)")
+      }
+      #expect(try cluster.query(total) == "108")
+      #expect(try copies(cluster, data).contains("on shards "))
+      _ = try cluster.query("UPDATE mirror SET price = 2 * price")
+      #expect(try cluster.query(total) == "216")
+    }
+
     @Test("A shard that is added gets its copies while they are written: all are alike, and nothing fails")
     func addedShard() throws {
       let cluster = try Cluster()

@@ -229,6 +229,7 @@ struct DescriberTests {
       [
         { $0.tableID = other }, { $0.shardID = shard }, { $0.epoch = 2 }, { $0.generation = 2 },
         { $0.copies = [shard] }, { $0.piece = Piece(bound: .standard) }, { $0.isPinned = true },
+        { $0.automaticMirror = AutomaticMirror() },
       ]
     ) { describer.describe($0) }
     var slot = ReplicationSlot(

@@ -22,7 +22,7 @@ import Testing
   }
 
   private func tablet(_ fixture: Fixture) throws -> TabletDefinition {
-    try #require(fixture.image.mirrorTablets.first)
+    try #require(fixture.image.mirrors.min().flatMap { fixture.image.tablets[$0] })
   }
 
   private func plan(_ tablet: TabletDefinition, to target: ShardID, addsCopy: Bool) -> Command {
@@ -84,6 +84,30 @@ import Testing
         == "shard 3 has a copy of mirror table \"m\" already")
     try fixture.append(.createTable(draft("b")))
     #expect(fixture.image.tablet(of: try fixture.id("b"))?.shardID == second)
+  }
+
+  @Test func anAutomaticMirrorKeepsItsRouteAndGivesWay() throws {
+    var fixture = try Fixture.cluster()
+    try fixture.append(.createTable(draft("t", shard: 1)))
+    let id = try fixture.id("t")
+    try fixture.append(.migration(.mirror(id, .setWanted(true))))
+    try copy(to: second, &fixture)
+    let mirrored = try tablet(fixture)
+    #expect(mirrored.isHeld(by: second) && mirrored.holders == [first] && mirrored.epoch == 1)
+    let close = Command.migration(.mirror(id, .close))
+    for command in [
+      close, plan(mirrored, to: second, addsCopy: false), .shard(.drain(second, reason: "")), .shard(.remove(second)),
+    ] {
+      var other = fixture
+      try other.append(command)
+      #expect(try tablet(other).automaticMirror == mirrored.automaticMirror?.closed)
+    }
+    // A late confirmation says nothing about newer copies.
+    let late = MirrorCommand.lower(to: .undone, sinceIndex: mirrored.automaticMirror?.sinceIndex ?? 0)
+    try fixture.append(close)
+    try copy(to: second, &fixture)
+    try fixture.append(close, .migration(.mirror(id, late)))
+    #expect(try tablet(fixture).automaticMirror?.phase == .closing)
   }
 
   @Test func aMirrorTableDoesNotMove() throws {

@@ -60,7 +60,11 @@ import Testing
     return usage
   }
 
-  private let tablets = [TabletID(rawValue: 5): TabletUsage(sizeBytes: 77, operations: 7)]
+  private var tablets: [TabletID: TabletUsage] {
+    var usage = TabletUsage(sizeBytes: 77, operations: 7)
+    usage.writes = 4
+    return [TabletID(rawValue: 5): usage]
+  }
 
   @Test("Only the leader is asked for its tablets; the others say what their disks have")
   func leaderOnly() async throws {
