@@ -458,7 +458,8 @@ let package = Package(
         target(
           "PreparedStatements",
           [
-            "EventLoop", "KeyConstraints", "Metadata", "Metrics", "OperationsWire", "ProtocolOperations", "SQLParser",
+            "Cancellation", "EventLoop", "KeyConstraints", "Metadata", "Metrics", "OperationsWire",
+            "ProtocolOperations", "SQLParser",
             "SQLPlan", "SQLTree", "SQLTypes", "SessionModel", "ShardClient", "StorageModel",
           ]),
         target(
@@ -556,7 +557,7 @@ let package = Package(
           "ClusterManager",
           [
             "AccessControl", "Coordination", "Metadata", "MetadataClient", "Metrics", "EventLoop", "RPC", "StorageWire",
-            "ProtocolStorage", "Imports", logging,
+            "ProtocolStorage", "Imports", "OperationsWire", logging,
           ], unoptimized),
         target(
           "Imports",

@@ -32,6 +32,10 @@ package final class CancellationScope {
 
   package var resources: [any StatementResource] { held.map(\.resource) }
 
+  /// Its requests to shards and its commits in two phases, with those of its routines.
+  package private(set) var requestCount = 0
+  package private(set) var twoPhaseCount = 0
+
   /// What each shard has done, if EXPLAIN ANALYZE asks.
   package var shardWork: [ShardID: (requests: Int, rows: Int, nanoseconds: UInt64)]?
 
@@ -135,6 +139,12 @@ package final class CancellationScope {
     if let kind { counter.took(kind) }
     held.append((kind, resource))
     if failure != nil { resource.interrupt() }
+  }
+
+  package func count(requests: Int, twoPhaseCommits: Int = 0) {
+    requestCount += requests
+    twoPhaseCount += twoPhaseCommits
+    parent?.scope.count(requests: requests, twoPhaseCommits: twoPhaseCommits)
   }
 
   /// Removes a resource. Does nothing if the statement no longer holds it.

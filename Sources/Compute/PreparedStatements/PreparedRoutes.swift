@@ -24,6 +24,7 @@ package final class PreparedRoutes {
   /// nil for a write.
   package let query: Query?
   let analyzed: AnalyzedStatement
+  var workload: WorkloadTallies.Tally?
   /// Of each fragment, before their values are known.
   package let parameters: [PlanParameter]
   /// That of the only relation whose tablet depends on the parameters.

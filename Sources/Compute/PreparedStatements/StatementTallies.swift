@@ -1,3 +1,4 @@
+import Cancellation
 import EventLoop
 import Metadata
 import OperationsWire
@@ -22,10 +23,16 @@ package final class StatementTallies {
       figures.total += milliseconds
       figures.sumOfSquares += milliseconds * milliseconds
     }
+
+    package func addCost(of scope: CancellationScope) {
+      figures.shardRequests += UInt64(scope.requestCount)
+      figures.twoPhaseCommits += UInt64(scope.twoPhaseCount)
+    }
   }
 
   private static let maximum = 5000
   private var statements: [[ExactText]: Tally] = [:]
+  package let workload = WorkloadTallies()
   package var tables: [UInt32: NodeActivity.Table] = [:]
   package var databases: [UInt32: NodeActivity.Database] = [:]
 
@@ -43,9 +50,13 @@ package final class StatementTallies {
 
   package var all: [NodeActivity.Statement] { statements.values.map(\.figures) }
 
+  /// A simple query has its semicolon only if its plan was known.
+  package static func trimmed(_ query: String) -> String {
+    query.hasSuffix(";") ? String(Substring(query.utf8.dropLast())) : query
+  }
+
   package func tally(_ query: String, user: String, database: String, table: () -> ObjectID?) -> Tally {
-    // A simple query has its semicolon only if its plan was known.
-    let query = query.hasSuffix(";") ? String(Substring(query.utf8.dropLast())) : query
+    let query = Self.trimmed(query)
     if let known = statements[[query, user, database].map(ExactText.init)] { return known }
     if statements.count >= Self.maximum { forget(Self.maximum / 10) }
     let tally = Tally()

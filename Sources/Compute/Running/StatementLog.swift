@@ -29,7 +29,20 @@ package final class StatementLog {
     self.countWrite = countWrite
   }
 
-  func ended(_ run: StatementRun) {
+  /// Counts a query or write for the estimates of splits.
+  package func measure(_ command: PreparedCommand, calls: Int = 1, rows: Int = 0, milliseconds: Double = .infinity) {
+    guard let tally = session.services.tallies.workload.tally(of: command, query: { session.activity.query }) else {
+      return
+    }
+    var firstWritten: ObjectID?
+    if let table = tally.writtenTable, let transaction = session.transaction {
+      firstWritten = transaction.firstWritten
+      transaction.firstWritten = firstWritten ?? table
+    }
+    tally.add(calls: calls, rows: rows, milliseconds: milliseconds, after: firstWritten)
+  }
+
+  func ended(_ run: StatementRun, _ scope: StatementScope) {
     session.activity.changed = session.services.clock()
     let milliseconds = Double(max(0, session.activity.changed - run.start)) / 1000
     if milliseconds >= session.statementSettings.slowMilliseconds { logSlow(run, milliseconds) }
@@ -45,6 +58,8 @@ package final class StatementLog {
         writtenTable(command.tree)
       }
     command.tally = tally
+    tally.addCost(of: scope.cancellation)
+    measure(command, calls: run.calls, rows: outcome.rowCount, milliseconds: milliseconds / Double(run.calls))
     for _ in 0..<run.calls {
       tally.add(milliseconds: milliseconds / Double(run.calls), rows: outcome.rowCount / run.calls)
     }
@@ -97,6 +112,13 @@ package final class StatementLog {
     }
     Self.slowLog.notice(
       "duration: \(milliseconds) ms  statement: \(run.command.shown(run.command.text))", metadata: fields)
+  }
+}
+
+extension SessionActivity {
+  /// The client's statement as in `pg_stat_statements`.
+  @LoopActor fileprivate var query: String {
+    StatementTallies.trimmed(command.map { $0.shown($0.sharedText ?? $0.text) } ?? "")
   }
 }
 

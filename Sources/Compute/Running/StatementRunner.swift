@@ -55,7 +55,7 @@ package final class StatementRunner {
   let writer: ShardWriter
   let writes: WriteExecution
   package let transactionCommands: TransactionCommands
-  let log: StatementLog
+  package let log: StatementLog
 
   package init(
     _ session: SessionState, _ transactions: TransactionControl, _ cursors: OpenCursors,
@@ -131,7 +131,7 @@ package final class StatementRunner {
 
   /// Ends a client's statement.
   package func finish(_ scope: StatementScope) {
-    if let run = scope.run.take() { log.ended(run) }
+    if let run = scope.run.take() { log.ended(run, scope) }
     session.leave(scope)
   }
 

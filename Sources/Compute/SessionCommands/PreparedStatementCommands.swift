@@ -67,6 +67,7 @@ package struct PreparedStatementCommands {
   ) async throws(SQLError) -> StatementResult {
     let command = try runner.plans.command(named: name)
     let values = try await values(of: arguments, for: name, text: text)
+    runner.log.measure(command)
     return try await runner.result(of: command, values, scope, endsTransaction: endsTransaction)
   }
 

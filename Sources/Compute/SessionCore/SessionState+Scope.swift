@@ -20,7 +20,10 @@ extension SessionState {
     if let scope { return try await body(scope) }
     let scope = newScope()
     self.scope = scope
-    defer { leave(scope) }
+    defer {
+      activity.command?.tally?.addCost(of: scope.cancellation)
+      leave(scope)
+    }
     do {
       return try await body(scope)
     } catch {

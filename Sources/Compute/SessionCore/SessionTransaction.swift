@@ -28,6 +28,8 @@ package final class SessionTransaction {
     package var tableLocks: Int
   }
 
+  /// For `MeasuredStatement.firstWritten`.
+  package var firstWritten: ObjectID?
   package var machine: TransactionMachine {
     didSet { while saved.count > machine.savepoints.count { saved.removeLast() } }
   }

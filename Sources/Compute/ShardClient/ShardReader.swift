@@ -54,6 +54,7 @@ package final class ShardReader: StatementResource {
     call = shards.execute(request)
     self.request = request
     scope.take(self, .shardRequest)
+    scope.count(requests: 1)
   }
 
   package var sentCommit: SentCommit? { call.sentCommit }

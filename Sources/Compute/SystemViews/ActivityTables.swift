@@ -78,6 +78,7 @@ struct ActivityTables {
         "calls": .integer(Int64(sum.calls)), "rows": .integer(Int64(sum.rows)), "total_exec_time": .real(sum.total),
         "min_exec_time": .real(sum.minimum), "max_exec_time": .real(sum.maximum), "mean_exec_time": .real(mean),
         "stddev_exec_time": .real(max(0, sum.sumOfSquares / Double(max(1, sum.calls)) - mean * mean).squareRoot()),
+        "shard_requests": .integer(Int64(sum.shardRequests)), "two_phase_commits": .integer(Int64(sum.twoPhaseCommits)),
       ]
     }
   }

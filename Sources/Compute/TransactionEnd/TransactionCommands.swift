@@ -158,12 +158,14 @@ package final class TransactionCommands {
     session.commitProgress = .sent
     try await session.inScope { (scope) throws(SQLError) in
       if case .onePhase(let shard) = commit {
+        if transaction.commitRequest == nil { scope.cancellation.count(requests: 1) }
         do throws(ShardFailure) {
           return try await transactions.confirmCommit(id, on: shard, sent: transaction.commitRequest, scope)
         } catch {
           throw transactions.commitError(error, shard: shard)
         }
       }
+      scope.cancellation.count(requests: commit.shards.count, twoPhaseCommits: 1)
       try await transactions.awaitCommit(on: commit.shards.subtracting(shards.onlyLocked), scope) {
         [self] () throws(SQLError) in
         try await session.services.coordinator.commit(

@@ -50,7 +50,9 @@ struct ExplainCommand {
     var paths: [(sql: String, lines: [(text: String, isNested: Bool)])] = []
     if case .query(let plan) = analyzed.plan { paths = try await accessPaths(plan, parameters, scope) }
     for path in paths { findings.steps[path.sql] = TabletSteps(path.lines) }
+    var costs: [(name: String, value: String)] = []
     if isAnalyze {
+      let earlierRequests = scope.cancellation.requestCount
       let work = try await measure(scope) { () throws(SQLError) in
         guard case .createTableAs = inner else {
           let outcome = try await session.runner.run(explained, values, scope, .init(isLast: endsTransaction))
@@ -62,20 +64,24 @@ struct ExplainCommand {
       }
       (findings.work, findings.fragmentWork) = (work, scope.fragmentWork)
       findings.abandonedLookups = scope.abandonedLookups
+      costs = [("Shard Requests", "\(scope.cancellation.requestCount - earlierRequests)")]
+      if case .twoPhases(let shards)? = session.transaction?.machine.commit() {
+        costs.append(("Shards in Two-Phase Commit", "\(shards.count)"))
+      }
       summary.append(("Execution Time", Self.milliseconds(work.lastMicroseconds)))
     }
-    if !(hasSummary ?? isAnalyze) { summary = [] }
+    if !(hasSummary ?? isAnalyze) { (summary, costs) = ([], []) }
     let explanation = Explanation(analyzed, parameters: parameters, findings)
     guard format == .text else {
       let rows = findings.work.map { [(name: "Actual Rows", value: "\($0.rows)")] } ?? []
-      return .rows(self.explanation([explanation.text(format, rows + summary)], format, scope))
+      return .rows(self.explanation([explanation.text(format, rows + costs + summary)], format, scope))
     }
     var lines = explanation.lines + (isVerbose ? paths.flatMap(\.lines).map { "Tablet: " + $0.text } : [])
     if let work = findings.work, !summary.isEmpty {
       lines += (scope.cancellation.shardWork ?? [:]).sorted { $0.key < $1.key }.map {
         "Shard \($0): requests=\($1.requests) rows=\($1.rows) time=\(Self.milliseconds(Int($1.nanoseconds / 1000))) ms"
       }
-      lines.append("Rows: \(work.rows)")
+      lines += costs.map { "\($0.name): \($0.value)" } + ["Rows: \(work.rows)"]
     }
     return .rows(self.explanation(lines + summary.map { "\($0.name): \($0.value) ms" }, .text, scope))
   }

@@ -75,6 +75,7 @@ extension ShardWrites {
           }
           isDecided = true
         }
+        scope.cancellation.count(requests: 0, twoPhaseCommits: 1)
         return true
       } catch {
         guard error.sqlState == .serializationFailure, !isDecided else { throw error }

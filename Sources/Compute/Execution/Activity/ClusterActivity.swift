@@ -25,6 +25,7 @@ package final class ClusterActivity {
   package func serve(on server: RPCServer, tls: TLSConfiguration?) {
     channels = NodeChannels(tls: tls)
     server.handle(OperationMethods.activity) { [self] request, _ in await own(request) }
+    server.handle(OperationMethods.workload) { [self] _, _ in NodeWorkload(services.tallies.workload.all) }
     server.handle(OperationMethods.stopSession) { [self] request, _ in
       if request.hasSecretKey {
         cancelOwn(request.pid, request.secretKey)
@@ -42,7 +43,10 @@ package final class ClusterActivity {
     if request.viewsAt > 0, (try? await services.metadata.wait(for: request.viewsAt)) != nil {
       views = await maintenance.viewStatus()
     }
-    if request.resets { services.tallies.forget() }
+    if request.resets {
+      services.tallies.forget()
+      services.tallies.workload.forget()
+    }
     return .with {
       $0.views = views
       $0.sessions = sessions.values.map(\.state.report).sorted { $0.pid < $1.pid }

@@ -166,6 +166,7 @@ struct RoutineRequests {
       var command = try await prepared(statement.tree, text: statement.text)
       if statement.purpose == .firstRow { command = try await limitedToFirstRow(command) }
       guard let tree = command.tree else { return RoutineAnswer() }
+      session.runner.log.measure(command, calls: runs?.count ?? 1)
       if command.kind != .select && statement.purpose != .loopStep || command.analyzed?.parts.isEmpty == false {
         session.state.routines.effects += 1
       }

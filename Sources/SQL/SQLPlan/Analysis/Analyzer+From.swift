@@ -485,6 +485,7 @@ extension Analyzer {
     let visible =
       merged + (leftColumns + rightColumns).filter { column in !using.contains { isSameName($0, column.name) } }
     let node = FromNode.join(join.kind, left, right, condition: condition)
+    if let condition { conditions.append(condition) }
     guard let alias = join.alias else {
       items.append(Scope.Item(name: "", columns: visible, visibleColumns: visible, hasName: false))
       return (node, items)

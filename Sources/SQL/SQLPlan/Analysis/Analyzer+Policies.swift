@@ -37,6 +37,7 @@ extension Analyzer {
       let test = try expressions.inStoredText { () throws(SQLError) in
         try typing.coerceToBoolean(expressions.analyze(parseExpression(text), scope), clause: "POLICY", at: -1)
       }
+      if !isCheck { conditions.append(test) }
       if policy.isPermissive { any.append(test) } else { all.append(test) }
     }
     return any.isEmpty ? .constant(.boolean(false), .bool) : typing.conjunction([typing.disjunction(any)] + all)

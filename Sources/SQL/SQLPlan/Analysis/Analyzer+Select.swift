@@ -173,6 +173,7 @@ extension Analyzer {
       return try typing.coerceToBoolean(expressions.analyze(condition, scope), clause: "WHERE", at: location(written))
     }
     let fixed = try test(written)
+    conditions.append(fixed)
     // Only for the statement's own SELECT: the plan decides when a subquery or a join tests its rows.
     guard !changing.variables.isEmpty, let root = scope.parent?.parent, root.parent == nil,
       root.subqueryClause != .values,

@@ -24,6 +24,8 @@ final class Analyzer: AnalyzerPart {
   /// The types of $1, $2 …: `unknown` until determined by a context.
   var parameterTypes: [SQLType]
   var dependencies = PlanDependencies()
+  /// Those of WHERE, of joins and of policies, for `TableUseCollector`.
+  var conditions: [TypedExpression] = []
   /// For entries of the range table, their places in `dependencies.access`.
   var accessPlaces: [Int: Int] = [:]
   /// The owner of the view whose query is being analysed.

@@ -44,6 +44,9 @@ enum SystemCatalogSchema {
     }
     // The table's shard, as in Klustron.
     if head[1] == "pg_class" { columns.append(VirtualRelation.Column("relshardid", .int4)) }
+    if head[1] == "pg_stat_statements" {
+      columns += [.init("shard_requests", .int8), .init("two_phase_commits", .int8)]
+    }
     return Relation(schema: String(head[0]), name: String(head[1]), oid: UInt32(head[2])!, columns: columns)
   }
 }

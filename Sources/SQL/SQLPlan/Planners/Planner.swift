@@ -193,6 +193,7 @@ package struct Planner: Sendable {
     default: throw SQLError(.featureNotSupported, "this statement cannot be planned")
     }
     try analyzer.checkParameters()
+    analyzer.dependencies.uses = TableUseCollector.uses(analyzer)
     return AnalyzedStatement(
       command: command, parameterTypes: analyzer.parameterTypes,
       columns: columns.map {

@@ -28,6 +28,8 @@ package struct PlanDependencies: Sendable, Hashable {
   package var registered: [ObjectID: String] = [:]
   /// What roles must be allowed for the plan to run.
   package var access: [RequiredAccess] = []
+  /// For the estimate of a split.
+  package var uses: [TableUse] = []
   /// Whether the statement is of MySQL's dialect.
   var isMySQL = false
   /// Whether a value is padded or rounded to a scale that the plan does not know, such as a decimal parameter's.
@@ -103,6 +105,11 @@ package struct PlanDependencies: Sendable, Hashable {
       self[keyPath: path] = true
     }
     access += other.access
+    let lastNumber = uses.flatMap(\.joined.values).max() ?? 0
+    for var use in other.uses {
+      use.joined = use.joined.mapValues { $0 + lastNumber }
+      uses.append(use)
+    }
     variables.formUnion(other.variables)
     (user, securedTable) = (user ?? other.user, securedTable ?? other.securedTable)
   }

@@ -369,8 +369,10 @@ final class RowwisePlanner {
   func test(_ condition: Expression?, _ scope: Scope) throws(SQLError) -> TypedExpression {
     guard let condition else { return .constant(.boolean(true), .bool) }
     analyzer.clause = .whereClause
-    return try analyzer.typing.coerceToBoolean(
+    let test = try analyzer.typing.coerceToBoolean(
       analyzer.expressions.analyze(condition, scope), clause: "WHERE", at: analyzer.location(condition))
+    analyzer.conditions.append(test)
+    return test
   }
 
   func allowed(_ policies: [Policy], for commands: [String], isCheck: Bool = false) throws(SQLError) -> TypedExpression

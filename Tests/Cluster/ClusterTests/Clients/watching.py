@@ -51,6 +51,7 @@ assert [new - old for old, new in zip(before, after)][:3] == [2, 2, 1] and after
 for key, db in enumerate((waiter, watcher, watcher)):
     db.execute(f"select n from observed where id = {key}")
 assert value(waiter, "select calls from pg_stat_statements where query like 'select n from observed%'") == 3
+assert value(waiter, "select shard_requests >= calls from pg_stat_statements where query like 'select n from observed%'")
 assert value(waiter, "select count(*) from pg_stat_statements where query like 'create%hidden%'") == 0
 waiter.execute("set log_min_duration_statement = 50; select pg_sleep(0.06), 'slow one'")
 eventually(
