@@ -7,7 +7,7 @@ import Testing
 private struct Schema {
   var image = Image()
   private var lastID: UInt32 = 20_000
-  private var ids: [String: ObjectID] = [:]
+  private(set) var ids: [String: ObjectID] = [:]
 
   init() { image.apply(.featureLevelRaised(FeatureLevel.scaling), at: 1) }
 
@@ -68,6 +68,26 @@ private struct Schema {
 }
 
 @Suite struct LayoutPlannerTests {
+  @Test func measuredStatementsOverruleTheSchema() throws {
+    var schema = Schema()
+    schema.add("users", "id age")
+    schema.add("orders", "id buyer cents", indexed: [2], owners: [2: "users"])
+    schema.add("lines", "id basket", indexed: [2], owners: [2: "orders"])
+    let orders = try #require(schema.ids["orders"].flatMap { schema.image.tables[$0] })
+    let split = PlannedSplit(
+      LayoutPlanner(schema.image).layout(of: orders, pieces: 4), pieces: 4, over: (1...4).map { ShardID(rawValue: $0) })
+    var (read, update) = (TableUse(orders.id), TableUse(orders.id))
+    (read.given, read.read, update.given, update.read, update.updated) = ([2], [2, 3], [1], [1], [3])
+    func covering(reads: Double, updates: Double) -> [Bool] {
+      SplitEstimator([.init([read], calls: reads), .init([update], calls: updates)], schema.image).improved(split)
+        .layout.members[0].globalIndexes.map(\.options.includesAllColumns)
+    }
+    #expect(covering(reads: 0, updates: 10) == [true])
+    #expect(covering(reads: 5000, updates: 10) == [true])
+    #expect(covering(reads: 100, updates: 5000) == [false])
+    #expect(covering(reads: 0, updates: 5000) == [])
+  }
+
   @Test func aChildLiesWithItsParentUnlessItHasChildrenItself() throws {
     var schema = Schema()
     schema.add("users", "id age", indexed: [2])

@@ -9,14 +9,17 @@ private struct World {
   var planner = PiecePlanner()
   var sizeBytes: UInt64 = 0
   var load = 0.0
-  var tiedLoad = 0.0
+  var processorUse = 0.0
+  /// The column by which all statements search.
+  var searched = 1
+  var reasons: [String] = []
   var isPinned = false
   var now: UInt64 = 0
   var shards = 1
   let table = ObjectID(rawValue: 20_000)
 
   init() {
-    let columns = [ColumnDefinition(name: "id", type: .int8)]
+    let columns = ["id", "other"].map { ColumnDefinition(name: $0, type: .int8) }
     let key = IndexDefinition(
       id: ObjectID(rawValue: 20_001), schemaID: table, name: "k", tableID: table, parts: [.init(column: 1)],
       isUnique: true,
@@ -45,13 +48,17 @@ private struct World {
       let tablets = image.tablets(of: table).map { tablet in
         var measured = RebalanceCluster.Tablet(
           id: tablet.id, shard: tablet.shardID, sizeBytes: UInt64(Double(sizeBytes) * share(tablet)))
-        (measured.recentLoad, measured.recentTiedLoad) = (load * share(tablet), tiedLoad * share(tablet))
+        measured.recentLoad = load * share(tablet)
         measured.isPinned = isPinned
         return measured
       }
-      let cluster = RebalanceCluster(
+      var cluster = RebalanceCluster(
         shards: (1...shards).map { .init(id: ShardID(rawValue: UInt32($0))) }, tablets: tablets)
-      for step in planner.steps(cluster, image, nowMilliseconds: now) {
+      cluster.shards[0].processorUse = processorUse
+      var use = TableUse(table)
+      use.given = [searched]
+      for step in planner.steps(cluster, [MeasuredStatement([use], calls: load)], image, nowMilliseconds: now) {
+        reasons.append(step.reason)
         count += 1
         carryOut(step)
       }
@@ -89,30 +96,22 @@ private struct World {
     #expect(world.image.tablets(of: world.table).map(\.piece) == [nil])
   }
 
-  @Test("Load splits a table only if it lasts, and comes in single statements") func load() {
+  @Test("Load splits a table only if its shard stays short of capacity, and the split pays") func load() {
     var world = World()
-    (world.shards, world.sizeBytes) = (4, 8 << 20)
+    (world.shards, world.sizeBytes, world.load, world.processorUse) = (4, 27 << 20, 2000, 0.2)
+    #expect(world.run(seconds: 100) == 0)
     for _ in 0..<5 {
-      world.load = 2000
+      world.processorUse = 0.75
       #expect(world.run(seconds: 30) == 0)
-      world.load = 0
+      world.processorUse = 0
       #expect(world.run(seconds: 6) == 0)
     }
-    (world.load, world.tiedLoad) = (2000, 1500)
+    (world.processorUse, world.searched) = (0.75, 2)
     #expect(world.run(seconds: 100) == 0)
-    world.tiedLoad = 0
-    world.run(seconds: 100)
-    #expect(world.shares == [0.25, 0.25, 0.25, 0.25])
-  }
-
-  @Test("A table that is most of the cluster is spread while it is used, also in transactions") func dominant() {
-    var world = World()
-    (world.shards, world.sizeBytes) = (4, 27 << 20)
-    #expect(world.run(seconds: 100) == 0)
-    (world.load, world.tiedLoad) = (300, 300)
-    world.run(seconds: 100)
-    (world.load, world.tiedLoad) = (0, 0)
-    #expect(world.run(seconds: 600) == 0 && world.shares == [0.25, 0.25, 0.25, 0.25])
+    world.searched = 1
+    #expect(world.run(seconds: 200) == 4 && world.shares == [0.25, 0.25, 0.25, 0.25])
+    #expect(
+      world.reasons.first?.hasPrefix("the leader of shard 1 is 75 % busy; estimated from 2000 calls: 400 %") == true)
   }
 
   @Test func aPinnedTableStaysAndAHugeOneIsSplitOnOneShard() {

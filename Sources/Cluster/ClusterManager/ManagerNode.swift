@@ -145,6 +145,7 @@ package final class ManagerNode {
     migrations.stop()
     imports.stop()
     keeper.stop()
+    rebalancer.stop()
     verification.stop()
     await election.resign()
     client.stop()

@@ -4,6 +4,7 @@ import Logging
 import Metadata
 import MetadataClient
 import Metrics
+import OperationsWire
 import RPC
 import StorageWire
 
@@ -24,6 +25,9 @@ final class Rebalancer {
   private let channel: @LoopActor (NodeDefinition) -> RPCChannel
   private let logger = Logger(label: "manager")
   private var meter = UsageMeter()
+  private let computeNodes: NodeChannels
+  private var workload = WorkloadMeter()
+  private var nextWorkload: UInt64 = 0
   private var pieces = PiecePlanner()
   private let leaders: LeaderSpreader
   private var overload = Persistence()
@@ -43,8 +47,11 @@ final class Rebalancer {
   init(client: MetadataClient, tls: TLSConfiguration?, channel: @escaping @LoopActor (NodeDefinition) -> RPCChannel) {
     self.client = client
     leaders = LeaderSpreader(tls: tls)
+    computeNodes = NodeChannels(tls: tls)
     self.channel = channel
   }
+
+  func stop() { computeNodes.close() }
 
   func addMetrics(to set: inout MetricSet) {
     set.gauge(
@@ -75,8 +82,10 @@ final class Rebalancer {
     let time = Loop.wallClockMicroseconds()
     var cluster = cluster(image, settings, time: time, now: now)
     let isPatient = isWatching && now - (watchedSince ?? now) >= Self.patienceMilliseconds
+    if isWatching, now >= nextWorkload { await measureStatements(cluster, image, epoch, now) }
     let steps =
-      isWatching && image.featureLevel >= FeatureLevel.pieces ? pieces.steps(cluster, image, nowMilliseconds: now) : []
+      isWatching && image.featureLevel >= FeatureLevel.pieces
+      ? pieces.steps(cluster, workload.statements, image, nowMilliseconds: now) : []
     var options = RebalancePlanner.Options()
     (options.sortsByClass, options.evensOut) = (isWatching && settings.mode == .on, isPatient)
     if settings.mode == .needed, isWatching {
@@ -202,6 +211,23 @@ final class Rebalancer {
     return isComplete
   }
 
+  /// Asks the compute nodes for their statements, and requests the global indexes that these need.
+  private func measureStatements(_ cluster: RebalanceCluster, _ image: Image, _ epoch: UInt64, _ now: UInt64) async {
+    // After a pause, the totals would include old statements.
+    if now > nextWorkload + 20 * WorkloadMeter.intervalMilliseconds { workload = WorkloadMeter() }
+    nextWorkload = now + WorkloadMeter.intervalMilliseconds
+    workload.add(await computeNodes.workloads(image))
+    for (commands, reason) in pieces.indexRequests(cluster, workload.statements, image, nowMilliseconds: now) {
+      do throws(MetadataError) {
+        _ = try await client.append(
+          AppendRequest(principal: client.configuration.principal, managerEpoch: epoch, commands: commands))
+        logger.info("requested \(reason)")
+      } catch {
+        logger.warning("cannot request \(reason): \(error)")
+      }
+    }
+  }
+
   /// Requests the moves of a batch. Returns whether the log has taken them.
   @discardableResult
   private func ask(_ moves: [PiecePlanner.Step], _ image: Image, _ epoch: UInt64) async -> Bool {
@@ -210,14 +236,15 @@ final class Rebalancer {
       let result = try await client.append(
         AppendRequest(
           principal: client.configuration.principal, managerEpoch: epoch,
-          commands: moves.map { move in
-            var options = MigrationOptions()
-            (options.reshaping, options.isAutomatic) = (move.reshaping, image.featureLevel >= FeatureLevel.pieces)
-            return .migration(
-              .plan(
-                move.tablet, target: move.target, epoch: image.tablets[move.tablet]?.epoch, maximumRetries: nil,
-                reason: move.reason, options: options))
-          }))
+          commands: first.requests
+            + moves.map { move in
+              var options = MigrationOptions()
+              (options.reshaping, options.isAutomatic) = (move.reshaping, image.featureLevel >= FeatureLevel.pieces)
+              return .migration(
+                .plan(
+                  move.tablet, target: move.target, epoch: image.tablets[move.tablet]?.epoch, maximumRetries: nil,
+                  reason: move.reason, options: options))
+            }))
       for case .migration(.planned(let plan)) in result.events {
         self.moves.planned(plan.id, for: plan.tabletID)
         plannedCount &+= 1

@@ -47,6 +47,18 @@ package struct SplitLayout: Sendable {
       return reshaping.cut(by: key, of: table)
     }
 
+    /// The options that the index has as a global one after the split; nil if it stays local.
+    package func options(of index: IndexDefinition, _ image: Image) -> GlobalIndex.Options? {
+      let catalog = GlobalIndexes(image)
+      guard catalog.obstacle(to: index, splitBy: key?.column) == nil, catalog.option(of: index) != false else {
+        return nil
+      }
+      let state = catalog.state(of: index)
+      let chosen = globalIndexes.first { $0.id == index.id }?.options
+      guard state?.failure == nil else { return chosen }
+      return state?.request ?? chosen ?? catalog.option(of: index).map { _ in .init() }
+    }
+
     /// Asks for those of its global indexes that are not requested yet, or whose build has failed.
     package func indexRequests(_ image: Image) -> [Command] {
       let states = GlobalIndexes(image).states(of: table.id).filter { $0.request != nil && $0.failure == nil }

@@ -30,6 +30,8 @@ package struct ShardUsage: Sendable, Hashable {
   /// From the replicas that answered and know it.
   package var spaces: [NodeID: DiskSpace]
   package var leader: NodeID?
+  /// How long the leader has used its event loop, and each of its cores on average.
+  package var processorMicroseconds: [UInt64] = []
   package init(tablets: [TabletID: TabletUsage], spaces: [NodeID: DiskSpace] = [:]) {
     self.tablets = tablets
     self.spaces = spaces

@@ -9,6 +9,8 @@ package struct PiecePlanner: Sendable {
     package var reshaping: Reshaping?
     /// The pieces of its family that move with it.
     package var siblings: [TabletID] = []
+    /// The requests for global indexes and mirrors that are recorded with it.
+    package var requests: [Command] = []
     /// For the history.
     package var reason: String
     package init(tablet: TabletID, target: ShardID, reshaping: Reshaping? = nil, reason: String) {
@@ -16,7 +18,7 @@ package struct PiecePlanner: Sendable {
     }
   }
 
-  /// Reads and writes per second from which a table or a shard is busy, if that lasts.
+  /// Reads and writes per second from which a shard is busy, if that lasts.
   package static let busyLoad = 300.0
   /// A shard may have this much of a table's even share.
   private static let tolerance = 1.3
@@ -27,7 +29,7 @@ package struct PiecePlanner: Sendable {
     var tablets: [RebalanceCluster.Tablet]
     var sizeBytes: UInt64 { tablets.reduce(0) { $0 &+ $1.sizeBytes } }
     var recentLoad: Double { tablets.reduce(0) { $0 + $1.recentLoad } }
-    var tiedLoad: Double { tablets.reduce(0) { $0 + $1.recentTiedLoad } }
+    var pool: Pool
   }
 
   /// The shards of a class that take tablets, and what all tablets of the class amount to.
@@ -35,12 +37,21 @@ package struct PiecePlanner: Sendable {
     var takers: [RebalanceCluster.Shard] = []
     var sizes: [ShardID: UInt64] = [:]
     var sizeBytes: UInt64 = 0
-    var load = 0.0
     /// Shards cannot be made even around a table of this size.
     var largeBytes: UInt64 { sizeBytes / UInt64(max(1, takers.count)) / 4 * 3 }
   }
 
-  private var busy: [ObjectID: Persistence] = [:]
+  /// A split that takes several steps. A new manager forgets it, and decides again.
+  private struct Project {
+    var split: PlannedSplit
+    var reason: String
+    var tableIDs: [ObjectID] { split.layout.members.map(\.table.id) }
+  }
+
+  private var projects: [Project] = []
+  private var shortages: [ShardID: Persistence] = [:]
+  private var lackedIndexes: [ObjectID: Persistence] = [:]
+  private var nextEstimate: UInt64 = 0
   private var shrunk: [ObjectID: Persistence] = [:]
   /// The tables whose pieces were gathered for a new cut, and are not spread again yet.
   private var gathered: Set<ObjectID> = []
@@ -48,27 +59,27 @@ package struct PiecePlanner: Sendable {
   package init() {}
 
   /// Call it after each measurement. At most one step for each table.
-  package mutating func steps(_ cluster: RebalanceCluster, _ image: Image, nowMilliseconds now: UInt64) -> [Step] {
+  /// - Parameter statements: the recent ones of all compute nodes.
+  package mutating func steps(
+    _ cluster: RebalanceCluster, _ statements: [MeasuredStatement], _ image: Image, nowMilliseconds now: UInt64
+  ) -> [Step] {
     let splitBytes = RebalanceSettings(image).splitBytes
-    let pools = Self.pools(cluster)
-    let tables = Dictionary(grouping: cluster.tablets) { image.tablets[$0.id]?.tableID ?? ObjectID(rawValue: 0) }
-    (busy, shrunk) = (busy.filter { tables[$0.key] != nil }, shrunk.filter { tables[$0.key] != nil })
+    let tables = Self.tables(cluster, image)
+    shrunk = shrunk.filter { tables[$0.key] != nil }
     let groups = Dictionary(grouping: cluster.tablets, by: \.group)
+    lazy var chooser = SplitChooser(statements, cluster, image)
     var steps: [Step] = []
-    for (id, tablets) in tables.sorted(by: { $0.key < $1.key }) {
-      guard tablets.count > 1 || tablets[0].sizeBytes >= splitBytes / 128, let definition = image.tables[id],
-        let pool = pools[cluster.shards.first { $0.id == tablets[0].shard }?.shardClass ?? ""], !pool.takers.isEmpty
-      else { continue }
-      let table = Table(definition: definition, tablets: tablets)
-      let isBusy = busy[id, default: Persistence()].note(Self.isBusy(table, pool, image, splitBytes: splitBytes), now)
+    var free: [Table] = []
+    for (id, table) in tables.sorted(by: { $0.key < $1.key }) {
+      let (tablets, pool) = (table.tablets, table.pool)
+      guard tablets.count > 1 || table.sizeBytes >= splitBytes / 128 else { continue }
       // A small table stays split while others of its family need their pieces.
-      let family = Table(definition: definition, tablets: tablets.flatMap { $0.group.flatMap { groups[$0] } ?? [$0] })
-      let isSmall = family.sizeBytes < splitBytes / 16 && family.recentLoad < Self.busyLoad / 10
+      var family = table
+      family.tablets = tablets.flatMap { $0.group.flatMap { groups[$0] } ?? [$0] }
+      let isTaken = projects.contains { $0.tableIDs.contains(id) }
+      let isSmall = family.sizeBytes < splitBytes / 16 && family.recentLoad < Self.busyLoad / 10 && !isTaken
       let hasShrunk = shrunk[id, default: Persistence()].note(tablets.count > 1 && isSmall, now, times: 3)
-      guard !tablets.contains(where: { $0.isFixed || $0.isPinned }), image.obstacleToSplit(definition) == nil else {
-        continue
-      }
-      let isLarge = table.sizeBytes >= max(splitBytes, pool.largeBytes)
+      guard !isTaken, !tablets.contains(where: \.isFixed) else { continue }
       if hasShrunk {
         steps += Self.merge(table, pool, image)
       } else if let step = Self.recut(table, pool, image) {
@@ -77,19 +88,146 @@ package struct PiecePlanner: Sendable {
       } else if gathered.remove(id) != nil, let step = Self.spread(table, pool, image, "they were cut again").first {
         gathered.insert(id)
         steps.append(step)
-      } else if isBusy || isLarge {
-        let reason =
-          isLarge
-          ? "the table has \(ByteText.size(table.sizeBytes)) of \(ByteText.size(pool.sizeBytes))"
-          : "the table has \(Int(table.recentLoad)) of \(Int(pool.load)) reads and writes per second"
-        let most = isBusy ? Piece.maximumCount : Int(clamping: table.sizeBytes / (splitBytes / 8))
-        let split = Self.split(table, into: Self.pieceCount(shards: pool.takers.count, most: most), pool, image, reason)
-        steps += (split + Self.spread(table, pool, image, reason) + Self.halve(table, pool, image)).prefix(1)
+      } else if let (count, reason) = Self.needForSize(table, image),
+        let split = chooser.split(of: table.definition, into: count, over: pool.takers.map(\.id)),
+        case let project = Project(split: split, reason: reason + "; " + chooser.estimator.estimate([split]).text),
+        Self.steps(of: project, tables, image) != nil
+      {
+        projects.append(project)
       } else {
-        steps += Self.halve(table, pool, image)
+        let isLarge = table.sizeBytes >= max(splitBytes, pool.largeBytes)
+        let own =
+          (isLarge ? Self.spread(table, pool, image, Self.sizeText(table)) : []) + Self.halve(table, pool, image)
+        if let step = own.first { steps.append(step) } else { free.append(table) }
       }
     }
-    return Self.withSiblings(steps, cluster)
+    planRelief(by: free, cluster, image, now) { chooser }
+    let taken = Set(projects.flatMap(\.tableIDs))
+    steps.removeAll { image.tablets[$0.tablet].map { taken.contains($0.tableID) } == true }
+    // A project also ends if a sibling holds its piece back.
+    let next = projects.map {
+      Self.steps(of: $0, tables, image).flatMap { Self.withSiblings($0, cluster).count == $0.count ? $0 : nil }
+    }
+    projects = zip(projects, next).filter { $1 != nil }.map(\.0)
+    return Self.withSiblings(steps + next.flatMap { $0 ?? [] }, cluster)
+  }
+
+  /// Requests for global indexes that would have paid for some time, each with its reason. Call it when statements were measured.
+  package mutating func indexRequests(
+    _ cluster: RebalanceCluster, _ statements: [MeasuredStatement], _ image: Image, nowMilliseconds now: UInt64
+  ) -> [(commands: [Command], reason: String)] {
+    let tables = Self.tables(cluster, image).filter {
+      image.pieceKey(of: $0.key) != nil && $0.value.tablets.contains { $0.load >= 1 }
+    }
+    lackedIndexes = lackedIndexes.filter { tables[$0.key] != nil }
+    guard !tables.isEmpty, !statements.isEmpty else { return [] }
+    let chooser = SplitChooser(statements, cluster, image)
+    return tables.sorted { $0.key < $1.key }.compactMap { id, table in
+      let found = chooser.indexes(for: table.definition)
+      guard lackedIndexes[id, default: Persistence()].note(found != nil, now), let found else { return nil }
+      return (found.commands, "global indexes for table \(table.definition.name), " + found.estimate.text)
+    }
+  }
+
+  /// Splits the tables of shards that have long been short of capacity, if that pays.
+  private mutating func planRelief(
+    by tables: [Table], _ cluster: RebalanceCluster, _ image: Image, _ now: UInt64, chooser: () -> SplitChooser
+  ) {
+    // Migrations take processor time themselves, and change what the others need.
+    let isCalm = projects.isEmpty && !image.migrations.open.values.contains { !$0.isPaused && $0.phase != .routed }
+    let limit = Double(RebalanceSettings(image).splitLoadPercent) / 100
+    let short = cluster.shards.filter {
+      shortages[$0.id, default: Persistence()].note(isCalm && $0.processorUse >= limit, now)
+    }
+    guard let worst = short.max(by: { $0.processorUse < $1.processorUse }), now >= nextEstimate else { return }
+    nextEstimate = now + WorkloadMeter.intervalMilliseconds
+    let ids = Set(short.filter { $0.shardClass == worst.shardClass }.map(\.id))
+    let least = cluster.tablets.filter { $0.shard == worst.id }.reduce(0) { $0 + $1.recentLoad } / 50
+    let busy = tables.filter {
+      $0.recentLoad > least && !$0.definition.isEntryTable && $0.tablets.contains { ids.contains($0.shard) }
+    }.sorted {
+      $0.recentLoad > $1.recentLoad
+    }
+    guard let takers = busy.first?.pool.takers, takers.count > 1,
+      let (splits, estimate) = chooser().relief(by: busy.map(\.definition), over: takers.map(\.id))
+    else { return }
+    let reason = "the leader of shard \(worst.id) is \(Int(100 * worst.processorUse)) % busy; " + estimate.text
+    projects = splits.map { Project(split: $0, reason: reason) }
+  }
+
+  /// The number of pieces that a table needs for its size, if it has fewer.
+  private static func needForSize(_ table: Table, _ image: Image) -> (count: Int, reason: String)? {
+    let splitBytes = RebalanceSettings(image).splitBytes
+    var count = table.sizeBytes >= 32 * splitBytes ? 2 : 1
+    if table.sizeBytes >= max(splitBytes, table.pool.largeBytes) {
+      count = max(
+        count, pieceCount(shards: table.pool.takers.count, most: Int(clamping: table.sizeBytes / (splitBytes / 8))))
+    }
+    let least =
+      table.tablets.count == 1 ? 1 : table.tablets.compactMap { image.tablets[$0.id]?.piece?.hash?.modulus }.min()
+    return count / (least ?? count) > 1 ? (count, sizeText(table)) : nil
+  }
+
+  private static func sizeText(_ table: Table) -> String {
+    "the table has \(ByteText.size(table.sizeBytes)) of \(ByteText.size(table.pool.sizeBytes))"
+  }
+
+  /// The next step; none while a migration of the family runs, and nil at the end.
+  ///
+  /// Relatives are split first, so that a new manager still finds the reason in the table itself. Then their pieces join, and spread.
+  private static func steps(of project: Project, _ tables: [ObjectID: Table], _ image: Image) -> [Step]? {
+    let (layout, reason) = (project.split.layout, project.reason)
+    guard let head = tables[project.tableIDs[0]] else { return nil }
+    let family = layout.members.reversed().compactMap { member in
+      // ALTER TABLE may have changed the meaning of the key's position.
+      tables[member.table.id].flatMap {
+        $0.definition.columns == member.table.columns ? (member: member, table: $0) : nil
+      }
+    }
+    guard family.last?.table.definition.id == head.definition.id else { return nil }
+    guard family.allSatisfy({ $0.table.tablets.allSatisfy { image.migrations.open(of: $0.id) == nil } }) else {
+      return []
+    }
+    // After a failed migration, the manager pauses and then decides again.
+    guard !head.tablets.contains(where: \.isFixed) else { return nil }
+    let movable = family.filter { !$0.table.tablets.contains(where: \.isFixed) }
+    for (member, table) in movable {
+      guard var step = split(table, into: project.split.shards.count, table.pool, image, reason).first else { continue }
+      if table.tablets.count == 1 { step.reshaping = member.reshapings(into: project.split.shards.count, image)?.first }
+      step.requests = SplitChooser.requests(of: SplitLayout(members: [member], mirrors: layout.mirrors), image)
+      return [step]
+    }
+    let joining = join(movable.map(\.table), image, reason)
+    return (joining + spread(head, head.pool, image, reason)).first.map { [$0] }
+  }
+
+  /// Moves a piece to the one with the same bound of the family's largest table.
+  private static func join(_ family: [Table], _ image: Image, _ reason: String) -> [Step] {
+    guard let largest = family.max(by: { $0.sizeBytes < $1.sizeBytes }) else { return [] }
+    let homes = image.tablets(of: largest.definition.id)
+    for tablet in family.flatMap(\.tablets) where tablet.shardClass == largest.tablets[0].shardClass {
+      guard let bound = image.tablets[tablet.id]?.piece?.bound,
+        let home = homes.first(where: { $0.piece?.bound == bound })?.shardID,
+        home != tablet.shard, hasRoom(home, for: tablet.sizeBytes, largest.pool)
+      else { continue }
+      return [Step(tablet: tablet.id, target: home, reason: "joins its family: " + reason)]
+    }
+    return []
+  }
+
+  /// The tables and partitions that the manager may split, merge and spread.
+  private static func tables(_ cluster: RebalanceCluster, _ image: Image) -> [ObjectID: Table] {
+    let pools = pools(cluster)
+    let classes = Dictionary(uniqueKeysWithValues: cluster.shards.map { ($0.id, $0.shardClass) })
+    var tables: [ObjectID: Table] = [:]
+    for (id, tablets) in Dictionary(grouping: cluster.tablets, by: { image.tablets[$0.id]?.tableID }) {
+      guard let id, let definition = image.tables[id], let pool = pools[classes[tablets[0].shard] ?? ""],
+        !pool.takers.isEmpty,
+        !tablets.contains(where: \.isPinned), image.obstacleToSplit(definition) == nil
+      else { continue }
+      tables[id] = Table(definition: definition, tablets: tablets, pool: pool)
+    }
+    return tables
   }
 
   /// Lets the pieces of a family move together, one group at a time. A step that is left out comes again.
@@ -118,24 +256,10 @@ package struct PiecePlanner: Sendable {
       for tablet in tablets[shard.id] ?? [] {
         pool.sizes[shard.id, default: 0] &+= tablet.sizeBytes
         pool.sizeBytes &+= tablet.sizeBytes
-        pool.load += tablet.recentLoad
       }
       pools[shard.shardClass] = pool
     }
     return pools
-  }
-
-  /// Whether it is in use and most of what its shards have, or has more load than one should have and pieces would not make
-  /// that load dearer.
-  private static func isBusy(_ table: Table, _ pool: Pool, _ image: Image, splitBytes: UInt64) -> Bool {
-    guard image.indexes(of: table.definition.id).count(where: \.isUnique) <= 1 else { return false }
-    // Two shards would gain little, as half of the transactions would then commit in two phases.
-    if pool.takers.count > 2, table.sizeBytes >= max(splitBytes / 8, pool.largeBytes), table.recentLoad >= busyLoad / 3
-    {
-      return true
-    }
-    return table.recentLoad >= max(busyLoad, 1.2 * pool.load / Double(pool.takers.count))
-      && table.tiedLoad < table.recentLoad / 5
   }
 
   /// The smallest power of two that the shards can share evenly enough.
@@ -166,6 +290,7 @@ package struct PiecePlanner: Sendable {
 
   /// Splits a piece that would take too long to move.
   private static func halve(_ table: Table, _ pool: Pool, _ image: Image) -> [Step] {
+    guard table.tablets.count > 1 else { return [] }
     let large = table.tablets.filter { $0.sizeBytes >= 32 * RebalanceSettings(image).splitBytes }
     // A piece that is far larger than another has few values in the first column of its key: a split would not help.
     let least = table.tablets.map(\.sizeBytes).min() ?? 0
@@ -179,7 +304,7 @@ package struct PiecePlanner: Sendable {
   ) -> [Step] {
     let id = table.definition.id
     guard count > 1, table.tablets.count + count - 1 <= Piece.maximumCount,
-      (table.tablets.count == 1 ? image.splitKey(of: id) : image.pieceKey(of: id)) != nil,
+      table.tablets.count == 1 || image.pieceKey(of: id) != nil,
       let reshaping = image.tablets[tablet.id].flatMap({ Reshaping(splitting: $0, into: count) }),
       let target = ([tablet.shard] + pool.takers.map(\.id)).first(where: { hasRoom($0, for: tablet.sizeBytes, pool) })
     else { return [] }
@@ -216,8 +341,10 @@ package struct PiecePlanner: Sendable {
       hasRoom(home, for: away.reduce(table.sizeBytes) { $0 &+ $1.sizeBytes }, pool)
     else { return nil }
     let reason = "the pieces have lost their split key"
-    return away.first.map { Step(tablet: $0.id, target: home, reason: "gathers the pieces: " + reason) }
-      ?? Step(tablet: reshaping.sources[0], target: home, reshaping: reshaping, reason: reason)
+    if let piece = away.first { return Step(tablet: piece.id, target: home, reason: "gathers the pieces: " + reason) }
+    var step = Step(tablet: reshaping.sources[0], target: home, reshaping: reshaping, reason: reason)
+    step.requests = SplitChooser.requests(of: SplitLayout(members: [member]), image)
+    return step
   }
 
   /// Brings the pieces that the manager has made to one shard, and merges them there.

@@ -12,6 +12,8 @@ package struct RebalanceCluster: Sendable {
     package var space: DiskSpace?
     /// The class of its storage.
     package var shardClass: String
+    /// The leader's use of its event loop or of its cores, whichever is higher, from 0 to 1.
+    package var processorUse = 0.0
     package init(
       id: ShardID, isDraining: Bool = false, capacityBytes: UInt64? = nil, space: DiskSpace? = nil,
       shardClass: String = ShardClass.hot
@@ -39,9 +41,8 @@ package struct RebalanceCluster: Sendable {
     package var isPinned = false
     /// Whether it may move to even out shards.
     package var isBalanced = true
-    /// The load between the last two measurements, and the part of it that came with other uses in a transaction.
+    /// The load between the last two measurements.
     package var recentLoad = 0.0
-    package var recentTiedLoad = 0.0
     /// The tablet with which it is used most, and how often per second.
     package var partner: TabletID?
     package var partnerLoad = 0.0

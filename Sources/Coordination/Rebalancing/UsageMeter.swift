@@ -7,9 +7,7 @@ package struct TabletUsage: Sendable, Hashable {
   package var operations: UInt64
   /// Those that changed rows, or locked them as a delete does.
   package var writes: UInt64 = 0
-  /// Those that came with others in one statement or transaction.
-  package var tied: UInt64 = 0
-  /// The tablet after which it was most often used in that way, and how often.
+  /// The tablet after which it was most often used in one statement or transaction, and how often.
   package var partner: TabletID?
   package var withPartner: UInt64 = 0
   package init(sizeBytes: UInt64, operations: UInt64) {
@@ -28,8 +26,8 @@ package struct UsageMeter: Sendable {
     var atMilliseconds: UInt64
     /// Operations per second; nil: only one report so far.
     var load: Double?
-    /// Between the last two reports: all operations, and the tied ones.
-    var recent = (all: 0.0, tied: 0.0)
+    /// Between the last two reports.
+    var recentLoad = 0.0
     var partnerLoad = 0.0
   }
 
@@ -40,6 +38,15 @@ package struct UsageMeter: Sendable {
     var sizeBytes: UInt64
   }
 
+  private struct Processor: Sendable {
+    var leader: NodeID?
+    var microseconds: [UInt64]
+    var atMilliseconds: UInt64
+    /// Between the last two reports.
+    var use = 0.0
+  }
+
+  private var processors: [ShardID: Processor] = [:]
   private var entries: [TabletID: Entry] = [:]
   private var disks: [ShardID: Disk] = [:]
 
@@ -48,6 +55,12 @@ package struct UsageMeter: Sendable {
   /// Adds a report of a shard's replicas.
   package mutating func add(_ usage: ShardUsage, of shard: ShardID, nowMilliseconds now: UInt64) {
     disks[shard] = usage.fullest.map { Disk(space: $0.space, sizeBytes: usage.sizeBytes) }
+    var processor = Processor(leader: usage.leader, microseconds: usage.processorMicroseconds, atMilliseconds: now)
+    if let old = processors[shard], old.leader == usage.leader, now > old.atMilliseconds {
+      let used = zip(processor.microseconds, old.microseconds).map { $0 - min($0, $1) }.max() ?? 0
+      processor.use = min(1, Double(used) / 1000 / Double(now - old.atMilliseconds))
+    }
+    processors[shard] = processor
     for (tablet, usage) in usage.tablets {
       guard var entry = entries[tablet], entry.shard == shard, usage.operations >= entry.usage.operations,
         now > entry.atMilliseconds
@@ -62,7 +75,7 @@ package struct UsageMeter: Sendable {
       let part = entry.load == nil ? 1 : milliseconds / (milliseconds + Self.memoryMilliseconds)
       entry.load = (entry.load ?? 0) * (1 - part) + load * part
       func rate(_ new: UInt64, _ old: UInt64) -> Double { Double(new - min(new, old)) * 1000 / milliseconds }
-      entry.recent = (load, rate(usage.tied, entry.usage.tied))
+      entry.recentLoad = load
       if usage.partner == entry.usage.partner {
         entry.partnerLoad += (rate(usage.withPartner, entry.usage.withPartner) - entry.partnerLoad) * part
       }
@@ -85,9 +98,11 @@ package struct UsageMeter: Sendable {
     return RebalanceCluster(
       shards: image.shards.values.sorted { $0.id < $1.id }.map {
         let disk = disks[$0.id]
-        return RebalanceCluster.Shard(
+        var shard = RebalanceCluster.Shard(
           id: $0.id, isDraining: $0.isDraining, capacityBytes: disk.map { $0.sizeBytes &+ $0.space.roomBytes },
           space: disk?.space, shardClass: $0.shardClass)
+        shard.processorUse = processors[$0.id]?.use ?? 0
+        return shard
       },
       // Mirror tables are on all shards and never move.
       tablets: image.tablets.values.filter { !$0.isMirror }.sorted { $0.id < $1.id }.map { tablet in
@@ -102,7 +117,7 @@ package struct UsageMeter: Sendable {
           id: tablet.id, shard: image.destination(of: tablet), sizeBytes: entry?.usage.sizeBytes ?? 0,
           load: entry?.load ?? 0, group: group, isFixed: image.migrations.open(of: tablet.id) != nil,
           shardClass: classifier.answer(for: tablet).shardClass)
-        (result.recentLoad, result.recentTiedLoad) = entry?.recent ?? (0, 0)
+        result.recentLoad = entry?.recentLoad ?? 0
         (result.partner, result.partnerLoad) = (entry?.usage.partner, entry?.partnerLoad ?? 0)
         return result
       })

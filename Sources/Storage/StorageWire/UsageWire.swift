@@ -43,12 +43,13 @@ extension ShardUsage {
       else { continue }
       for tablet in answer.usage {
         var one = TabletUsage(sizeBytes: tablet.sizeBytes, operations: tablet.reads &+ tablet.writes)
-        (one.tied, one.withPartner) = (tablet.tied, tablet.withPartner)
         one.writes = tablet.writes
+        one.withPartner = tablet.withPartner
         one.partner = tablet.partnerID == 0 ? nil : TabletID(rawValue: tablet.partnerID)
         usage.tablets[TabletID(rawValue: tablet.tabletID)] = one
       }
       usage.leader = replica
+      usage.processorMicroseconds = [answer.loopMicroseconds, answer.microsecondsPerCore]
       return usage
     }
     return nil

@@ -1,5 +1,6 @@
 import Coordination
 import EventLoop
+import Glibc
 import FoundationEssentials
 import Logging
 import Metadata
@@ -358,6 +359,14 @@ final class StorageService {
     response.diskTotalBytes = space.totalBytes
   }
 
+  private static let coreCount = UInt64(max(1, Cores.count))
+
+  private static func microseconds(of clock: clockid_t) -> UInt64 {
+    var time = timespec()
+    clock_gettime(clock, &time)
+    return UInt64(time.tv_sec * 1_000_000 + time.tv_nsec / 1000)
+  }
+
   private func status(usage: Bool) async -> Kunlog_Storage_V1_StatusResponse {
     let statistics = await engine.statistics()
     let status = replica.status
@@ -385,6 +394,8 @@ final class StorageService {
         let own = statistics.sizes.filter {
           feed.route(of: $0.key)?.automaticMirror?.copies.contains(configuration.shardID) != true
         }
+        $0.loopMicroseconds = Self.microseconds(of: CLOCK_THREAD_CPUTIME_ID)
+        $0.microsecondsPerCore = Self.microseconds(of: CLOCK_PROCESS_CPUTIME_ID) / Self.coreCount
         $0.usage = own.sorted { $0.key < $1.key }.map { tablet, size in
           let uses = self.statistics.uses.counts[tablet]
           return .with {

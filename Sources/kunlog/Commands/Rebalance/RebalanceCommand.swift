@@ -43,6 +43,9 @@ struct RebalanceCommand: AsyncParsableCommand {
   @Option(name: .long, help: "The minimum size of a table for an automatic split, such as 128MiB; at least 1MiB.")
   var splitSize: SizeArgument?
 
+  @Option(name: .long, help: "The processor use of a shard's leader, in percent, from which tables are split for load.")
+  var splitLoad: Int?
+
   @Option(name: .long, help: "How many moves the manager plans at a time, 1 to 64.")
   var migrations: Int?
 
@@ -55,6 +58,7 @@ struct RebalanceCommand: AsyncParsableCommand {
     guard apply || !noWait else { throw ValidationError("--no-wait requires --apply.") }
     guard (0.1...600).contains(seconds) else { throw ValidationError("--seconds must be between 0.1 and 600.") }
     guard splitSize?.bytes ?? .max >= 1 << 20 else { throw ValidationError("--split-size must be at least 1MiB.") }
+    guard (1...100).contains(splitLoad ?? 1) else { throw ValidationError("--split-load must be between 1 and 100.") }
     guard migrations.map({ (1...64).contains($0) }) ?? true else {
       throw ValidationError("--migrations must be between 1 and 64.")
     }
@@ -65,7 +69,7 @@ struct RebalanceCommand: AsyncParsableCommand {
     let client = try await cluster.connect(principal: "operator")
     defer { client.stop() }
     try await client.catchUp()
-    if automatic != nil || migrations != nil || splitSize != nil {
+    if automatic != nil || migrations != nil || splitSize != nil || splitLoad != nil {
       try await configure(client)
       guard plan || apply else { return }
     }
@@ -92,6 +96,7 @@ struct RebalanceCommand: AsyncParsableCommand {
     var commands: [Command] = []
     if let automatic { commands.append(.setSetting(name: RebalanceSettings.automaticName, value: automatic.rawValue)) }
     if let migrations { commands.append(.setSetting(name: RebalanceSettings.migrationsName, value: "\(migrations)")) }
+    if let splitLoad { commands.append(.setSetting(name: RebalanceSettings.splitLoadName, value: "\(splitLoad)")) }
     if let splitSize {
       commands.append(.setSetting(name: RebalanceSettings.splitBytesName, value: "\(splitSize.bytes)"))
     }

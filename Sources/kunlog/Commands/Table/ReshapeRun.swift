@@ -34,7 +34,7 @@ final class ReshapeRun {
 
   var image: Image { client.image }
 
-  init(_ options: ReshapeOptions) async throws {
+  init(_ options: ReshapeOptions, isDryRun: Bool = false) async throws {
     self.options = options
     let client = try await options.cluster.connect(principal: "operator")
     self.client = client
@@ -47,7 +47,7 @@ final class ReshapeRun {
           .flatMap({ client.image.tables[$0.tableID] })
       else { throw CommandFailure(description: "\(name) is partitioned: name one of its partitions.") }
       self.table = table
-      try await client.endAutomaticMigrations(of: [table.id])
+      if !isDryRun { try await client.endAutomaticMigrations(of: [table.id]) }
       usages = try ShardUsages(client, options.cluster)
     } catch {
       client.stop()
@@ -174,7 +174,7 @@ final class ReshapeRun {
   }
 
   /// The shards of the class on which the tablet is.
-  private func takers(beside tablet: TabletDefinition) -> [ShardID] {
+  func takers(beside tablet: TabletDefinition) -> [ShardID] {
     let own = image.shards[tablet.shardID]?.shardClass
     return image.shards.values.filter { !$0.isDraining && $0.shardClass == own }.map(\.id).sorted()
   }

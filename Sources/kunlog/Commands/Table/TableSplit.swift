@@ -3,6 +3,7 @@ import CommandSupport
 import Coordination
 import EventLoop
 import Metadata
+import OperationsWire
 import SQLTypes
 
 /// `kunlog table split`.
@@ -12,7 +13,8 @@ struct TableSplit: AsyncParsableCommand {
     abstract: "Split a table or partition into pieces that can be on different shards, while it is read and written.",
     discussion: """
       SQL still sees one table. Rows are divided by the hash of one column, the split key, or by ranges of it (--at). \
-      The command chooses the split key and the global indexes from the schema and its statistics. A split by hash also \
+      The command chooses the split key and the global indexes from the schema, its statistics and the \
+      measured statements. A split by hash also \
       splits the table's family: the tables whose split keys have the same values, such as orders and their lines. \
       The pieces stay on their shard unless you pass --spread. kunlog table show lists the pieces.
 
@@ -45,6 +47,9 @@ struct TableSplit: AsyncParsableCommand {
   @Flag(name: .long, help: "After the split, distribute the pieces evenly over the shards.")
   var spread = false
 
+  @Flag(name: .long, help: "Print the layout and its estimated gain for the measured statements, and change nothing.")
+  var dryRun = false
+
   func validate() throws {
     guard into == nil || at.isEmpty else { throw ValidationError("--into and --at cannot be combined.") }
     guard by == nil || piece == nil else { throw ValidationError("--by and --piece cannot be combined.") }
@@ -55,21 +60,31 @@ struct TableSplit: AsyncParsableCommand {
 
   @LoopActor
   func run() async throws {
-    let run = try await ReshapeRun(options)
+    let run = try await ReshapeRun(options, isDryRun: dryRun)
     defer { run.stop() }
+    let computeNodes = NodeChannels(tls: try options.cluster.tls())
+    defer { computeNodes.close() }
+    let statements = await computeNodes.workloads(run.image).values.flatMap(\.self)
     let pieces = try run.pieces(piece.map { [$0] } ?? [])
     let column = try column(run)
-    let layout = LayoutPlanner(run.image).layout(of: run.table, pieces: into ?? 2 * pieces.count, by: column)
-    var members = layout.members
-    if piece != nil, run.image.isSplit(run.table.id) { members = [.init(run.table, run.image)] }
-    if alone || !at.isEmpty { members = [members[0]] }
+    var layout = LayoutPlanner(run.image).layout(of: run.table, pieces: into ?? 2 * pieces.count, by: column)
+    if piece != nil, run.image.isSplit(run.table.id) { layout.members = [.init(run.table, run.image)] }
+    if alone || !at.isEmpty { layout.members = [layout.members[0]] }
+    if alone { layout.mirrors = [] }
+    let reshapings = try at.isEmpty ? byHash(pieces, layout.members[0], run) : atKeys(pieces, layout.members[0], run)
+    let count = reshapings.reduce(try run.pieces([]).count) { $0 + $1.products.count - $1.sources.count }
+    let (estimator, takers) = (SplitEstimator(statements, run.image), run.takers(beside: pieces[0]))
+    let home = takers.firstIndex(of: pieces[0].shardID) ?? 0
+    let split = estimator.improved(PlannedSplit(layout, pieces: count, over: Array(takers[home...] + takers[..<home])))
+    guard !dryRun else { return await SplitPreview(run: run).show(split, estimator.estimate([split]), computeNodes) }
+    let members = split.layout.members
     // A new cut gathers the pieces, so it must spread them again.
     let spreads =
       spread
       || members.contains {
         $0.needsRecut(run.image) && Set(run.image.tablets(of: $0.table.id).map(\.shardID)).count > 1
       }
-    try await run.reshape(at.isEmpty ? byHash(pieces, members[0], run) : atKeys(pieces, members[0], run))
+    try await run.reshape(reshapings)
     for member in members.dropFirst() { try await run.match(member) }
     let tables = members.map(\.table)
     if spreads { try await run.spread(tables) }
@@ -78,7 +93,7 @@ struct TableSplit: AsyncParsableCommand {
       try await run.match(.init(index.entryTable, run.image))
       if spreads { try await run.spread([index.entryTable]) }
     }
-    for table in layout.mirrors where !alone { try await run.mirror(table) }
+    for table in split.layout.mirrors { try await run.mirror(table) }
     run.showPieces()
   }
 
