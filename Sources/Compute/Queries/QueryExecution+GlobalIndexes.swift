@@ -23,6 +23,7 @@ extension QueryExecution {
     let transaction = session.transaction
     guard let snapshot = transaction?.snapshot ?? shared ?? own else {
       return transaction?.replicaReading == nil && transaction?.leadingSnapshots == nil
+        && session.statementSettings.replicaReading == nil
     }
     return snapshot.hasEntries(of: source)
   }

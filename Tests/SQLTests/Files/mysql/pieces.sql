@@ -55,3 +55,17 @@ SELECT count(*) FROM price;
 REPLACE INTO price VALUES (1, 'bolt', 1), (2, 'BOLT', 2), (3, 'nut', 3), (4, 'bolt', 4), (5, 'pin', 5);
 INSERT INTO price VALUES (6, 'nail', 1), (7, 'nail', 2), (8, 'nut', 10), (3, 'bolt', 20), (4, 'pin', 30) ON DUPLICATE KEY UPDATE cents = cents + VALUES(cents);
 SELECT * FROM price ORDER BY id;
+
+-- Reads by a global index compare as the column does.
+CREATE TABLE badge (id int PRIMARY KEY, code varchar(9) UNIQUE, uses int);
+INSERT INTO badge VALUES (1, 'Ab', 0), (2, 'Cd', 0), (3, 'Ef', 0);
+SELECT code FROM badge WHERE code = 'aB ';
+BEGIN;
+SELECT uses FROM badge WHERE code = 'CD';
+-- session: other
+INSERT INTO badge VALUES (4, 'Gh', 0);
+-- session: main
+-- The update makes the row visible, although its entry is younger than the snapshot.
+UPDATE badge SET uses = 1 WHERE code = 'gh';
+SELECT id FROM badge WHERE code = 'gh';
+COMMIT;

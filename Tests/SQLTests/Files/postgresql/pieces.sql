@@ -397,3 +397,19 @@ INSERT INTO article SELECT 40 + g, 'twice', g FROM generate_series(1, 4) g ON CO
 INSERT INTO article VALUES (50, 'c1', NULL) ON CONFLICT (code) DO NOTHING;
 UPDATE article SET code = 'c1' WHERE id = 6;
 SELECT * FROM article WHERE id IN (21, 22, 23, 24, 31, 32) ORDER BY id;
+
+-- Reads by global indexes, which a split gives to unique keys.
+CREATE TABLE badge (id int PRIMARY KEY, code text UNIQUE, door int, slot int, uses int, UNIQUE (door, slot));
+INSERT INTO badge SELECT g, 'b' || g, g / 2, nullif(g % 2, 0), 0 FROM generate_series(1, 12) g;
+SELECT id FROM badge WHERE code = 'b5';
+SELECT uses FROM badge WHERE code = 'b5' AND uses > 0;
+SELECT door FROM badge WHERE code = ANY ('{b3,NULL}');
+-- A row with NULL in the key has no entry.
+SELECT id FROM badge WHERE door = 2;
+SELECT b.door FROM badge a JOIN badge b USING (code) WHERE a.id = 7;
+BEGIN ISOLATION LEVEL REPEATABLE READ;
+UPDATE badge SET id = id + 100, code = 'new' WHERE code = 'b5';
+UPDATE badge SET uses = uses + 1 WHERE code = 'new' RETURNING id, uses;
+SELECT id FROM badge WHERE code = 'b5' FOR UPDATE;
+COMMIT;
+DELETE FROM badge WHERE code = ANY ('{new}') RETURNING id;
