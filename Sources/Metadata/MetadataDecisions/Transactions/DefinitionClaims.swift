@@ -97,7 +97,8 @@ struct DefinitionClaims {
     case .clusterCreated, .featureLevelRaised, .settingChanged, .clusterRestored, .nodeRegistered, .nodeAddressChanged,
       .nodeRemoved, .node, .shardCreated, .replicaAdded, .replicaRemoved, .shard, .databaseCreated, .databaseAltered,
       .databaseDropped, .commentChanged, .sequenceReserved, .sequenceValueSet, .roleCreated, .roleAltered,
-      .privilege(.roleGranted), .privilege(.roleRevoked), .materializedView(.refreshed), .noteRecorded, .transaction,
+      .privilege(.roleGranted), .privilege(.roleRevoked), .materializedView(.refreshed), .noteRecorded, .mirrorChanged,
+      .transaction,
       .manager, .migration, .schemaChange, .stream:
       break
     }
