@@ -13,7 +13,7 @@ extension ExplainCommand {
     _ plan: QueryPlan, _ parameters: [StoredValue], _ scope: StatementScope
   ) async throws(SQLError) -> [(sql: String, lines: [(text: String, isNested: Bool)])] {
     let fragments: [Fragment]
-    switch plan.bind(parameters) {
+    switch (plan.covered(for: parameters)?.plan ?? plan).bind(parameters) {
     case .pushdown(let fragment): fragments = [fragment]
     case .merge(let all, _): fragments = Array(all.prefix(1))
     case .local(let inputs, _, _, _):
