@@ -21,12 +21,20 @@ final class Splitter {
 
   private func split() async throws {
     try await client.catchUp()
-    let whole = client.image.tablets.values.filter { $0.piece == nil && tried.insert($0.tableID).inserted }
+    let whole = client.image.tablets.values.filter {
+      $0.piece == nil && client.image.tables[$0.tableID]?.isEntryTable != true && tried.insert($0.tableID).inserted
+    }
     let (image, planner) = (client.image, LayoutPlanner(client.image))
     let members = whole.map { image.tables[$0.tableID].map { planner.layout(of: $0, pieces: 3).members[0] } }
     try await migrate(zip(whole, members).map { ($0, $0.shardID, $1?.reshapings(into: 3, image)?.first) })
     let last = whole.compactMap { client.image.tablets(of: $0.tableID).dropFirst(2).first }
     try await migrate(last.map { ($0, ShardID(rawValue: 3 - $0.shardID.rawValue), nil) })
+    for index in members.flatMap({ $0?.globalIndexes ?? [] }) {
+      _ = try? await client.append([.migration(.globalIndex(index.id, .request(index.options)))])
+    }
+    for _ in 0..<2000 where whole.contains(where: { GlobalIndexes(client.image).isBuilding($0.tableID) }) {
+      try await loopSleep(milliseconds: 2)
+    }
   }
 
   /// Tables that the log refuses stay as they are.
