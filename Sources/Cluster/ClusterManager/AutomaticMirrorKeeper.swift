@@ -55,7 +55,9 @@ final class AutomaticMirrorKeeper {
     guard let mirror = tablet.automaticMirror, mirror.isWanted else { return nil }
     let missing = tablet.shardsToMirror(in: client.image)
     let own = missing.isEmpty ? nil : await usage(of: tablet.shardID)?.tablets[tablet.id]
-    if tablet.referringShards(in: client.image).isEmpty || own?.sizeBytes ?? 0 > AutomaticMirror.maximumBytes {
+    // The manager asks for a mirror when it plans a split, before there are pieces.
+    let isUseless = client.image.migrations.open.isEmpty && tablet.referringShards(in: client.image).isEmpty
+    if isUseless || own?.sizeBytes ?? 0 > AutomaticMirror.maximumBytes {
       return .migration(.mirror(tablet.tableID, .setWanted(false)))
     }
     guard schedules[tablet.id, default: MirrorSchedule()].isDue(mirror, writes: own?.writes, nowMilliseconds: now),
