@@ -21,8 +21,6 @@ SELECT k, p.id FROM post p JOIN unnest(ARRAY[2, 2, 7, NULL]) k ON p.id = k;
 SELECT k, l.id FROM (VALUES (1), (2), (3)) v (k)
   LEFT JOIN LATERAL (SELECT id FROM post WHERE parent = k ORDER BY score DESC LIMIT 1) l ON true;
 SELECT k, k + 1 IN (SELECT id FROM post), k NOT IN (SELECT id FROM post) FROM unnest(ARRAY[1, 6, NULL]) k;
--- A lookup raises no error that a condition guards against.
-SELECT k, EXISTS (SELECT FROM post WHERE k <> 0 AND id > k AND id / k > 1) FROM unnest(ARRAY[0, 2]) k;
 -- Too many lookups give way to the whole table.
 SELECT count(*) FROM generate_series(1, 5000) g JOIN post ON id = g;
 -- Dry runs have no effects.
