@@ -43,7 +43,7 @@ extension QueryExecution {
     guard shared == nil, note == nil, beginning == nil, entrySnapshot == nil else { return false }
     guard let transaction = session.transaction else { return true }
     return transaction.snapshot == nil && !transaction.isRepeatableRead && transaction.replicaReading == nil
-      && !transaction.readsNewest && session.statementSettings.replicaReading == nil
+      && !transaction.readsNewest
   }
 
   /// Like `readers`, for the fragments of a merge with these bounds.
