@@ -149,6 +149,8 @@ struct SessionWorkload {
           visit(compute, after: cluster.chance.below(30_000)) { [.write(list, .append(cluster.history.nextElement()))] }
         }
         report(compute, pause: 20_000, [.read([list]), .read([list])])
+        // If a shard is slow, this one arrives after the appends, while the round of the first still runs.
+        cluster.after(cluster.chance.below(400_000), compute.process) { report(compute, pause: 1, [.read([list])]) }
         report(
           compute, pause: 5_000_000,
           (0..<Cells.tableCount).map { Array(stride(from: $0, to: Cells.accountCount, by: Cells.tableCount)) }.map {
@@ -166,7 +168,7 @@ struct SessionWorkload {
       let transaction = make(compute, TransactionModes(.repeatableRead), steps)
       (transaction.isCluster, transaction.usesTimestamps) = (true, true)
       sessions.register(transaction)
-      sessions.takeSnapshot(transaction, of: Array(0..<Cells.shardCount)) {
+      sessions.joinRound(transaction) {
         transaction.machine.hasSnapshot = true
         cluster.after(cluster.chance.below(2) * cluster.chance.below(pause), compute.process) {
           sessions.next(transaction)

@@ -22,11 +22,14 @@ extension SimulatedSessions {
       transaction.machine.hasSnapshot = true
       cluster.after(cluster.chance.below(3) == 0 ? cluster.chance.below(80_000) : 0, transaction.compute.process, done)
     }
-    if transaction.usesTimestamps {
-      transaction.compute.rounds.arrive({ give($0, to: transaction, taken) }, now: cluster.world.now)
-      return startRound(transaction.compute)
-    }
+    if transaction.usesTimestamps { return joinRound(transaction, taken) }
     takeSnapshot(transaction, all) { fix(transaction, $0, all[...], taken) }
+  }
+
+  /// Takes a snapshot of all shards, together with the other sessions that wait for one.
+  func joinRound(_ transaction: SimulatedTransaction, _ done: @escaping () -> Void) {
+    transaction.compute.rounds.arrive({ give($0, to: transaction, done) }, now: cluster.world.now)
+    startRound(transaction.compute)
   }
 
   private func startRound(_ compute: SimulatedCompute) {
