@@ -62,8 +62,11 @@ struct GlobalIndexBuilder {
         else { return }
         guard try await filler.addBatch(to: current) else { break }
         guard Loop.now - recordedAt > Self.progressNanoseconds else { continue }
+        // The log never forgets, so it gets no key that could be a name or an address. A successor then repeats the piece.
+        var progress = filler.progress
+        if progress.lastKey.contains(where: { $0.integerValue == nil }) { progress.lastKey = [] }
         // The log refuses it while a transaction alters the table. A successor then only repeats more.
-        _ = try? await session.state.appendAtOnce([global.command(.advance(entryTableID: entries, filler.progress))])
+        _ = try? await session.state.appendAtOnce([global.command(.advance(entryTableID: entries, progress))])
         recordedAt = Loop.now
       }
     } catch {
