@@ -128,7 +128,9 @@ extension PreparedCommand {
     switch tree {
     case .createRole: "CREATE ROLE …"
     case .alterRole: "ALTER ROLE …"
-    case .select, .insert, .update, .delete, .merge: Self.shortened(text)
+    case .select, .insert, .update, .delete, .merge:
+      // MySQL's dialect puts a zero byte and its sql_mode before the text, for the plan cache.
+      Self.shortened(text.utf8.first == 0 ? String(text.unicodeScalars.drop { $0 != " " }.dropFirst()) : text)
     default: Self.shortened(PasswordMask.shown(text))
     }
   }

@@ -58,7 +58,7 @@ package struct SplitEstimate: Sendable {
 /// Judges and improves layouts by the measured statements (docs/design/pieces.md). Values in, values out.
 package struct SplitEstimator {
   /// Fewer searches of a table say too little to overrule its schema. Inserts do not count, since a load has only those.
-  static let leastCalls = 1000.0
+  package static let leastCalls = 1000.0
   private static let mostStatements = 500
 
   private let image: Image

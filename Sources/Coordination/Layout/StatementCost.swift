@@ -39,6 +39,8 @@ struct StatementCost {
   /// The part of the calls that make their transaction commit in two phases.
   private(set) var twoPhaseShare = 0.0
   private var visits: [Visit] = []
+  /// Whether unique keys find all its rows.
+  private var isByKeys = true
   /// By the numbers of `TableUse.joined`: how many values the statement knows so far.
   private var known: [Int: Double] = [:]
   private var givenNumbers: Set<Int> = []
@@ -54,9 +56,9 @@ struct StatementCost {
       add(use, at: place(use.tableID), locks: locks, insertedRows: rows)
     }
     let writes = statement.uses.contains(where: \.writes)
-    // Pieces share the work for rows. The time of a write is mostly that of its commit, and tells nothing about them.
-    let rowWork =
-      writes ? (rows - 1) / 4 : max((rows - 1) / 50, 20 * (statement.leastMilliseconds / statement.calls - 1))
+    // Pieces share the work for rows. The time of a write or of a read by key is mostly spent waiting, and tells nothing about it.
+    let timedWork = isByKeys ? 0 : 20 * (statement.leastMilliseconds / statement.calls - 2)
+    let rowWork = writes ? (rows - 1) / 4 : max((rows - 1) / 50, timedWork)
     let factor = writes ? 1 : Self.scatteredFactor - (Self.scatteredFactor - 1) * Self.chanceOfOneShard(visits)
     for visit in visits {
       for (shard, share) in visit.shares {
@@ -121,6 +123,7 @@ struct StatementCost {
 
   private mutating func add(_ use: TableUse, at place: TablePlaces.Place, locks: Bool, insertedRows: Double) {
     let byKey = place.uniqueKeys.compactMap { $0.map { valueCount($0, use) }.max() }.min() ?? .infinity
+    if !byKey.isFinite { isByKeys = false }
     let rows = use.inserts ? insertedRows : min(byKey, rank(use) * Self.few)
     defer { for (column, number) in use.joined { known[number] = min(valueCount(column, use), rows) } }
     guard use.writes || !place.isMirrored || visits.isEmpty else { return }

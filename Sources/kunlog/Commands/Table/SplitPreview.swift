@@ -25,6 +25,9 @@ struct SplitPreview {
       list(estimate.after.askEveryPiece, "ask every piece", texts)
       list(estimate.after.needTwoPhases, "need two phases", texts)
       print("\nThe split would \(estimate.gain >= SplitEstimate.leastGain ? "pay" : "not pay") for these statements.")
+      if estimate.calls < SplitEstimator.leastCalls {
+        print("But they are few: let the application run, and ask again.")
+      }
     }
     print("Nothing was changed.")
   }
