@@ -16,7 +16,8 @@ struct VacuumCommand {
     let image = session.image
     guard image.featureLevel >= FeatureLevel.compaction else { return }
     var tablets: [ShardID: [TabletID]] = [:]
-    for tablet in tables.flatMap(image.tablets(of:)) {
+    let entryTables = tables.flatMap(GlobalIndexes(image).of(table:)).map(\.entryTable.id)
+    for tablet in (tables + entryTables).flatMap(image.tablets(of:)) {
       for shard in tablet.holders { tablets[shard, default: []].append(tablet.id) }
     }
     for (shard, ids) in tablets.sorted(by: { $0.key < $1.key }) {
