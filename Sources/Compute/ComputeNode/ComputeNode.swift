@@ -172,8 +172,9 @@ package final class ComputeNode {
       await maintenance.globalIndexes.verify(request)
     }
     try startServer()
-    metadata.observe(withOutcomes: false) { [weak self] _ in
+    metadata.observe(withOutcomes: false) { [weak self] change in
       self?.storage.meetTargets()
+      self?.maintenance.globalIndexes.follow(change.record?.events)
       self?.followLog()
     }
     metadata.onOutdated = { [weak self] reason in self?.onFailure?(reason) }
@@ -267,7 +268,6 @@ package final class ComputeNode {
   private func followLog() {
     guard housekeeping?.isActive == true else { return }
     if isFirstLoop { maintenance.adjustViewKeepers(host, dialect: .postgres) }
-    maintenance.globalIndexes.wake()
     lookForDeparture()
   }
 

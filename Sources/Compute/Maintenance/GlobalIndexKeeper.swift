@@ -21,24 +21,34 @@ package final class GlobalIndexKeeper: SessionClient {
   private var dialect: (any Dialect)?
   /// By table.
   private var sessions: [ObjectID: ComputeSession] = [:]
-  /// Tables with a global index to build or drop, as of `searchedIndex`.
+  /// Tables with a global index to build or drop, as of the last search.
   private var pending: [ObjectID] = []
-  private var searchedIndex: UInt64 = 0
+  private var mustSearch = true
   private var timer: LoopTimer?
 
   /// - Parameter dialect: that of its sessions.
-  package func start(_ host: SessionHost, dialect: any Dialect) { (self.host, self.dialect) = (host, dialect) }
+  package func start(_ host: SessionHost, dialect: any Dialect) {
+    (self.host, self.dialect) = (host, dialect)
+    wake()
+  }
 
   func stop() {
     host = nil
     for session in sessions.values { session.close() }
   }
 
-  /// Call it after records of the metadata log.
-  package func wake() {
-    guard timer == nil, let host, !pending.isEmpty || host.services.metadata.schemaIndex != searchedIndex else {
-      return
+  /// Call it for each record of the metadata log.
+  ///
+  /// - Parameter events: nil after a jump over records.
+  package func follow(_ events: [Event]?) {
+    if events?.contains(where: { if case .indexAltered = $0 { true } else { $0.header.concernsTablets } }) != false {
+      mustSearch = true
     }
+    wake()
+  }
+
+  private func wake() {
+    guard timer == nil, host != nil, mustSearch || !pending.isEmpty else { return }
     timer = LoopTimer(afterMilliseconds: Self.delayMilliseconds) { [weak self] in
       self?.timer = nil
       self?.startBuilders()
@@ -60,10 +70,8 @@ package final class GlobalIndexKeeper: SessionClient {
   }
 
   private func startBuilders() {
-    guard let metadata = host?.services.metadata, case let image = metadata.image else { return }
-    if exchange(&searchedIndex, with: metadata.schemaIndex) != metadata.schemaIndex {
-      pending = GlobalIndexes(image).tablesWithWork
-    }
+    guard let image = host?.services.metadata.image else { return }
+    if exchange(&mustSearch, with: false) { pending = GlobalIndexes(image).tablesWithWork }
     for table in pending where sessions[table] == nil && sessions.count < Self.maximumTables {
       guard GlobalIndexBuilder.nextStep(of: table, in: image) != nil, let session = openSession() else { continue }
       sessions[table] = session
