@@ -65,7 +65,7 @@ struct SplitChooser {
   /// Asks for its mirrors and global indexes. Only an operator repeats a build that has failed.
   static func requests(of layout: SplitLayout, _ image: Image) -> [Command] {
     let mirrors = layout.mirrors.compactMap(image.tablet(of:)).filter {
-      $0.piece == nil && $0.automaticMirror?.isWanted != true
+      $0.piece == nil
     }
     return mirrors.map { Command.migration(.mirror($0.tableID, .setWanted(true))) }
       + layout.members.flatMap { member in
