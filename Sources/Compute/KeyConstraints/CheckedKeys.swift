@@ -84,6 +84,9 @@ package struct CheckedKeys {
     }
   }
 
+  /// The keys that were deleted or changed, for a place in `checks.referenced`.
+  package func formerKeys(at place: Int) -> [[StoredValue]] { changes[place].map(\.old) }
+
   /// Whether a referenced key was deleted or changed.
   package var hasChanges: Bool { changes.contains { !$0.isEmpty } }
 

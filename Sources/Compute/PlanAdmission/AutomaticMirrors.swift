@@ -6,23 +6,28 @@ import TableLocking
 
 /// Undoes automatic mirrors for a session's writes. No step needs a shard that has a copy.
 ///
-/// A foreign key's check locks no row at a copy, because the copy may be dropped at any time. Its transaction holds a weak table
-/// lock on the primary key's index instead.
+/// A foreign key's check locks no row at a copy, because the copy may be dropped at any time. Its transaction holds weak table
+/// locks instead: one for each key (`MirrorKeys`), and one on the primary key's index, which tells whether anybody holds keys.
 @LoopActor
 package struct AutomaticMirrors {
-  /// NOWAIT waits this long for transactions that probably refer to other rows.
-  private static let noWaitMilliseconds = 500
+  /// A transaction that needs more table locks checks its keys at the table itself.
+  private static let maximumLocks = 1000
+  /// Keeps the messages to other loops small.
+  private static let namesPerRequest = 10_000
 
   private let session: SessionState
 
   package init(_ session: SessionState) { self.session = session }
 
-  /// Keeps the table's keys until the transaction ends, so that it may look for them at a copy. False if that is not possible now.
-  package func holdKeys(of table: ObjectID) -> Bool {
-    guard tablet(of: table)?.automaticMirror?.phase == .serving, let key = session.image.primaryKey(of: table) else {
-      return false
+  /// Keeps the keys until the transaction ends, so that it may look for them at a copy. False if that is not possible now.
+  package func hold(_ keys: MirrorKeys) -> Bool {
+    guard tablet(of: keys.table)?.automaticMirror?.phase == .serving,
+      let index = session.image.primaryKey(of: keys.table),
+      session.tableLocks.held.count + keys.names.count <= Self.maximumLocks
+    else { return false }
+    return ([keys.table, index.id] + keys.names).allSatisfy {
+      TableLockCommands(session).takesAtOnce(TableLock($0, .rowShare))
     }
-    return [table, key.id].allSatisfy { TableLockCommands(session).takesAtOnce(TableLock($0, .rowShare)) }
   }
 
   /// Returns when no compute node can read a copy of the table any more.
@@ -40,18 +45,51 @@ package struct AutomaticMirrors {
     try await record(.lower(to: .referenced, sinceIndex: mirror.sinceIndex), table)
   }
 
-  /// The same, and waits for the transactions that hold its keys. For all that conflicts with FOR KEY SHARE.
-  package func undoForKeyChange(_ table: ObjectID, isNoWait: Bool = false) async throws(SQLError) {
+  /// The same. Returns whether other transactions still hold keys. For all that conflicts with FOR KEY SHARE.
+  package func undoForKeyChange(_ table: ObjectID) async throws(SQLError) -> Bool {
     try await undoForWrite(table)
     guard let mirror = tablet(of: table)?.automaticMirror, mirror.phase == .referenced,
       let key = session.image.primaryKey(of: table)
-    else { return }
-    try await TableLockCommands(session).take(
-      [TableLock(key.id, .exclusive)], .passive, timeoutMilliseconds: isNoWait ? Self.noWaitMilliseconds : nil)
+    else { return false }
+    if try await areHeld([key.id]) { return true }
     // Others must still wait for this transaction. With its own definitions, it may know the key by another id.
-    guard !session.tableLocks.holds(TableLock(key.id, .rowShare)), !session.hasOwnCatalog else { return }
+    guard !session.tableLocks.holds(TableLock(key.id, .rowShare)), !session.hasOwnCatalog else { return false }
     // Without the record, the next statement only asks again.
     try? await record(.lower(to: .undone, sinceIndex: mirror.sinceIndex), table)
+    return false
+  }
+
+  /// Undoes the mirror, and waits for the other transactions that hold one of the keys.
+  ///
+  /// - Parameter keys: nil for all of the table.
+  package func wait(for keys: @autoclosure () -> [MirrorKeys]?, of table: ObjectID, isNoWait: Bool = false)
+    async throws(SQLError)
+  {
+    guard try await undoForKeyChange(table), let index = session.image.primaryKey(of: table) else { return }
+    try await wait(for: keys()?.flatMap(\.names) ?? [index.id], isNoWait: isNoWait)
+  }
+
+  /// Whether another transaction holds one of the keys.
+  package func areHeld(_ keys: [MirrorKeys]) async throws(SQLError) -> Bool { try await areHeld(keys.flatMap(\.names)) }
+
+  /// Waits until that is no longer so.
+  package func wait(for keys: [MirrorKeys], isNoWait: Bool) async throws(SQLError) {
+    try await wait(for: keys.flatMap(\.names), isNoWait: isNoWait)
+  }
+
+  private func areHeld(_ names: [ObjectID]) async throws(SQLError) -> Bool {
+    do { try await wait(for: names, isNoWait: true) } catch {
+      guard error.sqlState == .lockNotAvailable else { throw error }
+      return true
+    }
+    return false
+  }
+
+  private func wait(for names: [ObjectID], isNoWait: Bool) async throws(SQLError) {
+    for start in stride(from: 0, to: names.count, by: Self.namesPerRequest) {
+      let locks = names[start...].prefix(Self.namesPerRequest).map { TableLock($0, .exclusive) }
+      try await TableLockCommands(session).take(locks, .passive, timeoutMilliseconds: isNoWait ? 1 : nil)
+    }
   }
 
   private func tablet(of table: ObjectID) -> TabletDefinition? {

@@ -1,5 +1,6 @@
 import ClusterTransactions
 import EventLoop
+import PlanAdmission
 import RowStreams
 import SQLPlan
 import SQLTypes
@@ -175,6 +176,29 @@ extension QueryExecution {
   package func lockedRows(
     _ plan: QueryPlan, _ locks: RowLocks, _ parameters: [StoredValue], _ scope: StatementScope, write: Claim? = nil
   ) async throws(AttemptFailure) -> RowStore {
+    var mirrored: [RowLocks.Target] = []
+    for target in locks.targets where target.strength == .update {
+      if try await engine.writer.undoMirror(of: plan.relations[target.relation]) { mirrored.append(target) }
+    }
+    guard !mirrored.isEmpty else { return try await lockAtShards(plan, locks, parameters, scope, write: write) }
+    return try await engine.writer.awaitingMirrorKeys(isNoWait: locks.wait == .noWait, scope) {
+      () throws(AttemptFailure) in
+      let rows = try await lockAtShards(plan, locks, parameters, scope, write: nil)
+      var keys: [MirrorKeys] = []
+      let slices = rows.slices(scope.cancellation)
+      while let slice = try await failingAsync({ () throws(SQLError) in try await slices.next() }) {
+        keys += mirrored.compactMap { target in
+          let values = slice.map { row in target.keyColumns.map { row[row.startIndex + $0] } }
+          return MirrorKeys(values, of: plan.relations[target.relation].tableID, in: session.image)
+        }
+      }
+      return (rows, keys)
+    }
+  }
+
+  private func lockAtShards(
+    _ plan: QueryPlan, _ locks: RowLocks, _ parameters: [StoredValue], _ scope: StatementScope, write: Claim?
+  ) async throws(AttemptFailure) -> RowStore {
     try await failingAsync { () throws(SQLError) in try await self.checkRowCounts(plan.rowCounts, parameters) }
     // Only the search of a write has no `locks`. Other queries have locked their reads by now.
     if plan.locks == nil, !plan.readLocks.isEmpty { try await lockReads(of: plan, parameters, scope) }
@@ -182,9 +206,6 @@ extension QueryExecution {
     let locksMirror = locks.targets.contains { plan.relations[$0.relation].tablets.first?.copies.isEmpty == false }
     var copies = locksMirror ? .first : copyChoice
     copies.automaticUpTo = 0
-    for target in locks.targets where target.strength == .update {
-      try await engine.writer.undoMirrors(of: [plan.relations[target.relation]], isNoWait: locks.wait == .noWait)
-    }
     var query = plan.bind(parameters, reading: copies)
     var reading = engine.queries
     reading.locksGaps = session.transaction?.mayLockGaps == true && locks.wait != .skipLocked

@@ -56,10 +56,37 @@ package final class ShardWriter {
     return nil
   }
 
-  /// Call it before rows of these tables are locked against foreign keys.
-  package func undoMirrors(of relations: [RelationAccess], isNoWait: Bool) async throws(AttemptFailure) {
+  /// Runs a body that locks rows, and names their keys. If another transaction has checked one at the copy of an automatic mirror,
+  /// undoes the body, waits and repeats it. It must not wait with the rows locked, because that transaction may want them.
+  package func awaitingMirrorKeys<Value>(
+    isNoWait: Bool = false, _ scope: StatementScope, _ body: () async throws(AttemptFailure) -> (Value, [MirrorKeys])
+  ) async throws(AttemptFailure) -> Value {
+    guard let transaction = session.transaction else { return try await body().0 }
+    let (mirrors, start, progress) = (AutomaticMirrors(session), AttemptStart(session), session.commitProgress)
+    while true {
+      let savepoint = transactions.setSavepoint(in: transaction)
+      defer { transaction.machine.release(savepoint) }
+      let (value, keys) = try await body()
+      do throws(SQLError) {
+        guard try await mirrors.areHeld(keys) else { return value }
+        session.commitProgress = progress
+        try await transactions.rollBack(transaction, to: savepoint)
+        try await start.restore()
+        try await mirrors.wait(for: keys, isNoWait: isNoWait)
+        scope.forgetSnapshot()
+      } catch { throw .failed(error) }
+    }
+  }
+
+  /// See `AutomaticMirrors.undoForKeyChange`.
+  package func undoMirror(of relation: RelationAccess) async throws(AttemptFailure) -> Bool {
+    do { return try await AutomaticMirrors(session).undoForKeyChange(relation.tableID) } catch { throw .failed(error) }
+  }
+
+  /// Call it before all rows of these tables are locked against foreign keys.
+  private func undoMirrors(of relations: [RelationAccess], isNoWait: Bool) async throws(AttemptFailure) {
     for relation in relations where relation.tablets.first?.automaticMirror != nil {
-      do { try await AutomaticMirrors(session).undoForKeyChange(relation.tableID, isNoWait: isNoWait) } catch {
+      do { try await AutomaticMirrors(session).wait(for: nil, of: relation.tableID, isNoWait: isNoWait) } catch {
         throw .failed(error)
       }
     }

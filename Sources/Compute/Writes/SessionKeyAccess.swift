@@ -67,7 +67,9 @@ struct SessionKeyAccess: KeyAccess {
     try await writes.lockCommands.take([TableLock(key.referencedTableID, .rowShare)])
     return try await writes.transactions.withReplanning(scope) { () throws(AttemptFailure) in
       guard let lookup = writes.keyLookup(key, .find) else { return Set<[StoredValue]>() }
-      if let query = writes.queryAtCopy(lookup, among: Set(session.transaction?.shards.written ?? [])) {
+      if let query = writes.queryAtCopy(
+        lookup, for: keys, by: key, among: Set(session.transaction?.shards.written ?? []))
+      {
         var outcome = WriteOutcome(columnCount: key.columns.count)
         do throws(AttemptFailure) {
           try await writes.writer.shards(scope).send(
@@ -122,6 +124,15 @@ struct SessionKeyAccess: KeyAccess {
   }
 }
 
+extension CheckedKeys {
+  /// The deleted and changed keys that others may have checked at the copy of an automatic mirror.
+  func mirrorKeys(in image: Image) -> [MirrorKeys] {
+    checks.referenced.enumerated().compactMap { place, check in
+      MirrorKeys(formerKeys(at: place), columns: check.reference.key.referencedColumns, of: checks.tableID, in: image)
+    }
+  }
+}
+
 extension WriteExecution {
   func keyAccess(_ scope: StatementScope) -> SessionKeyAccess { SessionKeyAccess(writes: self, scope: scope) }
 
@@ -137,9 +148,12 @@ extension WriteExecution {
   }
 
   /// The lookup at the copy of an automatic mirror, if one of the shards has one that the transaction may use.
-  func queryAtCopy(_ lookup: KeyLookup, among shards: Set<ShardID>) -> Fragment? {
+  func queryAtCopy(
+    _ lookup: KeyLookup, for keys: [[StoredValue]], by key: ForeignKeyDefinition, among shards: Set<ShardID>
+  ) -> Fragment? {
     guard let query = lookup.atCopy(among: shards, upTo: session.transaction?.automaticCopiesUpTo ?? 0),
-      AutomaticMirrors(session).holdKeys(of: query.tablets[0].tableID)
+      let named = MirrorKeys(keys, columns: key.referencedColumns, of: key.referencedTableID, in: session.image),
+      AutomaticMirrors(session).hold(named)
     else { return nil }
     return query
   }

@@ -167,7 +167,9 @@ package final class StatementEnd {
 
   private func checkReferences(_ all: [CheckedKeys]) async throws(SQLError) {
     for keys in all {
-      if isBreadthFirst, keys.hasChanges { try await AutomaticMirrors(session).undoForKeyChange(keys.checks.tableID) }
+      if isBreadthFirst, keys.hasChanges {
+        try await AutomaticMirrors(session).wait(for: keys.mirrorKeys(in: session.image), of: keys.checks.tableID)
+      }
       do { try await ForeignKeyChecks(writes.keyAccess(scope)).check(keys) } catch {
         // The row may have kept a key whose action is still queued. PostgreSQL does not check unchanged keys.
         guard error.sqlState == .foreignKeyViolation, error.cause != .stillReferenced,
@@ -242,7 +244,9 @@ package final class StatementEnd {
 
   private func carryOutActions(for keys: CheckedKeys) async throws(SQLError) {
     // From now on, the row locks keep new copies from being made.
-    if keys.hasChanges { try await AutomaticMirrors(session).undoForKeyChange(keys.checks.tableID) }
+    if keys.hasChanges {
+      try await AutomaticMirrors(session).wait(for: keys.mirrorKeys(in: session.image), of: keys.checks.tableID)
+    }
     try await newReferences?.noteActions(for: keys)
     let actions = KeyActions(writes.keyAccess(scope), restricted: updatedSinceDelete)
     try await actions.run(keys, oldestFirst: isBreadthFirst) {

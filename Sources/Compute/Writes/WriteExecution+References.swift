@@ -73,7 +73,7 @@ extension WriteExecution {
       guard !needed.keys.isEmpty else { continue }
       for purpose in purposes {
         guard let lookup = keyLookup(key, purpose) else { return nil }
-        if let query = queryAtCopy(lookup, among: [shard]) {
+        if let query = queryAtCopy(lookup, for: needed.keys, by: key, among: [shard]) {
           if purpose == purposes.last {
             lookups.append(WriteFragment(fragment: query, rows: needed.keys, kind: .query))
           }

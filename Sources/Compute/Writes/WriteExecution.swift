@@ -53,10 +53,6 @@ package final class WriteExecution {
     _ analyzed: AnalyzedStatement, _ usual: WritePlan, _ parameters: [StoredValue], _ end: StatementEnd, mayCommit: Bool
   ) async throws(AttemptFailure) -> WriteOutcome {
     for locks in analyzed.subqueryLocks { try await writer.lock(locks, parameters, end.scope) }
-    // Before it locks rows that those for whom it waits may want.
-    for write in analyzed.writes where write.events.contains(.delete) {
-      do { try await AutomaticMirrors(session).undoForKeyChange(write.table) } catch { throw .failed(error) }
-    }
     var plan = usual
     if analyzed.stepwise != nil || analyzed.numbersRowsOnComputeNode {
       plan = try await failingAsync { () throws(SQLError) in try await choose(usual, of: analyzed) }
@@ -67,7 +63,15 @@ package final class WriteExecution {
     case .rowwise(let rowwise): outcome = try await write(rowwise, parameters, analyzed.columns.count, end)
     case .modify(let modify):
       do throws(AttemptFailure) {
-        try await write(modify, parameters, &outcome, end.scope, mayCommit: mayCommit)
+        if modify.checks?.referenced.isEmpty == false, try await writer.undoMirror(of: modify.relation) {
+          outcome = try await writer.awaitingMirrorKeys(end.scope) { () throws(AttemptFailure) in
+            var tried = WriteOutcome(returning: analyzed.columns.count, checks: modify.checks, session)
+            try await write(modify, parameters, &tried, end.scope, mayCommit: false)
+            return (tried, tried.uncheckedKeys?.mirrorKeys(in: session.image) ?? [])
+          }
+        } else {
+          try await write(modify, parameters, &outcome, end.scope, mayCommit: mayCommit)
+        }
       } catch {
         guard case .rowwise(let reinsertion)? = modify.reinsertion, case .failed(let failure) = error,
           failure.sqlState == .uniqueViolation

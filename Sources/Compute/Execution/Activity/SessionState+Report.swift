@@ -1,6 +1,7 @@
 import FoundationEssentials
 import Logging
 import OperationsWire
+import PlanAdmission
 import ProtocolOperations
 import SQLTypes
 import SessionCore
@@ -23,7 +24,9 @@ extension SessionState {
       ($0.sessionStart, $0.stateChange) = (activity.start, max(activity.start, activity.changed))
       if activity.command != nil { $0.queryStart = statementMicroseconds + postgresEpochMicroseconds }
       if let transaction { $0.transactionStart = transaction.startMicroseconds + postgresEpochMicroseconds }
-      ($0.name, $0.heldLocks) = (reference.message, tableLocks.held.messages)
+      ($0.name, $0.heldLocks) = (
+        reference.message, tableLocks.held.filter { $0.relation < MirrorKeys.firstName }.messages
+      )
       if let wait = tableLocks.wait {
         ($0.wantedLocks, $0.waitStart) = (wait.request.locks.messages, wait.startMicroseconds)
       }
