@@ -72,14 +72,15 @@ extension MySQLBackend {
     let start = AttemptStart(session.state)
     var bound = bound
     for repeats in 0... {
-      defer { generatedKeys.unsent = [] }
+      defer { (generatedKeys.unsent, generatedKeys.acrossPieces) = ([], [:]) }
       do { return try await executeOnce(bound, consume: consume) } catch {
         if error.sqlState == .valueNeedsWarning, case .update(var update)? = bound.command.tree,
           update.mysql?.mode.insert(.warns).inserted == true
         {
           bound.command = try await command(.update(update), text: "\0", types: bound.command.parameterTypes.map(\.oid))
-        } else if error.sqlState == .generatedValueTaken, repeats < Self.maximumRepeats,
-          let sequence = generatedKeys.sequence
+        } else if repeats < Self.maximumRepeats,
+          let sequence = error.sqlState == .generatedValueTaken
+            ? generatedKeys.sequence : generatedKeys.sequence(takenIn: error, session.image)
         {
           // The statement is undone. Its next values come from a new range above all rows.
           session.services.sequences.discard(sequence)

@@ -66,6 +66,20 @@ package final class GeneratedKeys {
   package var unsent: Set<Int64> = []
   /// The sequence of the last rows that were sent.
   package var sequence: ObjectID?
+  /// Those of split tables, by table. No check before the write sees an uncommitted row with such a value in another piece.
+  package var acrossPieces: [ObjectID: RangeSet<Int64>] = [:]
 
   package init() {}
+
+  /// The sequence of the value of `acrossPieces` that the error calls a duplicate.
+  package func sequence(takenIn error: SQLError, _ image: Image) -> ObjectID? {
+    guard error.sqlState == .uniqueViolation, let value = error.subject.flatMap({ Int64($0) }) else { return nil }
+    for (id, values) in acrossPieces where values.contains(value) {
+      guard let table = image.tables[id], table.name == error.table,
+        let columns = image.indexes(of: id).first(where: { $0.name == error.constraint })?.keyColumns
+      else { continue }
+      return table.columns[columns[0] - 1].sequenceID
+    }
+    return nil
+  }
 }

@@ -16,6 +16,8 @@ extension WriteExecution {
       let run = rows[start...].prefix { automatic.needsValue($0) == isOpen }.indices
       start = run.upperBound
       guard isOpen else {
+        // From here on, a duplicate may be the statement's own.
+        if let check = automatic.check { session.dialect.generatedKeys?.acrossPieces[check.tableID] = nil }
         try await advance(id, past: run.compactMap { rows[$0][column].integerValue }.max() ?? 0)
         session.sequences.givenInStatement = rows[start - 1][column].integerValue
         continue
@@ -47,9 +49,12 @@ extension WriteExecution {
 
   /// Does for all pieces what a tablet does for its own rows: see `InsertPlan.AutoIncrement.check`.
   private func refuseTaken(_ values: [StoredValue], _ automatic: InsertPlan.AutoIncrement) async throws(SQLError) {
-    guard let keys = session.dialect.generatedKeys, let id = automatic.check?.tableID, session.image.isSplit(id),
-      try await highestValue(automatic.column, of: id, among: values) != 0
+    guard let keys = session.dialect.generatedKeys, let id = automatic.check?.tableID, session.image.isSplit(id)
     else { return }
+    if let first = values.first?.integerValue, let last = values.last?.integerValue, first <= last, last < .max {
+      keys.acrossPieces[id, default: RangeSet()].insert(contentsOf: first..<last + 1)
+    }
+    guard try await highestValue(automatic.column, of: id, among: values) != 0 else { return }
     keys.sequence = automatic.sequence
     throw SQLError(.generatedValueTaken, "Rows keep taking the next values of AUTO_INCREMENT; repeat the statement")
   }
