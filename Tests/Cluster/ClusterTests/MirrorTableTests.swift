@@ -26,6 +26,7 @@ extension SecondLane {
       let data = ["--data", cluster.data]
       _ = try cluster.query(
         "CREATE TABLE mirror (id int PRIMARY KEY, price int); INSERT INTO mirror VALUES (1, 1), (2, 2); "
+          + "INSERT INTO mirror SELECT generate_series(11, 15); "
           + "CREATE TABLE lines (id int PRIMARY KEY, item int REFERENCES mirror); "
           + "INSERT INTO lines SELECT g, 1 FROM generate_series(1, 100) g")
       _ = try cluster.query("ANALYZE")
@@ -37,6 +38,7 @@ extension SecondLane {
       }
       #expect(try cluster.query(total) == "108")
       #expect(try copies(cluster, data).contains("on shards "))
+      try cluster.run(script: "mirror_keys")
       _ = try cluster.query("UPDATE mirror SET price = 2 * price")
       #expect(try cluster.query(total) == "216")
     }
