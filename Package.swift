@@ -631,7 +631,7 @@ let package = Package(
         "Simulator",
         [
           "Coordination", "Metadata", "MetadataLog", "Raft", "ReplicaCore", "SegmentedLog", "SQLTypes",
-          "MetadataDecisions", "MetadataWire", "TableLocking", "TransactionModel", hashTrees,
+          "MetadataDecisions", "MetadataWire", "SQLPlan", "TableLocking", "TransactionModel", hashTrees,
         ],
         optimizedForSize),
       .executableTarget(

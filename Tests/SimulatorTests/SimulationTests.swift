@@ -21,7 +21,8 @@ struct SimulationTests {
   }
 
   @Test(
-    "No invariant breaks under any profile of the metadata group", arguments: Profile.allCases.filter { $0 != .fencing }
+    "No invariant breaks under any profile of the metadata group",
+    arguments: Profile.allCases.filter { $0 != .fencing && $0 != .indexes }
   )
   func clean(profile: Profile) {
     for seed in UInt64(1)...3 {

@@ -107,7 +107,7 @@ package final class ClusterSnapshot {
   /// Whether the global index was readable at the timestamp, on the routes that the source names.
   package func hasEntries(of source: EntrySource) -> Bool {
     // The timestamp of a past moment is later than that moment.
-    pastMicroseconds == nil && timestamp.metadataIndex >= source.global.readableSince
+    pastMicroseconds == nil && source.global.hasAllEntries(at: timestamp.metadataIndex)
       && source.entries.leaves.allSatisfy {
         image.tablets[$0.tabletID]?.epoch == $0.epoch && (points == nil || points?[$0.shardID] != nil)
       }

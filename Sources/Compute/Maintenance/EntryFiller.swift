@@ -27,10 +27,7 @@ struct EntryFiller {
   /// Tries the next rows. False if all have their entries.
   mutating func addBatch(to global: GlobalIndex) async throws(SQLError) -> Bool {
     let statements = EntryStatements(global, session.image)
-    // A split or merge gives its new tablets higher ids, so they are still to come.
-    let pieces = statements.pieces.filter { $0.tabletID >= progress.tabletID }
-    guard let piece = pieces.min(by: { $0.tabletID < $1.tabletID }) else { return false }
-    if piece.tabletID != progress.tabletID { (progress.tabletID, progress.lastKey) = (piece.tabletID, []) }
+    guard let piece = progress.enterPiece(among: statements.pieces) else { return false }
     let rows: [[StoredValue]]
     do throws(SQLError) {
       session.transactions.beginImplicitly()
@@ -49,12 +46,8 @@ struct EntryFiller {
       batchRows = max(1, batchRows / 4)
       return true
     }
-    progress.rowCount += UInt64(rows.count)
-    guard rows.count == batchRows, let last = rows.last else {
-      (progress.tabletID, progress.lastKey) = (TabletID(rawValue: piece.tabletID.rawValue + 1), [])
-      return true
-    }
-    progress.lastKey = statements.rowKey(of: last)
+    progress.pass(rows.count, upTo: rows.count == batchRows ? rows.last.map(statements.rowKey) : nil)
+    guard rows.count == batchRows else { return true }
     let rowBytes = rows.joined().reduce(0) { $0 + $1.memoryBytes } / rows.count
     batchRows = min(batchRows * 4, Self.maximumRows, 1 + Self.maximumBytes / max(1, rowBytes))
     return true

@@ -1,6 +1,7 @@
 import EventLoop
 import Execution
 import Metadata
+import SQLPlan
 import SQLTypes
 import SessionCore
 import TableLocking
@@ -8,31 +9,14 @@ import TableLocking
 /// Takes the global indexes of one table through their phases. All its state is in the metadata log.
 @LoopActor
 struct GlobalIndexBuilder {
-  enum Step {
-    case drop(GlobalIndex)
-    case begin([ObjectID])
-    case fill(GlobalIndex)
-  }
-
   private static let progressNanoseconds: UInt64 = 2_000_000_000
 
   let tableID: ObjectID
   let session: ComputeSession
 
-  static func nextStep(of tableID: ObjectID, in image: Image) -> Step? {
-    guard let table = image.tables[tableID], case let indexes = GlobalIndexes(image) else { return nil }
-    let present = indexes.of(table: tableID)
-    if let global = present.first(where: { $0.phase == .retiring }) { return .drop(global) }
-    let missing = image.indexes(of: tableID).filter {
-      indexes.wanted($0) != nil && indexes.state(of: $0)?.failure == nil && indexes.of(index: $0) == nil
-    }
-    if !missing.isEmpty, !indexes.mustWait(table) { return .begin(missing.map(\.id)) }
-    return present.first { !$0.isReadable }.map(Step.fill)
-  }
-
   /// Returns when nothing is left that can be done now.
   func run() async throws(SQLError) {
-    while let step = Self.nextStep(of: tableID, in: session.image) {
+    while let step = GlobalIndexStep.next(for: tableID, in: session.image) {
       switch step {
       case .begin(let ids):
         // A transaction that has written without entries, or holds a tablet that is about to be redefined, ends first.
@@ -86,8 +70,4 @@ struct GlobalIndexBuilder {
     }
     await session.state.tableLocks.release()
   }
-}
-
-extension GlobalIndex {
-  func command(_ step: GlobalIndexCommand) -> Command { .migration(.globalIndex(index.id, step)) }
 }

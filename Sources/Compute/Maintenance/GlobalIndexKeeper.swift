@@ -3,6 +3,7 @@ import Execution
 import Logging
 import Metadata
 import ProtocolOperations
+import SQLPlan
 import SQLTypes
 import SessionCore
 import SessionModel
@@ -73,7 +74,7 @@ package final class GlobalIndexKeeper: SessionClient {
     guard let image = host?.services.metadata.image else { return }
     if exchange(&mustSearch, with: false) { pending = GlobalIndexes(image).tablesWithWork }
     for table in pending where sessions[table] == nil && sessions.count < Self.maximumTables {
-      guard GlobalIndexBuilder.nextStep(of: table, in: image) != nil, let session = openSession() else { continue }
+      guard GlobalIndexStep.next(for: table, in: image) != nil, let session = openSession() else { continue }
       sessions[table] = session
       LoopActor.start { await self.work(on: table, session) }
     }

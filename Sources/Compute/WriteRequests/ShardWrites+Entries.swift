@@ -158,7 +158,7 @@ extension ShardWrites {
 extension SessionTransaction {
   /// If not, it never reads them as of a snapshot of its own, and must not conflict with the builder that has added them since.
   fileprivate func snapshotHasEntries(of index: GlobalIndex) -> Bool {
-    isRepeatableRead && index.readableSince > 0 && snapshot?.timestamp.metadataIndex ?? 0 >= index.readableSince
+    isRepeatableRead && index.hasAllEntries(at: snapshot?.timestamp.metadataIndex ?? 0)
   }
 }
 

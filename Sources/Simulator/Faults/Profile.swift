@@ -23,6 +23,8 @@ package enum Profile: String, CaseIterable, Sendable {
   case shuffles
   /// Compute nodes commit, lock, define and notify while they are paused, cut off and fenced (`FencingWorld`).
   case fencing
+  /// Global indexes are built, read and dropped beside writers (`IndexWorld`).
+  case indexes
 
   /// The kinds that the profile allows.
   var kinds: FaultKinds {
@@ -40,6 +42,7 @@ package enum Profile: String, CaseIterable, Sendable {
         .drop, .duplicate, .delay, .split, .oneWay, .bridge, .pause, .clockDrift, .computeCrash, .computePause,
         .shardCrash, .shardDeposed, .shardPause, .shardStall, .stalledFeed,
       ])
+    case .indexes: return FaultKinds([.computeCrash, .computePause, .shardCrash, .stalledFeed])
     case .calm: return []
     case .network:
       return FaultKinds([.drop, .duplicate, .replay, .delay, .split, .oneWay, .bridge, .slowLink, .halfOpen, .reset])

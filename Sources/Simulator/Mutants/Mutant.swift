@@ -126,6 +126,16 @@ package enum Mutant: String, CaseIterable, Sendable {
   case joinsWithoutAnnouncements = "joins-without-announcements"
   /// LISTEN does not wait for fenced epochs, which may still commit.
   case listensBeforeRetirement = "listens-before-retirement"
+  case readableBeforeFilled = "readable-before-filled"
+  case fillsWithoutLocks = "fills-without-locks"
+  /// A batch of entries commits although its rows' locks were lost with a leader.
+  case fillsAfterLostLocks = "fills-after-lost-locks"
+  /// A shard runs a write that was planned before the global index was write-only.
+  case acceptsOldPlans = "accepts-old-plans"
+  /// A snapshot reads a global index that became readable after it.
+  case readsYoungerIndex = "reads-younger-index"
+  /// Writers stop maintaining entries that a late node still reads.
+  case dropsEntriesAtOnce = "drops-entries-at-once"
 
   /// The system that had the bug, or the paper that describes it.
   package var origin: String {
@@ -178,6 +188,9 @@ package enum Mutant: String, CaseIterable, Sendable {
       .grantsWhenFenced, .forgetsRefusedLock, .endsListenersInDoubt, .joinsWithoutAnnouncements,
       .listensBeforeRetirement:
       "own"
+    case .readableBeforeFilled, .fillsWithoutLocks, .fillsAfterLostLocks, .acceptsOldPlans, .readsYoungerIndex,
+      .dropsEntriesAtOnce:
+      "own"
     case .repeatsBatchEnds, .readsBeforeApplied, .forgetsPromise, .takesDamageForTorn, .keepsSpeculation,
       .refusesBeforeFinal, .skipsUnknownEvents, .toleratesRollback, .takesForeignDisk, .keepsOldAddress,
       .forcesStaleSurvivor, .keepsUnknownPromise, .keepsFillForRetry, .trustsUnsynchronized:
@@ -228,6 +241,9 @@ package enum Mutant: String, CaseIterable, Sendable {
       .grantsWhenFenced, .forgetsRefusedLock, .endsListenersInDoubt, .joinsWithoutAnnouncements,
       .listensBeforeRetirement:
       [.fencing]
+    case .readableBeforeFilled, .fillsWithoutLocks, .fillsAfterLostLocks, .acceptsOldPlans, .readsYoungerIndex,
+      .dropsEntriesAtOnce:
+      [.indexes]
     }
   }
 
@@ -335,6 +351,10 @@ package enum Mutant: String, CaseIterable, Sendable {
       .grantsWhenFenced, .forgetsRefusedLock, .endsListenersInDoubt, .joinsWithoutAnnouncements,
       .listensBeforeRetirement:
       // `FencingWorld` reads these from the options.
+      break
+    case .readableBeforeFilled, .fillsWithoutLocks, .fillsAfterLostLocks, .acceptsOldPlans, .readsYoungerIndex,
+      .dropsEntriesAtOnce:
+      // So does `IndexWorld`.
       break
     }
   }

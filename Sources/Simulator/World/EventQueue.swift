@@ -55,7 +55,7 @@ enum EventKind: UInt8, Sendable {
   case connection
   /// A timer of compute nodes, shards or managers is due; the value is its number.
   case transaction
-  /// A step of the `FencingWorld` is due; the value is its slot.
+  /// A step of the `FencingWorld` or `IndexWorld` is due; the value is its slot.
   case step
 }
 

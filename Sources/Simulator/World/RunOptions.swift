@@ -28,13 +28,19 @@ package struct RunOptions: Sendable {
   package init(seed: UInt64, profile: Profile) {
     self.seed = seed
     self.profile = profile
-    seconds = profile == .fencing ? 600 : 3600
+    seconds = profile == .fencing || profile == .indexes ? 600 : 3600
   }
 
   var effectiveCycleSeconds: UInt64 { cycleSeconds ?? min(seconds, profile == .fencing ? 150 : 600) }
 
   /// Runs the profile's world to the end.
-  package func run() -> RunResult { profile == .fencing ? FencingWorld(self).run() : World(self).run() }
+  package func run() -> RunResult {
+    switch profile {
+    case .fencing: FencingWorld(self).run()
+    case .indexes: IndexWorld(self).run()
+    default: World(self).run()
+    }
+  }
 }
 
 /// A broken invariant.

@@ -22,7 +22,7 @@ struct SimulateCommand: AsyncParsableCommand {
       "The fault profile: \(Profile.allCases.map(\.rawValue).joined(separator: ", ")) (default: each in turn)."
   )
   var profile: Profile?
-  @Option(help: "Simulated hours for each seed (default: 1, or ten minutes with --profile fencing).")
+  @Option(help: "Simulated hours for each seed (default: 1, or ten minutes with --profile fencing or indexes).")
   var hours: Double?
   @Option(help: "Simulated seconds for each seed; overrides --hours.")
   var seconds: UInt64?
