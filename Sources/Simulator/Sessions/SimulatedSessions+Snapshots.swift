@@ -38,8 +38,11 @@ extension SimulatedSessions {
     case .wait(let microseconds): cluster.after(microseconds, compute.process) { startRound(compute) }
     case .start(let round):
       askClocks(compute, of: Array(0..<Cells.shardCount), proposes: true) { snapshot in
-        for waiter in compute.rounds.end(round) { waiter(snapshot) }
-        startRound(compute)
+        // A real round goes on while it tells its timestamp to the shards that are behind.
+        cluster.after(cluster.chance.below(4) == 0 ? cluster.chance.below(300_000) : 0, compute.process) {
+          for waiter in compute.rounds.end(round) { waiter(snapshot) }
+          startRound(compute)
+        }
       }
     }
   }
