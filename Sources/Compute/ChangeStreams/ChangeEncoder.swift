@@ -54,25 +54,17 @@ final class ChangeEncoder {
     return targets.isEmpty ? [] : messages + [.truncate(targets)]
   }
 
-  /// nil if the piece is not published.
-  func changes(_ piece: ShardTail.Piece, from shard: ShardID, in commit: CommitMerger.Commit) throws(SQLError)
-    -> PieceMoves.Part?
+  func messages(_ piece: ShardTail.Piece, from shard: ShardID, in commit: CommitMerger.Commit) async throws(SQLError)
+    -> [LogicalMessage]
   {
     // All copies of a mirror table have the same changes.
     guard let tablet = image.tablets[TabletID(rawValue: piece.tabletID)], !tablet.isMirror || tablet.shardID == shard,
       let written = piece.definition.isEmpty
         ? commit.writtenImage.tables[tablet.tableID] : try? TableDefinition(encoded: Array(piece.definition)),
       let shape = try shape(of: written)
-    else { return nil }
-    let isUniform = shape.filters[.insert] == shape.filters[.update] && shape.filters[.delete] == shape.filters[.update]
-    return PieceMoves.Part(
-      piece: piece, table: written, isUniform: isUniform, changes: try RowChange.all(Array(piece.changes), of: written))
-  }
-
-  func messages(_ part: PieceMoves.Part) async throws(SQLError) -> [LogicalMessage] {
-    guard let shape = try shape(of: part.table) else { return [] }
+    else { return [] }
     var messages: [LogicalMessage] = []
-    for change in part.changes where !change.onlyFillsIndexValues(of: part.table) {
+    for change in try RowChange.all(Array(piece.changes), of: written) where !change.onlyFillsIndexValues(of: written) {
       if let message = try await message(change, shape) { messages.append(message) }
     }
     return messages.isEmpty ? [] : description(shape) + messages

@@ -110,17 +110,13 @@ final class ChangeStream {
     }
     if isWanted { add(try encoder.begin(commit).map(EncodedMessage.init)[...]) }
     let order = PieceOrder(session.services.spoolThread)
-    var moves = PieceMoves(commit.writtenImage)
     while let (shard, piece) = try await merger.nextPiece(
       of: commit, waiting: { () throws(SQLError) in try await serve(waits: true) })
     {
       guard isWanted else { continue }
-      if let changes = try encoder.changes(piece, from: shard, in: commit) {
-        for part in moves.add(changes) { try await order.add(encoder.messages(part), of: part.piece) }
-      }
+      try await order.add(encoder.messages(piece, from: shard, in: commit), of: piece)
       try await serve(waits: false)
     }
-    for part in moves.finish() { try await order.add(encoder.messages(part), of: part.piece) }
     while let messages = try await order.next() {
       add(messages)
       try await serve(waits: false)

@@ -141,8 +141,7 @@ STATEMENTS = [
     "UPDATE plain SET t = t WHERE id = 1", "BEGIN; DELETE FROM plain WHERE id = 1; ROLLBACK", "DELETE FROM plain WHERE id = 3",
     "BEGIN; INSERT INTO plain VALUES (4); SAVEPOINT s; INSERT INTO plain VALUES (5); ROLLBACK TO s; COMMIT",
     "INSERT INTO parts VALUES (1, 1)", "UPDATE parts SET id = 20 WHERE id = 1", "UPDATE parts SET id = 2 WHERE id = 20",
-    "TRUNCATE parts", "UPDATE children SET parent = 2", "UPDATE children SET parent = 3",
-    "BEGIN; UPDATE children SET v = 1; UPDATE children SET parent = 4; UPDATE children SET v = 2; COMMIT",
+    "TRUNCATE parts",
     "INSERT INTO keyless VALUES (1, 2)", "UPDATE keyless SET b = 3", "DELETE FROM keyless", "INSERT INTO mirrored VALUES (1)",
     "BEGIN; TRUNCATE plain; INSERT INTO plain VALUES (6); COMMIT", "ALTER TABLE plain DROP COLUMN t", "UPDATE plain SET n = 0",
     "BEGIN; INSERT INTO plain VALUES (7, 7); ALTER TABLE plain ADD COLUMN c int DEFAULT 9; "
@@ -166,9 +165,6 @@ def messages(site: Site) -> None:
             CREATE TABLE mirrored (id int PRIMARY KEY) {}; CREATE PUBLICATION everything FOR ALL TABLES""".format(*options))
         expect_failure("replica identity", partial(database.psql, "UPDATE keyless SET a = 1"))
         database.psql("ALTER TABLE keyless REPLICA IDENTITY FULL")
-        database.psql("CREATE TABLE children (id int PRIMARY KEY, parent int, v int); INSERT INTO children VALUES (1, 1, 0)")
-        if server is site.cluster:
-            site.kunlog("table", "split", database.psql("SELECT 'children'::regclass::oid"), "--into", "4", "--by", "parent")
         database.psql("SELECT * FROM pg_create_logical_replication_slot('messages', 'pgoutput')")
         lines = []
         for part in (STATEMENTS[:9], STATEMENTS[9:]):
