@@ -43,29 +43,64 @@ SELECT * FROM member ORDER BY id;
 --> 132 | ed | 5
 -- Scans go by the primary key, or by the index that serves them.
 CREATE TABLE scanned (id int PRIMARY KEY, score int, note varchar(9), KEY (score));
+--> OK
 INSERT INTO scanned VALUES (1, 9, 'a'), (2, 8, 'b'), (3, 7, 'c'), (4, 7, 'd'), (5, 5, 'e'), (6, 4, 'f'), (7, 3, 'g'), (8, 2, 'h');
+--> OK, 8 affected
 SELECT * FROM scanned WHERE id > 2 LIMIT 3;
+--> [id int | score int | note text]
+--> 3 | 7 | c
+--> 4 | 7 | d
+--> 5 | 5 | e
 SELECT id FROM scanned WHERE score > 4 LIMIT 2;
+--> [id int]
+--> 3
+--> 5
 UPDATE scanned SET note = upper(note) LIMIT 4;
+--> OK, 4 affected
 DELETE FROM scanned LIMIT 2;
+--> OK, 2 affected
 SELECT group_concat(note) AS notes FROM scanned;
+--> [notes text]
+--> C,D,e,f,g,h
 -- Rows of one statement that meet each other, or two stored rows.
 CREATE TABLE price (id int PRIMARY KEY, article varchar(9) UNIQUE, cents int);
+--> OK
 SELECT count(*) FROM price;
+--> [count(*) int]
+--> 0
 REPLACE INTO price VALUES (1, 'bolt', 1), (2, 'BOLT', 2), (3, 'nut', 3), (4, 'bolt', 4), (5, 'pin', 5);
+--> OK, 7 affected
 INSERT INTO price VALUES (6, 'nail', 1), (7, 'nail', 2), (8, 'nut', 10), (3, 'bolt', 20), (4, 'pin', 30) ON DUPLICATE KEY UPDATE cents = cents + VALUES(cents);
+--> OK, 9 affected
 SELECT * FROM price ORDER BY id;
+--> [id int | article text | cents int]
+--> 3 | nut | 33
+--> 4 | bolt | 34
+--> 5 | pin | 5
+--> 6 | nail | 3
 
 -- Reads by a global index compare as the column does.
 CREATE TABLE badge (id int PRIMARY KEY, code varchar(9) UNIQUE, uses int);
+--> OK
 INSERT INTO badge VALUES (1, 'Ab', 0), (2, 'Cd', 0), (3, 'Ef', 0);
+--> OK, 3 affected
 SELECT code FROM badge WHERE code = 'aB ';
+--> [code text]
+--> Ab
 BEGIN;
+--> OK
 SELECT uses FROM badge WHERE code = 'CD';
+--> [uses int]
+--> 0
 -- session: other
 INSERT INTO badge VALUES (4, 'Gh', 0);
+--> OK, 1 affected
 -- session: main
 -- The update makes the row visible, although its entry is younger than the snapshot.
 UPDATE badge SET uses = 1 WHERE code = 'gh';
+--> OK, 1 affected
 SELECT id FROM badge WHERE code = 'gh';
+--> [id int]
+--> 4
 COMMIT;
+--> OK

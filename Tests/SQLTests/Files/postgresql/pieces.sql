@@ -365,51 +365,130 @@ SELECT * FROM locker;
 --> 9 | 9 | 2
 -- A child is cut by its foreign key. Its primary key stays unique, and a waiter follows a row to another piece.
 CREATE TABLE crate (id int PRIMARY KEY);
+--> CREATE TABLE
 CREATE TABLE bottle (id int PRIMARY KEY, crate_id bigint REFERENCES crate ON DELETE CASCADE, n int);
+--> CREATE TABLE
 INSERT INTO crate SELECT generate_series(1, 9);
+--> INSERT 0 9
 INSERT INTO bottle SELECT g, nullif(g, 6), 0 FROM generate_series(1, 6) g;
+--> INSERT 0 6
 INSERT INTO bottle SELECT 1, g, 1 FROM generate_series(2, 9) g ON CONFLICT DO NOTHING;
+--> INSERT 0 0
 BEGIN;
+--> BEGIN
 UPDATE bottle SET crate_id = crate_id + 1;
+--> UPDATE 6
 -- session: b
 UPDATE bottle SET n = n + 1;
+--> waits
 -- session: main
 COMMIT;
+--> COMMIT
 -- session: b
 \answer
+--> UPDATE 6
 -- session: main
 SELECT b.*, c.id FROM bottle b LEFT JOIN crate c ON c.id = b.crate_id ORDER BY b.id;
+--> [id int4 | crate_id int8 | n int4 | id int4]
+--> 1 | 2 | 1 | 2
+--> 2 | 3 | 1 | 3
+--> 3 | 4 | 1 | 4
+--> 4 | 5 | 1 | 5
+--> 5 | 6 | 1 | 6
+--> 6 | NULL | 1 | NULL
 SELECT id FROM bottle WHERE crate_id IS NULL;
+--> [id int4]
+--> 6
 -- A split key can change its type, and be dropped.
 ALTER TABLE bottle DROP crate_id;
+--> ALTER TABLE
 ALTER TABLE crate ALTER id TYPE text USING 'c' || id;
+--> ALTER TABLE
 SELECT count(*) FROM crate WHERE id IN ('c1', 'c2', 'c3');
+--> [count int8]
+--> 3
 INSERT INTO crate SELECT 'c' || g FROM generate_series(1, 10) g ON CONFLICT DO NOTHING;
+--> INSERT 0 1
 SELECT count(*) FROM bottle WHERE id = 3;
+--> [count int8]
+--> 1
 -- Upserts whose rows meet those of other pieces.
 CREATE TABLE article (id int PRIMARY KEY, code varchar(9) UNIQUE, n int NOT NULL);
+--> CREATE TABLE
 INSERT INTO article SELECT g, 'c' || g, 0 FROM generate_series(1, 6) g;
+--> INSERT 0 6
 SELECT count(*) FROM article;
+--> [count int8]
+--> 6
 INSERT INTO article SELECT 10 + g, 'c' || g, g FROM generate_series(3, 8) g ON CONFLICT (code) DO UPDATE SET n = excluded.n WHERE article.id <> 4 RETURNING *;
+--> [id int4 | code varchar(9) | n int4]
+--> 17 | c7 | 7
+--> 18 | c8 | 8
+--> 3 | c3 | 3
+--> 5 | c5 | 5
+--> 6 | c6 | 6
+--> INSERT 0 5
 INSERT INTO article SELECT 20 + g, 'c' || g, g FROM generate_series(1, 4) g ON CONFLICT (code) DO UPDATE SET id = excluded.id RETURNING *;
+--> [id int4 | code varchar(9) | n int4]
+--> 21 | c1 | 0
+--> 22 | c2 | 0
+--> 23 | c3 | 3
+--> 24 | c4 | 0
+--> INSERT 0 4
 INSERT INTO article SELECT 30 + g, 'c' || 8 + g % 3, g FROM generate_series(1, 7) g ON CONFLICT DO NOTHING RETURNING *;
+--> [id int4 | code varchar(9) | n int4]
+--> 31 | c9 | 1
+--> 32 | c10 | 2
+--> INSERT 0 2
 INSERT INTO article SELECT 40 + g, 'twice', g FROM generate_series(1, 4) g ON CONFLICT (code) DO UPDATE SET n = 1;
+--> ERROR 21000: ON CONFLICT DO UPDATE command cannot affect row a second time
 INSERT INTO article VALUES (50, 'c1', NULL) ON CONFLICT (code) DO NOTHING;
+--> ERROR 23502: null value in column "n" of relation "article" violates not-null constraint
 UPDATE article SET code = 'c1' WHERE id = 6;
+--> ERROR 23505: duplicate key value violates unique constraint "article_code_key"
 SELECT * FROM article WHERE id IN (21, 22, 23, 24, 31, 32) ORDER BY id;
+--> [id int4 | code varchar(9) | n int4]
+--> 21 | c1 | 0
+--> 22 | c2 | 0
+--> 23 | c3 | 3
+--> 24 | c4 | 0
+--> 31 | c9 | 1
+--> 32 | c10 | 2
 
 -- Reads by global indexes, which a split gives to unique keys.
 CREATE TABLE badge (id int PRIMARY KEY, code text UNIQUE, door int, slot int, uses int, UNIQUE (door, slot));
+--> CREATE TABLE
 INSERT INTO badge SELECT g, 'b' || g, g / 2, nullif(g % 2, 0), 0 FROM generate_series(1, 12) g;
+--> INSERT 0 12
 SELECT id FROM badge WHERE code = 'b5';
+--> [id int4]
+--> 5
 SELECT uses FROM badge WHERE code = 'b5' AND uses > 0;
+--> [uses int4]
 SELECT door FROM badge WHERE code = ANY ('{b3,NULL}');
+--> [door int4]
+--> 1
 -- A row with NULL in the key has no entry.
 SELECT id FROM badge WHERE door = 2;
+--> [id int4]
+--> 4
+--> 5
 SELECT b.door FROM badge a JOIN badge b USING (code) WHERE a.id = 7;
+--> [door int4]
+--> 3
 BEGIN ISOLATION LEVEL REPEATABLE READ;
+--> BEGIN
 UPDATE badge SET id = id + 100, code = 'new' WHERE code = 'b5';
+--> UPDATE 1
 UPDATE badge SET uses = uses + 1 WHERE code = 'new' RETURNING id, uses;
+--> [id int4 | uses int4]
+--> 105 | 1
+--> UPDATE 1
 SELECT id FROM badge WHERE code = 'b5' FOR UPDATE;
+--> [id int4]
 COMMIT;
+--> COMMIT
 DELETE FROM badge WHERE code = ANY ('{new}') RETURNING id;
+--> [id int4]
+--> 105
+--> DELETE 1
