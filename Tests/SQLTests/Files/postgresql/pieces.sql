@@ -364,6 +364,7 @@ SELECT * FROM locker;
 --> 8 | 8 | NULL
 --> 9 | 9 | 2
 -- A child is cut by its foreign key. Its primary key stays unique, and a waiter follows a row to another piece.
+-- unpartitioned: the type of a partition key cannot change
 CREATE TABLE crate (id int PRIMARY KEY);
 --> CREATE TABLE
 CREATE TABLE bottle (id int PRIMARY KEY, crate_id bigint REFERENCES crate ON DELETE CASCADE, n int);
