@@ -25,6 +25,7 @@ from .pair import Finding, Pair, Run
 from .seeds import GRAPH_EVERY, life_of
 from .servers import MySQLServer, PostgreSQLServer, Server
 from .shrink import Shrinker
+from .splits import Splitter
 from .stages import STAGES, Cluster, Stages
 from .steps import Step, parse_script, script_text
 
@@ -40,6 +41,7 @@ def parse() -> argparse.Namespace:
     parser.add_argument("--seconds", type=float, help="no new life after so long (60, unless --lives is given)")
     parser.add_argument("--lives", type=int, metavar="N", help="so many lives")
     parser.add_argument("--graphs", action="store_true", help="only the seeds that give graphs of foreign keys")
+    parser.add_argument("--split", action="store_true", help="splits the tables, with families and global indexes")
     parser.add_argument("--script", type=Path, metavar="FILE", help="runs a script that was printed, instead of new lives")
     parser.add_argument("--batch", type=int, default=20, metavar="N", help="lives that share the stages (%(default)s)")
     parser.add_argument("--stages", metavar="NAME,…", help=f"after each batch: {', '.join(STAGES)} (all); or none")
@@ -57,6 +59,8 @@ def parse() -> argparse.Namespace:
         parser.error(f"the stage {unknown[0]} needs --data" if unknown[0] in STAGES else f"there is no stage {unknown[0]}")
     if given.data and not given.port:
         parser.error("--data needs --port")
+    if given.split and given.port and not given.data:
+        parser.error("--split needs --data")
     if given.seconds is None:
         given.seconds = float("inf") if given.lives else 60
     return given
@@ -92,6 +96,7 @@ class Check:
     def __init__(self, given: argparse.Namespace, pair: Pair, cluster: Cluster | None) -> None:
         self.given, self.pair, self.cluster = given, pair, cluster
         self.stages = Stages(pair, cluster, given.scratch)
+        pair.splitter = Splitter(pair, cluster) if given.split and cluster else None
         self.began = self.last_progress = time.monotonic()
         self.lives = self.findings = 0
         # The seed with which each error was first reported.
@@ -181,13 +186,15 @@ class Check:
             lives = f"--seed {seeds[0]} --lives {seeds[-1] - seeds[0] + 1}"
             source = f"--script {self.given.script}" if self.given.script else lives
             stages = ",".join(self.given.stages[:self.given.stages.index(stage) + 1]) if stage else "none"
-            print(f"-- Repeat it: tools/check-lives{' --mysql' * self.given.mysql} {source} --stages {stages}\n", flush=True)
+            flags = " --mysql" * self.given.mysql + " --split" * self.given.split
+            print(f"-- Repeat it: tools/check-lives{flags} {source} --stages {stages}\n", flush=True)
 
     def summary(self) -> str:
         counts = self.pair.counts
+        splits = f"{counts['split tables']} split tables, {counts['global indexes']} global indexes, " * self.given.split
         return (
             f"{time.monotonic() - self.began:.0f} s: {self.lives} lives, {counts['steps']} steps ({counts['errors']} errors,"
-            f" {counts['listed']} listed differences), {self.findings} findings")
+            f" {counts['listed']} listed differences), {splits}{self.findings} findings")
 
 
 def main() -> int:

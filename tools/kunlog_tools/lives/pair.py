@@ -3,7 +3,7 @@
 import os
 import re
 from collections import Counter
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field, replace
 
 from kunlog_tools.bench.common import Failure
@@ -74,6 +74,8 @@ class Pair:
         self.reference, self.kunlog = reference, kunlog
         self.counts: Counter[str] = Counter()
         self.schemas = 0
+        # Runs after each step that both servers have answered alike.
+        self.splitter: Callable[[Run], None] | None = None
 
     def new_schema(self) -> str:
         self.schemas += 1
@@ -107,7 +109,8 @@ class Pair:
         return comparable(step, answer)
 
     def ask_kunlog(self, step: Step) -> Answer:
-        return comparable(step, self.kunlog.run(replace(step, sql=PLACEMENT.sub(r"\1", step.sql))))
+        # A table on a fixed shard joins no family.
+        return comparable(step, self.kunlog.run(replace(step, sql=PLACEMENT.sub("" if self.splitter else r"\1", step.sql))))
 
     def follow(self, run: Run, steps: Iterable[Step]) -> None:
         for step in steps:
@@ -121,6 +124,8 @@ class Pair:
             expected = self.ask_reference(step)
             self.counts["errors"] += bool(expected.sqlstate)
             if not (difference := differ(step, expected, found)):
+                if self.splitter:
+                    self.splitter(run)
                 continue
             is_refused = expected.sqlstate and difference.kind not in ("crash", "hang")
             if not is_refused or not self.is_listed(OTHER_ERRORS + REFERENCE_REFUSALS, step, expected, found):

@@ -36,6 +36,7 @@ class Server(ABC):
 
     def __init__(self, name: str, ports: list[int]) -> None:
         self.name, self.ports = name, ports
+        self.connections: dict[int, Any] = {}
 
     @abstractmethod
     def run(self, step: Step) -> Answer: ...
@@ -66,6 +67,9 @@ class Server(ABC):
     def reads(self) -> list[str]:
         """The queries that show all rows of the current schema."""
         return [f"SELECT * FROM {table}" for table in self.tables()]
+
+    def has_open_block(self) -> bool:
+        return any(connection.in_transaction for connection in self.connections.values())
 
     def has_failed_block(self, session: int) -> bool:
         return False
@@ -216,10 +220,6 @@ class PostgreSQLServer(Server):
 
 class MySQLServer(Server):
     """An answer's `sqlstate` is the error's number, and its tag the count of affected rows."""
-
-    def __init__(self, name: str, ports: list[int]) -> None:
-        super().__init__(name, ports)
-        self.connections: dict[int, Any] = {}
 
     def run(self, step: Step) -> Answer:
         is_prepared = step.sending is Sending.PARAMETERS

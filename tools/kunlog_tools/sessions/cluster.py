@@ -73,6 +73,13 @@ class Cluster(abc.ABC):
             raise Failure(f"kunlog {' '.join(arguments)}: {result.stderr.strip() or result.stdout.strip()}")
         return result.stdout
 
+    def is_healthy(self) -> bool:
+        try:
+            status = json.loads(self.run("cluster", "status", "--data", self.data, "--json"))
+        except Failure:
+            return False
+        return not status["outages"] and all(node["state"] == "up" for node in status["nodes"])
+
     def leaders(self) -> list[str]:
         """The storage nodes that lead a shard, as far as that is known now."""
         status = json.loads(self.run("cluster", "status", "--data", self.data, "--json"))

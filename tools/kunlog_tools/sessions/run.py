@@ -9,8 +9,9 @@ import time
 from collections import Counter
 from dataclasses import dataclass, field, replace
 
-from . import counters, definitions, guards
+from . import counters, definitions, families, guards
 from .check import check
+from .cluster import Cluster, Failure
 from .disturbances import Disturbances
 from .history import Answer, Append, Change, Fault, History, Level, Look, Outcome, Row, Step, Style, Transaction, Value
 from .report import Event, describe, whole
@@ -52,6 +53,11 @@ class Runner:
     dumps: Tally = field(default_factory=Tally)
     commits: Counter[Level] = field(default_factory=Counter)
     increments: Counter[str] = field(default_factory=Counter)
+    family: Counter[str] = field(default_factory=Counter)
+
+    @property
+    def has_family(self) -> bool:
+        return "families" not in self.options.without
 
     @property
     def locks(self) -> tuple[counters.Lock, ...]:
@@ -92,10 +98,15 @@ class Runner:
         try:
             for statement in [*tables(self.server.is_sharded), *guards.TABLES, *(counters.TABLES if self.locks else ())]:
                 self.insist(client, statement)
+            if self.has_family:
+                self.create_family(client)
+            self.began = time.monotonic()
             while self.clock() < self.options.seconds:
                 number += 1
                 if not self.round(client, Layout(number, self.options.sessions)):
                     return False
+            if self.disturbances:
+                self.verify(client, self.disturbances.cluster)
         except Unanswered as error:
             print(f"WRONG: this must succeed within {self.server.seconds:.0f} s, and does not: {error}", flush=True)
             return False
@@ -103,6 +114,37 @@ class Runner:
             client.close()
             self.summary()
         return True
+
+    def create_family(self, client: Client) -> None:
+        for statement in families.TABLES:
+            self.insist(client, statement)
+        if not self.disturbances:
+            return
+        cluster = self.disturbances.cluster
+        cluster.run("table", "split", "member", "--into", "4", "--spread", "--data", cluster.data)
+        for table, sign in (("card", "hash of member_id"), ("color", "on shards 1, 2")):
+            if sign not in (shown := cluster.run("table", "show", table, "--data", cluster.data)):
+                raise Failure(f"after the split, {table} should show '{sign}':\n{shown}")
+        self.await_global_indexes(client)
+
+    def await_global_indexes(self, client: Client) -> None:
+        end = self.clock() + self.server.seconds
+        while missing := set(families.INDEXES) - {row[0] for row in self.insist(client, families.READABLE)[-1].rows}:
+            if self.clock() > end:
+                raise Unanswered(f"the build of the global index {min(missing)}")
+            time.sleep(0.1)
+
+    def verify(self, client: Client, cluster: Cluster) -> None:
+        """Compares replicas, and global indexes with their tables. Only once, because it repairs what it finds."""
+        end = self.clock() + self.server.seconds
+        if self.has_family:
+            self.await_global_indexes(client)
+        while not cluster.is_healthy() and self.clock() < end:
+            time.sleep(0.2)
+        try:
+            cluster.run("shard", "verify", "--data", cluster.data)
+        except Failure as failure:
+            raise Unanswered(str(failure)) from None
 
     # A round
 
@@ -117,6 +159,7 @@ class Runner:
         final = self.look_at_all(client, layout)
         faults = self.silences(threads) + self.find_locks(client, layout, final) + self.find_unguarded(client)
         faults += self.check_counters(client, layout, threads)
+        faults += self.check_family(client, threads)
         self.await_schema_changes(client)
         names = {str(row[0]) for row in self.insist(client, definitions.NAMES)[-1].rows}
         faults += self.catalog.check(names, self.clock())
@@ -139,6 +182,8 @@ class Runner:
             threads.append(Session(self.client(f"{name} nodes", number % 2 == 0), workload, until))
         if "guards" not in options.without:
             threads += [guards.Worker(self.client(f"{prefix} worker {number}"), until) for number in range(guards.WORKERS)]
+        if self.has_family:
+            threads += [families.Worker(self.client(f"{prefix} family {number}"), until) for number in range(families.WORKERS)]
         for lock in self.locks:
             # One at each node, so that some go on during an outage.
             for number, node in zip(range(3), itertools.cycle(self.server.addresses)):
@@ -200,8 +245,18 @@ class Runner:
         return faults
 
     def find_unguarded(self, client: Client) -> list[Fault]:
-        counts = {meaning: self.insist(client, text)[-1].rows[0][0] for text, meaning in guards.CHECKS.items()}
+        checks = guards.CHECKS | (families.CHECKS if self.has_family else {})
+        counts = {meaning: self.insist(client, text)[-1].rows[0][0] for text, meaning in checks.items()}
         return [Fault(f"{count} {meaning}", (), (), self.clock()) for meaning, count in counts.items() if count != "0"]
+
+    def check_family(self, client: Client, threads: list[ClientThread]) -> list[Fault]:
+        workers = [thread for thread in threads if isinstance(thread, families.Worker)]
+        for worker in workers:
+            self.family += worker.counts
+        # A kill may have cut a rebuild short.
+        for index in families.INDEXES if workers and self.server.is_sharded else ():
+            self.insist(client, f"alter index {index} reset (global)")
+        return [Fault(text, (), (), self.clock()) for worker in workers for text in worker.faults]
 
     def check_counters(self, client: Client, layout: Layout, threads: list[ClientThread]) -> list[Fault]:
         incrementers = [thread for thread in threads if isinstance(thread, counters.Incrementer)]
@@ -262,6 +317,8 @@ class Runner:
             print(f"Definitions: {self.catalog.summary()}")
         if self.locks:
             print(f"Increments: {counters.summary(self.increments)}")
+        if self.has_family:
+            print(f"Family: {', '.join(f'{count} {name}' for name, count in self.family.items())}")
         kills = [event.at for event in self.events if event.is_kill]
         if "reports" not in self.options.without:
             print(f"Reports: {self.reports.summary(kills)}")

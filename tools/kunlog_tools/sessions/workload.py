@@ -18,7 +18,7 @@ LISTS = ("list_1", "list_2")
 # What can be left out of the transactions, to find the cause of a fault.
 KINDS = (
     "repeatable-read", "serializable", "savepoints", "timeouts", "leaving", "queries", "same-values", "locking-reads", "guards",
-    "definitions", "reports", "dumps", "counters")
+    "definitions", "reports", "dumps", "counters", "families")
 
 # Rows of each register table that one session has for itself.
 OWN_ROWS = 2
