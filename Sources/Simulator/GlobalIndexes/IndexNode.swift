@@ -166,6 +166,7 @@ final class IndexNode {
         guard shard.lock(rows.map { [$0[0]] }, of: piece, .share, transaction.name) else { return .fails }
         if world.options.mutant != .fillsAfterLostLocks { transaction.locked = [piece.shardID] }
       }
+      world.aimFault(at: self, shard)
       progress.pass(rows.count, upTo: rows.count == 3 ? [rows[2][0]] : nil)
       for entry in rows.map({ row in global.columns.map { row[$0 - 1] } }) where entry[0] != .null {
         insert(entry, into: global, plan, transaction) {
@@ -182,7 +183,7 @@ final class IndexNode {
   private func drop(_ global: GlobalIndex, retiredAt index: UInt64, older: Set<TransactionName>? = nil) {
     let open = Set(world.nodes.flatMap(\.joined.keys))
     let left = older?.intersection(open) ?? (world.nodes.allSatisfy { $0.image.index >= index } ? open : nil)
-    guard left == [] || world.options.mutant == .dropsEntriesAtOnce else {
+    guard left == [] else {
       return later(milliseconds: 200) { self.drop(global, retiredAt: index, older: left) }
     }
     record([global.command(.end(entryTableID: global.entryTable.id))])

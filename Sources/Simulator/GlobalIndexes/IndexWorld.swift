@@ -125,13 +125,26 @@ final class IndexWorld {
     append([.migration(.globalIndex(index.id, chance.below(5) == 0 ? .withdraw : .request(wanted)))])
   }
 
+  /// Now and then a builder loses the locks of its batch, and stands still while others write those rows.
+  func aimFault(at node: IndexNode, _ shard: IndexShard) {
+    guard chance.below(10) == 0, admits(.shardCrash) else { return }
+    after(milliseconds: 20, shard.failOver)
+    if admits(.computePause) { node.pausedUntil = nowMilliseconds + 3000 }
+  }
+
+  /// Counts the fault if the run may have it.
+  private func admits(_ kind: FaultKind) -> Bool {
+    guard !options.without.contains(FaultKinds(kind)), result.faultCount < options.maximumFaults else { return false }
+    result.faults[Int(kind.rawValue)] += 1
+    tell(kind.name)
+    return true
+  }
+
   private func injectFault() {
     let kinds = options.profile.kinds.kinds
     let (kind, node, shard) = (kinds[chance.below(kinds.count)], chance.below(2), chance.below(3))
     let end = nowMilliseconds + chance.between(1, 5000)
-    guard !options.without.contains(FaultKinds(kind)), result.faultCount < options.maximumFaults else { return }
-    result.faults[Int(kind.rawValue)] += 1
-    tell("\(kind.name): node \(nodes[node].id), shard \(shard + 1)")
+    guard admits(kind) else { return }
     switch kind {
     case .computeCrash:
       nodes[node].kill()

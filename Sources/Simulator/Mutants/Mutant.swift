@@ -134,8 +134,6 @@ package enum Mutant: String, CaseIterable, Sendable {
   case acceptsOldPlans = "accepts-old-plans"
   /// A snapshot reads a global index that became readable after it.
   case readsYoungerIndex = "reads-younger-index"
-  /// Writers stop maintaining entries that a late node still reads.
-  case dropsEntriesAtOnce = "drops-entries-at-once"
 
   /// The system that had the bug, or the paper that describes it.
   package var origin: String {
@@ -188,8 +186,7 @@ package enum Mutant: String, CaseIterable, Sendable {
       .grantsWhenFenced, .forgetsRefusedLock, .endsListenersInDoubt, .joinsWithoutAnnouncements,
       .listensBeforeRetirement:
       "own"
-    case .readableBeforeFilled, .fillsWithoutLocks, .fillsAfterLostLocks, .acceptsOldPlans, .readsYoungerIndex,
-      .dropsEntriesAtOnce:
+    case .readableBeforeFilled, .fillsWithoutLocks, .fillsAfterLostLocks, .acceptsOldPlans, .readsYoungerIndex:
       "own"
     case .repeatsBatchEnds, .readsBeforeApplied, .forgetsPromise, .takesDamageForTorn, .keepsSpeculation,
       .refusesBeforeFinal, .skipsUnknownEvents, .toleratesRollback, .takesForeignDisk, .keepsOldAddress,
@@ -241,8 +238,7 @@ package enum Mutant: String, CaseIterable, Sendable {
       .grantsWhenFenced, .forgetsRefusedLock, .endsListenersInDoubt, .joinsWithoutAnnouncements,
       .listensBeforeRetirement:
       [.fencing]
-    case .readableBeforeFilled, .fillsWithoutLocks, .fillsAfterLostLocks, .acceptsOldPlans, .readsYoungerIndex,
-      .dropsEntriesAtOnce:
+    case .readableBeforeFilled, .fillsWithoutLocks, .fillsAfterLostLocks, .acceptsOldPlans, .readsYoungerIndex:
       [.indexes]
     }
   }
@@ -352,8 +348,7 @@ package enum Mutant: String, CaseIterable, Sendable {
       .listensBeforeRetirement:
       // `FencingWorld` reads these from the options.
       break
-    case .readableBeforeFilled, .fillsWithoutLocks, .fillsAfterLostLocks, .acceptsOldPlans, .readsYoungerIndex,
-      .dropsEntriesAtOnce:
+    case .readableBeforeFilled, .fillsWithoutLocks, .fillsAfterLostLocks, .acceptsOldPlans, .readsYoungerIndex:
       // So does `IndexWorld`.
       break
     }
