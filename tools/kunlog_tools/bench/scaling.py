@@ -7,7 +7,6 @@ import re
 import statistics
 import tempfile
 import time
-from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -142,13 +141,13 @@ def benchmark(arguments: argparse.Namespace) -> None:
             experiment.grow(shards)
             print(f"\n{f'{shards} shards':14}{'requests':>16}{'two phases':>12}{'busiest node, µs':>18}{'gain':>7}")
             print(f"{'whole':>22}{'split':>8}{'split':>12}{'whole':>10}{'split':>8}")
-            mix: list[Counter[str]] = [Counter() for _ in COPIES]
+            mix: list[Usage] = [{} for _ in COPIES]
             for kind, (percent, _) in application.mix.items():
                 # Fills the caches.
                 experiment.measure(kind, 2 * CLIENTS_PER_SHARD * shards)
                 usages = experiment.measure(kind, max(1, round(application.transactions * arguments.scale * percent / 100)))
                 print_row(kind, *usages)
                 for total, usage in zip(mix, usages):
-                    total.update({key: amount * percent / 100 for key, amount in usage.items()})
+                    total.update({key: total.get(key, 0) + amount * percent / 100 for key, amount in usage.items()})
             print_row("mix", *mix)
             experiment.check()

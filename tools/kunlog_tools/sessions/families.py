@@ -45,7 +45,8 @@ class Worker(ClientThread):
 
     def work(self) -> None:
         self.client.connect()
-        self.counts["writes"] += not self.client.execute(self._write())[-1].error
+        error = self.client.execute(self._write())[-1].error
+        self.counts[f"errors {error}" if error else "writes"] += 1
         self._compare()
         self._find_resting_card()
         if self.client.chance.random() < 0.002:
