@@ -363,41 +363,25 @@ ROLLBACK TO s;
 --> ROLLBACK
 ALTER TABLE moved ALTER id TYPE text USING 'n' || id;
 --> ALTER TABLE
--- differs in pieces: the column by which a table is split keeps its type
---< ERROR 0A000: cannot convert column "id", by which table "moved" is split
 INSERT INTO moved VALUES ('n3', 'Alan Turing', 'Alan');
 --> INSERT 0 1
--- differs in pieces: follows from that
---< ERROR 25P02: current transaction is aborted, commands ignored until end of transaction block
 CREATE UNIQUE INDEX ON moved (first);
 --> CREATE INDEX
--- differs in pieces: follows from that
---< ERROR 25P02: current transaction is aborted, commands ignored until end of transaction block
 COMMIT;
 --> COMMIT
--- differs in pieces: follows from that
---< ROLLBACK
 SELECT * FROM moved ORDER BY id;
 --> [id text | name text | first text]
 --> n1 | Ada Lovelace | Ada
 --> n2 | GRACE HOPPER | GRACE
 --> n3 | Alan Turing | Alan
--- differs in pieces: follows from that
---< [id int4 | name text]
---< 1 | Ada Lovelace
---< 2 | Grace Hopper
 INSERT INTO moved VALUES ('n4', 'x', 'Alan');
 --> ERROR 23505: duplicate key value violates unique constraint "moved_first_idx"
--- differs in pieces: follows from that
---< ERROR 42601: INSERT has more expressions than target columns
 BEGIN;
 --> BEGIN
 ALTER TABLE moved RENAME name TO full_name;
 --> ALTER TABLE
 DELETE FROM moved WHERE full_name = 'Alan Turing';
 --> DELETE 1
--- differs in pieces: follows from that
---< DELETE 0
 TRUNCATE moved;
 --> TRUNCATE TABLE
 ROLLBACK;
@@ -407,10 +391,6 @@ SELECT * FROM moved ORDER BY id;
 --> n1 | Ada Lovelace | Ada
 --> n2 | GRACE HOPPER | GRACE
 --> n3 | Alan Turing | Alan
--- differs in pieces: follows from that
---< [id int4 | name text]
---< 1 | Ada Lovelace
---< 2 | Grace Hopper
 DROP TABLE moved;
 --> DROP TABLE
 CREATE TABLE words (id int PRIMARY KEY, list varchar(5)[]);

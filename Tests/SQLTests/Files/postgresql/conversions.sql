@@ -7,8 +7,6 @@ ALTER TABLE handle ALTER nick TYPE text USING upper(nick);
 --> ERROR 23505: could not create unique index "handle_nick_key"
 ALTER TABLE handle ALTER id TYPE int USING id / 2;
 --> ERROR 23505: could not create unique index "handle_pkey"
--- differs in pieces: the column by which a table is split keeps its type
---< ERROR 0A000: cannot convert column "id", by which table "handle" is split
 ALTER TABLE handle ALTER score TYPE int USING nullif(score, 25);
 --> ERROR 23502: column "score" of relation "handle" contains null values
 ALTER TABLE handle ALTER score TYPE int USING score - 10;
@@ -49,8 +47,6 @@ ROLLBACK;
 -- Every USING reads the former row, and only the result of the whole statement is checked.
 ALTER TABLE handle ALTER id TYPE text USING 'h' || id, ALTER score TYPE int USING score + id;
 --> ALTER TABLE
--- differs in pieces: the column by which a table is split keeps its type
---< ERROR 0A000: cannot convert column "id", by which table "handle" is split
 ALTER TABLE handle ALTER nick TYPE text USING upper(nick), DROP CONSTRAINT handle_nick_key;
 --> ALTER TABLE
 ALTER TABLE handle ADD CONSTRAINT modest CHECK (score < 20) NOT VALID;
@@ -62,11 +58,6 @@ SELECT * FROM handle ORDER BY id;
 --> h1 | KIM | 11.0 | x | none
 --> h2 | KIM | 27.0 | NULL | none
 --> h3 | LOU | 34.0 | long | none
--- differs in pieces: follows from that
---< [id int4 | nick text | score numeric(6,1) | note text | origin text]
---< 1 | KIM | 10.0 | x | none
---< 2 | KIM | 25.0 | NULL | none
---< 3 | LOU | 31.0 | long | none
 CREATE TABLE span (id int, low int, high int, CHECK (low < high));
 --> CREATE TABLE
 INSERT INTO span VALUES (1, 9, 10);
@@ -91,20 +82,12 @@ ALTER TABLE office ALTER region TYPE text USING upper(region);
 --> ERROR 23503: insert or update on table "office" violates foreign key constraint "office_region_fkey"
 ALTER TABLE region ALTER code TYPE text USING upper(code);
 --> ERROR 23503: insert or update on table "office" violates foreign key constraint "office_region_fkey"
--- differs in pieces: the column by which a table is split keeps its type
---< ERROR 0A000: cannot convert column "code", by which table "region" is split
 ALTER TABLE region ALTER code TYPE varchar(5) USING lower(code);
 --> ALTER TABLE
--- differs in pieces: the column by which a table is split keeps its type
---< ERROR 0A000: cannot convert column "code", by which table "region" is split
 SELECT * FROM region ORDER BY code;
 --> [code varchar(5) | number int4]
 --> north | NULL
 --> south | NULL
--- differs in pieces: follows from that
---< [code varchar(8) | number int4]
---< SOUTH | NULL
---< north | NULL
 -- What only one partition has.
 CREATE TABLE reading (zone int, amount int) PARTITION BY LIST (zone);
 --> CREATE TABLE
