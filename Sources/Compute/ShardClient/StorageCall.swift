@@ -58,7 +58,10 @@ final class StorageCall: ShardCall {
   func next() async throws(ShardFailure) -> ShardAnswer? {
     do throws(ShardFailure) {
       let answer = try await nextAnswer()
-      if answer == nil { ended(isGood: true) }
+      switch answer {
+      case nil, .committed?, .prepared?: ended(isGood: true)
+      case .rows?, .changes?, .done?: break
+      }
       return answer
     } catch {
       ended(isGood: false)
