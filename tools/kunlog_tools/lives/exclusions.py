@@ -77,7 +77,6 @@ MYSQL_BAD_DEFINITION = r"^(?!1064|1105|1205|1213)\d{4}: "
 
 # Kunlog refuses these, so the reference server does not get them, and the life goes on.
 REFUSALS = [
-    Exclusion("splitting.md, Limits: a publication of only some changes", kunlog="^0A000: changing the split key .* publication"),
     Exclusion("sql.md, ALTER TABLE: another type for a column that a generated one uses", kunlog="^(0A000|1235): .*used by a gen"),
     Exclusion("sql.md: a default that is too long", "^ALTER .* SET DEFAULT ", kunlog="^22001: "),
     Exclusion("sql.md, Foreign keys: a swap of keys with ON UPDATE CASCADE", kunlog="^(0A000|1235): swapping keys"),
