@@ -138,7 +138,7 @@ struct LocalQuery {
       }
     } catch {
       await reading.awaitTrial(readers)
-      throw .failed(error)
+      throw reading.retry(after: readers) ?? .failed(error)
     }
   }
 

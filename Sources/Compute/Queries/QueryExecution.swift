@@ -172,8 +172,25 @@ package struct QueryExecution {
     defer { for reader in readers { reader.close() } }
     do { return try await store(all: readers, columnCount, scope) } catch {
       await awaitTrial(readers)
-      throw error
+      throw retry(after: readers) ?? error
     }
+  }
+
+  /// How a query that has passed on no row starts again after a shard has failed amid a long answer; nil if it cannot.
+  func retry(after readers: [ShardReader]) -> AttemptFailure? {
+    guard readers.allSatisfy({ $0.request.transactionID.isEmpty }),
+      let reader = readers.first(where: { $0.failure != nil })
+    else { return nil }
+    switch reader.failure {
+    case .staleRoute(let index)?: return .replan(atLeast: index)
+    case .statement(let error, _)? where error.sqlState == .serializationFailure && readsOwnSnapshot(reader):
+      return .snapshotLost
+    default: return nil
+    }
+  }
+
+  private func readsOwnSnapshot(_ reader: ShardReader) -> Bool {
+    reader.request.readAt != nil && session.transaction?.snapshot == nil && shared == nil
   }
 
   /// The transaction goes on after a failed try, so all requests of the try must have ended.
@@ -302,9 +319,7 @@ package struct QueryExecution {
       case .staleRoute(let index):
         session.transaction?.refused(reader.request)
         throw .replan(atLeast: index)
-      case .statement(let error, _)
-      where reader.request.readAt != nil && session.transaction?.snapshot == nil && shared == nil && error.losesSnapshot:
-        throw .snapshotLost
+      case .statement(let error, _) where readsOwnSnapshot(reader) && error.losesSnapshot: throw .snapshotLost
       default: throw .failed(reader.sqlError(error))
       }
     }

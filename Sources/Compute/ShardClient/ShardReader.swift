@@ -44,6 +44,8 @@ package final class ShardReader: StatementResource {
   /// Number of changed rows so far, by fragment.
   package private(set) var affected: [Int: Int] = [:]
   package private(set) var isCommitted = false
+  /// What has made `next` throw.
+  package private(set) var failure: ShardFailure?
 
   /// - Parameter errors: only a write needs them.
   package init(
@@ -96,6 +98,7 @@ package final class ShardReader: StatementResource {
       }
       return nil
     } catch {
+      failure = error
       throw sqlError(error)
     }
   }

@@ -310,7 +310,10 @@ final class StorageCall: ShardCall {
     } else {
       pending += StorageMessages.answers(response)
     }
-    if let refusal { return finish(.failure(refusal)) }
+    if let refusal {
+      if voidsAnswers(refusal) { pending.removeSubrange(first...) }
+      return finish(.failure(refusal))
+    }
     if isCommitted {
       pending.append(.committed)
       if request.isContinuation { client.forget(request.transactionID, on: request.shardID) }
@@ -320,6 +323,16 @@ final class StorageCall: ShardCall {
       client.forget(request.transactionID, on: request.shardID)
     }
     if response.isLast { finish(.success(())) }
+  }
+
+  /// Whether a query can start again after the refusal, provided that it has used no answer of earlier fragments.
+  private func voidsAnswers(_ refusal: ShardFailure) -> Bool {
+    switch refusal {
+    case .staleRoute: !request.fragments.contains { $0.isWrite }
+    case .statement(let error, _):
+      error.losesSnapshot && request.fragments.allSatisfy { !$0.isWrite && $0.rowLocks.isEmpty }
+    default: false
+    }
   }
 
   private func finish(_ result: Result<Void, ShardFailure>) {
