@@ -199,18 +199,18 @@ import Testing
     let raise = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(nil), note("a")])
     #expect(
       try decide(raise, image).get() == [
-        .featureLevelRaised(19), .noteRecorded(topic: "test", content: Array("a".utf8)),
+        .featureLevelRaised(20), .noteRecorded(topic: "test", content: Array("a".utf8)),
       ])
   }
 
   @Test func aLevelThatNobodyUnderstandsIsRefused() throws {
     let image = try LogFixture().leader.image
-    let request = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(20)])
+    let request = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(21)])
     #expect(
       decide(request, image)
         == .failure(
           Rejection(
-            .featureNotSupported, "the leader understands feature level 19, not 20",
+            .featureNotSupported, "the leader understands feature level 20, not 21",
             hint: "Run a newer version of kunlog.")))
   }
 
