@@ -484,7 +484,7 @@ final class ExecuteCall {
         if context.isCancelled { throw .gone }
         if !service.machine.isLeader, !isAtFollower { throw .notLeader }
         // The transaction has done nothing else here, so the client can replan.
-        let isFirst = place <= fragments.firstIndex(where: \.isWrite) ?? 0
+        let isFirst = fragments[..<place].allSatisfy { !$0.isWrite && $0.rowLocks.isEmpty }
         if isFirst || request.commit || !request.continues { try await replanWhereMoved(error) }
         throw .failure(Failures.message(error.forClients, fragment: place))
       }
