@@ -94,11 +94,15 @@ package struct LayoutPlanner {
       return own.reduce(first) { leads($1, table) > max(3, leads($0, table)) ? $1 : $0 }
     }
     if let first = own.first, origins.parent(of: origins.column(first, of: table)) != nil { return first }
-    // Such a publication could not show the update of a row that changes its piece.
-    let database = image.schemas[table.schemaID]?.databaseID ?? WellKnown.firstDatabase
-    let others = Publications(of: database, image).tellsUpdates(of: table.id) ? [] : usable
+    // Subscribers would get an update of such a column as a delete and an insert.
+    let others = isPublished(table) ? [] : usable
     return tenant(of: table, among: others) ?? owner(of: table, among: others) ?? own.first
       ?? rowKey.filter(splittable.contains).max { distinctCount($0, table) ?? 0 < distinctCount($1, table) ?? 0 }
+  }
+
+  private func isPublished(_ table: TableDefinition) -> Bool {
+    let publications = Publications(of: image.schemas[table.schemaID]?.databaseID ?? WellKnown.firstDatabase, image)
+    return publications.all.contains { publications.target(of: table, in: $0) != nil }
   }
 
   /// A tenant column outside of the primary key.

@@ -54,7 +54,7 @@ function tableButtons({ name, tablets, shards }, table) {
   const isOwn = tablets.every((tablet) => tablet.table_id === Number(table));
   return [
     moveButton(name, { table }, tablets.flatMap((tablet) => tablet.shards), shards),
-    isOwn && tablets.length === 1 && action("Split", `Split ${name}, and spread its pieces over the shards?`, { action: "split", table, into: 2 }, pieces),
+    isOwn && tablets.length === 1 && action("Split", `Split ${name} and its related tables, and spread the pieces over the shards?`, { action: "split", table, into: 2 }, pieces),
     isOwn && tablets.length > 1 && action("Merge", `Merge the pieces of ${name}?`, { action: "merge", table })];
 }
 
