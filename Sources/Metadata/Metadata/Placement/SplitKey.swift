@@ -4,7 +4,7 @@ import SQLTypes
 package enum PieceHashing: Int, Sendable {
   /// `PartitionHash.ofPiece`. The other cases also use it for values that are not integers.
   case scattered = 0
-  /// 1,024 consecutive integers share a hash, so the serial values of one statement go to one piece.
+  /// Runs of 32 integers are dealt out in turn: a statement's serial values share a piece, but no piece stays hot.
   case inRuns = 1
   /// Consecutive integers go to consecutive pieces, so even a few tenants are spread evenly. Every 64 values begin at
   /// another piece, because ids may rise in steps.
@@ -12,7 +12,7 @@ package enum PieceHashing: Int, Sendable {
 
   package func hash(_ key: StoredValue, as type: SQLType) -> UInt64 {
     switch (self, key) {
-    case (.inRuns, .integer(let value)): PartitionHash.ofPiece(.integer(value >> 10), .int8)
+    case (.inRuns, .integer(let value)): Self.inTurn.hash(.integer(value >> 5), as: type)
     case (.inTurn, .integer(let value)):
       PartitionHash.ofPiece(.integer((value &- 1) >> 6), .int8) >> 1 + UInt64((value &- 1) & 63)
     default: PartitionHash.ofPiece(key, type)
