@@ -31,7 +31,7 @@ struct KeepScanOrder {
         .union, isAll: true, left: ordered(left, isShown: true), right: ordered(right, isShown: true))
     }
     guard case .select(let select) = query.body else { return query }
-    if select.isGrouped { return orderingAggregates(query, select) }
+    if select.isGrouped { return orderingGroups(query, select) }
     let isComputedInOrder =
       select.hasWindows
       || (select.targets + [select.condition].compactMap(\.self)).contains { $0.isVolatile && $0.mustStayLocal }
@@ -43,7 +43,7 @@ struct KeepScanOrder {
     if select.hasWindows || isComputedInOrder && query.orderBy.isEmpty,
       shared.isDisjoint(with: query.ownRelations)
     {
-      return overSortedRows(query, select)
+      return overSortedRows(query, select, by: self.keys(select, after: []))
     }
     query.orderBy += keys
     return query
@@ -60,9 +60,48 @@ struct KeepScanOrder {
     }
   }
 
-  /// GROUP_CONCAT, JSON_ARRAYAGG and JSON_OBJECTAGG.
-  private func orderingAggregates(_ query: Query, _ select: Select) -> Query {
+  /// A column outside of GROUP BY and aggregates comes from the group's first row.
+  private func orderingGroups(_ given: Query, _ select: Select) -> Query {
     let groups = select.groupBy.map { SortKey(expression: $0, isDescending: false, nullsFirst: true) }
+    let (query, keys) = (orderingAggregates(given, select, groups), keys(select, after: groups))
+    guard query == given, !keys.isEmpty, shared.isDisjoint(with: query.ownRelations) else { return query }
+    let fixed = fixedInGroups(select)
+    func varies(_ part: TypedExpression) -> Bool {
+      if fixed.contains(part) { return false }
+      switch part {
+      case .aggregate: return false
+      case .column, .subquery: return !fixed.isSuperset(of: rangeTable.columns(in: [part], of: Set(query.ownRelations)))
+      default: return part.children.contains(where: varies)
+      }
+    }
+    return select.outputs(query).contains(where: varies) ? overSortedRows(query, select, by: keys) : query
+  }
+
+  /// What GROUP BY determines by equalities and primary keys. Shards can still group by these.
+  private func fixedInGroups(_ select: Select) -> Set<TypedExpression> {
+    let conditions = (select.from.flatMap(\.conditions) + [select.condition].compactMap(\.self)).flatMap(\.conjuncts)
+    var (fixed, count) = (Set(select.groupBy), -1)
+    while count < fixed.count {
+      count = fixed.count
+      for case .call(let call) in conditions where call.signature.name == "=" {
+        let sides = call.arguments.map(\.unwrapped)
+        if sides.contains(where: { fixed.contains($0) || $0.isRowIndependent }) { fixed.formUnion(sides) }
+      }
+      for id in select.from.flatMap(\.relations) {
+        guard case .table(let table) = rangeTable[id].source, let key = rewriter.image.rowKey(of: table.id) else {
+          continue
+        }
+        let columns = rangeTable[id].columns.enumerated().map {
+          TypedExpression.column(relation: id, index: $0, $1.type)
+        }
+        if key.parts.allSatisfy({ fixed.contains(columns[$0.column - 1]) }) { fixed.formUnion(columns) }
+      }
+    }
+    return fixed
+  }
+
+  /// GROUP_CONCAT, JSON_ARRAYAGG and JSON_OBJECTAGG.
+  private func orderingAggregates(_ query: Query, _ select: Select, _ groups: [SortKey]) -> Query {
     var replacements: [TypedExpression: TypedExpression] = [:]
     for call in query.ownExpressions.flatMap(\.aggregates) where call.signature.name == "string_agg" && !call.isDistinct
     {
@@ -97,15 +136,15 @@ struct KeepScanOrder {
     return result
   }
 
-  /// Windows, variables and functions get their rows from a sorted subquery.
-  private func overSortedRows(_ query: Query, _ select: Select) -> Query {
+  /// Groups, windows, variables and functions get their rows from a sorted subquery.
+  private func overSortedRows(_ query: Query, _ select: Select, by keys: [SortKey]) -> Query {
     let conjuncts = select.condition?.conjuncts ?? []
     var outer = select
     (outer.from, outer.condition) = ([], .all(conjuncts.filter(\.isVolatile)))
     let columns = rangeTable.columns(in: query.with(outer).ownExpressions, of: Set(query.ownRelations))
     guard !columns.isEmpty else { return query }
     var rows = Query(Select(targets: columns, from: select.from, condition: .all(conjuncts.filter { !$0.isVolatile })))
-    rows.orderBy = keys(select, after: [])
+    rows.orderBy = keys
     let id = rewriter.rangeTable.add(rows.fenced, name: "")
     let result = rewriter.rangeTable.replace(in: query.with(outer)) { part in
       columns.firstIndex(of: part).map { .column(relation: id, index: $0, part.type) }

@@ -104,3 +104,13 @@ SELECT id FROM badge WHERE code = 'gh';
 --> 4
 COMMIT;
 --> OK
+-- A column outside of GROUP BY comes from the group's first row.
+CREATE TABLE ballot (id int PRIMARY KEY, box int);
+--> OK
+INSERT INTO ballot VALUES (37, 1), (74, 2), (111, 3), (148, 1), (185, 2), (222, 3), (259, 1), (296, 2), (333, 3);
+--> OK, 9 affected
+SELECT id FROM ballot GROUP BY box ORDER BY box;
+--> [id int]
+--> 37
+--> 74
+--> 111
