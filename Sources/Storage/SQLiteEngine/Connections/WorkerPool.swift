@@ -45,6 +45,8 @@ final class WorkerPool {
 
 /// The queued work and the threads.
 private final class WorkerQueue: Sendable {
+  private typealias Worker = (place: Int, thread: WorkerThread)
+
   private struct State {
     var waiting: [@Sendable () -> Void] = []
     /// Index of the first item that is still queued.
@@ -67,6 +69,11 @@ private final class WorkerQueue: Sendable {
       return work
     }
 
+    mutating func claim(_ place: Int) -> Worker {
+      busySince[place] = Loop.now
+      return (place, workers[place])
+    }
+
     mutating func addWorker() -> Int {
       workers.append(WorkerThread(name: "tablet-\(workers.count)"))
       busySince.append(nil)
@@ -87,12 +94,14 @@ private final class WorkerQueue: Sendable {
 
   /// Adds work; true if it has to wait for a thread.
   func append(_ work: @escaping @Sendable () -> Void) -> Bool {
-    state.withLock { state in
+    let claimed: Worker? = state.withLock { state in
       state.waiting.append(work)
-      guard let resting = state.busySince.firstIndex(of: nil) else { return true }
-      wake(resting, &state)
-      return false
+      guard let resting = state.busySince.firstIndex(of: nil) else { return nil }
+      return state.claim(resting)
     }
+    // Outside of the lock, which is the first thing that the thread needs.
+    if let claimed { wake(claimed) }
+    return claimed == nil
   }
 
   /// Starts a thread if work is queued behind long jobs; false if nothing is queued.
@@ -101,15 +110,12 @@ private final class WorkerQueue: Sendable {
     return state.withLock { state in
       guard !state.isEmpty else { return false }
       let quick = state.busySince.count { $0.map { now < $0 + longNanoseconds } ?? true }
-      if quick < count, state.workers.count < Self.maximumThreads { wake(state.addWorker(), &state) }
+      if quick < count, state.workers.count < Self.maximumThreads { wake(state.claim(state.addWorker())) }
       return true
     }
   }
 
-  private func wake(_ worker: Int, _ state: inout State) {
-    state.busySince[worker] = Loop.now
-    state.workers[worker].post { [self] in drain(worker) }
-  }
+  private func wake(_ worker: Worker) { worker.thread.post { [self, place = worker.place] in drain(place) } }
 
   /// Runs on a thread until the queue is empty.
   private func drain(_ worker: Int) {

@@ -56,7 +56,7 @@ package final class FollowedMetadata: MetadataFeed {
 
   package func route(of tablet: TabletID) -> TabletDefinition? {
     if let lastRoute, lastRoute.tablet == tablet, lastRoute.index == index { return lastRoute.route }
-    let route = image.tablets[tablet]
+    let route = client.image.transactions.definitions.isEmpty ? client.image.tablets[tablet] : image.tablets[tablet]
     lastRoute = (index, tablet, route)
     return route
   }
