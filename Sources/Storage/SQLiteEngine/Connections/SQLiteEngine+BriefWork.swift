@@ -73,21 +73,13 @@ extension SQLiteEngine {
 }
 
 extension TabletConnection {
-  /// Rows of parameters that usually fit into the steps of one try.
-  private static let briefRows = 16
-
   func looksBrief(_ fragment: ShardFragment) -> Bool {
-    guard fragment.parameterRows <= Self.briefRows, fragment.parameters.count <= SQLiteDatabase.briefBytes,
+    guard fragment.parameterRows <= 1, fragment.parameters.count <= SQLiteDatabase.briefBytes,
       let statement = preparedStatement(fragment.sql)
     else { return false }
     guard statement.runsUntilBrief > 0 else { return true }
     statement.runsUntilBrief -= 1
     return false
-  }
-
-  func looksBrief(_ batch: [EngineStatement]) -> Bool {
-    let rows = batch.reduce(0) { $0 + max(1, $1.fragment.parameterRows) }
-    return rows <= 32 && batch.allSatisfy { looksBrief($0.fragment) }
   }
 
   /// A worker makes the first of every 64 commits, which reads the schema and may start a checkpoint.

@@ -68,7 +68,7 @@ extension SQLiteEngine {
 
   /// Runs writes in a new SQLite transaction, which stays open. nil: nothing was done.
   private func writeBriefly(_ statements: [EngineStatement], on connection: TabletConnection) -> [EngineOutcome]? {
-    guard connection.looksBrief(statements) else { return nil }
+    guard statements.count <= 32, statements.allSatisfy({ connection.looksBrief($0.fragment) }) else { return nil }
     let outcomes: [EngineOutcome]? = briefly(on: connection) {
       guard (try? connection.run("BEGIN IMMEDIATE")) != nil else { return nil }
       return try? statements.map { try $0.run(on: connection, maximumRowBytes: EngineStatement.maximumRowBytes) }
