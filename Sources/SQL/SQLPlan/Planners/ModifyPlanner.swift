@@ -156,6 +156,14 @@ struct ModifyPlanner {
     return key.parts.allSatisfy { given.contains($0.column - 1) }
   }
 
+  /// Whether MySQL's LIMIT takes the first rows of a scan of the whole table. SQLite must not scan a narrower index instead.
+  private var limitsTableScan: Bool {
+    guard limit != nil, orderBy.isEmpty, !rows.target.isView else { return false }
+    let scan = ScanOrder(
+      target, condition?.conjuncts ?? [], unread: [target], analyzer.rangeTable, analyzer.planner.image)
+    return scan?.selectivity == 0
+  }
+
   // MARK: - On the tablets
 
   /// nil if the tablets cannot do it. For a mirror table, the changes must be computed once for all copies.
@@ -291,7 +299,7 @@ struct ModifyPlanner {
       try refuseReadsOfPendingNulls()
     }
     if !isWatched, counter == nil, !movesRows, !rows.reinsertsRows, !analyzer.dependencies.runsRoutines,
-      !rows.tracksRows, !maySkipRows,
+      !rows.tracksRows, !maySkipRows, !limitsTableScan,
       !cascadesToItself || rows.returning.values.isEmpty && retested.isEmpty
     {
       try rows.narrow(to: action)
@@ -322,7 +330,7 @@ struct ModifyPlanner {
     // With triggers, keys are checked row by row. MySQL shifts them, and cascades, in the order of the primary key.
     let isInKeyOrder =
       analyzer.mysql != nil && (isWatched && rows.reinsertsRows || cascadesToItself || lateLimit != nil)
-      && orderBy.isEmpty
+      && orderBy.isEmpty || limitsTableScan && condition == nil && table.partitioning == nil
     let order =
       isInKeyOrder
       ? rows.identity.dropFirst().map { SortKey(expression: $0, isDescending: false, nullsFirst: true) } : orderBy
