@@ -12,14 +12,20 @@ struct ProgramReach {
 
   private static let writingWords: Set = ["insert", "update", "delete", "replace"]
 
-  init(of functions: some Sequence<ObjectID>, in image: Image) {
+  /// - Parameter areTriggers: leaves out their heads, which name their tables.
+  init(of functions: some Sequence<ObjectID>, in image: Image, areTriggers: Bool = false) {
     var pending = Array(functions)
     var seen = Set(pending)
+    let triggers = areTriggers ? seen : []
     while let id = pending.popLast() {
       var next = image.views[id]?.dependencies ?? []
       if image.tables[id] != nil { tables.insert(id) }
       if image.views[id] != nil || image.functions[id]?.isMySQL == false { words = nil }
-      for statement in image.functions[id]?.body.split(separator: ";") ?? [] { next += read(statement, image) }
+      var text = Substring(image.functions[id]?.body ?? "")
+      if triggers.contains(id), let each = Self.names(in: text).first(where: { $0.lowercased() == "each" }) {
+        text = text[each.endIndex...]
+      }
+      for statement in text.split(separator: ";") { next += read(statement, image) }
       pending += next.filter { seen.insert($0).inserted }
     }
   }

@@ -273,7 +273,7 @@ struct ModifyPlanner {
     {
       $0.firing != "D" && $0.kind.contains(.delete) && !(givesKey && $0.kind.contains(.before))
     }
-    let reach = ProgramReach(of: triggers.map(\.functionID), in: image)
+    let reach = ProgramReach(of: triggers.map(\.functionID), in: image, areTriggers: true)
     guard reach.tables.contains(table.id) else { return }
     for key in image.keysLeadingBack(to: table.id) where key.options.onDelete == .setNull {
       let nulled = key.columns.map { $0 - 1 }
