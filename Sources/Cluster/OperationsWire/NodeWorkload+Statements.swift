@@ -12,7 +12,8 @@ extension NodeWorkload {
       wire.firstWrittenTableID = statement.firstWritten?.rawValue ?? 0
       wire.uses = statement.uses.map { use in
         .with {
-          ($0.tableID, $0.inserts, $0.deletes) = (use.tableID.rawValue, use.inserts, use.deletes)
+          $0.tableID = use.tableID.rawValue
+          ($0.inserts, $0.deletes) = (use.inserts, use.deletes)
           ($0.given, $0.listed) = (numbers(use.given), numbers(use.listed))
           ($0.read, $0.updated) = (numbers(use.read), numbers(use.updated))
           for (column, number) in use.joined { $0.joined[UInt32(clamping: column)] = UInt32(clamping: number) }

@@ -31,7 +31,7 @@ extension SQLiteEngine {
         return outcomes.map { .success($0) }
       }
       let outcomes = try await job(transaction, connection) { () throws(EngineFailure) in
-        try Self.write(statements, refusals, on: connection)
+        try connection.write(statements, refusals, maximumSteps: Self.singleWriteSteps)
       }
       if let doom = transaction.doom { throw EngineFailure(error: doom) }
       return outcomes
@@ -39,31 +39,6 @@ extension SQLiteEngine {
       await rollback(id)
       throw error.error
     }
-  }
-
-  /// On a worker. A statement that fails is undone alone.
-  ///
-  /// - Parameter refusals: for each statement, why it must not run; nil: it runs.
-  private nonisolated static func write(
-    _ statements: [EngineStatement], _ refusals: [EngineFailure?], on connection: TabletConnection
-  ) throws(EngineFailure) -> [Result<EngineOutcome, EngineFailure>] {
-    try connection.run("BEGIN IMMEDIATE")
-    var outcomes: [Result<EngineOutcome, EngineFailure>] = []
-    for (statement, refusal) in zip(statements, refusals) {
-      let outcome = connection.within(steps: singleWriteSteps) {
-        Result { () throws(EngineFailure) in
-          if let refusal { throw refusal }
-          return try statement.run(on: connection, maximumRowBytes: EngineStatement.maximumRowBytes)
-        }
-      }
-      guard let outcome else {
-        throw EngineFailure(error: SQLError(.programLimitExceeded, "the statement takes too long for a single write"))
-      }
-      // SQLite rolls the whole transaction back if the disk is full.
-      if case .failure(let failure) = outcome, !connection.isInTransaction { throw failure }
-      outcomes.append(outcome)
-    }
-    return outcomes
   }
 
   /// Runs writes in a new SQLite transaction, which stays open. nil: nothing was done.
@@ -99,5 +74,32 @@ extension SQLiteEngine {
     transactions[id] = nil
     free(transaction)
     return true
+  }
+}
+
+extension TabletConnection {
+  /// On a worker. A statement that fails is undone alone.
+  ///
+  /// - Parameter refusals: for each statement, why it must not run; nil: it runs.
+  fileprivate func write(
+    _ statements: [EngineStatement], _ refusals: [EngineFailure?], maximumSteps: Int
+  ) throws(EngineFailure) -> [Result<EngineOutcome, EngineFailure>] {
+    try run("BEGIN IMMEDIATE")
+    var outcomes: [Result<EngineOutcome, EngineFailure>] = []
+    for (statement, refusal) in zip(statements, refusals) {
+      let outcome = within(steps: maximumSteps) {
+        Result { () throws(EngineFailure) in
+          if let refusal { throw refusal }
+          return try statement.run(on: self, maximumRowBytes: EngineStatement.maximumRowBytes)
+        }
+      }
+      guard let outcome else {
+        throw EngineFailure(error: SQLError(.programLimitExceeded, "the statement takes too long for a single write"))
+      }
+      // SQLite rolls the whole transaction back if the disk is full.
+      if case .failure(let failure) = outcome, !isInTransaction { throw failure }
+      outcomes.append(outcome)
+    }
+    return outcomes
   }
 }
