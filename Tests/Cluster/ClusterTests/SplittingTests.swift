@@ -42,6 +42,8 @@ extension SecondLane {
     @Test("A busy table with a serial key is spread by itself, and merged again when it has shrunk", .long)
     func byItself() throws {
       let cluster = try Cluster()
+      // All nodes share the cores, so no leader gets busy enough for the default.
+      try cluster.kunlog(["rebalance", "--split-load", "2", "--data", cluster.data])
       _ = try cluster.query("CREATE TABLE event (id bigserial PRIMARY KEY, pad text)")
       let script = cluster.data + "/insert.sql"
       try "INSERT INTO event (pad) VALUES (repeat('x', 50))".write(toFile: script, atomically: false, encoding: .utf8)
