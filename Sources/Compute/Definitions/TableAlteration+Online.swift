@@ -26,9 +26,11 @@ extension TableAlteration {
   func fill(_ column: String) async throws(SQLError) {
     let (name, image) = (TabletSchema.quoted(column), session.image)
     let rows = tableText(image)
+    // An UPDATE with FROM takes its rows in the order of their keys, so serial values do not follow the pieces.
+    let filling = "UPDATE \(rows) SET \(name) = DEFAULT" + (image.isSplit(id) ? " FROM (SELECT) AS pg_one" : "")
     let parts = image.rowKey(of: id)?.parts ?? []
     guard parts.count == 1, let part = parts.first else {
-      return try await update("UPDATE \(rows) SET \(name) = DEFAULT", [])
+      return try await update(filling, [])
     }
     // In the order of the index.
     let type = table.columns[part.column - 1].type
@@ -44,7 +46,7 @@ extension TableAlteration {
       var conditions = [NullTest.isNull(name)]
       if last != nil { conditions.append("\(key) > $1") }
       if next != nil { conditions.append("\(key) <= $\(bounds.count)") }
-      try await update("UPDATE \(rows) SET \(name) = DEFAULT WHERE \(conditions.joined(separator: " AND "))", bounds)
+      try await update("\(filling) WHERE \(conditions.joined(separator: " AND "))", bounds)
       last = next
     } while last != nil
   }

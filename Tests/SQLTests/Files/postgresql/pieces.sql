@@ -493,3 +493,14 @@ DELETE FROM badge WHERE code = ANY ('{new}') RETURNING id;
 --> [id int4]
 --> 105
 --> DELETE 1
+-- A new serial column numbers the rows in the order of their keys.
+-- unpartitioned: partitions are numbered one after another
+CREATE TABLE numbered (id int PRIMARY KEY);
+--> CREATE TABLE
+INSERT INTO numbered SELECT generate_series(1, 9);
+--> INSERT 0 9
+ALTER TABLE numbered ADD n serial;
+--> ALTER TABLE
+SELECT array_agg(n ORDER BY id) FROM numbered;
+--> [array_agg int4[]]
+--> {1,2,3,4,5,6,7,8,9}
