@@ -152,15 +152,15 @@ EXPLAIN SELECT * FROM t;
 --< "  ->  Seq Scan on t  (cost=0.00..20.00 rows=1000 width=36)"
 -- differs in pieces: the plan reads each piece
 --< [QUERY PLAN text]
---< Append  (tier 2: merged on the compute node)  (cost=0.00..20.00 rows=1000 width=36)
+--< Merge Append  (tier 2: merged on the compute node)  (cost=0.00..20.00 rows=1000 width=36)
 --< "  Partitions: 3 of 3 of t"
 --< "  ->  Remote Scan on t  (shard 1)  (cost=0.00..6.66 rows=333 width=36)"
---< "        Remote SQL: SELECT r0.\"id\" AS c1, r0.\"name\" AS c2 FROM \"t2\" AS r0"
+--< "        Remote SQL: SELECT r0.\"id\" AS c1, r0.\"name\" AS c2 FROM \"t2\" AS r0 ORDER BY 1"
 --< "        ->  Seq Scan on t  (cost=0.00..6.66 rows=333 width=36)"
 --< "  ->  Remote Scan on t  (shard 1)  (cost=0.00..6.66 rows=333 width=36)"
---< "        Remote SQL: SELECT r0.\"id\" AS c1, r0.\"name\" AS c2 FROM \"t3\" AS r0"
+--< "        Remote SQL: SELECT r0.\"id\" AS c1, r0.\"name\" AS c2 FROM \"t3\" AS r0 ORDER BY 1"
 --< "  ->  Remote Scan on t  (shard 2)  (cost=0.00..6.66 rows=333 width=36)"
---< "        Remote SQL: SELECT r0.\"id\" AS c1, r0.\"name\" AS c2 FROM \"t4\" AS r0"
+--< "        Remote SQL: SELECT r0.\"id\" AS c1, r0.\"name\" AS c2 FROM \"t4\" AS r0 ORDER BY 1"
 SET GLOBAL max_connections = 100;
 --> OK
 -- differs: not supported

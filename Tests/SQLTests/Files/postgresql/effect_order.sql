@@ -92,6 +92,8 @@ CREATE PUBLICATION new_places FOR TABLE place WITH (publish = 'insert');
 --> CREATE PUBLICATION
 UPDATE place SET id = id + 1;
 --> UPDATE 4
+-- differs in pieces: the subscriber would get a row that changes its piece as a new one
+--< ERROR 0A000: changing the split key of "place" is not supported while a publication has only some of its changes
 DROP PUBLICATION new_places;
 --> DROP PUBLICATION
 CREATE FUNCTION shift() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN new.id := old.id + 1; RETURN new; END $$;
@@ -106,6 +108,12 @@ SELECT * FROM place;
 --> 5 | -2
 --> 6 | -3
 --> 7 | -4
+-- differs in pieces: follows from that
+--< [id int4 | v int4]
+--< 3 | -1
+--< 4 | -2
+--< 5 | -3
+--< 6 | -4
 -- Each row sees the settings that routines have changed for earlier rows.
 CREATE TABLE tally (id int PRIMARY KEY, v int DEFAULT current_setting('app.n')::int);
 --> CREATE TABLE

@@ -118,6 +118,8 @@ CREATE PUBLICATION arrivals FOR TABLE queue_place WITH (publish = 'insert');
 --> CREATE PUBLICATION
 UPDATE queue_place SET id = id + 1;
 --> UPDATE 2
+-- differs in pieces: the subscriber would get a row that changes its piece as a new one
+--< ERROR 0A000: changing the split key of "queue_place" is not supported while a publication has only some of its changes
 DROP PUBLICATION arrivals;
 --> DROP PUBLICATION
 -- A cascade counts as a trigger for BEFORE triggers, however deep it is.
