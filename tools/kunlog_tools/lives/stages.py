@@ -10,7 +10,7 @@ from kunlog_tools.bench.common import Failure, consecutive_ports, run
 from kunlog_tools.compat.comparison import Difference
 from kunlog_tools.compat.connection import Answer
 
-from .exclusions import loadable
+from .exclusions import MAY_KEEP_NULL, loadable
 from .pair import Finding, Pair, Run
 from .servers import MySQLServer
 from .steps import Step
@@ -73,7 +73,9 @@ class Stages:
         self.pair.follow(again, reads)
         for write in [step for step in life.steps if step.is_write][-PROBES:]:
             if not again.finding:
-                self.pair.follow(again, [Step("BEGIN"), Step(write.sql), *reads, Step("ROLLBACK")])
+                # A repeated upsert meets the NULL that it has inserted.
+                meets_null = " ON DUPLICATE KEY " in write.sql and "NULL" in write.sql and not write.sql.endswith("*/")
+                self.pair.follow(again, [Step("BEGIN"), Step(write.sql + MAY_KEEP_NULL * meets_null), *reads, Step("ROLLBACK")])
         self.pair.kunlog.enter(life.schema)
         if finding := again.finding:
             shown = again.steps[max((place for place, step in enumerate(again.steps) if step.sql == "BEGIN"), default=-1):]
