@@ -6,6 +6,7 @@ import MySQLParser
 import MySQLSessions
 import MySQLValues
 import Planning
+import SQLParser
 import SQLPlan
 import SQLTree
 import SQLTypes
@@ -111,7 +112,7 @@ extension MySQLTableChanges {
     if column.isAutoIncrement, old.identity == nil { try await restartCounter(at: 1) }
   }
 
-  /// Outside strict mode, a column that becomes NOT NULL gets zero or the empty text where it has NULL.
+  /// Outside strict mode, a column that becomes NOT NULL gets another value where it has NULL: see `defaultForNull`.
   func replacesNull(in index: Int) async throws(SQLError) -> Bool {
     guard !definitions.backend.variables.mode.contains(.strict), !table.columns[index].isNotNull,
       !session.catalogWriter.isNew(table.id)
@@ -158,13 +159,37 @@ extension MySQLTableChanges {
     value = fitted(value, to: type)
     // MariaDB gives a timestamp the present time; MySQL 8 and Kunlog refuse its NULL.
     if replacingNull, type.name != .timestamp, let text = type.name == .enumeration ? "" : implicitDefault(type) {
-      value = .coalesce([value, .string(text)], location: -1)
+      value = .coalesce([value, defaultForNull(in: old) ?? .string(text)], location: -1)
     }
     return [
       .setType(
         old.name, TypeName(stored), collation: stored.collation.map { [$0.name] },
         using: isWider && !replacingNull ? nil : value)
     ]
+  }
+
+  /// MariaDB replaces NULL with the column's former constant default if it alters the table in place, and otherwise with zero.
+  private func defaultForNull(in column: ColumnDefinition) -> Expression? {
+    guard isInPlace, let text = column.defaultExpression, text.hasPrefix("'"),
+      case .select(let query)? = try? SQLParser.parse("VALUES (\(text))").first?.statement,
+      case .values(let rows) = query.body
+    else { return nil }
+    return rows[0][0]
+  }
+
+  /// Whether MariaDB would make these changes without copying the table.
+  func areInPlace(_ changes: [MySQLDefinition.Change]) -> Bool {
+    let words = definitions.text.lowercased().split { !$0.isLetter }
+    guard !zip(words, words.dropFirst()).contains(where: { $0 == "algorithm" && $1 == "copy" }) else { return false }
+    return changes.allSatisfy { change in
+      switch change {
+      case .changeColumn(let name, let new):
+        guard let old = seen.column(named: name).map({ seen.type($0) }) else { return false }
+        return old.name == new.type.name && new.type.contains(old) && (old.name != .char || old.contains(new.type))
+      case .addCheck, .addForeignKey, .collation(_, converts: true), .repartition: return false
+      default: return true
+      }
+    }
   }
 
   /// Zero or the empty text, as a literal of PostgreSQL's dialect.

@@ -13,6 +13,7 @@ import TabletSQL
 struct MySQLTableChanges {
   let definitions: MySQLDefinitionCommands
   private let first: TableDefinition
+  private(set) var isInPlace = false
 
   init(_ definitions: MySQLDefinitionCommands, _ table: TableDefinition) {
     (self.definitions, first) = (definitions, table)
@@ -25,12 +26,14 @@ struct MySQLTableChanges {
   var name: RelationName { definitions.name(of: .table(table)) }
 
   func apply(_ changes: [MySQLDefinition.Change]) async throws(SQLError) {
+    var statement = self
+    statement.isInPlace = areInPlace(changes)
     guard changes.count > 1 else {
-      for change in changes { try await apply(change) }
+      for change in changes { try await statement.apply(change) }
       return
     }
     try await session.atomically { () throws(SQLError) in
-      for change in changes.sorted(by: { $0.turn < $1.turn }) { try await apply(change) }
+      for change in changes.sorted(by: { $0.turn < $1.turn }) { try await statement.apply(change) }
     }
   }
 

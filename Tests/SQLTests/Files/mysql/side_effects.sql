@@ -101,3 +101,16 @@ SELECT * FROM holder;
 --> [id int | badge int | mentor int]
 --> 1 | 1 | NULL
 --> 2 | NULL | 1
+-- A column that becomes NOT NULL gets its former default, unless MariaDB would copy the table.
+SET sql_mode = '';
+-- unpartitioned: its first column changes
+CREATE TABLE filled (a varchar(9) DEFAULT 'x', b int DEFAULT 7, c int DEFAULT 7, d int DEFAULT 7, e date DEFAULT '2020-01-02',
+  f decimal(5,2) DEFAULT -1.5, g enum('p','q') DEFAULT 'q', h int DEFAULT (1 + rand()), i tinyint(1) DEFAULT 1, j double DEFAULT 2.5);
+INSERT INTO filled VALUES (NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+ALTER TABLE filled ADD PRIMARY KEY (a);
+ALTER TABLE filled MODIFY b int NOT NULL DEFAULT 3;
+ALTER TABLE filled MODIFY c bigint NOT NULL;
+ALTER TABLE filled MODIFY d int NOT NULL, ALGORITHM = COPY;
+ALTER TABLE filled MODIFY e date NOT NULL, MODIFY f decimal(5,2) NOT NULL, MODIFY g enum('p','q') NOT NULL,
+  MODIFY h int NOT NULL, MODIFY i tinyint(1) NOT NULL, MODIFY j double NOT NULL;
+SELECT * FROM filled;
