@@ -13,6 +13,7 @@ private let statements = """
   text | SELECT a~ | Invalid utf8mb4 character string outside of quotes. SET NAMES tells the server another character set
   string | SELECT _utf8mb4 x'ff' | Invalid utf8mb4 character string: 'FF'
   call | SELECT _f(1) | function _f does not exist
+  insert | INSERT INTO t (a, A) VALUES (1, 2) | Column 'A' specified twice
   element | CREATE TABLE t (a int, SPATIAL KEY (a)) | a spatial index
   column | CREATE TABLE t (a int ON UPDATE 1) | Invalid ON UPDATE clause for 'a' column
   type | CREATE TABLE t (a colour) | Unknown data type: 'colour'

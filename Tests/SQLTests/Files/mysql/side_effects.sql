@@ -114,3 +114,4 @@ ALTER TABLE filled MODIFY d int NOT NULL, ALGORITHM = COPY;
 ALTER TABLE filled MODIFY e date NOT NULL, MODIFY f decimal(5,2) NOT NULL, MODIFY g enum('p','q') NOT NULL,
   MODIFY h int NOT NULL, MODIFY i tinyint(1) NOT NULL, MODIFY j double NOT NULL;
 SELECT * FROM filled;
+INSERT INTO filled (a, A) VALUES ('y', 'z');
