@@ -103,15 +103,26 @@ SELECT * FROM holder;
 --> 2 | NULL | 1
 -- A column that becomes NOT NULL gets its former default, unless MariaDB would copy the table.
 SET sql_mode = '';
+--> OK
 -- unpartitioned: its first column changes
 CREATE TABLE filled (a varchar(9) DEFAULT 'x', b int DEFAULT 7, c int DEFAULT 7, d int DEFAULT 7, e date DEFAULT '2020-01-02',
   f decimal(5,2) DEFAULT -1.5, g enum('p','q') DEFAULT 'q', h int DEFAULT (1 + rand()), i tinyint(1) DEFAULT 1, j double DEFAULT 2.5);
+--> OK
 INSERT INTO filled VALUES (NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+--> OK, 1 affected
 ALTER TABLE filled ADD PRIMARY KEY (a);
+--> OK
 ALTER TABLE filled MODIFY b int NOT NULL DEFAULT 3;
+--> OK
 ALTER TABLE filled MODIFY c bigint NOT NULL;
+--> OK
 ALTER TABLE filled MODIFY d int NOT NULL, ALGORITHM = COPY;
+--> OK
 ALTER TABLE filled MODIFY e date NOT NULL, MODIFY f decimal(5,2) NOT NULL, MODIFY g enum('p','q') NOT NULL,
   MODIFY h int NOT NULL, MODIFY i tinyint(1) NOT NULL, MODIFY j double NOT NULL;
+--> OK
 SELECT * FROM filled;
+--> [a text | b int | c int | d int | e date | f decimal | g text | h int | i int | j double]
+--> x | 7 | 0 | 0 | 2020-01-02 | -1.50 | q | 0 | 1 | 2.5
 INSERT INTO filled (a, A) VALUES ('y', 'z');
+--> ERROR 1110 42000: Column 'a' specified twice
