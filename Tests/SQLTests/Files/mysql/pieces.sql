@@ -42,6 +42,7 @@ SELECT * FROM member ORDER BY id;
 --> 131 | di | 5
 --> 132 | ed | 5
 -- Scans go by the primary key, or by the index that serves them.
+-- unpartitioned: MariaDB too scans one partition after another
 CREATE TABLE scanned (id int PRIMARY KEY, score int, note varchar(9), KEY (score));
 --> OK
 INSERT INTO scanned VALUES (1, 9, 'a'), (2, 8, 'b'), (3, 7, 'c'), (4, 7, 'd'), (5, 5, 'e'), (6, 4, 'f'), (7, 3, 'g'), (8, 2, 'h');
@@ -105,6 +106,7 @@ SELECT id FROM badge WHERE code = 'gh';
 COMMIT;
 --> OK
 -- A column outside of GROUP BY comes from the group's first row.
+-- unpartitioned: MariaDB too scans one partition after another
 CREATE TABLE ballot (id int PRIMARY KEY, box int);
 --> OK
 INSERT INTO ballot VALUES (37, 1), (74, 2), (111, 3), (148, 1), (185, 2), (222, 3), (259, 1), (296, 2), (333, 3);
