@@ -3,7 +3,7 @@ import SQLTypes
 /// Gates event types: a cluster's level is raised only when every process supports the events of the new level.
 package enum FeatureLevel {
   /// The newest level implemented by this program.
-  package static let newest: UInt32 = 20
+  package static let newest: UInt32 = 21
   /// The level that this process supports: the newest, unless it was told to behave like an older program.
   ///
   /// Unsafe: set by a process's main function before other threads exist, and only read afterwards.
@@ -93,6 +93,12 @@ package enum FeatureLevel {
   package static let linkedSerials: UInt32 = 19
   /// Global indexes, pieces by any column, automatic mirrors, and decisions that only their participants receive.
   package static let scaling: UInt32 = 20
+  /// Imports record their proofs, and bring roles along.
+  package static let importProofs: UInt32 = 21
+  /// Shards log each change with its statement and its table's definition.
+  package static let orderedChanges: UInt32 = 21
+  /// Global indexes on expressions, and for every kind of unique index.
+  package static let computedEntries: UInt32 = 21
 }
 
 extension Image {
