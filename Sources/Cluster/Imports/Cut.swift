@@ -30,7 +30,7 @@ struct Cut {
     try run.follow(follower, in: .cutting) { true }
     try Self.limited(run, spare: spare, tables) {
       try sources.primary.stopWrites(plan, tables)
-      if !plan.standby.isEmpty { try (sources.reader as? MySQLDatabase)?.awaitStop(of: tables) }
+      if !plan.standby.isEmpty { try sources.reader.awaitStop(of: tables) }
       try follower.finish(at: sources.reader.endOfLog())
       try sources.primary.copyCounters(plan, tables, to: target)
       try sources.primary.define(.atCut, plan, tables, "", in: target)
@@ -46,7 +46,7 @@ struct Cut {
     try run.takeOver(source, in: .cutting, problem: problem)
     let tables = try source.tables(plan)
     try source.resumeWrites(plan, tables)
-    if run.isMySQL { try source.define(.afterRows, plan, tables, "", in: run.writer()) }
+    try source.undoDefinitionsAtCut(plan, tables, in: run.writer())
     try PostgresDatabase(run.streamAddress, run.sockets).unpublish(plan)
     try run.control.report(.ready, problem: Self.failureText + problem)
   }

@@ -112,20 +112,27 @@ protocol Database: AnyObject {
 
   // MARK: The source
 
+  /// The connection that gives snapshots and the log if this primary has a standby.
+  func reader(withStandby address: ServerAddress) throws -> any Database
   func findings(_ plan: ImportPlan) throws -> [ImportFinding]
   /// Sorted by name.
   func tables(_ plan: ImportPlan) throws -> [ImportedTable]
   /// - Parameter isFirst: the server keeps its log from here on.
   func snapshot(_ plan: ImportPlan, _ tables: [ImportedTable], readers: Int, isFirst: Bool) throws -> Snapshot
+  /// Lets the server discard the log that it has kept for the import.
+  func unpublish(_ plan: ImportPlan) throws
   /// After all transactions that clients have been told of.
   func endOfLog() throws -> UInt64
   func feed(_ plan: ImportPlan, _ tables: [ImportedTable], from position: LogPosition) throws -> any ChangeFeed
   /// The statement that creates a database like this one.
   func creation(ofDatabase name: String) throws -> String
+  func dropDatabase(_ name: String) throws
   /// Creates objects of this database in the target.
   func define(
     _ stage: DefinitionStage, _ plan: ImportPlan, _ tables: [ImportedTable], _ snapshot: String, in target: any Database
   ) throws
+  /// Drops from the target what the stage `atCut` has created.
+  func undoDefinitionsAtCut(_ plan: ImportPlan, _ tables: [ImportedTable], in target: any Database) throws
   /// Sets the target's sequences or AUTO_INCREMENT counters to this database's.
   func copyCounters(_ plan: ImportPlan, _ tables: [ImportedTable], to target: any Database) throws
 
@@ -139,6 +146,10 @@ protocol Database: AnyObject {
   func stopWrites(_ plan: ImportPlan, _ tables: [ImportedTable]) throws
   /// Undoes both, as far as they were done.
   func resumeWrites(_ plan: ImportPlan, _ tables: [ImportedTable]) throws
+  /// For the result of `reader(withStandby:)`: returns once its log has all that came before the primary's `stopWrites`.
+  func awaitStop(of tables: [ImportedTable]) throws
+  /// Drops what `resumeWrites` has left.
+  func dropStop(_ plan: ImportPlan) throws
   /// Makes this connection find the tables under the names that they have now.
   func findTables(_ tables: [ImportedTable]) throws
   /// Makes this connection write rows as they are given, without triggers and foreign keys.

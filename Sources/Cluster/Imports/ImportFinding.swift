@@ -57,8 +57,7 @@ struct Sources {
     guard standby.dialect == address.dialect, standby.database == address.database else {
       throw ImportFailure("the URL of --standby must name the same kind of server and the same database as the source")
     }
-    (primary as? PostgresDatabase)?.standby = try (address.dialect == .mysql ? nil : PostgresStandby(standby, sockets))
-    reader = address.dialect == .mysql ? try standby.connect(sockets) : primary
+    reader = try primary.reader(withStandby: standby)
   }
 }
 

@@ -8,12 +8,12 @@ final class ImportRun {
   let plan: ImportPlan
   /// The cluster's first database, in PostgreSQL's dialect.
   private let admin: ServerAddress
-  /// The imported database in the source's dialect, and in PostgreSQL's.
-  let targetAddress: ServerAddress
-  let streamAddress: ServerAddress
+  let adapter: any Adapter
+  let home: ImportHome
 
   var sockets: Sockets { control.sockets }
-  var isMySQL: Bool { targetAddress.dialect == .mysql }
+  var targetAddress: ServerAddress { home.target }
+  var streamAddress: ServerAddress { home.stream }
 
   /// Records the failure too. Returns whether the import may go on at once.
   static func run(_ control: ImportControl) -> Bool {
@@ -40,14 +40,8 @@ final class ImportRun {
     let plan = control.plan
     guard let login = try control.admit() else { throw ImportFailure("no compute node answers", .retry) }
     (self.control, self.plan, admin) = (control, plan, login.postgres)
-    if try ServerAddress(url: plan.source).dialect == .mysql {
-      guard let mysql = login.mysql else { throw ImportFailure("no compute node serves MySQL's protocol") }
-      (targetAddress, streamAddress) = (mysql.with(database: plan.database), login.postgres)
-    } else {
-      (targetAddress, streamAddress) = (
-        login.postgres.with(database: plan.database), login.postgres.with(database: plan.database)
-      )
-    }
+    adapter = try ServerAddress(url: plan.source).adapter
+    home = try adapter.home(of: plan, login)
   }
 
   private func run() throws {
@@ -70,7 +64,9 @@ final class ImportRun {
   /// A connection for the imported rows.
   func writer() throws -> any Database { try writer(to: targetAddress) }
 
-  private func writer(to address: ServerAddress) throws -> any Database {
+  func workers(_ snapshot: Snapshot) -> Workers { Workers(snapshot: snapshot, sockets: sockets, connect: writer) }
+
+  func writer(to address: ServerAddress) throws -> any Database {
     let database = try address.connect(sockets)
     try database.becomeWriter()
     return database
@@ -98,7 +94,7 @@ final class ImportRun {
   func streamed(_ tables: [ImportedTable]) -> [ImportedTable] {
     tables.map { table in
       var table = table
-      if isMySQL { table.schema = plan.database }
+      table.schema = home.schema ?? table.schema
       return table
     }
   }
@@ -113,7 +109,8 @@ final class ImportRun {
 
   private func targetOwner() throws -> String? {
     let cluster = try admin.connect(sockets)
-    let list = isMySQL ? "(nspowner) FROM pg_namespace WHERE nspname" : "(datdba) FROM pg_database WHERE datname"
+    let list =
+      home.schema != nil ? "(nspowner) FROM pg_namespace WHERE nspname" : "(datdba) FROM pg_database WHERE datname"
     return try cluster.texts("SELECT pg_get_userbyid\(list) = \(cluster.literal(plan.database))").first?.first
   }
 
@@ -132,8 +129,7 @@ final class ImportRun {
     guard let owner = try targetOwner() else { return true }
     // It belongs to the import's role before it has the bookmark.
     guard try owner == plan.ownName || Bookmark(plan, in: targetAddress.connect(sockets)).exists() else { return false }
-    let cluster = try (isMySQL ? targetAddress : admin).connect(sockets)
-    try cluster.run("DROP DATABASE \(cluster.quoted(plan.database))" + (isMySQL ? "" : " WITH (FORCE)"))
+    try home.server.connect(sockets).dropDatabase(plan.database)
     return true
   }
 
@@ -142,15 +138,14 @@ final class ImportRun {
     guard try dropTarget() else {
       throw ImportFailure("the cluster has a database \(plan.database) already; drop it, or choose another name")
     }
-    try (isMySQL ? targetAddress.with(database: "") : admin).connect(sockets).run(
-      source.creation(ofDatabase: plan.database))
+    try home.server.connect(sockets).run(source.creation(ofDatabase: plan.database))
     let target = try writer()
     try Bookmark(plan, in: target).create()
     let tables = try source.tables(plan)
-    let snapshot = try source.snapshot(plan, tables, readers: min(TableCopies.threads, tables.count), isFirst: true)
+    let snapshot = try source.snapshot(plan, tables, readers: min(Workers.count, tables.count), isFirst: true)
     try control.report(.copying)
     try source.define(.beforeRows, plan, tables, snapshot.name, in: target)
-    try TableCopies(control: control, tables: streamed(tables), snapshot: snapshot, connect: writer).copy { [self] in
+    try TableCopies(control: control, tables: streamed(tables), workers: workers(snapshot)).copy { [self] in
       try writer(to: streamAddress)
     }
     try source.define(.afterRows, plan, tables, snapshot.name, in: target)
@@ -164,9 +159,9 @@ final class ImportRun {
     let tables = try source.tables(plan)
     try follow(follower(source, target, tables), in: .catchingUp) { true }
     try control.report(.comparing)
-    let snapshot = try source.snapshot(plan, tables, readers: min(TableCopies.threads, tables.count), isFirst: false)
+    let snapshot = try source.snapshot(plan, tables, readers: min(Workers.count, tables.count), isFirst: false)
     try follower(source, target, tables).finish(at: snapshot.position.value)
-    try TableCopies(control: control, tables: tables, snapshot: snapshot, connect: writer).compare()
+    try TableComparison(tables: tables, workers: workers(snapshot)).compare()
     try control.report(.ready)
   }
 
@@ -196,9 +191,7 @@ final class ImportRun {
     var problem = ""
     do { try cleanSource(phase) } catch {
       try sockets.check()
-      problem =
-        "\(error). Drop what is named \(plan.ownName) at the source by hand"
-        + (isMySQL ? "" : ", above all the replication slot")
+      problem = "\(error). Drop what is named \(plan.ownName) at the source by hand, above all a replication slot"
     }
     if phase == .aborted {
       _ = try dropTarget()
@@ -215,15 +208,13 @@ final class ImportRun {
   private func cleanSource(_ phase: Import.Phase) throws {
     guard control.state.phase != .planned else { return }
     let source = try Sources(plan, sockets).primary
-    try (source as? PostgresDatabase)?.unpublish(plan)
+    try source.unpublish(plan)
     try dropOwn(in: source, keepsStop: phase == .completed)
   }
 
   /// - Parameter keepsStop: the application has left this side, so it must stay closed to writes.
   private func dropOwn(in database: any Database, keepsStop: Bool) throws {
     if try Bookmark(plan, in: database).exists() { try Bookmark(plan, in: database).drop() }
-    if !isMySQL, !keepsStop {
-      try database.run("SET lock_timeout = '5s'; DROP SCHEMA IF EXISTS \(plan.ownName) CASCADE")
-    }
+    if !keepsStop { try database.dropStop(plan) }
   }
 }

@@ -100,7 +100,7 @@ package struct ServerAddress: Sendable, Equatable {
   }
 
   func connect(_ sockets: Sockets) throws -> any Database {
-    dialect == .mysql ? try MySQLDatabase(self, sockets) : try PostgresDatabase(self, sockets)
+    try adapter.connect(to: self, sockets)
   }
 }
 

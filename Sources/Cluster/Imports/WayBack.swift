@@ -40,15 +40,12 @@ struct WayBack {
     )
     let tables = try source.tables(plan)
     // The source would keep its log for the slot.
-    try (source as? PostgresDatabase)?.unpublish(plan)
+    try source.unpublish(plan)
     try run.handOver()
     try source.becomeWriter()
     try source.findTables(tables)
     let follower = try Follower(Bookmark(plan, in: source), tables, endOfLog: cluster.endOfLog) {
-      [isMySQL = run.isMySQL] in
-      try PostgresFeed(cluster, plan, run.streamed(tables), from: $0) { value, column in
-        isMySQL ? column.fromPostgres(value) : value
-      }
+      try PostgresFeed(cluster, plan, run.streamed(tables), from: $0, convert: run.adapter.value)
     }
     try run.follow(follower, in: .cut) { run.control.state.request != nil }
     guard run.control.state.request == .reverse else { return }

@@ -83,6 +83,8 @@ final class MySQLDatabase: Database {
     try run("SET foreign_key_checks = 0")
   }
 
+  func dropDatabase(_ name: String) throws { try run("DROP DATABASE \(quoted(name))") }
+
   // MARK: Rows
 
   var loadBytes: Int { 512 << 10 }
@@ -138,6 +140,11 @@ final class MySQLDatabase: Database {
   }
 
   // MARK: The log
+
+  func reader(withStandby address: ServerAddress) throws -> any Database { try address.connect(sockets) }
+
+  /// The server does not keep its binlog for readers.
+  func unpublish(_ plan: ImportPlan) {}
 
   /// The binlog's present file, and its end.
   func binlogStatus() throws -> (file: String, offset: UInt64) {
@@ -238,7 +245,12 @@ final class MySQLDatabase: Database {
 
   func findTables(_ tables: [ImportedTable]) throws { suffix = try stopped(tables).isEmpty ? "" : Self.stoppedSuffix }
 
-  /// For a standby.
+  func dropStop(_ plan: ImportPlan) {}
+
+  func undoDefinitionsAtCut(_ plan: ImportPlan, _ tables: [ImportedTable], in target: any Database) throws {
+    try define(.afterRows, plan, tables, "", in: target)
+  }
+
   func awaitStop(of tables: [ImportedTable]) throws {
     while try stopped(tables).isEmpty { try sockets.sleep(milliseconds: 10) }
   }

@@ -45,6 +45,8 @@ final class PostgresDatabase: Database {
   /// The log has what foreign keys have changed.
   func withForeignKeys(_ body: () throws -> Void) throws { try body() }
 
+  func dropDatabase(_ name: String) throws { try run("DROP DATABASE \(quoted(name)) WITH (FORCE)") }
+
   // MARK: Rows
 
   var loadBytes: Int { 4 << 20 }
@@ -105,6 +107,12 @@ final class PostgresDatabase: Database {
   }
 
   // MARK: The log
+
+  /// A standby has no slots, so it only gives the snapshots.
+  func reader(withStandby address: ServerAddress) throws -> any Database {
+    standby = try PostgresStandby(address, sockets)
+    return self
+  }
 
   /// Makes the server log the tables' changes for the import, and drops its earlier slot.
   func publish(_ plan: ImportPlan, _ tables: [ImportedTable]) throws {
@@ -214,6 +222,14 @@ final class PostgresDatabase: Database {
     }
     try run("SET lock_timeout = 0")
   }
+
+  func dropStop(_ plan: ImportPlan) throws {
+    try run("SET lock_timeout = '5s'; DROP SCHEMA IF EXISTS \(plan.ownName) CASCADE")
+  }
+
+  func undoDefinitionsAtCut(_ plan: ImportPlan, _ tables: [ImportedTable], in target: any Database) {}
+
+  func awaitStop(of tables: [ImportedTable]) {}
 
   func findTables(_ tables: [ImportedTable]) {}
 

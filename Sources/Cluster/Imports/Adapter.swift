@@ -1,0 +1,25 @@
+import Metadata
+
+/// What depends on the kind of source, and needs no connection to it. `Database` has the rest.
+protocol Adapter: Sendable {
+  func connect(to address: ServerAddress, _ sockets: Sockets) throws -> any Database
+  func home(of plan: ImportPlan, _ login: ImportControl.Login) throws -> ImportHome
+  /// A value of the cluster's change stream, as the source writes it.
+  func value(fromStream value: [UInt8], of column: ImportedTable.Column) -> [UInt8]
+}
+
+/// Where the cluster keeps an imported database.
+struct ImportHome {
+  /// The database in the source's dialect.
+  var target: ServerAddress
+  /// The same in PostgreSQL's dialect.
+  var stream: ServerAddress
+  /// Where the database is created and dropped.
+  var server: ServerAddress
+  /// The schema that holds the tables in PostgreSQL's dialect; nil if they keep their own schemas.
+  var schema: String?
+}
+
+extension ServerAddress {
+  var adapter: any Adapter { dialect == .mysql ? MySQLAdapter() : PostgresAdapter() }
+}
