@@ -422,12 +422,13 @@ extension Command {
       case .dropSlot(let claim):
         .stream(.dropSlot(claim.name, former: claim.hasFormer ? SessionReference(wire: claim.former) : nil))
       case .planImport(let plan): .stream(.planImport(ImportPlan(wire: plan)))
-      case .requestImport(let command): .stream(.requestImport(command.name, try wireCase(command.request)))
+      case .requestImport(let command):
+        .stream(.requestImport(command.name, try wireCase(command.request), tables: command.tables))
       case .reportImport(let report):
         .stream(
           .reportImport(
             report.progress.name, try wireCase(report.phase), Import.Progress(wire: report.progress),
-            problem: report.problem, pauses: report.pauses))
+            problem: report.problem, pauses: report.pauses, outcome: Import.Outcome(wire: report)))
 
       case .decideTransaction(let command):
         .transaction(

@@ -26,12 +26,13 @@ extension StreamCommand {
     case .invalidateSlot(let name, let reason): .invalidateSlot(.with { ($0.name, $0.reason) = (name, reason) })
     case .dropSlot(let name, let former): .dropSlot(Self.claim(name, nil, former))
     case .planImport(let plan): .planImport(plan.wire)
-    case .requestImport(let name, let request):
-      .requestImport(.with { ($0.name, $0.request) = (name, request.rawValue) })
-    case .reportImport(let name, let phase, let progress, let problem, let pauses):
+    case .requestImport(let name, let request, let tables):
+      .requestImport(.with { ($0.name, $0.request, $0.tables) = (name, request.rawValue, tables) })
+    case .reportImport(let name, let phase, let progress, let problem, let pauses, let outcome):
       .reportImport(
         .with {
           ($0.progress, $0.phase, $0.problem, $0.pauses) = (progress.wire(name), phase.rawValue, problem, pauses)
+          outcome?.write(to: &$0)
         })
     }
   }
@@ -110,7 +111,7 @@ extension ImportPlan {
   fileprivate var wire: Kunlog_Metadata_V1_ImportPlan {
     .with {
       ($0.name, $0.source, $0.standby, $0.passwordFile) = (name, source, standby, passwordFile)
-      $0.dumpFolder = dumpFolder
+      ($0.dumpFolder, $0.keepsRoleAttributes) = (dumpFolder, keepsRoleAttributes)
       ($0.database, $0.owner, $0.tables, $0.keepsSource) = (database, owner, tables, keepsSource)
       ($0.maximumLagMilliseconds, $0.bytesPerSecond) = (maximumLagMilliseconds, bytesPerSecond)
     }
@@ -119,7 +120,7 @@ extension ImportPlan {
   init(wire: Kunlog_Metadata_V1_ImportPlan) {
     self.init(name: wire.name, source: wire.source, database: wire.database, owner: wire.owner)
     (standby, passwordFile, tables, keepsSource) = (wire.standby, wire.passwordFile, wire.tables, wire.keepsSource)
-    dumpFolder = wire.dumpFolder
+    (dumpFolder, keepsRoleAttributes) = (wire.dumpFolder, wire.keepsRoleAttributes)
     (maximumLagMilliseconds, bytesPerSecond) = (wire.maximumLagMilliseconds, wire.bytesPerSecond)
   }
 }
@@ -129,6 +130,7 @@ extension Import.Progress {
     .with {
       ($0.name, $0.bytes, $0.totalBytes, $0.rows) = (name, bytes, totalBytes, rows)
       ($0.bytesPerSecond, $0.lagMilliseconds, $0.stopMilliseconds) = (bytesPerSecond, lagMilliseconds, stopMilliseconds)
+      ($0.comparedRows, $0.tablesToCompare) = (comparedRows, tablesToCompare)
     }
   }
 
@@ -136,6 +138,48 @@ extension Import.Progress {
     self.init()
     (bytes, totalBytes, rows, bytesPerSecond) = (wire.bytes, wire.totalBytes, wire.rows, wire.bytesPerSecond)
     (lagMilliseconds, stopMilliseconds) = (wire.lagMilliseconds, wire.stopMilliseconds)
+    (comparedRows, tablesToCompare) = (wire.comparedRows, wire.tablesToCompare)
+  }
+}
+
+extension Import.Proof {
+  fileprivate var wire: Kunlog_Metadata_V1_ImportProof {
+    .with {
+      ($0.position, $0.tables, $0.rows) = (position, tables, rows)
+      ($0.rowsChecksum, $0.schemaChecksum, $0.marker) = (rowsChecksum, schemaChecksum, marker)
+    }
+  }
+
+  fileprivate init(wire: Kunlog_Metadata_V1_ImportProof) {
+    self.init()
+    (position, tables, rows) = (wire.position, wire.tables, wire.rows)
+    (rowsChecksum, schemaChecksum, marker) = (wire.rowsChecksum, wire.schemaChecksum, wire.marker)
+  }
+}
+
+extension Import.Outcome {
+  fileprivate func write(to report: inout Kunlog_Metadata_V1_ReportImport) {
+    switch self {
+    case .proved(let proof): report.proof = proof.wire
+    case .resynced(let tables): report.resyncedTables = tables
+    case .counters(let counters):
+      report.counters = counters.map { counter in
+        .with { ($0.sequenceID, $0.value, $0.isCalled) = (counter.sequence.rawValue, counter.value, counter.isCalled) }
+      }
+    }
+  }
+
+  init?(wire: Kunlog_Metadata_V1_ReportImport) {
+    if wire.hasProof {
+      self = .proved(Import.Proof(wire: wire.proof))
+    } else if !wire.resyncedTables.isEmpty {
+      self = .resynced(wire.resyncedTables)
+    } else if !wire.counters.isEmpty {
+      self = .counters(
+        wire.counters.map { Import.Counter(ObjectID(rawValue: $0.sequenceID), value: $0.value, isCalled: $0.isCalled) })
+    } else {
+      return nil
+    }
   }
 }
 
@@ -144,6 +188,8 @@ extension Import {
     .with {
       ($0.plan, $0.phase, $0.request) = (plan.wire, phase.rawValue, request?.rawValue ?? "")
       ($0.isPaused, $0.problem, $0.progress) = (isPaused, problem, progress.wire(""))
+      $0.tablesToResync = tablesToResync
+      if let proof { $0.proof = proof.wire }
     }
   }
 
@@ -152,6 +198,7 @@ extension Import {
     phase = try wireCase(wire.phase)
     if !wire.request.isEmpty { request = try wireCase(wire.request) as Request }
     (isPaused, problem, progress) = (wire.isPaused, wire.problem, Progress(wire: wire.progress))
+    (proof, tablesToResync) = (wire.hasProof ? Proof(wire: wire.proof) : nil, wire.tablesToResync)
   }
 }
 

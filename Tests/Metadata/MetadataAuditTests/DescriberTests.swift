@@ -250,13 +250,14 @@ struct DescriberTests {
         { $0.name = "x" }, { $0.source = "x" }, { $0.standby = "x" }, { $0.passwordFile = "x" },
         { $0.dumpFolder = "x" }, { $0.database = "x" }, { $0.owner = "x" }, { $0.tables = ["x"] },
         { $0.maximumLagMilliseconds = 1 }, { $0.bytesPerSecond = 1 }, { $0.keepsSource = true },
+        { $0.keepsRoleAttributes = true },
       ]
     ) { describer.describe(Import($0)) }
     check(
       Import(plan),
       [
         { $0.plan.name = "x" }, { $0.phase = .cut }, { $0.request = .cut }, { $0.isPaused = true },
-        { $0.problem = "x" }, { $0.progress.rows = 1 },
+        { $0.problem = "x" }, { $0.progress.rows = 1 }, { $0.proof = Import.Proof() }, { $0.tablesToResync = ["x"] },
       ]
     ) { describer.describe($0) }
   }

@@ -103,9 +103,11 @@ package enum StreamCommand: Sendable, Hashable {
   case invalidateSlot(String, reason: String)
   case dropSlot(String, former: SessionReference?)
   case planImport(ImportPlan)
-  case requestImport(String, Import.Request)
+  /// `tables`: for `resync`.
+  case requestImport(String, Import.Request, tables: [String] = [])
   /// `pauses`: the problem needs an operator.
-  case reportImport(String, Import.Phase, Import.Progress, problem: String, pauses: Bool)
+  case reportImport(
+    String, Import.Phase, Import.Progress, problem: String, pauses: Bool, outcome: Import.Outcome? = nil)
 
   var header: CommandHeader {
     switch self {

@@ -20,6 +20,8 @@ package struct ImportPlan: Sendable, Hashable {
   package var bytesPerSecond: UInt64 = 0
   /// Whether changes flow back to the source after the cut.
   package var keepsSource = false
+  /// Whether imported roles keep SUPERUSER, CREATEROLE, REPLICATION and BYPASSRLS. Since feature level 21.
+  package var keepsRoleAttributes = false
 
   package init(name: String, source: String, database: String, owner: String) {
     (self.name, self.source, self.database, self.owner) = (name, source, database, owner)
@@ -47,7 +49,9 @@ package struct Import: Sendable, Hashable {
     package var isBeforeCut: Bool { [.planned, .copying, .catchingUp, .comparing, .ready].contains(self) }
   }
 
-  package enum Request: String, Sendable, Hashable, CaseIterable { case pause, resume, cut, reverse, finish, abort }
+  package enum Request: String, Sendable, Hashable, CaseIterable {
+    case pause, resume, cut, reverse, finish, abort, resync
+  }
 
   package struct Progress: Sendable, Hashable {
     package var bytes: UInt64 = 0
@@ -58,10 +62,47 @@ package struct Import: Sendable, Hashable {
     package var lagMilliseconds: UInt64 = 0
     /// How long writes stood at the last cut.
     package var stopMilliseconds: UInt64 = 0
+    /// Of a comparison that is running. Since feature level 21.
+    package var comparedRows: UInt64 = 0
+    package var tablesToCompare: UInt32 = 0
     package init() {}
   }
 
-  /// Most imports that the image keeps, with those that have ended.
+  /// Both sides were equal. Since feature level 21.
+  package struct Proof: Sendable, Hashable {
+    /// In the log of the side that had the writes.
+    package var position = ""
+    package var tables: UInt32 = 0
+    package var rows: UInt64 = 0
+    /// Keyed with a secret that is not kept, so it reveals nothing about the rows.
+    package var rowsChecksum: UInt64 = 0
+    package var schemaChecksum: UInt64 = 0
+    /// A random number that was written on one side and has arrived through its log.
+    package var marker: UInt64 = 0
+    package init() {}
+  }
+
+  /// The arguments of setval.
+  package struct Counter: Sendable, Hashable {
+    package var sequence: ObjectID
+    package var value: Int64
+    package var isCalled: Bool
+
+    package init(_ sequence: ObjectID, value: Int64, isCalled: Bool) {
+      (self.sequence, self.value, self.isCalled) = (sequence, value, isCalled)
+    }
+  }
+
+  /// What a manager hands in with a report. Since feature level 21.
+  package enum Outcome: Sendable, Hashable {
+    /// Needed to begin `cutting` or `reversing`.
+    case proved(Proof)
+    case resynced([String])
+    /// One record sets all these sequences: a record for each would stop writes for too long.
+    case counters([Counter])
+  }
+
+  /// Most imports that can be under way at once.
   package static let maximumCount = 100
 
   package var plan: ImportPlan
@@ -72,6 +113,10 @@ package struct Import: Sendable, Hashable {
   /// Why the last attempt has failed; empty if it has not.
   package var problem = ""
   package var progress = Progress()
+  /// Of the last cutover, unless that was given up.
+  package var proof: Proof?
+  /// Tables that must be copied again, as the operator has named them. They stay until that has succeeded.
+  package var tablesToResync: [String] = []
 
   package init(_ plan: ImportPlan) { self.plan = plan }
 

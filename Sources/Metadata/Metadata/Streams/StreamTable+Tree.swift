@@ -24,7 +24,18 @@ extension ReplicationSlot {
 extension Import {
   /// Its state, for people.
   package var text: String {
-    "from \(plan.source) into \(plan.database), \(phase.rawValue)" + (isPaused ? ", paused" : "")
-      + (request.map { ", \($0.rawValue) requested" } ?? "") + (problem.isEmpty ? "" : ": \(problem)")
+    let resync = tablesToResync.isEmpty ? "" : ", resync of \(tablesToResync.joined(separator: ", ")) requested"
+    let proved = proof.map { ", proof: \($0.text)" } ?? ""
+    return "from \(plan.source) into \(plan.database), \(phase.rawValue)" + (isPaused ? ", paused" : "")
+      + (request.map { ", \($0.rawValue) requested" } ?? "")
+      + "\(resync)\(proved)\(problem.isEmpty ? "" : ": ")\(problem)"
+  }
+}
+
+extension Import.Proof {
+  /// For people.
+  package var text: String {
+    "\(rows) row\(rows == 1 ? "" : "s") of \(tables) table\(tables == 1 ? "" : "s") equal at \(position) "
+      + "(checksum \(String(rowsChecksum, radix: 16)), schema \(String(schemaChecksum, radix: 16)), marker \(marker))"
   }
 }

@@ -91,8 +91,11 @@ extension Describer {
       "tables": plan.tables.joined(separator: ", "), "maximum lag": "\(plan.maximumLagMilliseconds) ms",
       "bytes per second": plan.bytesPerSecond == 0 ? nil : "\(plan.bytesPerSecond)",
       "requested": state.request?.rawValue, "problem": state.problem, "progress": "\(state.progress.rows) rows",
+      "proof": state.proof?.text, "tables to resync": state.tablesToResync.joined(separator: ", "),
     ])
-    fields += Field.flags(["keeps source": plan.keepsSource, "paused": state.isPaused])
+    fields += Field.flags([
+      "keeps source": plan.keepsSource, "privileged roles": plan.keepsRoleAttributes, "paused": state.isPaused,
+    ])
     return ObjectDescription(kind: .import, id: plan.name, name: plan.name, fields: fields)
   }
 }

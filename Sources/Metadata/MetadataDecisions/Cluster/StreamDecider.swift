@@ -27,9 +27,9 @@ struct StreamDecider {
       emit(.slotSet(slot))
     case .dropSlot(let name, let former): emit(.slotDropped(try slot(name, heldBy: former).name))
     case .planImport(let plan): try self.plan(plan)
-    case .requestImport(let name, let request): try take(request, try open(name))
-    case .reportImport(let name, let phase, let progress, let problem, let pauses):
-      try report(try open(name), phase, progress, problem: problem, pauses: pauses)
+    case .requestImport(let name, let request, let tables): try take(request, tables, try open(name))
+    case .reportImport(let name, let phase, let progress, let problem, let pauses, let outcome):
+      try report(try open(name), phase, progress, problem: problem, pauses: pauses, outcome)
     }
   }
 
@@ -112,11 +112,12 @@ struct StreamDecider {
     if let same {
       throw Rejection(.duplicateObject, "import \(same.plan.name) into database \(same.plan.database) is under way")
     }
-    guard streams.imports.count < Import.maximumCount || streams.imports[plan.name] != nil else {
+    guard streams.imports.values.count(where: { !$0.phase.hasEnded }) < Import.maximumCount else {
       throw Rejection(
-        .configurationLimitExceeded, "the cluster has \(Import.maximumCount) imports",
-        hint: "Use the name of one that has ended.")
+        .configurationLimitExceeded, "\(Import.maximumCount) imports are under way",
+        hint: "Finish or abort one.")
     }
+    if plan.keepsRoleAttributes { try decision.require(FeatureLevel.importProofs, "privileged roles in imports") }
     emit(.importSet(Import(plan)))
   }
 
@@ -133,7 +134,7 @@ struct StreamDecider {
     return state
   }
 
-  private func take(_ request: Import.Request, _ old: Import) throws(Rejection) {
+  private func take(_ request: Import.Request, _ tables: [String], _ old: Import) throws(Rejection) {
     let isAllowed =
       switch request {
       case .pause, .resume: old.request != .abort
@@ -141,6 +142,9 @@ struct StreamDecider {
       case .abort: old.phase.isBeforeCut
       case .reverse: old.phase == .cut && old.plan.keepsSource && !old.isPaused && old.request != .finish
       case .finish: old.phase == .cut
+      case .resync:
+        ([.catchingUp, .comparing, .ready].contains(old.phase) || old.phase == .cut && old.plan.keepsSource)
+          && old.request != .abort && old.request != .finish
       }
     guard isAllowed else {
       throw Rejection(
@@ -150,16 +154,26 @@ struct StreamDecider {
     var state = old
     state.isPaused = request == .pause
     if request != .pause { state.problem = "" }
-    if request != .pause, request != .resume { state.request = request }
+    if request == .resync {
+      try decision.require(FeatureLevel.importProofs, "resyncs of imported tables")
+      state.tablesToResync = Set(old.tablesToResync + tables).sorted()
+      guard !tables.isEmpty, state.tablesToResync.count <= 10_000,
+        tables.allSatisfy({ (1...600).contains($0.utf8.count) })
+      else { throw Rejection(.invalidParameterValue, "a resync needs the names of 1 to 10,000 tables") }
+    } else if request != .pause, request != .resume {
+      state.request = request
+    }
     if state != old { emit(.importSet(state)) }
   }
 
   private func report(
-    _ old: Import, _ phase: Import.Phase, _ progress: Import.Progress, problem: String, pauses: Bool
+    _ old: Import, _ phase: Import.Phase, _ progress: Import.Progress, problem: String, pauses: Bool,
+    _ outcome: Import.Outcome?
   ) throws(Rejection) {
     // An operator may have asked for something else since the manager has looked.
     let needed: Import.Request? = phase == .cutting ? .cut : phase == .reversing ? .reverse : nil
-    guard phase == old.phase || needed == nil || old.request == needed && !old.isPaused else {
+    guard phase == old.phase || needed == nil || old.request == needed && !old.isPaused && old.tablesToResync.isEmpty
+    else {
       throw Rejection(.serializationFailure, "import \(old.plan.name) is \(old.text)")
     }
     // A report may come late. It must not confirm a cut that is being undone, nor take back one that has happened.
@@ -167,7 +181,13 @@ struct StreamDecider {
     if phase == .cut && isUndone || phase.isBeforeCut && [.cut, .reversing].contains(old.phase) {
       throw Rejection(.serializationFailure, "import \(old.plan.name) is \(old.text)")
     }
-    var state = old
+    var (state, progress) = (old, progress)
+    if decision.image.featureLevel >= FeatureLevel.importProofs {
+      try take(outcome, into: &state, entering: phase)
+    } else {
+      (progress.comparedRows, progress.tablesToCompare) = (0, 0)
+      if case .counters? = outcome { try decision.require(FeatureLevel.importProofs, "counters in reports") }
+    }
     (state.phase, state.problem) = (phase, String(problem.prefix(Self.maximumTextLength)))
     // A cut is tried once for each request.
     if phase.hasEnded || phase != old.phase && [.cutting, .reversing].contains(old.phase) { state.request = nil }
@@ -178,5 +198,36 @@ struct StreamDecider {
     }
     state.progress = progress
     emit(.importSet(state))
+  }
+
+  private func take(_ outcome: Import.Outcome?, into state: inout Import, entering phase: Import.Phase)
+    throws(Rejection)
+  {
+    // The proof comes with the report that begins the cutover, so no later attempt can use it.
+    if phase != state.phase, phase == .cutting || phase == .reversing {
+      guard case .proved(var proof)? = outcome else {
+        throw Rejection(
+          .objectNotInPrerequisiteState, "import \(state.plan.name) has no proof that both sides are equal")
+      }
+      proof.position = String(proof.position.prefix(Self.maximumTextLength))
+      state.proof = proof
+    }
+    guard phase != .reversed || state.phase == .reversing, phase != .completed || state.phase == .cut else {
+      throw Rejection(.serializationFailure, "import \(state.plan.name) is \(state.text)")
+    }
+    if phase.isBeforeCut || phase == .cut && state.phase == .reversing { state.proof = nil }
+    if phase == .copying || phase.hasEnded { state.tablesToResync = [] }
+    switch outcome {
+    case .resynced(let tables)?: state.tablesToResync.removeAll(where: Set(tables).contains)
+    case .counters(let counters)?:
+      // A late report must not set back a sequence that is in use.
+      guard state.phase == .cutting, state.problem.isEmpty else {
+        throw Rejection(.serializationFailure, "import \(state.plan.name) is \(state.text)")
+      }
+      for counter in counters {
+        try SequenceDecider(decision).setSequenceValue(counter.sequence, counter.value, counter.isCalled)
+      }
+    case .proved?, nil: break
+    }
   }
 }

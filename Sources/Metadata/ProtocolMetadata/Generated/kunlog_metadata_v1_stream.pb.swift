@@ -249,6 +249,9 @@ package nonisolated struct Kunlog_Metadata_V1_ImportPlan: Sendable {
   /// A folder of mydumper on the managers' machines, which has the rows; empty: the source has them.
   package var dumpFolder: String = String()
 
+  /// Imported roles keep SUPERUSER, CREATEROLE, REPLICATION and BYPASSRLS. Since feature level 21.
+  package var keepsRoleAttributes: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -275,6 +278,37 @@ package nonisolated struct Kunlog_Metadata_V1_ImportProgress: Sendable {
 
   /// How long writes stood at the last cut.
   package var stopMilliseconds: UInt64 = 0
+
+  /// Of a comparison that is running. Since feature level 21.
+  package var comparedRows: UInt64 = 0
+
+  package var tablesToCompare: UInt32 = 0
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+}
+
+/// Both sides of an import were equal. Since feature level 21.
+package nonisolated struct Kunlog_Metadata_V1_ImportProof: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// In the log of the side that had the writes.
+  package var position: String = String()
+
+  package var tables: UInt32 = 0
+
+  package var rows: UInt64 = 0
+
+  /// Keyed with a secret that is not kept, so it reveals nothing about the rows.
+  package var rowsChecksum: UInt64 = 0
+
+  package var schemaChecksum: UInt64 = 0
+
+  /// A random number that was written on one side and has arrived through its log.
+  package var marker: UInt64 = 0
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -328,6 +362,22 @@ package nonisolated struct Kunlog_Metadata_V1_Import: @unchecked Sendable {
   /// Clears the value of `progress`. Subsequent reads from it will return its default value.
   package mutating func clearProgress() {_uniqueStorage()._progress = nil}
 
+  /// Of the last cutover, unless that was given up. Since feature level 21.
+  package var proof: Kunlog_Metadata_V1_ImportProof {
+    get {_storage._proof ?? Kunlog_Metadata_V1_ImportProof()}
+    set {_uniqueStorage()._proof = newValue}
+  }
+  /// Returns true if `proof` has been explicitly set.
+  package var hasProof: Bool {_storage._proof != nil}
+  /// Clears the value of `proof`. Subsequent reads from it will return its default value.
+  package mutating func clearProof() {_uniqueStorage()._proof = nil}
+
+  /// Tables that must be copied again. Since feature level 21.
+  package var tablesToResync: [String] {
+    get {_storage._tablesToResync}
+    set {_uniqueStorage()._tablesToResync = newValue}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -343,8 +393,11 @@ package nonisolated struct Kunlog_Metadata_V1_RequestImport: Sendable {
 
   package var name: String = String()
 
-  /// pause, resume, cut, reverse, finish or abort.
+  /// pause, resume, cut, reverse, finish, abort or resync.
   package var request: String = String()
+
+  /// For resync.
+  package var tables: [String] = []
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -352,32 +405,79 @@ package nonisolated struct Kunlog_Metadata_V1_RequestImport: Sendable {
 }
 
 /// Command, of the acting manager.
-package nonisolated struct Kunlog_Metadata_V1_ReportImport: Sendable {
+package nonisolated struct Kunlog_Metadata_V1_ReportImport: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
   package var progress: Kunlog_Metadata_V1_ImportProgress {
-    get {_progress ?? Kunlog_Metadata_V1_ImportProgress()}
-    set {_progress = newValue}
+    get {_storage._progress ?? Kunlog_Metadata_V1_ImportProgress()}
+    set {_uniqueStorage()._progress = newValue}
   }
   /// Returns true if `progress` has been explicitly set.
-  package var hasProgress: Bool {self._progress != nil}
+  package var hasProgress: Bool {_storage._progress != nil}
   /// Clears the value of `progress`. Subsequent reads from it will return its default value.
-  package mutating func clearProgress() {self._progress = nil}
+  package mutating func clearProgress() {_uniqueStorage()._progress = nil}
 
-  package var phase: String = String()
+  package var phase: String {
+    get {_storage._phase}
+    set {_uniqueStorage()._phase = newValue}
+  }
 
-  package var problem: String = String()
+  package var problem: String {
+    get {_storage._problem}
+    set {_uniqueStorage()._problem = newValue}
+  }
 
   /// The problem needs an operator.
-  package var pauses: Bool = false
+  package var pauses: Bool {
+    get {_storage._pauses}
+    set {_uniqueStorage()._pauses = newValue}
+  }
+
+  /// From feature level 21, the phases cutting and reversing begin only with a proof.
+  package var proof: Kunlog_Metadata_V1_ImportProof {
+    get {_storage._proof ?? Kunlog_Metadata_V1_ImportProof()}
+    set {_uniqueStorage()._proof = newValue}
+  }
+  /// Returns true if `proof` has been explicitly set.
+  package var hasProof: Bool {_storage._proof != nil}
+  /// Clears the value of `proof`. Subsequent reads from it will return its default value.
+  package mutating func clearProof() {_uniqueStorage()._proof = nil}
+
+  package var resyncedTables: [String] {
+    get {_storage._resyncedTables}
+    set {_uniqueStorage()._resyncedTables = newValue}
+  }
+
+  /// In the phase cutting: sequences of the imported database, which one record sets.
+  package var counters: [Kunlog_Metadata_V1_ReportImport.Counter] {
+    get {_storage._counters}
+    set {_uniqueStorage()._counters = newValue}
+  }
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
+  /// The arguments of setval.
+  package nonisolated struct Counter: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var sequenceID: UInt32 = 0
+
+    package var value: Int64 = 0
+
+    package var isCalled: Bool = false
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+  }
+
   package init() {}
 
-  fileprivate var _progress: Kunlog_Metadata_V1_ImportProgress? = nil
+  fileprivate var _storage = _StorageClass.defaultInstance
 }
 
 // MARK: - Code below here is support for the SwiftProtobuf runtime.
@@ -707,7 +807,7 @@ nonisolated extension Kunlog_Metadata_V1_InvalidateSlot: SwiftProtobuf.Message, 
 
 nonisolated extension Kunlog_Metadata_V1_ImportPlan: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ImportPlan"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}source\0\u{1}standby\0\u{3}password_file\0\u{1}database\0\u{1}owner\0\u{1}tables\0\u{3}maximum_lag_milliseconds\0\u{3}bytes_per_second\0\u{3}keeps_source\0\u{3}dump_folder\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}source\0\u{1}standby\0\u{3}password_file\0\u{1}database\0\u{1}owner\0\u{1}tables\0\u{3}maximum_lag_milliseconds\0\u{3}bytes_per_second\0\u{3}keeps_source\0\u{3}dump_folder\0\u{3}keeps_role_attributes\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -726,6 +826,7 @@ nonisolated extension Kunlog_Metadata_V1_ImportPlan: SwiftProtobuf.Message, Swif
       case 9: try { try decoder.decodeSingularUInt64Field(value: &self.bytesPerSecond) }()
       case 10: try { try decoder.decodeSingularBoolField(value: &self.keepsSource) }()
       case 11: try { try decoder.decodeSingularStringField(value: &self.dumpFolder) }()
+      case 12: try { try decoder.decodeSingularBoolField(value: &self.keepsRoleAttributes) }()
       default: break
       }
     }
@@ -765,6 +866,9 @@ nonisolated extension Kunlog_Metadata_V1_ImportPlan: SwiftProtobuf.Message, Swif
     if !self.dumpFolder.isEmpty {
       try visitor.visitSingularStringField(value: self.dumpFolder, fieldNumber: 11)
     }
+    if self.keepsRoleAttributes != false {
+      try visitor.visitSingularBoolField(value: self.keepsRoleAttributes, fieldNumber: 12)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -780,6 +884,7 @@ nonisolated extension Kunlog_Metadata_V1_ImportPlan: SwiftProtobuf.Message, Swif
     if lhs.bytesPerSecond != rhs.bytesPerSecond {return false}
     if lhs.keepsSource != rhs.keepsSource {return false}
     if lhs.dumpFolder != rhs.dumpFolder {return false}
+    if lhs.keepsRoleAttributes != rhs.keepsRoleAttributes {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -787,7 +892,7 @@ nonisolated extension Kunlog_Metadata_V1_ImportPlan: SwiftProtobuf.Message, Swif
 
 nonisolated extension Kunlog_Metadata_V1_ImportProgress: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ImportProgress"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}bytes\0\u{3}total_bytes\0\u{1}rows\0\u{3}bytes_per_second\0\u{3}lag_milliseconds\0\u{3}stop_milliseconds\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}bytes\0\u{3}total_bytes\0\u{1}rows\0\u{3}bytes_per_second\0\u{3}lag_milliseconds\0\u{3}stop_milliseconds\0\u{3}compared_rows\0\u{3}tables_to_compare\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -802,6 +907,8 @@ nonisolated extension Kunlog_Metadata_V1_ImportProgress: SwiftProtobuf.Message, 
       case 5: try { try decoder.decodeSingularUInt64Field(value: &self.bytesPerSecond) }()
       case 6: try { try decoder.decodeSingularUInt64Field(value: &self.lagMilliseconds) }()
       case 7: try { try decoder.decodeSingularUInt64Field(value: &self.stopMilliseconds) }()
+      case 8: try { try decoder.decodeSingularUInt64Field(value: &self.comparedRows) }()
+      case 9: try { try decoder.decodeSingularUInt32Field(value: &self.tablesToCompare) }()
       default: break
       }
     }
@@ -829,6 +936,12 @@ nonisolated extension Kunlog_Metadata_V1_ImportProgress: SwiftProtobuf.Message, 
     if self.stopMilliseconds != 0 {
       try visitor.visitSingularUInt64Field(value: self.stopMilliseconds, fieldNumber: 7)
     }
+    if self.comparedRows != 0 {
+      try visitor.visitSingularUInt64Field(value: self.comparedRows, fieldNumber: 8)
+    }
+    if self.tablesToCompare != 0 {
+      try visitor.visitSingularUInt32Field(value: self.tablesToCompare, fieldNumber: 9)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -840,6 +953,63 @@ nonisolated extension Kunlog_Metadata_V1_ImportProgress: SwiftProtobuf.Message, 
     if lhs.bytesPerSecond != rhs.bytesPerSecond {return false}
     if lhs.lagMilliseconds != rhs.lagMilliseconds {return false}
     if lhs.stopMilliseconds != rhs.stopMilliseconds {return false}
+    if lhs.comparedRows != rhs.comparedRows {return false}
+    if lhs.tablesToCompare != rhs.tablesToCompare {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Metadata_V1_ImportProof: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".ImportProof"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}position\0\u{1}tables\0\u{1}rows\0\u{3}rows_checksum\0\u{3}schema_checksum\0\u{1}marker\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.position) }()
+      case 2: try { try decoder.decodeSingularUInt32Field(value: &self.tables) }()
+      case 3: try { try decoder.decodeSingularUInt64Field(value: &self.rows) }()
+      case 4: try { try decoder.decodeSingularFixed64Field(value: &self.rowsChecksum) }()
+      case 5: try { try decoder.decodeSingularFixed64Field(value: &self.schemaChecksum) }()
+      case 6: try { try decoder.decodeSingularFixed64Field(value: &self.marker) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.position.isEmpty {
+      try visitor.visitSingularStringField(value: self.position, fieldNumber: 1)
+    }
+    if self.tables != 0 {
+      try visitor.visitSingularUInt32Field(value: self.tables, fieldNumber: 2)
+    }
+    if self.rows != 0 {
+      try visitor.visitSingularUInt64Field(value: self.rows, fieldNumber: 3)
+    }
+    if self.rowsChecksum != 0 {
+      try visitor.visitSingularFixed64Field(value: self.rowsChecksum, fieldNumber: 4)
+    }
+    if self.schemaChecksum != 0 {
+      try visitor.visitSingularFixed64Field(value: self.schemaChecksum, fieldNumber: 5)
+    }
+    if self.marker != 0 {
+      try visitor.visitSingularFixed64Field(value: self.marker, fieldNumber: 6)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Metadata_V1_ImportProof, rhs: Kunlog_Metadata_V1_ImportProof) -> Bool {
+    if lhs.position != rhs.position {return false}
+    if lhs.tables != rhs.tables {return false}
+    if lhs.rows != rhs.rows {return false}
+    if lhs.rowsChecksum != rhs.rowsChecksum {return false}
+    if lhs.schemaChecksum != rhs.schemaChecksum {return false}
+    if lhs.marker != rhs.marker {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -847,7 +1017,7 @@ nonisolated extension Kunlog_Metadata_V1_ImportProgress: SwiftProtobuf.Message, 
 
 nonisolated extension Kunlog_Metadata_V1_Import: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Import"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}plan\0\u{1}phase\0\u{1}request\0\u{3}is_paused\0\u{1}problem\0\u{1}progress\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}plan\0\u{1}phase\0\u{1}request\0\u{3}is_paused\0\u{1}problem\0\u{1}progress\0\u{1}proof\0\u{3}tables_to_resync\0")
 
   fileprivate class _StorageClass {
     var _plan: Kunlog_Metadata_V1_ImportPlan? = nil
@@ -856,6 +1026,8 @@ nonisolated extension Kunlog_Metadata_V1_Import: SwiftProtobuf.Message, SwiftPro
     var _isPaused: Bool = false
     var _problem: String = String()
     var _progress: Kunlog_Metadata_V1_ImportProgress? = nil
+    var _proof: Kunlog_Metadata_V1_ImportProof? = nil
+    var _tablesToResync: [String] = []
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -872,6 +1044,8 @@ nonisolated extension Kunlog_Metadata_V1_Import: SwiftProtobuf.Message, SwiftPro
       _isPaused = source._isPaused
       _problem = source._problem
       _progress = source._progress
+      _proof = source._proof
+      _tablesToResync = source._tablesToResync
     }
   }
 
@@ -896,6 +1070,8 @@ nonisolated extension Kunlog_Metadata_V1_Import: SwiftProtobuf.Message, SwiftPro
         case 4: try { try decoder.decodeSingularBoolField(value: &_storage._isPaused) }()
         case 5: try { try decoder.decodeSingularStringField(value: &_storage._problem) }()
         case 6: try { try decoder.decodeSingularMessageField(value: &_storage._progress) }()
+        case 7: try { try decoder.decodeSingularMessageField(value: &_storage._proof) }()
+        case 8: try { try decoder.decodeRepeatedStringField(value: &_storage._tablesToResync) }()
         default: break
         }
       }
@@ -926,6 +1102,12 @@ nonisolated extension Kunlog_Metadata_V1_Import: SwiftProtobuf.Message, SwiftPro
       try { if let v = _storage._progress {
         try visitor.visitSingularMessageField(value: v, fieldNumber: 6)
       } }()
+      try { if let v = _storage._proof {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 7)
+      } }()
+      if !_storage._tablesToResync.isEmpty {
+        try visitor.visitRepeatedStringField(value: _storage._tablesToResync, fieldNumber: 8)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -941,6 +1123,8 @@ nonisolated extension Kunlog_Metadata_V1_Import: SwiftProtobuf.Message, SwiftPro
         if _storage._isPaused != rhs_storage._isPaused {return false}
         if _storage._problem != rhs_storage._problem {return false}
         if _storage._progress != rhs_storage._progress {return false}
+        if _storage._proof != rhs_storage._proof {return false}
+        if _storage._tablesToResync != rhs_storage._tablesToResync {return false}
         return true
       }
       if !storagesAreEqual {return false}
@@ -952,7 +1136,7 @@ nonisolated extension Kunlog_Metadata_V1_Import: SwiftProtobuf.Message, SwiftPro
 
 nonisolated extension Kunlog_Metadata_V1_RequestImport: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".RequestImport"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}request\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}request\0\u{1}tables\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -962,6 +1146,7 @@ nonisolated extension Kunlog_Metadata_V1_RequestImport: SwiftProtobuf.Message, S
       switch fieldNumber {
       case 1: try { try decoder.decodeSingularStringField(value: &self.name) }()
       case 2: try { try decoder.decodeSingularStringField(value: &self.request) }()
+      case 3: try { try decoder.decodeRepeatedStringField(value: &self.tables) }()
       default: break
       }
     }
@@ -974,12 +1159,16 @@ nonisolated extension Kunlog_Metadata_V1_RequestImport: SwiftProtobuf.Message, S
     if !self.request.isEmpty {
       try visitor.visitSingularStringField(value: self.request, fieldNumber: 2)
     }
+    if !self.tables.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.tables, fieldNumber: 3)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Metadata_V1_RequestImport, rhs: Kunlog_Metadata_V1_RequestImport) -> Bool {
     if lhs.name != rhs.name {return false}
     if lhs.request != rhs.request {return false}
+    if lhs.tables != rhs.tables {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -987,7 +1176,119 @@ nonisolated extension Kunlog_Metadata_V1_RequestImport: SwiftProtobuf.Message, S
 
 nonisolated extension Kunlog_Metadata_V1_ReportImport: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ReportImport"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}progress\0\u{1}phase\0\u{1}problem\0\u{1}pauses\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}progress\0\u{1}phase\0\u{1}problem\0\u{1}pauses\0\u{1}proof\0\u{3}resynced_tables\0\u{1}counters\0")
+
+  fileprivate class _StorageClass {
+    var _progress: Kunlog_Metadata_V1_ImportProgress? = nil
+    var _phase: String = String()
+    var _problem: String = String()
+    var _pauses: Bool = false
+    var _proof: Kunlog_Metadata_V1_ImportProof? = nil
+    var _resyncedTables: [String] = []
+    var _counters: [Kunlog_Metadata_V1_ReportImport.Counter] = []
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _progress = source._progress
+      _phase = source._phase
+      _problem = source._problem
+      _pauses = source._pauses
+      _proof = source._proof
+      _resyncedTables = source._resyncedTables
+      _counters = source._counters
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularMessageField(value: &_storage._progress) }()
+        case 2: try { try decoder.decodeSingularStringField(value: &_storage._phase) }()
+        case 3: try { try decoder.decodeSingularStringField(value: &_storage._problem) }()
+        case 4: try { try decoder.decodeSingularBoolField(value: &_storage._pauses) }()
+        case 5: try { try decoder.decodeSingularMessageField(value: &_storage._proof) }()
+        case 6: try { try decoder.decodeRepeatedStringField(value: &_storage._resyncedTables) }()
+        case 7: try { try decoder.decodeRepeatedMessageField(value: &_storage._counters) }()
+        default: break
+        }
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      try { if let v = _storage._progress {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+      } }()
+      if !_storage._phase.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._phase, fieldNumber: 2)
+      }
+      if !_storage._problem.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._problem, fieldNumber: 3)
+      }
+      if _storage._pauses != false {
+        try visitor.visitSingularBoolField(value: _storage._pauses, fieldNumber: 4)
+      }
+      try { if let v = _storage._proof {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
+      } }()
+      if !_storage._resyncedTables.isEmpty {
+        try visitor.visitRepeatedStringField(value: _storage._resyncedTables, fieldNumber: 6)
+      }
+      if !_storage._counters.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._counters, fieldNumber: 7)
+      }
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Metadata_V1_ReportImport, rhs: Kunlog_Metadata_V1_ReportImport) -> Bool {
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._progress != rhs_storage._progress {return false}
+        if _storage._phase != rhs_storage._phase {return false}
+        if _storage._problem != rhs_storage._problem {return false}
+        if _storage._pauses != rhs_storage._pauses {return false}
+        if _storage._proof != rhs_storage._proof {return false}
+        if _storage._resyncedTables != rhs_storage._resyncedTables {return false}
+        if _storage._counters != rhs_storage._counters {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Metadata_V1_ReportImport.Counter: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = Kunlog_Metadata_V1_ReportImport.protoMessageName + ".Counter"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}sequence_id\0\u{1}value\0\u{3}is_called\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -995,40 +1296,31 @@ nonisolated extension Kunlog_Metadata_V1_ReportImport: SwiftProtobuf.Message, Sw
       // allocates stack space for every case branch when no optimizations are
       // enabled. https://github.com/apple/swift-protobuf/issues/1034
       switch fieldNumber {
-      case 1: try { try decoder.decodeSingularMessageField(value: &self._progress) }()
-      case 2: try { try decoder.decodeSingularStringField(value: &self.phase) }()
-      case 3: try { try decoder.decodeSingularStringField(value: &self.problem) }()
-      case 4: try { try decoder.decodeSingularBoolField(value: &self.pauses) }()
+      case 1: try { try decoder.decodeSingularUInt32Field(value: &self.sequenceID) }()
+      case 2: try { try decoder.decodeSingularInt64Field(value: &self.value) }()
+      case 3: try { try decoder.decodeSingularBoolField(value: &self.isCalled) }()
       default: break
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    // The use of inline closures is to circumvent an issue where the compiler
-    // allocates stack space for every if/case branch local when no optimizations
-    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-    // https://github.com/apple/swift-protobuf/issues/1182
-    try { if let v = self._progress {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
-    } }()
-    if !self.phase.isEmpty {
-      try visitor.visitSingularStringField(value: self.phase, fieldNumber: 2)
+    if self.sequenceID != 0 {
+      try visitor.visitSingularUInt32Field(value: self.sequenceID, fieldNumber: 1)
     }
-    if !self.problem.isEmpty {
-      try visitor.visitSingularStringField(value: self.problem, fieldNumber: 3)
+    if self.value != 0 {
+      try visitor.visitSingularInt64Field(value: self.value, fieldNumber: 2)
     }
-    if self.pauses != false {
-      try visitor.visitSingularBoolField(value: self.pauses, fieldNumber: 4)
+    if self.isCalled != false {
+      try visitor.visitSingularBoolField(value: self.isCalled, fieldNumber: 3)
     }
     try unknownFields.traverse(visitor: &visitor)
   }
 
-  package static func ==(lhs: Kunlog_Metadata_V1_ReportImport, rhs: Kunlog_Metadata_V1_ReportImport) -> Bool {
-    if lhs._progress != rhs._progress {return false}
-    if lhs.phase != rhs.phase {return false}
-    if lhs.problem != rhs.problem {return false}
-    if lhs.pauses != rhs.pauses {return false}
+  package static func ==(lhs: Kunlog_Metadata_V1_ReportImport.Counter, rhs: Kunlog_Metadata_V1_ReportImport.Counter) -> Bool {
+    if lhs.sequenceID != rhs.sequenceID {return false}
+    if lhs.value != rhs.value {return false}
+    if lhs.isCalled != rhs.isCalled {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -38,6 +38,9 @@ struct ImportOptions: ParsableArguments {
   @Flag(name: .long, help: "After the cutover, replicate changes back to the source, so that you can switch back.")
   var keepSource = false
 
+  @Flag(name: .long, help: "Let imported roles keep SUPERUSER, CREATEROLE, REPLICATION and BYPASSRLS.")
+  var privilegedRoles = false
+
   func plan(name: String? = nil, database: String? = nil, owner: String) throws -> ImportPlan {
     let database = try database ?? ServerAddress(url: source).database
     let standard = String(
@@ -46,6 +49,7 @@ struct ImportOptions: ParsableArguments {
     (plan.standby, plan.tables, plan.keepsSource) = (standby ?? "", tables, keepSource)
     plan.passwordFile = passwordFile.map { URL(fileURLWithPath: $0).path } ?? ""
     plan.dumpFolder = dump.map { URL(fileURLWithPath: $0).path } ?? ""
+    plan.keepsRoleAttributes = privilegedRoles
     return plan
   }
 }
