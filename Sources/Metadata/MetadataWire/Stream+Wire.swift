@@ -111,7 +111,7 @@ extension ImportPlan {
   fileprivate var wire: Kunlog_Metadata_V1_ImportPlan {
     .with {
       ($0.name, $0.source, $0.standby, $0.passwordFile) = (name, source, standby, passwordFile)
-      ($0.dumpFolder, $0.keepsRoleAttributes) = (dumpFolder, keepsRoleAttributes)
+      ($0.dumpFolder, $0.keepsRoleAttributes, $0.keepsOwners) = (dumpFolder, keepsRoleAttributes, keepsOwners)
       ($0.database, $0.owner, $0.tables, $0.keepsSource) = (database, owner, tables, keepsSource)
       ($0.maximumLagMilliseconds, $0.bytesPerSecond) = (maximumLagMilliseconds, bytesPerSecond)
     }
@@ -120,7 +120,7 @@ extension ImportPlan {
   init(wire: Kunlog_Metadata_V1_ImportPlan) {
     self.init(name: wire.name, source: wire.source, database: wire.database, owner: wire.owner)
     (standby, passwordFile, tables, keepsSource) = (wire.standby, wire.passwordFile, wire.tables, wire.keepsSource)
-    (dumpFolder, keepsRoleAttributes) = (wire.dumpFolder, wire.keepsRoleAttributes)
+    (dumpFolder, keepsRoleAttributes, keepsOwners) = (wire.dumpFolder, wire.keepsRoleAttributes, wire.keepsOwners)
     (maximumLagMilliseconds, bytesPerSecond) = (wire.maximumLagMilliseconds, wire.bytesPerSecond)
   }
 }

@@ -250,7 +250,7 @@ struct DescriberTests {
         { $0.name = "x" }, { $0.source = "x" }, { $0.standby = "x" }, { $0.passwordFile = "x" },
         { $0.dumpFolder = "x" }, { $0.database = "x" }, { $0.owner = "x" }, { $0.tables = ["x"] },
         { $0.maximumLagMilliseconds = 1 }, { $0.bytesPerSecond = 1 }, { $0.keepsSource = true },
-        { $0.keepsRoleAttributes = true },
+        { $0.keepsRoleAttributes = true }, { $0.keepsOwners = true },
       ]
     ) { describer.describe(Import($0)) }
     check(

@@ -1,19 +1,34 @@
 /// The form in which the log stores a role's password: a verifier of SCRAM-SHA-256 as in PostgreSQL's
 /// `pg_authid.rolpassword`, `SCRAM-SHA-256$<iterations>:<salt>$<StoredKey>:<ServerKey>`. A blank and the
-/// verifier of `mysql_native_password` may follow: `*` and 40 hexadecimal digits. The log accepts nothing else.
+/// verifier of `mysql_native_password` may follow: `*` and 40 hexadecimal digits. Apart from the hashes of imported
+/// MySQL accounts, the log accepts nothing else.
 package enum RoleVerifier {
   /// A key of 32 bytes in base64.
   private static let keyLengthBytes = 44
   private static let maximumLengthBytes = 512
 
+  /// Begin the hash of an imported MySQL account, which follows in hexadecimal digits. Since feature level 21.
+  package static let nativePrefix = "MYSQL-NATIVE$"
+  package static let sha2Prefix = "MYSQL-SHA2$"
+
+  /// Whether it is such a hash. It stands in the place of the SCRAM verifier, and serves only MySQL's protocol.
+  package static func isImported(_ text: String) -> Bool {
+    [(nativePrefix, 40), (sha2Prefix, 140)].contains { prefix, digits in
+      text.hasPrefix(prefix) && text.utf8.count == prefix.utf8.count + digits
+        && text.dropFirst(prefix.count).allSatisfy { $0.isASCII && $0.isHexDigit }
+    }
+  }
+
   /// The verifiers of the two protocols.
   package static func parts(_ text: String) -> (scram: String, native: String?) {
+    if text.hasPrefix(nativePrefix) { return (text, "*" + String(text.dropFirst(nativePrefix.count))) }
     guard let blank = text.firstIndex(of: " ") else { return (text, nil) }
     return (String(text[..<blank]), String(text[blank...].dropFirst()))
   }
 
   /// Whether a text has this form, which does not reveal the password.
   package static func isWellFormed(_ whole: String) -> Bool {
+    if isImported(whole) { return true }
     let (text, native) = Self.parts(whole)
     if let native, native.utf8.count != 41 || native.first != "*" || !native.dropFirst().allSatisfy(\.isHexDigit) {
       return false

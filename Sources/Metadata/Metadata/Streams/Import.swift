@@ -22,13 +22,21 @@ package struct ImportPlan: Sendable, Hashable {
   package var keepsSource = false
   /// Whether imported roles keep SUPERUSER, CREATEROLE, REPLICATION and BYPASSRLS. Since feature level 21.
   package var keepsRoleAttributes = false
+  /// Whether objects keep the owners that they have at the source; `owner` gets the rest. Since feature level 21.
+  package var keepsOwners = false
 
   package init(name: String, source: String, database: String, owner: String) {
     (self.name, self.source, self.database, self.owner) = (name, source, database, owner)
   }
 
   /// The name of the import's role, and of what it creates for itself on both servers.
-  package var ownName: String { "kunlog_import_" + name }
+  package var ownName: String { Self.ownPrefix + name }
+  package static let ownPrefix = "kunlog_import_"
+
+  /// Whether `import check` has made this name for a rehearsal: `check_` and 16 hexadecimal digits.
+  package static func isRehearsal(_ name: String) -> Bool {
+    name.hasPrefix("check_") && name.utf8.count == 22 && UInt64(name.dropFirst(6), radix: 16) != nil
+  }
 }
 
 /// The move of a database from a MySQL or PostgreSQL server into the cluster. Since feature level 16.

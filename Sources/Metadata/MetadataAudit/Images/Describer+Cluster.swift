@@ -95,6 +95,7 @@ extension Describer {
     ])
     fields += Field.flags([
       "keeps source": plan.keepsSource, "privileged roles": plan.keepsRoleAttributes, "paused": state.isPaused,
+      "keeps owners": plan.keepsOwners,
     ])
     return ObjectDescription(kind: .import, id: plan.name, name: plan.name, fields: fields)
   }

@@ -102,6 +102,9 @@ struct RoleDecider {
 
   /// The rejected value may be a password, so the message does not repeat it.
   func checkVerifier(_ verifier: String?, of role: String) throws(Rejection) {
+    if let verifier, RoleVerifier.isImported(verifier) {
+      try decision.require(FeatureLevel.importProofs, "password hashes of MySQL")
+    }
     guard let verifier, !RoleVerifier.isWellFormed(verifier) else { return }
     throw Rejection(
       .invalidParameterValue, "what was sent as the password of role \"\(role)\" is no SCRAM-SHA-256 verifier",

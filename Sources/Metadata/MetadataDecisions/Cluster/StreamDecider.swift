@@ -117,6 +117,7 @@ struct StreamDecider {
         .configurationLimitExceeded, "\(Import.maximumCount) imports are under way",
         hint: "Finish or abort one.")
     }
+    if plan.keepsOwners { try decision.require(FeatureLevel.importProofs, "owners in imports") }
     if plan.keepsRoleAttributes { try decision.require(FeatureLevel.importProofs, "privileged roles in imports") }
     emit(.importSet(Import(plan)))
   }

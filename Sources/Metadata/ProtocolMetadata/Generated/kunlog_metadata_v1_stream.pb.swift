@@ -252,6 +252,9 @@ package nonisolated struct Kunlog_Metadata_V1_ImportPlan: Sendable {
   /// Imported roles keep SUPERUSER, CREATEROLE, REPLICATION and BYPASSRLS. Since feature level 21.
   package var keepsRoleAttributes: Bool = false
 
+  /// Objects keep the owners that they have at the source. Since feature level 21.
+  package var keepsOwners: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -807,7 +810,7 @@ nonisolated extension Kunlog_Metadata_V1_InvalidateSlot: SwiftProtobuf.Message, 
 
 nonisolated extension Kunlog_Metadata_V1_ImportPlan: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ImportPlan"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}source\0\u{1}standby\0\u{3}password_file\0\u{1}database\0\u{1}owner\0\u{1}tables\0\u{3}maximum_lag_milliseconds\0\u{3}bytes_per_second\0\u{3}keeps_source\0\u{3}dump_folder\0\u{3}keeps_role_attributes\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}source\0\u{1}standby\0\u{3}password_file\0\u{1}database\0\u{1}owner\0\u{1}tables\0\u{3}maximum_lag_milliseconds\0\u{3}bytes_per_second\0\u{3}keeps_source\0\u{3}dump_folder\0\u{3}keeps_role_attributes\0\u{3}keeps_owners\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -827,6 +830,7 @@ nonisolated extension Kunlog_Metadata_V1_ImportPlan: SwiftProtobuf.Message, Swif
       case 10: try { try decoder.decodeSingularBoolField(value: &self.keepsSource) }()
       case 11: try { try decoder.decodeSingularStringField(value: &self.dumpFolder) }()
       case 12: try { try decoder.decodeSingularBoolField(value: &self.keepsRoleAttributes) }()
+      case 13: try { try decoder.decodeSingularBoolField(value: &self.keepsOwners) }()
       default: break
       }
     }
@@ -869,6 +873,9 @@ nonisolated extension Kunlog_Metadata_V1_ImportPlan: SwiftProtobuf.Message, Swif
     if self.keepsRoleAttributes != false {
       try visitor.visitSingularBoolField(value: self.keepsRoleAttributes, fieldNumber: 12)
     }
+    if self.keepsOwners != false {
+      try visitor.visitSingularBoolField(value: self.keepsOwners, fieldNumber: 13)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -885,6 +892,7 @@ nonisolated extension Kunlog_Metadata_V1_ImportPlan: SwiftProtobuf.Message, Swif
     if lhs.keepsSource != rhs.keepsSource {return false}
     if lhs.dumpFolder != rhs.dumpFolder {return false}
     if lhs.keepsRoleAttributes != rhs.keepsRoleAttributes {return false}
+    if lhs.keepsOwners != rhs.keepsOwners {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
