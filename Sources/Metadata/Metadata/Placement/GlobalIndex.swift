@@ -3,6 +3,7 @@ import SQLTypes
 /// An addition to an index of a split table that finds rows without asking every piece (docs/design/global-indexes.md).
 ///
 /// Its entries are the rows of a hidden table. A row has one entry, unless one of its `keyColumns` is NULL: then it has none.
+/// With a `computedKey`, only the rows in the index have one, and NULL counts as a value under NULLS NOT DISTINCT.
 /// The table gets a new `version` when the index appears or disappears, and when `isReadable` changes.
 package struct GlobalIndex: Sendable, Hashable {
   /// Writers maintain the entries in every phase, and an entry that exists is always right.
@@ -39,22 +40,22 @@ package struct GlobalIndex: Sendable, Hashable {
   package let readableSince: UInt64
   /// For each column of the entry table, the table's column, from 1. None occurs twice. The first is the index's first. Among
   /// them are the index's other leading columns, the row key and the column by which the table is split.
+  /// With a `computedKey`, only the last two.
   package let columns: [Int]
+  package let computedKey: ComputedKey?
   /// The entry table's primary key is its first `keyCount` columns.
   package let keyCount: Int
-  /// Whether the key is exactly the columns of a unique index, so that a duplicate entry is a violation of `index`.
+  /// Whether the key is exactly that of a unique index, so that a duplicate entry is a violation of `index`.
   ///
-  /// Otherwise the key is the leading values and then the row key, and only its first column can be NULL in a row. That is also
-  /// so for a unique index that is deferrable, partial or NULLS NOT DISTINCT, or has an expression. Entries ignore a condition.
+  /// Otherwise the row key follows the values. Without a `computedKey`, only the first value can then be NULL in a row, and entries
+  /// ignore the index's condition.
   package let enforcesUniqueness: Bool
 
   /// A query may use the entries only if each of these columns of the table is NOT NULL, or the query rejects NULL in it.
+  /// Not for a `computedKey`.
   package var keyColumns: [Int] { Array(columns.prefix(keyCount)) }
 
   package var isReadable: Bool { phase == .readable }
-
-  /// The entry table's column for one of the table, both from 1; nil if entries lack it.
-  package func entryColumn(of column: Int) -> Int? { columns.firstIndex(of: column).map { $0 + 1 } }
 }
 
 /// What the log records about a global index, as a property of its table. Since feature level 20.
@@ -150,12 +151,34 @@ package struct GlobalIndexes {
   /// Why the index cannot be global in a table that is split by that column, from 1; nil if it can.
   package func obstacle(to index: IndexDefinition, splitBy column: Int?) -> String? {
     guard let table = image.tables[index.tableID], let column else { return "its table is not split by a column" }
-    guard image.rowKey(of: table.id) != nil else { return "its table has no primary key" }
     guard index.options.isOrdered, !index.options.isExclusion else { return "it is not a B-tree" }
+    let hasRowKey = image.rowKey(of: table.id) != nil
+    // If a piece refuses duplicates itself, the split key tells rows with equal values apart.
+    if needsComputedKey(index, splitBy: column), hasRowKey || index.isAlwaysUnique && !index.options.nullsAreEqual {
+      return nil
+    }
+    guard hasRowKey else { return "its table has no primary key" }
     guard let first = table.leadingColumns(of: index).first, table.columns[first - 1].type.isSplittable else {
       return "it does not begin with a column by which a table can be split"
     }
     return first == column ? "its table is split by its first column" : nil
+  }
+
+  /// Whether new entries get a `ComputedKey`, because copies of columns could not find the index's rows or its duplicates.
+  package func needsComputedKey(_ index: IndexDefinition, splitBy column: Int?) -> Bool {
+    guard image.featureLevel >= FeatureLevel.computedEntries, let table = image.tables[index.tableID] else {
+      return false
+    }
+    guard index.parts[0].expression == nil else { return true }
+    guard index.isUnique, !index.parts.contains(where: { $0.column == column }) else { return false }
+    return !table.hasUniqueEntries(index) || !table.columns[index.parts[0].column - 1].type.isSplittable
+      || image.rowKey(of: table.id) == nil
+  }
+
+  /// Whether its entries lack a `ComputedKey` that new ones would have.
+  package func isOutdated(_ index: IndexDefinition) -> Bool {
+    guard let global = of(index: index), global.computedKey == nil else { return false }
+    return needsComputedKey(index, splitBy: image.pieceKey(of: index.tableID)?.column)
   }
 
   /// Whether a global index of the table is wanted and fits, but is neither readable nor has failed.
@@ -198,10 +221,14 @@ package struct GlobalIndexes {
       let index = image.indexes[state.indexID], let table = image.tables[index.tableID]
     else { return nil }
     let columns = entries.columns.compactMap { Int($0.name.dropFirst()).flatMap(table.column(ofAttribute:)) }
-    guard columns.count == entries.columns.count else { return nil }
+    let computed = ComputedKey(of: entries)
+    guard columns.count + (computed == nil ? 0 : ComputedKey.keyNames.count + 1) == entries.columns.count else {
+      return nil
+    }
     return GlobalIndex(
       index: index, entryTable: entries, phase: state.phase, readableSince: state.readableSince, columns: columns,
-      keyCount: key.parts.count, enforcesUniqueness: table.hasUniqueEntries(index))
+      computedKey: computed, keyCount: key.parts.count,
+      enforcesUniqueness: computed == nil ? table.hasUniqueEntries(index) : index.isAlwaysUnique)
   }
 }
 
@@ -228,7 +255,7 @@ extension TableDefinition {
     index.parts.prefix { $0.expression == nil && columns[$0.column - 1].type.sqliteKeyFunction == nil }.map(\.column)
   }
 
-  /// See `GlobalIndex.enforcesUniqueness`.
+  /// Whether copies of its columns can enforce the index.
   package func hasUniqueEntries(_ index: IndexDefinition) -> Bool {
     index.isAlwaysUnique && index.options.condition == nil && !index.options.nullsAreEqual
       && Set(leadingColumns(of: index)).count == index.parts.count

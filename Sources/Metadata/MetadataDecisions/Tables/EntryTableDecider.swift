@@ -12,16 +12,18 @@ struct EntryTableDecider {
 
   /// Returns the id of a new entry table with as many pieces as the table has.
   func create(for index: IndexDefinition, of table: TableDefinition, _ options: GlobalIndex.Options) -> ObjectID {
-    let (columns, keyCount) = columns(for: index, of: table, options)
+    let split = image.pieceKey(of: table.id)?.column
+    let isComputed = GlobalIndexes(image).needsComputedKey(index, splitBy: split)
+    var (columns, keyCount) =
+      isComputed ? computedColumns(for: index, of: table) : copiedColumns(for: index, of: table, options)
+    for place in 0..<keyCount { columns[place].isNotNull = true }
+    var marks = isComputed ? ComputedKey(for: index, of: table).options : [:]
+    marks[TableDefinition.entriesOption] = "\(index.id)"
     let entries = TableDefinition(
       id: decision.nextID, schemaID: GlobalIndexes.schemaID,
       name: decision.chosenRelationName(index.name, nil, "\(decision.nextID)", in: GlobalIndexes.schemaID),
       ownerID: ObjectID(rawValue: 0),
-      columns: columns.enumerated().map { place, column in
-        ColumnDefinition(
-          name: table.entryName(ofColumn: column), type: table.columns[column - 1].type.withoutDomain,
-          isNotNull: place < keyCount)
-      }, options: [TableDefinition.entriesOption: "\(index.id)"])
+      columns: columns, options: marks)
     decision.emit(.tableCreated(entries))
     decision.emit(
       .indexCreated(
@@ -41,8 +43,8 @@ struct EntryTableDecider {
   }
 
   /// See `GlobalIndex.columns` and `keyCount`.
-  private func columns(for index: IndexDefinition, of table: TableDefinition, _ options: GlobalIndex.Options)
-    -> ([Int], Int)
+  private func copiedColumns(for index: IndexDefinition, of table: TableDefinition, _ options: GlobalIndex.Options)
+    -> ([ColumnDefinition], Int)
   {
     let leading = table.leadingColumns(of: index)
     let rowKey = image.rowKey(of: table.id)?.parts.map(\.column) ?? []
@@ -53,8 +55,25 @@ struct EntryTableDecider {
     var all = key + index.columns + rowKey
     if let split = image.pieceKey(of: table.id) { all.append(split.column) }
     if options.includesAllColumns { all += 1...table.columns.count }
+    return (copies(all, of: table), Set(key).count)
+  }
+
+  /// The same for a `ComputedKey`.
+  private func computedColumns(for index: IndexDefinition, of table: TableDefinition) -> ([ColumnDefinition], Int) {
+    let rowKey = image.rowKey(of: table.id)?.parts.map(\.column) ?? []
+    let key = ComputedKey.keyNames.map { ColumnDefinition(name: $0, type: .bytea) }
+    let copied = copies(rowKey + [image.pieceKey(of: table.id)?.column].compactMap(\.self), of: table)
+    return (
+      key + copied + [ColumnDefinition(name: ComputedKey.spellingName, type: .bytea)],
+      key.count + (index.isAlwaysUnique ? 0 : rowKey.count)
+    )
+  }
+
+  private func copies(_ columns: [Int], of table: TableDefinition) -> [ColumnDefinition] {
     var seen: Set<Int> = []
-    return (all.filter { seen.insert($0).inserted }, Set(key).count)
+    return columns.filter { seen.insert($0).inserted }.map {
+      ColumnDefinition(name: table.entryName(ofColumn: $0), type: table.columns[$0 - 1].type.withoutDomain)
+    }
   }
 
   /// The shards that may take a table's entries: first those with its pieces, then the emptiest others.

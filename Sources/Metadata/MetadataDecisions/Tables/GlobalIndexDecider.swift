@@ -19,7 +19,9 @@ struct GlobalIndexDecider {
     let isFilling = state.phase == .writeOnly || state.phase == .filling
     switch command {
     case .request(let options):
-      if state.entryTableID != nil, state.request ?? GlobalIndex.Options() != options { state.phase = .retiring }
+      if state.entryTableID != nil, state.request ?? GlobalIndex.Options() != options || indexes.isOutdated(index) {
+        state.phase = .retiring
+      }
       (state.request, state.failure) = (options, nil)
     case .withdraw: (state.request, state.failure) = (nil, nil)
     case .begin:
@@ -71,6 +73,7 @@ struct GlobalIndexDecider {
   /// command. It compares states, so a new kind of ALTER needs no code here.
   func settle(since before: Image) throws(Rejection) {
     guard image.featureLevel >= FeatureLevel.scaling else { return }
+    try requestForNewKeys()
     let emptied = Set(decision.events.compactMap { $0.emptiedTable(before) })
     let changed = emptied.union(decision.events.compactMap { $0.changedTable(before) }).map { id in
       before.tables[id]?.indexOfEntries.flatMap { before.indexes[$0]?.tableID } ?? id
@@ -93,17 +96,33 @@ struct GlobalIndexDecider {
     if decision.committed == nil { EntryTableDecider(decision).followTables(since: before) }
   }
 
+  /// A split asks for the global indexes of the keys that exist. This does so for later ones.
+  private func requestForNewKeys() throws(Rejection) {
+    guard image.featureLevel >= FeatureLevel.computedEntries else { return }
+    for case .indexCreated(let created) in decision.events {
+      guard let index = image.indexes[created.id], image.spansPieces(index), indexes.state(of: index) == nil,
+        image.tables[index.tableID]?.isEntryTable == false
+      else { continue }
+      try record(GlobalIndexState(indexID: index.id, request: GlobalIndex.Options()), of: index.tableID)
+    }
+  }
+
   /// Whether the entries still have the rows' values, under a key that every row will have.
   private func matches(_ global: GlobalIndex, _ table: TableDefinition, _ before: Image) -> Bool {
     let old = before.tables[table.id]
     let converted = table.conversions.filter { old?.conversions.contains($0) != true }.map(\.attribute)
-    for (column, copy) in zip(global.columns, global.entryTable.columns) {
+    let copies = global.entryTable.columns.dropFirst(global.computedKey == nil ? 0 : ComputedKey.keyNames.count)
+    for (column, copy) in zip(global.columns, copies) {
       let type = table.columns[column - 1].type.withoutDomain
       guard type == copy.type, type.sqliteCollation == copy.type.sqliteCollation,
         !converted.contains(table.attributeNumber(ofColumn: column))
       else { return false }
     }
     guard image.rowKey(of: table.id)?.id == before.rowKey(of: table.id)?.id, !table.isMirror else { return false }
+    if let key = global.computedKey {
+      return key == ComputedKey(for: global.index, of: table) && !converted.contains(where: key.inputs.contains)
+        && global.enforcesUniqueness == (global.keyCount == ComputedKey.keyNames.count)
+    }
     return global.enforcesUniqueness
       ? global.keyColumns == table.leadingColumns(of: global.index)
       : global.keyColumns.dropFirst().allSatisfy { table.columns[$0 - 1].isNotNull }
