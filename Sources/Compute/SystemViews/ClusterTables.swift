@@ -23,7 +23,7 @@ struct ClusterTables {
     switch relation.name {
     case "transactions": return await transactionRows()
     case "continuous_views": return await viewRows()
-    case "migrations": return migrationRows()
+    case "migrations": return migrationRows() + buildRows()
     default: return nil
     }
   }
@@ -69,6 +69,21 @@ struct ClusterTables {
         transaction.waitsFor.isEmpty ? .null : .text(transaction.waitsFor.joined(separator: ", ")),
         transaction.decisionIndex.map { .integer(Int64(clamping: $0)) } ?? .null,
       ]
+    }
+  }
+
+  /// The builds of global indexes in `kunlog.migrations`. They have no number, tablet or shards.
+  private func buildRows() -> [[StoredValue]] {
+    func nulls(_ count: Int) -> [StoredValue] { Array(repeating: .null, count: count) }
+    let (image, role) = (session.image, session.roleID)
+    let shown = GlobalIndexBuild.unfinished(in: image).filter { image.showsActivity(of: $0.index.tableID, to: role) }
+    return shown.map { build in
+      let failure = build.state.failure.map { ": " + image.remark($0, about: build.index.tableID, for: role) } ?? ""
+      var row: [StoredValue] = [.null, .text(build.tableName)] + nulls(3)
+      row += [.text(build.state.status), .integer(Int64(build.percent)), .null, .integer(0)]
+      row += [.text("global index \(build.index.name)\(failure)")] + nulls(5)
+      row += [.integer(Int64(clamping: build.state.progress.rowCount))] + nulls(5)
+      return row
     }
   }
 

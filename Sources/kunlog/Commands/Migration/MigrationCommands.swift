@@ -32,7 +32,7 @@ extension Image {
 struct MigrationList: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "list",
-    abstract: "List moves and schema changes that are under way, and the last ones that have ended.")
+    abstract: "List current and recent moves and schema changes, and unfinished builds of global indexes.")
 
   @OptionGroup var cluster: ClusterOptions
 
@@ -46,6 +46,7 @@ struct MigrationList: AsyncParsableCommand {
     var index: UInt64
     var migrations: [MigrationDocument]
     var schemaChanges: [SchemaChangeDocument]
+    var indexBuilds: [IndexBuildDocument]
   }
 
   @LoopActor
@@ -59,12 +60,18 @@ struct MigrationList: AsyncParsableCommand {
     var changes = image.schemaChanges.open.values.sorted { $0.plan.id < $1.plan.id }
     if !open { changes += image.schemaChanges.ended.values.sorted { $0.changedIndex > $1.changedIndex } }
     let changeDocuments = changes.map { SchemaChangeDocument($0, image) }
+    let builds = GlobalIndexBuild.unfinished(in: image).filter { !open || $0.state.failure == nil }.map(
+      IndexBuildDocument.init)
     if json {
-      let document = Document(index: image.index, migrations: documents, schemaChanges: changeDocuments)
+      let document = Document(
+        index: image.index, migrations: documents, schemaChanges: changeDocuments, indexBuilds: builds)
       return StandardStream.output.write(JSONOutput.textWithFormerNames(document) + "\n")
     }
-    if !documents.isEmpty || changes.isEmpty { StandardStream.output.write(Self.text(documents) + "\n") }
+    if !documents.isEmpty || changes.isEmpty && builds.isEmpty {
+      StandardStream.output.write(Self.text(documents) + "\n")
+    }
     if !changes.isEmpty { StandardStream.output.write(Self.text(changeDocuments) + "\n") }
+    if !builds.isEmpty { StandardStream.output.write(IndexBuildDocument.text(builds) + "\n") }
   }
 
   private static func text(_ changes: [SchemaChangeDocument]) -> String {
@@ -95,20 +102,22 @@ struct MigrationList: AsyncParsableCommand {
 /// `kunlog migration show`.
 struct MigrationShow: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "show", abstract: "Show one move. For the move's history, run kunlog log blame migration ID.")
+    commandName: "show",
+    abstract: "Show one move or build of a global index. For a move's history, run kunlog log blame migration ID.")
 
   @OptionGroup var cluster: ClusterOptions
 
   @Flag(name: .long, help: "One JSON document on standard output.")
   var json = false
 
-  @Argument(help: "The move's number, as kunlog migration list shows it.")
-  var id: UInt64
+  @Argument(help: "The ID from kunlog migration list: a number such as 7 for a move, or g16400 for a global index.")
+  var id: String
 
   @LoopActor
   func run() async throws {
     let client = try await cluster.connect(principal: "operator")
     defer { client.stop() }
+    guard let id = UInt64(id) else { return try showBuild(client.image) }
     let document = MigrationDocument(try client.image.migration(argument: id), client.image)
     guard !json else { return StandardStream.output.write(JSONOutput.textWithFormerNames(document) + "\n") }
     var lines = ["migration \(document.id)"]
@@ -131,6 +140,13 @@ struct MigrationShow: AsyncParsableCommand {
     if !document.reason.isEmpty { lines.append("  reason    \(document.reason)") }
     lines.append("  records   \(document.startedIndex) to \(document.changedIndex)")
     StandardStream.output.write(lines.joined(separator: "\n") + "\n")
+  }
+
+  private func showBuild(_ image: Image) throws {
+    guard id.hasPrefix("g"), let index = UInt32(id.dropFirst()).flatMap({ image.indexes[ObjectID(rawValue: $0)] }),
+      let build = GlobalIndexBuild(of: index, image).map(IndexBuildDocument.init)
+    else { throw CommandFailure(description: "\(id) is not a move or a global index. See kunlog migration list.") }
+    StandardStream.output.write((json ? JSONOutput.textWithFormerNames(build) : build.text) + "\n")
   }
 }
 
