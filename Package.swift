@@ -341,8 +341,8 @@ let package = Package(
         target(
           "WriteRequests",
           [
-            "Coordination", "EventLoop", "KeyConstraints", "Metadata", "PlanAdmission", "RowStreams", "SQLPlan",
-            "SQLTypes", "SessionCore", "SessionModel", "ShardClient", "StorageModel", "TransactionSteps",
+            "Coordination", "EventLoop", "KeyConstraints", "LocalSQL", "Metadata", "PlanAdmission", "RowStreams",
+            "SQLPlan", "SQLTypes", "SessionCore", "SessionModel", "ShardClient", "StorageModel", "TransactionSteps",
           ]),
         target(
           "Queries",

@@ -31,6 +31,8 @@ package protocol KeyAccess {
   func rows(of query: BoundKeyStatement) async throws(SQLError) -> [[StoredValue]]
   /// Runs a query on the newest rows.
   func newestRows(of query: BoundKeyStatement) async throws(SQLError) -> [[StoredValue]]
+  /// For each value, the split keys of the newest rows that have it; nil if no global index can tell.
+  func splitKeys(of values: [[StoredValue]], in index: IndexDefinition) async throws(SQLError) -> [[StoredValue]]?
   /// Runs a write with its triggers and checks. Returns the number of changed rows.
   func write(_ statement: BoundKeyStatement) async throws(SQLError) -> Int
 

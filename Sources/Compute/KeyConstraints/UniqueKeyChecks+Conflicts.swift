@@ -41,10 +41,18 @@ extension UniqueKeyChecks {
   private func exist(_ values: [Value], _ index: IndexDefinition, _ purpose: KeyStatement.IndexPurpose = .findOne)
     async throws(SQLError) -> Bool
   {
-    for part in BoundKeyStatement.batches(values, of: access.batchSize) {
-      if try await !access.newestRows(of: index.statement(purpose, keys: part)).isEmpty { return true }
+    if let found = try await self.values(values, withEntries: purpose == .findOne ? 1 : 2, index) {
+      return !found.isEmpty
     }
-    return false
+    return try await existInRows(values, index, purpose)
+  }
+
+  /// Each value that a row has, followed by the row's split key.
+  private func locate(_ values: [Value], _ index: IndexDefinition, column: Int) async throws(SQLError) -> [Value] {
+    guard let keys = try await access.splitKeys(of: values, in: index) else {
+      return try await locateInRows(values, index, column: column)
+    }
+    return zip(values, keys).filter { !$1.isEmpty }.map { $0 + [$1[0]] }
   }
 
   /// For keys without a `pieceColumn`: whether ON CONFLICT applies to one of the rows, or could because of each other.
@@ -80,10 +88,8 @@ extension UniqueKeyChecks {
         for (place, value) in zip(proposal.places, values) where !value.contains(.null) {
           names[place].append((name(of: value, proposal.index, proposal.table), column))
         }
-        for part in BoundKeyStatement.batches(values.filter { !$0.contains(.null) }, of: access.batchSize) {
-          for found in try await access.newestRows(of: proposal.index.statement(.locate(column), keys: part)) {
-            stored[name(of: found, proposal.index, proposal.table)] = found.last
-          }
+        for found in try await locate(values.filter { !$0.contains(.null) }, proposal.index, column: column) {
+          stored[name(of: found, proposal.index, proposal.table)] = found.last
         }
       }
       var splitKeys = stored
@@ -120,6 +126,7 @@ extension UniqueKeyChecks {
         }
         values.removeAll(where: isGenerated)
       }
+      values = try await self.values(values, withEntries: 1, proposal.index) ?? values
       deletes += BoundKeyStatement.batches(values, of: access.batchSize).map {
         proposal.index.statement(.delete, keys: $0)
       }

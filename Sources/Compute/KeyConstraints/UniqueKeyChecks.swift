@@ -37,7 +37,8 @@ package struct UniqueKeyChecks {
   /// Throws 23505 or 23P01 if a row with one of the values conflicts with another.
   func check(_ values: [Value], _ index: IndexDefinition) async throws(SQLError) {
     guard let table = access.image.tables[index.tableID] else { return }
-    for part in BoundKeyStatement.batches(values, of: access.batchSize) {
+    let suspects = try await self.values(values, withEntries: 2, index) ?? values
+    for part in BoundKeyStatement.batches(suspects, of: access.batchSize) {
       let query = index.statement(.findViolation, keys: part)
       var found = try await access.newestRows(of: query).first
       if found != nil, access.image.isGuarded(index), !access.isRepeatableRead {
@@ -73,6 +74,11 @@ package struct UniqueKeyChecks {
     guard key.nullsAreEqual else { return values.filter { !$0.contains(.null) } }
     if key.parts != nil { values = values.filter { $0.last != .null }.map { Array($0.dropLast()) } }
     return index.isAlwaysUnique && !access.image.spansPieces(index) ? values.filter { $0.contains(.null) } : values
+  }
+
+  /// Those of the values that have at least this many entries; nil if no global index can tell.
+  func values(_ values: [Value], withEntries count: Int, _ index: IndexDefinition) async throws(SQLError) -> [Value]? {
+    try await access.splitKeys(of: values, in: index).map { zip(values, $0).filter { $1.count >= count }.map(\.0) }
   }
 
   /// The same number for values that can conflict. Others that share one only wait for each other.

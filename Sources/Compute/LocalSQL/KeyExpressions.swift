@@ -2,7 +2,7 @@ import SQLTypes
 import SQLite
 import Synchronization
 
-/// Computes the partition keys that are expressions. They are immutable, so one connection without a session serves the node.
+/// Computes the keys of partitions and global indexes. They are immutable, so one connection without a session serves the node.
 package enum KeyExpressions {
   private static let database = Mutex<SQLiteDatabase?>(nil)
 

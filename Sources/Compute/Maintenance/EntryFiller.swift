@@ -26,8 +26,9 @@ struct EntryFiller {
 
   /// Tries the next rows. False if all have their entries.
   mutating func addBatch(to global: GlobalIndex) async throws(SQLError) -> Bool {
-    let statements = EntryStatements(global, session.image)
-    guard let piece = progress.enterPiece(among: statements.pieces) else { return false }
+    guard let statements = EntryStatements(global, session.image),
+      let piece = progress.enterPiece(among: statements.pieces)
+    else { return false }
     let rows: [[StoredValue]]
     do throws(SQLError) {
       session.transactions.beginImplicitly()
@@ -67,7 +68,10 @@ struct EntryFiller {
       query.rowLocks = [statements.rowLock]
       locked = try await read(query, scope)
     }
-    let entries = locked.filter(statements.hasEntry)
+    var entries: [[StoredValue]] = []
+    do { for row in locked { if let entry = try statements.entry(of: row) { entries.append(entry) } } } catch {
+      throw .failed(error)
+    }
     if try await insert(entries, statements, skipsOthers: true, scope) < entries.count,
       statements.global.enforcesUniqueness
     {

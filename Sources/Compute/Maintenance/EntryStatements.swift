@@ -1,3 +1,4 @@
+import LocalSQL
 import Metadata
 import RowStreams
 import SQLPlan
@@ -12,41 +13,50 @@ struct EntryStatements {
   let pieces: [TabletTarget]
   /// Finds the tablet of an entry.
   let router: PartitionRouter
-  /// The quoted names that the table has for the columns of an entry.
+  private let coder: EntryCoder
+  /// The quoted names of the columns that `rows` returns.
   private let names: [String]
-  /// Places in an entry, from 0.
+  /// Places in `names`.
   private let rowKeyPlaces: [Int]
 
-  init(_ global: GlobalIndex, _ image: Image) {
-    let tableID = global.index.tableID
-    self.global = global
-    pieces = PartitionTree(tableID, image: image).leaves
+  /// nil if the table no longer exists.
+  init?(_ global: GlobalIndex, _ image: Image) {
+    guard let table = image.tables[global.index.tableID] else { return nil }
+    (self.global, coder) = (global, EntryCoder(global, table))
+    pieces = PartitionTree(table.id, image: image).leaves
     router = PartitionRouter(tree: PartitionTree(global.entryTable.id, image: image))
-    names = global.columns.map { TabletSchema.quoted(image.tables[tableID]?.columns[$0 - 1].name ?? "") }
-    rowKeyPlaces = image.rowKey(of: tableID)?.parts.compactMap { global.columns.firstIndex(of: $0.column) } ?? []
+    let (stored, rowKey) = (TabletSchema.columnNames(table), image.rowKey(of: table.id))
+    let hidden = rowKey == nil ? [TabletSchema.hiddenKeyColumn] : []
+    names = (coder.attributes.map { stored[$0 - 1] } + hidden).map(TabletSchema.quoted)
+    rowKeyPlaces = rowKey?.parts.compactMap { global.columns.firstIndex(of: $0.column) } ?? [names.count - 1]
   }
 
   var rowLock: RowLock { RowLock(tablet: 0, strength: .share, keyColumns: rowKeyPlaces) }
 
   func rowKey(of row: [StoredValue]) -> [StoredValue] { rowKeyPlaces.map { row[$0] } }
 
-  func hasEntry(_ row: [StoredValue]) -> Bool { !row.prefix(global.keyCount).contains(.null) }
+  /// nil if the row has none.
+  func entry(of row: [StoredValue]) throws(SQLError) -> [StoredValue]? {
+    try coder.entry(for: Array(row.prefix(coder.attributes.count)), KeyExpressions.evaluate)
+  }
 
-  /// A piece's rows in the form of entries, by row key. With a key, only those that compare so to it.
+  /// What entries need of a piece's rows, by row key. With a key, only those that compare so to it.
   func rows(of piece: TabletTarget, _ comparison: String = ">", _ key: [StoredValue] = [], limit: Int = -1) -> Fragment
   {
     let order = rowKeyPlaces.map { names[$0] }.joined(separator: ", ")
     let condition = key.isEmpty ? "" : " WHERE (\(order)) \(comparison) (\(Self.parameters(key.count)))"
     let sql =
       "SELECT \(names.joined(separator: ", ")) FROM \(Self.name(piece))\(condition) ORDER BY \(order) LIMIT ?\(key.count + 1)"
-    return query(sql, key + [.integer(Int64(limit))], piece)
+    return query(sql, key + [.integer(Int64(limit))], piece, columnCount: names.count)
   }
 
-  func entries(of tablet: TabletTarget) -> Fragment { query("SELECT * FROM \(Self.name(tablet))", [], tablet) }
+  func entries(of tablet: TabletTarget) -> Fragment {
+    query("SELECT * FROM \(Self.name(tablet))", [], tablet, columnCount: global.entryTable.columns.count)
+  }
 
   /// Inserts an entry unless it exists, or with `skipsOthers` any entry with its key.
   func insertion(into tablet: TabletTarget, skipsOthers: Bool) -> Fragment {
-    let (table, values) = (Self.name(tablet), Self.parameters(names.count))
+    let (table, values) = (Self.name(tablet), Self.parameters(global.entryTable.columns.count))
     let columns = global.entryTable.columns.map(\.name).joined(separator: ", ")
     let source =
       skipsOthers
@@ -57,10 +67,10 @@ struct EntryStatements {
       columnCount: 0, isWrite: true)
   }
 
-  private func query(_ sql: String, _ values: [StoredValue], _ tablet: TabletTarget) -> Fragment {
+  private func query(_ sql: String, _ values: [StoredValue], _ tablet: TabletTarget, columnCount: Int) -> Fragment {
     Fragment(
       shardID: tablet.shardID, tablets: [tablet], sql: sql, parameters: values.map { .constant($0) },
-      columnCount: names.count, isWrite: false)
+      columnCount: columnCount, isWrite: false)
   }
 
   private static func name(_ tablet: TabletTarget) -> String {
@@ -72,9 +82,9 @@ struct EntryStatements {
 
 extension BatchSource {
   /// Reads to the end, and closes the source.
-  func forEachRow(_ take: ([StoredValue]) -> Void) async throws(AttemptFailure) {
+  func forEachRow(_ take: ([StoredValue]) throws(SQLError) -> Void) async throws(AttemptFailure) {
     defer { close() }
-    do { while let batch = try await next() { for row in 0..<batch.rowCount { take(Array(batch[row])) } } } catch {
+    do { while let batch = try await next() { for row in 0..<batch.rowCount { try take(Array(batch[row])) } } } catch {
       throw .failed(error)
     }
   }

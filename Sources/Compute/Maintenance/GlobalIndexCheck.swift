@@ -41,8 +41,9 @@ struct GlobalIndexCheck {
 
   private func compare(_ id: ObjectID, _ scope: StatementScope) async throws(AttemptFailure) -> (GlobalIndex, String)? {
     let image = session.image
-    guard let global = image.indexes[id].flatMap(GlobalIndexes(image).of(index:)), global.isReadable else { return nil }
-    let statements = EntryStatements(global, image)
+    guard let global = image.indexes[id].flatMap(GlobalIndexes(image).of(index:)), global.isReadable,
+      let statements = EntryStatements(global, image)
+    else { return nil }
     let (rows, entries) = (
       statements.pieces.map { statements.rows(of: $0) }, statements.router.tree.leaves.map(statements.entries)
     )
@@ -50,8 +51,10 @@ struct GlobalIndexCheck {
     queries.shared = try await session.transactions.snapshot(of: rows + entries, scope)
     var (expected, present) = (Digest(), Digest())
     for query in rows {
-      try await queries.read([query], columnCount: query.columnCount, scope).forEachRow {
-        if statements.hasEntry($0) { expected.add($0, leaf: try? statements.router.leaf(for: $0)) }
+      try await queries.read([query], columnCount: query.columnCount, scope).forEachRow { (row) throws(SQLError) in
+        if let entry = try statements.entry(of: row) {
+          expected.add(entry, leaf: try? statements.router.leaf(for: entry))
+        }
       }
     }
     for (leaf, query) in entries.enumerated() {

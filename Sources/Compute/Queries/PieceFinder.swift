@@ -12,7 +12,7 @@ import TransactionSteps
 /// docs/design/global-indexes.md says why no row is missed.
 @LoopActor
 package struct PieceFinder {
-  /// One request looks up at most this many values of referenced keys.
+  /// One request looks up at most this many values of keys.
   private static let maximumValues = 2000
 
   private let reading: QueryExecution
@@ -77,16 +77,30 @@ package struct PieceFinder {
   package func likelyPieces(of keys: [[StoredValue]], _ lookup: KeyLookup) async throws(AttemptFailure) -> [Int:
     TabletID]
   {
-    guard let source = lookup.entries, reading.canRead(source), let first = keys.first else { return [:] }
+    guard let source = lookup.entries, let found = try await splitKeys(of: lookup.entryValues(keys), source) else {
+      return [:]
+    }
     var pieces: [Int: TabletID] = [:]
+    for (key, values) in found.enumerated() { pieces[key] = values.first.flatMap(source.piece) }
+    return pieces
+  }
+
+  /// For each value of an index, the split keys of the rows that have it; nil if the entries cannot tell.
+  package func splitKeys(of keys: [[StoredValue]], _ source: EntrySource) async throws(AttemptFailure)
+    -> [[StoredValue]]?
+  {
+    guard source.findsValues, reading.canRead(source), let first = keys.first else { return nil }
+    var all = keys.map { _ in [StoredValue]() }
     let size = Self.maximumValues / (first.count + 1)
     for start in stride(from: 0, to: keys.count, by: size) {
-      guard let found = try await values(of: [lookup.entryFragments(keys[start...].prefix(size))])?.first else { break }
+      guard let found = try await values(of: [source.fragments(finding: keys[start...].prefix(size))])?.first else {
+        return nil
+      }
       for place in stride(from: 0, to: found.count, by: 2) {
-        if let key = found[place].integerValue { pieces[Int(key)] = source.piece(of: found[place + 1]) }
+        if let key = found[place].integerValue { all[Int(key)].append(found[place + 1]) }
       }
     }
-    return pieces
+    return all
   }
 
   /// The values that each list of fragments returns, with one request to each shard. nil if the entries have moved or gone.

@@ -1,5 +1,6 @@
 import EventLoop
 import KeyConstraints
+import LocalSQL
 import Metadata
 import RowStreams
 import SQLPlan
@@ -62,7 +63,9 @@ extension ShardWrites {
       while let slice = try await failingAsync({ () throws(SQLError) in try await slices.next() }) {
         var batches: [EntryBatch] = []
         for (place, index) in layout.indexes.enumerated() {
-          let (removed, added) = layout.difference(in: place, after: slice)
+          let (removed, added) = try failing { () throws(SQLError) in
+            try layout.difference(in: place, after: slice, KeyExpressions.evaluate)
+          }
           let ignores = !transaction.snapshotHasEntries(of: index)
           batches += steps.map { EntryBatch(index, $0 ? added : removed, inserts: $0, ignoresSnapshot: ignores) }
         }
@@ -124,20 +127,18 @@ extension ShardWrites {
     guard !transaction.isRepeatableRead, transaction.snapshot == nil, given.rowCount <= Self.maximumRows,
       given.allSatisfy({ $0.isLookup || $0.fragment.entryEffect == .ofParameters })
     else { return false }
-    var (fragments, rows) = (given, [(layout: EntryLayout, values: [ArraySlice<StoredValue>])]())
+    var (fragments, rows) = (given, [(layout: EntryLayout, values: [[StoredValue]])]())
     for place in fragments.indices {
       guard let layout = fragments[place].affectedEntries else { continue }
       fragments[place].maintenance = .isAccompanied
       if rows.last?.layout != layout { rows.append((layout, [])) }
-      rows[rows.count - 1].values += fragments[place].rows.map { row in layout.columns.map { row[$0] }[...] }
+      rows[rows.count - 1].values += fragments[place].rows
     }
-    fragments += try routed(
-      rows.flatMap { layout, values in
-        layout.indexes.enumerated().map { place, index in
-          EntryBatch(
-            index, values.compactMap { layout.entry(in: place, for: $0) }, inserts: true, ignoresSnapshot: false)
-        }
-      })
+    for (layout, values) in rows {
+      guard let entries = layout.entries(ofRows: values, KeyExpressions.evaluate) else { return false }
+      fragments += try routed(
+        zip(layout.indexes, entries).map { EntryBatch($0, $1, inserts: true, ignoresSnapshot: false) })
+    }
     // A request that commits runs its rows first, so its errors are the usual ones.
     return try await transmit(fragments, &outcome, mayCommit: mayCommit, isFirst: true, isTrial: true)
   }
@@ -148,10 +149,15 @@ extension ShardWrites {
     guard let table = image.tables[global.index.tableID],
       let index = global.enforcesUniqueness ? image.indexes[global.index.id] : image.rowKey(of: table.id)
     else { return nil }
+    let detail = ViolationDetail(table: table, image: image, context: session.conversionContext)
+    let error = SQLError.duplicate(in: index, of: table, image)
+    guard !global.enforcesUniqueness else {
+      return detail.explain(error, duplicate: global.values(in: entry), of: index.parts)
+    }
     var row = [StoredValue](repeating: .null, count: table.columns.count)
-    for (column, value) in zip(global.columns, entry) where column <= row.count { row[column - 1] = value }
-    return ViolationDetail(table: table, image: image, context: session.conversionContext)
-      .explain(.duplicate(in: index, of: table, image), duplicateRow: row)
+    let copies = entry.dropFirst(global.computedKey == nil ? 0 : ComputedKey.keyNames.count)
+    for (column, value) in zip(global.columns, copies) where column <= row.count { row[column - 1] = value }
+    return detail.explain(error, duplicateRow: row)
   }
 }
 

@@ -57,6 +57,17 @@ struct SessionKeyAccess: KeyAccess {
     try await writes.transactions.onNewestRows { () throws(SQLError) in try await rows(of: query) }
   }
 
+  func splitKeys(of values: [[StoredValue]], in index: IndexDefinition) async throws(SQLError) -> [[StoredValue]]? {
+    guard let global = GlobalIndexes(image).of(index: index), let source = EntrySource(global, image) else {
+      return nil
+    }
+    return try await writes.transactions.onNewestRows { () throws(SQLError) in
+      try await writes.transactions.withReplanning(scope) { () throws(AttemptFailure) in
+        try await PieceFinder(writes.queries, scope).splitKeys(of: values, source)
+      }
+    }
+  }
+
   func write(_ statement: BoundKeyStatement) async throws(SQLError) -> Int {
     try await writes.internalStatements.write(InternalStatement(statement), scope)
   }

@@ -204,8 +204,12 @@ package struct LayoutPlanner {
       let spansPieces = index.isUnique && !index.parts.contains { $0.column == key }
       guard
         spansPieces
-          || !isScoped && !served.contains(first) && index.options.condition == nil && isLookedUp(first, table)
+          || first > 0 && !isScoped && !served.contains(first) && index.options.condition == nil
+            && isLookedUp(first, table)
       else { return nil }
+      guard !catalog.needsComputedKey(index, splitBy: key) else {
+        return SplitLayout.Index(id: index.id, options: GlobalIndex.Options())
+      }
       served.insert(first)
       let refers = origins.parent(of: origins.column(first, of: table)) != nil
       let options = GlobalIndex.Options(

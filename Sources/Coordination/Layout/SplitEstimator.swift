@@ -106,7 +106,9 @@ package struct SplitEstimator {
     where calls(using: member.table, { !$0.inserts && !$0.read.isEmpty }) >= Self.leastCalls {
       for index in image.indexes(of: member.table.id)
       where catalog.obstacle(to: index, splitBy: member.key?.column) == nil {
-        guard catalog.option(of: index) != false, catalog.state(of: index) == nil else { continue }
+        guard catalog.option(of: index) != false, catalog.state(of: index) == nil, index.parts[0].column > 0 else {
+          continue
+        }
         split = choosing(index, ofMember: place, in: split)
       }
     }

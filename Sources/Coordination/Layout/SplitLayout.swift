@@ -59,11 +59,12 @@ package struct SplitLayout: Sendable {
       return state?.request ?? chosen ?? catalog.option(of: index).map { _ in .init() }
     }
 
-    /// Asks for those of its global indexes that are not requested yet, or whose build has failed.
+    /// Asks for those of its global indexes that are not requested yet, are outdated, or whose build has failed.
     package func indexRequests(_ image: Image) -> [Command] {
       let states = GlobalIndexes(image).states(of: table.id).filter { $0.request != nil && $0.failure == nil }
       return globalIndexes.filter { index in
-        image.indexes[index.id] != nil && !states.contains { $0.indexID == index.id }
+        guard let definition = image.indexes[index.id] else { return false }
+        return !states.contains { $0.indexID == index.id } || GlobalIndexes(image).isOutdated(definition)
       }
       .map { .migration(.globalIndex($0.id, .request($0.options))) }
     }

@@ -46,7 +46,10 @@ struct KunlogSchema: CatalogPart {
       guard global != nil || all.wanted(index) != nil, let table = image.tables[index.tableID],
         image.showsActivity(of: rootTable(table.id), to: objects.sessionRole)
       else { return nil }
-      let columns = global?.columns.map { table.columns[$0 - 1].name }.joined(separator: ", ")
+      let columns = global.map { global in
+        let computed = global.computedKey == nil ? [] : index.parts.map(table.name(of:))
+        return (computed + global.columns.map { table.columns[$0 - 1].name }).joined(separator: ", ")
+      }
       return [
         "table_name": .text("\(names.schemaName(table.schemaID)).\(table.name)"), "index_name": .text(index.name),
         "state": .text(state.status),

@@ -74,7 +74,9 @@ final class IndexNode {
       guard let layout = piece.entries else { return .done }
       let change: IndexRow = [old, new].flatMap { row in layout.columns.map { row?[$0] ?? .null } }
       for (place, global) in layout.indexes.enumerated() {
-        let (removed, added) = layout.difference(in: place, after: [change[...]])
+        guard let (removed, added) = try? layout.difference(in: place, after: [change[...]], { _, _ in [] }) else {
+          return .fails
+        }
         for entry in removed { delete(entry, from: global, plan, transaction) }
         for entry in added { insert(entry, into: global, plan, transaction) { _ in .fails } }
       }

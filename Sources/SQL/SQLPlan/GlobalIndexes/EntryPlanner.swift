@@ -33,9 +33,15 @@ struct EntryPlanner {
   /// - Parameters:
   ///   - joined: a column whose values a join supplies.
   ///   - isRepeatable: see `EntryProbe.isUnique`.
-  func searches(joined: Int? = nil, isRepeatable: Bool = false) -> [EntrySearch] {
+  ///   - evaluate: computes the values that are compared with a `ComputedKey`.
+  func searches(joined: Int? = nil, isRepeatable: Bool = false, evaluate: Planner.Evaluate? = nil) -> [EntrySearch] {
     sources.compactMap { candidates in
-      candidates.compactMap { search($0, joined: joined, isRepeatable: isRepeatable) }.min { $0.rows < $1.rows }?.search
+      let found = candidates.compactMap { source in
+        source.global.computedKey == nil
+          ? search(source, joined: joined, isRepeatable: isRepeatable)
+          : computedSearch(source, joined: joined, isRepeatable: isRepeatable, evaluate)
+      }
+      return found.min { $0.rows < $1.rows }?.search
     }
   }
 
@@ -63,7 +69,24 @@ struct EntryPlanner {
     let rows = isUnique ? 0 : key.prefix(while: isGiven).map(estimates.distinctValues).reduce(estimates.rows, /)
     guard rows <= Self.maximumRowsPerValue, let template = try? template(source, where: used) else { return nil }
     let pruning = PartitionPruning(tree: source.entries, alternatives: alternatives)
-    return (EntrySearch(source: source, template: template, pruning: pruning, isUnique: isUnique && isRepeatable), rows)
+    return (
+      EntrySearch(source: source, method: .conditions(template, pruning), isUnique: isUnique && isRepeatable), rows
+    )
+  }
+
+  private func computedSearch(_ source: EntrySource, joined: Int?, isRepeatable: Bool, _ evaluate: Planner.Evaluate?)
+    -> (search: EntrySearch, rows: Double)?
+  {
+    guard let search = ComputedSearch(source, id, where: conditions, joined: joined, rangeTable, evaluate) else {
+      return nil
+    }
+    let (parts, isUnique) = (source.global.index.parts, search.isSingle && source.global.enforcesUniqueness)
+    var rows = isUnique ? 0.0 : 1
+    if search.partCount < parts.count, parts[0].expression == nil {
+      rows = estimates.rows / estimates.distinctValues(parts[0].column - 1)
+    }
+    guard rows <= Self.maximumRowsPerValue else { return nil }
+    return (EntrySearch(source: source, method: .computed(search), isUnique: isUnique && isRepeatable), rows)
   }
 
   /// The statement's own conditions test the entries, so both compare values alike.
@@ -82,10 +105,12 @@ struct EntryPlanner {
   /// - Parameter addsOrder: its merge may sort by further columns of the table.
   func covered(_ plan: QueryPlan, columns: Set<Int>, addsOrder: Bool) -> CoveredQuery? {
     guard let search = plan.relations[0].searches.first, search.source.table.id == table.id,
-      plan.pushdown?.readsKeyTables == false, case let global = search.source.global,
+      case .conditions(_, let pruning) = search.method, plan.pushdown?.readsKeyTables == false,
+      case let global = search.source.global,
       columns.allSatisfy({ global.columns.contains($0 + 1) }), search.isUnique || isOnlyAccessPath(global)
     else { return nil }
-    return CoveredQuery(plan, by: search, merges: !addsOrder || global.columns.count == table.columns.count)
+    return CoveredQuery(
+      plan, by: search.source, pruning, merges: !addsOrder || global.columns.count == table.columns.count)
   }
 
   /// Whether a piece would search this index too, and meet its rows in the order of the entries.
@@ -99,14 +124,14 @@ struct EntryPlanner {
 }
 
 extension PartitionPruning.Condition.Test {
-  fileprivate var isEquality: Bool {
+  var isEquality: Bool {
     switch self {
     case .among, .element: true
     case .compare, .isNull: false
     }
   }
 
-  fileprivate var hasOneValue: Bool { if case .among(let values) = self { values.count == 1 } else { false } }
+  var hasOneValue: Bool { if case .among(let values) = self { values.count == 1 } else { false } }
 }
 
 extension SQLTemplate {

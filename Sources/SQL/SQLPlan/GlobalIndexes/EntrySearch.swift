@@ -3,20 +3,31 @@ import SQLTypes
 
 /// Plans the question to a global index in which pieces a relation's rows are.
 struct EntrySearch: Sendable {
+  enum Method {
+    /// The template returns the split column of each matching entry. The pruning is that of the entry table's pieces.
+    case conditions(SQLTemplate, PartitionPruning)
+    case computed(ComputedSearch)
+  }
+
   let source: EntrySource
-  /// Returns the split column of each matching entry.
-  let template: SQLTemplate
-  /// Of the entry table's pieces.
-  let pruning: PartitionPruning
+  let method: Method
   /// See `EntryProbe.isUnique`.
   let isUnique: Bool
 
   /// For the relation's own conditions; nil if asking would not pay.
   func probe(_ values: [StoredValue], among tablets: [TabletTarget]) -> EntryProbe? {
-    let leaves = pruning.leaves(parameters: values)
-    guard pays(asking: leaves.count, among: tablets) else { return nil }
+    guard pays(asking: 1, among: tablets) else { return nil }
+    let fragments: [Fragment]
+    switch method {
+    case .conditions(let template, let pruning):
+      fragments = pruning.leaves(parameters: values).map { template.fragment([source.entries.leaves[$0]], values) }
+    case .computed(let search):
+      guard let keys = search.keys(values, limit: source.maximumEntries) else { return nil }
+      fragments = source.fragments(finding: keys[...], isNumbered: false)
+    }
+    guard pays(asking: fragments.count, among: tablets) else { return nil }
     return EntryProbe(
-      source: source, fragments: leaves.map { template.fragment([source.entries.leaves[$0]], values) },
+      source: source, fragments: fragments,
       isUnique: isUnique && tablets.allSatisfy { $0.tableID == source.table.id })
   }
 
@@ -24,9 +35,14 @@ struct EntrySearch: Sendable {
   func probe(_ keys: KeySet, of link: Narrowing.Link, _ values: [StoredValue], among tablets: [TabletTarget])
     -> EntryProbe?
   {
-    guard keys.count <= source.maximumEntries, case let parts = keys.split(by: source.entries.leaf),
-      pays(asking: parts.count, among: tablets)
-    else { return nil }
+    guard keys.count <= source.maximumEntries else { return nil }
+    guard case .conditions(let template, _) = method else {
+      let fragments = source.fragments(finding: keys.values.map { [$0] }[...], isNumbered: false)
+      guard pays(asking: fragments.count, among: tablets) else { return nil }
+      return EntryProbe(source: source, fragments: fragments, isUnique: false)
+    }
+    let parts = keys.split(by: source.entries.leaf)
+    guard pays(asking: parts.count, among: tablets) else { return nil }
     let fragments = parts.sorted { $0.key < $1.key }.map { leaf, keys in
       var fragment = template.fragment([source.entries.leaves[leaf]], values)
       fragment.parameters.append(.constant(.text(keys.json)))
@@ -88,12 +104,12 @@ package final class CoveredQuery: Sendable {
   /// Reads entries in place of rows. Without a `distributed` plan, it needs values that lead to one piece.
   package let plan: QueryPlan
 
-  init(_ original: QueryPlan, by search: EntrySearch, merges: Bool) {
-    let (source, name) = (search.source, search.source.global.index.name)
+  init(_ original: QueryPlan, by source: EntrySource, _ pruning: PartitionPruning, merges: Bool) {
+    let name = source.global.index.name
     var plan = original
     plan.relations[0].tablets = source.entries.leaves
     plan.relations[0].tabletNames = source.entries.leaves.map { _ in name }
-    (plan.relations[0].pruning, plan.relations[0].searches, plan.relations[0].keyName) = (search.pruning, [], name)
+    (plan.relations[0].pruning, plan.relations[0].searches, plan.relations[0].keyName) = (pruning, [], name)
     (plan.pushdown, plan.distributed) = (original.pushdown.map(source.reading), [])
     if merges, case .merge(var merge)? = original.distributed.first {
       merge.template = source.reading(merge.template)

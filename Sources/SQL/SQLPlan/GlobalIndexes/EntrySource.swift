@@ -5,21 +5,23 @@ import TabletSQL
 /// A readable global index as plans use it (docs/design/global-indexes.md). A class, because each execution passes it on.
 package final class EntrySource: Sendable {
   package let global: GlobalIndex
-  /// The pieces of the entry table. Its key column has the position that it has in the indexed table.
+  /// The pieces of the entry table. Unless it is computed, its key column has the position that it has in the indexed table.
   package let entries: PartitionTree
   /// The pieces of the indexed table.
   package let pieces: PartitionTree
   let table: TableDefinition
+  let coder: EntryCoder
 
   /// nil if entries cannot be read, or cannot tell a row's piece.
-  private init?(_ global: GlobalIndex, _ image: Image) {
+  package init?(_ global: GlobalIndex, _ image: Image) {
     guard global.isReadable, let table = image.tables[global.index.tableID], let key = image.pieceKey(of: table.id),
       global.columns.contains(key.column)
     else { return nil }
     var entries = PartitionTree(global.entryTable.id, image: image)
     guard !entries.root.isLoose, !entries.leaves.isEmpty else { return nil }
-    if entries.root.isSplit { entries.root.keyColumns = [global.columns[0] - 1] }
+    if entries.root.isSplit, global.computedKey == nil { entries.root.keyColumns = [global.columns[0] - 1] }
     (self.global, self.entries, self.table) = (global, entries, table)
+    coder = EntryCoder(global, table)
     pieces = PartitionTree(table.id, image: image)
     guard pieces.root.canPrune(by: key.type), entries.root.keyTypes.allSatisfy(entries.root.canPrune) else {
       return nil
@@ -32,7 +34,6 @@ package final class EntrySource: Sendable {
   }
 
   /// Positions in the indexed table, from 0.
-  var firstColumn: Int { global.columns[0] - 1 }
   var splitColumn: Int { pieces.root.keyColumns[0] }
   var keyColumns: [Int] { global.keyColumns.map { $0 - 1 } }
 
@@ -63,24 +64,29 @@ package final class EntrySource: Sendable {
     return result
   }
 
-  /// Queries for whole keys of a unique index. They return the index of each key that has an entry, and its value of `splitColumn`.
+  /// Whether `fragments(finding:)` can look up the index's values.
+  package var findsValues: Bool { global.enforcesUniqueness || global.computedKey != nil }
+
+  /// Queries that return `splitColumn` of each entry with one of these values of the index. A `ComputedKey` also takes first values.
   ///
-  /// - Parameter columns: the position of each part of the keys in the table, from 0.
-  func fragments(finding keys: ArraySlice<[StoredValue]>, columns: [Int]) -> [Fragment] {
-    guard let first = columns.firstIndex(of: firstColumn) else { return [] }
-    let name = { (column: Int) in "e." + TabletSchema.quoted(self.table.columns[column].name) }
-    let tests = columns.enumerated().map { "\(name($1)) = k.column\($0 + 2)" }.joined(separator: " AND ")
-    let row = "(?" + String(repeating: ", ?", count: columns.count) + ")"
-    let groups = Dictionary(grouping: keys.indices) { entries.leaf(forKey: keys[$0][first]) ?? 0 }
+  /// - Parameter isNumbered: the index of the value comes first. Otherwise they stop after more than `maximumEntries` rows.
+  package func fragments(finding values: ArraySlice<[StoredValue]>, isNumbered: Bool = true) -> [Fragment] {
+    let keys = values.map(coder.key)
+    guard let width = keys.first?.count else { return [] }
+    let names = global.entryTable.columns.prefix(width).map(\.name)
+    let tests = names.enumerated().map { "e.\($1) = k.column\($0 + 2)" }.joined(separator: " AND ")
+    let row = "(?" + String(repeating: ", ?", count: width) + ")"
+    let results = (isNumbered ? "k.column1, e." : "e.") + table.entryName(ofColumn: splitColumn + 1)
+    let groups = Dictionary(grouping: keys.indices) { entries.leaf(forKey: keys[$0][0]) ?? 0 }
     return groups.sorted { $0.key < $1.key }.map { leaf, places in
       let rows = places.map { _ in row }.joined(separator: ", ")
+      let parameters = places.flatMap { [StoredValue.integer(Int64(values.startIndex + $0))] + keys[$0] }
       let template = SQLTemplate(
         parts: [
-          .text("SELECT k.column1, \(name(splitColumn)) FROM (VALUES \(rows)) AS k CROSS JOIN "), .table(0),
-          .text(" AS e WHERE \(tests)"),
-        ], parameters: places.flatMap { [StoredValue.integer(Int64($0))] + keys[$0] }.map { .constant($0) },
-        columnCount: 2)
-      return reading(template).fragment([entries.leaves[leaf]], [])
+          .text("SELECT \(results) FROM (VALUES \(rows)) AS k CROSS JOIN "), .table(0),
+          .text(" AS e WHERE \(tests)" + (isNumbered ? "" : " LIMIT \(maximumEntries + 1)")),
+        ], parameters: parameters.map { .constant($0) }, columnCount: isNumbered ? 2 : 1)
+      return template.fragment([entries.leaves[leaf]], [])
     }
   }
 }

@@ -40,7 +40,7 @@ package struct PartitionPruning: Sendable {
     }
 
     /// The elements other than NULL; nil if they are unknown.
-    fileprivate func elements(of array: StoredValue?) -> [StoredValue]? {
+    func elements(of array: StoredValue?) -> [StoredValue]? {
       guard let text = array?.textValue, text.utf8.count <= Self.maximumBytes,
         let texts = try? ArrayText.parse(text).texts.compactMap(\.self)
       else { return nil }

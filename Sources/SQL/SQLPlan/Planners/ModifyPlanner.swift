@@ -203,7 +203,7 @@ struct ModifyPlanner {
     plan.relation.searches =
       EntryPlanner(
         target, where: condition?.conjuncts ?? [], analyzer.rangeTable, image, analyzer.planner.session.rules)?
-      .searches(isRepeatable: isRepeatable) ?? []
+      .searches(isRepeatable: isRepeatable, evaluate: analyzer.planner.evaluate) ?? []
     if action.event == .update, EntryLayout.columns(below: table, image).isDisjoint(with: assigned.keys) {
       plan.template.entryEffect = .unchanged
     }

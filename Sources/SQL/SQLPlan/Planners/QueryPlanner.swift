@@ -9,6 +9,7 @@ final class QueryPlanner {
   private let rangeTable: RangeTable
   private var image: Image
   private let rules: Set<Rule>
+  private let evaluate: Planner.Evaluate?
   private let query: Query
   private let parts: QueryParts
   private let collector: PredicateCollector
@@ -16,7 +17,7 @@ final class QueryPlanner {
   let keepsScanOrder: Bool
 
   init(rangeTable written: RangeTable, planner: Planner, query given: Query, isMySQL: Bool = false) {
-    (image, rules) = (planner.image, planner.session.rules)
+    (image, rules, evaluate) = (planner.image, planner.session.rules, planner.evaluate)
     var written = written
     var query = planner.earlierRows?.rewrite(given, &written, rules: rules) ?? given.withoutUnusedTables(written)
     let rewriter = Rewriter(rangeTable: written, image: image, rules: rules)
@@ -116,7 +117,7 @@ final class QueryPlanner {
   private func access(_ id: Int) -> RelationAccess {
     guard case .table(let table) = rangeTable[id].source else { preconditionFailure("no table") }
     var access = RelationAccess(table: table, image: image, relation: id, conditions: collector.predicates[id] ?? [])
-    access.searches = entries(id)?.searches(isRepeatable: !parts.isVolatile) ?? []
+    access.searches = entries(id)?.searches(isRepeatable: !parts.isVolatile, evaluate: evaluate) ?? []
     return access
   }
 

@@ -7,52 +7,67 @@ import TabletSQL
 /// A write maintains exactly these. If it also wrote the entries of a newer index, an older writer could leave them outdated.
 package final class EntryLayout: Sendable, Hashable {
   package let indexes: [GlobalIndex]
-  /// The table's columns that any entry has, from 0.
+  /// The table's columns that any entry needs, from 0. A hidden one is -1.
   package let columns: [Int]
   /// The same as tablets number them.
   package let tabletColumns: [Int]
-  /// For each index, the places of its columns in `columns`.
+  private let coders: [EntryCoder]
+  /// For each index, the places of its coder's attributes in `columns`.
   private let places: [[Int]]
+  private let readsIndexValues: Bool
 
   /// nil if it has none.
   init?(_ table: TableDefinition, _ image: Image) {
     indexes = GlobalIndexes(image).of(table: table.id)
     guard !indexes.isEmpty else { return nil }
-    let numbers = Set(indexes.flatMap(\.columns)).sorted()
-    (columns, tabletColumns) = (numbers.map { $0 - 1 }, numbers.map { table.attributeNumber(ofColumn: $0) - 1 })
-    places = indexes.map { $0.columns.compactMap(numbers.firstIndex) }
+    coders = indexes.map { EntryCoder($0, table) }
+    // Tablets have a hidden row key before the first attribute. Like a primary key, it shows that there is a row.
+    let hiddenKey = image.rowKey(of: table.id) == nil ? [0] : []
+    let numbers = hiddenKey + Set(coders.flatMap(\.attributes)).sorted()
+    columns = numbers.map { (table.column(ofAttribute: $0) ?? 0) - 1 }
+    tabletColumns = numbers.map { $0 - 1 + hiddenKey.count }
+    places = coders.map { $0.attributes.compactMap(numbers.firstIndex) }
+    readsIndexValues = columns.dropFirst(hiddenKey.count).contains(-1)
   }
 
-  /// The columns of the table, from 0, that the global indexes of it or its partitions have.
+  /// The columns of the table, from 0, on which the global indexes of it or its partitions may depend.
   static func columns(below table: TableDefinition, _ image: Image) -> Set<Int> {
-    Set(image.leaves(of: table.id).flatMap { EntryLayout($0, image)?.columns ?? [] })
+    let layouts = image.leaves(of: table.id).compactMap { EntryLayout($0, image) }
+    guard !layouts.contains(where: \.readsIndexValues) else { return Set(table.columns.indices) }
+    return Set(layouts.flatMap(\.columns)).subtracting([-1])
   }
 
-  /// The entry in one of `indexes` for a row's values of `columns`; nil if the row has none.
-  package func entry(in index: Int, for values: ArraySlice<StoredValue>) -> [StoredValue]? {
-    let entry = places[index].map { values[values.startIndex + $0] }
-    return entry.prefix(indexes[index].keyCount).contains(.null) ? nil : entry
+  /// For each of `indexes`, the entries of new rows; nil if only the shard's report can tell, or an expression fails.
+  package func entries(ofRows rows: [[StoredValue]], _ evaluate: Planner.Evaluate) -> [[[StoredValue]]]? {
+    guard !readsIndexValues else { return nil }
+    return try? zip(coders, places).map { coder, places in
+      try rows.compactMap { row in try coder.entry(for: places.map { row[columns[$0]] }, evaluate) }
+    }
   }
 
   /// The entries to delete and then to insert for a series of changes. Those that come and go again, or stay, are left out.
   ///
-  /// - Parameter changes: the old values of `columns`, then the new ones.
-  package func difference(in index: Int, after changes: [ArraySlice<StoredValue>]) -> (
-    removed: [[StoredValue]], added: [[StoredValue]]
-  ) {
+  /// - Parameter changes: the old values of `columns`, then the new ones. Without a row, all are NULL.
+  package func difference(in index: Int, after changes: [ArraySlice<StoredValue>], _ evaluate: Planner.Evaluate)
+    throws(SQLError) -> (
+      removed: [[StoredValue]], added: [[StoredValue]]
+    )
+  {
     var entries: [(values: [StoredValue], balance: Int)] = []
     // By bytes, because an entry must have the row's own form of a value: -0 is not 0.
     var known: [[UInt8]: Int] = [:]
-    func count(_ values: ArraySlice<StoredValue>, _ step: Int) {
-      guard let entry = entry(in: index, for: values) else { return }
+    func count(_ values: ArraySlice<StoredValue>, _ step: Int) throws(SQLError) {
+      guard values.contains(where: { !$0.isNull }),
+        let entry = try coders[index].entry(for: places[index].map { values[values.startIndex + $0] }, evaluate)
+      else { return }
       let name = RowCodec.encode(entry)
       if let place = known[name] { return entries[place].balance += step }
       known[name] = entries.count
       entries.append((entry, step))
     }
     for change in changes {
-      count(change.prefix(columns.count), -1)
-      count(change.suffix(columns.count), 1)
+      try count(change.prefix(columns.count), -1)
+      try count(change.suffix(columns.count), 1)
     }
     return (
       entries.filter { $0.balance < 0 }.map(\.values),

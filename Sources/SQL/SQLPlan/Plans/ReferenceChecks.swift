@@ -215,7 +215,8 @@ package struct KeyLookup: Sendable {
     tree = PartitionTree(table.id, image: image)
     template = Self.template(table, columns.map { table.columns[$0].name }, image: image, purpose)
     entries = EntrySource.all(of: table.id, in: image).first { [columns] in
-      $0.global.enforcesUniqueness && Set($0.keyColumns) == Set(columns) && !columns.contains($0.splitColumn)
+      $0.global.enforcesUniqueness && $0.global.index.servesAllRows
+        && Set($0.global.index.parts.map { $0.column - 1 }) == Set(columns) && !columns.contains($0.splitColumn)
     }
     guard tree.leaves.first?.hasAutomaticCopies == true else { return }
     let names = key.referencedColumns.map { table.columns[$0 - 1].name }
@@ -229,9 +230,10 @@ package struct KeyLookup: Sendable {
     return copyTemplate.fragment([copy], [])
   }
 
-  /// See `EntrySource.fragments(finding:columns:)`.
-  package func entryFragments(_ keys: ArraySlice<[StoredValue]>) -> [Fragment] {
-    entries?.fragments(finding: keys, columns: columns) ?? []
+  /// The keys with their parts in the order that `entries` has.
+  package func entryValues(_ keys: [[StoredValue]]) -> [[StoredValue]] {
+    let places = entries?.global.index.parts.compactMap { columns.firstIndex(of: $0.column - 1) } ?? []
+    return keys.map { key in places.map { key[$0] } }
   }
 
   /// The text that locks rows by these columns and returns their values.
