@@ -63,5 +63,10 @@ struct Bookmark {
     }
   }
 
+  /// Records that the tables exist, with a digest of the source's definitions. `start` removes the record.
+  func markCopy(_ mark: String) throws { try database.run("INSERT INTO \(name) VALUES (0, '', '\(mark)')") }
+
+  func copyMark() throws -> String { try database.text("SELECT digests FROM \(name) WHERE id = 0") }
+
   func drop() throws { try database.run("DROP TABLE IF EXISTS \(name)") }
 }

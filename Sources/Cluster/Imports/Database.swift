@@ -25,6 +25,8 @@ struct ImportedTable: Sendable, Equatable {
   var key: [Int] = []
   /// An estimate.
   var sizeBytes: UInt64 = 0
+  /// In SQL. If it is not empty, only the rows that meet it are read.
+  var condition = ""
 
   /// The columns that are copied.
   var stored: [Column] { columns.filter { !$0.isGenerated } }
@@ -70,6 +72,7 @@ enum FeedItem {
 
 /// Connections that all see the same moment of a database.
 struct Snapshot {
+  /// There may be fewer than were asked for.
   var readers: [any Database]
   /// Where the log has the first transaction that they lack.
   var position: LogPosition
@@ -80,8 +83,9 @@ struct Snapshot {
 }
 
 /// A connection to a database, of the source or of the cluster: both speak the same dialect. All calls block.
-protocol Database: AnyObject {
+protocol Database: AnyObject, RangeReader {
   var address: ServerAddress { get }
+  var sockets: Sockets { get }
 
   /// Runs a statement; returns its rows, and the number of rows that it has met.
   @discardableResult

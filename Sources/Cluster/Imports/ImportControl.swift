@@ -29,6 +29,15 @@ final class ImportControl: Sendable {
   init(_ state: Import, _ services: Services) {
     (plan, self.services, firstRequest) = (state.plan, services, state.request)
     shared = Mutex((state, state.progress, 0))
+    sockets.observeWaits { [weak self] in try self?.show(wait: $0) }
+  }
+
+  private func show(wait text: String?) throws {
+    // In these phases a problem means that the cutover has failed.
+    guard case let state = state, state.phase != .cutting, state.phase != .reversing, state.problem != text ?? "" else {
+      return
+    }
+    try report(state.phase, problem: text ?? "")
   }
 
   /// As the metadata log has it.

@@ -9,17 +9,31 @@ package struct ImportFailure: Error, CustomStringConvertible {
     case copyAgain
   }
 
+  /// The errors of a server that some callers expect.
+  enum Cause: Sendable {
+    /// A timeout or a deadlock.
+    case lock
+    case duplicateKey, duplicateObject
+  }
+
   package var description: String
   package var remedy: Remedy
+  var cause: Cause?
 
   package init(_ description: String, _ remedy: Remedy = .resume) {
     (self.description, self.remedy) = (description, remedy)
   }
 
+  func caused(by cause: Cause?) -> ImportFailure {
+    var failure = self
+    failure.cause = cause
+    return failure
+  }
+
   /// Runs the body, and says in its failure what it was about.
   static func about<Value>(_ subject: @autoclosure () -> String, _ body: () throws -> Value) throws -> Value {
     do { return try body() } catch let failure as ImportFailure {
-      throw ImportFailure("\(subject()): \(failure)", failure.remedy)
+      throw ImportFailure("\(subject()): \(failure)", failure.remedy).caused(by: failure.cause)
     }
   }
 }

@@ -54,7 +54,7 @@ final class ImportRun {
       case .cut: try state.request == .finish || !plan.keepsSource ? end(.completed) : WayBack(self).follow()
       case _ where state.request == .abort: try end(.aborted)
       case .planned: try check()
-      case .copying: try copy()
+      case .copying: try FirstCopy(run: self).copy()
       case .catchingUp, .comparing: try compare()
       default: try Cut(self).follow()
       }
@@ -105,7 +105,7 @@ final class ImportRun {
     try cluster.run("REASSIGN OWNED BY \(plan.ownName) TO \(cluster.quoted(plan.owner))")
   }
 
-  private func targetExists() throws -> Bool { try targetOwner() != nil }
+  func targetExists() throws -> Bool { try targetOwner() != nil }
 
   private func targetOwner() throws -> String? {
     let cluster = try admin.connect(sockets)
@@ -125,33 +125,12 @@ final class ImportRun {
   }
 
   /// Drops what an earlier attempt has copied. False: a database of that name is somebody else's.
-  private func dropTarget() throws -> Bool {
+  func dropTarget() throws -> Bool {
     guard let owner = try targetOwner() else { return true }
     // It belongs to the import's role before it has the bookmark.
     guard try owner == plan.ownName || Bookmark(plan, in: targetAddress.connect(sockets)).exists() else { return false }
     try home.server.connect(sockets).dropDatabase(plan.database)
     return true
-  }
-
-  private func copy() throws {
-    let source = try Sources(plan, sockets).reader
-    guard try dropTarget() else {
-      throw ImportFailure("the cluster has a database \(plan.database) already; drop it, or choose another name")
-    }
-    try home.server.connect(sockets).run(source.creation(ofDatabase: plan.database))
-    let target = try writer()
-    try Bookmark(plan, in: target).create()
-    let tables = try source.tables(plan)
-    let snapshot = try source.snapshot(plan, tables, readers: min(Workers.count, tables.count), isFirst: true)
-    try control.report(.copying)
-    try source.define(.beforeRows, plan, tables, snapshot.name, in: target)
-    try TableCopies(control: control, tables: streamed(tables), workers: workers(snapshot)).copy { [self] in
-      try writer(to: streamAddress)
-    }
-    try source.define(.afterRows, plan, tables, snapshot.name, in: target)
-    try Bookmark(plan, in: target).start(at: snapshot.position, tables)
-    try handOver()
-    try control.report(.catchingUp)
   }
 
   private func compare() throws {

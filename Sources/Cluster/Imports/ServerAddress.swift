@@ -17,6 +17,8 @@ package struct ServerAddress: Sendable, Equatable {
   /// `sslmode` and `sslrootcert`, as libpq has them.
   var options: [String: String] = [:]
   var password = ""
+  /// Whether it is the operator's server, not the cluster.
+  private(set) var isSource = false
 
   init(_ dialect: Dialect, user: String, password: String, host: String, port: Int, database: String) {
     (self.dialect, self.user, self.password, self.host, self.port, self.database) = (
@@ -48,6 +50,7 @@ package struct ServerAddress: Sendable, Equatable {
       dialect, user: Self.decoded(rest[..<at]), password: "",
       host: server[..<(colon ?? server.endIndex)].filter { $0 != "[" && $0 != "]" }, port: port,
       database: Self.decoded(database))
+    isSource = true
     for option in path.dropFirst().flatMap({ $0.split(separator: "&" as Character) }) {
       let (name, value) = (option.prefix { $0 != "=" }, Self.decoded(option.drop { $0 != "=" }.dropFirst()))
       guard

@@ -5,6 +5,14 @@ import Synchronization
 /// The open connections of blocking work, so that another thread can end it.
 final class Sockets: Sendable {
   private let state = Mutex((open: Set<Int32>(), isInterrupted: false))
+  private let waitObserver = Mutex<(@Sendable (String?) throws -> Void)?>(nil)
+
+  func observeWaits(_ observer: @escaping @Sendable (String?) throws -> Void) {
+    waitObserver.withLock { $0 = observer }
+  }
+
+  /// Tells the observer what the work waits for; nil: the wait is over.
+  func showWait(_ text: String?) throws { try waitObserver.withLock { try $0?(text) } }
 
   /// Call `remove` before the socket is closed.
   func add(_ socket: Int32) throws -> Int32 {

@@ -56,6 +56,7 @@ final class MySQLConnection {
         .copyAgain)
     }
     return ImportFailure("\(address.text): \(text) (\(number))", passes || number == 1236 ? .retry : .resume)
+      .caused(by: [1205: .lock, 1213: .lock, 1062: .duplicateKey][number])
   }
 
   var warningCount: Int { Int(mysql_warning_count(handle)) }
@@ -85,6 +86,11 @@ final class MySQLConnection {
     guard mysql_errno(handle) == 0 else { throw failure() }
     return 0
   }
+
+  /// Starts a statement that returns no rows. `awaitResult` must follow.
+  func send(_ sql: String) throws { if mysql_send_query(handle, sql, UInt(sql.utf8.count)) != 0 { throw failure() } }
+
+  func awaitResult() throws { if mysql_read_query_result(handle) != 0 { throw failure() } }
 
   /// From now on the server sends its binlog. The library cannot ask MySQL by GTIDs, so it only sends the command.
   func request(_ request: BinlogRequest) throws {

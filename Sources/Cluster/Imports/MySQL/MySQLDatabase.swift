@@ -11,17 +11,18 @@ final class MySQLDatabase: Database {
 
   let address: ServerAddress
   let sockets: Sockets
-  private let connection: MySQLConnection
+  let connection: MySQLConnection
   /// Of the tables' present names.
   private var suffix = ""
   /// If it is set, rows are read there.
-  private var dump: DumpFolder?
+  private(set) var dump: DumpFolder?
 
   init(_ address: ServerAddress, _ sockets: Sockets) throws {
     (self.address, self.sockets, connection) = (address, sockets, try MySQLConnection(address, sockets))
     // Without a strict mode, zero dates and the empty label of an ENUM can be written. Warnings are counted instead.
     try run(
-      "SET time_zone = '+00:00', sql_mode = 'NO_AUTO_VALUE_ON_ZERO', lock_wait_timeout = 2, net_write_timeout = 3600")
+      "SET time_zone = '+00:00', sql_mode = 'NO_AUTO_VALUE_ON_ZERO', lock_wait_timeout = 1, net_write_timeout = 3600, "
+        + "autocommit = 1, wait_timeout = 2000000")
   }
 
   @discardableResult
@@ -112,20 +113,32 @@ final class MySQLDatabase: Database {
   func export(_ table: ImportedTable, each: ([UInt8], _ isForCopy: Bool) throws -> Void) throws {
     let kinds = table.stored.map(\.kind)
     try rows(of: table) { row in
-      var plain = row
-      for place in row.indices {
-        guard let value = row[place] else { continue }
-        plain[place] = kinds[place]?.forPostgres(value)
-        if plain[place] == nil { return try each(Self.line(row, kinds), false) }
-      }
-      try each(PostgresDatabase.line(plain), true)
+      let (line, isForCopy) = Self.exported(row, kinds)
+      try each(line, isForCopy)
     }
   }
 
-  private func rows(of table: ImportedTable, each: ([Field]) throws -> Void) throws {
+  private static func exported(_ row: [Field], _ kinds: [ImportedTable.Column.Kind?]) -> (
+    line: [UInt8], isForCopy: Bool
+  ) {
+    var plain = row
+    for place in row.indices {
+      guard let value = row[place] else { continue }
+      plain[place] = kinds[place]?.forPostgres(value)
+      if plain[place] == nil { return (line(row, kinds), false) }
+    }
+    return (PostgresDatabase.line(plain), true)
+  }
+
+  func rows(of table: ImportedTable, exportedAs isWanted: ([UInt8]) -> Bool, each: ([Field]) throws -> Void) throws {
+    let kinds = table.stored.map(\.kind)
+    try rows(of: table) { if isWanted(Self.exported($0, kinds).line) { try each($0) } }
+  }
+
+  func rows(of table: ImportedTable, each: ([Field]) throws -> Void) throws {
     if let dump { return try dump.rows(of: table, in: address.database, each: each) }
     let list = table.stored.map { $0.expression(quoted($0.name)) }.joined(separator: ", ")
-    try connection.run(Array("SELECT \(list) FROM \(name(of: table))".utf8), each: each)
+    try connection.run(Array("SELECT \(list) FROM \(from(table))".utf8), each: each)
   }
 
   func load(_ lines: [UInt8], into table: ImportedTable) throws {
@@ -176,28 +189,16 @@ final class MySQLDatabase: Database {
   }
 
   func snapshot(_ plan: ImportPlan, _ tables: [ImportedTable], readers count: Int, isFirst: Bool) throws -> Snapshot {
-    let (holder, readers) = (
-      try MySQLDatabase(address, sockets), try (0..<count).map { _ in try MySQLDatabase(address, sockets) }
-    )
+    let readers = try (0..<max(1, count)).map { _ in try MySQLDatabase(address, sockets) }
     if isFirst, !plan.dumpFolder.isEmpty {
       let dump = try DumpFolder(plan.dumpFolder)
-      for reader in readers { reader.dump = dump }
+      for reader in readers {
+        reader.dump = dump
+        try reader.run("BEGIN")
+      }
       return Snapshot(readers: readers, position: LogPosition(dump.position, server: try serverID))
     }
-    for reader in readers { try reader.run("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ") }
-    // Commits wait for these few milliseconds. The lock ends with its connection.
-    try holder.run("FLUSH NO_WRITE_TO_BINLOG TABLES WITH READ LOCK")
-    // The snapshot would lack its rows, and the binlog from here has only its commit.
-    if let prepared = try holder.texts("XA RECOVER").first {
-      throw ImportFailure(
-        "\(address.text) has the prepared XA transaction \(prepared.last ?? ""); commit it or roll it back", .retry)
-    }
-    for reader in readers { try reader.run("START TRANSACTION WITH CONSISTENT SNAPSHOT") }
-    let position = LogPosition(
-      try holder.endOfLog(), server: try holder.serverID,
-      gtids: try holder.loggedGTIDs().map { .init(applied: $0, restart: $0) })
-    try holder.run("UNLOCK TABLES")
-    return Snapshot(readers: readers, position: position)
+    return try MySQLSnapshots(database: self, readers: readers).snapshot(plan, tables)
   }
 
   func feed(_ plan: ImportPlan, _ tables: [ImportedTable], from position: LogPosition) throws -> any ChangeFeed {
@@ -207,7 +208,7 @@ final class MySQLDatabase: Database {
   // MARK: Stopping writes
 
   /// A RENAME waits this long for a prepared XA transaction, and all writers wait for the RENAME.
-  func prepareStop(_ plan: ImportPlan, _ tables: [ImportedTable]) throws { try run("SET innodb_lock_wait_timeout = 2") }
+  func prepareStop(_ plan: ImportPlan, _ tables: [ImportedTable]) throws { try run("SET innodb_lock_wait_timeout = 1") }
 
   func seizeLock(_ name: String) throws -> Bool {
     if try text("SELECT GET_LOCK(\(literal(name)), 0)") == "1" { return true }
@@ -217,10 +218,10 @@ final class MySQLDatabase: Database {
   }
 
   func stopWrites(_ plan: ImportPlan, _ tables: [ImportedTable]) throws {
-    // It may lose a deadlock with a writer of two tables. The cut's limit ends this.
+    // It may time out, or lose a deadlock with a writer of two tables. The cut's limit ends this.
     while true {
       do { return try rename(tables, from: "", to: Self.stoppedSuffix) } catch let failure as ImportFailure {
-        guard failure.description.hasSuffix("(1213)") else { throw failure }
+        guard failure.cause == .lock else { throw failure }
       }
     }
   }

@@ -10,6 +10,11 @@ final class PostgresConnection {
     "row_security=off",
   ]
 
+  private static let causes: [String: ImportFailure.Cause] = [
+    "55P03": .lock, "40P01": .lock, "23505": .duplicateKey, "23P01": .duplicateKey, "42P07": .duplicateObject,
+    "42710": .duplicateObject,
+  ]
+
   private let handle: OpaquePointer
   /// Names the server in failures.
   private let server: String
@@ -83,7 +88,8 @@ final class PostgresConnection {
     let passes = ["08", "40", "53", "57", "55006", "55P03", "72000"].contains { state.hasPrefix($0) }
     return ImportFailure(
       "\(server): " + ["M", "D", "H"].compactMap(field).joined(separator: "; ") + " (\(state))",
-      passes ? .retry : .resume)
+      passes ? .retry : .resume
+    ).caused(by: Self.causes[state])
   }
 
   /// Also starts a COPY or a stream.

@@ -14,7 +14,7 @@ final class PostgresDatabase: Database {
   init(_ address: ServerAddress, _ sockets: Sockets) throws {
     (self.address, self.sockets, connection) = (address, sockets, try PostgresConnection(address, sockets))
     // Then the catalog's functions write all names with their schemas.
-    try run("SET search_path = pg_catalog")
+    try run("SET search_path = pg_catalog" + (address.isSource ? "; " + Self.sourceSettings : ""))
   }
 
   @discardableResult
@@ -81,12 +81,26 @@ final class PostgresDatabase: Database {
     return line
   }
 
+  /// The reverse of `line`, also for a server's lines.
+  static func fields(ofLine line: [UInt8]) -> [Field] {
+    line.dropLast().split(separator: 9, omittingEmptySubsequences: false).map { text in
+      guard text != [92, 78] else { return nil }
+      var (rest, value) = (text, [UInt8]())
+      while let byte = rest.popFirst() {
+        let escaped = byte == 92 ? rest.popFirst() : nil
+        value.append(escaped.map { [98: 8, 116: 9, 110: 10, 118: 11, 102: 12, 114: 13][$0] ?? $0 } ?? byte)
+      }
+      return value
+    }
+  }
+
   private func copy(_ table: ImportedTable) -> String {
     "COPY \(name(of: table)) " + (table.stored.isEmpty ? "" : "(\(columnList(table)))")
   }
 
   func scan(_ table: ImportedTable, each: ([UInt8]) throws -> Void) throws {
-    try run(copy(table) + " TO STDOUT")
+    try run(
+      (table.condition.isEmpty ? copy(table) : "COPY (SELECT \(columnList(table)) FROM \(from(table)))") + " TO STDOUT")
     while true {
       switch try connection.receive(waitingMilliseconds: 1000) {
       case .data(let line): try each(line)
@@ -117,10 +131,10 @@ final class PostgresDatabase: Database {
   /// Makes the server log the tables' changes for the import, and drops its earlier slot.
   func publish(_ plan: ImportPlan, _ tables: [ImportedTable]) throws {
     try unpublish(plan)
-    // Otherwise the publication would make the application's updates fail.
-    for table in tables where table.key.isEmpty { try run("ALTER TABLE \(name(of: table)) REPLICA IDENTITY FULL") }
+    try identifyRows(of: tables)
     try run(
-      "CREATE PUBLICATION \(plan.ownName) FOR TABLE " + tables.map { "ONLY " + name(of: $0) }.joined(separator: ", "))
+      "CREATE PUBLICATION \(plan.ownName) FOR TABLE " + tables.map(only).joined(separator: ", "),
+      locking: tables.map(name), to: "create a publication")
   }
 
   func unpublish(_ plan: ImportPlan) throws {
@@ -133,15 +147,9 @@ final class PostgresDatabase: Database {
 
   func snapshot(_ plan: ImportPlan, _ tables: [ImportedTable], readers count: Int, isFirst: Bool) throws -> Snapshot {
     if isFirst { try publish(plan, tables) }
-    let holder = try PostgresConnection(address, sockets, replicates: true)
     let slot = isFirst ? plan.ownName : "\(plan.ownName)_\(nowMilliseconds % 1_000_000) TEMPORARY"
-    let row =
-      try holder.run(Array("CREATE_REPLICATION_SLOT \(slot) LOGICAL pgoutput EXPORT_SNAPSHOT".utf8)).rows.first ?? []
-    let texts = row.map { String(decoding: $0 ?? [], as: UTF8.self) }
-    guard texts.count > 2, let lsn = LSNText.value(texts[1]) else {
-      throw ImportFailure("\(address.text) has made no slot")
-    }
-    let moment = try standby?.snapshot(after: lsn) ?? (name: texts[2], lsn: lsn, holder: holder)
+    let made = try createSlot(slot)
+    let moment = try standby?.snapshot(after: made.lsn) ?? made
     let readers = try (0..<count).map { _ -> any Database in
       let reader = try PostgresDatabase(snapshotAddress, sockets)
       try reader.run("BEGIN ISOLATION LEVEL REPEATABLE READ, READ ONLY")

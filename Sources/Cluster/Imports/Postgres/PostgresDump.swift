@@ -6,7 +6,7 @@ enum PostgresDump {
   private static let options = [
     "--no-owner", "--no-privileges", "--no-publications", "--no-subscriptions", "--no-tablespaces",
     "--no-security-labels",
-    "--exclude-schema=kunlog_import_*", "--encoding=UTF8",
+    "--exclude-schema=kunlog_import_*", "--encoding=UTF8", "--lock-wait-timeout=1000",
   ]
 
   /// Why pg_dump cannot read the source; nil if it can.

@@ -1,0 +1,50 @@
+import Metadata
+import SQLTypes
+
+/// The phase `copying`: creates the database in the cluster, or goes on with an interrupted copy, and fills it from a snapshot.
+struct FirstCopy {
+  let run: ImportRun
+  private var plan: ImportPlan { run.plan }
+
+  func copy() throws {
+    // A paused manager must not add rows of its older snapshot.
+    if try run.targetExists() { try WayBack(run).endEarlierSessions() }
+    let source = try Sources(plan, run.sockets).reader
+    let tables = try source.tables(plan)
+    let mark = "\(tables.map(Bookmark.digest))"
+    let resumes = try canResume(mark)
+    if !resumes { try createTarget(like: source) }
+    let target = try run.writer()
+    let bookmark = Bookmark(plan, in: target)
+    try bookmark.create()
+    let snapshot = try source.snapshot(plan, tables, readers: Workers.count, isFirst: true)
+    try run.control.report(.copying)
+    if !resumes {
+      try source.define(.beforeRows, plan, tables, snapshot.name, in: target)
+      try bookmark.markCopy(mark)
+    }
+    try TableCopies(run.control, run.streamed(tables), run.workers(snapshot)) {
+      try $0.address == run.streamAddress ? $0 : run.writer(to: run.streamAddress)
+    }.copy(resumes: resumes)
+    // The source keeps old versions of rows for them.
+    for reader in snapshot.readers { try reader.run("ROLLBACK") }
+    try source.define(.afterRows, plan, tables, snapshot.name, in: target)
+    try bookmark.start(at: snapshot.position, tables)
+    try run.handOver()
+    try run.control.report(.catchingUp)
+  }
+
+  /// Whether an interrupted copy has created the tables, from the definitions that the source has now.
+  private func canResume(_ mark: String) throws -> Bool {
+    guard try run.targetExists() else { return false }
+    let bookmark = Bookmark(plan, in: try run.targetAddress.connect(run.sockets))
+    return try bookmark.exists() && bookmark.copyMark() == mark
+  }
+
+  private func createTarget(like source: any Database) throws {
+    guard try run.dropTarget() else {
+      throw ImportFailure("the cluster has a database \(plan.database) already; drop it, or choose another name")
+    }
+    try run.home.server.connect(run.sockets).run(source.creation(ofDatabase: plan.database))
+  }
+}

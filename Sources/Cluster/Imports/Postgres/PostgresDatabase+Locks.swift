@@ -1,0 +1,65 @@
+import Metadata
+import SQLTypes
+
+// The statements that wait for the application's transactions. None holds a lock that blocks the application while it waits
+// for another, so none can make the application's transaction the victim of a deadlock.
+extension PostgresDatabase {
+  /// Autovacuum yields only to a lock request that has waited for `deadlock_timeout`, which only a superuser can shorten.
+  static let sourceSettings = """
+    SET lock_timeout = '1s';
+    SELECT set_config('deadlock_timeout', '500ms', false) WHERE current_setting('is_superuser') = 'on'
+    """
+
+  /// Runs a statement that locks the tables, and gives each attempt a second.
+  func run(_ sql: String, locking tables: [String], to purpose: String, attempts: Int = .max) throws {
+    let list = tables.map { "to_regclass(\(literal($0)))" }.joined(separator: ", ")
+    let subject =
+      "a lock on \(tables.count == 1 ? "table " + tables[0] : "the tables") at \(address.text), to \(purpose)"
+    let holders =
+      "datname = current_database() AND pid IN (SELECT pid FROM pg_locks WHERE granted AND relation IN (\(list)))"
+    try sockets.retryingLocks(for: subject + oldestSession(where: holders), attempts: attempts) { _ in
+      _ = try run("SET LOCAL lock_timeout = '1s'; " + sql)
+    }
+  }
+
+  /// For a status; empty if the server does not tell.
+  private func oldestSession(where condition: String) -> String {
+    let pid = try? Int(text("SELECT pid FROM pg_stat_activity WHERE \(condition) ORDER BY xact_start LIMIT 1"))
+    return pid.map { " (the oldest transaction has PID \($0))" } ?? ""
+  }
+
+  /// Sets REPLICA IDENTITY FULL where the log would not identify a row. A publication makes updates of such a table fail.
+  func identifyRows(of tables: [ImportedTable]) throws {
+    let rows = try texts(
+      """
+      SELECT nspname, relname, relreplident = 'f' FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+      WHERE relreplident = 'f' OR relreplident = 'd' AND c.oid IN (SELECT indrelid FROM pg_index WHERE indisprimary AND indimmediate)
+        OR relreplident = 'i' AND c.oid IN (SELECT indrelid FROM pg_index WHERE indisreplident)
+      """)
+    let identified = Set(rows)
+    for table in tables
+    where !identified.contains([table.schema, table.name, "t"])
+      && (table.key.isEmpty || !identified.contains([table.schema, table.name, "f"]))
+    {
+      try run(
+        "ALTER TABLE \(name(of: table)) REPLICA IDENTITY FULL", locking: [name(of: table)],
+        to: "set its replica identity")
+    }
+  }
+
+  /// Returns the name and the position of the slot's snapshot, which lasts as long as the holder.
+  func createSlot(_ slot: String) throws -> (name: String, lsn: UInt64, holder: AnyObject) {
+    let holder = try PostgresConnection(address, sockets, replicates: true)
+    let subject = "the open transactions at \(address.text) to end, to create a replication slot"
+    let row = try sockets.retryingLocks(for: subject + oldestSession(where: "backend_xid IS NOT NULL")) { attempt in
+      // This wait blocks nobody. With a fixed limit it would never succeed beside a steady flow of long transactions.
+      try holder.run(Array("SET lock_timeout = \(1000 << min(attempt, 12))".utf8))
+      return try holder.run(Array("CREATE_REPLICATION_SLOT \(slot) LOGICAL pgoutput EXPORT_SNAPSHOT".utf8)).rows.first
+    }
+    let texts = (row ?? []).map { String(decoding: $0 ?? [], as: UTF8.self) }
+    guard texts.count > 2, let lsn = LSNText.value(texts[1]) else {
+      throw ImportFailure("\(address.text) has made no slot")
+    }
+    return (texts[2], lsn, holder)
+  }
+}
