@@ -93,6 +93,8 @@ package enum FeatureLevel {
   package static let linkedSerials: UInt32 = 19
   /// Global indexes, pieces by any column, automatic mirrors, and decisions that only their participants receive.
   package static let scaling: UInt32 = 20
+  /// Global indexes include the columns that measured queries read.
+  package static let coveringEntries: UInt32 = 21
   /// Imports record their proofs, and bring roles along.
   package static let importProofs: UInt32 = 21
   /// Shards log each change with its statement and its table's definition.

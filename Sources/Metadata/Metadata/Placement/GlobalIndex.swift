@@ -26,6 +26,8 @@ package struct GlobalIndex: Sendable, Hashable {
     package var includesAllColumns: Bool
     /// Consecutive integers share a piece of the entry table.
     package var hashesRuns: Bool
+    /// Further columns that entries have, by attribute number. Dropped ones are ignored.
+    package var includedAttributes: Set<Int> = []
     package init(includesAllColumns: Bool = false, hashesRuns: Bool = false) {
       (self.includesAllColumns, self.hashesRuns) = (includesAllColumns, hashesRuns)
     }

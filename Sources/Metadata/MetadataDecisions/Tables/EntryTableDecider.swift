@@ -55,6 +55,7 @@ struct EntryTableDecider {
     var all = key + index.columns + rowKey
     if let split = image.pieceKey(of: table.id) { all.append(split.column) }
     if options.includesAllColumns { all += 1...table.columns.count }
+    all += options.includedAttributes.sorted().compactMap(table.column(ofAttribute:))
     return (copies(all, of: table), Set(key).count)
   }
 

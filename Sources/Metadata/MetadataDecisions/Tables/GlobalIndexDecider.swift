@@ -19,6 +19,9 @@ struct GlobalIndexDecider {
     let isFilling = state.phase == .writeOnly || state.phase == .filling
     switch command {
     case .request(let options):
+      if !options.includedAttributes.isEmpty {
+        try decision.require(FeatureLevel.coveringEntries, "global indexes with chosen columns")
+      }
       if state.entryTableID != nil, state.request ?? GlobalIndex.Options() != options || indexes.isOutdated(index) {
         state.phase = .retiring
       }

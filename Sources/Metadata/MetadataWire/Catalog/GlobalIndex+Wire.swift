@@ -61,11 +61,15 @@ extension MigrationCommand {
 
 extension GlobalIndex.Options {
   fileprivate var wire: Kunlog_Metadata_V1_GlobalIndex.Options {
-    .with { ($0.includesAllColumns, $0.hashesRuns) = (includesAllColumns, hashesRuns) }
+    .with {
+      ($0.includesAllColumns, $0.hashesRuns) = (includesAllColumns, hashesRuns)
+      $0.includedAttributes = includedAttributes.sorted().map { UInt32(clamping: $0) }
+    }
   }
 
   fileprivate init(wire: Kunlog_Metadata_V1_GlobalIndex.Options) {
     self.init(includesAllColumns: wire.includesAllColumns, hashesRuns: wire.hashesRuns)
+    includedAttributes = Set(wire.includedAttributes.map { Int($0) })
   }
 }
 

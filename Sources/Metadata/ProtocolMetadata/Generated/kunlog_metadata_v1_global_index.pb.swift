@@ -115,6 +115,9 @@ package nonisolated struct Kunlog_Metadata_V1_GlobalIndex: Sendable {
     /// Consecutive integers share a piece of the entry table.
     package var hashesRuns: Bool = false
 
+    /// Further columns that entries have, by attribute number. Since feature level 21.
+    package var includedAttributes: [UInt32] = []
+
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
     package init() {}
@@ -311,7 +314,7 @@ nonisolated extension Kunlog_Metadata_V1_GlobalIndex.Phase: SwiftProtobuf._Proto
 
 nonisolated extension Kunlog_Metadata_V1_GlobalIndex.Options: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = Kunlog_Metadata_V1_GlobalIndex.protoMessageName + ".Options"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}includes_all_columns\0\u{3}hashes_runs\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}includes_all_columns\0\u{3}hashes_runs\0\u{3}included_attributes\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -321,6 +324,7 @@ nonisolated extension Kunlog_Metadata_V1_GlobalIndex.Options: SwiftProtobuf.Mess
       switch fieldNumber {
       case 1: try { try decoder.decodeSingularBoolField(value: &self.includesAllColumns) }()
       case 2: try { try decoder.decodeSingularBoolField(value: &self.hashesRuns) }()
+      case 3: try { try decoder.decodeRepeatedUInt32Field(value: &self.includedAttributes) }()
       default: break
       }
     }
@@ -333,12 +337,16 @@ nonisolated extension Kunlog_Metadata_V1_GlobalIndex.Options: SwiftProtobuf.Mess
     if self.hashesRuns != false {
       try visitor.visitSingularBoolField(value: self.hashesRuns, fieldNumber: 2)
     }
+    if !self.includedAttributes.isEmpty {
+      try visitor.visitPackedUInt32Field(value: self.includedAttributes, fieldNumber: 3)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Metadata_V1_GlobalIndex.Options, rhs: Kunlog_Metadata_V1_GlobalIndex.Options) -> Bool {
     if lhs.includesAllColumns != rhs.includesAllColumns {return false}
     if lhs.hashesRuns != rhs.hashesRuns {return false}
+    if lhs.includedAttributes != rhs.includedAttributes {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
