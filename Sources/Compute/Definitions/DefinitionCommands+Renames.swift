@@ -11,15 +11,15 @@ extension DefinitionCommands {
   /// - Parameter name: the former name of a function or a type, after which views may have named columns.
   func append(renaming command: Command, from name: String? = nil) async throws(SQLError) {
     try await session.catalogWriter.append(deriving: { () throws(SQLError) in
-      try commands(renaming: command, from: name)
+      try commands(renaming: [command], from: name)
     })
   }
 
-  private func commands(renaming command: Command, from name: String?) throws(SQLError) -> [Command] {
+  fileprivate func commands(renaming renames: [Command], from name: String?) throws(SQLError) -> [Command] {
     func planner(after commands: [Command]) throws(SQLError) -> Planner {
       session.state.alterationPlanner(try session.image.foreseeing(commands, by: session.user))
     }
-    let rename = Rename(before: session.state.alterationPlanner(session.image), after: try planner(after: [command]))
+    let rename = Rename(before: session.state.alterationPlanner(session.image), after: try planner(after: renames))
     try rename.checkRules()
     var commands = try rename.views(keeping: name) + rename.expressions() + rename.wholeRows()
     let conditions = AttachedConditions(before: rename.before, after: rename.after)
@@ -34,7 +34,7 @@ extension DefinitionCommands {
       commands += functions.flatMap { $0.replacement($0.body.text(in: rename.after), in: image) }
     }
     // The rename comes last, because the log then rewrites the constants and casts in the new texts.
-    commands.append(command)
+    commands += renames
     if !attachments.isEmpty || !functions.isEmpty {
       let result = AttachedConditions(before: rename.before, after: try planner(after: commands))
       for old in attachments where !result.keepsMeaning(old, as: result.current(old) ?? old) {
@@ -43,6 +43,24 @@ extension DefinitionCommands {
       for function in functions where !function.keepsMeaning(in: result.after) { throw function.refusal }
     }
     return commands
+  }
+}
+
+extension CatalogDefinitions {
+  /// Records several renames in one step of the running block. The caller has locked the tables and checked their owners.
+  @LoopActor
+  package static func append(renames: [Command], text: String, in session: ComputeSession) async throws(SQLError) {
+    try session.transactions.checkWritable("ALTER TABLE")
+    try await session.state.stating(text) { () throws(SQLError) in
+      try await session.state.inScope { (scope) throws(SQLError) in
+        try await session.catalogWriter.withoutHolders(scope) { () throws(SQLError) in
+          session.catalogWriter.beginPlanning()
+          try await session.catalogWriter.append(deriving: { () throws(SQLError) in
+            try session.definitions.commands(renaming: renames, from: nil)
+          })
+        }
+      }
+    }
   }
 }
 

@@ -1,3 +1,4 @@
+import Definitions
 import EventLoop
 import Execution
 import Metadata
@@ -81,6 +82,9 @@ struct MySQLDefinitionCommands {
     case .renameTables(let old, let new):
       try await renaming { () throws(SQLError) in
         try await lockTogether(old)
+        if let renames = independentRenames(old, to: new) {
+          return try await CatalogDefinitions.append(renames: renames, text: text, in: session)
+        }
         for (old, new) in zip(old, new) { try await rename(old, to: new) }
       }
     case .dropTables(let names, let ifExists, let isTemporary):
@@ -175,6 +179,27 @@ struct MySQLDefinitionCommands {
               kind: .table, name: name(of: session.image.relation(part.id) ?? part), ifExists: false, change: change)))
       }
     }
+  }
+
+  /// The commands that give several tables unused names in their own databases, which takes one step however many they are. nil
+  /// if the order matters, or if the statement is going to fail.
+  private func independentRenames(_ old: [RelationName], to new: [RelationName]) -> [Command]? {
+    let (image, catalog) = (session.image, session.catalog)
+    var (commands, seen) = ([Command](), Set<ObjectID>())
+    for (old, new) in zip(old, new) {
+      guard case .table(let table)? = try? catalog.optionalRelation(old), image.isShared(table.id),
+        seen.insert(table.id).inserted, (try? catalog.checkOwner(of: .table(table))) != nil,
+        (try? catalog.creationSchema(new))?.id == table.schemaID,
+        image.relation(named: new.name, in: table.schemaID) == nil
+      else { return nil }
+      commands.append(.alterObject(table.id, .name(new.name)))
+      for partition in image.partitions(of: table.id) {
+        guard partition.schemaID == table.schemaID, partition.ownerID == table.ownerID else { return nil }
+        let name = MySQLQuoting.table(ofPartition: MySQLTable.name(ofPartition: partition), in: new.name)
+        if name != partition.name { commands.append(.alterObject(partition.id, .name(name))) }
+      }
+    }
+    return old.count > 1 ? commands : nil
   }
 
   /// One request for all: holding some while it waits for others, a statement would deadlock with their writers.

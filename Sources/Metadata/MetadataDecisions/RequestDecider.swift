@@ -13,7 +13,7 @@ package func decide(
   do throws(Rejection) {
     let decider = RequestDecider(decision)
     try decider.check(request)
-    for command in request.commands { try decider.decide(command) }
+    try decider.decide(all: request.commands)
     // The most frequent records change nothing that the rest looks at.
     if decision.events.allSatisfy({ if case .noteRecorded = $0 { true } else { $0.isOutcome } }) {
       return .success(decision.events)
@@ -31,8 +31,9 @@ package func decide(
     if request.definingTransaction == nil { try PieceDecider(decision).redefineForNewIndexes() }
     PieceDecider(decision).giveWay(since: image)
     AutomaticMirrorDecider(decision).giveWay(since: image)
-    for table in decision.events.alteredTables {
-      try AttachmentDecider(decision).checkAttachments(of: table, request.definingTransaction)
+    if case let tables = decision.events.alteredTables, !tables.isEmpty {
+      let after = request.definingTransaction.map(decision.image.including) ?? decision.image
+      for table in tables { try AttachmentDecider(decision).checkAttachments(of: table, in: after) }
     }
     AlterTableDecider(decision).joinAlterations(since: image)
     try TransactionDecider(decision).checkDefinitions(ofOthersThan: request.definingTransaction, since: image)
@@ -47,6 +48,14 @@ struct RequestDecider {
   let decision: Decision
 
   init(_ decision: Decision) { self.decision = decision }
+
+  func decide(all commands: [Command]) throws(Rejection) {
+    var rest = commands[...]
+    while !rest.isEmpty {
+      let count = rest.count > 1 ? try ObjectDecider(decision).renameTables(leading: rest) : 0
+      if count > 0 { rest.removeFirst(count) } else { try decide(rest.removeFirst()) }
+    }
+  }
 
   func check(_ request: AppendRequest) throws(Rejection) {
     if let id = request.requestID {

@@ -68,8 +68,7 @@ struct AttachmentDecider {
   }
 
   /// Refuses a change of a table after which a trigger or policy lacks a column.
-  func checkAttachments(of table: TableDefinition, _ transaction: GlobalTransactionID?) throws(Rejection) {
-    let image = transaction.map(decision.image.including) ?? decision.image
+  func checkAttachments(of table: TableDefinition, in image: Image) throws(Rejection) {
     // A later event of the request may have renamed the column, together with the attachment's reference.
     let table = image.tables[table.id] ?? table
     for attachment in image.attachments[table.id] ?? [] {

@@ -7,7 +7,8 @@ extension ObjectDecider {
   /// Rewrites the literals and casts that name something whose name or schema has changed.
   ///
   /// - Parameter object: the relation, type, function or schema that was altered.
-  func followRenames(of object: ObjectID, since before: Image) throws(Rejection) {
+  /// - Parameter tables: further renamed tables of the same schema.
+  func followRenames(of object: ObjectID, and tables: [ObjectID] = [], since before: Image) throws(Rejection) {
     let schemaID =
       before.relation(object)?.schemaID ?? before.types[object]?.schemaID ?? before.functions[object]?.schemaID
       ?? object
@@ -18,9 +19,10 @@ extension ObjectDecider {
     if let old = before.schemas[object]?.name, let new = decision.image.schemas[object]?.name, old != new {
       renames.schema = (old, new)
     }
-    if let old = QualifiedType(object, in: before), old.isRowType, let new = QualifiedType(object, in: decision.image),
-      old != new
-    {
+    for id in [object] + tables {
+      guard let old = QualifiedType(id, in: before), old.isRowType, let new = QualifiedType(id, in: decision.image),
+        old != new
+      else { continue }
       renames.types.append((old, new))
     }
     if let old = QualifiedFunction(object, in: before), let new = QualifiedFunction(object, in: decision.image) {

@@ -14,6 +14,24 @@ struct ObjectDecider {
     try followRenames(of: id, since: before)
   }
 
+  /// Decides the first commands together if they rename several tables of one schema, and returns their number. Following each
+  /// rename by itself would read the whole catalog each time.
+  func renameTables(leading commands: ArraySlice<Command>) throws(Rejection) -> Int {
+    var (renames, schemaID): ([(id: ObjectID, change: ObjectChange)], ObjectID?) = ([], nil)
+    for command in commands {
+      guard case .alterObject(let id, let change) = command, case .name = change,
+        let table = decision.image.tables[id], table.schemaID == schemaID ?? table.schemaID
+      else { break }
+      renames.append((id, change))
+      schemaID = table.schemaID
+    }
+    guard renames.count > 1 else { return 0 }
+    let before = decision.image
+    for (id, change) in renames { try apply(change, to: id) }
+    try followRenames(of: renames[0].id, and: renames.dropFirst().map(\.id), since: before)
+    return renames.count
+  }
+
   private func apply(_ change: ObjectChange, to id: ObjectID) throws(Rejection) {
     if let schema = decision.image.schemas[id] { return try alter(schema, change) }
     if let database = decision.image.databases[id] { return try DatabaseDecider(decision).alter(database, change) }

@@ -16,7 +16,9 @@ struct StoredRenames {
 
   func applied(to sql: String) -> String {
     // Most renames are those of tables, which few texts name in a constant or a cast.
-    let mayHaveType = types.contains { !$0.old.isRowType || sql.contains(TextFunctions.quoteIdentifier($0.old.name)) }
+    let mayHaveType =
+      types.count > 8
+      || types.contains { !$0.old.isRowType || sql.contains(TextFunctions.quoteIdentifier($0.old.name)) }
     guard mayHaveType || labels != nil || schema != nil || sql.contains("::reg") else { return sql }
     let tokens = StoredTokens(sql)
     return tokens.replacing { place in

@@ -16,7 +16,7 @@ extension TransactionDecider {
     }
     let before = decision.image.including(id)
     let inner = Decision(image: before, understood: decision.understood, committed: decision.image)
-    for command in commands { try RequestDecider(inner).decide(command) }
+    try RequestDecider(inner).decide(all: commands)
     try IndexDecider(inner).settleValueColumns(since: before)
     TableFactDecider(inner).removeOrphans(since: before)
     try GlobalIndexDecider(inner).settle(since: before)
