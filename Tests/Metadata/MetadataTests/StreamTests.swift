@@ -13,8 +13,46 @@ struct StreamTests {
     return .stream(.planImport(ImportPlan(name: "shop", source: source, database: "shop", owner: owner)))
   }
 
-  private func report(_ phase: Import.Phase, problem: String = "", pauses: Bool = false) -> Command {
-    .stream(.reportImport("shop", phase, Import.Progress(), problem: problem, pauses: pauses))
+  private func report(
+    _ phase: Import.Phase, problem: String = "", pauses: Bool = false,
+    outcome: Import.Outcome? = .proved(Import.Proof())
+  ) -> Command {
+    .stream(.reportImport("shop", phase, Import.Progress(), problem: problem, pauses: pauses, outcome: outcome))
+  }
+
+  @Test func eachCutoverNeedsAProofOfItsOwn() throws {
+    var fixture = try Fixture.cluster()
+    let cut = Command.stream(.requestImport("shop", .cut))
+    try fixture.append(plan(in: fixture), report(.ready), cut, report(.cutting))
+    #expect(fixture.image.streams.imports["shop"]?.proof != nil)
+    try fixture.append(report(.ready, problem: "too late"), cut)
+    #expect(
+      fixture.rejection(report(.cutting, outcome: nil))?.message == "import shop has no proof that both sides are equal"
+    )
+    try fixture.append(report(.cutting, problem: "no snapshot", outcome: nil))
+    let state = try #require(fixture.image.streams.imports["shop"])
+    #expect(state.phase == .ready && state.request == nil && state.proof == nil)
+  }
+
+  @Test func anUnfinishedResyncOutlastsAPauseAndHoldsTheCutoverBack() throws {
+    var fixture = try Fixture.cluster()
+    try fixture.append(plan(in: fixture), report(.ready), .stream(.requestImport("shop", .resync, tables: ["a"])))
+    try fixture.append(
+      report(.ready, problem: "b too", pauses: true), .stream(.requestImport("shop", .resync, tables: ["b"])))
+    try fixture.append(.stream(.requestImport("shop", .cut)), report(.ready, outcome: .resynced(["b"])))
+    #expect(fixture.rejection(report(.cutting))?.sqlState == .serializationFailure)
+    try fixture.append(report(.ready, outcome: .resynced(["a"])), report(.cutting))
+  }
+
+  @Test func endedImportsCountTowardsNoLimit() throws {
+    var fixture = try Fixture.cluster()
+    let owner = fixture.image.roles.values.first?.name ?? ""
+    for name in (1...100).map({ "i\($0)" }) {
+      try fixture.append(.stream(.planImport(ImportPlan(name: name, source: "s", database: name, owner: owner))))
+    }
+    #expect(fixture.rejection(plan(in: fixture))?.message == "100 imports are under way")
+    try fixture.append(
+      .stream(.reportImport("i1", .aborted, Import.Progress(), problem: "", pauses: false)), plan(in: fixture))
   }
 
   @Test func onlyItsHolderMovesASlotAndNeverBackwards() throws {

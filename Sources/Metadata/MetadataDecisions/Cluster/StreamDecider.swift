@@ -184,6 +184,11 @@ struct StreamDecider {
     }
     var (state, progress) = (old, progress)
     if decision.image.featureLevel >= FeatureLevel.importProofs {
+      // The proof has failed, which uses up the request.
+      if needed != nil, phase != old.phase, !problem.isEmpty {
+        (state.request, state.problem, state.progress) = (nil, String(problem.prefix(Self.maximumTextLength)), progress)
+        return emit(.importSet(state))
+      }
       try take(outcome, into: &state, entering: phase)
     } else {
       (progress.comparedRows, progress.tablesToCompare) = (0, 0)
