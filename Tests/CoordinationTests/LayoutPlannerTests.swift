@@ -88,6 +88,25 @@ private struct Schema {
     #expect(covering(reads: 0, updates: 5000) == [])
   }
 
+  @Test func aUniqueIndexIncludesWhatIsOftenReadAndNeverUpdated() throws {
+    var schema = Schema()
+    schema.image.apply(.featureLevelRaised(FeatureLevel.coveringEntries), at: 1)
+    schema.add("baskets", "id age")
+    schema.add("lines", "id basket price state", indexed: [2], owners: [2: "baskets"])
+    let lines = try #require(schema.ids["lines"].flatMap { schema.image.tables[$0] })
+    let split = PlannedSplit(
+      LayoutPlanner(schema.image).layout(of: lines, pieces: 4), pieces: 4, over: (1...4).map { ShardID(rawValue: $0) })
+    func included(reading columns: Set<Int>, calls: Double) -> [Set<Int>] {
+      var (read, update) = (TableUse(lines.id), TableUse(lines.id))
+      (read.given, read.read, update.given, update.read, update.updated) = ([1], columns, [2], [2], [4])
+      return SplitEstimator([.init([read], calls: calls), .init([update], calls: 2000)], schema.image).improved(split)
+        .layout.members[0].globalIndexes.map(\.options.includedAttributes)
+    }
+    #expect(included(reading: [1, 2, 3], calls: 500) == [[3]])
+    #expect(included(reading: [1, 3, 4], calls: 500) == [[]])
+    #expect(included(reading: [1, 3], calls: 10) == [[]])
+  }
+
   @Test func aChildLiesWithItsParentUnlessItHasChildrenItself() throws {
     var schema = Schema()
     schema.add("users", "id age", indexed: [2])

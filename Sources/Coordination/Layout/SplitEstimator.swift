@@ -93,7 +93,7 @@ package struct SplitEstimator {
     return SplitEstimate(calls: counted.reduce(0) { $0 + $1.calls }, before: side([]), after: side(splits))
   }
 
-  /// Corrects the choice of global indexes and mirrors. Indexes that are requested already stay as they are.
+  /// Corrects the choice of global indexes and mirrors. Indexes that are requested already stay global.
   package func improved(_ given: PlannedSplit) -> PlannedSplit {
     var split = given
     split.layout.mirrors.removeAll { id in
@@ -106,13 +106,31 @@ package struct SplitEstimator {
     where calls(using: member.table, { !$0.inserts && !$0.read.isEmpty }) >= Self.leastCalls {
       for index in image.indexes(of: member.table.id)
       where catalog.obstacle(to: index, splitBy: member.key?.column) == nil {
-        guard catalog.option(of: index) != false, catalog.state(of: index) == nil, index.parts[0].column > 0 else {
-          continue
-        }
-        split = choosing(index, ofMember: place, in: split)
+        guard catalog.option(of: index) != false, index.parts[0].column > 0 else { continue }
+        if catalog.state(of: index) == nil { split = choosing(index, ofMember: place, in: split) }
+        cover(index, of: &split.layout.members[place])
       }
     }
     return split
+  }
+
+  private func cover(_ index: IndexDefinition, of member: inout SplitLayout.Member) {
+    guard image.featureLevel >= FeatureLevel.coveringEntries, member.table.hasUniqueEntries(index),
+      let key = member.key,
+      var options = member.options(of: index, image), !options.includesAllColumns
+    else { return }
+    let chosen = CoveringColumns(
+      table: member.table, statements: statements(using: member.table) { _ in true }, image: image
+    )
+    .attributes(for: index, splitBy: key.column, present: options.includedAttributes)
+    guard chosen != options.includedAttributes else { return }
+    options.includedAttributes = chosen
+    member.globalIndexes.removeAll { $0.id == index.id }
+    if let state = GlobalIndexes(image).state(of: index), state.failure == nil {
+      member.rebuiltIndexes.append(.init(id: index.id, options: options))
+    } else {
+      member.globalIndexes.append(.init(id: index.id, options: options))
+    }
   }
 
   private func choosing(_ index: IndexDefinition, ofMember place: Int, in split: PlannedSplit) -> PlannedSplit {

@@ -12,6 +12,8 @@ package struct SplitLayout: Sendable {
     /// nil: no column suits, so any piece may have any row.
     package var key: SplitKey?
     package var globalIndexes: [Index] = []
+    /// Those that are global already, and are to get other columns.
+    package var rebuiltIndexes: [Index] = []
 
     /// A table that keeps its key.
     package init(_ table: TableDefinition, _ image: Image) { (self.table, key) = (table, image.pieceKey(of: table.id)) }
@@ -53,10 +55,18 @@ package struct SplitLayout: Sendable {
       guard catalog.obstacle(to: index, splitBy: key?.column) == nil, catalog.option(of: index) != false else {
         return nil
       }
+      if let rebuilt = rebuiltIndexes.first(where: { $0.id == index.id }) { return rebuilt.options }
       let state = catalog.state(of: index)
       let chosen = globalIndexes.first { $0.id == index.id }?.options
       guard state?.failure == nil else { return chosen }
       return state?.request ?? chosen ?? catalog.option(of: index).map { _ in .init() }
+    }
+
+    /// Asks for `rebuiltIndexes`.
+    package func rebuildRequests(_ image: Image) -> [Command] {
+      rebuiltIndexes.filter { image.indexes[$0.id] != nil }.map {
+        .migration(.globalIndex($0.id, .request($0.options)))
+      }
     }
 
     /// Asks for those of its global indexes that are not requested yet, are outdated, or whose build has failed.

@@ -56,8 +56,9 @@ struct TablePlaces {
       let rowKey = image.rowKey(of: table.id)?.keyColumns ?? []
       for index in image.indexes(of: table.id) {
         guard let options = member.options(of: index, image) else { continue }
+        let included = options.includedAttributes.compactMap(table.column(ofAttribute:)) + [key.column]
         let columns =
-          options.includesAllColumns ? Array(1...table.columns.count) : index.columns + rowKey + [key.column]
+          options.includesAllColumns ? Array(1...table.columns.count) : index.columns + rowKey + included
         let first = named.attributeNumber(ofColumn: index.parts[0].column)
         place.indexes.append(
           Index(id: index.id, first: first, columns: attributes(columns), hashesRuns: options.hashesRuns))

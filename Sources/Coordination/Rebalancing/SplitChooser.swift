@@ -51,12 +51,13 @@ struct SplitChooser {
     return best.gain >= SplitEstimate.leastGain ? (kept, best) : nil
   }
 
-  /// Asks for the global indexes that a split table lacks, if they save enough work.
+  /// Asks for the global indexes that a split table lacks, or for other columns in them, if they save enough work.
   func indexes(for table: TableDefinition) -> (commands: [Command], estimate: SplitEstimate)? {
     let shards = image.tablets(of: table.id).map(\.shardID)
     let layout = SplitLayout(members: Array(layouts.layout(of: table, pieces: shards.count).members.prefix(1)))
     let split = estimator.improved(PlannedSplit(layout, pieces: shards.count, over: shards))
-    guard case let commands = Self.requests(of: split.layout, image), !commands.isEmpty else { return nil }
+    let commands = Self.requests(of: split.layout, image) + split.layout.members.flatMap { $0.rebuildRequests(image) }
+    guard !commands.isEmpty else { return nil }
     let estimate = estimator.estimate([split], for: table)
     return estimate.calls >= SplitEstimator.leastCalls && estimate.gain >= SplitEstimate.leastGain
       ? (commands, estimate) : nil

@@ -39,7 +39,10 @@ struct SplitPreview {
       print("\(run.name(of: member.table)): \(split.shards.count) pieces \(key)")
       for index in image.indexes(of: member.table.id) {
         guard let options = member.options(of: index, image) else { continue }
-        print("  global index \(index.name)" + (options.includesAllColumns ? ", with all columns" : ""))
+        let names = options.includedAttributes.sorted().compactMap(member.table.column(ofAttribute:))
+          .map { member.table.columns[$0 - 1].name }
+        let included = options.includesAllColumns ? "all columns" : names.joined(separator: ", ")
+        print("  global index \(index.name)" + (included.isEmpty ? "" : ", with \(included)"))
       }
     }
     for table in split.layout.mirrors.compactMap({ image.tables[$0] }) where !image.references(to: table.id).isEmpty {

@@ -93,6 +93,7 @@ struct TableSplit: AsyncParsableCommand {
       try await run.match(.init(index.entryTable, run.image))
       if spreads { try await run.spread([index.entryTable]) }
     }
+    try await run.buildIndexes(members.flatMap { $0.rebuildRequests(run.image) }, of: tables)
     for table in split.layout.mirrors { try await run.mirror(table) }
     run.showPieces()
   }
