@@ -4,12 +4,32 @@ import SQLTypes
 package enum PostgresFunctions {
   /// Registers all of them on a connection, with the context of its session.
   package static func register(on database: SQLiteDatabase, context: SessionContext) throws(SQLiteError) {
-    for function in scalars + TranslationFunctions.scalars { try database.register(function, context: context) }
-    for aggregate in aggregates + DistinctAggregates.aggregates { try database.register(aggregate, context: context) }
+    for function in allScalars { try database.register(function, context: context) }
+    for aggregate in allAggregates { try database.register(aggregate, context: context) }
+    try connect(database, to: context)
+  }
+
+  /// The same, but most functions only once the schema or a statement names them. Afterwards no other connection may change the
+  /// schema, and no database may be attached.
+  package static func registerAsNeeded(on database: SQLiteDatabase, context: SessionContext) throws(SQLiteError) {
+    var needed = try NeededFunctions(on: database, context: context)
+    try connect(database, to: context)
+    for schema in try database.prepare("PRAGMA database_list").all() {
+      for row in try database.prepare("SELECT sql FROM \"\(schema[1].textValue ?? "")\".sqlite_master").all() {
+        try needed.register(namedIn: row[0].textValue ?? "", on: database)
+      }
+    }
+    database.neededFunctions = needed
+  }
+
+  private static func connect(_ database: SQLiteDatabase, to context: SessionContext) throws(SQLiteError) {
     for collation in collations { try database.register(collation) }
     NeededCollations.install(on: database)
     context.connection = database
   }
+
+  static let allScalars = scalars + TranslationFunctions.scalars
+  static let allAggregates = aggregates + DistinctAggregates.aggregates
 
   private static let ofRareTypes = [
     CryptoFunctions.all, VectorFunctions.all, BitFunctions.all, MoneyFunctions.all, LabelPathFunctions.all,

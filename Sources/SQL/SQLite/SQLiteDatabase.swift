@@ -71,6 +71,8 @@ package final class SQLiteDatabase {
   let options: Options
   private var cache: StatementCache
   private var progressHandler: ProgressHandler?
+  /// Set if functions are registered on demand.
+  var neededFunctions: NeededFunctions?
 
   /// Settings of the library. Read it before any other use of SQLite.
   package static let isConfigured = [kunlog_sqlite3_disable_memory_statistics(), MemoryBudget.installAllocator()]
@@ -128,13 +130,15 @@ package final class SQLiteDatabase {
 
   /// Runs statements separated by semicolons, without parameters; rows are ignored.
   package func execute(_ sql: String) throws(SQLiteError) {
+    try neededFunctions?.register(namedIn: sql, on: self)
     let result = sqlite3_exec(handle.pointer, sql, nil, nil, nil)
     guard result == SQLITE_OK else { throw SQLiteError(handle: handle.pointer, result: result) }
   }
 
   /// Prepares a statement without caching it.
   package func prepare(_ sql: String) throws(SQLiteError) -> SQLiteStatement {
-    try SQLiteStatement(handle, sql, isCached: false)
+    try neededFunctions?.register(namedIn: sql, on: self)
+    return try SQLiteStatement(handle, sql, isCached: false)
   }
 
   /// The statement with that text from the cache, reset. If it is running, a new one.
@@ -144,6 +148,7 @@ package final class SQLiteDatabase {
       cached.reset()
       return cached
     }
+    try neededFunctions?.register(namedIn: sql, on: self)
     let statement = try SQLiteStatement(handle, sql, isCached: true)
     cache.insert(statement)
     return statement

@@ -128,7 +128,7 @@ package final class TabletConnection: @unchecked Sendable {
   ) throws(EngineFailure) {
     (self.handles, self.schemas) = (handles, schemas)
     do throws(SQLiteError) {
-      if hasFunctions { functions = try TabletFunctions(database) } else { functions = nil }
+      functions = hasFunctions ? try TabletFunctions(database, isOnForks: !handles.isEmpty) : nil
       try database.execute(Self.settings(purpose))
     } catch {
       throw EngineFailure(error, tablet: tablet)

@@ -12,11 +12,16 @@ final class TabletFunctions {
   let context: SessionContext
   private(set) var settings: ShardSession.Settings?
 
-  init(_ database: SQLiteDatabase) throws(SQLiteError) {
+  /// - Parameter isOnForks: then only this connection can change the schema that it sees.
+  init(_ database: SQLiteDatabase, isOnForks: Bool) throws(SQLiteError) {
     var conversion = ConversionContext.standard
     conversion.findTimeZone = { TimeZoneDatabase.zone(named: $0) }
     context = SessionContext(conversion: conversion)
-    try PostgresFunctions.register(on: database, context: context)
+    if isOnForks {
+      try PostgresFunctions.registerAsNeeded(on: database, context: context)
+    } else {
+      try PostgresFunctions.register(on: database, context: context)
+    }
   }
 
   /// Sets which rows SKIP LOCKED leaves out.

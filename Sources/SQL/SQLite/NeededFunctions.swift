@@ -1,0 +1,43 @@
+/// Registers a function when a connection first meets its name. Registering all of them is most of the cost of opening a connection.
+struct NeededFunctions {
+  /// SQLite has no function with such a name, and never calls one for an operator.
+  private static let prefixes = ["pg_", "mysql_"]
+  private static let scalars = Dictionary(grouping: PostgresFunctions.allScalars) { group(of: $0.name) }
+  private static let aggregates = Dictionary(grouping: PostgresFunctions.allAggregates) { group(of: $0.name) }
+
+  private let context: SessionContext
+  private var registered: Set<String> = []
+
+  /// Registers those that cannot wait.
+  init(on database: SQLiteDatabase, context: SessionContext) throws(SQLiteError) {
+    self.context = context
+    try register("", on: database)
+  }
+
+  /// A name within a string or a comment counts too, which does no harm.
+  mutating func register(namedIn sql: String, on database: SQLiteDatabase) throws(SQLiteError) {
+    for word in sql.utf8.split(whereSeparator: { !Self.isInName($0) }) where word.contains(UInt8(ascii: "_")) {
+      try register(String(Substring(word)).lowercased(), on: database)
+    }
+  }
+
+  private mutating func register(_ group: String, on database: SQLiteDatabase) throws(SQLiteError) {
+    let (scalars, aggregates) = (Self.scalars[group] ?? [], Self.aggregates[group] ?? [])
+    guard !scalars.isEmpty || !aggregates.isEmpty, !registered.contains(group) else { return }
+    for function in scalars { try database.register(function, context: context) }
+    for aggregate in aggregates { try database.register(aggregate, context: context) }
+    registered.insert(group)
+  }
+
+  /// Empty for a function that cannot wait.
+  private static func group(of name: String) -> String {
+    prefixes.contains(where: name.hasPrefix) && name.utf8.allSatisfy(isInName) ? name.lowercased() : ""
+  }
+
+  private static func isInName(_ byte: UInt8) -> Bool {
+    switch Unicode.Scalar(byte) {
+    case "a"..."z", "A"..."Z", "0"..."9", "_": true
+    default: false
+    }
+  }
+}
