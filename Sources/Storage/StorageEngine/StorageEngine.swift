@@ -37,12 +37,12 @@ package protocol StorageEngine: AnyObject {
     _ fragment: ShardFragment, in id: TransactionName, session: ShardSession,
     rows: @escaping @LoopActor (EncodedRows) async -> Bool
   ) async throws(EngineFailure) -> UInt64
-  /// Reads committed rows of one tablet on the calling thread, if the engine knows that this takes microseconds. nil:
+  /// Reads committed rows on the calling thread, if the engine knows that this takes microseconds. nil:
   /// `execute` has to do it.
   ///
   /// - Parameters:
   ///   - id: nil: outside of transactions. A transaction gets the rows only if it would see just these.
-  ///   - snapshot: must cover all commits of the tablet.
+  ///   - snapshot: must cover all commits of the tablets.
   func lookUp(_ fragment: ShardFragment, session: ShardSession, in id: TransactionName?, at snapshot: Timestamp)
     -> EncodedRows?
   /// Sets which commits the transaction's next fragments see. A REPEATABLE READ transaction keeps its first snapshot, and

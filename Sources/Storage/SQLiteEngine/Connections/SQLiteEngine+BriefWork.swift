@@ -16,11 +16,15 @@ extension SQLiteEngine {
   package func lookUp(_ fragment: ShardFragment, session: ShardSession, in id: TransactionName?, at snapshot: Timestamp)
     -> EncodedRows?
   {
-    guard fragment.tablets.count == 1, let tablet = fragment.tablets.first, !fragment.isWrite,
-      id.map({ transactions[$0]?.seesOnlyCommits(of: tablet.id) == true }) ?? true,
-      let summary = tablets[tablet.id], summary.isUsable, summary.definitionIndex == tablet.definitionIndex,
-      let fork = history[tablet.id]?.useReadOnlyFork(at: snapshot), let connection = pool.takeIdle(.reader, [fork])
-    else { return nil }
+    var forks: [Fork] = []
+    for tablet in fragment.tablets {
+      guard id.map({ transactions[$0]?.seesOnlyCommits(of: tablet.id) == true }) ?? true,
+        let summary = tablets[tablet.id], summary.isUsable, summary.definitionIndex == tablet.definitionIndex,
+        let fork = history[tablet.id]?.useReadOnlyFork(at: snapshot)
+      else { return nil }
+      forks.include(fork)
+    }
+    guard !fragment.isWrite, !forks.isEmpty, let connection = pool.takeIdle(.reader, forks) else { return nil }
     defer { pool.give(connection) }
     return readBriefly(fragment, on: connection, session)
   }
@@ -72,9 +76,20 @@ extension SQLiteEngine {
   }
 }
 
+extension [Fork] {
+  /// Keeps the order of `distinctTablets`, by which connections are pooled.
+  fileprivate mutating func include(_ fork: Fork) {
+    guard let place = firstIndex(where: { $0.tablet >= fork.tablet }) else { return append(fork) }
+    if self[place].tablet != fork.tablet { insert(fork, at: place) }
+  }
+}
+
 extension TabletConnection {
+  /// More rows seldom fit into the steps of one try.
+  private static let briefRows = 16
+
   func looksBrief(_ fragment: ShardFragment) -> Bool {
-    guard fragment.parameterRows <= 1, fragment.parameters.count <= SQLiteDatabase.briefBytes,
+    guard fragment.parameterRows <= Self.briefRows, fragment.parameters.count <= SQLiteDatabase.briefBytes,
       let statement = preparedStatement(fragment.sql)
     else { return false }
     guard statement.runsUntilBrief > 0 else { return true }

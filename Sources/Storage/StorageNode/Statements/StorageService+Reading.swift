@@ -7,7 +7,7 @@ import StorageModel
 
 /// What a read has to pass, at the leader, before it may see a tablet's rows. `ExecuteCall` waits where it has to.
 extension StorageService {
-  /// Reads rows of one tablet if nothing is in the way: no metadata to catch up with, no move, no prepared transaction, no
+  /// Reads rows if nothing is in the way: no metadata to catch up with, no move, no prepared transaction, no
   /// question who leads, no long work. nil: `ExecuteCall.run` has to do it; nothing was done.
   func readAtOnce(
     _ fragment: ShardFragment, _ session: ShardSession, in id: TransactionName?, at snapshot: Timestamp?,
@@ -15,14 +15,18 @@ extension StorageService {
   )
     -> EncodedRows?
   {
-    guard fragment.tablets.count == 1, !fragment.isWrite, fragment.rowLocks.isEmpty, !fragment.locksGaps,
+    guard !fragment.isWrite, fragment.rowLocks.isEmpty, !fragment.locksGaps,
       fragment.lockWait == .block, machine.isLeader
     else { return nil }
-    let tablet = fragment.tablets[0]
     guard reconciler.hasReached(max(metadataIndex, machine.state.metadataIndex)),
-      !moves.refuses(tablet.id, isWrite: false), !hasUnsettled([tablet.id]), obstacle(to: tablet, at: snapshot) == nil,
-      replica.mayRead()
+      !hasUnsettled(fragment.tabletIDs)
     else { return nil }
+    for (slot, tablet) in fragment.tablets.enumerated() {
+      guard !tablet.isFormer, !moves.refuses(tablet.id, isWrite: false),
+        obstacle(to: tablet, at: snapshot, needsOnlyCopy: fragment.needsOnlyCopy(ofTablet: slot)) == nil
+      else { return nil }
+    }
+    guard replica.mayRead() else { return nil }
     return engine.lookUp(fragment, session: session, in: id, at: snapshot ?? .never)
   }
 
