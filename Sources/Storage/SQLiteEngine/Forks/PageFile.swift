@@ -29,6 +29,8 @@ final class PageFile: @unchecked Sendable {
   let store: PageStore
   private let base: TabletVersion?
   private var pages: [Number: PageStore.Page] = [:]
+  /// The written pages of the file that it is a copy of. They are shared, so they are never written.
+  private var inherited: [Number: PageStore.Page] = [:]
   private(set) var size: Int
   /// Files with the same stamp have the same bytes.
   private(set) var stamp: UInt64
@@ -39,6 +41,15 @@ final class PageFile: @unchecked Sendable {
     self.base = base
     (store, size, stamp) = (base.source.store, base.pageCount * PageStore.pageBytes, base.stamp)
   }
+
+  /// A copy of a version's fork that is never written again.
+  init(copying other: PageFile) {
+    (store, base, size, stamp) = (other.store, other.base, other.size, other.stamp)
+    inherited = other.inherited.merging(other.pages) { $1 }
+  }
+
+  /// At least the number of pages in which it differs from its version.
+  var changedPageCount: Int { pages.count + inherited.count }
 
   /// An empty file.
   init(_ store: PageStore) {
@@ -51,7 +62,7 @@ final class PageFile: @unchecked Sendable {
   func read(into bytes: UnsafeMutableRawPointer, at start: Int, count: Int) -> Int32 {
     let present = max(0, min(count, size - start))
     let result = forEachPage(start, present) { number, offset, count, done in
-      if let page = pages[Number(number)] {
+      if let page = pages[Number(number)] ?? inherited[Number(number)] {
         return page.read(into: bytes + done, offset: offset, count: count) ? SQLITE_OK : SQLITE_IOERR
       }
       if let base, number < base.pageCount {
@@ -85,6 +96,7 @@ final class PageFile: @unchecked Sendable {
       from: (newSize + PageStore.pageBytes - 1) / PageStore.pageBytes, through: size / PageStore.pageBytes, by: 1)
     {
       pages[Number(number)] = nil
+      inherited[Number(number)] = nil
     }
     size = newSize
   }

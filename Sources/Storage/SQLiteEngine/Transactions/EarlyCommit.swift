@@ -10,7 +10,7 @@ struct EarlyCommit {
   let transaction: EngineTransaction
   let changesets: [TabletChangeset]
 
-  /// Each new fork applies the changes, so they must be small. What waits for more than rows goes on waiting for the entry, and
+  /// New forks may have to apply the changes, so they must be small. What waits for more than rows goes on waiting for the entry, and
   /// would only wait longer.
   var isPossible: Bool {
     transaction.isSealed && transaction.doom == nil && !transaction.isAdopted && !transaction.options.isSerializable
@@ -26,7 +26,9 @@ struct EarlyCommit {
     for changeset in changesets {
       guard let history = try? engine.history(of: changeset.tabletID) else { continue }
       let movedRows = transaction.views[history.tablet]?.movedRows ?? []
+      let fork = transaction.views[history.tablet]?.forkAfterCommit(history)
       engine.history.addAhead(changeset, of: transaction.id, preparedAt: index, to: history, movedRows: movedRows)
+      history.shownFork = fork
     }
     engine.endViews(of: transaction)
     for tablet in transaction.locked.sorted() {

@@ -158,7 +158,7 @@ extension SQLiteEngine {
     } else if let moment = snapshot {
       try transaction.checkCanRead(tablet, asOf: moment)
     }
-    guard snapshot != nil || isWritten || transaction.visibleMark(of: tablet) > 0 || !history.ahead.isEmpty else {
+    guard snapshot != nil || isWritten || transaction.visibleMark(of: tablet) > 0 || history.readOnlyFork == nil else {
       return nil
     }
     let view = transaction.view(of: tablet)

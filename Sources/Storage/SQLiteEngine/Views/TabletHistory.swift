@@ -105,6 +105,8 @@ final class TabletHistory {
 
   /// Decided commits that the file still lacks, in their order. They are among the commits, and each new fork gets them.
   var ahead: [(transaction: TransactionName, changes: LargeBytes)] = []
+  /// While there are some: the fork of the last commit, if that contains all others. It is never written.
+  var shownFork: Fork?
 
   /// nil while the file is not open.
   var source: PageSource?
@@ -123,7 +125,7 @@ final class TabletHistory {
   }
 
   /// All commits, for those who only read them; nil if that takes a fork of their own.
-  var readOnlyFork: Fork? { ahead.isEmpty ? fileFork : nil }
+  var readOnlyFork: Fork? { ahead.isEmpty ? fileFork : shownFork }
 
   /// `readOnlyFork`, if the snapshot covers all commits. It keeps the file open.
   func useReadOnlyFork(at snapshot: Timestamp) -> Fork? {
@@ -146,7 +148,7 @@ final class TabletHistory {
     return copy
   }
 
-  func close() { (source, newest, pastForks) = (nil, nil, []) }
+  func close() { (source, newest, pastForks, shownFork) = (nil, nil, [], nil) }
 
   // MARK: Shared forks
 
@@ -167,7 +169,7 @@ final class TabletHistory {
   // MARK: Entries
 
   func add(_ changes: LargeBytes, at moment: Moment, movedRows: Set<Int>) {
-    last = last.joined(moment)
+    (last, shownFork) = (last.joined(moment), nil)
     if !movedRows.isEmpty { lastMove = lastMove.joined(moment) }
     let commit = Commit(moment, highest: last, changes, movedRows: movedRows)
     commits.append(commit)
@@ -179,12 +181,13 @@ final class TabletHistory {
   func catchUp(with transaction: TransactionName) -> Bool {
     guard let place = ahead.firstIndex(where: { $0.transaction == transaction }) else { return false }
     ahead.remove(at: place)
+    if ahead.isEmpty { shownFork = nil }
     return true
   }
 
   /// Rows have changed in a way that cannot be undone.
   func addUnknown(at moment: Moment) {
-    last = last.joined(moment)
+    (last, shownFork) = (last.joined(moment), nil)
     forget { _ in true }
     horizon = last
   }

@@ -51,6 +51,9 @@ final class TabletView {
     fileprivate let kind: Kind
   }
 
+  /// A larger fork is not kept after the last statement.
+  private static let mostKeptPages = 32
+
   private(set) var own = OwnChanges()
   /// Shows the own changes only up to this mark.
   var limit: Int?
@@ -70,6 +73,8 @@ final class TabletView {
   private var newest: Cache?
   private var past: Cache?
   private var earlier: (kind: Kind, cache: Cache)?
+  /// A small fork with exactly the changes that the log has got.
+  private var sealed: Cache?
   private var kindInUse = Kind.newest
 
   init(_ own: OwnChanges = OwnChanges()) { self.own = own }
@@ -120,12 +125,13 @@ final class TabletView {
       return fits && cache.mark <= shown && !cache.fork.file.isDamaged ? catchUp(cache, to: snapshot, history) : nil
     }
     if found == nil, let version = history.newest, let later = history.commits(after: snapshot ?? .never) {
-      let fork = Fork(tablet: history.tablet, schema: history.schema, file: PageFile(version))
+      let copy = history.shownFork.map { PageFile(copying: $0.file) }
+      let fork = Fork(tablet: history.tablet, schema: history.schema, file: copy ?? PageFile(version))
       let dropsConstraints = !isWritten && !later.isEmpty && snapshot?.covers(history.alteredSince) == false
       let origin = (dropsConstraints ? PageFile.newStamp() : history.schema, definitionIndex)
       found = Update(
         cache: Cache(fork: fork, moment: snapshot ?? history.applied, origin: origin),
-        steps: history.ahead.map { Update.Step(changes: $0.changes) }
+        steps: (copy == nil ? history.ahead : []).map { Update.Step(changes: $0.changes) }
           + later.reversed().map { Update.Step(changes: $0.changes, isUndone: true, isForeign: true) }, isNew: true,
         dropsConstraints: dropsConstraints, kind: kindInUse)
     }
@@ -215,7 +221,19 @@ final class TabletView {
   }
 
   /// Frees the changes, once the log has a copy. Their definitions are no longer needed either.
-  func dropChanges() { (own, newest, past, earlier) = (OwnChanges(), nil, nil, nil) }
+  func dropChanges() {
+    if let newest, own.mark > 0, newest.mark == own.mark, newest.surplus.isEmpty, !newest.fork.file.isDamaged,
+      newest.fork.file.changedPageCount <= Self.mostKeptPages
+    {
+      sealed = newest
+    }
+    (own, newest, past, earlier) = (OwnChanges(), nil, nil, nil)
+  }
+
+  /// After `dropChanges`: the tablet as it is if the transaction commits next; nil if no fork has that.
+  func forkAfterCommit(_ history: TabletHistory) -> Fork? {
+    sealed.flatMap { $0.moment == history.applied && $0.fork.schema == history.schema ? $0.fork : nil }
+  }
 }
 
 extension TabletHistory {
