@@ -10,7 +10,7 @@ import StorageWire
 /// newest rows were written; if all meta nodes are lost, `kunlog meta rebuild` takes them from here. The node itself never uses it.
 @LoopActor
 package final class MetadataCopy {
-  /// Records of outcomes are collected for this long. All others are written at once.
+  /// Records of outcomes are collected for this long. All others are written at once, as are summaries, which are batches already.
   private static let outcomeMilliseconds = 100
   private static let syncMilliseconds = 1000
 
@@ -43,7 +43,7 @@ package final class MetadataCopy {
   private func changed(_ change: MetadataClient.Change) {
     let step: MetadataCopyFile.Step? = change.record.map { .record($0) } ?? change.summary.map { .summary($0) }
     if let step { pending?.append(step) } else { pending = nil }
-    guard change.summary != nil || change.record?.isOnlyOutcomes == true || hasFailed else { return write() }
+    guard change.record?.isOnlyOutcomes == true || hasFailed else { return write() }
     guard timer?.isActive != true else { return }
     timer = LoopTimer(afterMilliseconds: hasFailed ? Self.syncMilliseconds : Self.outcomeMilliseconds) { [weak self] in
       self?.write()

@@ -17,7 +17,7 @@ package protocol MetadataFeed: AnyObject {
   func redefinition(of tablet: TabletID, at index: UInt64) -> (table: TableDefinition, indexes: [IndexDefinition])?
   /// Whether the transaction has defined the table anew since, without telling the shard. See `Image.isOutdated`.
   func isOutdated(_ index: UInt64, of tablet: TabletID) -> Bool
-  /// Calls the body after each change of `image`, except for the outcomes of transactions.
+  /// Calls the body after each change of `image`, except for the outcomes of transactions and the reservations of sequences.
   func observe(_ body: @escaping @LoopActor () -> Void)
   /// Calls the body after each change, with the tablets that it may affect (`MetadataClient.Change.touchedTablets`); nil: any tablet.
   func observeTablets(_ body: @escaping @LoopActor (Set<TabletID>?) -> Void)
@@ -75,7 +75,12 @@ package final class FollowedMetadata: MetadataFeed {
 
   package func isOutdated(_ index: UInt64, of tablet: TabletID) -> Bool { client.image.isOutdated(index, of: tablet) }
 
-  package func observe(_ body: @escaping @LoopActor () -> Void) { client.observe(withOutcomes: false) { _ in body() } }
+  package func observe(_ body: @escaping @LoopActor () -> Void) {
+    client.observe(withOutcomes: false) { change in
+      let onlyReserves = change.record?.events.allSatisfy { if case .sequenceReserved = $0 { true } else { false } }
+      if onlyReserves != true { body() }
+    }
+  }
 
   package func observeTablets(_ body: @escaping @LoopActor (Set<TabletID>?) -> Void) {
     client.observe { body($0.touchedTablets) }
