@@ -194,11 +194,11 @@ final class StorageService {
     guard requestsAtWork < Self.maximumRequests else {
       throw RPCError(.resourceExhausted, "the shard is overloaded; retry later")
     }
-    prepared.hurry(if: !call.onlyWritesRows)
     if call.answersAtOnce() {
       ended(call)
       return then()
     }
+    prepared.hurry(if: !call.onlyWritesRows)
     requestsAtWork += 1
     let task = LoopActor.start { [self] in
       await call.run()

@@ -385,6 +385,7 @@ final class ExecuteCall {
     let entry = try await openTransaction()
     (entry.isBusy, entry.epoch, entry.isBrief) = (true, epoch, request.commit && !request.continues)
     entry.outlivesLeader = isAdvisory || onlyReadsSnapshot && (entry.outlivesLeader || !request.continues)
+    if !onlyWritesRows { entry.onlyWritesRows = false }
     if entry.isBrief { service.briefTransactions.insert(id) }
     defer { service.briefTransactions.remove(id) }
     let transactions = service.transactions

@@ -35,6 +35,8 @@ final class OpenTransactions {
     var outlivesSilence = false
     /// It is one request, for which no signs of life are sent.
     var isBrief = false
+    /// `ExecuteCall.onlyWritesRows` of all its requests.
+    var onlyWritesRows = true
     /// Tablets to which all commits up to its snapshot have been applied.
     var settled: (snapshot: Timestamp, tablets: Set<TabletID>) = (.zero, [])
     /// The one that its last request has used.
@@ -78,6 +80,9 @@ final class OpenTransactions {
   }
 
   var count: Int { entries.count }
+
+  /// Whether one of them may wait for more than rows.
+  var mayNeedTablets: Bool { entries.values.contains { !$0.onlyWritesRows } }
 
   subscript(id: TransactionName) -> Entry? { entries[id] }
 

@@ -109,7 +109,7 @@ final class PreparedTransactions {
     if !participant.unlogged.isEmpty { throw refusal }
   }
 
-  /// Logs the shown commits soon: they keep their tablets locked in shared mode, and each read needs a fork.
+  /// Logs the shown commits soon: they keep their tablets locked in shared mode, and a read may need a fork.
   func hurry(if isHindered: @autoclosure () -> Bool = true) {
     guard let shownAt, lingering?.isActive != true, isHindered() else { return }
     let linger = open.count > 0 ? Self.lingerMilliseconds.amongOthers : Self.lingerMilliseconds.alone
@@ -254,7 +254,7 @@ final class PreparedTransactions {
       machine.clock.observe(Timestamp(metadataIndex: index))
       machine.engine.show(prepared.transaction, prepared.committed(by: index), preparedAt: prepared.index)
       shownAt = shownAt ?? Loop.now
-      if open.count > 0 || mayNeedTablets() { hurry() }
+      if open.mayNeedTablets || mayNeedTablets() { hurry() }
     case .finish(let id, let outcome, let index): finish(id, outcome, index)
     case .ready(let waiter), .held(let waiter, _), .reached(let waiter, _):
       waiters.removeValue(forKey: waiter)?.resume(returning: effect)
