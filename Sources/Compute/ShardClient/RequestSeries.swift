@@ -20,6 +20,8 @@ final class RequestSeries {
   /// When its last request ended, on the loop's clock.
   var idleSince: UInt64 = 0
 
+  var hasPlans: Bool { !plans.isEmpty }
+
   init(_ channel: RPCChannel) {
     (writer, reader) = channel.bidirectional(StorageMethods.executeSeries, decode: ShardResponse.init)
   }

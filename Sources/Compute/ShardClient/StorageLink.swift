@@ -53,7 +53,7 @@ package final class StorageLink {
 
   func send(_ request: ShardRequest) -> Answers {
     if RequestSeries.suits(request, maximumFragments: maximumFragments, image: image) {
-      while let series = idle.popLast() {
+      while let series = takeIdle(withPlans: true) {
         if series.send(request, clusterID, image: image) {
           return Answers(reader: series.reader, series: series, link: self)
         }
@@ -72,7 +72,7 @@ package final class StorageLink {
     timeoutMilliseconds: Int
   ) async throws(RPCError) -> Response {
     if let inSeries, image().featureLevel >= FeatureLevel.scaling, let bytes: [UInt8] = try? request.serializedBytes() {
-      while let series = idle.popLast() {
+      while let series = takeIdle(withPlans: false) {
         guard series.send(bytes, of: inSeries) else {
           series.reader.cancel()
           continue
@@ -91,6 +91,12 @@ package final class StorageLink {
       openSeries()
     }
     return try await channel.unary(method, request, timeoutMilliseconds: timeoutMilliseconds)
+  }
+
+  /// A second phase keeps its series for long. If it took those with plans, each plan would have to be defined in many series.
+  private func takeIdle(withPlans: Bool) -> RequestSeries? {
+    guard let last = idle.last, last.hasPlans != withPlans else { return idle.popLast() }
+    return idle.remove(at: idle.lastIndex { $0.hasPlans == withPlans } ?? 0)
   }
 
   /// Ends the series that have not been used for some seconds.
