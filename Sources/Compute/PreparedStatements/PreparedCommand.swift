@@ -22,7 +22,11 @@ package final class PreparedCommand: ParsedStatement {
   /// Whether `text` is that of a statement around it, such as PREPARE. The plan cache must not find it by that text.
   package let isInner: Bool
   /// What has taken the place of both, for instance after new statistics.
-  @LoopActor package var replanned: (analyzed: AnalyzedStatement, searchPath: [String])?
+  @LoopActor package var replanned: (analyzed: AnalyzedStatement, searchPath: [String])? {
+    didSet { workload = nil }
+  }
+  /// Of its present plan.
+  @LoopActor package internal(set) var workload: WorkloadTallies.Tally?
   /// The catalog and the session's context in which the plan was last found to be valid.
   @LoopActor package var validAt: (catalogIndex: UInt64, contextVersion: UInt64)?
   /// `text` with parameters in place of `literals`.

@@ -12,7 +12,7 @@ package final class WorkloadTallies {
     fileprivate var figures: MeasuredStatement
     fileprivate var leastMilliseconds = Double.infinity
     /// Plans keep their tallies, and must notice this.
-    fileprivate var isForgotten = false
+    package fileprivate(set) var isForgotten = false
     package let writtenTable: ObjectID?
 
     fileprivate init(_ uses: [TableUse]) {
@@ -45,6 +45,7 @@ package final class WorkloadTallies {
   package func tally(of command: PreparedCommand, query: () -> String) -> Tally? {
     guard let analyzed = command.replanned?.analyzed ?? command.analyzed else { return nil }
     let routes = command.routes(of: analyzed)
+    defer { command.workload = routes.workload }
     if let known = routes.workload, !known.isForgotten { return known }
     let uses = analyzed.dependencies.uses
     if tallies.count >= Self.maximum { forget(Self.maximum / 10) }

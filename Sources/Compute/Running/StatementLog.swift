@@ -31,7 +31,9 @@ package final class StatementLog {
 
   /// Counts a query or write for the estimates of splits.
   package func measure(_ command: PreparedCommand, calls: Int = 1, rows: Int = 0, milliseconds: Double = .infinity) {
-    guard let tally = session.services.tallies.workload.tally(of: command, query: { session.activity.query }) else {
+    let known = command.workload.flatMap { $0.isForgotten ? nil : $0 }
+    guard let tally = known ?? session.services.tallies.workload.tally(of: command, query: { session.activity.query })
+    else {
       return
     }
     var firstWritten: ObjectID?
