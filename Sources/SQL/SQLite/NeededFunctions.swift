@@ -24,8 +24,14 @@ struct NeededFunctions {
   private mutating func register(_ group: String, on database: SQLiteDatabase) throws(SQLiteError) {
     let (scalars, aggregates) = (Self.scalars[group] ?? [], Self.aggregates[group] ?? [])
     guard !scalars.isEmpty || !aggregates.isEmpty, !registered.contains(group) else { return }
-    for function in scalars { try database.register(function, context: context) }
-    for aggregate in aggregates { try database.register(aggregate, context: context) }
+    // The last definition counts, and SQLite refuses to replace one while a statement runs.
+    var seen: Set<String> = []
+    for aggregate in aggregates.reversed() where seen.insert("\(aggregate.name)/\(aggregate.argumentCount)").inserted {
+      try database.register(aggregate, context: context)
+    }
+    for function in scalars.reversed() where seen.insert("\(function.name)/\(function.argumentCount)").inserted {
+      try database.register(function, context: context)
+    }
     registered.insert(group)
   }
 
