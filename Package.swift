@@ -404,7 +404,7 @@ let package = Package(
             "SQLTree", "SQLTypes", "SessionCore", "SessionModel", "Settings", "SystemCatalog", "TableLocking",
             "TabletSQL",
           ], unoptimized),
-        target("Passwords", ["COpenSSL", "Metadata", "MySQLWire", "PostgresWire", "SQLTypes"]),
+        target("Passwords", ["BinaryCoding", "COpenSSL", "Metadata", "MySQLWire", "PostgresWire", "SQLTypes"]),
         target(
           "ClientConnections",
           [
@@ -563,7 +563,7 @@ let package = Package(
           "Imports",
           [
             "CLibPQ", "CMariaDB", "EventLoop", "Metadata", "MetadataClient", "Metrics", "MySQLParser", "MySQLValues",
-            "OperationsWire", "SQLTree",
+            "OperationsWire", "SQLParser", "SQLTree",
             "ProtocolOperations", "RPC",
             "SQLTypes", "StreamFormats",
           ], optimizedForSize),

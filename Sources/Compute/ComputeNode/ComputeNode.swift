@@ -300,7 +300,9 @@ package final class ComputeNode {
   private func admit(_ request: Kunlog_Operations_V1_ImportAdmission) async throws -> Kunlog_Operations_V1_ImportLogin {
     guard postgresPort > 0, leavesSince == nil else { throw RPCError(.unavailable, "this node takes no clients") }
     func reachable(_ host: String) -> String { ["0.0.0.0", "::"].contains(host) ? configuration.host : host }
-    var login = try await ImportLogins.admit(request, metadata)
+    var login = try await ImportLogins.admit(request, metadata) {
+      await host.activity.all(for: nil).flatMap(\.activity.sessions).map(\.user)
+    }
     (login.postgresHost, login.postgresPort) = (reachable(configuration.postgresHost), UInt32(postgresPort))
     (login.mysqlHost, login.mysqlPort) = (reachable(configuration.mysql?.host ?? ""), UInt32(mysqlPort))
     return login

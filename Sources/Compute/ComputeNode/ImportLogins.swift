@@ -11,14 +11,22 @@ import SQLTypes
 @LoopActor
 enum ImportLogins {
   /// Creates the import's role or gives it a new password; or drops it.
-  static func admit(_ request: Kunlog_Operations_V1_ImportAdmission, _ metadata: MetadataClient) async throws
-    -> Kunlog_Operations_V1_ImportLogin
-  {
+  ///
+  /// - Parameter users: those of the cluster's sessions.
+  static func admit(
+    _ request: Kunlog_Operations_V1_ImportAdmission, _ metadata: MetadataClient, users: () async -> [String]
+  ) async throws -> Kunlog_Operations_V1_ImportLogin {
     try await metadata.catchUp()
-    guard let state = metadata.image.streams.imports[request.name], request.ends || !state.phase.hasEnded else {
+    let (user, password) = (ImportPlan.ownPrefix + request.name, ByteaText.hexadecimal(SecureRandom.bytes(24)))
+    let state = metadata.image.streams.imports[request.name]
+    if state == nil, ImportPlan.isRehearsal(request.name) {
+      // The manager asks for the login of each rehearsal, to clean up after those that have no session any more.
+      if !request.ends, metadata.image.role(named: user) != nil, await users().contains(user) {
+        throw RPCError(.failedPrecondition, "rehearsal \(request.name) is under way")
+      }
+    } else if !request.ends, state?.phase.hasEnded != false {
       throw RPCError(.failedPrecondition, "import \(request.name) is not under way")
     }
-    let (user, password) = (state.plan.ownName, ByteaText.hexadecimal(SecureRandom.bytes(24)))
     let (role, verifier) = (metadata.image.role(named: user), RoleVerifier.make(password: password))
     let command: Command? =
       if request.ends { role.map { .dropRole($0.id) } } else if let role {

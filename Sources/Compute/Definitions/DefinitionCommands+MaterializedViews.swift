@@ -46,7 +46,9 @@ extension DefinitionCommands {
     try await session.writer.lock(table: table.id)
     let old = "DELETE FROM \(TabletSchema.quoted(schema)).\(TabletSchema.quoted(table.name))"
     try await session.internalStatements.write(InternalStatement(old), scope)
-    if isFilled, case .select(let query)? = try SQLParser.parse(view.query).first?.statement {
+    if isFilled, !session.admission.isImporting,
+      case .select(let query)? = try SQLParser.parse(view.query).first?.statement
+    {
       let insert = InsertStatement(table: RelationName(schema: schema, name: table.name), source: .query(query))
       // Its functions and policies are those of its owner.
       try session.state.settings.enter(as: session.image.roles[table.ownerID]?.name)

@@ -13,10 +13,12 @@ extension MySQLDefinitionCommands {
     var name: RelationName
     var definition: ViewDefinition
     var grants: [PrivilegeGrant]
+    var securityInvoker: String?
 
     init(_ view: ViewDefinition, _ image: Image) {
       name = RelationName(schema: image.schemas[view.schemaID]?.name, name: view.name)
       (definition, grants) = (view, image.grants[view.id] ?? [])
+      securityInvoker = image.properties(of: view.id).option("security_invoker")
     }
   }
 
@@ -87,7 +89,8 @@ extension MySQLDefinitionCommands {
       try await session.append([.createView(draft, orReplace: false)])
     }
     guard let id = session.image.relation(named: draft.name, in: draft.schemaID)?.id else { return true }
-    let commands = saved.grants.filter { $0.grantee.map { session.image.roles[$0] != nil } != false }.flatMap {
+    var commands = session.image.properties(of: id).setting(option: "security_invoker", to: saved.securityInvoker)
+    commands += saved.grants.filter { $0.grantee.map { session.image.roles[$0] != nil } != false }.flatMap {
       $0.commands(on: id)
     }
     if !commands.isEmpty { try await session.append(commands) }

@@ -194,7 +194,8 @@ struct MySQLShow {
         isRenamed ? " (" + view.columns.map { MySQLQuoting.name($0.name) }.joined(separator: ", ") + ")" : ""
       let query = MySQLScript.shown(view: view.query, in: schema == backend.variables.database ? schema : nil)
       let text =
-        "CREATE ALGORITHM=UNDEFINED DEFINER=\(MySQLQuoting.name(owner))@`%` SQL SECURITY DEFINER VIEW \(MySQLQuoting.name(view.name))\(columns) AS \(query)"
+        "CREATE ALGORITHM=UNDEFINED DEFINER=\(MySQLQuoting.name(owner))@`%` SQL SECURITY \(session.image.mysqlSecurity(of: view.id)) "
+        + "VIEW \(MySQLQuoting.name(view.name))\(columns) AS \(query)"
       try await backend.send(
         ["View", "Create View", "character_set_client", "collation_connection"],
         [[view.name, text, "utf8mb4", MySQLCollation.standard.name].map(StoredValue.text)])

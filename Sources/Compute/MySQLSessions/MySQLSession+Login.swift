@@ -70,7 +70,7 @@ extension MySQLSession {
     var authentication = Authentication(
       nonce: nonce, native: native, cached: known?.verifier == scram ? known?.entry : nil,
       isEncrypted: connection.isEncrypted)
-    var step = authentication.begin(request)
+    var step = authentication.begin(request, isNativeOnly: scram.hasPrefix(RoleVerifier.nativePrefix))
     while true {
       switch step {
       case .ask(let message):
@@ -79,7 +79,9 @@ extension MySQLSession {
       case .sendPublicKey: step = .ask([1] + (await logins.key.value.publicKey))
       case .decrypt(let bytes): step = authentication.decrypted(await logins.key.value.decrypt(bytes))
       case .check(let password):
-        guard SCRAMVerifier(scram)?.matches(password, cryptography: .openSSL) == true else { return false }
+        let isRight =
+          SCRAMVerifier(scram)?.matches(password, cryptography: .openSSL) ?? ImportedHash(scram)?.matches(password)
+        guard isRight == true else { return false }
         logins.passwords[request.user] = (scram, Authentication.cacheEntry(password))
         return true
       case .accept(let message):

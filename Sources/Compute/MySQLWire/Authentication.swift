@@ -42,8 +42,9 @@ package struct Authentication {
   }
   package static func cacheEntry(_ password: String) -> [UInt8] { Digest.sha256(Digest.sha256(Array(password.utf8))) }
 
-  package mutating func begin(_ request: LoginRequest) -> Step {
-    awaited = native == nil || request.plugin == Self.sha2Plugin ? .sha2Proof : .nativeProof
+  /// - Parameter isNativeOnly: the role has no other verifier, so the client must switch.
+  package mutating func begin(_ request: LoginRequest, isNativeOnly: Bool) -> Step {
+    awaited = native == nil || request.plugin == Self.sha2Plugin && !isNativeOnly ? .sha2Proof : .nativeProof
     let plugin = awaited == .sha2Proof ? Self.sha2Plugin : Self.nativePlugin
     guard request.capabilities.contains(.plugins), request.plugin != plugin || request.proof.isEmpty else {
       return receive(request.proof)

@@ -5,7 +5,7 @@ import PostgresWire
 extension RoleVerifier {
   /// What the catalog keeps instead of a password, for both protocols. A verifier, as in a dump, is kept as it is.
   package static func make(password: String, iterations: Int = SCRAMVerifier.defaultIterations) -> String {
-    guard SCRAMVerifier(password) == nil else { return password }
+    guard SCRAMVerifier(password) == nil, !isImported(password) else { return password }
     let salt = SecureRandom.bytes(SCRAMVerifier.saltLengthBytes)
     return SCRAMVerifier(password: password, salt: salt, iterations: iterations, cryptography: .openSSL).text + " "
       + Authentication.nativeVerifier(password.utf8)

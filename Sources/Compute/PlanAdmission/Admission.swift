@@ -106,9 +106,14 @@ package final class Admission {
     if deletes { identified.deleted.insert(table) } else { identified.updated.insert(table) }
   }
 
-  /// Throws 42809 for a write to a materialized view, except by REFRESH.
+  /// Whether an import writes in this session. It copies the rows of materialized views, which may be older than their tables'.
+  package var isImporting: Bool {
+    session.statementSettings.isReplica && session.isSuperuser && session.user.hasPrefix(ImportPlan.ownPrefix)
+  }
+
+  /// Throws 42809 for a write to a materialized view, except by REFRESH or an import.
   private func checkIsNoMaterializedView(_ table: ObjectID) throws(SQLError) {
-    guard filledView != table, session.image.materializedViews[table] != nil else { return }
+    guard filledView != table, session.image.materializedViews[table] != nil, !isImporting else { return }
     throw SQLError(.wrongObjectType, "cannot change materialized view \"\(session.catalog.name(of: table))\"")
   }
 }

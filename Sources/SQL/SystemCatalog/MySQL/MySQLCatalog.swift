@@ -105,7 +105,7 @@ struct MySQLCatalog: CatalogPart {
         "view_definition": .text(held(on: view.id).contains(.select) ? view.query : ""), "check_option": .text("NONE"),
         "is_updatable": .yes(false),
         "definer": .text(names.roleName(view.ownerID.rawValue) + "@%"),
-        "security_type": .text("DEFINER"), "character_set_client": .text("utf8mb4"),
+        "security_type": .text(image.mysqlSecurity(of: view.id)), "character_set_client": .text("utf8mb4"),
         "collation_connection": .text(MySQLCollation.standard.name), "algorithm": .text("UNDEFINED"),
       ])
   }
@@ -267,5 +267,12 @@ extension ViewDefinition {
     TableDefinition(
       id: id, schemaID: schemaID, name: name, ownerID: ownerID,
       columns: columns.map { ColumnDefinition(name: $0.name, type: $0.type) })
+  }
+}
+
+extension Image {
+  /// A view's SQL SECURITY.
+  package func mysqlSecurity(of view: ObjectID) -> String {
+    properties(of: view).option("security_invoker") == "true" ? "INVOKER" : "DEFINER"
   }
 }
