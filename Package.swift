@@ -526,7 +526,8 @@ let package = Package(
         target(
           "Maintenance",
           [
-            "EventLoop", "Execution", "LocalSQL", "Metadata", "OperationsWire", "Planning", "PreparedStatements",
+            "Coordination", "EventLoop", "Execution", "LocalSQL", "Metadata", "OperationsWire", "Planning",
+            "PreparedStatements",
             "ProtocolOperations", "ProtocolStorage", "RowStreams", "SQLPlan", "SQLTree", "SQLTypes", "SessionCore",
             "SessionModel", "ShardClient", "TableLocking", "TabletSQL", "WriteRequests", logging,
           ], optimizedForSize),

@@ -1,3 +1,4 @@
+import Coordination
 import EventLoop
 import Execution
 import Metadata
@@ -15,12 +16,14 @@ import WriteRequests
 struct EntryFiller {
   private static let maximumRows = 2000
   private static let maximumBytes = 2 << 20
+  private static let bytesPerSpaceCheck = 8 << 20
   private static let patienceMilliseconds = 100
 
   private let session: ComputeSession
   private(set) var progress: GlobalIndexProgress
   /// Shrinks when a row is not free, and grows again.
   private var batchRows = 250
+  private var bytesUntilSpaceCheck = 0
 
   init(session: ComputeSession, progress: GlobalIndexProgress) { (self.session, self.progress) = (session, progress) }
 
@@ -29,6 +32,10 @@ struct EntryFiller {
     guard let statements = EntryStatements(global, session.image),
       let piece = progress.enterPiece(among: statements.pieces)
     else { return false }
+    if bytesUntilSpaceCheck <= 0 {
+      try await checkSpace(for: global)
+      bytesUntilSpaceCheck = Self.bytesPerSpaceCheck
+    }
     let rows: [[StoredValue]]
     do throws(SQLError) {
       session.transactions.beginImplicitly()
@@ -48,10 +55,23 @@ struct EntryFiller {
       return true
     }
     progress.pass(rows.count, upTo: rows.count == batchRows ? rows.last.map(statements.rowKey) : nil)
+    let bytes = rows.joined().reduce(0) { $0 + $1.memoryBytes }
+    bytesUntilSpaceCheck -= bytes
     guard rows.count == batchRows else { return true }
-    let rowBytes = rows.joined().reduce(0) { $0 + $1.memoryBytes } / rows.count
-    batchRows = min(batchRows * 4, Self.maximumRows, 1 + Self.maximumBytes / max(1, rowBytes))
+    batchRows = min(batchRows * 4, Self.maximumRows, 1 + Self.maximumBytes / max(1, bytes / rows.count))
     return true
+  }
+
+  /// Throws 53100 while there is still room: a shard whose disks are full has no leader, and could not even drop the entries.
+  private func checkSpace(for global: GlobalIndex) async throws(SQLError) {
+    let image = session.image
+    let replicas = Set(image.tablets(of: global.entryTable.id).flatMap { image.shards[$0.shardID]?.replicas ?? [] })
+    let spaces = await session.services.shards.diskSpaces(of: replicas.sorted())
+    guard let (node, space) = spaces.filter(\.value.isLow).min(by: { $0.key < $1.key }) else { return }
+    throw SQLError(
+      .diskFull,
+      "the disk of \(image.nodes[node]?.name ?? "node \(node)") has only \(ByteText.size(space.freeBytes)) free, "
+        + "and a build must leave \(ByteText.size(space.keptBytes))")
   }
 
   /// Returns the rows that it has passed, in the order of their keys.

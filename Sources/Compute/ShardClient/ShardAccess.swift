@@ -79,6 +79,9 @@ package protocol ShardAccess: AnyObject {
   /// The sizes of tablets' files in bytes, of all shards whose leaders answer.
   func tabletSizes() async -> [ShardID: [TabletID: UInt64]]
 
+  /// The disk space of those replicas that answer soon.
+  func diskSpaces(of replicas: [NodeID]) async -> [NodeID: DiskSpace]
+
   /// What has changed in the shard's log; nil if no leader answers.
   func touched(_ request: Kunlog_Storage_V1_TouchedRequest, on shard: ShardID) async
     -> Kunlog_Storage_V1_TouchedResponse?

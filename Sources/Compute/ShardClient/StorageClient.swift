@@ -303,6 +303,10 @@ package final class StorageClient: ShardAccess {
     return nil
   }
 
+  package func diskSpaces(of replicas: [NodeID]) async -> [NodeID: DiskSpace] {
+    await DiskSpace.ask(replicas: replicas, timeoutMilliseconds: RoundTrip.extend(500), channel: { channel(to: $0) })
+  }
+
   package func tabletSizes() async -> [ShardID: [TabletID: UInt64]] {
     let shards = image().shards.values.filter { !$0.replicas.isEmpty }
     let asking = shards.map { shard in

@@ -112,6 +112,7 @@ final class ObservedShards: ShardAccess {
 
   func waits(on isAsked: (ShardID) -> Bool) async -> [ShardID: ShardTransactions] { await real.waits(on: isAsked) }
 
+  func diskSpaces(of replicas: [NodeID]) async -> [NodeID: DiskSpace] { await real.diskSpaces(of: replicas) }
   func tabletSizes() async -> [ShardID: [TabletID: UInt64]] { await real.tabletSizes() }
 
   func touched(_ request: Kunlog_Storage_V1_TouchedRequest, on shard: ShardID) async
