@@ -11,9 +11,9 @@ enum Folder: String, CaseIterable {
   /// SQL that only Kunlog has. These files place their tables themselves.
   case kunlog
 
-  /// Splits take their time, so `pieces` is for the file of that name, unless it is asked for.
+  /// Splits take their time, so `pieces` is for the files whose names begin so, unless it is asked for.
   func layouts(of name: String) -> [Layout] {
-    let hasPieces = name == "pieces" || ProcessInfo.processInfo.environment["KUNLOG_SQL_LAYOUTS"] == "pieces"
+    let hasPieces = name.hasPrefix("pieces") || ProcessInfo.processInfo.environment["KUNLOG_SQL_LAYOUTS"] == "pieces"
     return self == .kunlog ? [.spread] : Layout.allCases.filter { $0 != .pieces || hasPieces }
   }
 }

@@ -35,7 +35,7 @@ final class Sessions {
     if waiting == 0, !["create", "insert"].contains(statement.text.prefix(6).lowercased()),
       !clients.values.contains(where: \.isInBlock)
     {
-      splitter?.splitNewTables()
+      try splitter?.splitNewTables()
     }
     if layout == .partitions, !statement.staysUnpartitioned, let answer = try partition(statement.text, client) {
       return answer

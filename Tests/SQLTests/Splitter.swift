@@ -8,6 +8,8 @@ import TestCluster
 /// Splits the tables of a file for `Layout.pieces`.
 @LoopActor
 final class Splitter {
+  private static let patienceNanoseconds: UInt64 = 30_000_000_000
+
   private let client: MetadataClient
   private var tried: Set<ObjectID> = []
 
@@ -17,7 +19,13 @@ final class Splitter {
   }
 
   /// Splits each new table into three pieces, of which one goes to the other shard. Blocks; not for the loop.
-  nonisolated func splitNewTables() { onLoop { _ = try? await self.split() } }
+  nonisolated func splitNewTables() throws(ClientFailure) {
+    let failure: String? = onLoop {
+      do { try await self.split() } catch { return "\(error)" }
+      return nil
+    }
+    if let failure { throw ClientFailure("cannot split: \(failure)") }
+  }
 
   private func split() async throws {
     try await client.catchUp()
@@ -29,10 +37,19 @@ final class Splitter {
     try await migrate(zip(whole, members).map { ($0, $0.shardID, $1?.reshapings(into: 3, image)?.first) })
     let last = whole.compactMap { client.image.tablets(of: $0.tableID).dropFirst(2).first }
     try await migrate(last.map { ($0, ShardID(rawValue: 3 - $0.shardID.rawValue), nil) })
-    for index in members.flatMap({ $0?.globalIndexes ?? [] }) {
-      _ = try? await client.append([.migration(.globalIndex(index.id, .request(index.options)))])
+    for case let member? in members where client.image.isSplit(member.table.id) {
+      for request in member.indexRequests(client.image) { _ = try await client.append([request]) }
     }
-    for _ in 0..<2000 where whole.contains(where: { GlobalIndexes(client.image).isBuilding($0.tableID) }) {
+    try await awaitGlobalIndexes()
+  }
+
+  /// Includes those that a statement has added or outdated.
+  private func awaitGlobalIndexes() async throws {
+    let deadline = Loop.now + Self.patienceNanoseconds
+    while let build = GlobalIndexBuild.unfinished(in: client.image).first {
+      guard build.state.failure == nil, Loop.now < deadline else {
+        throw ClientFailure("global index \(build.index.name) is not readable: \(build.state.text)")
+      }
       try await loopSleep(milliseconds: 2)
     }
   }

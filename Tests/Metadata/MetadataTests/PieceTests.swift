@@ -85,7 +85,7 @@ import Testing
       (.alterTable(table, [.setType("name", .text, storageExpression: "'x'")]), false, true),
       (.alterTable(table, [.setType("id", .int8, storageExpression: nil)]), false, true),
       (.truncateTables([table], restartsSequences: false), false, true),
-      (.alterTable(table, [.dropConstraint("t_pkey")]), false, false),
+      (.alterTable(table, [.dropConstraint("t_pkey")]), false, true),
       (.alterTable(table, [.dropColumn("name")]), false, false),
       (.dropTables([table], isCascade: false), false, false),
     ]

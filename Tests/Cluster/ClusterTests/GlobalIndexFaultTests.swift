@@ -1,0 +1,71 @@
+import Foundation
+import Testing
+
+extension FirstLane {
+  /// Global indexes whose builds fail, or whose tables are damaged.
+  @Suite
+  struct GlobalIndexFaultTests {
+    private func split(_ cluster: Cluster, isGlobal: Bool) throws {
+      _ = try cluster.query(
+        """
+        CREATE TABLE account (id int PRIMARY KEY, email text);
+        INSERT INTO account SELECT g, 'User' || g FROM generate_series(1, 100) g;
+        CREATE UNIQUE INDEX mail ON account (lower(email)) WITH (global = \(isGlobal))
+        """)
+      try cluster.kunlog(["table", "split", "account", "--at", "50", "--spread", "--data", cluster.data])
+    }
+
+    private func expectRollback(_ cluster: Cluster, because reason: String) throws {
+      try waitUntil("the entries are gone") {
+        try cluster.query("SELECT state, pieces FROM kunlog.global_indexes") == "failed|"
+      }
+      #expect(try cluster.kunlog(["migration", "list", "--data", cluster.data]).contains(reason))
+      #expect(try cluster.query("SELECT remark FROM kunlog.migrations WHERE state = 'failed'").contains(reason))
+      #expect(try cluster.psql("INSERT INTO account VALUES (101, 'USER2')").errors.contains("duplicate key"))
+    }
+
+    private func buildAgain(_ cluster: Cluster) throws {
+      _ = try cluster.query("ALTER INDEX mail SET (global = true)")
+      try waitUntil("it is built") { try cluster.query("SELECT state FROM kunlog.global_indexes") == "readable" }
+      #expect(try cluster.kunlog(["shard", "verify", "--data", cluster.data]).contains("mail: agrees with its table"))
+    }
+
+    @Test("shard verify finds a row that differs from its entry, and its duplicate rolls the rebuild back", .long)
+    func duplicate() throws {
+      let cluster = try Cluster()
+      try split(cluster, isGlobal: true)
+      let tablet = try cluster.query("SELECT tablet FROM kunlog.pieces WHERE bound = '50 <= id'")
+      let script = """
+        import glob, sqlite3, sys
+        for file in glob.glob(sys.argv[1]):
+            database = sqlite3.connect(file)
+            database.create_function("pg_lower", 1, str.lower, deterministic=True)
+            database.executescript("UPDATE t\(tablet) SET email = 'USER1' WHERE id = 100")
+        """
+      try cluster.stop()
+      let files = "\(cluster.data)/storage-*/tablets/tablets/t\(tablet)*.sqlite"
+      let damaged = try Program.run(Program.python, ["-c", script, files])
+      try #require(damaged.status == 0, "\(damaged.errors)")
+      try cluster.start()
+      let found = try Program.run(Program.kunlog, ["shard", "verify", "--data", cluster.data])
+      #expect(found.status == 1 && found.output.contains("entries do not match"), "\(found)")
+      try expectRollback(cluster, because: "23505 two rows have the same key")
+      _ = try cluster.query("DELETE FROM account WHERE id = 100")
+      try buildAgain(cluster)
+    }
+
+    @Test(
+      "A build is rolled back before it fills a disk", .long,
+      .enabled(if: SmallDisk.missing == nil, Comment(rawValue: SmallDisk.missing ?? "")))
+    func fullDisk() throws {
+      try SmallDisk.underShard2 { cluster, disks in
+        try split(cluster, isGlobal: false)
+        try disks["storage-2-3"]?.fill(leavingMegabytes: 30)
+        _ = try cluster.query("ALTER INDEX mail SET (global = true)")
+        try expectRollback(cluster, because: "53100 the disk of storage-2-3")
+        try disks["storage-2-3"]?.empty()
+        try buildAgain(cluster)
+      }
+    }
+  }
+}
