@@ -527,9 +527,9 @@ let package = Package(
           "Maintenance",
           [
             "Coordination", "EventLoop", "Execution", "LocalSQL", "Metadata", "OperationsWire", "Planning",
-            "PreparedStatements",
-            "ProtocolOperations", "ProtocolStorage", "RowStreams", "SQLPlan", "SQLTree", "SQLTypes", "SessionCore",
-            "SessionModel", "ShardClient", "TableLocking", "TabletSQL", "WriteRequests", logging,
+            "PreparedStatements", "ProtocolOperations", "ProtocolStorage", "RowStreams", "SQLPlan", "SQLTree",
+            "SQLTypes", "SessionCore", "SessionModel", "ShardClient", "TableLocking", "TabletSQL", "WriteRequests",
+            logging,
           ], optimizedForSize),
 
         tests(

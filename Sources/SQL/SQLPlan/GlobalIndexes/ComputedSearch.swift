@@ -101,13 +101,17 @@ struct ComputedSearch: Sendable {
 
   /// Stands for a relation whose columns are the index's parts.
   private static let parts = -1
+  /// Operands are computed without a session, and no setting affects these types.
+  private static let plainTypes = [SQLType.text, .varchar, .citext, .int2, .int4, .int8, .bytea, .uuid].map(\.oid)
 
   private mutating func overParts(_ value: TypedExpression, _ index: IndexDefinition, _ id: Int, _ writer: SQLWriter)
     -> TypedExpression
   {
     if value.relations.isEmpty {
       var own = SQLWriter(rangeTable: writer.rangeTable, place: .storage, tables: [:])
-      guard case .call = value.unwrapped, value.isImmutable, let text = try? own.expression(value) else { return value }
+      guard case .call = value.unwrapped, value.isImmutable,
+        !value.contains({ !Self.plainTypes.contains($0.type.oid) }), let text = try? own.expression(value)
+      else { return value }
       operands.append(LocalExpression(sql: text.plain, parameters: own.parameters(of: text), isStable: true))
       return .parameter(-operands.count, value.type)
     }
@@ -121,6 +125,7 @@ struct ComputedSearch: Sendable {
       return false
     }
     if let part { return .column(relation: Self.parts, index: part, value.type) }
+    if case .call(let call) = value, call.signature.name == "=", !call.signature.isNativeEquality { return value }
     return value.mapChildren { overParts($0, index, id, writer) }
   }
 

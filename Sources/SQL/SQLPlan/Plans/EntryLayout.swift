@@ -15,6 +15,8 @@ package final class EntryLayout: Sendable, Hashable {
   /// For each index, the places of its coder's attributes in `columns`.
   private let places: [[Int]]
   private let readsIndexValues: Bool
+  /// Whether the first of `columns` is the hidden row key.
+  private let hasHiddenKey: Bool
 
   /// nil if it has none.
   init?(_ table: TableDefinition, _ image: Image) {
@@ -27,6 +29,7 @@ package final class EntryLayout: Sendable, Hashable {
     columns = numbers.map { (table.column(ofAttribute: $0) ?? 0) - 1 }
     tabletColumns = numbers.map { $0 - 1 + hiddenKey.count }
     places = coders.map { $0.attributes.compactMap(numbers.firstIndex) }
+    hasHiddenKey = !hiddenKey.isEmpty
     readsIndexValues = columns.dropFirst(hiddenKey.count).contains(-1)
   }
 
@@ -56,11 +59,13 @@ package final class EntryLayout: Sendable, Hashable {
     var entries: [(values: [StoredValue], balance: Int)] = []
     // By bytes, because an entry must have the row's own form of a value: -0 is not 0.
     var known: [[UInt8]: Int] = [:]
+    // Without a row key in it, an entry can pass to another row. The builder may not have added it for the first one.
+    let tellsRows = hasHiddenKey && !indexes[index].isReadable
     func count(_ values: ArraySlice<StoredValue>, _ step: Int) throws(SQLError) {
       guard values.contains(where: { !$0.isNull }),
         let entry = try coders[index].entry(for: places[index].map { values[values.startIndex + $0] }, evaluate)
       else { return }
-      let name = RowCodec.encode(entry)
+      let name = RowCodec.encode(tellsRows ? entry + values.prefix(1) : entry)
       if let place = known[name] { return entries[place].balance += step }
       known[name] = entries.count
       entries.append((entry, step))
