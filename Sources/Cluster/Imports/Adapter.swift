@@ -18,6 +18,15 @@ struct ImportHome {
   var server: ServerAddress
   /// The schema that holds the tables in PostgreSQL's dialect; nil if they keep their own schemas.
   var schema: String?
+
+  /// As PostgreSQL's dialect sees them in the cluster.
+  func streamed(_ tables: [ImportedTable]) -> [ImportedTable] {
+    tables.map { table in
+      var table = table
+      table.schema = schema ?? table.schema
+      return table
+    }
+  }
 }
 
 extension ServerAddress {

@@ -26,6 +26,8 @@ struct Cut {
     let spare = try sources.primary.address.connect(Sockets())
     try run.takeOver(sources.primary, spare: spare, in: .cutting)
     try run.takeOver(target, in: .cutting)
+    let definitions = sources.primary.definitions(plan, tables)
+    try definitions.define(.beforeCut, snapshot: "", in: run.destination, writer: target)
     try sources.primary.prepareStop(plan, tables)
     try run.follow(follower, in: .cutting) { true }
     try Self.limited(run, spare: spare, tables) {
@@ -33,7 +35,7 @@ struct Cut {
       if !plan.standby.isEmpty { try sources.reader.awaitStop(of: tables) }
       try follower.finish(at: sources.reader.endOfLog())
       try sources.primary.copyCounters(plan, tables, to: target)
-      try sources.primary.define(.atCut, plan, tables, "", in: target)
+      try definitions.define(.atCut, snapshot: "", in: run.destination, writer: target)
       try wayBack?.begin(at: sources.primary, tables)
     }
     try run.control.report(.cut)
@@ -46,7 +48,7 @@ struct Cut {
     try run.takeOver(source, in: .cutting, problem: problem)
     let tables = try source.tables(plan)
     try source.resumeWrites(plan, tables)
-    try source.undoDefinitionsAtCut(plan, tables, in: run.writer())
+    try source.definitions(plan, tables).undoCut(in: run.destination)
     try PostgresDatabase(run.streamAddress, run.sockets).unpublish(plan)
     try run.control.report(.ready, problem: Self.failureText + problem)
   }

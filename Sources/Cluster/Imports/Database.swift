@@ -119,6 +119,8 @@ protocol Database: AnyObject, RangeReader {
   /// The connection that gives snapshots and the log if this primary has a standby.
   func reader(withStandby address: ServerAddress) throws -> any Database
   func findings(_ plan: ImportPlan) throws -> [ImportFinding]
+  /// For the primary: the steps of the import that the user may not take. Changes nothing.
+  func missingPrivileges(_ plan: ImportPlan, _ tables: [ImportedTable]) throws -> [ImportFinding]
   /// Sorted by name.
   func tables(_ plan: ImportPlan) throws -> [ImportedTable]
   /// - Parameter isFirst: the server keeps its log from here on.
@@ -128,15 +130,8 @@ protocol Database: AnyObject, RangeReader {
   /// After all transactions that clients have been told of.
   func endOfLog() throws -> UInt64
   func feed(_ plan: ImportPlan, _ tables: [ImportedTable], from position: LogPosition) throws -> any ChangeFeed
-  /// The statement that creates a database like this one.
-  func creation(ofDatabase name: String) throws -> String
   func dropDatabase(_ name: String) throws
-  /// Creates objects of this database in the target.
-  func define(
-    _ stage: DefinitionStage, _ plan: ImportPlan, _ tables: [ImportedTable], _ snapshot: String, in target: any Database
-  ) throws
-  /// Drops from the target what the stage `atCut` has created.
-  func undoDefinitionsAtCut(_ plan: ImportPlan, _ tables: [ImportedTable], in target: any Database) throws
+  func definitions(_ plan: ImportPlan, _ tables: [ImportedTable]) -> any Definitions
   /// Sets the target's sequences or AUTO_INCREMENT counters to this database's.
   func copyCounters(_ plan: ImportPlan, _ tables: [ImportedTable], to target: any Database) throws
 
@@ -159,8 +154,6 @@ protocol Database: AnyObject, RangeReader {
   /// Makes this connection write rows as they are given, without triggers and foreign keys.
   func becomeWriter() throws
 }
-
-enum DefinitionStage { case beforeRows, afterRows, atCut }
 
 extension Database {
   @discardableResult

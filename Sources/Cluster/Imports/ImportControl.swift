@@ -8,6 +8,7 @@ final class ImportControl: Sendable {
   struct Login: Sendable {
     var postgres: ServerAddress
     var mysql: ServerAddress?
+    var featureLevel: UInt32
   }
 
   /// What the manager does for the import.

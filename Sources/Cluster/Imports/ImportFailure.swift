@@ -14,6 +14,7 @@ package struct ImportFailure: Error, CustomStringConvertible {
     /// A timeout or a deadlock.
     case lock
     case duplicateKey, duplicateObject
+    case missingObject, dependentObjects, wrongKindOfObject, denied
   }
 
   package var description: String

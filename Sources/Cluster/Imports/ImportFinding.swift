@@ -1,4 +1,5 @@
 import Metadata
+import SQLTypes
 
 /// What `import check` has found.
 package struct ImportFinding: Sendable, Equatable {
@@ -8,10 +9,23 @@ package struct ImportFinding: Sendable, Equatable {
 
   static func obstacle(_ text: String) -> Self { Self(isObstacle: true, text: text) }
   static func note(_ text: String) -> Self { Self(isObstacle: false, text: text) }
+  static func failure(_ text: String) -> Self { obstacle("The import would fail at \(text).") }
+
+  /// Takes a step that changes nothing.
+  static func ifFailing(_ subject: String, _ step: () throws -> Void) -> Self? {
+    do { try step() } catch { return failure("\(subject): \((error as? SQLError)?.message ?? "\(error)")") }
+    return nil
+  }
 
   /// Looks at the source, and changes nothing. Blocks.
   package static func all(of plan: ImportPlan) throws -> (findings: [ImportFinding], tables: Int, sizeBytes: UInt64) {
-    try all(of: plan, Sources(plan, Sockets()))
+    let sources = try Sources(plan, Sockets())
+    var (result, tables) = (try all(of: plan, sources), try sources.reader.tables(plan))
+    result.findings += try sources.primary.missingPrivileges(plan, tables)
+    do { result.findings += try sources.reader.definitions(plan, tables).unsupportedSyntax() } catch {
+      result.findings.append(failure("reading the definitions: \(error)"))
+    }
+    return result
   }
 
   static func all(of plan: ImportPlan, _ sources: Sources) throws -> (
@@ -34,7 +48,9 @@ package struct ImportFinding: Sendable, Equatable {
     for table in tables where table.key.isEmpty {
       findings.append(.note("The \(table.text) has no key, so each update or delete of it reads the whole table."))
     }
-    findings.append(.note("Roles and privileges are not carried over; all objects will belong to \(plan.owner)."))
+    if !plan.keepsOwners {
+      findings.append(.note("All objects will belong to \(plan.owner), who also becomes each definer."))
+    }
     return (findings, tables.count, tables.reduce(0) { $0 + $1.sizeBytes })
   }
 }

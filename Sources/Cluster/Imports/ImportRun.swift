@@ -10,6 +10,7 @@ final class ImportRun {
   private let admin: ServerAddress
   let adapter: any Adapter
   let home: ImportHome
+  let destination: Destination
 
   var sockets: Sockets { control.sockets }
   var targetAddress: ServerAddress { home.target }
@@ -42,6 +43,7 @@ final class ImportRun {
     (self.control, self.plan, admin) = (control, plan, login.postgres)
     adapter = try ServerAddress(url: plan.source).adapter
     home = try adapter.home(of: plan, login)
+    destination = Destination(plan, home, login, control.sockets)
   }
 
   private func run() throws {
@@ -90,14 +92,7 @@ final class ImportRun {
     try control.report(phase, problem: problem)
   }
 
-  /// As PostgreSQL's dialect sees them in the cluster.
-  func streamed(_ tables: [ImportedTable]) -> [ImportedTable] {
-    tables.map { table in
-      var table = table
-      table.schema = home.schema ?? table.schema
-      return table
-    }
-  }
+  func streamed(_ tables: [ImportedTable]) -> [ImportedTable] { home.streamed(tables) }
 
   /// Gives the owner what the import's role has created.
   func handOver() throws {
@@ -174,10 +169,12 @@ final class ImportRun {
     }
     if phase == .aborted {
       _ = try dropTarget()
+      try RoleCopies.drop(plan, in: admin.connect(sockets))
     } else if try targetExists() {
       try PostgresDatabase(streamAddress, sockets).unpublish(plan)
       try dropOwn(in: writer(), keepsStop: phase == .reversed)
     }
+    try CopiedVersions.drop(plan, in: (targetExists() ? streamAddress : admin).connect(sockets))
     try handOver()
     _ = try control.admit(ends: true)
     try control.report(phase, problem: problem)

@@ -2,9 +2,6 @@ import EventLoop
 import Metadata
 import MetadataClient
 import Metrics
-import OperationsWire
-import ProtocolOperations
-import RPC
 
 /// Keeps a run going for each open import, while its manager acts.
 @LoopActor
@@ -13,13 +10,14 @@ package final class ImportRunner {
   private static let pauseMilliseconds = (first: 200, last: 10_000)
 
   private let client: MetadataClient
-  private let channels: NodeChannels
+  private let logins: ClusterLogins
+  private var rehearsals: Set<String> = []
   private var epoch: UInt64?
   private var running: [String: ImportControl] = [:]
   private var failures: [String: (count: Int, at: UInt64)] = [:]
 
   package init(client: MetadataClient, tls: TLSConfiguration?) {
-    (self.client, channels) = (client, NodeChannels(tls: tls))
+    (self.client, logins) = (client, ClusterLogins(client, tls: tls))
     client.observe(withOutcomes: false) { [weak self] _ in self?.adjust() }
   }
 
@@ -32,7 +30,7 @@ package final class ImportRunner {
 
   package func stop() {
     act(in: nil)
-    channels.close()
+    logins.close()
   }
 
   package func addMetrics(to set: inout MetricSet) {
@@ -44,6 +42,7 @@ package final class ImportRunner {
   }
 
   private func adjust() {
+    watchRehearsals()
     for (name, state) in client.image.streams.imports {
       let isStopping = state.phase == .cutting || state.phase == .reversing
       guard let control = running[name] else {
@@ -64,7 +63,7 @@ package final class ImportRunner {
           let request = AppendRequest(
             principal: client.configuration.principal, managerEpoch: epoch, commands: [.stream(command)])
           _ = try await client.append(request)
-        }, admit: { [self] in try await admit(name, ends: $0) }))
+        }, admit: { [logins] in try await logins.admit(name, ends: $0) }))
     running[name] = control
     LoopActor.start { [self] in
       // A report whose outcome is unknown may have been recorded.
@@ -94,28 +93,18 @@ package final class ImportRunner {
     }
   }
 
-  /// Prefers a node that also serves MySQL's protocol.
-  private func admit(_ name: String, ends: Bool) async throws -> ImportControl.Login? {
-    var (login, reason): (ImportControl.Login?, String) = (nil, "there is none")
-    for node in client.image.nodes.values.filter({ $0.role == .compute }).sorted(by: { $0.id < $1.id }) {
-      do throws(RPCError) {
-        let answer = try await channels[node].unary(
-          OperationMethods.admitImport, .with { ($0.name, $0.ends) = (name, ends) }, timeoutMilliseconds: 5000)
-        if ends { return nil }
-        func address(_ dialect: ServerAddress.Dialect, _ host: String, _ port: UInt32) -> ServerAddress {
-          let first = client.image.databases[WellKnown.firstDatabase]?.name ?? ""
-          return ServerAddress(
-            dialect, user: answer.user, password: answer.password, host: host, port: Int(port), database: first)
-        }
-        login = ImportControl.Login(
-          postgres: address(.postgresql, answer.postgresHost, answer.postgresPort),
-          mysql: answer.mysqlPort == 0 ? nil : address(.mysql, answer.mysqlHost, answer.mysqlPort))
-        if answer.mysqlPort > 0 { break }
-      } catch {
-        reason = "\(node.name): \(error.message)"
+  /// Keeps trying to clean up after each rehearsal, which succeeds once its command has been killed.
+  private func watchRehearsals() {
+    for role in client.image.roles.values where epoch != nil && role.name.hasPrefix(ImportPlan.ownPrefix) {
+      let name = String(role.name.dropFirst(ImportPlan.ownPrefix.count))
+      guard ImportPlan.isRehearsal(name), client.image.streams.imports[name] == nil, rehearsals.insert(name).inserted
+      else { continue }
+      LoopActor.start { [self] in
+        try? await loopSleep(milliseconds: 5000)
+        if epoch != nil, client.image.roles[role.id] != nil { await Rehearsal.cleanUp(name, logins) }
+        rehearsals.remove(name)
+        watchRehearsals()
       }
     }
-    guard login != nil else { throw ImportFailure("no compute node admits the import: \(reason)", .retry) }
-    return login
   }
 }

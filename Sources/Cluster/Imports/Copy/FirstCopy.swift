@@ -13,14 +13,15 @@ struct FirstCopy {
     let tables = try source.tables(plan)
     let mark = "\(tables.map(Bookmark.digest))"
     let resumes = try canResume(mark)
-    if !resumes { try createTarget(like: source) }
+    let definitions = source.definitions(plan, tables)
+    if !resumes { try createTarget(definitions) }
     let target = try run.writer()
     let bookmark = Bookmark(plan, in: target)
     try bookmark.create()
     let snapshot = try source.snapshot(plan, tables, readers: Workers.count, isFirst: true)
     try run.control.report(.copying)
     if !resumes {
-      try source.define(.beforeRows, plan, tables, snapshot.name, in: target)
+      try definitions.define(.beforeRows, snapshot: snapshot.name, in: run.destination, writer: target)
       try bookmark.markCopy(mark)
     }
     try TableCopies(run.control, run.streamed(tables), run.workers(snapshot)) {
@@ -28,7 +29,7 @@ struct FirstCopy {
     }.copy(resumes: resumes)
     // The source keeps old versions of rows for them.
     for reader in snapshot.readers { try reader.run("ROLLBACK") }
-    try source.define(.afterRows, plan, tables, snapshot.name, in: target)
+    try definitions.define(.afterRows, snapshot: snapshot.name, in: run.destination, writer: target)
     try bookmark.start(at: snapshot.position, tables)
     try run.handOver()
     try run.control.report(.catchingUp)
@@ -41,10 +42,10 @@ struct FirstCopy {
     return try bookmark.exists() && bookmark.copyMark() == mark
   }
 
-  private func createTarget(like source: any Database) throws {
+  private func createTarget(_ definitions: any Definitions) throws {
     guard try run.dropTarget() else {
       throw ImportFailure("the cluster has a database \(plan.database) already; drop it, or choose another name")
     }
-    try run.home.server.connect(run.sockets).run(source.creation(ofDatabase: plan.database))
+    try definitions.createDatabase(in: run.destination)
   }
 }

@@ -7,6 +7,11 @@ final class MySQLConnection {
   /// The library's first use must not be in two threads at once.
   private static let isInitialized = mysql_server_init(0, nil, nil) == 0
 
+  private static let causes: [UInt32: ImportFailure.Cause] = [
+    1205: .lock, 1213: .lock, 1062: .duplicateKey, 1146: .missingObject, 1305: .missingObject, 1017: .missingObject,
+    1044: .denied, 1142: .denied, 1143: .denied,
+  ]
+
   private let handle: UnsafeMutablePointer<MYSQL>
   private let address: ServerAddress
   private let sockets: Sockets
@@ -56,7 +61,7 @@ final class MySQLConnection {
         .copyAgain)
     }
     return ImportFailure("\(address.text): \(text) (\(number))", passes || number == 1236 ? .retry : .resume)
-      .caused(by: [1205: .lock, 1213: .lock, 1062: .duplicateKey][number])
+      .caused(by: Self.causes[number])
   }
 
   var warningCount: Int { Int(mysql_warning_count(handle)) }

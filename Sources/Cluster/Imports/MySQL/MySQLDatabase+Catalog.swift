@@ -55,12 +55,14 @@ extension MySQLDatabase {
         "\(address.text) has \(name) = \(present). Set it to '\(value)'\(name == "log_bin" ? ", and restart the server" : "")."
       )
     }
-    if settings["log_bin"] == "ON" {
-      do { _ = try endOfLog() } catch {
-        findings.append(.obstacle("\(error). The user needs REPLICATION CLIENT and REPLICATION SLAVE."))
-      }
-    }
     let tables = try tables(plan)
+    if findings.isEmpty { findings += missingLogPrivileges(plan, tables) }
+    findings +=
+      try MySQLAccounts(of: self, plan)?.findings ?? [
+        .note(
+          "The user may not read the database mysql, so no accounts or grants are imported, and \(plan.owner) becomes each definer."
+        )
+      ]
     let engines = try texts(
       """
       SELECT table_name, concat(engine, ', ', table_type) FROM information_schema.tables
@@ -73,7 +75,7 @@ extension MySQLDatabase {
     for name in try texts("SHOW TABLES").map({ $0[0] }) where name.hasSuffix(Self.stoppedSuffix) {
       findings.append(.obstacle("The table \(name) was stopped by an earlier import. Rename or drop it."))
     }
-    if plan.keepsSource, let trigger = try triggers(of: tables).first {
+    if plan.keepsSource, let trigger = try triggers(of: tables).first?.name {
       findings.append(
         .obstacle("--keep-source cannot work: the trigger \(trigger) would fire again for what flows back."))
     }
@@ -94,74 +96,16 @@ extension MySQLDatabase {
 
   // MARK: Definitions
 
-  func creation(ofDatabase name: String) throws -> String {
-    "CREATE DATABASE \(quoted(name)) COLLATE \(try text("SELECT @@collation_database"))"
+  func definitions(_ plan: ImportPlan, _ tables: [ImportedTable]) -> any Definitions {
+    MySQLDefinitions(source: self, plan: plan, tables: tables)
   }
 
   /// In the order in which they fire.
-  private func triggers(of tables: [ImportedTable]) throws -> [String] {
+  func triggers(of tables: [ImportedTable]) throws -> [(name: String, definer: String)] {
     let names = Set(tables.flatMap { [$0.name, $0.name + Self.stoppedSuffix] })
     return try texts(
-      "SELECT trigger_name, event_object_table FROM information_schema.triggers WHERE trigger_schema = database() ORDER BY action_order, 1"
-    ).filter { names.contains($0[1]) }.map { $0[0] }
-  }
-
-  private func objects(_ kind: String, _ column: String, _ source: String) throws -> [(kind: String, name: String)] {
-    try texts("SELECT \(kind), \(column) FROM information_schema.\(source) = database() ORDER BY 2").map {
-      ($0[0], $0[1])
-    }
-  }
-
-  func define(
-    _ stage: DefinitionStage, _ plan: ImportPlan, _ tables: [ImportedTable], _ snapshot: String, in target: any Database
-  ) throws {
-    let session = try target.address.connect(sockets)
-    try session.becomeWriter()
-    let triggers = try triggers(of: tables).map { (kind: "TRIGGER", name: $0) }
-    let events = plan.tables.isEmpty ? try objects("'EVENT'", "event_name", "events WHERE event_schema") : []
-    switch stage {
-    case .beforeRows:
-      for table in tables { try create("TABLE", table.name, in: session) }
-      guard plan.tables.isEmpty else { return }
-      for (kind, name) in try objects("routine_type", "routine_name", "routines WHERE routine_schema") {
-        try create(kind, name, in: session)
-      }
-      // Views may read each other in any order.
-      var views = try objects("'VIEW'", "table_name", "views WHERE table_schema")
-      while case let rest = views.filter({ (try? create($0.kind, $0.name, in: session)) == nil }), !views.isEmpty {
-        if rest.count == views.count { try create("VIEW", rest[0].name, in: session) }
-        views = rest
-      }
-    case .afterRows:
-      // They must not fire before the cut, but a refusal must not come only then. This also undoes a cut that has failed.
-      for (kind, name) in triggers + events {
-        try session.run("DROP \(kind) IF EXISTS \(quoted(name))")
-        guard kind == "TRIGGER" else { continue }
-        try create(kind, name, in: session)
-        try session.run("DROP \(kind) \(quoted(name))")
-      }
-    case .atCut: for (kind, name) in triggers + events { try create(kind, name, in: session) }
-    }
-  }
-
-  private func create(_ kind: String, _ name: String, in target: any Database) throws {
-    try ImportFailure.about("\(kind.lowercased()) \(name)") {
-      let row = try texts("SHOW CREATE \(kind) \(quoted(name))").first ?? []
-      guard var sql = row.dropFirst().first(where: { $0.uppercased().hasPrefix("CREATE") }) else {
-        throw ImportFailure("the user may not read its definition")
-      }
-      // The source's users are not carried over.
-      if kind != "TABLE", let start = sql.firstRange(of: " DEFINER=")?.lowerBound,
-        let end = sql[start...].firstRange(of: kind == "VIEW" ? " SQL SECURITY " : " \(kind) ")?.lowerBound
-      {
-        sql.removeSubrange(start..<end)
-      }
-      // A trigger's text follows the RENAME of its table.
-      if kind == "TRIGGER" { sql = sql.replacing(Self.stoppedSuffix + "`", with: "`", maxReplacements: 1) }
-      if kind != "TABLE" { sql = sql.replacing(quoted(address.database) + ".", with: "") }
-      try target.run("SET sql_mode = \(literal(kind == "TABLE" || kind == "VIEW" ? "" : row[1]))")
-      try target.run(sql)
-    }
+      "SELECT trigger_name, event_object_table, definer FROM information_schema.triggers WHERE trigger_schema = database() ORDER BY action_order, 1"
+    ).filter { names.contains($0[1]) }.map { ($0[0], $0[2]) }
   }
 
   func copyCounters(_ plan: ImportPlan, _ tables: [ImportedTable], to target: any Database) throws {

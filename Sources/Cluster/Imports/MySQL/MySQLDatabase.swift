@@ -248,10 +248,6 @@ final class MySQLDatabase: Database {
 
   func dropStop(_ plan: ImportPlan) {}
 
-  func undoDefinitionsAtCut(_ plan: ImportPlan, _ tables: [ImportedTable], in target: any Database) throws {
-    try define(.afterRows, plan, tables, "", in: target)
-  }
-
   func awaitStop(of tables: [ImportedTable]) throws {
     while try stopped(tables).isEmpty { try sockets.sleep(milliseconds: 10) }
   }

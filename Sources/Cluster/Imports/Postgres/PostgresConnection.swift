@@ -12,7 +12,7 @@ final class PostgresConnection {
 
   private static let causes: [String: ImportFailure.Cause] = [
     "55P03": .lock, "40P01": .lock, "23505": .duplicateKey, "23P01": .duplicateKey, "42P07": .duplicateObject,
-    "42710": .duplicateObject,
+    "42710": .duplicateObject, "42P01": .missingObject, "2BP01": .dependentObjects, "42809": .wrongKindOfObject,
   ]
 
   private let handle: OpaquePointer

@@ -4,7 +4,7 @@ import SQLTypes
 // What a PostgreSQL source has, and how the cluster gets the same.
 extension PostgresDatabase {
   /// The relations of users as `c`, in their schemas `n`.
-  private static let relations = """
+  static let relations = """
     pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
       AND n.nspname !~ '^(pg_|information_schema$|kunlog_import_)'
     """
@@ -35,23 +35,16 @@ extension PostgresDatabase {
     var findings: [ImportFinding] = []
     let state = try texts(
       """
-      SELECT current_setting('wal_level'), rolsuper OR rolreplication, pg_is_in_recovery(), rolsuper,
+      SELECT current_setting('wal_level'), pg_is_in_recovery(),
         current_setting('server_version_num')::int < 140000
-      FROM pg_roles WHERE rolname = current_user
       """)[0]
     if state[0] != "logical" {
       findings.append(.obstacle("The source has wal_level = \(state[0]). Set it to logical, and restart the source."))
     }
-    if state[1] != "t" {
-      findings.append(.obstacle("The user may not replicate: ALTER ROLE \(address.user) REPLICATION."))
-    }
-    if state[2] == "t" {
+    if state[1] == "t" {
       findings.append(.obstacle("The source is a standby. Name its primary, and it with --standby."))
     }
-    if state[3] != "t", plan.keepsSource {
-      findings.append(.obstacle("--keep-source needs a superuser, to write without triggers."))
-    }
-    if state[4] == "t" { findings.append(.obstacle("The source is older than PostgreSQL 14.")) }
+    if state[2] == "t" { findings.append(.obstacle("The source is older than PostgreSQL 14.")) }
     findings += try standby?.findings(of: self) ?? []
     if let problem = PostgresDump.problem(for: address) { findings.append(.obstacle(problem)) }
     let tables = try tables(plan)
@@ -67,6 +60,10 @@ extension PostgresDatabase {
     }
     for table in tables where table.key.isEmpty {
       findings.append(.note("The \(table.text) gets REPLICA IDENTITY FULL at the source."))
+    }
+    findings += try PostgresRoles(of: self, plan).findings
+    if plan.keepsSource, plan.tables.isEmpty, try !texts("SELECT 1 FROM pg_matviews").isEmpty {
+      findings.append(.note("The way back cannot write materialized views. Refresh them after kunlog import reverse."))
     }
     return try findings + missingTypes(in: tables) + (plan.tables.isEmpty ? missingObjects() : [])
   }
@@ -103,32 +100,8 @@ extension PostgresDatabase {
         ? [.obstacle("The source has large objects, which Kunlog lacks. Name the tables with --table.")] : [])
   }
 
-  func creation(ofDatabase name: String) throws -> String {
-    let locale = try texts("SELECT datcollate, datctype FROM pg_database WHERE datname = current_database()")[0]
-    return
-      "CREATE DATABASE \(quoted(name)) TEMPLATE template0 LC_COLLATE \(literal(locale[0])) LC_CTYPE \(literal(locale[1]))"
-  }
-
-  func define(
-    _ stage: DefinitionStage, _ plan: ImportPlan, _ tables: [ImportedTable], _ snapshot: String, in target: any Database
-  ) throws {
-    guard stage != .atCut else { return }
-    let chosen = plan.tables.isEmpty ? [] : tables
-    for schema in Set(chosen.map(\.schema)).sorted() { try target.run("CREATE SCHEMA IF NOT EXISTS \(quoted(schema))") }
-    func objects(_ section: String) throws -> [(subject: String, sql: String)] {
-      try PostgresDump.objects(
-        of: snapshotAddress,
-        ["--snapshot=\(snapshot)", "--section=\(section)"] + chosen.map { "--table=" + name(of: $0) })
-    }
-    // A primary key that came after the rows would make the cluster write them again.
-    let later = try objects("post-data").filter {
-      ($0.subject.hasPrefix("constraint ") && $0.sql.contains(" PRIMARY KEY (")) == (stage == .beforeRows)
-    }
-    // The script changes the settings of its session.
-    let session = try target.address.connect(sockets)
-    for (subject, sql) in try (stage == .beforeRows ? objects("pre-data") : []) + later {
-      try ImportFailure.about(subject) { _ = try session.run(sql) }
-    }
+  func definitions(_ plan: ImportPlan, _ tables: [ImportedTable]) -> any Definitions {
+    PostgresDefinitions(source: self, plan: plan, tables: tables)
   }
 
   func copyCounters(_ plan: ImportPlan, _ tables: [ImportedTable], to target: any Database) throws {

@@ -235,8 +235,6 @@ final class PostgresDatabase: Database {
     try run("SET lock_timeout = '5s'; DROP SCHEMA IF EXISTS \(plan.ownName) CASCADE")
   }
 
-  func undoDefinitionsAtCut(_ plan: ImportPlan, _ tables: [ImportedTable], in target: any Database) {}
-
   func awaitStop(of tables: [ImportedTable]) {}
 
   func findTables(_ tables: [ImportedTable]) {}

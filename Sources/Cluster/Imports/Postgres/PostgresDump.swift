@@ -3,8 +3,22 @@ import SQLTypes
 
 /// Gets definitions from pg_dump.
 enum PostgresDump {
+  /// An entry of the script. The first one has its settings, and no kind.
+  struct Object {
+    var kind = ""
+    var name = ""
+    var schema = ""
+    var owner = ""
+    var sql = ""
+    /// ALTER … OWNER TO.
+    var ownership: String?
+
+    var subject: String { kind.isEmpty ? "the settings of pg_dump" : "\(kind.lowercased()) \(name)" }
+    var isPrimaryKey: Bool { kind == "CONSTRAINT" && sql.contains(" PRIMARY KEY (") }
+  }
+
   private static let options = [
-    "--no-owner", "--no-privileges", "--no-publications", "--no-subscriptions", "--no-tablespaces",
+    "--no-publications", "--no-subscriptions", "--no-tablespaces",
     "--no-security-labels",
     "--exclude-schema=kunlog_import_*", "--encoding=UTF8", "--lock-wait-timeout=1000",
   ]
@@ -18,22 +32,34 @@ enum PostgresDump {
   }
 
   /// The script, cut into its objects.
-  static func objects(of address: ServerAddress, _ arguments: [String]) throws -> [(subject: String, sql: String)] {
+  static func objects(of address: ServerAddress, _ arguments: [String]) throws -> [Object] {
     let parts = try output(address, options + arguments).split(separator: "\n--\n-- Name: ")
     return parts.enumerated().compactMap { place, part in
       // Lines for psql stand before the first object and behind the last.
-      let lines = part.split(separator: "\n" as Character, omittingEmptySubsequences: false).dropFirst(
+      var lines = part.split(separator: "\n" as Character, omittingEmptySubsequences: false).dropFirst(
         place == 0 ? 0 : 1
       ).filter {
         !$0.hasPrefix("\\restrict ") && !$0.hasPrefix("\\unrestrict ")
           && (place > 0 || !$0.hasPrefix("SET transaction_timeout"))
       }
-      let words = part.prefix { $0 != "\n" }.split(separator: ";" as Character)
-      let subject =
-        place == 0 || words.count < 2
-        ? "the settings of pg_dump" : "\(words[1].dropFirst(" Type: ".count).lowercased()) \(words[0])"
+      var (object, head) = (Object(), part.prefix { $0 != "\n" })
+      func takeLast(_ label: String) -> String {
+        guard let mark = head.ranges(of: "; \(label): ").last else { return "" }
+        defer { head = head[..<mark.lowerBound] }
+        return String(head[mark.upperBound...])
+      }
+      (object.owner, object.schema, object.kind) = (takeLast("Owner"), takeLast("Schema"), takeLast("Type"))
+      object.name = String(head)
+      // Settings for the next object may follow it.
+      if let last = lines.lastIndex(where: { !$0.isEmpty && !$0.hasPrefix("--") && !$0.hasPrefix("SET ") }),
+        object.owner != "-", lines[last].hasPrefix("ALTER "), lines[last].contains(" OWNER TO "),
+        object.kind != "COMMENT"
+      {
+        object.ownership = String(lines.remove(at: last))
+      }
+      object.sql = lines.joined(separator: "\n")
       // What an earlier import has left.
-      return subject.contains("kunlog_import_") ? nil : (subject, lines.joined(separator: "\n"))
+      return object.name.contains("kunlog_import_") ? nil : object
     }
   }
 

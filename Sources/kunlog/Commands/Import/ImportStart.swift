@@ -41,43 +41,26 @@ struct ImportOptions: ParsableArguments {
   @Flag(name: .long, help: "Let imported roles keep SUPERUSER, CREATEROLE, REPLICATION and BYPASSRLS.")
   var privilegedRoles = false
 
-  func plan(name: String? = nil, database: String? = nil, owner: String) throws -> ImportPlan {
+  @Option(name: .long, help: "The role that will own all objects (default: each keeps its owner or definer).")
+  var owner: String?
+
+  /// - Parameter image: nil without a cluster.
+  func plan(name: String? = nil, database: String? = nil, in image: Image?) throws -> ImportPlan {
+    if let owner, let image, image.role(named: owner) == nil {
+      throw CommandFailure(description: "The role \"\(owner)\" does not exist in the cluster.")
+    }
+    let superuser = image?.roles.values.filter { $0.isSuperuser && $0.canLogin }.min { $0.id < $1.id }?.name
     let database = try database ?? ServerAddress(url: source).database
     let standard = String(
       database.lowercased().map { $0.isASCII && ($0.isLetter || $0.isNumber) ? $0 : "_" }.prefix(40))
-    var plan = ImportPlan(name: name ?? standard, source: source, database: database, owner: owner)
+    var plan = ImportPlan(
+      name: name ?? standard, source: source, database: database, owner: owner ?? superuser ?? "the first superuser")
+    plan.keepsOwners = owner == nil && image?.featureLevel ?? .max >= FeatureLevel.importProofs
     (plan.standby, plan.tables, plan.keepsSource) = (standby ?? "", tables, keepSource)
     plan.passwordFile = passwordFile.map { URL(fileURLWithPath: $0).path } ?? ""
     plan.dumpFolder = dump.map { URL(fileURLWithPath: $0).path } ?? ""
     plan.keepsRoleAttributes = privilegedRoles
     return plan
-  }
-}
-
-/// `kunlog import check`.
-struct ImportCheck: AsyncParsableCommand {
-  static let configuration = CommandConfiguration(
-    commandName: "check",
-    abstract: "List the source database's unsupported objects and missing settings, without changing anything.")
-
-  @OptionGroup var options: ImportOptions
-
-  @LoopActor
-  func run() async throws {
-    try await Self.check(options.plan(owner: "one role"))
-    print("Nothing is in the way. Next: kunlog import start")
-  }
-
-  /// Prints the findings, and throws if one is an obstacle.
-  @LoopActor
-  static func check(_ plan: ImportPlan) async throws {
-    let thread = WorkerThread(name: "check")
-    defer { thread.shutdown() }
-    let (findings, tables, bytes) = try await thread.run { try ImportFinding.all(of: plan) }
-    print("\(tables) table\(tables == 1 ? "" : "s"), about \(ByteText.size(bytes))")
-    for finding in findings { print("\(finding.isObstacle ? "obstacle" : "note"): \(finding.text)") }
-    guard findings.contains(where: \.isObstacle) else { return }
-    throw CommandFailure(description: "The import cannot work until the obstacles are removed.")
   }
 }
 
@@ -101,9 +84,6 @@ struct ImportStart: AsyncParsableCommand {
   @Option(name: .long, help: "The import's name; by default that of the database.")
   var name: String?
 
-  @Option(name: .long, help: "The role that will own all objects (default: the first superuser).")
-  var owner: String?
-
   @Option(name: .long, help: "The import is ready for the cutover when its replication lag is below this.")
   var maxLag = TimeArgument(milliseconds: 3000)
 
@@ -125,15 +105,15 @@ struct ImportStart: AsyncParsableCommand {
     defer { client.stop() }
     try await client.catchUp()
     let image = client.image
-    let superuser = image.roles.values.filter { $0.isSuperuser && $0.canLogin }.min { $0.id < $1.id }
-    var plan = try options.plan(name: name, database: database, owner: owner ?? superuser?.name ?? "")
+    var plan = try options.plan(name: name, database: database, in: image)
     (plan.maximumLagMilliseconds, plan.bytesPerSecond) = (maxLag.milliseconds, throttle.bytes)
     let isMySQL = try ServerAddress(url: plan.source).dialect == .mysql
     guard isMySQL ? image.schema(named: plan.database) == nil : image.database(named: plan.database) == nil else {
       throw CommandFailure(
         description: "The cluster has a database \(plan.database) already. Name a new one with --database.")
     }
-    try await ImportCheck.check(plan)
+    // Creating many tables twice would delay the copy.
+    try await ImportCheck.check(plan, in: (cluster, client), maximumTables: 50)
     // The managers of a cluster on this machine were started without this environment.
     var savedPassword: String?
     if plan.passwordFile.isEmpty, let data = cluster.data, image.streams.imports[plan.name]?.phase.hasEnded != false,

@@ -1,0 +1,207 @@
+import Metadata
+import MySQLParser
+import SQLTree
+import SQLTypes
+
+/// Gives the cluster the definitions of a MySQL source. Accounts get their privileges once all objects have their definers.
+struct MySQLDefinitions: Definitions {
+  private struct Object {
+    var kind: String
+    var name: String
+    var definer = ""
+    var isInvoker = false
+
+    var subject: String { "\(kind.lowercased()) \(name)" }
+  }
+
+  let source: MySQLDatabase
+  let plan: ImportPlan
+  let tables: [ImportedTable]
+
+  func unsupportedSyntax() throws -> [ImportFinding] {
+    let modes: [(String, MySQLMode)] = [
+      ("ANSI_QUOTES", .ansiQuotes), ("PIPES_AS_CONCAT", .pipesAsConcat), ("NO_BACKSLASH_ESCAPES", .noBackslashEscapes),
+    ]
+    return try (tablesAndRoutines() + views() + triggersAndEvents()).compactMap { object in
+      .ifFailing(object.subject) {
+        let (sql, mode) = try creation(of: object, definer: nil)
+        _ = try MySQLParser.parse(sql, mode: MySQLMode(modes.filter { mode.contains($0.0) }.map(\.1)))
+      }
+    }
+  }
+
+  func createDatabase(in destination: Destination) throws {
+    try CopiedVersions.drop(plan, in: destination.connect())
+    try destination.home.server.connect(destination.sockets).run(
+      "CREATE DATABASE \(source.quoted(plan.database)) COLLATE \(try source.text("SELECT @@collation_database"))")
+    if let accounts = try MySQLAccounts(of: source, plan) { try RoleCopies(destination).copy(accounts.roles) }
+  }
+
+  func define(_ stage: DefinitionStage, snapshot: String, in destination: Destination, writer: any Database) throws {
+    switch stage {
+    case .beforeRows:
+      try create(tablesAndRoutines(), destination)
+      try createViews(destination)
+      // They must not fire before the cutover, but a refusal must not come only then.
+      try create(triggersAndEvents(), destination, isTrial: true)
+      try undoCut(in: destination)
+    case .afterRows, .beforeCut: try copyAccounts(destination)
+    case .atCut: if !destination.isRehearsal { try create(triggersAndEvents(), destination) }
+    }
+  }
+
+  func undoCut(in destination: Destination) throws {
+    let session = try connect(destination)
+    for object in try triggersAndEvents() {
+      try session.run("DROP \(object.kind) IF EXISTS \(source.quoted(object.name))")
+    }
+  }
+
+  // MARK: Objects
+
+  private func objects(_ columns: String, _ table: String) throws -> [Object] {
+    guard plan.tables.isEmpty else { return [] }
+    return try source.texts("SELECT \(columns), definer FROM information_schema.\(table) = database() ORDER BY 2").map {
+      Object(kind: $0[0], name: $0[1], definer: $0[3], isInvoker: $0[2] == "INVOKER")
+    }
+  }
+
+  private func tablesAndRoutines() throws -> [Object] {
+    try tables.map { Object(kind: "TABLE", name: $0.name) }
+      + objects("routine_type, routine_name, ''", "routines WHERE routine_schema")
+  }
+
+  private func views() throws -> [Object] {
+    try objects("'VIEW', table_name, security_type", "views WHERE table_schema")
+  }
+
+  private func triggersAndEvents() throws -> [Object] {
+    try source.triggers(of: tables).map { Object(kind: "TRIGGER", name: $0.name, definer: $0.definer) }
+      + objects("'EVENT', event_name, ''", "events WHERE event_schema")
+  }
+
+  private func connect(_ destination: Destination) throws -> any Database {
+    let session = try destination.home.target.connect(destination.sockets)
+    try session.becomeWriter()
+    return session
+  }
+
+  /// Gives the role that is to define an object; nil if that is the import's owner.
+  private func definers(_ destination: Destination) throws -> (Object) -> String? {
+    let areKept = try plan.keepsOwners && RoleCopies(destination).wereCopied
+    return { areKept ? destination.name(ofRole: MySQLGrantTables.user(ofDefiner: $0.definer)) : nil }
+  }
+
+  private func create(_ objects: [Object], _ destination: Destination, isTrial: Bool = false) throws {
+    guard !objects.isEmpty else { return }
+    let (session, definer) = (try connect(destination), try definers(destination))
+    for object in objects {
+      try destination.require(object.subject) {
+        var (sql, mode) = try creation(of: object, definer: definer(object))
+        if isTrial, object.kind == "EVENT" { sql = sql.replacing(" PRESERVE ENABLE ", with: " PRESERVE DISABLE ") }
+        try session.run("SET sql_mode = \(session.literal(mode))")
+        try session.run(sql)
+      }
+    }
+  }
+
+  private func createViews(_ destination: Destination) throws {
+    var views = try views()
+    guard !views.isEmpty else { return }
+    let (session, cluster, definer) = (try connect(destination), try destination.connect(), try definers(destination))
+    let all = views
+    try session.run("SET sql_mode = ''")
+    func create(_ view: Object) throws { try session.run(creation(of: view, definer: nil).sql) }
+    // Views may read each other in any order.
+    while case let rest = views.filter({ (try? create($0)) == nil }), rest.count < views.count { views = rest }
+    for view in views { try destination.require(view.subject) { try create(view) } }
+    for view in all {
+      let alter = "ALTER VIEW \(cluster.quoted(plan.database)).\(cluster.quoted(view.name))"
+      try destination.require(view.subject) {
+        // Older compute nodes ignore SQL SECURITY.
+        if view.isInvoker { try cluster.run("\(alter) SET (security_invoker = true)") }
+        if let role = definer(view) { try cluster.run("\(alter) OWNER TO \(cluster.quoted(role))") }
+      }
+    }
+  }
+
+  private func creation(of object: Object, definer: String?) throws -> (sql: String, mode: String) {
+    let kind = object.kind
+    let row = try source.texts("SHOW CREATE \(kind) \(source.quoted(object.name))").first ?? []
+    guard var sql = row.dropFirst().first(where: { $0.uppercased().hasPrefix("CREATE") }) else {
+      throw ImportFailure("the user may not read its definition")
+    }
+    guard kind != "TABLE" else { return (sql, "") }
+    if let start = sql.firstRange(of: " DEFINER=")?.upperBound {
+      var quote: Character?
+      let end = sql[start...].firstIndex { character in
+        if character == quote {
+          quote = nil
+        } else if quote == nil, character == "`" || character == "\"" {
+          quote = character
+        }
+        return quote == nil && character == " "
+      }
+      sql.replaceSubrange(start..<(end ?? start), with: definer.map(source.quoted) ?? "CURRENT_USER")
+    }
+    if kind == "TRIGGER" {
+      // Its head is kept as it was written, and follows the RENAME of its table.
+      let end =
+        sql.split(whereSeparator: \.isWhitespace).first { $0.lowercased() == "each" }?.startIndex ?? sql.startIndex
+      var head = String(sql[..<end]).replacing(MySQLDatabase.stoppedSuffix + "`", with: "`")
+      for blank in [" ", "\n", "\t"] { head = head.replacing(blank + source.address.database + ".", with: blank) }
+      sql = head + sql[end...]
+    }
+    return (sql.replacing(source.quoted(source.address.database) + ".", with: ""), kind == "VIEW" ? "" : row[1])
+  }
+
+  // MARK: Privileges
+
+  private func copyAccounts(_ destination: Destination) throws {
+    let roles = try RoleCopies(destination)
+    guard roles.wereCopied else { return }
+    guard let accounts = try MySQLAccounts(of: source, plan) else {
+      throw ImportFailure("the user may no longer read the database mysql")
+    }
+    try roles.copy(accounts.roles)
+    let (session, cluster) = (try connect(destination), try destination.connect())
+    // Nothing may run as the import's superuser once others can call it.
+    if !destination.isRehearsal {
+      try cluster.run("REASSIGN OWNED BY \(plan.ownName) TO \(cluster.quoted(plan.owner))")
+    }
+    let wanted = accounts.rights.flatMap { grants(of: $0.rights, to: $0.role, destination) }
+    let versions = try CopiedVersions(plan, in: cluster)
+    let (version, separator) = (wanted.map(\.grant).joined(), "\u{1}" as Character)
+    guard versions["grants"] != version else { return }
+    try versions.set("grants", to: "incomplete")
+    for revoke in (versions["revokes"] ?? "").split(separator: separator) { try session.run(String(revoke)) }
+    try versions.set("revokes", to: wanted.map(\.revoke).joined(separator: String(separator)))
+    for one in wanted { try destination.require(one.grant) { try session.run(one.grant) } }
+    try versions.set("grants", to: version)
+  }
+
+  private func grants(of rights: [MySQLGrantTables.Right], to role: String, _ destination: Destination) -> [(
+    grant: String, revoke: String
+  )] {
+    guard !role.isEmpty || !destination.isRehearsal else { return [] }
+    let grantee = role.isEmpty ? "PUBLIC" : source.quoted(destination.name(ofRole: role))
+    return Dictionary(grouping: rights) { "\($0.object) \($0.isGrantable)" }.sorted { $0.key < $1.key }.compactMap {
+      _, rights in
+      var words = rights.map { $0.privilege + $0.column }
+      // In the cluster these two make it act as the owner of all tables.
+      if !Set(words).isSuperset(of: ["select", "insert", "update", "delete", "create", "alter", "drop"]),
+        words.contains("alter") || words.contains("drop")
+      {
+        words.removeAll { $0 == "alter" || $0 == "drop" }
+        destination.note("The role \(role) gets neither ALTER nor DROP, which would allow it more in Kunlog.")
+      }
+      guard !words.isEmpty else { return nil }
+      let object = rights[0].object.isEmpty ? source.quoted(plan.database) + ".*" : rights[0].object
+      let what = "\(words.joined(separator: ", ")) ON \(object)"
+      return (
+        "GRANT \(what) TO \(grantee)" + (rights[0].isGrantable ? " WITH GRANT OPTION" : ""),
+        "REVOKE \(what) FROM \(grantee)"
+      )
+    }
+  }
+}
