@@ -19,6 +19,8 @@ package struct Triggers {
     -> [ArmedTrigger]
   {
     guard !session.isAltering else { return [] }
+    // An import also brings the rows that ENABLE ALWAYS triggers have written at its source.
+    if session.statementSettings.isReplica, session.ownRole.name.hasPrefix(ImportPlan.ownPrefix) { return [] }
     let (image, firing) = (session.image, ["A", session.statementSettings.isReplica ? "R" : "O"])
     return image.triggers(of: relation).filter {
       guard let trigger = $0.trigger, trigger.kind.moment == moment, firing.contains(trigger.firing) else {
