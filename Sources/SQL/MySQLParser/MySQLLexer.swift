@@ -23,6 +23,8 @@ struct MySQLLexer {
 
   let bytes: [UInt8]
   var mode: MySQLMode
+  /// For a binlog, in which the server has removed the `!` of the comments that it has skipped.
+  var readsAllVersions = false
   private(set) var place = 0
   private var isInVersionComment = false
 
@@ -186,7 +188,7 @@ struct MySQLLexer {
       let digits = bytes[place...].prefix(6).prefix { Self.isDigit(Unicode.Scalar($0)) }
       let version = digits.count >= 5 ? Int(text(digits.indices)) ?? 0 : 0
       // MariaDB does not follow MySQL from 5.7 on.
-      if version <= Self.version, !(50_700..<100_000).contains(version) {
+      if readsAllVersions || version <= Self.version && !(50_700..<100_000).contains(version) {
         if digits.count >= 5 { place += digits.count }
         isInVersionComment = true
         return

@@ -41,8 +41,12 @@ package struct MySQLParser {
   /// The values of a running program's variables, by their names in lower case.
   var locals: [ExactText: MySQLValue] = [:]
 
-  init(_ text: String, mode: MySQLMode, arguments: [MySQLValue]? = nil, session: Session? = nil) throws(SQLError) {
+  init(
+    _ text: String, mode: MySQLMode, arguments: [MySQLValue]? = nil, session: Session? = nil,
+    readsAllVersions: Bool = false
+  ) throws(SQLError) {
     var lexer = MySQLLexer(Array(text.utf8), mode: mode)
+    lexer.readsAllVersions = readsAllVersions
     tokens = try lexer.all()
     (self.lexer, self.mode, self.session, self.arguments) = (lexer, mode, session, arguments)
     noteAssignedVariables(in: tokens[...])

@@ -1,3 +1,5 @@
+import SQLTypes
+
 /// MySQL's stored form of JSON, written as its SELECT writes it.
 enum BinaryJSON {
   /// MySQL's own limit.
@@ -24,7 +26,7 @@ enum BinaryJSON {
     case 7: return "\(Int32(truncatingIfNeeded: try cursor.littleEndian(4)))"
     case 9: return "\(Int64(truncatingIfNeeded: try cursor.littleEndian(8)))"
     case 6, 8, 10: return "\(try cursor.littleEndian(type == 6 ? 2 : type == 8 ? 4 : 8))"
-    case 11: return "\(Double(bitPattern: try cursor.littleEndian(8)))".filter { $0 != "+" }
+    case 11: return text(Double(bitPattern: try cursor.littleEndian(8)))
     case 12: return quoted(try counted(&cursor))
     case 15:
       let kind = try cursor.byte()
@@ -52,15 +54,31 @@ enum BinaryJSON {
     return (isObject ? "{" : "[") + items.joined(separator: ", ") + (isObject ? "}" : "]")
   }
 
+  /// The shortest digits. Only whole numbers from 1e15 on, and numbers below 1e-15, have an exponent.
+  private static func text(_ number: Double) -> String {
+    let (sign, parts) = (number < 0 ? "-" : "", "\(number.magnitude)".split(separator: "e"))
+    var digits = parts[0].filter { $0 != "." }
+    if parts.count == 2, let exponent = Int(parts[1]) {
+      guard (-15..<0).contains(exponent) else { return "\(sign)\(parts[0])e\(exponent)" }
+      return "\(sign)0.\(String(repeating: "0", count: -exponent - 1))\(digits)"
+    }
+    guard number.isFinite, number.magnitude >= 1e15, number == number.rounded() else { return "\(number)" }
+    let exponent = digits.count - 2
+    while digits.last == "0" { digits.removeLast() }
+    return "\(sign)\(digits.prefix(1))\(digits.count > 1 ? "." : "")\(digits.dropFirst())e\(exponent)"
+  }
+
   /// A value of a SQL type.
   private static func opaque(_ type: UInt8, _ bytes: ArraySlice<UInt8>) throws(FormatError) -> String {
     var cursor = ByteCursor(bytes)
+    if type == 253 { return quoted(bytes) }
     if type == 246 {
       let (precision, scale) = (Int(try cursor.byte()), Int(try cursor.byte()))
       return try BinlogField.decimal(&cursor, precision: precision, scale: scale)
     }
     guard [7, 10, 11, 12].contains(type) else {
-      throw FormatError("a JSON value holds a binary string, which is not supported")
+      let lines = ((try? BinaryEncoding.encode(Array(bytes), "base64")) ?? "").split(separator: "\n")
+      return "\"base64:type\(type):\(lines.joined(separator: "\\n"))\""
     }
     let packed = Int64(bitPattern: try cursor.littleEndian(8))
     let (whole, fraction) = (packed.magnitude >> 24, "." + BinlogField.padded(packed.magnitude & 0xFF_FFFF, 6))

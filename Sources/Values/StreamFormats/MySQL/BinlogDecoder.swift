@@ -32,6 +32,7 @@ package struct BinlogDecoder: Sendable {
   private struct TableMap: Sendable {
     var name: String
     var columns: [BinlogField]
+    var hiddenCount: Int
   }
 
   private let database: String
@@ -39,6 +40,8 @@ package struct BinlogDecoder: Sendable {
   private var hasChecksums: Bool
   /// Of the transaction of the last event; nil if it has none, or one with a tag.
   package private(set) var gtid: GTID?
+  /// How the `sql_mode` of the last statement reads quotes.
+  package private(set) var quoting = (isANSI: false, hasEscapes: true)
   /// Of the wanted tables.
   private var maps: [UInt64: TableMap] = [:]
 
@@ -59,6 +62,8 @@ package struct BinlogDecoder: Sendable {
     if kind == 15 { hasChecksums = bytes.dropLast(4).last == 1 }
     var body = ByteCursor(header.rest.dropLast(hasChecksums ? 4 : 0))
     let event = try event(kind, of: server, &body)
+    // Each transaction maps its tables anew.
+    if case .begin = event { maps.removeAll(keepingCapacity: true) }
     return (event, kind == 4 ? 0 : next)
   }
 
@@ -66,10 +71,12 @@ package struct BinlogDecoder: Sendable {
     -> BinlogEvent
   {
     switch kind {
-    case 2:
+    // The second is LOAD DATA, which also says where its file is.
+    case 2, 18:
       _ = try body.take(8)
       let (nameBytes, _, statusBytes) = (try body.byte(), try body.take(2), try body.littleEndian(2))
-      _ = try body.take(Int(statusBytes))
+      if kind == 18 { _ = try body.take(13) }
+      try readQuoting(body.take(Int(statusBytes)))
       let (name, _) = (try body.text(Int(nameBytes)), try body.take(1))
       let text = try body.text(body.rest.count)
       if text == "BEGIN" || text.hasPrefix("XA START") { return .begin(isXA: text != "BEGIN") }
@@ -99,12 +106,25 @@ package struct BinlogDecoder: Sendable {
       return flags & 1 == 0 ? .begin(isXA: flags & 64 != 0) : .other
     // Stop, values of a statement, format, its text, lists of GTIDs, group replication; MariaDB's checkpoint and encryption.
     case 3, 5, 13, 14, 15, 28, 29, 35...37, 160, 161, 163, 164: return .other
-    case 17, 18: throw FormatError("the binlog has LOAD DATA as a statement; set binlog_format = ROW in all sessions")
+    // The file of a LOAD DATA.
+    case 9, 11, 17: return .other
     case 26: throw FormatError("the binlog reports an incident: it lacks changes")
-    case 39: throw FormatError("the binlog has partial updates of JSON; set binlog_row_value_options = ''")
-    case 40, 165...171: throw FormatError("the binlog is compressed; turn that off")
+    case 39, 166...171:
+      guard let table = maps[try body.littleEndian(6)] else { return .other }
+      throw FormatError(
+        kind == 39
+          ? "the binlog has partial updates of JSON in table \(table.name); set binlog_row_value_options = ''"
+          : "the binlog has compressed rows of table \(table.name); turn log_bin_compress off")
+    case 40, 165: throw FormatError("the binlog is compressed; turn that off")
     default: throw FormatError("the binlog has an event of the unknown type \(kind)")
     }
+  }
+
+  /// Both servers begin a statement's status variables with its flags and its `sql_mode`.
+  private mutating func readQuoting(_ status: ArraySlice<UInt8>) throws(FormatError) {
+    var cursor = ByteCursor(status.dropFirst(status.first == 0 ? 5 : 0))
+    let mode = cursor.rest.first == 1 ? try cursor.littleEndian(5) >> 8 : 0
+    quoting = (mode & 4 != 0, mode & 0x10_0000 == 0)
   }
 
   private mutating func map(_ body: inout ByteCursor) throws(FormatError) {
@@ -114,14 +134,16 @@ package struct BinlogDecoder: Sendable {
     maps[id] = nil
     guard schema == database, let known = tables[name] else { return }
     let types = try body.take(body.packedCount())
-    guard types.count == known.count else { throw FormatError("table \(name) has other columns than at the snapshot") }
+    // MariaDB appends a hidden BIGINT for each unique key that it checks by a hash.
+    guard types.count >= known.count, types.dropFirst(known.count).allSatisfy({ $0 == 8 }) else {
+      throw FormatError("table \(name) has other columns than at the snapshot")
+    }
     var details = ByteCursor(try body.take(body.packedCount()))
-    let columns = try zip(types, known).map { (type, column) throws(FormatError) in
+    let hidden = repeatElement(BinlogColumn(), count: types.count - known.count)
+    let columns = try zip(types, known + hidden).map { (type, column) throws(FormatError) in
       try BinlogField(type, &details, column)
     }
-    // Ids are given anew whenever the server opens a table.
-    if maps.count > 10_000 { maps = maps.filter { $0.key + 1000 > id } }
-    maps[id] = TableMap(name: name, columns: columns)
+    maps[id] = TableMap(name: name, columns: columns, hiddenCount: hidden.count)
   }
 
   private func rows(_ body: inout ByteCursor, hasOld: Bool, hasNew: Bool, hasExtra: Bool) throws(FormatError)
@@ -140,9 +162,11 @@ package struct BinlogDecoder: Sendable {
     }
     func row() throws(FormatError) -> BinlogEvent.Row {
       let nulls = try body.take((count + 7) / 8)
-      return try (0..<count).map { (place) throws(FormatError) in
+      var values: BinlogEvent.Row = try (0..<count).map { (place) throws(FormatError) in
         nulls.hasBit(place) ? nil : try table.columns[place].value(&body)
       }
+      values.removeLast(table.hiddenCount)
+      return values
     }
     var (old, new): ([BinlogEvent.Row?], [BinlogEvent.Row?]) = ([], [])
     while !body.rest.isEmpty {

@@ -51,7 +51,9 @@ struct BinlogField: Sendable {
       let year = try body.littleEndian(1)
       return year == 0 ? "0" : "\(1900 + year)"
     case 16: return "\(try body.bigEndian(min(8, second + (first + 7) / 8)))"
-    case 17: return Self.timestamp(try body.bigEndian(4)) + fraction(try body.bigEndian(fractionBytes))
+    case 17:
+      let (seconds, rest) = (try body.bigEndian(4), try body.bigEndian(fractionBytes))
+      return (seconds == 0 && rest == 0 ? Self.datetime(0) : Self.timestamp(seconds)) + fraction(rest)
     case 18: return Self.datetime(try body.bigEndian(5) & (1 << 39 - 1)) + fraction(try body.bigEndian(fractionBytes))
     case 19:
       let bits = 8 * fractionBytes
@@ -99,7 +101,6 @@ struct BinlogField: Sendable {
   }
 
   private static func timestamp(_ seconds: UInt64) -> String {
-    guard seconds > 0 else { return datetime(0) }
     let (year, month, day) = CivilCalendar.date(days: Int64(seconds / 86_400) - 10_957)
     return date(UInt64(year), UInt64(month), UInt64(day)) + " "
       + time((seconds % 86_400 / 3600) << 12 | (seconds % 3600 / 60) << 6 | seconds % 60)
