@@ -46,7 +46,7 @@ extension MySQLDefinitionCommands {
       column)
     try check(columns, table.changes)
     for (place, var column) in columns.enumerated() {
-      column.type = column.type.completed(collation)
+      column.type = completed(column.type, collation)
       statement.columns.append(try await declaration(of: column))
       statement.options.append(.init(name: MySQLTable.columnOption(place + 1), value: .string(column.type.encoded)))
     }
@@ -137,8 +137,18 @@ extension MySQLDefinitionCommands {
           ?? session.image.available(order))
     }
     let isLimited = old.map { $0.declared.stored == type && $0.stored != type } ?? false
-    return column.isAutoIncrement || isLimited || session.image.featureLevel < FeatureLevel.applications
+    let level = column.type.name == .bit ? FeatureLevel.exactColumns : FeatureLevel.applications
+    return column.isAutoIncrement || isLimited || session.image.featureLevel < level
       ? type.withoutLargeValues : type
+  }
+
+  /// A column's type in a table with this default collation. An older column may hold characters outside of its character set,
+  /// so it goes on accepting them while it keeps that set.
+  func completed(_ written: MySQLType, _ standard: MySQLCollation, was old: MySQLType? = nil) -> MySQLType {
+    var type = written.completed(standard)
+    let staysOpen = old?.repertoire == .unicode && old?.collation?.characterSet == type.collation?.characterSet
+    if session.image.featureLevel >= FeatureLevel.exactColumns, !staysOpen { type.enforceCharacterSet() }
+    return type
   }
 
   func declaration(of column: MySQLDefinition.Column) async throws(SQLError) -> ColumnDeclaration {

@@ -27,7 +27,7 @@ extension MySQLTableChanges {
 
   func add(_ written: MySQLDefinition.Column) async throws(SQLError) {
     var column = written
-    column.type = column.type.completed(seen.collation)
+    column.type = definitions.completed(column.type, seen.collation)
     try checkIsFree(column: column.name)
     if case .after(let other)? = column.position { _ = try self.column(other) }
     var declaration = try await definitions.declaration(of: column)
@@ -53,7 +53,7 @@ extension MySQLTableChanges {
 
   func change(_ index: Int, to written: MySQLDefinition.Column) async throws(SQLError) {
     var column = written
-    column.type = column.type.completed(seen.collation)
+    column.type = definitions.completed(column.type, seen.collation, was: seen.type(index))
     let old = table.columns[index]
     guard old.name == column.name else {
       return try await session.atomically { () throws(SQLError) in
@@ -155,7 +155,9 @@ extension MySQLTableChanges {
     }
     var value = Expression.column([old.name], isStar: false, location: -1)
     // INSERT takes a text's bytes for the bits, but MODIFY reads it as a number.
-    if type.name == .bit, MySQLValue.Kind(old.type) == .text { value = fitted(value, to: MySQLType(.bigint)) }
+    if type.name == .bit, MySQLValue.Kind(old.type) == .text {
+      value = fitted(value, to: MySQLType(.bigint, isUnsigned: stored == .unsignedBigint))
+    }
     value = fitted(value, to: type)
     // MariaDB gives a timestamp the present time; MySQL 8 and Kunlog refuse its NULL.
     if replacingNull, type.name != .timestamp, let text = type.name == .enumeration ? "" : implicitDefault(type) {

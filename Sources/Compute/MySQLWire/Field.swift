@@ -122,8 +122,9 @@ package struct Field: Sendable {
     if case .blob(let bytes) = value, stored.base == .bytea { return row.add(counted: bytes) }
     let typed = MySQLValue(value, stored)
     if number == .bit {
+      let bits = value.largeUnsignedDigits.flatMap { UInt64($0) } ?? UInt64(truncatingIfNeeded: typed.integer())
       return row.add(
-        counted: withUnsafeBytes(of: typed.integer().bigEndian, Array.init).suffix(((type.length ?? 1) + 7) / 8))
+        counted: withUnsafeBytes(of: bits.bigEndian, Array.init).suffix(((type.length ?? 1) + 7) / 8))
     }
     var text = typed.text(format.context)
     if case .real(let real) = value, let scale = type.scale {

@@ -4,7 +4,7 @@ import SQLTypes
 /// that fits.
 package struct ColumnFit: Sendable {
   /// Which values become `implicitDefault` instead of NULL. The raw value shares an argument of `_fit` with
-  /// `refusesZeroDates`, which is bit 0. Older nodes replace nothing.
+  /// `refusesZeroDates`, which is bit 0, and the `Repertoire`. Older nodes replace nothing.
   package enum Replacement: Int64, Sendable {
     case nothing = 0
     case invalid = 2
@@ -15,7 +15,7 @@ package struct ColumnFit: Sendable {
   package var column: String
   package var isStrict: Bool
   package var refusesZeroDates: Bool
-  /// Whether a `bigint unsigned` column takes values from 2^63 on.
+  /// Whether a `bigint unsigned` or `bit(64)` column takes values from 2^63 on.
   package var takesLargeValues = true
   package var replaces = Replacement.nothing
   /// Whether it fails with `valueNeedsWarning` instead of warning.
@@ -32,11 +32,13 @@ package struct ColumnFit: Sendable {
   package var arguments: [StoredValue] {
     [
       .text(type.name.rawValue), .integer(Int64(type.length ?? -1)), .integer(Int64(type.scale ?? -1)),
-      .integer(!type.isUnsigned ? 0 : takesLargeValues ? 2 : 1), .text(column), .boolean(isStrict),
-      .integer(replaces.rawValue | (refusesZeroDates ? 1 : 0)),
+      .integer(!type.isUnsigned && type.name != .bit ? 0 : takesLargeValues ? 2 : 1), .text(column), .boolean(isStrict),
+      .integer(flags),
       .text(type.labels.isEmpty ? "" : type.encoded),
     ]
   }
+
+  private var flags: Int64 { type.repertoire.rawValue << 3 | replaces.rawValue | (refusesZeroDates ? 1 : 0) }
 
   /// The third last argument of `_fit` is 0 to warn, 1 for strict mode, or this. Since feature level 15.
   package static let probing: Int64 = 2
@@ -58,7 +60,8 @@ package struct ColumnFit: Sendable {
         MySQLType.Name(rawValue: a.text(first)) ?? .longtext, length: optional(first + 1), scale: optional(first + 2),
         isUnsigned: a.integer(first + 3) != 0)
     (column, isStrict, refusesZeroDates) = (a.text(first + 4), a.integer(first + 5) == 1, a.integer(first + 6) & 1 != 0)
-    replaces = Replacement(rawValue: a.integer(first + 6) & ~1) ?? .nothing
+    replaces = Replacement(rawValue: a.integer(first + 6) & 6) ?? .nothing
+    type.repertoire = Repertoire(rawValue: a.integer(first + 6) >> 3) ?? .unicode
     isProbing = a.integer(first + 5) == Self.probing
     takesLargeValues = a.integer(first + 3) == 2
   }
@@ -205,9 +208,14 @@ package struct ColumnFit: Sendable {
       try refuse(context, .invalidTextRepresentation, "Incorrect string value: bytes that are not UTF-8")
       text = Self.repaired(source.bytes(context))
     }
+    if let replaced = type.repertoire.replacingMissing(in: text) {
+      try refuse(
+        context, .invalidTextRepresentation, "Incorrect string value: a character outside of \(type.repertoire)")
+      text = replaced
+    }
     if type.name == .char { text = CharacterLength.trimmingTrailingBlanks(text) }
     guard var room = type.maximumLength, text.utf8.count > room else { return text }
-    let countsBytes = type.name != .char && type.name != .varchar
+    let countsBytes = type.name != .char && type.name != .varchar && type.repertoire != .latin1
     let kept = text.unicodeScalars.prefix {
       room -= countsBytes ? UTF8.width($0) : 1
       return room >= 0

@@ -14,10 +14,12 @@ package enum MySQLLatin1 {
 
   /// The bytes of a text. Characters that latin1 does not have become `?`.
   package static func bytes(_ text: String) -> [UInt8] {
-    text.unicodeScalars.map { scalar in
-      if let byte = UInt8(exactly: scalar.value), byte &- 0x80 >= 32 { return byte }
-      return upper.firstIndex(of: scalar).map { 0x80 + UInt8($0) } ?? UInt8(ascii: "?")
-    }
+    text.unicodeScalars.map { byte($0) ?? UInt8(ascii: "?") }
+  }
+
+  static func byte(_ scalar: Unicode.Scalar) -> UInt8? {
+    if let byte = UInt8(exactly: scalar.value), byte &- 0x80 >= 32 { return byte }
+    return upper.firstIndex(of: scalar).map { 0x80 + UInt8($0) }
   }
 }
 

@@ -22,6 +22,8 @@ package struct MySQLType: Sendable, Hashable {
   package var followsUpdates = false
   /// A generated column was declared without STORED. It is stored all the same.
   package var isVirtual = false
+  /// Columns from before feature level 21 accept all of Unicode, whatever their character set.
+  package var repertoire = Repertoire.unicode
 
   package init(_ name: Name, length: Int? = nil, scale: Int? = nil, isUnsigned: Bool = false) {
     self.name = name
@@ -73,7 +75,7 @@ package struct MySQLType: Sendable, Hashable {
     case .mediumint: .int4
     case .int: isUnsigned ? .int8 : .int4
     case .bigint: isUnsigned ? .unsignedBigint : .int8
-    case .bit: .int8
+    case .bit: length == 64 ? .unsignedBigint : .int8
     case .decimal: .numeric.with(modifier: SQLType.numericModifier(precision: length ?? 10, scale: scale ?? 0))
     case .float: .float4
     case .double: .float8
@@ -147,7 +149,7 @@ package struct MySQLType: Sendable, Hashable {
   /// The type in a table with this default collation. Texts of the character set `binary` are bytes.
   package func completed(_ standard: MySQLCollation) -> MySQLType {
     var type = self
-    type.collation = isText ? collation ?? standard : nil
+    (type.collation, type.repertoire) = (isText ? collation ?? standard : nil, .unicode)
     let binary: [Name: Name] = [
       .char: .binary, .varchar: .varbinary, .tinytext: .tinyblob, .text: .blob, .mediumtext: .mediumblob,
       .longtext: .longblob,
@@ -156,8 +158,14 @@ package struct MySQLType: Sendable, Hashable {
     return type
   }
 
+  /// Makes a text type accept only the characters of its character set.
+  package mutating func enforceCharacterSet() {
+    repertoire = labels.isEmpty ? Repertoire(characterSet: collation?.characterSet) : .unicode
+  }
+
   /// Whether each value of the other type is one of this, as it is stored.
   package func contains(_ other: MySQLType) -> Bool {
+    if repertoire.rawValue > other.repertoire.rawValue { return false }
     if other.stored == .unsignedBigint { return stored == .unsignedBigint }
     if let range, let others = other.range { return range.contains(others) && (name == .year) == (other.name == .year) }
     if !labels.isEmpty { return name == other.name && labels.starts(with: other.labels) { $0 == $1 } }
@@ -165,7 +173,8 @@ package struct MySQLType: Sendable, Hashable {
       // CHAR drops trailing blanks, and the limit of TEXT counts bytes.
       let countsCharacters = { (type: MySQLType) in type.name == .char || type.name == .varchar || !type.labels.isEmpty
       }
-      let width = countsCharacters(other) && !countsCharacters(self) ? 4 : 1
+      let grows = countsCharacters(other) || other.repertoire == .latin1
+      let width = grows && !countsCharacters(self) && repertoire != .latin1 ? 4 : 1
       return isText == other.isText && maximumLength >= others * width && (name != .char || other.name == .char)
     }
     return text == other.text
@@ -177,8 +186,9 @@ package struct MySQLType: Sendable, Hashable {
   package var encoded: String {
     let flags =
       (isUnsigned ? "u" : "") + (isZeroFilled ? "z" : "") + (followsUpdates ? "n" : "") + (isVirtual ? "v" : "")
+    let allFlags = repertoire == .unicode ? flags : flags + "c"
     return ArrayText.text(
-      [name.rawValue, length.map(String.init), scale.map(String.init), flags, collation?.name] + labels)
+      [name.rawValue, length.map(String.init), scale.map(String.init), allFlags, collation?.name] + labels)
   }
 
   package init?(encoded: String) {
@@ -190,6 +200,7 @@ package struct MySQLType: Sendable, Hashable {
     (isZeroFilled, followsUpdates, isVirtual) = (flags.contains("z"), flags.contains("n"), flags.contains("v"))
     collation = MySQLCollation.all.first { $0.name == parts[4] }
     labels = parts[5...].map { $0 ?? "" }
+    if flags.contains("c") { enforceCharacterSet() }
   }
 }
 

@@ -97,6 +97,8 @@ package enum FeatureLevel {
   package static let coveringEntries: UInt32 = 21
   /// Imports record their proofs, and bring roles along.
   package static let importProofs: UInt32 = 21
+  /// MySQL's new columns keep to their character sets, and `bit(64)` has all its bits.
+  package static let exactColumns: UInt32 = 21
   /// Shards log each change with its statement and its table's definition.
   package static let orderedChanges: UInt32 = 21
   /// Global indexes on expressions, and for every kind of unique index.

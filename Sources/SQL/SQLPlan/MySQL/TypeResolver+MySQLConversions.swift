@@ -252,8 +252,10 @@ extension TypeResolver {
     }
     if kinds.contains(.time) { return .time }
     if kinds.contains(where: \.isNumber) {
-      if known.allSatisfy(\.isInteger), takesLiterals(.int8) { return .int8 }
-      if known.contains(where: { $0.type == .unsignedBigint }), takesLiterals(.unsignedBigint),
+      let isWide = known.contains { $0.type == .unsignedBigint }
+      let hasWideLiteral = isWide && known.contains { $0.type == .hexadecimalLiteral }
+      if known.allSatisfy(\.isInteger), !hasWideLiteral, takesLiterals(.int8) { return .int8 }
+      if isWide, takesLiterals(.unsignedBigint),
         known.allSatisfy({ $0.isInteger || $0.type == .unsignedInteger })
       {
         return .unsignedBigint

@@ -95,8 +95,6 @@ INSERT INTO s (b) VALUES (x'ff');
 --> ERROR 1366 22007: Incorrect string value: '\xFF' for column `compat`.`s`.`b` at row 1
 INSERT INTO s (j) VALUES ('😀');
 --> ERROR 1366 22007: Incorrect string value: '\xF0\x9F\x98\x80' for column `compat`.`s`.`j` at row 1
--- differs: character sets
---< OK, 1 affected
 CREATE TABLE d (a date, b datetime, c datetime(3), d timestamp(6) NULL, e time, f time(2));
 --> OK
 DESCRIBE d;
