@@ -580,6 +580,7 @@ let package = Package(
         .systemLibrary(name: "CLibPQ", providers: [.apt(["libpq-dev"])]),
         .systemLibrary(name: "CMariaDB", pkgConfig: "libmariadb", providers: [.apt(["libmariadb-dev"])]),
         tests("ClusterTests", exclude: ["Clients", "Clusters", "Releases"]),
+        tests("ImportsTests", ["Imports", "MySQLValues", "SQLTree"]),
         tests("BackupTests", ["Backup", "ProtocolStorage"]),
       ]),
     area(

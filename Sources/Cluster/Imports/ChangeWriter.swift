@@ -5,18 +5,18 @@ import SQLTypes
 /// row to row, do not matter.
 final class ChangeWriter {
   private struct Pending {
-    /// By key: whether the table has the row, and its line at the end.
-    var rows: [[UInt8]: (existed: Bool, line: [UInt8]?)] = [:]
+    /// By key: whether the table has the row, and its values at the end.
+    var rows: [[UInt8]: (existed: Bool, values: [Field]?)] = [:]
     /// Of a table without a key.
     var lines: [UInt8] = []
   }
 
-  private static let pendingBytes = 4 << 20
+  private static let pendingBytes = 8 << 20
   private static let keysPerDelete = 500
 
   private let target: any Database
-  private let tables: [ImportedTable]
-  private let columns: [[ImportedTable.Column]]
+  private var tables: [ImportedTable]
+  private var columns: [[ImportedTable.Column]]
   private var pending: [Int: Pending] = [:]
   private var bytes = 0
   private var isInTransaction = false
@@ -30,23 +30,45 @@ final class ChangeWriter {
   func add(_ change: SourceChange, to place: Int) throws {
     hasChanges = true
     let table = tables[place]
-    guard change.old == nil || !table.key.isEmpty && change.unchanged.isEmpty && !change.cascades else {
+    guard !change.cascades else {
       try flush()
-      return try ImportFailure.about(table.text) {
-        try change.cascades ? target.withForeignKeys { try write(change, to: place) } : write(change, to: place)
+      return try ImportFailure.about(table.text) { try target.withForeignKeys { try write(change, to: place) } }
+    }
+    let new =
+      change.unchanged.isEmpty ? change.new : try ImportFailure.about(table.text) { try wholeRow(change, place) }
+    if table.key.isEmpty {
+      if let old = change.old {
+        try flush()
+        try ImportFailure.about(table.text) { try write(SourceChange(old: old), to: place) }
       }
+      if let new { pending[place, default: Pending()].lines += target.line(new, of: table) }
+    } else {
+      if let old = change.old {
+        pending[place, default: Pending()].rows[key(old, place), default: (true, nil)].values = nil
+      }
+      if let new { pending[place, default: Pending()].rows[key(new, place), default: (false, nil)].values = new }
     }
-    if let old = change.old {
-      pending[place, default: Pending()].rows[key(old, place), default: (true, nil)].line = nil
-    }
-    let line = change.new.map { target.line($0, of: table) }
-    if let new = change.new, !table.key.isEmpty {
-      pending[place, default: Pending()].rows[key(new, place), default: (false, nil)].line = line
-    } else if let line {
-      pending[place, default: Pending()].lines += line
-    }
-    bytes += 100 + (line?.count ?? 0)
+    bytes += 100 + (new?.memoryBytes ?? 0)
     if bytes > Self.pendingBytes { try flush() }
+  }
+
+  /// The new row with the long values that the log has left out. An UPDATE could not write an identity column.
+  private func wholeRow(_ change: SourceChange, _ place: Int) throws -> [Field]? {
+    var (old, new) = (change.old ?? [], change.new)
+    if change.unchanged.contains(where: { old[$0] == nil }) {
+      let key = key(old, place)
+      let query =
+        Array("SELECT \(target.columnList(tables[place])) FROM \(only(place)) ".utf8) + condition(keys: [key], place)
+      guard let row = try pending[place]?.rows[key]?.values ?? target.run(query).rows.first else { throw missingRow }
+      old = row
+    }
+    for column in change.unchanged { new?[column] = old[column] }
+    return new
+  }
+
+  func redefine(_ place: Int, as table: ImportedTable) throws {
+    if pending[place] != nil { try flush() }
+    (tables[place], columns[place]) = (table, table.stored)
   }
 
   func truncate(_ place: Int) throws {
@@ -64,14 +86,11 @@ final class ChangeWriter {
   }
 
   private func begin() throws {
-    if !isInTransaction { try target.run("BEGIN") }
+    if !isInTransaction { try target.beginChanges() }
     isInTransaction = true
   }
 
-  /// The table without those that inherit from it.
-  private func only(_ place: Int) -> String {
-    (target.address.dialect == .mysql ? "" : "ONLY ") + target.name(of: tables[place])
-  }
+  private func only(_ place: Int) -> String { target.ownRows(of: tables[place]) }
 
   /// `(1, 'a')`
   private func key(_ row: [Field], _ place: Int) -> [UInt8] {
@@ -93,8 +112,8 @@ final class ChangeWriter {
           try expect(part.count, Array("DELETE FROM \(only(place)) ".utf8) + condition(keys: part, place))
         }
         var lines = changes.lines
-        for case let line? in changes.rows.values.lazy.map(\.line) {
-          lines += line
+        for case let row? in changes.rows.values.lazy.map(\.values) {
+          lines += target.line(row, of: tables[place])
           if lines.count > target.loadBytes { try target.load(exchange(&lines, with: []), into: tables[place]) }
         }
         if !lines.isEmpty { try target.load(lines, into: tables[place]) }
@@ -110,21 +129,18 @@ final class ChangeWriter {
       tables[place].key.isEmpty
       ? target.condition(forOneOf: old, in: tables[place]) : condition(keys: [key(old, place)], place)
     guard let new = change.new else { return try expect(1, Array("DELETE FROM \(only(place)) ".utf8) + filter) }
-    // A column of the key that stays is left out: it may be one that only the server generates.
-    let assigned = new.indices.filter {
-      !change.unchanged.contains($0) && !(tables[place].key.contains($0) && old[$0] == new[$0])
-    }
-    let values = assigned.map {
+    let values = new.indices.map {
       Array("\(target.quoted(columns[place][$0].name)) = ".utf8) + target.literal(new[$0], of: columns[place][$0])
     }
-    if !values.isEmpty {
-      try expect(1, Array("UPDATE \(only(place)) SET ".utf8) + values.joined(separator: [44]) + [32] + filter)
-    }
+    try expect(1, Array("UPDATE \(only(place)) SET ".utf8) + values.joined(separator: [44]) + [32] + filter)
   }
 
   private func expect(_ count: Int, _ sql: [UInt8]) throws {
-    guard try target.run(sql).count != count else { return }
-    throw ImportFailure(
+    guard try target.run(sql).count == count else { throw missingRow }
+  }
+
+  private var missingRow: ImportFailure {
+    ImportFailure(
       "\(target.address.text) lacks a row that has changed on the other side; somebody else has written there",
       .copyAgain)
   }

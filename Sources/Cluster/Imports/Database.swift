@@ -16,6 +16,8 @@ struct ImportedTable: Sendable, Equatable {
     var characterSet = ""
     /// MySQL's: a foreign key with an action refers to it. The binlog lacks what such actions change.
     var cascades = false
+    /// PostgreSQL's: a float, or a domain of one. The cluster stores its negative zero as 0.
+    var isFloat = false
   }
 
   var schema: String
@@ -66,6 +68,8 @@ enum FeedItem {
   /// With the place of the table.
   case change(Int, SourceChange)
   case truncate(Int)
+  /// On the way back: later changes of the table have these columns.
+  case redefine(Int, ImportedTable)
   /// The end of a transaction, or of a part of the log without changes.
   case position(LogPosition)
 }
@@ -98,6 +102,10 @@ protocol Database: AnyObject, RangeReader {
   func literal(_ value: Field, of column: ImportedTable.Column) -> [UInt8]
   /// What follows the table's name in an UPDATE or DELETE of one row with exactly these values.
   func condition(forOneOf row: [Field], in table: ImportedTable) -> [UInt8]
+  /// The table without those that inherit from it.
+  func ownRows(of table: ImportedTable) -> String
+  /// Begins a transaction that checks constraints as late as possible.
+  func beginChanges() throws
   /// Runs the body with the actions of foreign keys.
   func withForeignKeys(_ body: () throws -> Void) throws
 
@@ -171,6 +179,11 @@ extension Database {
   }
 
   func columnList(_ table: ImportedTable) -> String { table.stored.map { quoted($0.name) }.joined(separator: ", ") }
+}
+
+extension [Field] {
+  /// An estimate.
+  var memoryBytes: Int { reduce(0) { $0 + 40 + ($1?.count ?? 0) } }
 }
 
 extension [UInt8] {

@@ -64,6 +64,9 @@ final class Follower {
       case .truncate(let table)?:
         isBetweenTransactions = false
         try writer.truncate(table)
+      case .redefine(let place, let table)?:
+        isBetweenTransactions = false
+        try writer.redefine(place, as: table)
       case .position(let position)?:
         isBetweenTransactions = true
         if position.value >= reached.value { reached = position }

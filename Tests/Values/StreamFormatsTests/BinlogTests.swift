@@ -26,6 +26,8 @@ struct BinlogTests {
     (9, [], [0, 0, 0x80], "-8388608"), (246, [14, 4], [0x81, 0x0D, 0xFB, 0x38, 0xD2, 0x04, 0xD2], "1234567890.1234"),
     (246, [14, 4], [0x7E, 0xF2, 0x04, 0xC7, 0x2D, 0xFB, 0x2D], "-1234567890.1234"), (10, [], [0, 0, 0], "0000-00-00"),
     (17, [3], [0, 1, 0x51, 0x81, 0x01, 0xC2], "1970-01-02 00:00:01.045"),
+    (17, [1], [0, 0, 0, 0, 50], "1970-01-01 00:00:00.5"), (245, [1], [4, 15, 15, 1, 97], #""base64:type15:YQ==""#),
+    (245, [1], [9, 11, 0, 0, 0x34, 0x26, 0xF5, 0x6B, 0x0C, 0x43], "1e15"),
     (19, [2], [0x7F, 0xFF, 0xFF, 0xCE], "-00:00:00.50"),
     (245, [1], [16, 0, 1, 0, 15, 0, 11, 0, 1, 0, 12, 12, 0, 97, 2, 34, 10], #"{"a": "\"\n"}"#),
   ]
@@ -38,7 +40,12 @@ struct BinlogTests {
   }
 
   @Test func whatCannotBeFollowedIsRefused() {
-    for kind: UInt8 in [18, 26, 39, 40, 166, 99] { #expect(throws: FormatError.self) { try decode([event(kind, [])]) } }
+    for kind: UInt8 in [26, 40, 165, 99] { #expect(throws: FormatError.self) { try decode([event(kind, [])]) } }
+    for kind: UInt8 in [39, 166] {
+      let rows = event(kind, [9, 0, 0, 0, 0, 0])
+      #expect(throws: FormatError.self) { try decode([events(type: 1, details: [], [0])[0], rows]) }
+      #expect((try? decode([rows])) == .other)
+    }
     #expect(throws: FormatError.self) { try decode(events(type: 255, details: [4], [0, 0, 0, 0])) }
   }
 

@@ -1,5 +1,4 @@
 import Metadata
-import MySQLParser
 import MySQLValues
 import SQLTree
 import SQLTypes
@@ -7,13 +6,6 @@ import StreamFormats
 
 /// Reads the row binlog of MariaDB or MySQL: by GTIDs if the position has them, which also works on another server.
 final class BinlogFeed: ChangeFeed {
-  /// Statements that change neither rows nor definitions that are imported.
-  private static let harmless = [
-    "analyze", "optimize", "flush", "grant", "revoke", "savepoint", "set", "create user", "alter user", "drop user",
-    "rename user",
-    "create role", "drop role", "create temporary", "drop temporary", "create database", "drop database",
-  ]
-
   /// The number of the file, and the offset in it.
   static func position(file: String, offset: UInt64) -> UInt64 {
     (file.split(separator: ".").last.flatMap { UInt64($0) } ?? 0) << 32 | offset
@@ -22,9 +14,10 @@ final class BinlogFeed: ChangeFeed {
   private let connection: MySQLConnection
   private let address: ServerAddress
   private let tables: [ImportedTable]
-  private let isWholeDatabase: Bool
-  /// Whether the server ignores letter case in the names of tables and databases.
-  private let namesIgnoreCase: Bool
+  private let sockets: Sockets
+  private let judge: StatementJudge
+  /// Read when a write comes as a statement, and forgotten at each definition.
+  private var indirectWriters: Set<String>?
   private var decoder: BinlogDecoder
   private let characterSets = CharacterSets()
   private let server: UInt64?
@@ -39,16 +32,21 @@ final class BinlogFeed: ChangeFeed {
   /// Where the open transaction has begun.
   private var begun: UInt64?
   private var items: ArraySlice<FeedItem> = []
-  /// The changes of an XA transaction wait for its commit.
-  private var branch: (id: String, items: [FeedItem])?
-  private var prepared: [String: (begun: UInt64, gtids: GTIDSet?, items: [FeedItem])] = [:]
+  private var open = LoggedTransaction()
+  /// Its changes come before `items`.
+  private var committed: LoggedTransaction?
+  private var prepared: [String: (begun: UInt64, gtids: GTIDSet?, changes: LoggedTransaction)] = [:]
 
   init(_ database: MySQLDatabase, _ plan: ImportPlan, _ tables: [ImportedTable], from start: LogPosition) throws {
-    (address, self.tables, isWholeDatabase, applied, position) = (
-      database.address, tables, plan.tables.isEmpty, start.value, start.restart
+    (address, self.tables, sockets, applied, position) = (
+      database.address, tables, database.sockets, start.value, start.restart
     )
     (server, gtids) = (try database.serverID, start.gtids?.restart)
-    namesIgnoreCase = try database.text("SELECT @@lower_case_table_names") != "0"
+    // The server may spell the name differently than the URL.
+    let naming = try database.texts("SELECT database(), @@lower_case_table_names")[0]
+    judge = StatementJudge(
+      database: naming[0], tables: tables.map(\.name), isWholeDatabase: plan.tables.isEmpty,
+      namesIgnoreCase: naming[1] != "0")
     if let wanted = start.gtids?.applied {
       guard try database.loggedGTIDs()?.contains(wanted) == true else {
         throw ImportFailure("\(address.text) lacks transactions that have been imported (\(wanted.text))", .copyAgain)
@@ -60,7 +58,7 @@ final class BinlogFeed: ChangeFeed {
     }
     let checksum = try database.text("SELECT @@global.binlog_checksum")
     decoder = BinlogDecoder(
-      database: address.database,
+      database: naming[0],
       tables: Dictionary(tables.map { ($0.name, $0.columns.map(\.binlogColumn)) }) { first, _ in first },
       hasChecksums: checksum != "NONE")
     connection = try MySQLConnection(address, database.sockets, silenceSeconds: 30)
@@ -85,7 +83,10 @@ final class BinlogFeed: ChangeFeed {
   func confirm(_ position: LogPosition) {}
 
   func next(before limit: UInt64) throws -> FeedItem? {
-    while items.isEmpty {
+    while true {
+      if let item = try committed?.next() { return item }
+      committed = nil
+      if let item = items.popFirst() { return item }
       if begun == nil, position >= limit { return reached }
       let (event, next): (BinlogEvent, UInt64)
       do { (event, next) = try decoder.decode(connection.nextEvent()) } catch let error as FormatError {
@@ -99,7 +100,6 @@ final class BinlogFeed: ChangeFeed {
       if begun == nil { end(with: event) }
       if begun == nil, position >= applied, replayed == nil { items.append(reached) }
     }
-    return items.popFirst()
   }
 
   private var reached: FeedItem {
@@ -123,23 +123,23 @@ final class BinlogFeed: ChangeFeed {
     }
   }
 
-  private func add(_ new: [FeedItem]) {
-    if branch != nil { branch?.items += new } else if isNew { items += new }
+  private func endTransaction(committing changes: LoggedTransaction?) {
+    (begun, open, committed) = (nil, LoggedTransaction(), isNew ? changes : nil)
   }
 
   private func take(_ event: BinlogEvent, after before: UInt64) throws {
     switch event {
     case .rotate(let file, let offset): position = Self.position(file: file, offset: offset)
-    case .begin(let isXA): (begun, branch) = (before, isXA ? ("", []) : nil)
-    case .commit, .prepare(isOnePhase: true):
-      add(branch.take()?.items ?? [])
-      begun = nil
+    case .begin: (begun, open) = (before, LoggedTransaction())
+    case .commit, .prepare(isOnePhase: true): endTransaction(committing: open)
     case .prepare:
-      if let (id, items) = branch.take(), let begun, !items.isEmpty { prepared[id] = (begun, gtids, items) }
-      begun = nil
+      if let begun, !open.isEmpty { prepared[open.branch] = (begun, gtids, open) }
+      endTransaction(committing: nil)
     case .rows(let name, let old, let new, let checksForeignKeys):
       guard let place = tables.firstIndex(where: { $0.name == name }) else { return }
-      add(try zip(old, new).map { .change(place, try change($0, $1, in: tables[place], checksForeignKeys)) })
+      for (old, new) in zip(old, new) {
+        try open.add(change(old, new, in: tables[place], checksForeignKeys), to: place)
+      }
     case .statement(let database, let text): try take(statement: text, in: database)
     case .heartbeat, .other: break
     }
@@ -160,69 +160,29 @@ final class BinlogFeed: ChangeFeed {
   }
 
   private func take(statement text: String, in database: String) throws {
-    if text.hasPrefix("XA END ") {
-      branch?.id = String(text.dropFirst("XA END ".count))
-      return
+    func pause(_ cause: String) -> ImportFailure {
+      ImportFailure(
+        "an import cannot follow a statement at \(address.text) that \(cause): "
+          + PasswordMask.recorded(String(text.prefix(200))), .copyAgain)
     }
-    for outcome in ["XA COMMIT ", "XA ROLLBACK "] where text.hasPrefix(outcome) {
-      let items = prepared.removeValue(forKey: String(text.dropFirst(outcome.count)))?.items ?? []
-      begun = nil
-      return add(outcome == "XA COMMIT " ? items : [])
+    let mode: MySQLMode = [
+      decoder.quoting.isANSI ? .ansiQuotes : [], decoder.quoting.hasEscapes ? [] : .noBackslashEscapes,
+    ]
+    switch judge.verdict(on: text, in: database, mode: mode) {
+    case .savepoint(let name): open.setSavepoint(name)
+    case .rollback(let name?): open.rollBack(to: name)
+    case .rollback(nil): endTransaction(committing: nil)
+    case .endBranch(let id): open.branch = id
+    case .decideBranch(let id, let commits):
+      let changes = prepared.removeValue(forKey: id)?.changes
+      endTransaction(committing: commits ? changes : nil)
+    case .truncate(let place): if isNew { items.append(.truncate(place)) }
+    case .harmless: indirectWriters = nil
+    case .harmlessIfDirect(let names):
+      indirectWriters = try indirectWriters ?? MySQLDatabase(address, sockets).indirectWriters()
+      guard isNew, let name = indirectWriters?.intersection(names).min() else { return }
+      throw pause("was logged without binlog_format = ROW, and may write any table by way of \(name)")
+    case .pause(let cause): if isNew { throw pause(cause) }
     }
-    let words = Self.words(text)
-    if words.contains(where: { $0.lowercased() == "truncate" }), let name = Self.truncatedTable(text) {
-      let place = tables.firstIndex {
-        isSame(name.schema ?? database, address.database) && isSame(name.name, $0.name)
-      }
-      return add(place.map { [.truncate($0)] } ?? [])
-    }
-    let (start, isHere) = (words.prefix(2).joined(separator: " ").lowercased(), database == address.database)
-    let named = tables.indices.filter { place in
-      words.indices.contains {
-        words[$0] == tables[place].name && (isHere || $0 > 0 && words[$0 - 1] == address.database)
-      }
-    }
-    // A table that cannot roll back has made the server log changes that it has then undone.
-    let isUndone = start.hasPrefix("rollback")
-    guard isNew, !text.contains(MySQLDatabase.mark),
-      !words.contains(where: { $0.hasPrefix("kunlog_import_") }),
-      !Self.harmless.contains(where: start.hasPrefix) || start == "drop database" && words.contains(address.database),
-      isUndone || !named.isEmpty || isWholeDatabase && (isHere || words.contains(address.database))
-    else { return }
-    let subject = named.first.map { tables[$0].text } ?? "database \(address.database)"
-    throw ImportFailure(
-      "\(address.text) has changed \(subject) by a statement, which an import cannot follow: \(PasswordMask.recorded(String(text.prefix(200))))",
-      .copyAgain)
-  }
-
-  /// The table that a TRUNCATE names; nil for other statements, and for one that cannot be parsed.
-  private static func truncatedTable(_ text: String) -> RelationName? {
-    // TRUNCATE has no strings, so double quotes enclose a name.
-    switch try? MySQLParser.parse(text, mode: .ansiQuotes).statement {
-    case .definition(.truncate(let name))?, .with(_, .definition(.truncate(let name)))?: name
-    default: nil
-    }
-  }
-
-  private func isSame(_ name: String, _ other: String) -> Bool {
-    namesIgnoreCase ? name.lowercased() == other.lowercased() : name == other
-  }
-
-  /// The words and quoted names of a statement, without comments.
-  private static func words(_ text: String) -> [String] {
-    var (rest, words) = (text.utf8[...], [String]())
-    func isOfWord(_ byte: UInt8) -> Bool {
-      byte > 127 || byte == 95 || byte == 36 || (48...57).contains(byte) || (97...122).contains(byte | 32)
-    }
-    while let first = rest.first {
-      let word = first == 96 ? rest.dropFirst().prefix { $0 != 96 } : rest.prefix(while: isOfWord)
-      if !word.isEmpty { words.append(String(decoding: word, as: UTF8.self)) }
-      if rest.starts(with: "/* ".utf8) {
-        while !rest.isEmpty, !rest.starts(with: "*/".utf8) { rest.removeFirst() }
-      } else {
-        rest = rest.dropFirst(first == 96 ? word.count + 2 : max(1, word.count))
-      }
-    }
-    return words
   }
 }

@@ -60,10 +60,9 @@ extension ImportedTable.Column {
       func digit(_ place: Int) -> UInt8 { value[place] & 15 + (value[place] > 57 ? 9 : 0) }
       return stride(from: 2, to: value.count - 1, by: 2).map { digit($0) << 4 | digit($0 + 1) }
     case .time where text == "-infinity": return Array((baseType == "date" ? "0000-00-00" : "0000-00-00 00:00:00").utf8)
+    case .time where text.hasPrefix("0001-") && text.hasSuffix(" BC"):
+      return [48, 48, 48, 48] + value.dropFirst(4).dropLast(3)
     case .time where text.hasSuffix("+00"): return value.dropLast(3)
-    // The highest bit is the sign there.
-    case _ where kind == .bits || kind == .integer && type.contains("unsigned"):
-      return Int64(text).map { Array("\(UInt64(bitPattern: $0))".utf8) } ?? value
     case .float where baseType == "float": return Float(text).map { Array("\(Double($0))".utf8) } ?? value
     default: return value
     }

@@ -79,7 +79,7 @@ extension MySQLDatabase {
       findings.append(
         .obstacle("--keep-source cannot work: the trigger \(trigger) would fire again for what flows back."))
     }
-    return findings + tables.flatMap(obstacles)
+    return try findings + tables.flatMap(obstacles) + obstacles(toFollowing: tables)
   }
 
   private func obstacles(in table: ImportedTable) -> [ImportFinding] {

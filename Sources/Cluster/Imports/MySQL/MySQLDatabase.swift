@@ -49,8 +49,8 @@ final class MySQLDatabase: Database {
     switch kind {
     case .integer, .bits: bytes += value
     case .float:
-      // Servers write the same number in different ways.
-      let text = Double(String(decoding: value, as: UTF8.self)).map { "\($0)" } ?? "NULL"
+      // Servers write the same number in different ways. Adding 0 removes the sign of negative zero, as their SELECT does.
+      let text = Double(String(decoding: value, as: UTF8.self)).map { "\($0 + 0)" } ?? "NULL"
       bytes += (text.contains("e") ? text : text + "e0").utf8
     case .binary:
       bytes += "x'\(ByteaText.hexadecimal(value))'".utf8
@@ -77,6 +77,10 @@ final class MySQLDatabase: Database {
     }
     return Array("WHERE ".utf8) + tests.joined(separator: " AND ".utf8) + " LIMIT 1".utf8
   }
+
+  func ownRows(of table: ImportedTable) -> String { name(of: table) }
+
+  func beginChanges() throws { try run("BEGIN") }
 
   func withForeignKeys(_ body: () throws -> Void) throws {
     try run("SET foreign_key_checks = 1")

@@ -13,7 +13,8 @@ extension PostgresDatabase {
     let rows = try texts(
       """
       SELECT n.nspname, c.relname, pg_relation_size(c.oid), a.attname, format_type(a.atttypid, a.atttypmod), a.attgenerated <> '',
-        a.attnum = ANY (i.indkey[0:i.indnkeyatts - 1])
+        a.attnum = ANY (i.indkey[0:i.indnkeyatts - 1]),
+        a.atttypid IN (SELECT oid FROM pg_type WHERE typoutput::text IN ('float4out', 'float8out'))
       FROM \(Self.relations)
       JOIN pg_attribute a ON a.attrelid = c.oid AND a.attnum > 0 AND NOT a.attisdropped
       LEFT JOIN pg_index i ON i.indrelid = c.oid AND i.indimmediate
@@ -26,7 +27,7 @@ extension PostgresDatabase {
         tables.append(ImportedTable(schema: row[0], name: row[1], columns: [], sizeBytes: UInt64(row[2]) ?? 0))
       }
       tables[tables.count - 1].add(
-        .init(name: row[3], type: row[4], isGenerated: row[5] == "t", isInKey: row[6] == "t"))
+        .init(name: row[3], type: row[4], isGenerated: row[5] == "t", isInKey: row[6] == "t", isFloat: row[7] == "t"))
     }
     return tables.filter { $0.isNamed(by: plan.tables) }
   }

@@ -34,13 +34,19 @@ final class PostgresDatabase: Database {
 
   func condition(forOneOf row: [Field], in table: ImportedTable) -> [UInt8] {
     // Not all types have an equality, and equal values may differ.
-    let tests = zip(table.stored, row).map { column, value in
-      Array("\(quoted(column.name))::text IS NOT DISTINCT FROM (".utf8) + literal(value, of: column)
-        + "::\(column.type))::text".utf8
+    let tests = zip(table.stored, row).map { column, value -> [UInt8] in
+      let cast = column.isFloat ? "" : "::text"
+      guard value != nil else { return Array("\(quoted(column.name))\(cast) IS NULL".utf8) }
+      return Array("\(quoted(column.name))\(cast) = (".utf8) + literal(value, of: column)
+        + "::\(column.type))\(cast)".utf8
     }
     return Array("WHERE ctid = (SELECT ctid FROM ONLY \(name(of: table)) WHERE ".utf8)
       + tests.joined(separator: " AND ".utf8) + " LIMIT 1)".utf8
   }
+
+  func ownRows(of table: ImportedTable) -> String { "ONLY " + name(of: table) }
+
+  func beginChanges() throws { try run("BEGIN; SET CONSTRAINTS ALL DEFERRED") }
 
   /// The log has what foreign keys have changed.
   func withForeignKeys(_ body: () throws -> Void) throws { try body() }
@@ -98,12 +104,23 @@ final class PostgresDatabase: Database {
     "COPY \(name(of: table)) " + (table.stored.isEmpty ? "" : "(\(columnList(table)))")
   }
 
+  /// The line as the cluster writes it, which has no negative zero.
+  private static func withPlainZeros(_ line: [UInt8], at floats: [Int]) -> [UInt8] {
+    guard !floats.isEmpty, line.indices.dropFirst(2).contains(where: { line[$0] <= 10 && line[$0 - 2] == 45 }) else {
+      return line
+    }
+    var fields = line.dropLast().split(separator: 9, omittingEmptySubsequences: false)
+    for place in floats where fields[place] == [45, 48] { fields[place] = [48] }
+    return fields.joined(separator: [9]) + [10]
+  }
+
   func scan(_ table: ImportedTable, each: ([UInt8]) throws -> Void) throws {
+    let floats = table.stored.enumerated().filter(\.element.isFloat).map(\.offset)
     try run(
       (table.condition.isEmpty ? copy(table) : "COPY (SELECT \(columnList(table)) FROM \(from(table)))") + " TO STDOUT")
     while true {
       switch try connection.receive(waitingMilliseconds: 1000) {
-      case .data(let line): try each(line)
+      case .data(let line): try each(Self.withPlainZeros(line, at: floats))
       case .nothing: break
       case .end: return
       }

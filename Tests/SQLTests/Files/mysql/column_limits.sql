@@ -1,0 +1,13 @@
+CREATE TABLE flags (b bit(64) PRIMARY KEY);
+INSERT INTO flags VALUES (x'ffffffffffffffff'), (9223372036854775808), (b'1');
+SELECT CAST(b AS UNSIGNED) AS n, hex(b) AS h, b >> 63 AS top FROM flags ORDER BY b;
+SELECT count(*) AS n FROM flags WHERE b = 0xffffffffffffffff;
+CREATE TABLE narrow (a varchar(9) CHARSET utf8mb3, b tinytext CHARSET latin1, c char(3) CHARSET ascii, d varchar(9));
+INSERT INTO narrow VALUES ('中', repeat('€', 255), 'a', '😀');
+INSERT INTO narrow (a) VALUES ('😀');
+INSERT INTO narrow (b) VALUES ('ж');
+INSERT INTO narrow (c) VALUES ('é');
+UPDATE narrow SET a = d;
+ALTER TABLE narrow MODIFY d varchar(9) CHARSET latin1;
+INSERT IGNORE INTO narrow (a, c) VALUES ('a😀', 'é');
+SELECT a, char_length(b) AS n, c FROM narrow ORDER BY n;
