@@ -414,9 +414,10 @@ let package = Package(
         target(
           "ChangeStreams",
           [
-            "Coordination", "EventLoop", "Execution", "Metadata", "MetadataClient", "MetadataWire", "OperationsWire",
-            "PostgresWire", "PreparedStatements", "ProtocolStorage", "RPC", "RowStreams", "SQLPlan", "SQLTypes",
-            "SessionCore", "SessionModel", "StorageEngine", "StorageWire", "StreamFormats", "TransactionSteps",
+            "Coordination", "EventLoop", "Execution", "LocalSQL", "Metadata", "MetadataClient", "MetadataWire",
+            "OperationsWire", "PostgresWire", "PreparedStatements", "ProtocolStorage", "RPC", "RowStreams", "SQLPlan",
+            "SQLTypes", "SessionCore", "SessionModel", "StorageEngine", "StorageModel", "StorageWire", "StreamFormats",
+            "TransactionSteps",
           ], optimizedForSize),
         target(
           "PostgresSessions",

@@ -1,5 +1,6 @@
 import EventLoop
 import Execution
+import LocalSQL
 import Metadata
 import MetadataWire
 import PostgresWire
@@ -11,42 +12,57 @@ import StreamFormats
 @LoopActor
 final class ChangeEncoder {
   /// How the changes of a table with one definition are sent.
-  fileprivate struct Shape {
-    /// The definition that its rows have in the log.
-    var written: TableDefinition
-    /// The same with the names that the filters use. The transaction may have renamed columns after it wrote the rows.
-    var filtered: TableDefinition
-    var relation: LogicalMessage
-    var targetID: UInt32
+  struct Shape {
+    /// Tells it from the other shapes of the stream.
+    fileprivate let number: Int
+    /// The definition that its rows have in the log, with the catalog's names.
+    let written: TableDefinition
+    let uniqueKeys: [UniqueKey]
+    fileprivate let relation: LogicalMessage
+    let targetID: UInt32
     /// For each column that is sent: its attribute number in `written`.
-    var columns: [(attribute: Int, type: SQLType, isKey: Bool)]
-    var sendsWholeRows: Bool
-    /// The conditions for each published action, of which one must hold. An empty one always does.
-    var filters: [Publication.Action: [String]]
+    fileprivate let columns: [(attribute: Int, type: SQLType, isKey: Bool)]
+    fileprivate let sendsWholeRows: Bool
+    /// The published actions, each with its row filter.
+    fileprivate let filters: [Publication.Action: RowExpressions.Query?]
+  }
+
+  private struct ShapeKey: Hashable {
+    var table: ObjectID
+    var definitionIndex: UInt64
+    var definition: [UInt8]
   }
 
   private let session: ComputeSession
   private let options: ReplicationCommand.Options
   private let encoding: ClientEncoding
-  private let filter: RowFilter
+  private(set) var expressions: RowExpressions
   /// nil for tables that are not published. They hold for the catalog of `image`.
-  private var shapes: [ObjectID: Shape?] = [:]
+  private var shapes: [ShapeKey: Shape?] = [:]
+  private var shapeCount = 0
   private var image = Image()
   private var context = ConversionContext.standard
   /// The last description of each table that the client has got.
-  private var described: [UInt32: LogicalMessage] = [:]
+  private var described: [UInt32: (shape: Int, relation: LogicalMessage)] = [:]
 
+  /// - Parameter session: must be idle.
   init(_ session: ComputeSession, _ options: ReplicationCommand.Options, encoding: ClientEncoding) {
-    (self.session, self.options, self.encoding, filter) = (session, options, encoding, RowFilter(session))
+    (self.session, self.options, self.encoding, expressions) = (session, options, encoding, RowExpressions(session))
   }
 
-  /// Call it first for each commit.
-  func begin(_ commit: CommitMerger.Commit) throws(SQLError) -> [LogicalMessage] {
-    if !commit.image.hasCatalog(of: image) { (shapes, image, context) = ([:], commit.image, session.conversionContext) }
+  /// Sets the catalog with which the next changes were made.
+  func use(_ catalog: Image) {
+    guard !catalog.hasCatalog(of: image) else { return }
+    (shapes, image, expressions) = ([:], catalog, RowExpressions(session))
+    context = CatalogNames(image: image, session: session.state.info).conversion(
+      transactionTimeMicroseconds: 0, formats: session.state.formats)
+  }
+
+  func messages(truncating tables: [ObjectID]) throws(SQLError) -> [LogicalMessage] {
     var (messages, targets): ([LogicalMessage], [UInt32]) = ([], [])
-    for table in commit.truncated.compactMap({ image.tables[$0] }) {
-      guard let shape = try shape(of: table), shape.filters[.truncate] != nil, !targets.contains(shape.targetID),
-        image.leaves(of: ObjectID(rawValue: shape.targetID)).allSatisfy({ commit.truncated.contains($0.id) })
+    for table in tables.compactMap({ image.tables[$0] }) {
+      guard let shape = try makeShape(of: table), shape.filters[.truncate] != nil, !targets.contains(shape.targetID),
+        image.leaves(of: ObjectID(rawValue: shape.targetID)).allSatisfy({ tables.contains($0.id) })
       else { continue }
       messages += description(shape)
       targets.append(shape.targetID)
@@ -54,31 +70,24 @@ final class ChangeEncoder {
     return targets.isEmpty ? [] : messages + [.truncate(targets)]
   }
 
-  func messages(_ piece: ShardTail.Piece, from shard: ShardID, in commit: CommitMerger.Commit) async throws(SQLError)
+  func messages(_ change: RowChange, _ part: ChangeOrder.Part = .whole, _ shape: Shape) async throws(SQLError)
     -> [LogicalMessage]
   {
-    // All copies of a mirror table have the same changes.
-    guard let tablet = image.tablets[TabletID(rawValue: piece.tabletID)], !tablet.isMirror || tablet.shardID == shard,
-      let written = piece.definition.isEmpty
-        ? commit.writtenImage.tables[tablet.tableID] : try? TableDefinition(encoded: Array(piece.definition)),
-      let shape = try shape(of: written)
+    guard part != .whole || !change.onlyFillsIndexValues(of: shape.written),
+      let message = try await message(change, part, shape)
     else { return [] }
-    var messages: [LogicalMessage] = []
-    for change in try RowChange.all(Array(piece.changes), of: written) where !change.onlyFillsIndexValues(of: written) {
-      if let message = try await message(change, shape) { messages.append(message) }
-    }
-    return messages.isEmpty ? [] : description(shape) + messages
+    return description(shape) + [message]
   }
 
-  private func message(_ change: RowChange, _ shape: Shape) async throws(SQLError) -> LogicalMessage? {
-    guard let filters = shape.filters[change.old == nil ? .insert : change.new == nil ? .delete : .update] else {
-      return nil
-    }
-    var (old, new) = (change.old, change.new)
+  private func message(_ change: RowChange, _ part: ChangeOrder.Part, _ shape: Shape) async throws(SQLError)
+    -> LogicalMessage?
+  {
+    guard let filter = shape.filters[change.action] else { return nil }
+    var (old, new) = (part == .insertion ? nil : change.old, part == .deletion ? nil : change.new)
     // A row that enters or leaves the filter is inserted or deleted.
-    if !filters.contains("") {
-      if let row = old, try await !filter.admits(row, of: shape.filtered, filters) { old = nil }
-      if let row = new, try await !filter.admits(row, of: shape.filtered, filters) { new = nil }
+    if let filter {
+      if let row = old, try await expressions.values(filter, of: row) == nil { old = nil }
+      if let row = new, try await expressions.values(filter, of: row) == nil { new = nil }
     }
     guard let old else {
       return try new.map { (row) throws(SQLError) in .insert(shape.targetID, try values(row, shape)) }
@@ -109,7 +118,9 @@ final class ChangeEncoder {
 
   /// What the client must be told before changes of the table.
   private func description(_ shape: Shape) -> [LogicalMessage] {
-    guard described.updateValue(shape.relation, forKey: shape.targetID) != shape.relation else { return [] }
+    guard described[shape.targetID]?.shape != shape.number,
+      described.updateValue((shape.number, shape.relation), forKey: shape.targetID)?.relation != shape.relation
+    else { return [] }
     let types = shape.columns.compactMap { column -> LogicalMessage? in
       guard column.type.oid >= 10_000 else { return nil }
       let base = column.type.base
@@ -124,14 +135,19 @@ final class ChangeEncoder {
 
   // MARK: Shapes
 
-  private func shape(of written: TableDefinition) throws(SQLError) -> Shape? {
-    if let known = shapes[written.id], known?.written.version ?? written.version == written.version,
-      known?.written.definitionIndex ?? written.definitionIndex == written.definitionIndex
-    {
-      return known
+  /// nil if the changes are not published.
+  func shape(of source: LoggedTransaction.Source, in commit: CommitMerger.Commit) throws(SQLError) -> Shape? {
+    // All copies of a mirror table have the same changes.
+    guard let tablet = image.tablets[source.tablet], !tablet.isMirror || tablet.shardID == source.shard,
+      let stored = commit.writtenImage.tables[tablet.tableID]
+    else { return nil }
+    let key = ShapeKey(table: stored.id, definitionIndex: stored.definitionIndex, definition: source.definition)
+    if let known = shapes[key] { return known }
+    guard let written = source.definition.isEmpty ? stored : try? TableDefinition(encoded: source.definition) else {
+      throw .lostChanges("a logged definition of table \"\(stored.name)\" is damaged")
     }
     let shape = try makeShape(of: written)
-    shapes[written.id] = .some(shape)
+    shapes[key] = .some(shape)
     return shape
   }
 
@@ -158,7 +174,7 @@ final class ChangeEncoder {
     for (actions, table, membership) in found {
       for action in actions { filters[action, default: []] += table.id == target.id ? [membership.filter] : [] }
     }
-    return shape(written, leaf, as: target, listed, filters.mapValues { $0.isEmpty ? [""] : $0 }, publications)
+    return shape(written, leaf, as: target, listed, filters, publications)
   }
 
   private func shape(
@@ -169,7 +185,7 @@ final class ChangeEncoder {
     var (columns, named): ([(attribute: Int, type: SQLType, isKey: Bool)], [LogicalMessage.Column]) = ([], [])
     for (place, column) in target.columns.enumerated() where !column.isGenerated {
       guard listed.isEmpty || listed.contains(target.attributeNumber(ofColumn: place + 1)) else { continue }
-      // A partition may have its columns in another order. And the transaction may have added some later.
+      // A partition may have its columns in another order. Below feature level 21, `leaf` is as of the commit.
       let attribute = leaf.columnNumber(column.name).map { leaf.attributeNumber(ofColumn: $0) } ?? 0
       guard attribute > 0, let position = written.column(ofAttribute: attribute) else { continue }
       let (type, isKey) = (image.described(written.columns[position - 1].type), key?.contains(attribute) ?? true)
@@ -186,9 +202,15 @@ final class ChangeEncoder {
       let position = leaf.column(ofAttribute: written.attributeNumber(ofColumn: place + 1))
       filtered.columns[place].name = position.map { leaf.columns[$0 - 1].name } ?? "_kunlog_dropped_\(place)"
     }
+    shapeCount += 1
     return Shape(
-      written: written, filtered: filtered, relation: relation, targetID: target.id.rawValue, columns: columns,
-      sendsWholeRows: key == nil,
-      filters: filters)
+      number: shapeCount, written: filtered,
+      uniqueKeys: image.indexes(of: leaf.id).filter(\.isAlwaysUnique).compactMap {
+        UniqueKey($0, of: leaf, written: filtered, image)
+      },
+      relation: relation, targetID: target.id.rawValue, columns: columns, sendsWholeRows: key == nil,
+      filters: filters.mapValues {
+        $0.isEmpty || $0.contains("") ? nil : RowExpressions.Query([], of: filtered, whereAny: $0)
+      })
   }
 }

@@ -24,7 +24,7 @@ package protocol StreamClient: AnyObject {
 
 /// Sends the transactions after a slot's position to a client, and moves the slot as far as the client confirms them.
 @LoopActor
-final class ChangeStream {
+final class ChangeStream: MessageReceiver {
   /// How often it looks for the client's messages.
   private static let pollMilliseconds = 50
   /// The least time between two records of the slot's position.
@@ -93,40 +93,16 @@ final class ChangeStream {
   // MARK: Sending
 
   private func send(_ commit: CommitMerger.Commit) async throws(SQLError) {
-    let (isWanted, time) = (commit.lsn >= startLSN, commit.time - CivilCalendar.unixEpochMicroseconds)
-    // Clients tell the changes of a transaction apart by their LSNs.
-    var (lsn, hasBegun) = (commit.changesEnd - min(commit.changesEnd, commit.lengthBytes + 2), false)
-    func add(_ messages: ArraySlice<EncodedMessage>) {
-      if !hasBegun, !messages.isEmpty {
-        send(
-          .begin(commitLSN: commit.lsn, time: time, transactionID: max(3, UInt32(truncatingIfNeeded: commit.lsn))),
-          at: lsn)
-        hasBegun = true
-      }
-      for message in messages {
-        if message.isChange { lsn = min(lsn + 1, commit.lsn - 1) }
-        send(.data(lsn: lsn, message.bytes))
-      }
+    guard commit.lsn < startLSN else {
+      return try await CommitDecoder(commit, encoder, session.services.spoolThread, to: self).run(merger)
     }
-    if isWanted { add(try encoder.begin(commit).map(EncodedMessage.init)[...]) }
-    let order = PieceOrder(session.services.spoolThread)
-    while let (shard, piece) = try await merger.nextPiece(
-      of: commit, waiting: { () throws(SQLError) in try await serve(waits: true) })
-    {
-      guard isWanted else { continue }
-      try await order.add(encoder.messages(piece, from: shard, in: commit), of: piece)
-      try await serve(waits: false)
-    }
-    while let messages = try await order.next() {
-      add(messages)
-      try await serve(waits: false)
-    }
-    guard hasBegun else { return }
-    send(.commit(commitLSN: commit.lsn, endLSN: commit.lsn + 1, time: time), at: commit.lsn + 1)
-    toldLSN = commit.lsn + 1
+    while try await merger.nextPiece(of: commit, for: self) != nil {}
   }
 
-  private func send(_ message: LogicalMessage, at lsn: UInt64) { send(.data(lsn: lsn, message.bytes[...])) }
+  func send(_ message: LogicalMessage, at lsn: UInt64) {
+    send(.data(lsn: lsn, message.bytes[...]))
+    if case .commit = message { toldLSN = lsn }
+  }
 
   private func send(_ frame: ReplicationFrame) { client.send(copyData: frame.bytes(at: session.services.now)) }
 
@@ -138,7 +114,7 @@ final class ChangeStream {
   // MARK: The client
 
   /// Sends pending output, handles the client's messages, and lets others use the loop.
-  private func serve(waits: Bool) async throws(SQLError) {
+  func serve(waits: Bool) async throws(SQLError) {
     let isTurnOver = Loop.now - last.turn > 2_000_000
     guard waits || isTurnOver || client.isOutputFull else { return }
     // What comes while it writes must not be missed.

@@ -17,9 +17,12 @@ final class CommitMerger {
     var time: Int64
     /// About the size of its changes.
     var lengthBytes: UInt64
-    /// The tables with rows that it empties before its changes.
+    /// The tables with rows that it empties.
     var truncated: [ObjectID]
-    /// The metadata after it, and as the shards knew them when it wrote.
+    /// The DDL of its transactions, if their changes are labelled.
+    var definitions: [(id: GlobalTransactionID, steps: [TransactionDefinitions.Step])]
+    /// The metadata before it, after it, and as the shards knew them when it wrote.
+    var before: Image
     var image: Image
     var writtenImage: Image
   }
@@ -85,13 +88,14 @@ final class CommitMerger {
   }
 
   /// The next piece of the commit, with its shard; nil after the last.
-  func nextPiece(of commit: Commit, waiting: () async throws(SQLError) -> Void) async throws(SQLError)
+  func nextPiece(of commit: Commit, for receiver: any MessageReceiver) async throws(SQLError)
     -> (shard: ShardID, piece: ShardTail.Piece)?
   {
+    try await receiver.serve(waits: false)
     for tail in busyTails {
       while tail.first == nil, tail.closed < commit.timestamp {
         guard !tail.isLost else { throw lost(tail.shard) }
-        try await waiting()
+        try await receiver.serve(waits: true)
       }
       guard let piece = tail.first, tail.firstTimestamp == commit.timestamp else { continue }
       tail.removeFirst()
@@ -125,7 +129,8 @@ final class CommitMerger {
     let (lsn, changesEnd) = (isDecided ? nil : range?.commit(lengthBytes: length, from: nextLSN)) ?? (least, least)
     return Commit(
       timestamp: timestamp, lsn: lsn, changesEnd: changesEnd, time: time, lengthBytes: length,
-      truncated: truncated, image: image,
+      truncated: truncated, definitions: isDecided ? last?.committedDefinitions ?? [] : [], before: before,
+      image: image,
       writtenImage: before.transactions.definitions.isEmpty ? before : before.withTabletsOfTransactions)
   }
 
@@ -196,6 +201,14 @@ final class CommitMerger {
 }
 
 extension MetadataClient.Change {
+  fileprivate var committedDefinitions: [(id: GlobalTransactionID, steps: [TransactionDefinitions.Step])] {
+    guard !before.transactions.definitions.isEmpty, after.featureLevel >= FeatureLevel.orderedChanges else { return [] }
+    return (record?.events ?? []).compactMap { event in
+      guard case .transaction(.decided(let id, .commit, _)) = event else { return nil }
+      return before.transactions.definitions[id].map { (id, $0.steps) }
+    }
+  }
+
   /// TRUNCATE clears a table's tablets, or in a transaction block gives it new ones. So does a split, which is a migration.
   fileprivate var truncatedTables: [ObjectID] {
     let events = record?.events ?? []
@@ -206,7 +219,8 @@ extension MetadataClient.Change {
       default: nil
       }
     }
-    guard !tablets.isEmpty else { return [] }
+    let replayed = committedDefinitions.flatMap(\.steps).flatMap(\.truncatedTables)
+    guard !tablets.isEmpty else { return replayed }
     let reshaped = events.compactMap { event -> ObjectID? in
       guard case .migration(let step) = event, after.migrations.open[step.migrationID]?.phase != .failed else {
         return nil
@@ -215,7 +229,7 @@ extension MetadataClient.Change {
     }
     return Set(tablets.compactMap { before.tablets[$0]?.tableID }).subtracting(reshaped).filter {
       after.tables[$0] != nil
-    }.sorted()
+    }.union(replayed).sorted()
   }
 }
 

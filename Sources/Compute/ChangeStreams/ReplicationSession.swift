@@ -89,28 +89,9 @@ package final class ReplicationSession {
     guard session.transactionStatus == .idle else {
       throw SQLError(.activeSQLTransaction, "START_REPLICATION cannot run inside a transaction block")
     }
-    let slot = try await slots.claim(name, for: session)
-    var failure: SQLError?
-    do throws(SQLError) {
-      let publications = Publications(of: session.databaseID, session.image)
-      if let missing = options.publications.first(where: { publications[$0] == nil }) {
-        throw SQLError(.undefinedObject, "publication \"\(missing)\" does not exist")
-      }
-      guard let position = slot.position else { throw .lostChanges("its creation was interrupted") }
-      guard let image = try await session.services.metadata.pastImage(at: position.timestamp.metadataIndex) else {
-        throw .lostChanges("the metadata log no longer has the records that it needs")
-      }
+    try await slots.reading(name, options, in: session) { (slot, position, image) throws(SQLError) in
       try await ChangeStream(slot, position, image, from: lsn, options, slots, session, client).run()
-    } catch {
-      failure = error
     }
-    if let failure, failure.cause == .lostChanges {
-      _ = try? await slots.append(.invalidateSlot(name, reason: failure.detail ?? failure.message))
-    }
-    if !slot.isTemporary {
-      _ = try? await slots.append(.holdSlot(name, nil, former: session.state.reference), by: session)
-    }
-    if let failure { throw failure }
   }
 }
 

@@ -5,6 +5,7 @@ import Metadata
 import MetadataClient
 import SQLTypes
 import SessionCore
+import StreamFormats
 import TransactionSteps
 
 /// Creates, claims and drops the replication slots of a compute node's sessions.
@@ -121,7 +122,34 @@ package final class ReplicationSlots: SlotFunctions {
     return slot
   }
 
-  func claim(_ name: String, for session: ComputeSession) async throws(SQLError) -> ReplicationSlot {
+  /// Holds the slot while the body reads it. The body also gets the slot's position, and the image there.
+  func reading(
+    _ name: String, _ options: ReplicationCommand.Options, in session: ComputeSession,
+    _ body: (ReplicationSlot, StreamPosition, Image) async throws(SQLError) -> Void
+  ) async throws(SQLError) {
+    let slot = try await claim(name, for: session)
+    var failure: SQLError?
+    do throws(SQLError) {
+      let publications = Publications(of: session.databaseID, session.image)
+      if let missing = options.publications.first(where: { publications[$0] == nil }) {
+        throw SQLError(.undefinedObject, "publication \"\(missing)\" does not exist")
+      }
+      guard let position = slot.position else { throw .lostChanges("its creation was interrupted") }
+      guard let image = try await services.metadata.pastImage(at: position.timestamp.metadataIndex) else {
+        throw .lostChanges("the metadata log no longer has the records that it needs")
+      }
+      try await body(slot, position, image)
+    } catch {
+      failure = error
+    }
+    if let failure, failure.cause == .lostChanges {
+      _ = try? await append(.invalidateSlot(name, reason: failure.detail ?? failure.message))
+    }
+    if !slot.isTemporary { _ = try? await append(.holdSlot(name, nil, former: session.state.reference), by: session) }
+    if let failure { throw failure }
+  }
+
+  private func claim(_ name: String, for session: ComputeSession) async throws(SQLError) -> ReplicationSlot {
     let slot = try await free(name, for: session)
     guard slot.databaseID == session.databaseID else {
       throw SQLError(.objectNotInPrerequisiteState, "replication slot \"\(name)\" was not created in this database")
@@ -178,12 +206,15 @@ package final class ReplicationSlots: SlotFunctions {
       try await drop(arguments.first?.textValue ?? "", waits: false, in: session)
       return .text("")
     }
+    // The first argument is the number of the `RecordFunction`.
+    guard name == "pg_create_logical_replication_slot" else {
+      return .text(ArrayText.text(try await SlotReader(name, Array(arguments.dropFirst()), self, session).records()))
+    }
     // The slot would wait for this transaction.
     guard session.transaction?.hasWritten != true else {
       throw SQLError(
         .activeSQLTransaction, "cannot create logical replication slot in transaction that has performed writes")
     }
-    // The first argument is the number of the `RecordFunction`.
     let texts = arguments.dropFirst().prefix(2).map { $0.textValue ?? "" }
     let isTemporary = arguments.dropFirst(3).first == .boolean(true)
     let lsn = try await create(texts[0], isTemporary: isTemporary, plugin: texts[1], in: session).lsn

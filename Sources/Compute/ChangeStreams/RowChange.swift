@@ -6,6 +6,11 @@ import StorageEngine
 struct RowChange {
   var old: [StoredValue]?
   var new: [StoredValue]?
+  /// Tells equal rows of a table without a primary key apart.
+  var hiddenKey = StoredValue.null
+  var lengthBytes = 0
+
+  var action: Publication.Action { old == nil ? .insert : new == nil ? .delete : .update }
 
   /// Reads changes in `ChangeFormat`.
   static func all(_ changes: [UInt8], of table: TableDefinition) throws(SQLError) -> [RowChange] {
@@ -28,8 +33,13 @@ struct RowChange {
     // A table without a primary key has a hidden one first.
     let hidden = reader.columnCount - table.attributeCount
     guard hidden == 0 || hidden == 1 else { throw Mismatch() }
+    var hiddenKey = StoredValue.null
     func row(after old: [StoredValue]?) throws -> [StoredValue] {
       try reader.nextRow(into: &places)
+      if hidden == 1, old == nil {
+        var values = RowReader(Array(bytes[places[0]]))
+        hiddenKey = try values.next()
+      }
       return try places.dropFirst(hidden).enumerated().map { attribute, range in
         guard bytes[range.lowerBound] == ChangeFormat.unchangedTag else {
           var values = RowReader(Array(bytes[range]))
@@ -40,10 +50,11 @@ struct RowChange {
       }
     }
     var changes: [RowChange] = []
-    while let kind = try reader.nextKind() {
+    while case let start = reader.offset, let kind = try reader.nextKind() {
       guard kind != .definition else { throw Mismatch() }
       let old = kind == .insert ? nil : try row(after: nil)
-      changes.append(RowChange(old: old, new: kind == .delete ? nil : try row(after: old)))
+      let new = kind == .delete ? nil : try row(after: old)
+      changes.append(RowChange(old: old, new: new, hiddenKey: hiddenKey, lengthBytes: reader.offset - start))
     }
     return changes
   }

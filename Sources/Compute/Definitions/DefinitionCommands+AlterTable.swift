@@ -413,7 +413,7 @@ extension AlterTableAction {
   /// Whether dumps use it with ONLY on partitioned tables, where it means the same without.
   fileprivate var isOfDumps: Bool {
     switch self {
-    case .attachPartition, .setDefault, .replicaIdentity: return true
+    case .attachPartition, .setDefault, .replicaIdentity, .setLogged: return true
     case .addConstraint(let constraint):
       switch constraint.kind {
       case .primaryKey, .unique: return true

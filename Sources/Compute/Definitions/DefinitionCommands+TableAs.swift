@@ -46,7 +46,8 @@ extension DefinitionCommands {
       isPartition: false, text: text)
     draft.columns = try columns(of: query.columns ?? [], names: statement.columnNames)
     let creation = try creation(of: draft, statement, select, text: text)
-    let events = try await appendTried([creation], relation: name)
+    let events = try await appendTried(
+      [creation] + marking(isUnlogged: statement.isUnlogged && statement.viewQuery == nil), relation: name)
     guard let id = events.createdTable else { throw SQLError(.internalError, "the table was not created") }
     remember(id, statement.onCommit)
     guard statement.isFilled else { return tag }

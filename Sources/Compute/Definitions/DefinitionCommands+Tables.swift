@@ -100,7 +100,8 @@ extension DefinitionCommands {
   private func record(
     _ draft: TableDraft, _ expressions: [String], _ statement: CreateTableStatement, _ copied: TableParts, text: String
   ) async throws(SQLError) {
-    let events = try await appendTried([.createTable(draft)], relation: draft.name, expressions: expressions)
+    let events = try await appendTried(
+      [.createTable(draft)] + marking(isUnlogged: statement.isUnlogged), relation: draft.name, expressions: expressions)
     guard let id = events.createdTable else { return }
     for column in session.image.tables[id]?.columns ?? [] {
       guard let sequence = column.sequenceID.flatMap({ session.image.sequences[$0] }), sequence.ownerTableID == id
@@ -122,6 +123,12 @@ extension DefinitionCommands {
         index, constraint, on: table, session.state.alterationPlanner(session.image), text: text)
       try await appendTried([.createIndex(draft)], relation: table.name)
     }
+  }
+
+  /// For the table that the same request creates.
+  func marking(isUnlogged: Bool) -> [Command] {
+    session.image.properties(of: nil).setting(
+      .unlogged, isUnlogged && session.image.featureLevel >= FeatureLevel.orderedChanges)
   }
 
   private func refuseUnsupported(_ statement: CreateTableStatement) throws(SQLError) {

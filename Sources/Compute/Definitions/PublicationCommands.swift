@@ -185,7 +185,7 @@ struct PublicationCommands {
     guard publications.canPublish(table) else {
       throw SQLError(
         .invalidParameterValue, "cannot add relation \"\(table.name)\" to publication",
-        detail: "Temporary tables and materialized views cannot be published.")
+        detail: "Temporary tables, unlogged tables and materialized views cannot be published.")
     }
     guard
       table.partitioning == nil || publication.publication?.usesPartitionRoot == true

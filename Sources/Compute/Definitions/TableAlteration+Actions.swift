@@ -85,6 +85,7 @@ extension TableAlteration {
       try add(.alterForeignKey(name, isDeferrable: isDeferrable, isInitiallyDeferred: isInitiallyDeferred))
     case .replicaIdentity(let letter, let index): try setReplicaIdentity(letter, index: index)
     // `InheritanceCommands` takes those.
+    case .setLogged(let isLogged): try setLogged(isLogged)
     case .withoutEffect, .inherit: break
     case .unsupported(let name): throw SQLError(.featureNotSupported, "\(name) is not supported")
     }

@@ -18,6 +18,19 @@ extension TableAlteration {
     }
   }
 
+  /// SET LOGGED and SET UNLOGGED. As in PostgreSQL, they leave a partitioned table as it is.
+  func setLogged(_ isLogged: Bool) throws(SQLError) {
+    guard after.featureLevel >= FeatureLevel.orderedChanges, let table = after.tables[id] else { return }
+    guard isLogged || after.attachments[id]?.contains(where: { $0.membership != nil }) != true else {
+      throw SQLError(
+        .objectNotInPrerequisiteState,
+        "cannot change table \"\(table.name)\" to unlogged because it is part of a publication",
+        detail: "Unlogged relations cannot be replicated.")
+    }
+    guard table.partitioning == nil else { return }
+    for command in after.properties(of: id).setting(.unlogged, !isLogged) { try add(command) }
+  }
+
   private func identityIndex(_ name: String) throws(SQLError) -> ObjectID {
     guard let index = after.indexes(of: id).first(where: { $0.name == name }) else {
       throw SQLError(.undefinedObject, "index \"\(name)\" for table \"\(table.name)\" does not exist")

@@ -271,7 +271,10 @@ final class LocalConnection {
       },
     ]
       + SessionFunctionNames.general.map { name in
-        function(name, -1, current) { (arguments, functions) throws(SQLError) in try functions.call(name, arguments) }
+        // NULL stands for no limit.
+        function(name, -1, current, isStrict: !name.hasPrefix("pg_logical_slot_")) {
+          (arguments, functions) throws(SQLError) in try functions.call(name, arguments)
+        }
       }
   }
 
@@ -285,10 +288,10 @@ final class LocalConnection {
   }
 
   private static func function(
-    _ name: String, _ count: Int, _ current: CurrentContext,
+    _ name: String, _ count: Int, _ current: CurrentContext, isStrict: Bool = true,
     _ body: @escaping @Sendable ([StoredValue], any LocalSessionFunctions) throws(SQLError) -> StoredValue
   ) -> ScalarFunction {
-    ScalarFunction(name, count, isStrict: true, isDeterministic: false) { (arguments, _) throws(SQLError) in
+    ScalarFunction(name, count, isStrict: isStrict, isDeterministic: false) { (arguments, _) throws(SQLError) in
       guard let functions = current.context?.functions else { throw noSession }
       return try body(arguments.all, functions)
     }

@@ -1,9 +1,12 @@
+import SQLPlan
+
 /// The SQL functions that `LocalSessionFunctions` gets by name.
 enum SessionFunctionNames {
-  static let general = [
-    "pg_cancel_backend", "pg_terminate_backend", "pg_blocking_pids", "pg_stat_statements_reset", "pg_trigger_depth",
-    "pg_export_snapshot", "pg_create_logical_replication_slot", "pg_drop_replication_slot", "pg_current_wal_lsn",
-  ]
+  static let general =
+    [
+      "pg_cancel_backend", "pg_terminate_backend", "pg_blocking_pids", "pg_stat_statements_reset", "pg_trigger_depth",
+      "pg_export_snapshot", "pg_drop_replication_slot", "pg_current_wal_lsn",
+    ] + RecordFunction.ofSlots
 
   static let advisory: [String] =
     [

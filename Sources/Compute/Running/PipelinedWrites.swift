@@ -1,4 +1,5 @@
 import EventLoop
+import Metadata
 import PreparedStatements
 import SQLPlan
 import SQLTypes
@@ -63,13 +64,21 @@ package struct PipelinedWrites {
     let fragments = try await failingAsync { () throws(SQLError) in
       try runner.admission.admit(analyzed, scope)
       var merged: [WriteFragment] = []
+      let firstNumber = streamsNeedOrder ? session.transaction?.takeChangeNumbers(runs.count) : nil
       for (position, parameters) in runs.enumerated() {
-        for var new in try await self.fragments(parameters) {
+        let fragments = try await self.fragments(parameters)
+        // A stream could not tell which runs have found their rows in which tablet.
+        if firstNumber != nil, fragments.count(where: { !$0.fragment.isCopy }) > 1 { return [WriteFragment]() }
+        for var new in fragments {
+          if let firstNumber {
+            (new.streamRole, new.streamNumbers) = (.statements, new.rows.map { _ in firstNumber + UInt64(position) })
+          }
           if !new.positions.isEmpty { new.positions = [position] }
           let last = merged.lastIndex { $0.fragment.tablets.first == new.fragment.tablets.first }
           if let last, merged[last].fragment.sql == new.fragment.sql {
             merged[last].rows += new.rows
             merged[last].positions += new.positions
+            merged[last].streamNumbers += new.streamNumbers
           } else {
             merged.append(new)
           }
@@ -84,6 +93,15 @@ package struct PipelinedWrites {
     runner.writes.finish(outcome, before: end)
     try await failingAsync(end.run)
     return outcome
+  }
+
+  /// Whether the runs may write several tablets of a published table.
+  private var streamsNeedOrder: Bool {
+    let (image, publications) = (session.image, Publications(of: session.databaseID, session.image))
+    guard !publications.all.isEmpty else { return false }
+    let leaves = plan.writes.flatMap { image.leaves(of: $0.table) }.map(\.id)
+    return (Set(leaves).count > 1 || leaves.contains { image.isSplit($0) })
+      && leaves.contains(where: publications.include)
   }
 
   private func fragments(_ parameters: [StoredValue]) async throws(SQLError) -> [WriteFragment] {

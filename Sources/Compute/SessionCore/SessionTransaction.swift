@@ -79,6 +79,8 @@ package final class SessionTransaction {
   package var announcedTables: Set<ObjectID> = []
   /// Route epochs of the tablets that it has written and, under REPEATABLE READ, read.
   private var epochs: [TabletID: UInt64] = [:]
+  /// The last number that a `ChangeLabel` has got.
+  private var lastChangeNumber: UInt64 = 0
   /// Number of statements so far.
   package var statements = 0
   /// Whether it has run definitions (DDL) that took effect at once, so that a rollback does not undo them.
@@ -126,6 +128,12 @@ package final class SessionTransaction {
   /// Whether shards have yet to make its views of `announcedTables`.
   package var hasTablesToKeep: Bool {
     !announcedTables.isEmpty && snapshot != nil && isRepeatableRead && replicaReading == nil
+  }
+
+  /// Takes consecutive numbers for `ChangeLabel`s, and returns the first.
+  package func takeChangeNumbers(_ count: Int) -> UInt64 {
+    defer { lastChangeNumber += UInt64(count) }
+    return lastChangeNumber + 1
   }
 
   /// Makes a request part of the transaction.

@@ -63,8 +63,12 @@ final class RequestSeries {
         plans.append(plan)
         marks.append(mark)
       }
-      return writer.trySend(
-        RPCSerialized(try request.use(ofPlan: number ?? 0, definition: definition, withSavepoints: varies)))
+      let fields = try request.use(ofPlan: number ?? 0, definition: definition, withSavepoints: varies)
+      guard request.hasLabels else { return writer.trySend(RPCSerialized(fields)) }
+      // `FieldWriter` writes only the fields below 16.
+      var message = try Kunlog_Storage_V1_SeriesRequest(serializedBytes: Array(fields.message))
+      message.labels = request.fragments.map { $0.label?.wire ?? .init() }
+      return writer.trySend(message)
     } catch { return false }
   }
 }

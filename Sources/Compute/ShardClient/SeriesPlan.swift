@@ -33,12 +33,12 @@ final class SeriesPlan {
   }
 
   private let options: Options
-  /// Without their parameters.
+  /// Without their parameters and labels.
   private var fragments: [ShardFragment]
 
   init(_ options: Options, _ fragments: [ShardFragment]) {
     (self.options, self.fragments) = (options, fragments)
-    for place in fragments.indices { self.fragments[place].parameters = [] }
+    for place in fragments.indices { (self.fragments[place].parameters, self.fragments[place].label) = ([], nil) }
   }
 
   func matches(_ options: Options, _ others: [ShardFragment]) -> Bool {
@@ -62,7 +62,7 @@ final class SeriesPlan {
 }
 
 extension ShardRequest {
-  /// The `SeriesRequest` with all that is not in its `SeriesPlan`.
+  /// The `SeriesRequest` with all that is not in its `SeriesPlan`, except for labels.
   package func use(ofPlan number: Int, definition: [UInt8], withSavepoints: Bool) throws -> FieldWriter {
     var fields = FieldWriter(expectedBytes: 128 + (fragments.isEmpty ? 0 : fragments[0].parameters.count))
     fields.write(1, UInt64(number))

@@ -64,6 +64,7 @@ extension WriteFragment {
     let places = positions.indices.filter { range.contains(positions[$0]) }
     var part = self
     (part.rows, part.positions) = (places.map { rows[$0] }, places.map { positions[$0] })
+    if streamRole != nil { part.streamNumbers = places.map { streamNumbers[$0] } }
     return places.isEmpty ? nil : part
   }
 }

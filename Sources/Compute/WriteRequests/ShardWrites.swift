@@ -192,6 +192,7 @@ package struct ShardWrites {
       fragments: chunk.fragments, commits: commits,
       session: session.shardSession,
       lockTimeoutMilliseconds: lockTimeoutMilliseconds ?? session.statementSettings.lockTimeoutMilliseconds)
+    if !commits || chunk.fragments.count > 1 { label(request, chunk, transaction) }
     transaction.address(request, transaction.machine.header(for: chunk.shardID))
     if commits { (request.transactionID, request.sender) = (session.transactionName(), session.epoch) }
     if !chunk.fragments[0].ignoresSnapshot { try transaction.setSnapshot(of: request) }

@@ -28,6 +28,9 @@ package struct WriteFragment {
   /// For each of `rows`, its place in the order in which the statement locks them. No two rows of a table have the same.
   /// Empty if the order does not matter.
   package var positions: [Int]
+  /// See `ChangeLabel`. With a role, each of `rows` has a number.
+  package var streamRole: ChangeLabel.Role?
+  package var streamNumbers: [UInt64] = []
 
   /// Each run changes one row, which it finds by its key.
   var isByKey: Bool

@@ -1,3 +1,4 @@
+import Metadata
 import RowStreams
 import SQLTypes
 import SessionModel
@@ -6,18 +7,13 @@ import SessionModel
 // UPDATE. For a row that changes its partition, PostgreSQL's triggers see a DELETE and an INSERT too.
 extension RowwiseWrite {
   /// Returns the changes that are complete. `reinsert` completes the others.
-  func move(_ changes: [Change]) async throws -> [Change] {
-    guard !changes.isEmpty else { return [] }
+  func move(_ given: [Change]) async throws -> [Change] {
+    guard !given.isEmpty else { return [] }
+    let changes = numbered(given)
     guard plan.conflict == nil || !changes.contains(where: \.leavesPartition) else {
       throw SQLError(.featureNotSupported, "ON CONFLICT DO UPDATE cannot move a row to another partition")
     }
-    guard mayReinsert || !changes.contains(where: { $0.leavesTablet && !$0.leavesPartition }) else {
-      throw SQLError(
-        .featureNotSupported,
-        "changing the split key of \"\(plan.table.name)\" is not supported while a publication has only some of its changes",
-        detail: "A row that changes its piece is published as a delete and an insert.",
-        hint: "Publish inserts, updates and deletes, or split the table by another column.")
-    }
+    if changes.contains(where: { $0.leavesTablet && !$0.leavesPartition }) { try checkMayChangePiece() }
     guard !changes.contains(where: meetsTriggers) else {
       var moved: [Change] = []
       for change in changes { moved += try await moveThroughTriggers(change) }
@@ -25,7 +21,10 @@ extension RowwiseWrite {
     }
     let gone = try await sendChanges(changes, removes: true)
     guard plan.reinsertsRows else { return try await arrive(gone) }
-    let rows = gone.map { [[$0.leaf?.storedID ?? .null], $0.old ?? [], $0.new ?? [], $0.others].flatMap(\.self) }
+    let rows = gone.map { change -> [StoredValue] in
+      let head: [StoredValue] = [change.leaf?.storedID ?? .null, .integer(Int64(change.moveNumber))]
+      return [head, change.old ?? [], change.new ?? [], change.others].flatMap(\.self)
+    }
     guard let width = rows.first?.count else { return [] }
     removed = removed ?? RowStore(columnCount: width, session)
     try await removed?.append(RowBatch(columnCount: width, rows: rows))
@@ -38,12 +37,25 @@ extension RowwiseWrite {
     while let rows = try await slices.next() {
       let changes = rows.map { row in
         var rest = row
+        let (leaf, number) = (leaves[rest.removeFirst()], rest.removeFirst().integerValue ?? 0)
         return Change(
-          event: .update, leaf: leaves[rest.removeFirst()], old: Array(rest.take(width)), new: Array(rest.take(width)),
-          others: Array(rest))
+          event: .update, leaf: leaf, old: Array(rest.take(width)), new: Array(rest.take(width)),
+          others: Array(rest), moveNumber: UInt64(number))
       }
       try await record(arrive(changes))
     }
+  }
+
+  /// As in PostgreSQL, a row that changes its partition is published as a delete and an insert.
+  private func numbered(_ given: [Change]) -> [Change] {
+    guard !Publications(of: session.databaseID, session.image).all.isEmpty,
+      let first = session.transaction?.takeChangeNumbers(given.count)
+    else { return given }
+    var changes = given
+    for place in changes.indices where !changes[place].leavesPartition {
+      changes[place].moveNumber = first + UInt64(place)
+    }
+    return changes
   }
 
   private func meetsTriggers(_ change: Change) -> Bool {

@@ -50,17 +50,6 @@ extension RowwiseWrite {
     for run in runs(of: waiting) { try await store(run) }
   }
 
-  /// A subscriber would gain the reinserted rows that it lacks, and lose the values of its own columns. But a stream keeps no
-  /// order between the updates of different pieces.
-  private var subscribersNeedUpdates: Bool {
-    let tables = session.image.leaves(of: plan.table.id)
-    guard !tables.contains(where: { session.image.isSplit($0.id) }) else { return false }
-    let publications = Publications(of: session.databaseID, session.image)
-    return publications.all.contains { publication in
-      tables.contains { publications.target(of: $0, in: publication) != nil }
-    }
-  }
-
   func storeInShiftOrder(_ changes: [Change]) async throws {
     if keyHolders != nil, changes.contains(where: { shifts?.changesKey($0) == true }) { try await noteHeldKeys() }
     guard keyHolders == nil, let ready = shifts?.ready(after: changes) else { return try await store(changes) }

@@ -154,7 +154,8 @@ extension RowwiseWrite {
     -> [Change]
   {
     guard let insertion = plan.insertion else { return [] }
-    let fragments = try await writes.routed(insertion, changes.compactMap(\.new), parameters, indexValues: indexValues)
+    var fragments = try await writes.routed(insertion, changes.compactMap(\.new), parameters, indexValues: indexValues)
+    if changes.first?.event == .update { fragments = fragments.map { $0.moving(changes, at: $0.positions) } }
     var sent = WriteOutcome(columnCount: plan.table.columns.count, checks: insertion.checks)
     if isChecked, let known = keys.removeValue(forKey: .insert) { sent.keys = known }
     try await send(fragments, &sent)
@@ -195,7 +196,8 @@ extension RowwiseWrite {
         return row + common
       }
       fragments += fragment.forAllCopies.map {
-        WriteFragment(fragment: $0, rows: rows, movesRows: group[1] == 1, isByKey: true)
+        let write = WriteFragment(fragment: $0, rows: rows, movesRows: group[1] == 1, isByKey: true)
+        return removes ? write.moving(changes, at: places) : write
       }
     }
     var sent = WriteOutcome(columnCount: fragments[0].fragment.columnCount)
@@ -257,6 +259,16 @@ extension RowwiseWrite {
       return try await apply(found.event.isEmpty ? [] : [found])
     }
     throw SQLError(.serializationFailure, "could not serialize access due to concurrent update")
+  }
+}
+
+extension WriteFragment {
+  /// With the `moveNumber`s of its rows, which are the changes at these places.
+  fileprivate func moving(_ changes: [RowwiseWrite.Change], at places: [Int]) -> WriteFragment {
+    guard places.contains(where: { changes[$0].moveNumber > 0 }) else { return self }
+    var write = self
+    (write.streamRole, write.streamNumbers) = (.moves, places.map { changes[$0].moveNumber })
+    return write
   }
 }
 

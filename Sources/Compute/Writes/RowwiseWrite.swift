@@ -24,6 +24,8 @@ package final class RowwiseWrite {
     var others: [StoredValue] = []
     /// Set if an updated row is removed and inserted again.
     var destination: TabletTarget?
+    /// Lets change streams join that removal and insertion; 0: they stay apart.
+    var moveNumber: UInt64 = 0
     /// The search's action for the row; nil if no search has found it.
     var action: Int?
     /// For ON CONFLICT: the statement's parameters and the proposed row.
@@ -99,7 +101,7 @@ package final class RowwiseWrite {
     plan.changes[.update]?.checks?.referenced.isEmpty == false && !writes.keyAccess(scope).letsKeysChangeRows
 
   /// If not, `ShiftOrder` sorts the rows whose keys shift.
-  lazy var mayReinsert = !Publications(of: session.databaseID, session.image).tellsUpdates(of: plan.table.id)
+  lazy var mayReinsert = !subscribersTellReinserts
   /// Whether only the rows that `ShiftOrder` cannot sort are reinserted.
   var reinsertsOnlySwaps = false
 

@@ -94,8 +94,8 @@ package struct LayoutPlanner {
       return own.reduce(first) { leads($1, table) > max(3, leads($0, table)) ? $1 : $0 }
     }
     if let first = own.first, origins.parent(of: origins.column(first, of: table)) != nil { return first }
-    // Subscribers would get an update of such a column as a delete and an insert.
-    let others = isPublished(table) ? [] : usable
+    // In an older cluster, subscribers would get an update of such a column as a delete and an insert.
+    let others = image.featureLevel < FeatureLevel.orderedChanges && isPublished(table) ? [] : usable
     return tenant(of: table, among: others) ?? owner(of: table, among: others) ?? own.first
       ?? rowKey.filter(splittable.contains).max { distinctCount($0, table) ?? 0 < distinctCount($1, table) ?? 0 }
   }

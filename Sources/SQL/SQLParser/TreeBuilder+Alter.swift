@@ -109,7 +109,9 @@ extension TreeBuilder {
       return .alterConstraint(
         constraint.string("conname"), isDeferrable: constraint.flag("deferrable"),
         isInitiallyDeferred: constraint.flag("initdeferred"))
-    case "AT_SetLogged", "AT_SetUnLogged", "AT_DropOids", "AT_SetStatistics", "AT_SetStorage", "AT_SetCompression",
+    case "AT_SetLogged": return .setLogged(true)
+    case "AT_SetUnLogged": return .setLogged(false)
+    case "AT_DropOids", "AT_SetStatistics", "AT_SetStorage", "AT_SetCompression",
       "AT_SetOptions", "AT_ResetOptions", "AT_ClusterOn",
       "AT_DropCluster":
       return .withoutEffect

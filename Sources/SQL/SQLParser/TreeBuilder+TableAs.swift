@@ -19,6 +19,7 @@ extension TreeBuilder {
     query.body = .select(core)
     var statement = CreateTableAsStatement(name: name, source: .query(query))
     statement.isTemporary = into["rel"]?.string("relpersistence") == "t"
+    statement.isUnlogged = into["rel"]?.string("relpersistence") == "u"
     return .createTableAs(statement)
   }
 
@@ -39,6 +40,7 @@ extension TreeBuilder {
     statement.ifNotExists = body.flag("if_not_exists")
     statement.isFilled = !into.flag("skipData")
     statement.isTemporary = relation.string("relpersistence") == "t"
+    statement.isUnlogged = relation.string("relpersistence") == "u"
     statement.onCommit = onCommit(into.string("onCommit"))
     statement.options = options(into.list("options"))
     if body.string("objtype") == "OBJECT_MATVIEW" { statement.viewQuery = Self.withoutData(textBehindAs()) }

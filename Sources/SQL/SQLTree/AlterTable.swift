@@ -44,6 +44,8 @@ package enum AlterTableAction: Sendable, Hashable {
   case attachIndex(RelationName)
   /// What concerns PostgreSQL's storage or planner only.
   case withoutEffect
+  /// SET LOGGED and SET UNLOGGED.
+  case setLogged(Bool)
   /// As `pg_class.relreplident`, with the name of the index for `i`.
   case replicaIdentity(String, index: String)
   /// Refused by all who read it, by name.

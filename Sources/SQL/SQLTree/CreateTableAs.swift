@@ -15,6 +15,7 @@ package struct CreateTableAsStatement: Sendable, Hashable {
   /// False for WITH NO DATA.
   package var isFilled = true
   package var isTemporary = false
+  package var isUnlogged = false
   package var onCommit = OnCommitAction.preserveRows
   package var options: [DefinitionOption] = []
   /// CREATE MATERIALIZED VIEW: the text of its query, for the catalog; nil: a table.

@@ -23,6 +23,7 @@ import SQLTypes
 package enum ChangeFormat {
   package static let version: UInt8 = 1
   package static let headerBytes = 3
+  package static let definitionBytes = 5
   /// The tag of a value that an update does not change.
   package static let unchangedTag: UInt8 = 5
 

@@ -1,6 +1,7 @@
 import Coordination
 import Metadata
 import SQLTypes
+import StorageModel
 
 /// A transaction's changes in one tablet.
 package struct TabletChangeset: Sendable, Hashable {
@@ -16,6 +17,8 @@ package struct TabletChangeset: Sendable, Hashable {
   package var bytes: LargeBytes
   /// The definitions that `bytes` refers to by place.
   package var definitions: [TabletRedefinition]
+  /// Ascending. Only published changes have them.
+  package var marks: [ChangeMark]
   /// The record of the metadata log with which the last definition takes effect; 0: not decided yet, or there is none.
   package var definitionIndex: UInt64 = 0
   /// When the transaction has committed; zero: unknown. The log has it once, in the entry.
@@ -23,7 +26,9 @@ package struct TabletChangeset: Sendable, Hashable {
   /// The time of a commit over several shards, whose timestamp has none.
   package var preparedMicroseconds: UInt64 = 0
 
-  package init(tabletID: TabletID, bytes: LargeBytes, definitions: [TabletRedefinition] = []) {
+  package init(tabletID: TabletID, bytes: LargeBytes, definitions: [TabletRedefinition] = [], marks: [ChangeMark] = [])
+  {
+    self.marks = marks
     self.tabletID = tabletID
     self.bytes = bytes
     self.definitions = definitions

@@ -85,6 +85,8 @@ package struct ShardFragment: Sendable, Equatable {
   package var reportsChanges = false
   /// It writes as under READ COMMITTED, whatever its transaction's level.
   package var ignoresSnapshot = false
+  /// Set if its changes may be published.
+  package var label: ChangeLabel?
   package private(set) var advisoryLock: AdvisoryLock?
   /// How a write counts updated rows; nil: once each.
   package var counting: RowCounting?
@@ -111,7 +113,7 @@ package struct ShardFragment: Sendable, Equatable {
 }
 
 extension [ShardFragment] {
-  /// Whether they differ at most in their parameters.
+  /// Whether they differ at most in their parameters and labels.
   package func areLike(_ others: [ShardFragment]) -> Bool {
     count == others.count
       && withUnsafeBufferPointer { own in

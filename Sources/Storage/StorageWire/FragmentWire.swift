@@ -22,6 +22,7 @@ extension ShardFragment {
     locksGaps = wire.locksGaps
     indexedColumns = wire.indexedColumns.map(Int.init)
     (reportsChanges, ignoresSnapshot) = (wire.reportsChanges, wire.ignoresSnapshot)
+    if wire.hasLabel { label = ChangeLabel(wire: wire.label) }
     if wire.hasBeganAt { beganAt = Timestamp(wire: wire.beganAt) }
     if wire.hasCounting {
       counting = RowCounting(
@@ -48,6 +49,7 @@ extension ShardFragment {
       $0.locksGaps = locksGaps
       $0.indexedColumns = indexedColumns.map(UInt32.init)
       ($0.reportsChanges, $0.ignoresSnapshot) = (reportsChanges, ignoresSnapshot)
+      if let label { $0.label = label.wire }
       if let beganAt { $0.beganAt = beganAt.wire }
       $0.locking = locking.wire
       $0.resultColumns = UInt32(clamping: resultColumns)

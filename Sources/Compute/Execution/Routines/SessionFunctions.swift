@@ -83,7 +83,8 @@ final class SessionFunctions: LocalSessionFunctions {
       switch name {
       case "pg_trigger_depth": return .integer(Int64(session.state.routines.triggerDepth))
       case "pg_export_snapshot": return .text(try await session.transactions.exportSnapshot())
-      case "pg_create_logical_replication_slot", "pg_drop_replication_slot", "pg_current_wal_lsn":
+      case "pg_drop_replication_slot", "pg_current_wal_lsn",
+        _ where RecordFunction.ofSlots.contains(name):
         guard let slots = session.host.slots else {
           throw SQLError(.featureNotSupported, "\(name) is not supported here")
         }

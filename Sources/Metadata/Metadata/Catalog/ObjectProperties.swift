@@ -74,7 +74,7 @@ package struct ObjectProperties: Sendable {
 }
 
 extension Image {
-  /// - Parameter id: nil for the view, role or database that the same request creates.
+  /// - Parameter id: nil for the unlogged table, view, role or database that the same request creates.
   package func properties(of id: ObjectID?) -> ObjectProperties {
     ObjectProperties(objectID: id, attachments: id.flatMap { attachments[$0] } ?? [], featureLevel: featureLevel)
   }

@@ -45,7 +45,7 @@ extension Property {
   package var optionText: String {
     switch self {
     case .role(.validUntil(let time)): "\(time)"
-    case .rowSecurity, .role, .uncheckedReferences: "on"
+    case .rowSecurity, .role, .uncheckedReferences, .unlogged: "on"
     case .unvalidatedCheck, .inheritance(.ownCheck): "true"
     case .inheritance(.parent(_, let position)), .inheritance(.child(_, let position)): "\(position)"
     case .inheritance(.inheritedColumns(let numbers)): numbers.map(\.description).joined(separator: " ")

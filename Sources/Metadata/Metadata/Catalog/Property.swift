@@ -11,6 +11,8 @@ package enum Property: Sendable, Hashable {
   case unvalidatedCheck(String)
   /// DISABLE TRIGGER ALL: writes to the table check no foreign keys.
   case uncheckedReferences
+  /// No publication includes the table. Its rows are as durable as any others.
+  case unlogged
   case viewDefault(column: String, expression: String)
   /// Of a role or a database. Settings of the whole cluster belong to `pg_catalog`.
   case setting(name: String, value: String)
@@ -36,6 +38,7 @@ package enum Property: Sendable, Hashable {
     case .replicaIdentity: "replica identity"
     case .unvalidatedCheck(let name): "not valid \(name)"
     case .uncheckedReferences: "unchecked references"
+    case .unlogged: "unlogged"
     case .viewDefault(let column, _): "default \(column)"
     case .setting(let name, _): "set \(name)"
     case .locale(.collate): "lc_collate"

@@ -105,6 +105,8 @@ extension Command {
     case .stream: (FeatureLevel.streams, "replication slots and imports")
     case .attachment(.set(let attachment)) where attachment.kind == "publication":
       (FeatureLevel.streams, "publications")
+    case .attachment(.set(let attachment)) where attachment.property == .unlogged:
+      (FeatureLevel.orderedChanges, "unlogged tables")
     case .attachment: (FeatureLevel.routines, "triggers, policies and such options")
     case .function(.create(let function, _)) where !function.traits.isEmpty,
       .function(.alter(let function)) where !function.traits.isEmpty:

@@ -91,6 +91,7 @@ package enum AttachmentChange: Sendable, Hashable {
     let level =
       switch attachment.content {
       case .property(.globalIndex): FeatureLevel.scaling
+      case .property(.unlogged): FeatureLevel.orderedChanges
       case _ where topic != nil: FeatureLevel.typedProperties
       case .publication, .membership: FeatureLevel.streams
       case .trigger where attachment.rule != nil: FeatureLevel.applications

@@ -66,6 +66,15 @@ package struct Publications: Sendable {
   package func canPublish(_ table: TableDefinition) -> Bool {
     guard let schema = image.schemas[table.schemaID], schema.session == nil else { return false }
     return schema.databaseID ?? WellKnown.firstDatabase == databaseID && image.materializedViews[table.id] == nil
+      && !image.properties(of: table.id).contains(.unlogged)
+  }
+
+  /// Whether any publication sends changes of a table with rows.
+  package func include(_ leaf: ObjectID) -> Bool {
+    guard let parts = image.attachments[databaseID] else { return false }
+    return parts.contains { part in
+      part.publication != nil && image.tables[leaf].flatMap { target(of: $0, in: part) } != nil
+    }
   }
 
   /// The table under whose name the publication sends the changes of a table with rows; nil if it sends none.

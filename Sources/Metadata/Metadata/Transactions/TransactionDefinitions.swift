@@ -83,7 +83,7 @@ extension Image {
   ///
   /// The tablets of a table keep their definition until the commit, or until the transaction uses them
   /// (`redefinition`). Then they get the one that `TableDefinition.definitionIndex` names.
-  private mutating func define(_ step: TransactionDefinitions.Step, over committed: Image) {
+  fileprivate mutating func define(_ step: TransactionDefinitions.Step, over committed: Image) {
     let index = TableDefinition.provisionalBit | step.index
     var created: Set<ObjectID> = []
     for event in step.events {
@@ -266,6 +266,9 @@ package struct ShardCatalog: Sendable {
 }
 
 extension TransactionDefinitions.Step {
+  /// Advances the transaction's image by this step.
+  package func apply(to image: inout Image, over committed: Image) { image.define(self, over: committed) }
+
   fileprivate func alteredTables(_ indexes: PersistentMap<ObjectID, IndexDefinition>) -> [ObjectID] {
     events.compactMap { event in
       switch event {

@@ -82,7 +82,8 @@ package struct Describer {
 
   private func field(of property: Property, on id: ObjectID) -> Field {
     switch property {
-    case .rowSecurity, .role(.bypassesRowSecurity), .role(.noInherit), .role(.replicates), .uncheckedReferences:
+    case .rowSecurity, .role(.bypassesRowSecurity), .role(.noInherit), .role(.replicates), .uncheckedReferences,
+      .unlogged:
       Field(property.name, "on")
     case .role(.validUntil(let time)): Field(property.name, Self.text(ofTimestamp: time))
     case .inheritance(.parent(let parent, let position)):

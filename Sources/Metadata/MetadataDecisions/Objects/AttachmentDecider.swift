@@ -26,6 +26,9 @@ struct AttachmentDecider {
       if case .roleCreated(let role) = event { attachment.parentID = role.id }
       if case .databaseCreated(let database) = event { attachment.parentID = database.id }
     }
+    if draft.property == .unlogged, draft.parentID.rawValue == 0 {
+      for case .tableCreated(let table) in decision.events.reversed() { attachment.parentID = table.id }
+    }
     if draft.membership != nil { attachment.dependencies = [try publication(of: draft)] }
     let siblings = decision.image.attachments[attachment.parentID] ?? []
     guard ([attachment.parentID] + draft.dependencies).allSatisfy(decision.image.exists),

@@ -10,6 +10,7 @@ extension Property {
     case .role(.noInherit): .noInherit(true)
     case .role(.replicates): .replicates(true)
     case .uncheckedReferences: .uncheckedReferences(true)
+    case .unlogged: .unlogged(true)
     case .role(.validUntil(let time)): .validUntilMicroseconds(time)
     case .inheritance(.ownCheck(let name)): .ownCheck(name)
     case .unvalidatedCheck(let name): .unvalidatedCheck(name)
@@ -43,7 +44,7 @@ extension Property {
       switch wire.value {
       case nil: throw .unknownEvent
       case .rowSecurity(false), .forcedRowSecurity(false), .bypassesRowSecurity(false), .noInherit(false),
-        .replicates(false), .uncheckedReferences(false):
+        .replicates(false), .uncheckedReferences(false), .unlogged(false):
         throw .malformed("property: it cannot be false; drop it instead")
       case .rowSecurity: .rowSecurity(.enabled)
       case .forcedRowSecurity: .rowSecurity(.forced)
@@ -51,6 +52,7 @@ extension Property {
       case .noInherit: .role(.noInherit)
       case .replicates: .role(.replicates)
       case .uncheckedReferences: .uncheckedReferences
+      case .unlogged: .unlogged
       case .validUntilMicroseconds(let time): .role(.validUntil(time))
       case .ownCheck(let name): .inheritance(.ownCheck(name))
       case .unvalidatedCheck(let name): .unvalidatedCheck(name)

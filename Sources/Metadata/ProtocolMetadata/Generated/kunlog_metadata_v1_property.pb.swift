@@ -219,6 +219,15 @@ package nonisolated struct Kunlog_Metadata_V1_Property: Sendable {
     set {value = .globalIndex(newValue)}
   }
 
+  /// Of a table. Since feature level 21.
+  package var unlogged: Bool {
+    get {
+      if case .unlogged(let v)? = value {return v}
+      return false
+    }
+    set {value = .unlogged(newValue)}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum OneOf_Value: Equatable, Sendable {
@@ -257,6 +266,8 @@ package nonisolated struct Kunlog_Metadata_V1_Property: Sendable {
     /// The times of a scheduled event that nodes have claimed.
     case claimedRuns(Kunlog_Metadata_V1_Property.Runs)
     case globalIndex(Kunlog_Metadata_V1_GlobalIndex)
+    /// Of a table. Since feature level 21.
+    case unlogged(Bool)
 
   }
 
@@ -374,7 +385,7 @@ fileprivate nonisolated let _protobuf_package = "kunlog.metadata.v1"
 
 nonisolated extension Kunlog_Metadata_V1_Property: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Property"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}row_security\0\u{3}forced_row_security\0\u{3}bypasses_row_security\0\u{3}no_inherit\0\u{1}replicates\0\u{3}valid_until_microseconds\0\u{1}parent\0\u{1}child\0\u{3}inherited_columns\0\u{3}own_check\0\u{1}statistics\0\u{3}replica_identity\0\u{3}replica_identity_index_id\0\u{3}unvalidated_check\0\u{3}unchecked_references\0\u{3}view_default\0\u{1}setting\0\u{3}lc_collate\0\u{3}collation_oid\0\u{3}lc_ctype\0\u{3}claimed_runs\0\u{3}global_index\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}row_security\0\u{3}forced_row_security\0\u{3}bypasses_row_security\0\u{3}no_inherit\0\u{1}replicates\0\u{3}valid_until_microseconds\0\u{1}parent\0\u{1}child\0\u{3}inherited_columns\0\u{3}own_check\0\u{1}statistics\0\u{3}replica_identity\0\u{3}replica_identity_index_id\0\u{3}unvalidated_check\0\u{3}unchecked_references\0\u{3}view_default\0\u{1}setting\0\u{3}lc_collate\0\u{3}collation_oid\0\u{3}lc_ctype\0\u{3}claimed_runs\0\u{3}global_index\0\u{1}unlogged\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -598,6 +609,14 @@ nonisolated extension Kunlog_Metadata_V1_Property: SwiftProtobuf.Message, SwiftP
           self.value = .globalIndex(v)
         }
       }()
+      case 23: try {
+        var v: Bool?
+        try decoder.decodeSingularBoolField(value: &v)
+        if let v = v {
+          if self.value != nil {try decoder.handleConflictingOneOf()}
+          self.value = .unlogged(v)
+        }
+      }()
       default: break
       }
     }
@@ -696,6 +715,10 @@ nonisolated extension Kunlog_Metadata_V1_Property: SwiftProtobuf.Message, SwiftP
     case .globalIndex?: try {
       guard case .globalIndex(let v)? = self.value else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 22)
+    }()
+    case .unlogged?: try {
+      guard case .unlogged(let v)? = self.value else { preconditionFailure() }
+      try visitor.visitSingularBoolField(value: v, fieldNumber: 23)
     }()
     case nil: break
     }

@@ -11,7 +11,8 @@ extension Analyzer {
     let named = RecordFunction.all.filter { $0.name == call.name.last && $0.schema == schema }
     guard !named.isEmpty else { return nil }
     var arguments = try expressions.all(call.arguments, scope)
-    guard let function = named.first(where: { $0.arguments.count == arguments.count }) else {
+    let count = named[0].hasOptions ? min(arguments.count, named[0].arguments.count) : arguments.count
+    guard let function = named.first(where: { $0.arguments.count == count }) else {
       throw typing.noFunction(call, arguments.map(\.type))
     }
     for (place, type) in function.arguments.enumerated() {
@@ -21,6 +22,11 @@ extension Analyzer {
       }
       guard arguments[place].type.isArray == type.isArray else { throw typing.noFunction(call, arguments.map(\.type)) }
     }
+    for place in count..<arguments.count {
+      arguments[place] = try typing.coerce(arguments[place], to: call.isVariadic ? .textArray : .text, .implicit)
+    }
+    // The function must know whether its options are one array.
+    if function.hasOptions { arguments.insert(.constant(.boolean(call.isVariadic), .bool), at: count) }
     return (function, arguments)
   }
 
@@ -30,7 +36,7 @@ extension Analyzer {
     let arguments: [TypedExpression] = [.constant(.integer(Int64(function.number)), .int4)] + given
     let signature = FunctionSignature(
       kind: .function, name: function.name, argumentTypes: [.int4] + given.map { _ in .any }, resultType: .textArray,
-      volatility: function.changesState ? .volatile : .stable,
+      isStrict: !function.hasOptions, volatility: function.changesState ? .volatile : .stable,
       implementation: .sqlite(function.changesState ? function.name : "pg_catalog_records"))
     return setFunction(
       .elements(.call(TypedExpression.Call(signature: signature, arguments: arguments, type: .textArray))),

@@ -33,10 +33,23 @@ package struct RecordFunction: Sendable {
     pg_catalog pg_create_logical_replication_slot name name => slot_name:name lsn:pg_lsn
     pg_catalog pg_create_logical_replication_slot name name bool => slot_name:name lsn:pg_lsn
     pg_catalog pg_create_logical_replication_slot name name bool bool => slot_name:name lsn:pg_lsn
+    pg_catalog pg_replication_slot_advance name pg_lsn => slot_name:name end_lsn:pg_lsn
+    pg_catalog pg_logical_slot_peek_changes name pg_lsn int4 => lsn:pg_lsn xid:xid data:text
+    pg_catalog pg_logical_slot_peek_binary_changes name pg_lsn int4 => lsn:pg_lsn xid:xid data:bytea
+    pg_catalog pg_logical_slot_get_changes name pg_lsn int4 => lsn:pg_lsn xid:xid data:text
+    pg_catalog pg_logical_slot_get_binary_changes name pg_lsn int4 => lsn:pg_lsn xid:xid data:bytea
     """
 
   /// The session computes its records, under its own name.
-  var changesState: Bool { name == "pg_create_logical_replication_slot" }
+  var changesState: Bool {
+    name == "pg_create_logical_replication_slot" || name == "pg_replication_slot_advance" || hasOptions
+  }
+
+  /// Whether `VARIADIC text[]` follows its arguments.
+  var hasOptions: Bool { name.hasPrefix("pg_logical_slot_") }
+
+  /// The names of those that `changesState`.
+  package static let ofSlots = Set(all.filter(\.changesState).map(\.name)).sorted()
 
   /// Functions without arguments that return a relation of the catalog, by name.
   static let relations: [String: String] = [

@@ -51,6 +51,11 @@ extension PostgresCatalog {
     return rows
   }
 
+  /// Indexes and owned sequences follow their table.
+  private func isUnlogged(_ id: ObjectID) -> Bool {
+    image.properties(of: image.indexes[id]?.tableID ?? image.sequences[id]?.ownerTableID ?? id).contains(.unlogged)
+  }
+
   private func relationRow(oid: UInt32, name: String, schema: UInt32, owner: UInt32, kind: String, columns: Int)
     -> CatalogRow
   {
@@ -59,7 +64,9 @@ extension PostgresCatalog {
       "reltype": .oid(oid < ObjectID.firstUser.rawValue ? 0 : oid),
       "relowner": .oid(owner), "relacl": CatalogGrants(objects).accessList(ObjectID(rawValue: oid)),
       "relfilenode": .oid(kind == "v" || kind == "p" || kind == "I" ? 0 : oid), "reltuples": .real(-1),
-      "relpersistence": .text(image.schemas[ObjectID(rawValue: schema)]?.session == nil ? "p" : "t"),
+      "relpersistence": .text(
+        image.schemas[ObjectID(rawValue: schema)]?.session != nil
+          ? "t" : isUnlogged(ObjectID(rawValue: oid)) ? "u" : "p"),
       "relkind": .text(kind), "relnatts": .number(columns),
       "relispopulated": .boolean(true),
       "relreplident": .text(

@@ -103,6 +103,7 @@ struct PartStatements: CatalogPart {
     case .replicaIdentity(.index(let index)):
       "REPLICA IDENTITY " + (image.indexes[index].map { "USING INDEX " + Quoting.name($0.name) } ?? "NOTHING")
     case .uncheckedReferences: "DISABLE TRIGGER ALL"
+    case .unlogged: "SET UNLOGGED"
     case .viewDefault(let column, let expression):
       image.asTable(id)?.columnNumber(column) == nil
         ? nil : "ALTER \(Quoting.name(column)) SET DEFAULT \(create.sql(RegisteredNames.text(expression, names)))"

@@ -245,11 +245,25 @@ package nonisolated struct Kunlog_Storage_V1_StreamResponse: Sendable {
     /// Of the commit's changes on this shard.
     package var commitBytes: UInt64 = 0
 
+    /// Changes before the first mark continue the tablet's previous piece.
+    package var marks: [Kunlog_Storage_V1_ChangeMark] = []
+
+    /// Set if the metadata log has decided the commit. One record can decide several.
+    package var transaction: Kunlog_Storage_V1_GlobalTransaction {
+      get {_transaction ?? Kunlog_Storage_V1_GlobalTransaction()}
+      set {_transaction = newValue}
+    }
+    /// Returns true if `transaction` has been explicitly set.
+    package var hasTransaction: Bool {self._transaction != nil}
+    /// Clears the value of `transaction`. Subsequent reads from it will return its default value.
+    package mutating func clearTransaction() {self._transaction = nil}
+
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
     package init() {}
 
     fileprivate var _timestamp: Kunlog_Storage_V1_Timestamp? = nil
+    fileprivate var _transaction: Kunlog_Storage_V1_GlobalTransaction? = nil
   }
 
   package init() {}
@@ -604,7 +618,7 @@ nonisolated extension Kunlog_Storage_V1_StreamResponse: SwiftProtobuf.Message, S
 
 nonisolated extension Kunlog_Storage_V1_StreamResponse.Piece: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = Kunlog_Storage_V1_StreamResponse.protoMessageName + ".Piece"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}timestamp\0\u{3}tablet_id\0\u{1}changes\0\u{1}definition\0\u{3}commit_bytes\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}timestamp\0\u{3}tablet_id\0\u{1}changes\0\u{1}definition\0\u{3}commit_bytes\0\u{1}marks\0\u{1}transaction\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -617,6 +631,8 @@ nonisolated extension Kunlog_Storage_V1_StreamResponse.Piece: SwiftProtobuf.Mess
       case 3: try { try decoder.decodeSingularBytesField(value: &self.changes) }()
       case 4: try { try decoder.decodeSingularBytesField(value: &self.definition) }()
       case 5: try { try decoder.decodeSingularUInt64Field(value: &self.commitBytes) }()
+      case 6: try { try decoder.decodeRepeatedMessageField(value: &self.marks) }()
+      case 7: try { try decoder.decodeSingularMessageField(value: &self._transaction) }()
       default: break
       }
     }
@@ -642,6 +658,12 @@ nonisolated extension Kunlog_Storage_V1_StreamResponse.Piece: SwiftProtobuf.Mess
     if self.commitBytes != 0 {
       try visitor.visitSingularUInt64Field(value: self.commitBytes, fieldNumber: 5)
     }
+    if !self.marks.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.marks, fieldNumber: 6)
+    }
+    try { if let v = self._transaction {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 7)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -651,6 +673,8 @@ nonisolated extension Kunlog_Storage_V1_StreamResponse.Piece: SwiftProtobuf.Mess
     if lhs.changes != rhs.changes {return false}
     if lhs.definition != rhs.definition {return false}
     if lhs.commitBytes != rhs.commitBytes {return false}
+    if lhs.marks != rhs.marks {return false}
+    if lhs._transaction != rhs._transaction {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

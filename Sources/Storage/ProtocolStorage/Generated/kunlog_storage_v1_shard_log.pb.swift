@@ -608,6 +608,8 @@ package nonisolated struct Kunlog_Storage_V1_LoggedChangeset: Sendable {
   /// The definitions that the transaction gives to the tablet. The changes say when.
   package var definitions: [Kunlog_Storage_V1_AlterTablet] = []
 
+  package var marks: [Kunlog_Storage_V1_ChangeMark] = []
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -2115,7 +2117,7 @@ nonisolated extension Kunlog_Storage_V1_CommittedTransaction: SwiftProtobuf.Mess
 
 nonisolated extension Kunlog_Storage_V1_LoggedChangeset: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".LoggedChangeset"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}tablet_id\0\u{1}changes\0\u{1}definitions\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}tablet_id\0\u{1}changes\0\u{1}definitions\0\u{1}marks\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2126,6 +2128,7 @@ nonisolated extension Kunlog_Storage_V1_LoggedChangeset: SwiftProtobuf.Message, 
       case 1: try { try decoder.decodeSingularUInt64Field(value: &self.tabletID) }()
       case 2: try { try decoder.decodeSingularBytesField(value: &self.changes) }()
       case 3: try { try decoder.decodeRepeatedMessageField(value: &self.definitions) }()
+      case 4: try { try decoder.decodeRepeatedMessageField(value: &self.marks) }()
       default: break
       }
     }
@@ -2141,6 +2144,9 @@ nonisolated extension Kunlog_Storage_V1_LoggedChangeset: SwiftProtobuf.Message, 
     if !self.definitions.isEmpty {
       try visitor.visitRepeatedMessageField(value: self.definitions, fieldNumber: 3)
     }
+    if !self.marks.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.marks, fieldNumber: 4)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -2148,6 +2154,7 @@ nonisolated extension Kunlog_Storage_V1_LoggedChangeset: SwiftProtobuf.Message, 
     if lhs.tabletID != rhs.tabletID {return false}
     if lhs.changes != rhs.changes {return false}
     if lhs.definitions != rhs.definitions {return false}
+    if lhs.marks != rhs.marks {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -463,11 +463,109 @@ package nonisolated struct Kunlog_Storage_V1_Fragment: @unchecked Sendable {
     set {_uniqueStorage()._ignoresSnapshot = newValue}
   }
 
+  /// Logged with its changes while there are replication slots.
+  package var label: Kunlog_Storage_V1_ChangeLabel {
+    get {_storage._label ?? Kunlog_Storage_V1_ChangeLabel()}
+    set {_uniqueStorage()._label = newValue}
+  }
+  /// Returns true if `label` has been explicitly set.
+  package var hasLabel: Bool {_storage._label != nil}
+  /// Clears the value of `label`. Subsequent reads from it will return its default value.
+  package mutating func clearLabel() {_uniqueStorage()._label = nil}
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 
   fileprivate var _storage = _StorageClass.defaultInstance
+}
+
+/// The place of a fragment's changes in their transaction. Change streams use it since feature level 21.
+package nonisolated struct Kunlog_Storage_V1_ChangeLabel: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// Ascends within the transaction, from 1.
+  package var sequence: UInt64 = 0
+
+  /// The fragment has seen its transaction's definitions up to this record of the metadata log.
+  package var metadataIndex: UInt64 = 0
+
+  package var role: Kunlog_Storage_V1_ChangeLabel.Role = .unspecified
+
+  /// With a role: one for each row of parameters.
+  package var rowNumbers: [UInt64] = []
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package nonisolated enum Role: SwiftProtobuf.Enum, Swift.CaseIterable {
+    package typealias RawValue = Int
+    case unspecified // = 0
+
+    /// Each row is a statement of its own, and its number replaces `sequence`.
+    case statements // = 1
+
+    /// Deletes and inserts. The two with the same number, other than 0, are one update.
+    case moves // = 2
+    case UNRECOGNIZED(Int)
+
+    package init() {
+      self = .unspecified
+    }
+
+    package init?(rawValue: Int) {
+      switch rawValue {
+      case 0: self = .unspecified
+      case 1: self = .statements
+      case 2: self = .moves
+      default: self = .UNRECOGNIZED(rawValue)
+      }
+    }
+
+    package var rawValue: Int {
+      switch self {
+      case .unspecified: return 0
+      case .statements: return 1
+      case .moves: return 2
+      case .UNRECOGNIZED(let i): return i
+      }
+    }
+
+    // The compiler won't synthesize support with the UNRECOGNIZED case.
+    package static let allCases: [Kunlog_Storage_V1_ChangeLabel.Role] = [
+      .unspecified,
+      .statements,
+      .moves,
+    ]
+
+  }
+
+  package init() {}
+}
+
+/// A label holds for a tablet's changes from this byte on, up to the next mark.
+package nonisolated struct Kunlog_Storage_V1_ChangeMark: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var offset: UInt64 = 0
+
+  package var label: Kunlog_Storage_V1_ChangeLabel {
+    get {_label ?? Kunlog_Storage_V1_ChangeLabel()}
+    set {_label = newValue}
+  }
+  /// Returns true if `label` has been explicitly set.
+  package var hasLabel: Bool {self._label != nil}
+  /// Clears the value of `label`. Subsequent reads from it will return its default value.
+  package mutating func clearLabel() {self._label = nil}
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _label: Kunlog_Storage_V1_ChangeLabel? = nil
 }
 
 /// A point in the order of all commits of the cluster, see docs/design/transactions.md.
@@ -913,6 +1011,12 @@ package nonisolated struct Kunlog_Storage_V1_SeriesRequest: @unchecked Sendable 
   package var method: Kunlog_Storage_V1_SeriesMethod {
     get {_storage._method}
     set {_uniqueStorage()._method = newValue}
+  }
+
+  /// None, or one for each fragment, which is empty if the fragment has no label.
+  package var labels: [Kunlog_Storage_V1_ChangeLabel] {
+    get {_storage._labels}
+    set {_uniqueStorage()._labels = newValue}
   }
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -2171,7 +2275,7 @@ nonisolated extension Kunlog_Storage_V1_TabletReference: SwiftProtobuf.Message, 
 
 nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Fragment"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}tablets\0\u{1}sql\0\u{1}parameters\0\u{3}parameter_columns\0\u{3}parameter_rows\0\u{3}is_write\0\u{3}result_columns\0\u{1}locking\0\u{3}lock_only\0\u{3}unchanged_strength\0\u{3}row_locks\0\u{3}lock_wait\0\u{3}advisory_lock\0\u{1}counting\0\u{3}moves_rows\0\u{3}locks_gaps\0\u{3}began_at\0\u{3}changes_nothing\0\u{3}locks_values\0\u{1}kind\0\u{3}indexed_columns\0\u{3}reports_changes\0\u{3}ignores_snapshot\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}tablets\0\u{1}sql\0\u{1}parameters\0\u{3}parameter_columns\0\u{3}parameter_rows\0\u{3}is_write\0\u{3}result_columns\0\u{1}locking\0\u{3}lock_only\0\u{3}unchanged_strength\0\u{3}row_locks\0\u{3}lock_wait\0\u{3}advisory_lock\0\u{1}counting\0\u{3}moves_rows\0\u{3}locks_gaps\0\u{3}began_at\0\u{3}changes_nothing\0\u{3}locks_values\0\u{1}kind\0\u{3}indexed_columns\0\u{3}reports_changes\0\u{3}ignores_snapshot\0\u{2}\u{7}label\0")
 
   fileprivate class _StorageClass {
     var _tablets: [Kunlog_Storage_V1_TabletReference] = []
@@ -2197,6 +2301,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
     var _indexedColumns: [UInt32] = []
     var _reportsChanges: Bool = false
     var _ignoresSnapshot: Bool = false
+    var _label: Kunlog_Storage_V1_ChangeLabel? = nil
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -2230,6 +2335,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
       _indexedColumns = source._indexedColumns
       _reportsChanges = source._reportsChanges
       _ignoresSnapshot = source._ignoresSnapshot
+      _label = source._label
     }
   }
 
@@ -2271,6 +2377,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
         case 21: try { try decoder.decodeRepeatedUInt32Field(value: &_storage._indexedColumns) }()
         case 22: try { try decoder.decodeSingularBoolField(value: &_storage._reportsChanges) }()
         case 23: try { try decoder.decodeSingularBoolField(value: &_storage._ignoresSnapshot) }()
+        case 30: try { try decoder.decodeSingularMessageField(value: &_storage._label) }()
         default: break
         }
       }
@@ -2352,6 +2459,9 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
       if _storage._ignoresSnapshot != false {
         try visitor.visitSingularBoolField(value: _storage._ignoresSnapshot, fieldNumber: 23)
       }
+      try { if let v = _storage._label {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 30)
+      } }()
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -2384,10 +2494,99 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
         if _storage._indexedColumns != rhs_storage._indexedColumns {return false}
         if _storage._reportsChanges != rhs_storage._reportsChanges {return false}
         if _storage._ignoresSnapshot != rhs_storage._ignoresSnapshot {return false}
+        if _storage._label != rhs_storage._label {return false}
         return true
       }
       if !storagesAreEqual {return false}
     }
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Storage_V1_ChangeLabel: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".ChangeLabel"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}sequence\0\u{3}metadata_index\0\u{1}role\0\u{3}row_numbers\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.sequence) }()
+      case 2: try { try decoder.decodeSingularUInt64Field(value: &self.metadataIndex) }()
+      case 3: try { try decoder.decodeSingularEnumField(value: &self.role) }()
+      case 4: try { try decoder.decodeRepeatedUInt64Field(value: &self.rowNumbers) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.sequence != 0 {
+      try visitor.visitSingularUInt64Field(value: self.sequence, fieldNumber: 1)
+    }
+    if self.metadataIndex != 0 {
+      try visitor.visitSingularUInt64Field(value: self.metadataIndex, fieldNumber: 2)
+    }
+    if self.role != .unspecified {
+      try visitor.visitSingularEnumField(value: self.role, fieldNumber: 3)
+    }
+    if !self.rowNumbers.isEmpty {
+      try visitor.visitPackedUInt64Field(value: self.rowNumbers, fieldNumber: 4)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Storage_V1_ChangeLabel, rhs: Kunlog_Storage_V1_ChangeLabel) -> Bool {
+    if lhs.sequence != rhs.sequence {return false}
+    if lhs.metadataIndex != rhs.metadataIndex {return false}
+    if lhs.role != rhs.role {return false}
+    if lhs.rowNumbers != rhs.rowNumbers {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Storage_V1_ChangeLabel.Role: SwiftProtobuf._ProtoNameProviding {
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{2}\0ROLE_UNSPECIFIED\0\u{1}ROLE_STATEMENTS\0\u{1}ROLE_MOVES\0")
+}
+
+nonisolated extension Kunlog_Storage_V1_ChangeMark: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".ChangeMark"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}offset\0\u{1}label\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.offset) }()
+      case 2: try { try decoder.decodeSingularMessageField(value: &self._label) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if self.offset != 0 {
+      try visitor.visitSingularUInt64Field(value: self.offset, fieldNumber: 1)
+    }
+    try { if let v = self._label {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Storage_V1_ChangeMark, rhs: Kunlog_Storage_V1_ChangeMark) -> Bool {
+    if lhs.offset != rhs.offset {return false}
+    if lhs._label != rhs._label {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -2894,7 +3093,7 @@ nonisolated extension Kunlog_Storage_V1_ReplicaPoint: SwiftProtobuf.Message, Swi
 
 nonisolated extension Kunlog_Storage_V1_SeriesRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SeriesRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}plan\0\u{1}definition\0\u{3}metadata_index\0\u{3}transaction_id\0\u{1}parameters\0\u{3}transaction_time_microseconds\0\u{3}statement_time_microseconds\0\u{3}read_at\0\u{1}clock\0\u{1}savepoints\0\u{3}further_parameters\0\u{1}prepare\0\u{1}slot\0\u{1}sequence\0\u{1}method\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}plan\0\u{1}definition\0\u{3}metadata_index\0\u{3}transaction_id\0\u{1}parameters\0\u{3}transaction_time_microseconds\0\u{3}statement_time_microseconds\0\u{3}read_at\0\u{1}clock\0\u{1}savepoints\0\u{3}further_parameters\0\u{1}prepare\0\u{1}slot\0\u{1}sequence\0\u{1}method\0\u{2}\u{f}labels\0")
 
   fileprivate class _StorageClass {
     var _plan: UInt32 = 0
@@ -2912,6 +3111,7 @@ nonisolated extension Kunlog_Storage_V1_SeriesRequest: SwiftProtobuf.Message, Sw
     var _slot: UInt32 = 0
     var _sequence: UInt64 = 0
     var _method: Kunlog_Storage_V1_SeriesMethod = .execute
+    var _labels: [Kunlog_Storage_V1_ChangeLabel] = []
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -2937,6 +3137,7 @@ nonisolated extension Kunlog_Storage_V1_SeriesRequest: SwiftProtobuf.Message, Sw
       _slot = source._slot
       _sequence = source._sequence
       _method = source._method
+      _labels = source._labels
     }
   }
 
@@ -2970,6 +3171,7 @@ nonisolated extension Kunlog_Storage_V1_SeriesRequest: SwiftProtobuf.Message, Sw
         case 13: try { try decoder.decodeSingularUInt32Field(value: &_storage._slot) }()
         case 14: try { try decoder.decodeSingularUInt64Field(value: &_storage._sequence) }()
         case 15: try { try decoder.decodeSingularEnumField(value: &_storage._method) }()
+        case 30: try { try decoder.decodeRepeatedMessageField(value: &_storage._labels) }()
         default: break
         }
       }
@@ -3027,6 +3229,9 @@ nonisolated extension Kunlog_Storage_V1_SeriesRequest: SwiftProtobuf.Message, Sw
       if _storage._method != .execute {
         try visitor.visitSingularEnumField(value: _storage._method, fieldNumber: 15)
       }
+      if !_storage._labels.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._labels, fieldNumber: 30)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -3051,6 +3256,7 @@ nonisolated extension Kunlog_Storage_V1_SeriesRequest: SwiftProtobuf.Message, Sw
         if _storage._slot != rhs_storage._slot {return false}
         if _storage._sequence != rhs_storage._sequence {return false}
         if _storage._method != rhs_storage._method {return false}
+        if _storage._labels != rhs_storage._labels {return false}
         return true
       }
       if !storagesAreEqual {return false}

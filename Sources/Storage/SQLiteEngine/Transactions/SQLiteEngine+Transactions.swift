@@ -49,7 +49,8 @@ extension SQLiteEngine {
     for (tablet, view) in transaction.views where view.own.mark > 0 {
       changed.append(
         TabletChangeset(
-          tabletID: tablet, bytes: view.own.all, definitions: view.own.definition == nil ? [] : view.own.definitions))
+          tabletID: tablet, bytes: view.own.all, definitions: view.own.definition == nil ? [] : view.own.definitions,
+          marks: view.own.labels))
     }
     if let writer = transaction.writer, let bytes = writer.recorder?.takeChangeset(), !bytes.isEmpty {
       changed.append(TabletChangeset(tabletID: writer.tablet, bytes: bytes))

@@ -101,7 +101,7 @@ extension SQLiteEngine {
         }
         if written.hasInserted, try await gaps.waitForGap(of: written, history.tablet, after: &lastGap) { continue }
       }
-      view.keep(written, areAsRun: areAsRun, seen: history.last)
+      view.keep(written, label: session.logsWholeRows ? fragment.label : nil, areAsRun: areAsRun, seen: history.last)
       if written.hasLocks { view.holdsLocks = true }
       return written
     }

@@ -1,4 +1,5 @@
 import StorageEngine
+import StorageModel
 
 /// A transaction's uncommitted changes in a tablet. A mark is a number of changesets that it has had.
 struct OwnChanges {
@@ -12,6 +13,8 @@ struct OwnChanges {
   private(set) var definitions: [TabletRedefinition] = []
   /// Where the changes give the table another definition.
   private var redefinitions: [(mark: Int, place: Int, columnCount: Int)] = []
+  /// See `TabletChangeset.marks`.
+  private(set) var labels: [ChangeMark] = []
   /// At least what `all` has in memory.
   private(set) var memoryBytes = 0
 
@@ -38,7 +41,8 @@ struct OwnChanges {
   /// The table's definition; nil: the transaction has not changed it.
   var definition: TabletRedefinition? { redefinitions.last.map { definitions[$0.place] } }
 
-  mutating func append(_ changeset: LargeBytes, columnCount: Int) {
+  mutating func append(_ changeset: LargeBytes, columnCount: Int, label: ChangeLabel? = nil) {
+    if let label { labels.append(ChangeMark(offset: max(all.count, ChangeFormat.headerBytes), label)) }
     if mark == 0 { header = ChangeFormat.header(columnCount: columnCount) }
     all.append(mark == 0 ? changeset : changeset[ChangeFormat.headerBytes..<changeset.count])
     ends.append(all.count)
@@ -67,6 +71,7 @@ struct OwnChanges {
   mutating func truncate(to mark: Int) {
     all.truncate(to: sizeBytes(before: mark))
     ends.removeSubrange(mark...)
+    while let last = labels.last, last.offset >= all.count { labels.removeLast() }
     redefinitions.removeAll { $0.mark >= mark }
   }
 }

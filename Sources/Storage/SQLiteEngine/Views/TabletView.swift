@@ -2,6 +2,7 @@ import EventLoop
 import Metadata
 import SQLTypes
 import StorageEngine
+import StorageModel
 
 /// What a transaction sees of a tablet: the commits up to a moment, and its own changes.
 ///
@@ -176,9 +177,9 @@ final class TabletView {
   /// - Parameters:
   ///   - areAsRun: whether they are those passed to `ran`.
   ///   - seen: covers the commits that the statement has seen.
-  func keep(_ written: ForkWrite, areAsRun: Bool, seen: Moment) {
+  func keep(_ written: ForkWrite, label: ChangeLabel?, areAsRun: Bool, seen: Moment) {
     guard !written.changes.isEmpty else { return }
-    own.append(written.changes, columnCount: written.columnCount)
+    own.append(written.changes, columnCount: written.columnCount, label: label)
     writtenAfter = seen
     if written.hasInserted { hasInserted = true }
     guard areAsRun else { return }

@@ -234,6 +234,7 @@ extension ShardEntry {
     try .with {
       $0.tabletID = changeset.tabletID.rawValue
       $0.changes = Data(try changeset.bytes.read())
+      $0.marks = changeset.marks.map(\.wire)
       $0.definitions = changeset.definitions.map { definition in
         TabletChangeCoding.message(
           .alter(changeset.tabletID, definition.table, indexes: definition.indexes)
@@ -245,7 +246,8 @@ extension ShardEntry {
   static func changeset(_ message: Kunlog_Storage_V1_LoggedChangeset) throws -> TabletChangeset {
     TabletChangeset(
       tabletID: TabletID(rawValue: message.tabletID), bytes: LargeBytes(Array(message.changes)),
-      definitions: try message.definitions.map(TabletChangeCoding.redefinition))
+      definitions: try message.definitions.map(TabletChangeCoding.redefinition),
+      marks: message.marks.map { .init(wire: $0) })
   }
 
   fileprivate static func message(_ preparation: Preparation) -> Kunlog_Storage_V1_Preparation {
@@ -283,9 +285,11 @@ extension WireWriter {
         message(2, try ShardEntry.message(changeset).serializedBytes())
         continue
       }
+      let marks: [[UInt8]] = try changeset.marks.map { try $0.wire.serializedBytes() }
       nested(2) { writer in
         writer.integer(1, changeset.tabletID.rawValue)
         writer.array(2, changes)
+        for mark in marks { writer.message(4, mark) }
       }
     }
     if let preparation { message(3, try ShardEntry.message(preparation).serializedBytes()) }

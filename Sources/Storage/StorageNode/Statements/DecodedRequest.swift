@@ -41,6 +41,9 @@ struct DecodedRequest {
     session.statementTimeMicroseconds = use.statementTimeMicroseconds
     if !fragments.isEmpty { fragments[0].parameters = use.parameters.array }
     for place in fragments.indices.dropFirst() { fragments[place].parameters = use.furtherParameters[place - 1].array }
+    for (place, label) in zip(fragments.indices, use.labels) where label.sequence > 0 {
+      fragments[place].label = ChangeLabel(wire: label)
+    }
     if !use.savepoints.isEmpty { options.savepoints = use.savepoints }
     if use.hasReadAt { readAt = Timestamp(wire: use.readAt) }
     if use.hasPrepare { preparation = use.prepare }

@@ -8,6 +8,7 @@ import ProtocolStorage
 import RPC
 import Replica
 import StorageEngine
+import StorageModel
 import StorageWire
 
 /// Serves change streams from the shard's log, and keeps the entries that replication slots need.
@@ -147,8 +148,8 @@ final class StreamSource {
       }
       let (commits, closed, place) = tail.order.release()
       var response = Kunlog_Storage_V1_StreamResponse()
-      for (timestamp, changesets) in commits where timestamp > after {
-        try await add(changesets, at: timestamp, to: &response, writer)
+      for (timestamp, commit) in commits where timestamp > after {
+        try await add(commit, at: timestamp, to: &response, writer)
       }
       if closed >= after { (response.closed, response.place) = (closed.wire, place.wire) }
       try await writer.send(response)
@@ -162,9 +163,10 @@ final class StreamSource {
 
   /// The pieces of a large commit are sent one by one.
   private func add(
-    _ changesets: [TabletChangeset], at timestamp: Timestamp, to response: inout Kunlog_Storage_V1_StreamResponse,
+    _ commit: Tail.Commit, at timestamp: Timestamp, to response: inout Kunlog_Storage_V1_StreamResponse,
     _ writer: RPCWriter<Kunlog_Storage_V1_StreamResponse>
   ) async throws {
+    let changesets = commit.changesets
     let isLarge = changesets.needsParts
     for part in isLarge ? try await machine.encoder.run({ try Self.parts(changesets) }) : try Self.parts(changesets) {
       let bytes = isLarge ? try await machine.read(part.rows) : try part.rows.read()
@@ -172,6 +174,8 @@ final class StreamSource {
         .with {
           ($0.timestamp, $0.tabletID, $0.changes) = (timestamp.wire, part.tablet.rawValue, Data(bytes))
           ($0.definition, $0.commitBytes) = (Data(part.definition), UInt64(changesets.lengthBytes))
+          $0.marks = part.marks.map(\.wire)
+          if let id = commit.id { $0.transaction = id.storageWire }
         })
       guard isLarge || response.pieces.count >= 2000 else { continue }
       try await writer.send(response)
@@ -179,18 +183,27 @@ final class StreamSource {
     }
   }
 
+  private typealias Part = (tablet: TabletID, rows: LargeBytes, definition: [UInt8], marks: [ChangeMark])
+
   /// Blocks.
-  private nonisolated static func parts(_ changesets: [TabletChangeset]) throws
-    -> [(tablet: TabletID, rows: LargeBytes, definition: [UInt8])]
-  {
-    var parts: [(tablet: TabletID, rows: LargeBytes, definition: [UInt8])] = []
+  private nonisolated static func parts(_ changesets: [TabletChangeset]) throws -> [Part] {
+    var parts: [Part] = []
     for changeset in changesets {
-      var definition: [UInt8] = []
+      var (definition, marks, passedBytes) = ([UInt8](), changeset.marks[...], 0)
       for step in try changeset.steps() {
         switch step {
-        case .definition(let new): definition = try new.table.encoded()
-        case .rows(let rows):
-          parts += try ChangeFormat.split(rows, pieceBytes: batchBytes).map { (changeset.tabletID, $0, definition) }
+        case .definition(let new):
+          definition = try new.table.encoded()
+          passedBytes += ChangeFormat.definitionBytes
+        case .rows(let all):
+          for rows in try ChangeFormat.split(all, pieceBytes: batchBytes) {
+            let own = marks.prefix { $0.offset < passedBytes + rows.count }.map {
+              ChangeMark(offset: max(0, $0.offset - passedBytes), $0.label)
+            }
+            parts.append((changeset.tabletID, rows, definition, own))
+            marks.removeFirst(own.count)
+            passedBytes += rows.count - ChangeFormat.headerBytes
+          }
         }
       }
     }
@@ -200,8 +213,10 @@ final class StreamSource {
 
 /// What one stream has read of the log.
 private struct Tail: Sendable {
+  typealias Commit = (changesets: [TabletChangeset], id: GlobalTransactionID?)
+
   var reader: ShardLogReader
-  var order: CommitOrder<[TabletChangeset]>
+  var order: CommitOrder<Commit>
 
   init(after place: StreamPosition.Place) {
     (reader, order) = (ShardLogReader(nil, after: place.index), CommitOrder(after: place))
@@ -212,12 +227,13 @@ private struct Tail: Sendable {
     var tail = self
     for entry in entries {
       let (effect, stamp) = try tail.reader.read(entry, spill: spill)
-      let step: CommitOrder<[TabletChangeset]>.Step =
+      let step: CommitOrder<Commit>.Step =
         switch effect {
         case .none, .schema: .other
-        case .commit(let changes): .commit(changes)
+        case .commit(let changes): .commit((changes, nil))
         case .prepare(let id): .prepare(id)
-        case .finish(let id, let decisionIndex, let changes): .finish(id, decisionIndex: decisionIndex, changes)
+        case .finish(let id, let decisionIndex, let changes):
+          .finish(id, decisionIndex: decisionIndex, changes.map { ($0, id) })
         }
       tail.order.add(step, at: entry.index, stamp: stamp ?? .zero, safeStart: tail.reader.safeStart)
     }

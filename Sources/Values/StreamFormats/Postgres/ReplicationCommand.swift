@@ -69,7 +69,7 @@ package enum ReplicationCommand: Sendable, Equatable {
 }
 
 extension ReplicationCommand.Options {
-  fileprivate init(_ given: [(name: String, value: String)]) throws(SQLError) {
+  package init(_ given: [(name: String, value: String)]) throws(SQLError) {
     var version = 0
     for (name, value) in given {
       switch name {

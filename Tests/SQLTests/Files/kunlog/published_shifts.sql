@@ -1,4 +1,4 @@
--- Keys of a published table shift as updates. Only the rows of a swap are removed and inserted again.
+-- Keys of a published table shift and swap like those of any other.
 CREATE TABLE seat (id int PRIMARY KEY, number int UNIQUE);
 --> CREATE TABLE
 CREATE PUBLICATION seats FOR TABLE seat;

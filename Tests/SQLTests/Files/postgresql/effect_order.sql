@@ -92,8 +92,6 @@ CREATE PUBLICATION new_places FOR TABLE place WITH (publish = 'insert');
 --> CREATE PUBLICATION
 UPDATE place SET id = id + 1;
 --> UPDATE 4
--- differs in pieces: the subscriber would get a row that changes its piece as a new one
---< ERROR 0A000: changing the split key of "place" is not supported while a publication has only some of its changes
 DROP PUBLICATION new_places;
 --> DROP PUBLICATION
 CREATE FUNCTION shift() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN new.id := old.id + 1; RETURN new; END $$;

@@ -108,7 +108,7 @@ INSERT INTO node SELECT n, 12002 - n FROM generate_series(1, 12000) n;
 --> ERROR 23503: insert or update on table "low_node" violates foreign key constraint "low_node_next_fkey"
 INSERT INTO node SELECT n, 12001 - n FROM generate_series(1, 12000) n;
 --> INSERT 0 12000
--- A subscriber that gets only inserts must not get shifted rows as new ones, so the rows are updated in a fitting order.
+-- Keys also shift under a publication of inserts only.
 -- unpartitioned: a row that changes its partition is an insert in PostgreSQL too
 CREATE TABLE queue_place (id int PRIMARY KEY);
 --> CREATE TABLE
@@ -118,8 +118,6 @@ CREATE PUBLICATION arrivals FOR TABLE queue_place WITH (publish = 'insert');
 --> CREATE PUBLICATION
 UPDATE queue_place SET id = id + 1;
 --> UPDATE 2
--- differs in pieces: the subscriber would get a row that changes its piece as a new one
---< ERROR 0A000: changing the split key of "queue_place" is not supported while a publication has only some of its changes
 DROP PUBLICATION arrivals;
 --> DROP PUBLICATION
 -- A cascade counts as a trigger for BEFORE triggers, however deep it is.
