@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 
-from . import mysql_imports, postgresql_imports, subscribers
+from . import definitions, mysql_imports, postgresql_imports, subscribers
 from .site import Site
 
 CHECKS: dict[str, Callable[[Site], None]] = {
@@ -10,6 +10,7 @@ CHECKS: dict[str, Callable[[Site], None]] = {
     "moved-rows": subscribers.moved_rows,
     "postgresql": postgresql_imports.under_load, "postgresql-values": postgresql_imports.values,
     "mariadb": mysql_imports.under_load, "mariadb-values": mysql_imports.values, "mariadb-faults": mysql_imports.faults,
+    "postgresql-rights": definitions.postgresql, "mariadb-rights": definitions.mysql,
     "mydumper": mysql_imports.dump, "mariadb-standby": mysql_imports.standby,
     "mariadb-failover": mysql_imports.failover, "postgresql-standby": postgresql_imports.standby}
 # These need more than the tests install.

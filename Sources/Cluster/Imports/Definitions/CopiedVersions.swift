@@ -14,9 +14,12 @@ final class CopiedVersions {
     let schema = Self.schema(plan)
     (self.cluster, table) = (cluster, schema + ".versions")
     if try cluster.text("SELECT to_regclass('\(table)')").isEmpty {
-      try cluster.run("CREATE SCHEMA IF NOT EXISTS \(schema)")
+      // It has digests of password hashes, so it must not pass to the import's owner.
+      let owner = cluster.quoted(try cluster.text("SELECT rolname FROM pg_roles WHERE rolsuper ORDER BY oid"))
+      try cluster.run("CREATE SCHEMA IF NOT EXISTS \(schema) AUTHORIZATION \(owner)")
       try cluster.run("REVOKE ALL ON SCHEMA \(schema) FROM PUBLIC")
       try cluster.run("CREATE TABLE \(table) (name text PRIMARY KEY, version text)")
+      try cluster.run("ALTER TABLE \(table) OWNER TO \(owner)")
     }
     for row in try cluster.texts("SELECT name, version FROM \(table)") { versions[row[0]] = row[1] }
   }

@@ -95,6 +95,7 @@ package struct Rehearsal: Sendable {
     try cluster.run(drop)
     try cluster.unpublish(plan)
     try cluster.run("DROP SCHEMA IF EXISTS \(plan.database) CASCADE")
+    try CopiedVersions.drop(plan, in: cluster)
     try cluster.run("DROP OWNED BY \(plan.ownName) CASCADE")
     let roles = try cluster.texts("SELECT rolname FROM pg_roles").joined().filter { $0.hasPrefix(plan.ownName + "_") }
     if !roles.isEmpty { try cluster.run("DROP ROLE " + roles.map(cluster.quoted).joined(separator: ", ")) }

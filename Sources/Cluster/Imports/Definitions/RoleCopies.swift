@@ -59,6 +59,13 @@ struct RoleCopies {
       try versions.set("role " + role.name, to: role.version)
     }
     try versions.set("roles", to: "copied")
+    guard roles.contains(where: { existing[$0.name] == nil && $0.options.contains("LOGIN") }) else { return }
+    for name in try cluster.texts("SELECT datname FROM pg_database WHERE datacl IS NULL ORDER BY oid LIMIT 3").joined()
+    {
+      destination.note(
+        "New roles can create objects in the cluster's database \(name), until you run REVOKE CREATE on it and its schemas."
+      )
+    }
   }
 
   /// A new member of an existing role would get all that this role has in the cluster.

@@ -22,20 +22,24 @@ extension MySQLDatabase {
       steps.append(("the snapshot, which needs LOCK TABLES on the database", "LOCK TABLES \(absent) READ"))
       steps.append(("the snapshot, which needs ALTER ROUTINE on the database", "DROP PROCEDURE \(absent)"))
     }
-    // Other errors only concern those who create triggers.
-    let triggers = ImportFinding.ifFailing("listing triggers, which needs TRIGGER on the database") {
-      do { try run("CREATE TRIGGER \(absent) BEFORE INSERT ON \(absent) FOR EACH ROW SET @a = 1") } catch let failure
-        as ImportFailure
-      {
-        if failure.cause == .denied { throw failure }
-      }
-    }
-    let others = steps.map { subject, sql in
+    var findings = steps.map { subject, sql in
       ImportFinding.ifFailing(subject) {
         do { try run(sql) } catch let failure as ImportFailure where failure.cause == .missingObject {}
       }
     }
-    return (others + [triggers]).compactMap { $0 }
+    if try !seesTriggers() { findings.append(.failure("listing triggers, which needs TRIGGER on the database")) }
+    return findings.compactMap { $0 }
+  }
+
+  /// The server hides triggers without an error, and asks for SUPER before it checks anything else in CREATE TRIGGER.
+  private func seesTriggers() throws -> Bool {
+    try texts("SHOW GRANTS").joined().contains { line in
+      guard let on = line.firstRange(of: " ON "), let end = line[on.upperBound...].firstRange(of: ".* TO "),
+        line[..<on.lowerBound].contains("TRIGGER") || line.hasPrefix("GRANT ALL ")
+      else { return false }
+      let pattern = String(line[on.upperBound..<end.lowerBound].dropFirst().dropLast()).replacing("``", with: "`")
+      return try pattern.isEmpty || text("SELECT database() LIKE \(literal(pattern))") == "1"
+    }
   }
 
   /// For the server that gives the snapshot and the binlog.

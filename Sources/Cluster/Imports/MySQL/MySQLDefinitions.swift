@@ -9,10 +9,16 @@ struct MySQLDefinitions: Definitions {
     var kind: String
     var name: String
     var definer = ""
-    var isInvoker = false
+    /// A view's SQL SECURITY, or an event's time zone.
+    var detail = ""
 
     var subject: String { "\(kind.lowercased()) \(name)" }
   }
+
+  /// The offset of the source's own time zone, such as +01:00.
+  private static let systemOffset = """
+    replace(concat('+', time_format(timediff(convert_tz(utc_timestamp(), '+00:00', 'SYSTEM'), utc_timestamp()), '%H:%i')), '+-', '-')
+    """
 
   let source: MySQLDatabase
   let plan: ImportPlan
@@ -62,7 +68,7 @@ struct MySQLDefinitions: Definitions {
   private func objects(_ columns: String, _ table: String) throws -> [Object] {
     guard plan.tables.isEmpty else { return [] }
     return try source.texts("SELECT \(columns), definer FROM information_schema.\(table) = database() ORDER BY 2").map {
-      Object(kind: $0[0], name: $0[1], definer: $0[3], isInvoker: $0[2] == "INVOKER")
+      Object(kind: $0[0], name: $0[1], definer: $0[3], detail: $0[2])
     }
   }
 
@@ -77,7 +83,8 @@ struct MySQLDefinitions: Definitions {
 
   private func triggersAndEvents() throws -> [Object] {
     try source.triggers(of: tables).map { Object(kind: "TRIGGER", name: $0.name, definer: $0.definer) }
-      + objects("'EVENT', event_name, ''", "events WHERE event_schema")
+      + objects(
+        "'EVENT', event_name, if(time_zone = 'SYSTEM', \(Self.systemOffset), time_zone)", "events WHERE event_schema")
   }
 
   private func connect(_ destination: Destination) throws -> any Database {
@@ -99,6 +106,7 @@ struct MySQLDefinitions: Definitions {
       try destination.require(object.subject) {
         var (sql, mode) = try creation(of: object, definer: definer(object))
         if isTrial, object.kind == "EVENT" { sql = sql.replacing(" PRESERVE ENABLE ", with: " PRESERVE DISABLE ") }
+        if object.kind == "EVENT" { try session.run("SET time_zone = \(session.literal(object.detail))") }
         try session.run("SET sql_mode = \(session.literal(mode))")
         try session.run(sql)
       }
@@ -119,7 +127,7 @@ struct MySQLDefinitions: Definitions {
       let alter = "ALTER VIEW \(cluster.quoted(plan.database)).\(cluster.quoted(view.name))"
       try destination.require(view.subject) {
         // Older compute nodes ignore SQL SECURITY.
-        if view.isInvoker { try cluster.run("\(alter) SET (security_invoker = true)") }
+        if view.detail == "INVOKER" { try cluster.run("\(alter) SET (security_invoker = true)") }
         if let role = definer(view) { try cluster.run("\(alter) OWNER TO \(cluster.quoted(role))") }
       }
     }
@@ -131,7 +139,14 @@ struct MySQLDefinitions: Definitions {
     guard var sql = row.dropFirst().first(where: { $0.uppercased().hasPrefix("CREATE") }) else {
       throw ImportFailure("the user may not read its definition")
     }
-    guard kind != "TABLE" else { return (sql, "") }
+    guard kind != "TABLE" else {
+      // Like MariaDB, the cluster would skip these comments of MySQL 8.
+      for (comment, feature) in [
+        ("80023 INVISIBLE", "invisible columns"), ("80016 NOT ENFORCED", "checks that are not enforced"),
+      ]
+      where sql.contains("/*!\(comment) */") { throw ImportFailure("Kunlog lacks \(feature)") }
+      return (sql, "")
+    }
     if let start = sql.firstRange(of: " DEFINER=")?.upperBound {
       var quote: Character?
       let end = sql[start...].firstIndex { character in

@@ -137,26 +137,24 @@ struct MySQLGrantTables {
 
   private mutating func readObjectGrants(_ plan: ImportPlan) throws {
     // Privileges outlast their tables and columns.
-    var present: Set<[String]> = []
+    var columns: [[String]: String] = [:]
     for row in try source.texts(
       "SELECT table_name, column_name FROM information_schema.columns WHERE table_schema = database()")
     where ImportedTable(schema: source.address.database, name: row[0], columns: []).isNamed(by: plan.tables) {
-      present.formUnion([["TABLE", row[0], ""], ["TABLE", row[0], row[1].lowercased()]])
+      columns[["TABLE", row[0], ""]] = ""
+      columns[["TABLE", row[0], row[1].lowercased()]] = "(\(source.quoted(row[1])))"
     }
     for row in try source.texts(
       "SELECT routine_type, lower(routine_name), '' FROM information_schema.routines WHERE routine_schema = database()")
-    where plan.tables.isEmpty { present.insert(row) }
+    where plan.tables.isEmpty { columns[row] = "" }
     for list in [
       "'TABLE', table_name, '', table_priv FROM mysql.tables_priv",
       "'TABLE', table_name, column_name, column_priv FROM mysql.columns_priv",
       "routine_type, lower(routine_name), '', proc_priv FROM mysql.procs_priv",
     ] {
-      for row in try source.texts("SELECT concat(user, '@', host), \(list) WHERE db = database()")
-      where present.contains([row[1], row[2], row[3].lowercased()]) {
-        let (object, column) = (
-          "\(row[1]) \(source.quoted(row[2]))", row[3].isEmpty ? "" : "(\(source.quoted(row[3])))"
-        )
-        let privileges = words(row[4])
+      for row in try source.texts("SELECT concat(user, '@', host), \(list) WHERE db = database()") {
+        guard let column = columns[[row[1], row[2], row[3].lowercased()]] else { continue }
+        let (privileges, object) = (words(row[4]), "\(row[1]) \(source.quoted(row[2]))")
         accounts[row[0]]?.add(privileges, on: object, column: column)
         accounts[row[0]]?.isNamedInGrants = true
       }
