@@ -42,6 +42,8 @@ final class CommitMerger {
   private var image: Image
   private var last: MetadataClient.Change?
   private var truncated: [ObjectID] = []
+  /// The last record may have committed changes to tablets that it also drops. These shards had tablets before it.
+  private var leftShards: Set<ShardID> = []
   /// All commits up to it have been taken, and later ones get at least this LSN.
   private var through: Timestamp
   private(set) var nextLSN: UInt64
@@ -146,11 +148,14 @@ final class CommitMerger {
   // MARK: Shards
 
   /// A shard that has lost all its tablets is not waited for.
-  private var busyTails: [ShardTail] { tails.filter { $0.first != nil || image.tabletCounts[$0.shard] != nil } }
+  private var busyTails: [ShardTail] {
+    tails.filter { $0.first != nil || image.tabletCounts[$0.shard] != nil || leftShards.contains($0.shard) }
+  }
 
   /// A shard is read from the time at which it has had tablets.
   private func followShards() {
-    for shard in image.tabletCounts.keys.sorted() where !tails.contains(where: { $0.shard == shard }) {
+    for shard in leftShards.union(image.tabletCounts.keys).sorted() where !tails.contains(where: { $0.shard == shard })
+    {
       let position = StreamPosition(lsn: nextLSN, timestamp: through, places: start.places)
       tails.append(ShardTail(shard, after: position, shards, changed: changed))
     }
@@ -195,7 +200,9 @@ final class CommitMerger {
       throw .lostChanges("there are more commits than LSNs before record \(change.after.index) of the metadata log")
     }
     (image, last, truncated) = (change.after, change, change.truncatedTables)
-    if !change.after.hasCatalog(of: change.before) { followShards() }
+    leftShards =
+      change.committedDefinitions.isEmpty ? [] : Set(change.before.withTabletsOfTransactions.tabletCounts.keys)
+    if !change.after.hasCatalog(of: change.before) || !leftShards.isEmpty { followShards() }
     if records.count <= Self.waitingRecords { room.wake() }
   }
 }

@@ -148,6 +148,9 @@ STATEMENTS = [
     "UPDATE plain SET n = 8 WHERE id = 6; COMMIT",
     "BEGIN; CREATE TABLE late (a int); INSERT INTO late VALUES (1); ALTER TABLE late ADD PRIMARY KEY (a); "
     "INSERT INTO late VALUES (2); COMMIT",
+    "BEGIN; DELETE FROM late WHERE a = 1; ALTER TABLE late ADD b int; UPDATE late SET b = 1; INSERT INTO keyless VALUES (3); "
+    "TRUNCATE late; ALTER TABLE late RENAME TO later; INSERT INTO later VALUES (3); DROP TABLE later; COMMIT",
+    "CREATE UNLOGGED TABLE scratch AS SELECT 1 AS a; UPDATE scratch SET a = 2",
     "INSERT INTO plain SELECT g, g, g FROM generate_series(100, 30000) g"]
 
 
@@ -175,7 +178,7 @@ def messages(site: Site) -> None:
                 "SELECT active FROM pg_replication_slots WHERE slot_name = 'messages'") == "f")
         database.psql("SELECT pg_drop_replication_slot('messages')")
         streams.append(lines)
-    expect("the first messages", streams[1][:80], streams[0][:80])
+    expect("the first messages", streams[1][:90], streams[0][:90])
     expect("all messages are equal", streams[1] == streams[0], True)
 
 
@@ -200,6 +203,29 @@ def moved_rows(site: Site) -> None:
     lines = receive(database, "new", database.psql("SELECT pg_current_wal_lsn()"))
     wait_until("the slot is dropped", lambda: database.psql("SELECT 1 FROM pg_drop_replication_slot('new')"))
     expect("a new row leaves first too", "".join(line[0] for line in lines), "BIDIC" * 2)
+
+
+def split_tables(site: Site) -> None:
+    """Keys that pass between pieces are given up before they are taken, and the functions of slots return the same stream."""
+    site.cluster.psql("CREATE DATABASE pieces")
+    database = other_database(site.cluster, "pieces")
+    database.psql("CREATE TABLE seat (id int PRIMARY KEY, n int UNIQUE); CREATE PUBLICATION everything FOR ALL TABLES")
+    database.psql("INSERT INTO seat SELECT g * 100, g FROM generate_series(1, 8) g")
+    site.kunlog("table", "split", database.psql("SELECT 'seat'::regclass::oid"), "--into", "4")
+    database.psql("SELECT pg_create_logical_replication_slot('pieces', 'pgoutput')")
+
+    def kinds(verb: str) -> str:
+        return database.psql(f"SELECT string_agg(chr(get_byte(data, 0)), '') FROM pg_logical_slot_{verb}_binary_changes("
+                             "'pieces', NULL, NULL, 'proto_version', '1', 'publication_names', 'everything')")
+
+    database.psql("UPDATE seat SET n = 3 - n WHERE n < 3")
+    expect("a swap", [kinds("peek"), kinds("get"), kinds("peek")], ["BRDUIC", "BRDUIC", ""])
+    database.psql("UPDATE seat SET n = id")
+    database.psql("SELECT pg_replication_slot_advance('pieces', pg_current_wal_lsn())")
+    database.psql("UPDATE seat SET id = id + 100")
+    lines = receive(database, "pieces", database.psql("SELECT pg_current_wal_lsn()"))
+    wait_until("the slot is dropped", lambda: database.psql("SELECT 1 FROM pg_drop_replication_slot('pieces')"))
+    expect("a shift", lines, ["B", *(f"U seat K{key},- N{key + 100},{key}" for key in range(800, 0, -100)), "C"])
 
 
 def slots(site: Site) -> None:
