@@ -8,6 +8,7 @@ from .site import Site
 CHECKS: dict[str, Callable[[Site], None]] = {
     "subscription": subscribers.subscription, "messages": subscribers.messages, "slots": subscribers.slots,
     "moved-rows": subscribers.moved_rows,
+    "split-tables": subscribers.split_tables,
     "postgresql": postgresql_imports.under_load, "postgresql-values": postgresql_imports.values,
     "mariadb": mysql_imports.under_load, "mariadb-values": mysql_imports.values, "mariadb-faults": mysql_imports.faults,
     "postgresql-rights": definitions.postgresql, "mariadb-rights": definitions.mysql,
