@@ -5,7 +5,7 @@ import SQLTypes
 /// applied once, also if an earlier manager still runs.
 struct Bookmark {
   let database: any Database
-  private let name: String
+  let name: String
 
   init(_ plan: ImportPlan, in database: any Database) {
     self.database = database
@@ -42,7 +42,7 @@ struct Bookmark {
 
   /// Throws if the source's tables are others than at the start.
   func position(of tables: [ImportedTable]) throws -> LogPosition {
-    guard let row = try database.texts("SELECT place, digests FROM \(name)").first,
+    guard let row = try database.texts("SELECT place, digests FROM \(name) WHERE id = 1").first,
       let position = LogPosition(text: row[0])
     else { throw ImportFailure("the table \(name) has lost the import's position", .copyAgain) }
     let digests = Set(row[1].split(separator: " ").compactMap { UInt64($0) })
@@ -67,6 +67,22 @@ struct Bookmark {
   func markCopy(_ mark: String) throws { try database.run("INSERT INTO \(name) VALUES (0, '', '\(mark)')") }
 
   func copyMark() throws -> String { try database.text("SELECT digests FROM \(name) WHERE id = 0") }
+
+  /// Writes a row that the feed of this database's log passes on as `FeedItem.marker`.
+  func write(marker: String) throws {
+    if try !exists() { try create() }
+    try database.run("DELETE FROM \(name) WHERE id = 2")
+    try database.run("INSERT INTO \(name) VALUES (2, '\(marker)', '')")
+  }
+
+  /// nil for the table's other rows.
+  static func marker(in row: [Field]) -> FeedItem? {
+    row.count > 1 && row[0] == [UInt8(ascii: "2")] ? .marker(String(decoding: row[1] ?? [], as: UTF8.self)) : nil
+  }
+
+  func has(marker: String) throws -> Bool {
+    try exists() && database.text("SELECT place FROM \(name) WHERE id = 2") == marker
+  }
 
   func drop() throws { try database.run("DROP TABLE IF EXISTS \(name)") }
 }

@@ -59,7 +59,9 @@ final class ChangeWriter {
       let key = key(old, place)
       let query =
         Array("SELECT \(target.columnList(tables[place])) FROM \(only(place)) ".utf8) + condition(keys: [key], place)
-      guard let row = try pending[place]?.rows[key]?.values ?? target.run(query).rows.first else { throw missingRow }
+      guard let row = try pending[place]?.rows[key]?.values ?? target.run(query).rows.first else {
+        throw missingRow(place)
+      }
       old = row
     }
     for column in change.unchanged { new?[column] = old[column] }
@@ -109,7 +111,7 @@ final class ChangeWriter {
         let keys = changes.rows.filter(\.value.existed).map(\.key)
         for start in stride(from: 0, to: keys.count, by: Self.keysPerDelete) {
           let part = keys[start...].prefix(Self.keysPerDelete)
-          try expect(part.count, Array("DELETE FROM \(only(place)) ".utf8) + condition(keys: part, place))
+          try expect(part.count, in: place, Array("DELETE FROM \(only(place)) ".utf8) + condition(keys: part, place))
         }
         var lines = changes.lines
         for case let row? in changes.rows.values.lazy.map(\.values) {
@@ -128,20 +130,22 @@ final class ChangeWriter {
     let filter =
       tables[place].key.isEmpty
       ? target.condition(forOneOf: old, in: tables[place]) : condition(keys: [key(old, place)], place)
-    guard let new = change.new else { return try expect(1, Array("DELETE FROM \(only(place)) ".utf8) + filter) }
+    guard let new = change.new else {
+      return try expect(1, in: place, Array("DELETE FROM \(only(place)) ".utf8) + filter)
+    }
     let values = new.indices.map {
       Array("\(target.quoted(columns[place][$0].name)) = ".utf8) + target.literal(new[$0], of: columns[place][$0])
     }
-    try expect(1, Array("UPDATE \(only(place)) SET ".utf8) + values.joined(separator: [44]) + [32] + filter)
+    try expect(1, in: place, Array("UPDATE \(only(place)) SET ".utf8) + values.joined(separator: [44]) + [32] + filter)
   }
 
-  private func expect(_ count: Int, _ sql: [UInt8]) throws {
-    guard try target.run(sql).count == count else { throw missingRow }
+  private func expect(_ count: Int, in place: Int, _ sql: [UInt8]) throws {
+    guard try target.run(sql).count == count else { throw missingRow(place) }
   }
 
-  private var missingRow: ImportFailure {
+  private func missingRow(_ place: Int) -> ImportFailure {
     ImportFailure(
-      "\(target.address.text) lacks a row that has changed on the other side; somebody else has written there",
-      .copyAgain)
+      "\(target.address.text) lacks a row that has changed on the other side",
+      .resync([tables[place].fullName]))
   }
 }

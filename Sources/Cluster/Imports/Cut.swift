@@ -6,6 +6,8 @@ struct Cut {
   static let limitMilliseconds: UInt64 = 3000
   static let failureText = "the cut was given up: "
 
+  static func givenUp(_ problem: String) -> String { problem.hasPrefix(failureText) ? problem : failureText + problem }
+
   private let run: ImportRun
   private var plan: ImportPlan { run.plan }
 
@@ -15,13 +17,15 @@ struct Cut {
   func follow() throws {
     let wayBack = plan.keepsSource ? WayBack(run) : nil
     try wayBack?.endEarlierSessions()
-    let (sources, target) = (try Sources(plan, run.sockets), try run.writer())
-    let tables = try sources.reader.tables(plan)
-    let follower = try run.follower(sources.reader, target, tables)
-    try run.follow(follower, in: .ready) { run.control.state.request == .cut }
+    let replication = try InboundReplication(run)
+    let (sources, target, tables) = (replication.sources, replication.receiver, replication.tables)
+    try run.follow(replication.follower(), in: .ready) {
+      run.control.state.request == .cut || !run.control.state.tablesToResync.isEmpty
+    }
+    guard run.control.state.tablesToResync.isEmpty else { return }
     // PostgreSQL's log does not tell of definitions.
     _ = try Bookmark(plan, in: target).position(of: sources.reader.tables(plan))
-    try run.control.report(.cutting)
+    let (proof, follower) = try Proof.beginCutover(replication)
     try wayBack?.prepare(tables)
     let spare = try sources.primary.address.connect(Sockets())
     try run.takeOver(sources.primary, spare: spare, in: .cutting)
@@ -29,12 +33,14 @@ struct Cut {
     let definitions = sources.primary.definitions(plan, tables)
     try definitions.define(.beforeCut, snapshot: "", in: run.destination, writer: target)
     try sources.primary.prepareStop(plan, tables)
+    let counters = try ClusterCounters(run, target)
     try run.follow(follower, in: .cutting) { true }
     try Self.limited(run, spare: spare, tables) {
       try sources.primary.stopWrites(plan, tables)
       if !plan.standby.isEmpty { try sources.reader.awaitStop(of: tables) }
       try follower.finish(at: sources.reader.endOfLog())
-      try sources.primary.copyCounters(plan, tables, to: target)
+      try proof.checkSchemaAgain()
+      try counters.copy(from: sources.primary, tables)
       try definitions.define(.atCut, snapshot: "", in: run.destination, writer: target)
       try wayBack?.begin(at: sources.primary, tables)
     }
@@ -50,7 +56,7 @@ struct Cut {
     try source.resumeWrites(plan, tables)
     try source.definitions(plan, tables).undoCut(in: run.destination)
     try PostgresDatabase(run.streamAddress, run.sockets).unpublish(plan)
-    try run.control.report(.ready, problem: Self.failureText + problem)
+    try run.control.report(.ready, problem: Self.givenUp(problem))
   }
 
   /// Runs the steps during which nobody can write. If they fail or take too long, that side serves again at once, whether or
@@ -60,21 +66,16 @@ struct Cut {
   static func limited(
     _ run: ImportRun, spare: any Database, _ tables: [ImportedTable], _ steps: () throws -> Void
   ) throws {
-    let (began, ended, plan, sockets) = (nowMilliseconds, Sockets(), run.plan, run.sockets)
-    let watchdog = Awaited(onThread: { () -> Bool in
+    let began = nowMilliseconds
+    do {
       // What remains of the limit is for the record of the cut.
-      guard (try? ended.sleep(milliseconds: Int(limitMilliseconds) - 300)) != nil else { return false }
-      sockets.interrupt()
-      return true
-    })
-    let result = Result(catching: steps)
-    ended.interrupt()
-    let isLate = try watchdog.value()
-    if case .success = result, !isLate {
-      return try run.control.advance { $0.stopMilliseconds = nowMilliseconds - began }
+      guard try run.sockets.limited(toMilliseconds: Int(limitMilliseconds) - 300, steps) != nil else {
+        throw ImportFailure("writes would have stood for more than \(limitMilliseconds / 1000) s", .retry)
+      }
+    } catch {
+      try spare.resumeWrites(run.plan, tables)
+      throw error
     }
-    try spare.resumeWrites(plan, tables)
-    if isLate { throw ImportFailure("writes would have stood for more than \(limitMilliseconds / 1000) s", .retry) }
-    try result.get()
+    run.control.change { $0.stopMilliseconds = nowMilliseconds - began }
   }
 }

@@ -32,7 +32,8 @@ struct ImportedTable: Sendable, Equatable {
 
   /// The columns that are copied.
   var stored: [Column] { columns.filter { !$0.isGenerated } }
-  var text: String { "table \(schema).\(name)" }
+  var fullName: String { "\(schema).\(name)" }
+  var text: String { "table " + fullName }
 
   /// Adds the next column. A key with a generated column counts as none: changes lack that column, and the rest is not unique.
   mutating func add(_ column: Column) {
@@ -72,6 +73,8 @@ enum FeedItem {
   case redefine(Int, ImportedTable)
   /// The end of a transaction, or of a part of the log without changes.
   case position(LogPosition)
+  /// A proof has written it.
+  case marker(String)
 }
 
 /// Connections that all see the same moment of a database.
@@ -87,7 +90,7 @@ struct Snapshot {
 }
 
 /// A connection to a database, of the source or of the cluster: both speak the same dialect. All calls block.
-protocol Database: AnyObject, RangeReader {
+protocol Database: AnyObject, Provable, RangeReader {
   var address: ServerAddress { get }
   var sockets: Sockets { get }
 
@@ -140,8 +143,6 @@ protocol Database: AnyObject, RangeReader {
   func feed(_ plan: ImportPlan, _ tables: [ImportedTable], from position: LogPosition) throws -> any ChangeFeed
   func dropDatabase(_ name: String) throws
   func definitions(_ plan: ImportPlan, _ tables: [ImportedTable]) -> any Definitions
-  /// Sets the target's sequences or AUTO_INCREMENT counters to this database's.
-  func copyCounters(_ plan: ImportPlan, _ tables: [ImportedTable], to target: any Database) throws
 
   // MARK: Stopping writes
 

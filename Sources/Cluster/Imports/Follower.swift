@@ -19,6 +19,10 @@ final class Follower {
   private var isIdle = false
   /// How long ago the source was where the target is.
   private(set) var lagMilliseconds: UInt64?
+  /// The last marker of a proof that the log has had.
+  private(set) var marker: String?
+  /// The places of tables whose changes are dropped.
+  var skippedTables: Set<Int> = []
 
   /// - Parameter open: starts to read the source's log.
   init(
@@ -60,7 +64,7 @@ final class Follower {
       switch try feed.next(before: limit) {
       case .change(let table, let change)?:
         isBetweenTransactions = false
-        try writer.add(change, to: table)
+        if !skippedTables.contains(table) { try writer.add(change, to: table) }
       case .truncate(let table)?:
         isBetweenTransactions = false
         try writer.truncate(table)
@@ -70,6 +74,7 @@ final class Follower {
       case .position(let position)?:
         isBetweenTransactions = true
         if position.value >= reached.value { reached = position }
+      case .marker(let text)?: marker = text
       case nil: break
       }
     }

@@ -16,6 +16,7 @@ final class ImportControl: Sendable {
     var append: @LoopActor @Sendable (StreamCommand) async throws -> Void
     /// nil with `ends`: the login is dropped.
     var admit: @LoopActor @Sendable (_ ends: Bool) async throws -> Login?
+    var featureLevel: @LoopActor @Sendable () -> UInt32
   }
 
   /// The least time between two records of progress.
@@ -30,6 +31,7 @@ final class ImportControl: Sendable {
   init(_ state: Import, _ services: Services) {
     (plan, self.services, firstRequest) = (state.plan, services, state.request)
     shared = Mutex((state, state.progress, 0))
+    change { ($0.comparedRows, $0.tablesToCompare) = (0, 0) }
     sockets.observeWaits { [weak self] in try self?.show(wait: $0) }
   }
 
@@ -53,10 +55,24 @@ final class ImportControl: Sendable {
   var progress: Import.Progress { shared.withLock { $0.progress } }
 
   /// Returns once `state` has it.
-  func report(_ phase: Import.Phase, problem: String = "", pauses: Bool = false) throws {
-    let command = StreamCommand.reportImport(plan.name, phase, progress, problem: problem, pauses: pauses)
+  func report(_ phase: Import.Phase, problem: String = "", pauses: Bool = false, outcome: Import.Outcome? = nil) throws
+  {
+    let command = StreamCommand.reportImport(
+      plan.name, phase, progress, problem: problem, pauses: pauses, outcome: outcome)
     try onLoop { [services] in try await services.append(command) }
   }
+
+  /// For the time in which writes are stopped: it does not wait for a log that has no leader.
+  func reportUnlessInterrupted(_ phase: Import.Phase, _ outcome: Import.Outcome) throws {
+    let command = StreamCommand.reportImport(plan.name, phase, progress, problem: "", pauses: false, outcome: outcome)
+    try Awaited(onLoop: { [services] in try await services.append(command) }).value(unlessInterrupted: sockets)
+  }
+
+  /// Whether the cluster's feature level has `Import.Outcome`.
+  var recordsProofs: Bool { (try? onLoop { [services] in services.featureLevel() }) ?? 0 >= FeatureLevel.importProofs }
+
+  /// The next report has the change.
+  func change(_ body: (inout Import.Progress) -> Void) { shared.withLock { body(&$0.progress) } }
 
   /// Changes the progress, and records it from time to time.
   func advance(_ change: (inout Import.Progress) -> Void) throws {

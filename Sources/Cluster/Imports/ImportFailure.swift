@@ -1,12 +1,16 @@
 /// Why an import cannot go on.
 package struct ImportFailure: Error, CustomStringConvertible {
-  package enum Remedy: Sendable {
+  package enum Remedy: Sendable, Equatable {
     /// It may pass by itself.
     case retry
     /// An operator must act, and then resume the import.
     case resume
     /// The same, and the snapshot is of no use any more.
     case copyAgain
+    /// An operator must have these tables copied again.
+    case resync([String])
+    /// The cutover is given up before it has begun, and the import goes on.
+    case askAgain
   }
 
   /// The errors of a server that some callers expect.

@@ -24,16 +24,26 @@ final class ImportRun {
     } catch {
       let (state, failure) = (control.state, error as? ImportFailure ?? ImportFailure("\(error)"))
       guard !state.isPaused || !state.phase.isBeforeCut, !control.isCalledOff else { return true }
-      let restarts = failure.remedy == .copyAgain && state.phase.isBeforeCut
-      let advice =
-        restarts
-        ? ". To copy everything again\(state.plan.dumpFolder.isEmpty ? "" : ", replace the dump with a new one, then"): "
-        : failure.remedy == .resume ? ". Once that is mended: " : ""
-      try? control.report(
-        restarts ? .copying : state.phase,
-        problem: "\(failure)" + (advice.isEmpty ? "" : advice + "kunlog import resume \(state.plan.name)"),
-        pauses: failure.remedy != .retry && state.phase != .cutting && state.phase != .reversing)
+      try? report(failure, state, control)
       return false
+    }
+  }
+
+  private static func report(_ failure: ImportFailure, _ state: Import, _ control: ImportControl) throws {
+    let (name, isStopping) = (state.plan.name, state.phase == .cutting || state.phase == .reversing)
+    switch failure.remedy {
+    case _ where isStopping, .retry: try control.report(state.phase, problem: "\(failure)")
+    case .askAgain: try control.report(state.phase == .cut ? .reversing : .cutting, problem: Cut.givenUp("\(failure)"))
+    case .resync(let tables) where control.recordsProofs:
+      let advice = "To copy the rows again: kunlog import resync \(name) \(tables.joined(separator: " "))"
+      try control.report(state.phase, problem: "\(failure). \(advice)", pauses: true)
+    case .copyAgain where state.phase.isBeforeCut, .resync where state.phase.isBeforeCut:
+      let dump = state.plan.dumpFolder.isEmpty ? "" : ", replace the dump with a new one, then"
+      try control.report(
+        .copying, problem: "\(failure). To copy everything again\(dump): kunlog import resume \(name)", pauses: true)
+    case .resume, .copyAgain, .resync:
+      try control.report(
+        state.phase, problem: "\(failure). Once that is mended: kunlog import resume \(name)", pauses: true)
     }
   }
 
@@ -57,6 +67,10 @@ final class ImportRun {
       case _ where state.request == .abort: try end(.aborted)
       case .planned: try check()
       case .copying: try FirstCopy(run: self).copy()
+      case _ where !state.tablesToResync.isEmpty:
+        // A paused manager must not write rows of its older snapshot.
+        try WayBack(self).endEarlierSessions()
+        try Resync(replication: InboundReplication(self)).run()
       case .catchingUp, .comparing: try compare()
       default: try Cut(self).follow()
       }
@@ -129,13 +143,10 @@ final class ImportRun {
   }
 
   private func compare() throws {
-    let (source, target) = (try Sources(plan, sockets).reader, try writer())
-    let tables = try source.tables(plan)
-    try follow(follower(source, target, tables), in: .catchingUp) { true }
+    let replication = try InboundReplication(self)
+    try follow(replication.follower(), in: .catchingUp) { true }
     try control.report(.comparing)
-    let snapshot = try source.snapshot(plan, tables, readers: min(Workers.count, tables.count), isFirst: false)
-    try follower(source, target, tables).finish(at: snapshot.position.value)
-    try TableComparison(tables: tables, workers: workers(snapshot)).compare()
+    try Proof(replication).compareRows(in: replication.snapshot(at: replication.sources.reader))
     try control.report(.ready)
   }
 
@@ -172,6 +183,7 @@ final class ImportRun {
       try RoleCopies.drop(plan, in: admin.connect(sockets))
     } else if try targetExists() {
       try PostgresDatabase(streamAddress, sockets).unpublish(plan)
+      try SchemaBaselines(plan, in: writer()).drop()
       try dropOwn(in: writer(), keepsStop: phase == .reversed)
     }
     try CopiedVersions.drop(plan, in: (targetExists() ? streamAddress : admin).connect(sockets))

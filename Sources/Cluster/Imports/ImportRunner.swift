@@ -63,7 +63,8 @@ package final class ImportRunner {
           let request = AppendRequest(
             principal: client.configuration.principal, managerEpoch: epoch, commands: [.stream(command)])
           _ = try await client.append(request)
-        }, admit: { [logins] in try await logins.admit(name, ends: $0) }))
+        }, admit: { [logins] in try await logins.admit(name, ends: $0) },
+        featureLevel: { [client] in client.image.featureLevel }))
     running[name] = control
     LoopActor.start { [self] in
       // A report whose outcome is unknown may have been recorded.

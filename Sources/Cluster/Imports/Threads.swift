@@ -40,6 +40,19 @@ final class Sockets: Sendable {
 
   func check() throws { if state.withLock({ $0.isInterrupted }) { throw Self.interruption } }
 
+  /// Runs the body, and interrupts it after the time. nil: it was late.
+  func limited<Value>(toMilliseconds milliseconds: Int, _ body: () throws -> Value) throws -> Value? {
+    let ended = Sockets()
+    let watchdog = Awaited(onThread: { [self] () -> Bool in
+      guard (try? ended.sleep(milliseconds: milliseconds)) != nil else { return false }
+      interrupt()
+      return true
+    })
+    let result = Result(catching: body)
+    ended.interrupt()
+    return try watchdog.value() ? nil : result.get()
+  }
+
   func sleep(milliseconds: Int) throws {
     for start in stride(from: 0, to: milliseconds, by: 20) {
       try check()
@@ -81,6 +94,12 @@ final class Awaited<Value>: @unchecked Sendable {
   private func give(_ result: Result<Value, any Error>) {
     self.result = result
     sem_post(semaphore)
+  }
+
+  /// The same as `value`, but it stops waiting when the sockets are interrupted.
+  func value(unlessInterrupted sockets: Sockets) throws -> Value {
+    while sem_trywait(semaphore) != 0 { try sockets.sleep(milliseconds: 2) }
+    return try result!.get()
   }
 
   /// Call it once.

@@ -33,36 +33,51 @@ struct WayBack {
     try Bookmark(plan, in: source).start(at: LogPosition(cluster().endOfLog()), tables)
   }
 
-  /// Applies changes until an operator asks for the way back, or for the end.
-  func follow() throws {
-    let (source, cluster, target) = (
-      try Sources(plan, run.sockets).primary, try cluster(), try run.targetAddress.connect(run.sockets)
-    )
-    let tables = try source.tables(plan)
-    // The source would keep its log for the slot.
-    try source.unpublish(plan)
-    try run.handOver()
-    try source.becomeWriter()
-    try source.findTables(tables)
-    let follower = try Follower(Bookmark(plan, in: source), tables, endOfLog: cluster.endOfLog) {
+  func follower(from cluster: PostgresDatabase, to source: any Database, _ tables: [ImportedTable]) throws -> Follower {
+    try Follower(Bookmark(plan, in: source), tables, endOfLog: cluster.endOfLog) {
       try PostgresFeed(cluster, plan, run.streamed(tables), from: $0, convert: run.adapter.value)
     }
-    try run.follow(follower, in: .cut) { run.control.state.request != nil }
-    guard run.control.state.request == .reverse else { return }
-    try run.control.report(.reversing)
+  }
+
+  /// Applies changes until an operator asks for the way back, a resync or the end.
+  func follow() throws {
+    let replication = try OutboundReplication(run)
+    // The source would keep its log for the slot.
+    try replication.receiver.unpublish(plan)
+    try run.handOver()
+    guard run.control.state.tablesToResync.isEmpty else { return try Resync(replication: replication).run() }
+    try run.follow(replication.follower(), in: .cut) {
+      run.control.state.request != nil || !run.control.state.tablesToResync.isEmpty
+    }
+    // The tables may have other columns by now.
+    if run.control.state.request == .reverse, run.control.state.tablesToResync.isEmpty {
+      try reverse(OutboundReplication(run))
+    }
+  }
+
+  private func reverse(_ replication: OutboundReplication) throws {
+    let (source, target, cluster, tables) = (
+      replication.receiver, replication.sender, replication.cluster, replication.tables
+    )
+    let (proof, follower) = try Proof.beginCutover(replication)
     let spare = try run.targetAddress.connect(Sockets())
     try run.takeOver(source, in: .reversing)
     try run.takeOver(target, spare: spare, in: .reversing)
     try target.prepareStop(plan, tables)
+    // Then only the counters that are in use are left for the time in which writes are stopped.
+    try source.set(counters: target.counters(tables, only: nil), tables)
     try run.follow(follower, in: .reversing) { true }
     try Cut.limited(run, spare: spare, tables) {
       try target.stopWrites(plan, tables)
       try follower.finish(at: cluster.endOfLog())
-      try target.copyCounters(plan, tables, to: source)
+      try proof.checkSchemaAgain()
+      try source.set(counters: target.counters(tables, only: nil), tables)
     }
+    let decidedAt = nowMilliseconds
     // This decides it: see `settle`.
     try Bookmark(plan, in: source).drop()
     try source.resumeWrites(plan, tables)
+    run.control.change { $0.stopMilliseconds += nowMilliseconds - decidedAt }
   }
 
   /// Goes on after `follow` has ended or failed in the phase `reversing`. The source's bookmark says on which side the
@@ -74,7 +89,7 @@ struct WayBack {
     guard try !Bookmark(plan, in: source).exists() else {
       try run.takeOver(target, in: .reversing, problem: problem)
       try target.resumeWrites(plan, tables)
-      return try run.control.report(.cut, problem: Cut.failureText + problem)
+      return try run.control.report(.cut, problem: Cut.givenUp(problem))
     }
     try source.resumeWrites(plan, tables)
     try run.end(.reversed)

@@ -18,11 +18,13 @@ package struct ImportDocument: Encodable {
   var secondsLeft: UInt64?
   var lagMilliseconds: UInt64
   var stopMilliseconds: UInt64
+  /// Of the last cutover.
+  var proof: String?
   /// The progress in words.
   var summary: String
 
   enum CodingKeys: String, CodingKey {
-    case name, source, database, state, problem, percent, bytes, rows, summary
+    case name, source, database, state, problem, percent, bytes, rows, proof, summary
     case isPaused = "is_paused"
     case hasEnded = "has_ended"
     case keepsSource = "keeps_source"
@@ -44,8 +46,12 @@ package struct ImportDocument: Encodable {
     (secondsLeft, lagMilliseconds, stopMilliseconds) = (
       state.secondsLeft, progress.lagMilliseconds, progress.stopMilliseconds
     )
+    proof = state.proof?.text
     summary =
       switch state.phase {
+      case _ where !state.tablesToResync.isEmpty: "copying \(state.tablesToResync.joined(separator: ", ")) again"
+      case _ where progress.tablesToCompare > 0:
+        "\(progress.comparedRows) rows compared, tables left: \(progress.tablesToCompare)"
       case .copying:
         "\(state.percent) %, \(progress.rows) rows, \(ByteText.size(progress.bytesPerSecond))/s"
           + (state.secondsLeft.map { ", about \($0) s left" } ?? "")

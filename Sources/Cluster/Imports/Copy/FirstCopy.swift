@@ -9,9 +9,12 @@ struct FirstCopy {
   func copy() throws {
     // A paused manager must not add rows of its older snapshot.
     if try run.targetExists() { try WayBack(run).endEarlierSessions() }
-    let source = try Sources(plan, run.sockets).reader
+    let sources = try Sources(plan, run.sockets)
+    let source = sources.reader
     let tables = try source.tables(plan)
-    let mark = "\(tables.map(Bookmark.digest))"
+    // It is read before the definitions are, so the proof notices any DDL in between.
+    let schema = try sources.primary.schema(plan, tables)
+    let mark = "\(tables.map(Bookmark.digest)) \(schema.checksum)"
     let resumes = try canResume(mark)
     let definitions = source.definitions(plan, tables)
     if !resumes { try createTarget(definitions) }
@@ -30,6 +33,7 @@ struct FirstCopy {
     // The source keeps old versions of rows for them.
     for reader in snapshot.readers { try reader.run("ROLLBACK") }
     try definitions.define(.afterRows, snapshot: snapshot.name, in: run.destination, writer: target)
+    try SchemaBaselines(plan, in: target).store((schema.baseline, target.schema(plan, tables).baseline))
     try bookmark.start(at: snapshot.position, tables)
     try run.handOver()
     try run.control.report(.catchingUp)

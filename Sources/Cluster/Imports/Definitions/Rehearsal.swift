@@ -68,7 +68,9 @@ package struct Rehearsal: Sendable {
         try definitions.define(stage, snapshot: "", in: destination, writer: target)
       }
       guard !destination.findings.contains(where: \.isObstacle) else { return }
-      try destination.require("the cutover") { try source.copyCounters(plan, tables, to: target) }
+      try destination.require("the cutover") {
+        _ = try source.counters(tables, only: Set(target.counters(tables, only: nil).keys))
+      }
       guard plan.keepsSource else { return }
       try destination.require("the way back") { try rehearseWayBack(tables, destination) }
     }

@@ -14,6 +14,7 @@ final class BinlogFeed: ChangeFeed {
   private let connection: MySQLConnection
   private let address: ServerAddress
   private let tables: [ImportedTable]
+  private let bookmarkName: String
   private let sockets: Sockets
   private let judge: StatementJudge
   /// Read when a write comes as a statement, and forgotten at each definition.
@@ -56,10 +57,15 @@ final class BinlogFeed: ChangeFeed {
       throw ImportFailure(
         "\(address.text) is no longer the server with server_id \(former), and the import has no GTIDs", .copyAgain)
     }
+    bookmarkName = plan.ownName
     let checksum = try database.text("SELECT @@global.binlog_checksum")
     decoder = BinlogDecoder(
       database: naming[0],
-      tables: Dictionary(tables.map { ($0.name, $0.columns.map(\.binlogColumn)) }) { first, _ in first },
+      tables: Dictionary(
+        tables.map { ($0.name, $0.columns.map(\.binlogColumn)) } + [
+          (plan.ownName, Array(repeating: BinlogColumn(), count: 3))
+        ]
+      ) { first, _ in first },
       hasChecksums: checksum != "NONE")
     connection = try MySQLConnection(address, database.sockets, silenceSeconds: 30)
     // The heartbeat is in nanoseconds. The capability asks MariaDB for its own events.
@@ -135,6 +141,7 @@ final class BinlogFeed: ChangeFeed {
     case .prepare:
       if let begun, !open.isEmpty { prepared[open.branch] = (begun, gtids, open) }
       endTransaction(committing: nil)
+    case .rows(bookmarkName, _, let new, _): items += new.compactMap { $0.flatMap(Bookmark.marker) }
     case .rows(let name, let old, let new, let checksForeignKeys):
       guard let place = tables.firstIndex(where: { $0.name == name }) else { return }
       for (old, new) in zip(old, new) {

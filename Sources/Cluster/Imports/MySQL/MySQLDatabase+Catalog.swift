@@ -107,15 +107,4 @@ extension MySQLDatabase {
       "SELECT trigger_name, event_object_table, definer FROM information_schema.triggers WHERE trigger_schema = database() ORDER BY action_order, 1"
     ).filter { names.contains($0[1]) }.map { ($0[0], $0[2]) }
   }
-
-  func copyCounters(_ plan: ImportPlan, _ tables: [ImportedTable], to target: any Database) throws {
-    for table in tables {
-      // MySQL's information_schema has it from a cache.
-      let options = try texts("SHOW CREATE TABLE \(name(of: table))")[0][1].split(separator: "\n) ").last ?? ""
-      guard let mark = options.firstRange(of: "AUTO_INCREMENT=") else { continue }
-      try target.run(
-        "ALTER \(Self.mark) TABLE \(target.name(of: table)) AUTO_INCREMENT = \(options[mark.upperBound...].prefix(while: \.isNumber))"
-      )
-    }
-  }
 }

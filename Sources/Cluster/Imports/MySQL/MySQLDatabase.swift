@@ -97,7 +97,7 @@ final class MySQLDatabase: Database {
   /// `(1,'a'),`
   func line(_ row: [Field], of table: ImportedTable) -> [UInt8] { Self.line(row, table.stored.map(\.kind)) }
 
-  private static func line(_ row: [Field], _ kinds: [ImportedTable.Column.Kind?]) -> [UInt8] {
+  static func line(_ row: [Field], _ kinds: [ImportedTable.Column.Kind?]) -> [UInt8] {
     var line: [UInt8] = [40]
     line.reserveCapacity(row.reduce(3) { $0 + ($1?.count ?? 1) + 3 })
     for (value, kind) in zip(row, kinds) {

@@ -86,8 +86,10 @@ final class PostgresConnection {
       return ImportFailure("\(server): \(text)", .retry)
     }
     let passes = ["08", "40", "53", "57", "55006", "55P03", "72000"].contains { state.hasPrefix($0) }
+    // The detail of a violated check has the whole row, which the metadata log would keep for ever.
+    let parts: [Unicode.Scalar] = state == "23502" || state == "23514" ? ["M"] : ["M", "D", "H"]
     return ImportFailure(
-      "\(server): " + ["M", "D", "H"].compactMap(field).joined(separator: "; ") + " (\(state))",
+      "\(server): " + parts.compactMap(field).joined(separator: "; ") + " (\(state))",
       passes ? .retry : .resume
     ).caused(by: Self.causes[state])
   }

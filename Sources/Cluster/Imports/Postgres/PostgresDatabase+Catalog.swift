@@ -104,14 +104,4 @@ extension PostgresDatabase {
   func definitions(_ plan: ImportPlan, _ tables: [ImportedTable]) -> any Definitions {
     PostgresDefinitions(source: self, plan: plan, tables: tables)
   }
-
-  func copyCounters(_ plan: ImportPlan, _ tables: [ImportedTable], to target: any Database) throws {
-    let list =
-      "SELECT quote_ident(n.nspname) || '.' || quote_ident(c.relname) FROM \(Self.relations) WHERE c.relkind = 'S'"
-    let wanted = Set(try target.texts(list).map { $0[0] })
-    for name in try texts(list).map({ $0[0] }) where wanted.contains(name) {
-      let state = try texts("SELECT last_value, is_called FROM \(name)")[0]
-      try target.run("SELECT setval(\(literal(name)), \(state[0]), '\(state[1])'::bool)")
-    }
-  }
 }

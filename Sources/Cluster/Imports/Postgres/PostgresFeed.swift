@@ -16,6 +16,9 @@ final class PostgresFeed: ChangeFeed {
   private let convert: ([UInt8], ImportedTable.Column) -> [UInt8]
   /// The places of the tables, by their oids.
   private var places: [UInt32: Int] = [:]
+  private let ownName: String
+  /// The OID of the table through which the cluster's markers come.
+  private var bookmarkID: UInt32?
   private var truncated: [Int] = []
   private var isInTransaction = false
   private var confirmed: UInt64
@@ -26,6 +29,7 @@ final class PostgresFeed: ChangeFeed {
     convert: @escaping ([UInt8], ImportedTable.Column) -> [UInt8] = { value, _ in value }
   ) throws {
     (address, self.tables, self.convert, confirmed) = (database.address, tables, convert, position.value)
+    ownName = plan.ownName
     let slot = try database.texts("SELECT wal_status FROM pg_replication_slots WHERE slot_name = '\(plan.ownName)'")
     guard slot.first?.first ?? "lost" != "lost" else {
       throw ImportFailure(
@@ -33,7 +37,8 @@ final class PostgresFeed: ChangeFeed {
     }
     connection = try PostgresConnection(address, database.sockets, replicates: true)
     let start =
-      "START_REPLICATION SLOT \(plan.ownName) LOGICAL \(LSNText.text(position.value)) (proto_version '1', publication_names '\(plan.ownName)')"
+      "START_REPLICATION SLOT \(plan.ownName) LOGICAL \(LSNText.text(position.value)) (proto_version '1', publication_names '\(plan.ownName)'"
+      + (address.isSource ? ", messages 'true')" : ")")
     // The server takes a moment to notice that the slot's last reader has gone.
     for _ in 0..<20 {
       if (try? connection.run(Array(start.utf8))) != nil { return }
@@ -73,7 +78,16 @@ final class PostgresFeed: ChangeFeed {
       return isInTransaction ? nil : .position(LogPosition(min(lsn, limit)))
     }
     guard case .data(_, let bytes) = frame else { return nil }
+    if bytes.first == UInt8(ascii: "M") {
+      // A message has flags and an LSN before its prefix, and a length before its content.
+      guard case let prefix = Array(ownName.utf8) + [0], bytes.dropFirst(10).starts(with: prefix) else { return nil }
+      return .marker(String(decoding: bytes.dropFirst(14 + prefix.count), as: UTF8.self))
+    }
     switch try LogicalMessage(bytes) {
+    case .relation(let id, let schema, let name, _, _) where schema == ownName || name == ownName: bookmarkID = id
+    case .insert(let id, let new) where id == bookmarkID:
+      return Bookmark.marker(in: new.map { if case .text(let bytes) = $0 { bytes } else { nil } })
+    case .delete(let id, _) where id == bookmarkID: break
     case .begin(let lsn, _, _):
       isInTransaction = true
       return lsn < limit ? nil : .position(LogPosition(limit))

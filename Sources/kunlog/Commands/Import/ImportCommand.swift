@@ -12,7 +12,7 @@ struct ImportCommand: AsyncParsableCommand {
     commandName: "import", abstract: "Import a running MySQL or PostgreSQL database, or switch back to it.",
     subcommands: [
       ImportCheck.self, ImportStart.self, ImportList.self, ImportWatch.self, ImportPause.self, ImportResume.self,
-      ImportAbort.self,
+      ImportResync.self, ImportAbort.self,
       ImportCut.self, ImportReverse.self, ImportFinish.self,
     ])
 }

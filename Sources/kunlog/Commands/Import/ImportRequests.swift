@@ -23,6 +23,9 @@ struct ImportChoice: ParsableArguments {
       return print("Import \(name) \(request == .pause ? "is paused" : "goes on").")
     }
     let state = try await ImportWatch.watch(name, client) { $0.request != request }
+    if request == .cut || request == .reverse, let proof = state.proof, state.problem.isEmpty {
+      print("Proof: \(proof.text).")
+    }
     let stood = "Writes stood for \(state.progress.stopMilliseconds) ms."
     switch request {
     case .cut where !state.phase.isBeforeCut:
@@ -69,7 +72,8 @@ struct ImportAbort: AsyncParsableCommand {
 struct ImportCut: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "cut",
-    abstract: "Cut over: block writes on the source, apply its last changes, and allow writes on the cluster.")
+    abstract:
+      "Cut over: prove that both sides are equal, then block writes on the source and allow them on the cluster.")
 
   @OptionGroup var choice: ImportChoice
 

@@ -1,0 +1,119 @@
+import Synchronization
+
+/// Compares the rows of tables, several at a time. The receiver must have the changes up to the snapshot, and no others.
+final class TableComparison {
+  /// It does not depend on the order of the rows. `Hasher` has a random key in each process.
+  struct Checksum: Equatable {
+    var rows: UInt64 = 0
+    var sum: UInt64 = 0
+
+    mutating func add(_ hash: UInt64, rows count: UInt64 = 1) { (rows, sum) = (rows + count, sum &+ hash) }
+  }
+
+  struct Result {
+    var total = Checksum()
+    /// Sorted by name.
+    var differences: [(table: ImportedTable, text: String)] = []
+  }
+
+  /// The search for a row keeps about this many keys, and 2 to the power of `bucketBits` checksums.
+  private static let maximumKeys: UInt64 = 20_000
+  private static let bucketBits = 12
+  private static let maximumKeyBytes = 200
+  private static let rowsPerReport: UInt64 = 8192
+
+  private let control: ImportControl
+  private let workers: Workers
+  private let sides: [String]
+  private let result = Mutex(Result())
+
+  /// - Parameter sides: the names of the sender and the receiver.
+  init(_ control: ImportControl, _ workers: Workers, sides: [String]) {
+    (self.control, self.workers, self.sides) = (control, workers, sides)
+  }
+
+  func compare(_ tables: [ImportedTable]) throws -> Result {
+    control.change { ($0.comparedRows, $0.tablesToCompare) = (0, UInt32(tables.count)) }
+    defer { control.change { ($0.comparedRows, $0.tablesToCompare) = (0, 0) } }
+    try workers.eachTable(tables) { [self] table, sender, receiver in
+      try sender.reading(table) {
+        let (sent, received) = (try checksum(table, sender), try checksum(table, receiver))
+        result.withLock { $0.total.add(sent.sum, rows: sent.rows) }
+        guard sent != received else { return }
+        let counts = "\(sides[0]) has \(sent.rows) rows, \(sides[1]) \(received.rows)"
+        let row = try differingRow(of: table, [sender, receiver], among: max(sent.rows, received.rows))
+        let text = sent.rows == received.rows ? row : "\(row) (\(counts))"
+        result.withLock { $0.differences.append((table, text)) }
+      }
+      try control.advance { $0.tablesToCompare -= 1 }
+    }
+    return result.withLock {
+      Result(total: $0.total, differences: $0.differences.sorted { $0.table.text < $1.table.text })
+    }
+  }
+
+  private static func hash(_ bytes: [UInt8]) -> UInt64 {
+    var hasher = Hasher()
+    bytes.withUnsafeBytes { hasher.combine(bytes: $0) }
+    return UInt64(truncatingIfNeeded: hasher.finalize())
+  }
+
+  private func checksum(_ table: ImportedTable, _ database: any Database) throws -> Checksum {
+    var result = Checksum()
+    // Each side counts for half.
+    try database.scanForComparison(table) { line, _ in
+      result.add(Self.hash(line))
+      if result.rows % Self.rowsPerReport == 0 { try control.advance { $0.comparedRows += Self.rowsPerReport / 2 } }
+    }
+    control.change { $0.comparedRows += result.rows % Self.rowsPerReport / 2 }
+    return result
+  }
+
+  /// Describes one row by its key, and by no other value: the metadata log keeps the text for ever.
+  ///
+  /// Each pass over the table sorts the rows into buckets by further bits of their keys' hashes, and keeps one bucket that differs.
+  private func differingRow(of table: ImportedTable, _ databases: [any Database], among count: UInt64) throws -> String
+  {
+    guard !table.key.isEmpty else { return "the rows differ, and have no key to name them by" }
+    let columns = table.stored
+    var (count, bits, chosen) = (count, 0, UInt64(0))
+    func scan(_ each: (_ side: Int, _ key: [UInt8], _ keyHash: UInt64, _ rowHash: UInt64) -> Void) throws {
+      for (side, database) in databases.enumerated() {
+        try database.scanForComparison(table) { line, fields in
+          let row = fields()
+          let key = Array(table.key.map { database.keyText(row[$0], of: columns[$0]) }.joined(separator: [44, 32]))
+          if case let hash = Self.hash(key), hash & (1 << bits - 1) == chosen { each(side, key, hash, Self.hash(line)) }
+        }
+      }
+    }
+    let (empty, unstable) = ([Checksum(), Checksum()], "somebody else writes to it in \(sides[1])")
+    while count > Self.maximumKeys, bits + Self.bucketBits < 64 {
+      var buckets = Array(repeating: empty, count: 1 << Self.bucketBits)
+      try scan { side, _, key, row in buckets[Int(key >> bits & (1 << Self.bucketBits - 1))][side].add(row) }
+      guard let place = buckets.firstIndex(where: { $0[0] != $0[1] }) else { return unstable }
+      (count, chosen) = (max(buckets[place][0].rows, buckets[place][1].rows), chosen | UInt64(place) << bits)
+      bits += Self.bucketBits
+    }
+    var rows: [UInt64: (key: String, sums: [Checksum])] = [:]
+    try scan { side, key, hash, row in
+      let text =
+        String(decoding: key.prefix(Self.maximumKeyBytes), as: UTF8.self)
+        + (key.count > Self.maximumKeyBytes ? "…" : "")
+      rows[hash, default: (text, empty)].sums[side].add(row)
+    }
+    guard let (key, sums) = rows.values.filter({ $0.sums[0] != $0.sums[1] }).min(by: { $0.key < $1.key }) else {
+      return unstable
+    }
+    let fault = sums.firstIndex { $0.rows == 0 }.map { "is missing in \(sides[$0])" } ?? "differs"
+    return "the row with key (\(table.key.map { columns[$0].name }.joined(separator: ", ")))=(\(key)) \(fault)"
+  }
+}
+
+extension Database {
+  fileprivate func keyText(_ value: Field, of column: ImportedTable.Column) -> [UInt8] {
+    guard let value, !value.isEmpty, column.kind != .binary, !value.hasByte(where: { !(48...57).contains($0) }) else {
+      return literal(value, of: column)
+    }
+    return value
+  }
+}
