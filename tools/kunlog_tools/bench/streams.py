@@ -12,6 +12,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from statistics import median
 
+from kunlog_tools.streams import mysql_imports, postgresql_imports
 from kunlog_tools.streams.site import Site, other_database, query, wait_until
 
 from .clusters import find_kunlog
@@ -24,21 +25,22 @@ TABLES = [f"t{number}" for number in range(4)]
 TABLE = "CREATE TABLE {} (id int PRIMARY KEY, k int, c varchar(200))"
 ROW_BYTES = 208
 MYSQL = dict(os.environ, MYSQL_PWD="abc")
-PARTS = ["snapshots", "catching-up", "subscriber"]
+PARTS = ["snapshots", "catching-up", "subscriber", "cutover"]
 
 
 def add_arguments(commands) -> None:
     parser = commands.add_parser("streams", help="imports and change streams")
     parser.add_argument("--megabytes", type=int, default=2000, help="of the snapshot (2000)")
     parser.add_argument("--seconds", type=int, default=10, help="of each load (10)")
+    parser.add_argument("--tables", type=int, default=1000, help="of the cutover (1000)")
     parser.add_argument("--only", choices=PARTS)
     parser.add_argument("--kunlog", help="the executable (.build/release/kunlog)")
     parser.set_defaults(run=benchmark)
 
 
 def check_arguments(parser: argparse.ArgumentParser, arguments: argparse.Namespace) -> None:
-    if min(arguments.megabytes, arguments.seconds) < 1:
-        parser.error("--megabytes and --seconds must be positive")
+    if min(arguments.megabytes, arguments.seconds, arguments.tables) < 1:
+        parser.error("--megabytes, --seconds and --tables must be positive")
 
 
 def timed(action: Callable[[], object]) -> float:
@@ -115,6 +117,28 @@ def catching_up(site: Site, seconds: int) -> None:
     site.kunlog("import", "abort", "sbtest")
 
 
+def cutover(site: Site, count: int) -> None:
+    """Each table has a counter, and all of them advance before each cutover."""
+    def in_all(client: Callable[[str], str], sql: str) -> None:
+        for start in range(0, count, 50):
+            client(";".join(sql.format(f"t{number}") for number in range(start, min(count, start + 50))))
+
+    def measure(name: str, source: Callable[[str], str], target: Callable[[str], str], url: str) -> None:
+        database = url.rsplit("/", 1)[1]
+        progress(f"importing {count} tables from {name}")
+        in_all(source, "CREATE TABLE {} (id serial PRIMARY KEY, v int)")
+        run([site.program, "import", "start", url, "--password-file", str(site.password_file), "--keep-source", "--data", site.data])
+        for request, writer in (("cut", source), ("reverse", target)):
+            in_all(writer, "INSERT INTO {} (v) VALUES (1)")
+            seconds = timed(lambda: run([site.program, "import", request, database, "--data", site.data]))  # noqa: B023
+            print(f"| {name} | `{request}` | {seconds:.0f} s | {site.state(database)['stop_milliseconds']} ms |", flush=True)
+    print("| Source | Command | Time, with the proof | Writes stopped |\n|---|---|--:|--:|")
+    source, target, url = postgresql_imports.pair(site, "sequences")
+    measure("PostgreSQL", source.psql, target.psql, url)
+    site.cluster.psql("DROP DATABASE sequences WITH (FORCE)")
+    measure("MariaDB", *mysql_imports.pair(site, "counters"))
+
+
 @contextmanager
 def subscribed(database: Database, delays: list[float] | None = None) -> Iterator[None]:
     """Adds the age of each time stamp that arrives to `delays`, in milliseconds. Without them, what arrives is thrown away."""
@@ -178,3 +202,5 @@ def benchmark(arguments: argparse.Namespace) -> None:
             catching_up(site, arguments.seconds)
         if arguments.only in (None, "snapshots"):
             snapshots(site, arguments.megabytes)
+        if arguments.only in (None, "cutover"):
+            cutover(site, arguments.tables)

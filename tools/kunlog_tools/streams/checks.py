@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 
-from . import definitions, mysql_imports, postgresql_imports, subscribers
+from . import definitions, mysql_imports, postgresql_imports, proofs, subscribers
 from .site import Site
 
 CHECKS: dict[str, Callable[[Site], None]] = {
@@ -12,6 +12,7 @@ CHECKS: dict[str, Callable[[Site], None]] = {
     "postgresql": postgresql_imports.under_load, "postgresql-values": postgresql_imports.values,
     "mariadb": mysql_imports.under_load, "mariadb-values": mysql_imports.values, "mariadb-faults": mysql_imports.faults,
     "postgresql-rights": definitions.postgresql, "mariadb-rights": definitions.mysql,
+    "postgresql-proof": proofs.postgresql, "mariadb-proof": proofs.mariadb,
     "mydumper": mysql_imports.dump, "mariadb-standby": mysql_imports.standby,
     "mariadb-failover": mysql_imports.failover, "postgresql-standby": postgresql_imports.standby}
 # These need more than the tests install.

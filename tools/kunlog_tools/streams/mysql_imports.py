@@ -125,7 +125,7 @@ def values(site: Site) -> None:
     site.hand_over("cut", "kinds")
     expect_same(source, target, COLUMNS)
     expect("the next id", target(changes + "SELECT @last > 5000, count(*) > 0 FROM few"), "1\t1")
-    # An open transaction blocks the RENAME, so the cluster keeps the writes.
+    # An open transaction blocks the proof's snapshot, so the cluster keeps the writes.
     with pymysql.connect(host="127.0.0.1", port=site.port + 3, user="abc", password="abc", database="kinds") as blocker:
         blocker.cursor().execute("UPDATE keyless SET a = 0")
         expect_failure("Writes stay where they were", lambda: site.kunlog("import", "reverse", "kinds"))
@@ -171,6 +171,9 @@ def standby(site: Site) -> None:
         "-e", "INSERT INTO t (v) VALUES (0)"]
     with load(insert, dict(os.environ, MYSQL_PWD="abc")):
         site.start_import(url, "--standby", f"mysql://abc@127.0.0.1:{replica.port}/primary_db")
+        source("SET sql_log_bin = 0; UPDATE t SET v = -1 WHERE id = 5")
+        expect_failure("(id)=(5) differs", lambda: site.kunlog("import", "cut", "primary_db"))
+        site.kunlog("import", "resync", "primary_db", "t")
         site.hand_over("cut", "primary_db")
         expect_same(source, target, {"t": "*"})
     replica.stop()
@@ -242,7 +245,7 @@ def faults(site: Site) -> None:
     wait_until("the binlog is purged", is_purged)
     site.kunlog("import", "resume", "faults")
     stops_for("no longer has the binlog")
-    # A prepared transaction blocks the RENAME, so the cut is given up. Its rows come with its commit, also after a new start.
+    # A prepared transaction prevents the proof, so the cut is given up. Its rows come with its commit, also after a new start.
     source("XA START 'b'; INSERT INTO t VALUES (4, 4, 4); XA END 'b'; XA PREPARE 'b'")
     source("XA START 'c'; INSERT INTO t VALUES (5, 5, 5); XA END 'c'; XA PREPARE 'c'")
     try:

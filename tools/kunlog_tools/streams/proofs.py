@@ -1,0 +1,52 @@
+"""The proof before a cutover finds what has bypassed the log, and `import resync` mends it."""
+
+from . import mysql_imports, postgresql_imports
+from .site import Site, expect, expect_failure, wait_until
+
+
+def mariadb(site: Site) -> None:
+    source, target, url = mysql_imports.pair(site, "proved")
+    # More rows than the search for a key keeps at once.
+    source("""
+        CREATE TABLE t (id int PRIMARY KEY AUTO_INCREMENT, v text); INSERT INTO t SELECT seq, 'a' FROM seq_1_to_21000;
+        CREATE TABLE child (id int PRIMARY KEY, FOREIGN KEY (id) REFERENCES t (id) ON DELETE CASCADE);
+        INSERT INTO child VALUES (1), (2)""")
+    site.start_import(url, "--keep-source")
+    source("SET sql_log_bin = 0; UPDATE t SET v = 'secret' WHERE id = 777")
+    expect_failure("table proved.t: the row with key (id)=(777) differs", lambda: site.kunlog("import", "cut", "proved"))
+    expect("the problem shows a value", "secret" in str(site.state("proved")), False)
+    source("DELETE FROM t WHERE id = 1")
+    expect_failure("has no table other", lambda: site.kunlog("import", "resync", "proved", "other", "t"))
+    site.kunlog("import", "resume", "proved")
+    site.hand_over("cut", "proved")
+    expect("the proof", str(site.state("proved")["proof"]).split(" at ")[0], "21000 rows of 2 tables equal")
+    expect("the mended rows", target("SELECT v FROM t WHERE id = 777; SELECT * FROM child"), "secret\n2")
+    source("DELETE FROM child__moved")
+    expect_failure("(id)=(2) is missing in the source", lambda: site.kunlog("import", "reverse", "proved"))
+    site.kunlog("import", "resync", "proved", "child")
+    site.hand_over("reverse", "proved")
+    expect("the mended row", source("SELECT * FROM child"), "2")
+
+
+def postgresql(site: Site) -> None:
+    source, target, url = postgresql_imports.pair(site, "swapped")
+    rate = "CREATE OR REPLACE FUNCTION rate() RETURNS int LANGUAGE sql AS 'SELECT {}';"
+    table = "CREATE TABLE t (id int PRIMARY KEY, v int); INSERT INTO t VALUES (1, 1), (2, 2);"
+    source.psql(table + rate.format(19))
+    site.start_import(url, "--keep-source")
+    source.psql("DROP TABLE t;" + table + rate.format(21))
+    expect_failure("table public.t was replaced", lambda: site.kunlog("import", "cut", "swapped"))
+    expect("the function is named", "function public.rate was altered" in str(site.state("swapped")["problem"]), True)
+    site.kunlog("import", "resume", "swapped")
+    site.kunlog("import", "watch", "swapped")
+    target.psql("DELETE FROM t WHERE id = 1")
+    source.psql("UPDATE t SET v = 5")
+    wait_until("the import stops", lambda: "resync swapped public.t" in str(site.state("swapped")["problem"]))
+    site.kunlog("import", "resync", "swapped", "public.t")
+    site.hand_over("cut", "swapped")
+    expect("rows and function", target.psql("SELECT sum(v) + rate() FROM t"), "31")
+    target.psql(rate.format(7))
+    expect_failure("function public.rate was altered in the cluster", lambda: site.kunlog("import", "reverse", "swapped"))
+    source.psql(rate.format(7))
+    site.kunlog("import", "resume", "swapped")
+    site.hand_over("reverse", "swapped")
