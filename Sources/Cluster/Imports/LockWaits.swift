@@ -3,7 +3,8 @@ extension Sockets {
   ///
   /// A waiting request makes the application's statements queue behind it, so the pauses between attempts grow.
   func retryingLocks<Value>(
-    for subject: @autoclosure () -> String, attempts: Int = .max, _ body: (_ attempt: Int) throws -> Value
+    for subject: @autoclosure () -> String, attempts: Int = .max, pauses: Bool = true,
+    _ body: (_ attempt: Int) throws -> Value
   ) throws -> Value {
     var attempt = 0
     while true {
@@ -15,7 +16,7 @@ extension Sockets {
         attempt += 1
         guard attempt < attempts else { throw ImportFailure("timed out waiting for \(subject())", .retry) }
         try showWait("waiting for \(subject())")
-        try sleep(milliseconds: min(attempt, 4) * 1000)
+        if pauses { try sleep(milliseconds: min(attempt, 4) * 1000) }
       }
     }
   }
@@ -28,7 +29,7 @@ extension Database {
     try run("SAVEPOINT reading")
     try sockets.retryingLocks(for: "a lock on \(table.text) at \(address.text), to read it") { attempt in
       if attempt > 0 { try run("ROLLBACK TO SAVEPOINT reading") }
-      try run("SELECT 1 FROM \(only(table)) LIMIT 0")
+      try run("SELECT 1 FROM \(ownRows(of: table)) LIMIT 0")
     }
     try body()
     try run("ROLLBACK TO SAVEPOINT reading")

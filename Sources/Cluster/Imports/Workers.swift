@@ -35,7 +35,10 @@ struct Workers {
     _ body: @escaping (ImportedTable, _ source: any Database, _ target: any Database) throws -> Void
   ) throws {
     try run(tables.sorted { $0.sizeBytes > $1.sizeBytes }) { table, source, target in
-      try ImportFailure.about(table.text) { try body(table, source, target) }
+      try ImportFailure.about(table.text) {
+        guard source.address.isSource else { return try body(table, source, target) }
+        try source.reading(table) { try body(table, source, target) }
+      }
     }
   }
 

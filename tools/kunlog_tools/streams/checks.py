@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 
-from . import definitions, mysql_imports, postgresql_imports, proofs, subscribers
+from . import definitions, mysql_imports, postgresql_imports, resumed_copies, proofs, subscribers
 from .site import Site
 
 CHECKS: dict[str, Callable[[Site], None]] = {
@@ -13,6 +13,7 @@ CHECKS: dict[str, Callable[[Site], None]] = {
     "mariadb": mysql_imports.under_load, "mariadb-values": mysql_imports.values, "mariadb-faults": mysql_imports.faults,
     "postgresql-rights": definitions.postgresql, "mariadb-rights": definitions.mysql,
     "postgresql-proof": proofs.postgresql, "mariadb-proof": proofs.mariadb,
+    "postgresql-resumed": resumed_copies.postgresql, "mariadb-resumed": resumed_copies.mysql,
     "mydumper": mysql_imports.dump, "mariadb-standby": mysql_imports.standby,
     "mariadb-failover": mysql_imports.failover, "postgresql-standby": postgresql_imports.standby}
 # These need more than the tests install.

@@ -34,8 +34,8 @@ struct FirstCopy {
     for reader in snapshot.readers { try reader.run("ROLLBACK") }
     try definitions.define(.afterRows, snapshot: snapshot.name, in: run.destination, writer: target)
     try SchemaBaselines(plan, in: target).store((schema.baseline, target.schema(plan, tables).baseline))
-    try bookmark.start(at: snapshot.position, tables)
     try run.handOver()
+    try bookmark.start(at: snapshot.position, tables)
     try run.control.report(.catchingUp)
   }
 

@@ -104,7 +104,7 @@ struct RangeCopy {
       bytes += item.count + 40
     }
     guard bytes < Self.maximumKeyBytes else { return false }
-    let start = Array("DELETE FROM \(target.only(range)) ".utf8)
+    let start = Array("DELETE FROM \(target.ownRows(of: range)) ".utf8)
     if range.key.isEmpty {
       return try items.count <= Self.maximumKeylessDeletes && items.allSatisfy { try target.run(start + $0).count == 1 }
     }

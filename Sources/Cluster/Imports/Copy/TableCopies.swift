@@ -58,7 +58,7 @@ final class TableCopies {
     for place in failed {
       state.withLock { $0.rows[place] = nil }
       // TRUNCATE is refused if a foreign key refers to the table.
-      let name = target.only(tables[place])
+      let name = target.ownRows(of: tables[place])
       if (try? target.run("TRUNCATE \(name)")) == nil { try target.run("DELETE FROM \(name)") }
     }
     try copyEmptyRanges(of: failed, resumed: [])

@@ -4,8 +4,6 @@ import Synchronization
 protocol RangeReader {
   /// - Parameter byKey: the conditions must also hold in the cluster.
   func division(of table: ImportedTable, byKey: Bool) throws -> TableRanges.Division
-  /// The table for a FROM clause, without those that inherit from it.
-  func only(_ table: ImportedTable) -> String
   /// The condition for rows that sort after the values, or for all other rows. The server can look it up in an index.
   func condition(_ columns: [String], isAfter: Bool, _ literals: [String]) -> String
   /// Passes on the rows whose lines from `export` pass the test.
@@ -71,7 +69,7 @@ extension ImportedTable {
 extension Database {
   /// What follows FROM in a query for the rows of a table or range.
   func from(_ range: ImportedTable) -> String {
-    only(range) + (range.condition.isEmpty ? "" : " WHERE " + range.condition)
+    ownRows(of: range) + (range.condition.isEmpty ? "" : " WHERE " + range.condition)
   }
 
   func hasRows(in range: ImportedTable) throws -> Bool { try !run("SELECT 1 FROM \(from(range)) LIMIT 1").rows.isEmpty }

@@ -16,8 +16,6 @@ extension MySQLDatabase {
     return .key(columns, rows: min(TableRanges.rangeRows, TableRanges.rangeBytes / max(1, Int(rowBytes) ?? 1)))
   }
 
-  func only(_ table: ImportedTable) -> String { name(of: table) }
-
   /// Neither server uses an index for `(a, b) > (1, 2)`.
   func condition(_ columns: [String], isAfter: Bool, _ literals: [String]) -> String {
     let sign = isAfter ? ">" : "<"

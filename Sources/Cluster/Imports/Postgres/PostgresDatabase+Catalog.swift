@@ -10,7 +10,7 @@ extension PostgresDatabase {
     """
 
   func tables(_ plan: ImportPlan) throws -> [ImportedTable] {
-    let rows = try texts(
+    let rows = try catalogTexts(
       """
       SELECT n.nspname, c.relname, pg_relation_size(c.oid), a.attname, format_type(a.atttypid, a.atttypmod), a.attgenerated <> '',
         a.attnum = ANY (i.indkey[0:i.indnkeyatts - 1]),

@@ -11,16 +11,37 @@ extension PostgresDatabase {
     """
 
   /// Runs a statement that locks the tables, and gives each attempt a second.
-  func run(_ sql: String, locking tables: [String], to purpose: String, attempts: Int = .max) throws {
+  func run(_ sql: String, locking tables: [String], to purpose: String, attempts: Int = .max, pauses: Bool = true)
+    throws
+  {
     let list = tables.map { "to_regclass(\(literal($0)))" }.joined(separator: ", ")
     let subject =
       "a lock on \(tables.count == 1 ? "table " + tables[0] : "the tables") at \(address.text), to \(purpose)"
     let holders =
       "datname = current_database() AND pid IN (SELECT pid FROM pg_locks WHERE granted AND relation IN (\(list)))"
-    try sockets.retryingLocks(for: subject + oldestSession(where: holders), attempts: attempts) { _ in
-      _ = try run("SET LOCAL lock_timeout = '1s'; " + sql)
+    try sockets.retryingLocks(for: subject + oldestSession(where: holders), attempts: attempts, pauses: pauses) { _ in
+      do { try run("BEGIN; SET LOCAL lock_timeout = '1s'; \(sql); COMMIT") } catch {
+        _ = try? run("ROLLBACK")
+        throw error
+      }
     }
   }
+
+  /// Repeats a read of definitions while the application holds an exclusive lock. Call it outside of a transaction.
+  func readingCatalog<Value>(_ body: () throws -> Value) throws -> Value {
+    let locks = """
+      pg_locks WHERE mode = 'AccessExclusiveLock' AND relation IN (SELECT oid FROM pg_class WHERE relkind IN ('r', 'p', 'v', 'm'))
+        AND database = (SELECT oid FROM pg_database WHERE datname = current_database())
+      """
+    func subject() -> String {
+      let table = (try? text("SELECT ' on table ' || relation::regclass::text FROM \(locks)")) ?? ""
+      return "a lock\(table) at \(address.text), to read definitions"
+        + oldestSession(where: "pid IN (SELECT pid FROM \(locks))")
+    }
+    return try sockets.retryingLocks(for: subject()) { _ in try body() }
+  }
+
+  func catalogTexts(_ sql: String) throws -> [[String]] { try readingCatalog { try texts(sql) } }
 
   /// For a status; empty if the server does not tell.
   private func oldestSession(where condition: String) -> String {

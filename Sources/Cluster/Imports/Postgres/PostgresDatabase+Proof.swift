@@ -103,7 +103,7 @@ extension PostgresDatabase: Provable {
       for row in owned where chosen.contains([row[0], row[1]]) { chosen.insert([row[0], row[2]]) }
     }
     for query in Self.schemaQueries {
-      for row in try texts(query) where plan.tables.isEmpty || chosen.contains([row[1], row[2]]) {
+      for row in try catalogTexts(query) where plan.tables.isEmpty || chosen.contains([row[1], row[2]]) {
         let name = row[1...3].filter { !$0.isEmpty }.joined(separator: ".")
         schema.add("\(row[0]) \(name)", portable: row[4], wording: row[5], local: row[6])
       }

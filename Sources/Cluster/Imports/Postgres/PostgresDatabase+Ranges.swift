@@ -22,8 +22,6 @@ extension PostgresDatabase {
     return .key(columns, rows: TableRanges.rangeRows)
   }
 
-  func only(_ table: ImportedTable) -> String { "ONLY " + name(of: table) }
-
   func condition(_ columns: [String], isAfter: Bool, _ literals: [String]) -> String {
     "(\(columns.joined(separator: ", "))) \(isAfter ? ">" : "<=") (\(literals.joined(separator: ", ")))"
   }

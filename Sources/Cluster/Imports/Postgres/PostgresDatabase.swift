@@ -150,7 +150,7 @@ final class PostgresDatabase: Database {
     try unpublish(plan)
     try identifyRows(of: tables)
     try run(
-      "CREATE PUBLICATION \(plan.ownName) FOR TABLE " + tables.map(only).joined(separator: ", "),
+      "CREATE PUBLICATION \(plan.ownName) FOR TABLE " + tables.map(ownRows).joined(separator: ", "),
       locking: tables.map(name), to: "create a publication")
   }
 
@@ -204,7 +204,6 @@ final class PostgresDatabase: Database {
 
   func prepareStop(_ plan: ImportPlan, _ tables: [ImportedTable]) throws {
     try setTrigger(plan, refuses: false)
-    try run("SET lock_timeout = '1s'")
     // A statement fires only the triggers of the table that it names.
     let parents = try texts(
       "SELECT inhrelid::regclass::text, inhparent::regclass::text FROM pg_inherits JOIN pg_class c ON c.oid = inhparent WHERE relkind IN ('p', 'r')"
@@ -214,7 +213,8 @@ final class PostgresDatabase: Database {
     for name in names {
       try run(
         "CREATE OR REPLACE TRIGGER \(plan.ownName) BEFORE INSERT OR UPDATE OR DELETE OR TRUNCATE ON \(name) "
-          + "FOR EACH STATEMENT EXECUTE FUNCTION \(plan.ownName).stop()")
+          + "FOR EACH STATEMENT EXECUTE FUNCTION \(plan.ownName).stop()", locking: [name],
+        to: "add the trigger that stops writes", attempts: 4)
     }
   }
 
@@ -231,7 +231,11 @@ final class PostgresDatabase: Database {
   func stopWrites(_ plan: ImportPlan, _ tables: [ImportedTable]) throws {
     try setTrigger(plan, refuses: true)
     // One by one, so that it holds nothing for which a writer waits.
-    for table in tables { try run("BEGIN; LOCK TABLE ONLY \(name(of: table)) IN SHARE MODE; COMMIT") }
+    for table in tables {
+      try run(
+        "LOCK TABLE \(ownRows(of: table)) IN SHARE MODE", locking: [name(of: table)], to: "let its writers finish",
+        attempts: 2, pauses: false)
+    }
     // This commit also makes durable what others have committed asynchronously.
     try setTrigger(plan, refuses: true)
   }
@@ -241,15 +245,22 @@ final class PostgresDatabase: Database {
     guard try !texts("SELECT 1 FROM \(own)").isEmpty else { return }
     try setTrigger(plan, refuses: false)
     // A long query may be in the way. The triggers do nothing any more, and the end of the import drops them.
-    try run("SET lock_timeout = '200ms'")
-    for row in try texts("SELECT tgrelid::regclass::text FROM \(own) JOIN pg_trigger ON tgfoid = p.oid") {
-      _ = try? run("DROP TRIGGER \(plan.ownName) ON \(row[0])")
+    for table in try stoppableTables(plan) {
+      _ = try? run("SET LOCAL lock_timeout = '200ms'; DROP TRIGGER \(plan.ownName) ON \(table)")
     }
-    try run("SET lock_timeout = 0")
+  }
+
+  private func stoppableTables(_ plan: ImportPlan) throws -> [String] {
+    try texts("SELECT tgrelid::regclass::text FROM pg_trigger WHERE tgname = '\(plan.ownName)'").map { $0[0] }
   }
 
   func dropStop(_ plan: ImportPlan) throws {
-    try run("SET lock_timeout = '5s'; DROP SCHEMA IF EXISTS \(plan.ownName) CASCADE")
+    // CASCADE would hold the locks of some tables while it waits for others.
+    for table in try stoppableTables(plan) {
+      try run(
+        "DROP TRIGGER \(plan.ownName) ON \(table)", locking: [table], to: "drop the import's trigger", attempts: 4)
+    }
+    try run("DROP SCHEMA IF EXISTS \(plan.ownName) CASCADE")
   }
 
   func awaitStop(of tables: [ImportedTable]) {}

@@ -90,7 +90,7 @@ struct PostgresDefinitions: Definitions {
     var arguments = ["--section=" + section] + (snapshot.isEmpty ? [] : ["--snapshot=" + snapshot])
     if !plan.keepsOwners { arguments.append("--no-owner") }
     if !plan.tables.isEmpty { arguments += tables.map { "--table=" + source.name(of: $0) } }
-    return try PostgresDump.objects(of: source.snapshotAddress, arguments).filter {
+    return try source.readingCatalog { try PostgresDump.objects(of: source.snapshotAddress, arguments) }.filter {
       $0.kind != "MATERIALIZED VIEW DATA"
     }
   }

@@ -89,7 +89,9 @@ enum PostgresDump {
     while waitpid(process, &status, 0) < 0, errno == EINTR {}
     guard status == 0 else {
       let text = content(errors).split(whereSeparator: \.isWhitespace).joined(separator: " ")
-      throw ImportFailure(text, .retry)
+      // It prints the statement that has failed, but no SQLSTATE.
+      throw ImportFailure(text, .retry).caused(
+        by: text.contains("LOCK TABLE ") && text.contains("timeout") ? .lock : nil)
     }
     return content(script)
   }

@@ -138,7 +138,7 @@ struct OutboundReplication: Replication {
     for table in tables {
       try ImportFailure.about(table.text) {
         try receiver.beginChanges()
-        try receiver.run("DELETE FROM \(receiver.only(table))")
+        try receiver.run("DELETE FROM \(receiver.ownRows(of: table))")
         var lines: [UInt8] = []
         try workers.snapshot.readers[0].scan(table) { line in
           lines += line
