@@ -44,6 +44,8 @@ package final class SequenceCache {
   private var waiting: [ObjectID: [UnsafeContinuation<Void, Never>]] = [:]
   /// The period in which this loop has been running and waiting in vain for a renewal, by `Loop.now`.
   private var silence: (start: UInt64, end: UInt64)?
+  /// The start of the last silence that has outlasted the patience, and until when the ranges that it has prolonged are used.
+  private var outage: (start: UInt64, end: UInt64)?
   /// Indexes of records that reset a sequence while it was being reserved.
   private var resets: [ObjectID: UInt64] = [:]
 
@@ -117,6 +119,9 @@ package final class SequenceCache {
     return value
   }
 
+  /// Identifies the outage of the log during which values come from expired ranges; nil if there is none.
+  package var currentOutage: UInt64? { outage.flatMap { Loop.now < $0.end ? $0.start : nil } }
+
   /// What `cached` would return.
   package func upcoming(_ id: ObjectID) -> Int64? { available(id) > 0 ? ranges[id]?.next : nil }
 
@@ -177,6 +182,7 @@ package final class SequenceCache {
     let start = silence.flatMap { now < $0.end + Self.lifeNanoseconds ? $0.start : nil } ?? now
     silence = (start, now)
     guard now >= start + Self.patienceNanoseconds else { return }
+    outage = (start, now + Self.lifeNanoseconds)
     prolong(id, from: now - Self.lifeNanoseconds / 2)
     for continuation in waiting.updateValue([], forKey: id) ?? [] { continuation.resume() }
   }

@@ -151,7 +151,7 @@ package final class ExpressionEvaluation {
         try await sequences.next(id, principal: user, demand: demand)
       }
     }
-    session.sequences.gave(value, id)
+    session.took(value, ofSequence: id)
     return value
   }
 

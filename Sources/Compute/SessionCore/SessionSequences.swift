@@ -1,4 +1,6 @@
 import Metadata
+import SQLTypes
+import SessionModel
 
 /// The sequence values that a session was given.
 package struct SessionSequences {
@@ -12,6 +14,8 @@ package struct SessionSequences {
   package var givenInStatement: Int64?
   /// The highest used value of each AUTO_INCREMENT counter that must outlive a rollback of its temporary table.
   package var keptCounters: [ObjectID: Int64] = [:]
+  /// The last `SequenceCache.currentOutage` of which the client was warned.
+  fileprivate var reportedOutage: UInt64?
 
   package init() {}
 
@@ -29,4 +33,17 @@ package struct SessionSequences {
 
   /// Records a setval, which affects currval but not lastval.
   package mutating func set(_ value: Int64, _ id: ObjectID) { values[id] = value }
+}
+
+extension SessionState {
+  /// Records a value from the loop's `SequenceCache`. Warns once per outage if the log could not confirm its order.
+  package func took(_ value: Int64, ofSequence id: ObjectID) {
+    sequences.gave(value, id)
+    guard let outage = services.sequences.currentOutage, outage != sequences.reportedOutage else { return }
+    sequences.reportedOutage = outage
+    report(
+      .warning(
+        .warning, "no meta node answers, so generated values may be lower than earlier ones of other sessions",
+        detail: "The values of sequences and AUTO_INCREMENT are still unique."))
+  }
 }

@@ -37,7 +37,7 @@ extension WriteExecution {
       for place in run {
         guard let value = sequences.take(id) else { break }
         rows[place][column] = .integer(value)
-        session.sequences.gave(value, id)
+        session.took(value, ofSequence: id)
         if session.sequences.firstOfStatement == nil { session.sequences.firstOfStatement = value }
         if automatic.check != nil { session.dialect.generatedKeys?.unsent.insert(value) }
       }

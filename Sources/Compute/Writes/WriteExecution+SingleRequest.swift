@@ -79,7 +79,7 @@ extension WriteExecution {
     ]
     let lookups = plan.checks == nil ? [] : referenceLocks(inserts, rows, plan)
     guard let lookups, let chunk = chunk(inserts + lookups) else { return nil }
-    if let sequence, let value = session.services.sequences.take(sequence) { session.sequences.gave(value, sequence) }
+    if let sequence, let value = session.services.sequences.take(sequence) { session.took(value, ofSequence: sequence) }
     if let automatic = plan.autoIncrement, case let value = rows[0][automatic.column].integerValue {
       if isGenerated { session.sequences.firstOfStatement = value } else { session.sequences.givenInStatement = value }
     }
