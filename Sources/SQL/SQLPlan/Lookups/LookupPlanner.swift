@@ -12,6 +12,8 @@ struct LookupPlanner {
 
   private let rewriter: Rewriter
   private let shards: ShardQueries
+  /// See `MergeSubqueries`.
+  private let shared: Set<Int>
   /// The islands of the ordinary plan: their tables, and the conjuncts that they apply.
   private let islands: [(tables: [Int], conjuncts: [TypedExpression])]
 
@@ -19,8 +21,8 @@ struct LookupPlanner {
   ///   - shards: with the range table from before the query was cut.
   ///   - rules: those of the ordinary plan.
   ///   - ordinary: the query as the ordinary plan has cut it.
-  init(shards: ShardQueries, rules: Set<Rule>, ordinary: Query, _ rangeTable: RangeTable) {
-    self.shards = shards
+  init(shards: ShardQueries, rules: Set<Rule>, shared: Set<Int>, ordinary: Query, _ rangeTable: RangeTable) {
+    (self.shards, self.shared) = (shards, shared)
     // These rules would move the columns that the arguments of lookups name.
     let rules = rules.subtracting([.groupJoins, .joinSubqueries])
     rewriter = Rewriter(rangeTable: shards.rangeTable, image: shards.image, rules: rules)
@@ -36,7 +38,12 @@ struct LookupPlanner {
 
   /// - Parameter finish: plans the rest of the query.
   func plan(_ given: Query, finish: (Query, Rewriter) throws(SQLError) -> LocalPlan) throws(SQLError) -> LookupPlan? {
-    guard let (root, readsSettings) = withGuardedEffects(given) else { return nil }
+    guard let (guarded, readsSettings) = withGuardedEffects(given) else { return nil }
+    let keys = SubqueryKeys(rewriter: rewriter, shared: shared)
+    let root = rewriter.rewrite(guarded) { query, _ in
+      fenceSidesOfFullJoins(in: query)
+      return keys.apply(to: query)
+    }
     let loops = loops(in: root)
     let searches = needed(searches(of: loops, in: root), root)
     let sizes = searches.compactMap { TableEstimates($0.relation, shards.rangeTable, shards.image) }
@@ -110,35 +117,56 @@ struct LookupPlanner {
     kind: .function, name: "pg_lookups_done", argumentTypes: [], resultType: .bool, isStrict: false,
     implementation: .sqlite("pg_lookups_done"))
 
-  private func loops(in root: Query) -> [NestedLoops] {
-    var (queries, existences, hasRightJoin) = ([Query](), [Query](), false)
-    var walker = QueryWalker(rangeTable: rewriter.rangeTable)
-    walker.onQuery = {
-      guard case .select(let select) = $0.body, !select.from.isEmpty else { return }
-      queries.append($0)
-      if select.from.contains(where: \.hasRightOrFullJoin) { hasRightJoin = true }
-    }
-    walker.onExpression = {
-      $0.visit(intoQueries: false) {
-        if case .subquery(let subquery) = $0, subquery.kind == .exists { existences.append(subquery.query) }
+  /// See `selectsApartFromRightJoins`.
+  private func fenceSidesOfFullJoins(in query: Query) {
+    guard query.hasRightOrFullJoin else { return }
+    for id in query.ownRelations {
+      if case .subquery(let side) = rewriter.rangeTable[id].source {
+        rewriter.rangeTable.replace(id, .subquery(side.fenced))
       }
-    }
-    walker.walk(root)
-    // SQLite reads the sides of such a join a second time, without the rows that give a lookup its arguments.
-    guard !hasRightJoin else { return [] }
-    queries = queries.withoutRepeats
-    // Grouping sets read one relation in several ways.
-    let readers = Dictionary(grouping: queries.flatMap(\.ownRelations)) { $0 }
-    return queries.filter { $0.ownRelations.allSatisfy { readers[$0]?.count == 1 } }.compactMap {
-      NestedLoops($0, isExistence: existences.contains($0), rewriter, predicates: shards.predicates)
     }
   }
 
+  private func loops(in root: Query) -> [NestedLoops] {
+    var (queries, subqueries) = ([Query](), [TypedSubquery]())
+    var walker = QueryWalker(rangeTable: rewriter.rangeTable)
+    walker.onQuery = { if !$0.ownRelations.isEmpty { queries.append($0) } }
+    walker.onExpression = {
+      $0.visit(intoQueries: false) { if case .subquery(let subquery) = $0 { subqueries.append(subquery) } }
+    }
+    walker.walk(root)
+    queries = queries.withoutRepeats
+    var usable = queries
+    if queries.contains(where: \.hasRightOrFullJoin) {
+      let separate = subqueries.map(\.query) + queries.filter { $0.offset != nil }
+      usable = queries.filter(Set(separate.flatMap(selectsApartFromRightJoins)).contains)
+    }
+    return usable.compactMap { query in
+      // Grouping sets read the same relations. One lookup serves them all if they ask for the same rows.
+      let own = Set(query.ownRelations)
+      let others = queries.filter { !own.isDisjoint(with: $0.ownRelations) && $0 != query }
+      guard others.allSatisfy({ usable.contains($0) && $0.groupsSameRows(as: query) }) else { return nil }
+      return NestedLoops(
+        query, isExistence: subqueries.contains { $0.kind == .exists && $0.query == query },
+        needsAllRows: !others.isEmpty, rewriter, predicates: shards.predicates)
+    }
+  }
+
+  /// SQLite reads the sides of a RIGHT or FULL JOIN a second time, without the rows that give a lookup its arguments. So lookups must be
+  /// in a subquery that SQLite computes by itself, and that has no such join. Returns the queries in it, or none.
+  private func selectsApartFromRightJoins(in subquery: Query) -> [Query] {
+    var (walker, queries, readsWith) = (QueryWalker(rangeTable: rewriter.rangeTable), [Query](), false)
+    walker.onQuery = { queries.append($0) }
+    walker.onRelation = { if case .commonTable = rewriter.rangeTable[$0].source { readsWith = true } }
+    walker.walk(subquery)
+    return readsWith || queries.contains(where: \.hasRightOrFullJoin) ? [] : queries
+  }
+
   private func searches(of loops: [NestedLoops], in root: Query) -> [NestedLoops.Search] {
-    let joined = loops.flatMap(\.searches)
+    var taken: Set<Int> = []
+    let joined = loops.flatMap(\.searches).filter { taken.insert($0.relation).inserted }
     let tests = loops.flatMap { MembershipTests(rewriter: rewriter).searches(in: $0.query) }
     // A subquery that gives another lookup its values needs all its rows.
-    var taken = Set(joined.map(\.relation))
     var walker = QueryWalker(rangeTable: rewriter.rangeTable)
     walker.onRelation = { taken.insert($0) }
     for condition in joined.flatMap(\.conditions) { walker.walk(condition) }
@@ -210,5 +238,16 @@ struct LookupPlanner {
       access: RelationAccess(table: table, image: shards.image, relation: id, conditions: conditions),
       templates: templates, firstRows: search.first?.counts ?? [],
       forNull: search.tested == nil ? nil : try template([], []))
+  }
+}
+
+extension Query {
+  fileprivate var hasRightOrFullJoin: Bool {
+    if case .select(let select) = body { select.from.contains(where: \.hasRightOrFullJoin) } else { false }
+  }
+
+  fileprivate func groupsSameRows(as other: Query) -> Bool {
+    guard case .select(let first) = body, case .select(let second) = other.body else { return false }
+    return first.from == second.from && first.condition == second.condition && limit == nil && other.limit == nil
   }
 }

@@ -50,7 +50,10 @@ struct NestedLoops {
   private var ties: [Int: [Tie]] = [:]
 
   /// - Parameter isExistence: only EXISTS reads the query.
-  init?(_ query: Query, isExistence: Bool, _ rewriter: Rewriter, predicates: [Int: [TypedExpression]]) {
+  /// - Parameter needsAllRows: other queries read its relations too.
+  init?(
+    _ query: Query, isExistence: Bool, needsAllRows: Bool, _ rewriter: Rewriter, predicates: [Int: [TypedExpression]]
+  ) {
     guard case .select(let select) = query.body, !select.isOrdered else { return nil }
     (self.query, self.select, self.rewriter, self.predicates) = (query, select, rewriter, predicates)
     for node in select.from where !flatten(node) { return nil }
@@ -60,7 +63,7 @@ struct NestedLoops {
       indexes[id] = IndexSearch(id, rewriter.rangeTable, rewriter.image, predicates: own(id))
       if indexes[id] != nil { ties[id] = conjuncts(on: id).flatMap { ties(of: $0, id) } }
     }
-    let first = firstRows(isExistence: isExistence)
+    let first = needsAllRows ? nil : firstRows(isExistence: isExistence)
     while !pending.isEmpty {
       let ready = pending.filter { $0 == pending[0] || !followsEarlierEntries($0) }
       var next = ready.first(where: isStart)

@@ -26,9 +26,13 @@ struct KeepScanOrder {
   /// - Parameter isShown: whether the order of its own rows matters.
   private func ordered(_ given: Query, isShown: Bool) -> Query {
     var query = given
-    if isShown, query.orderBy.isEmpty, case .setOperation(.union, true, let left, let right) = query.body {
+    // The order also decides which of several equal strings a set operation keeps.
+    if case .setOperation(let operation, let isAll, let left, let right) = query.body,
+      operation == .union && isAll
+        ? isShown && query.orderBy.isEmpty : query.columns.contains(where: \.type.hasSpellings)
+    {
       query.body = .setOperation(
-        .union, isAll: true, left: ordered(left, isShown: true), right: ordered(right, isShown: true))
+        operation, isAll: isAll, left: ordered(left, isShown: true), right: ordered(right, isShown: true))
     }
     guard case .select(let select) = query.body else { return query }
     if select.isGrouped { return orderingGroups(query, select) }
@@ -78,7 +82,7 @@ struct KeepScanOrder {
   }
 
   /// What GROUP BY determines by equalities and primary keys. Shards can still group by these.
-  private func fixedInGroups(_ select: Select) -> Set<TypedExpression> {
+  func fixedInGroups(_ select: Select) -> Set<TypedExpression> {
     let conditions = (select.from.flatMap(\.conditions) + [select.condition].compactMap(\.self)).flatMap(\.conjuncts)
     var (fixed, count) = (Set(select.groupBy), -1)
     while count < fixed.count {
@@ -137,7 +141,7 @@ struct KeepScanOrder {
   }
 
   /// Groups, windows, variables and functions get their rows from a sorted subquery.
-  private func overSortedRows(_ query: Query, _ select: Select, by keys: [SortKey]) -> Query {
+  func overSortedRows(_ query: Query, _ select: Select, by keys: [SortKey]) -> Query {
     let conjuncts = select.condition?.conjuncts ?? []
     var outer = select
     (outer.from, outer.condition) = ([], .all(conjuncts.filter(\.isVolatile)))
@@ -155,7 +159,7 @@ struct KeepScanOrder {
   }
 
   /// The order of nested loops over the tables of FROM. Empty if none of them is split.
-  private func keys(_ select: Select, after sorted: [SortKey]) -> [SortKey] {
+  func keys(_ select: Select, after sorted: [SortKey]) -> [SortKey] {
     var (unread, isSplit) = ([Int](), false)
     for id in select.from.flatMap(\.relations) {
       if case .subquery(let inner) = rangeTable[id].source, inner.hasOneRowAtMost { continue }
@@ -177,7 +181,7 @@ struct KeepScanOrder {
     }
     var keys: [SortKey] = []
     while let id = unread.map({ ($0, merit($0)) }).max(by: { $0.1 < $1.1 })?.0, let next = scan(id) {
-      keys += next.keys(after: sorted, reading: usedColumns[id] ?? [])
+      keys += next.keysOfBranches(after: sorted) ?? next.keys(after: sorted, reading: usedColumns[id] ?? [])
       unread.removeAll { $0 == id }
     }
     return keys

@@ -6,6 +6,9 @@ import SQLTypes
 struct ScanOrder {
   private typealias Part = IndexDefinition.Part
 
+  /// The keys of an OR grow with the square of its branches.
+  private static let maximumBranches = 16
+
   private let id: Int
   private let table: TableDefinition
   private let estimates: TableEstimates
@@ -15,6 +18,8 @@ struct ScanOrder {
   private var (fixed, listed, nulls) = (Set<Int>(), Set<Int>(), Set<Int>())
   /// A column for each `<` or the like.
   private var bounded: [Int] = []
+  private let conjuncts: [TypedExpression]
+  private let unread: Set<Int>
 
   /// nil unless the relation is a table with a primary key.
   ///
@@ -23,18 +28,25 @@ struct ScanOrder {
     guard case .table(let table) = rangeTable[id].source, let key = image.rowKey(of: table.id) else { return nil }
     (self.id, self.table, self.key, estimates) = (id, table, key, TableEstimates(table, id, image))
     rangeColumns = rangeTable[id].columns
-    for condition in conditions { note(condition, unread) }
+    (conjuncts, self.unread) = (conditions.flatMap(\.conjuncts), unread)
+    for condition in conditions { note(condition) }
   }
 
-  private mutating func note(_ condition: TypedExpression, _ unread: Set<Int>) {
+  /// The scan of the same table under other conditions.
+  private func scan(where conditions: [TypedExpression]) -> ScanOrder {
+    var scan = self
+    (scan.fixed, scan.listed, scan.nulls, scan.bounded) = ([], [], [], [])
+    for condition in conditions { scan.note(condition) }
+    return scan
+  }
+
+  private mutating func note(_ condition: TypedExpression) {
     switch condition {
-    case .and(let items): for item in items { note(item, unread) }
+    case .and(let items): for item in items { note(item) }
     case .or(let items):
       var (equal, restricted) = (Set(table.columns.indices), Set(table.columns.indices))
       for item in items {
-        var branch = self
-        (branch.fixed, branch.listed, branch.nulls, branch.bounded) = ([], [], [], [])
-        branch.note(item, unread)
+        let branch = scan(where: [item])
         let own = branch.fixed.union(branch.listed).union(branch.nulls)
         (equal, restricted) = (equal.intersection(own), restricted.intersection(own.union(branch.bounded)))
       }
@@ -119,6 +131,39 @@ struct ScanOrder {
         expression: .column(relation: id, index: part.column - 1, rangeColumns[part.column - 1].type),
         isDescending: isDescending, nullsFirst: !isDescending)
     }
+  }
+
+  /// The same if SQLite searches an index for each branch of an OR in turn; nil if it does not.
+  func keysOfBranches(after sorted: [SortKey]) -> [SortKey]? {
+    for case .or(let items) in conjuncts where items.count <= Self.maximumBranches {
+      let others = conjuncts.filter { $0 != .or(items) }
+      let (rest, branches) = (scan(where: others).selectivity, items.map { scan(where: [$0] + others) })
+      // Equalities of one column become a list.
+      let equal = items.map { if case .call = $0 { scan(where: [$0]).fixed } else { Set<Int>() } }
+      guard items.allSatisfy({ $0.relations == [id] && $0.isPushable }), Set(equal).count > 1 || equal.first == [],
+        rest < 3, branches.allSatisfy({ $0.selectivity > rest }), !keys(after: sorted, reading: nil).isEmpty
+      else { continue }
+      // Rather than sort wide ranges, SQLite reads an index that has the wanted order.
+      if let column = sorted.first.flatMap({ estimates.column($0.expression) }),
+        indexes.contains(where: { $0.parts[0].column - 1 == column }), branches.contains(where: { $0.selectivity < 3 })
+      {
+        return nil
+      }
+      func byBranch(_ type: SQLType, _ value: (Int) -> TypedExpression) -> TypedExpression {
+        .caseWhen(items.indices.map { .init(condition: items[$0], result: value($0)) }, otherwise: nil, type)
+      }
+      let byKey = scan(where: []).keys(after: [], reading: nil)
+      let number = byBranch(.int8) { .constant(.integer(Int64($0)), .int8) }
+      var result = [SortKey(expression: number, isDescending: false, nullsFirst: true)]
+      for (place, branch) in branches.enumerated() {
+        let own = branch.keys(after: [], reading: nil)
+        for key in Array(own.suffix(byKey.count)) == byKey ? Array(own.dropLast(byKey.count)) : own {
+          result.append(key.by(byBranch(key.type) { $0 == place ? key.expression : .constant(.null, key.type) }))
+        }
+      }
+      return result + byKey
+    }
+    return nil
   }
 
   private func isNotNull(_ column: Int) -> Bool { rangeColumns[column].isNotNull }

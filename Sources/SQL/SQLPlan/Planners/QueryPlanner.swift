@@ -165,10 +165,7 @@ final class QueryPlanner {
           .map { reducingOuterJoins(of: $0, rewriter) }
       }
     }
-    if keepsScanOrder {
-      query = KeepScanOrder(rewriter: rewriter, usedColumns: parts.usedColumns, shared: collector.shared).apply(
-        to: query)
-    }
+    query = scanOrder(rewriter)?.apply(to: query) ?? query
     let merged = shards(rewriter.rangeTable)
     if let colocation = rewriter.colocation(of: query),
       let merge = try MergePlanner(
@@ -182,7 +179,8 @@ final class QueryPlanner {
     let cut = cutting(joined, rewriter, isPlain: &isPlain)
     var local = try localPlan(cut, rewriter)
     if rules.contains(.lookUpRows) {
-      let planner = LookupPlanner(shards: merged, rules: rules, ordinary: cut, rewriter.rangeTable)
+      let planner = LookupPlanner(
+        shards: merged, rules: rules, shared: collector.shared, ordinary: cut, rewriter.rangeTable)
       // The ordinary plan serves where this one cannot be written.
       local.lookups = try? planner.plan(query) { (query, rewriter) throws(SQLError) in
         var isPlain = true
@@ -195,6 +193,10 @@ final class QueryPlanner {
     return (.local(local), isPlain && !hasJoins)
   }
 
+  private func scanOrder(_ rewriter: Rewriter) -> KeepScanOrder? {
+    keepsScanOrder ? KeepScanOrder(rewriter: rewriter, usedColumns: parts.usedColumns, shared: collector.shared) : nil
+  }
+
   /// The query with islands.
   private func cutting(_ query: Query, _ rewriter: Rewriter, isPlain: inout Bool) -> Query {
     let rules = rewriter.rules
@@ -202,8 +204,12 @@ final class QueryPlanner {
       var whole = rules.contains(.pushSubqueries) && !isRoot ? PushSubqueries(rewriter: rewriter).apply(to: query) : nil
       if whole == nil, rules.contains(.splitLimit) { whole = SplitLimit(rewriter: rewriter).apply(to: query) }
       if whole != nil { isPlain = false }
-      let split =
-        whole ?? (rules.contains(.splitAggregates) ? SplitAggregates(rewriter: rewriter).apply(to: query) : nil)
+      let spelling = scanOrder(rewriter).flatMap { KeepSpelling(query, $0) }
+      var split = whole
+      if split == nil, rules.contains(.splitAggregates) {
+        split = SplitAggregates(rewriter: rewriter, spelling: spelling).apply(to: query)
+      }
+      if split == nil { split = spelling?.sortingRows(of: query) }
       guard rules.contains(.groupJoins) else { return split }
       return GroupJoins(rewriter: rewriter, shared: collector.shared).apply(to: split ?? query) ?? split
     }

@@ -7,6 +7,7 @@ import SQLTypes
 /// 1995).
 struct SplitAggregates {
   let rewriter: Rewriter
+  let spelling: KeepSpelling?
   private var rangeTable: RangeTable { rewriter.rangeTable }
 
   func apply(to query: Query) -> Query? {
@@ -86,7 +87,10 @@ struct SplitAggregates {
     var inner = rows
     (inner.groupBy, inner.hasAggregates) = (keys, !parts.isEmpty)
     inner.targets = keys + parts.map { .aggregate($0.partial) }
-    guard !inner.targets.isEmpty, rewriter.colocation(of: Query(inner)) != nil else { return nil }
+    guard !inner.targets.isEmpty else { return nil }
+    let position = (spelling?.position ?? []).map(\.expression).filter { $0.relations.isSubset(of: relations) }
+    inner.targets += position
+    guard rewriter.colocation(of: Query(inner)) != nil else { return nil }
     let (node, columns) = rewriter.addIsland(Query(inner))
     var replacements = Dictionary(uniqueKeysWithValues: zip(keys, columns))
     for (call, column) in zip(parts, columns.dropFirst(keys.count)) {
@@ -95,7 +99,8 @@ struct SplitAggregates {
     outer.from = outer.from.map { $0.replacing(.relation(relations[0]), by: node) }
     var result = query.with(outer).mapExpressions { $0.replacing(replacements) }
     (result.limit, result.offset) = (query.limit, query.offset)
-    return result
+    let positionColumns = Dictionary(zip(position, columns.suffix(position.count))) { first, _ in first }
+    return spelling?.sortingRows(of: result, columns: positionColumns) ?? result
   }
 
   /// What the island must group by; nil if the rest of the query could tell its groups from their rows.
@@ -115,6 +120,9 @@ struct SplitAggregates {
     let exact = (conditions + values.filter { !keys.contains($0) }).flatMap { columns(in: $0, except: []) }
     guard exact.allSatisfy(\.type.isEqualOnlyToItself), !values.contains(where: \.isVolatile) else { return nil }
     keys += exact
+    keys += (spelling?.extraKeys ?? []).filter {
+      !$0.relations.isEmpty && $0.relations.isSubset(of: relations) && $0.isPushable
+    }
     // Any other column is the same for all rows of a group.
     keys += query.ownExpressions.flatMap { columns(in: $0, except: keys) }
     return keys.withoutRepeats
