@@ -15,8 +15,10 @@ package struct WriteFragment {
   var isInsert: Bool
   /// See `InsertPlan.numbersRows`.
   var isNumbered: Bool
-  /// The rows that it deletes go to another partition.
+  /// The rows that it deletes go to another partition or piece.
   var movesRows: Bool
+  /// See `ShardFragment.leavesPartition`.
+  package var leavesPartition = false
   /// See `ShardFragment.locksGaps`.
   package var locksGaps: Bool
   /// See `ShardFragment.beganAt`.
@@ -133,6 +135,7 @@ package struct WriteChunks {
         parameterColumns: source.rows[first].count, parameterRows: row - first, locking: source.locking,
         resultColumns: source.fragment.columnCount)
       (fragment.movesRows, fragment.locksGaps, fragment.beganAt) = (source.movesRows, source.locksGaps, source.beganAt)
+      fragment.leavesPartition = source.leavesPartition
       fragment.counting = source.fragment.counting
       fragment.lockWait = source.lockWait
       if source.isLookup { fragment.unchangedStrength = source.strength }

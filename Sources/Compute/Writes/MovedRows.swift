@@ -9,6 +9,9 @@ extension AnalyzedStatement {
   /// Whether it, or a foreign key on its behalf, changes or locks rows that can go to another piece.
   package func followsMovedRows(in image: Image) -> Bool {
     guard image.tablets.count > image.tabletsOfTable.count else { return false }
+    func isSplit(_ table: ObjectID) -> Bool { image.leaves(of: table).contains { image.pieceKey(of: $0.id) != nil } }
+    if writes.contains(where: { isSplit($0.table) }) { return true }
+    // A plan outlives the splits of the tables that its foreign keys reach, so it cannot hold the answer.
     var tables = (writes + PlannedWrite.actions(following: writes, in: image)).map(\.table)
     tables += tables.flatMap {
       image.foreignKeys(of: $0).map(\.key.referencedTableID) + image.references(to: $0).map(\.table.id)
@@ -18,11 +21,7 @@ extension AnalyzedStatement {
       if case .query(let query) = statement.plan, let own = query.locks { locks.append(own) }
       tables += locks.flatMap(\.relations).map(\.tableID)
     }
-    // In a partition whose split key is part of its row key, the row has more likely changed its partition.
-    return tables.flatMap(image.leaves).contains { leaf in
-      image.pieceKey(of: leaf.id) != nil
-        && (leaf.partition == nil || image.rowKey(of: leaf.id).map(image.spansPieces) != false)
-    }
+    return tables.contains(where: isSplit)
   }
 }
 

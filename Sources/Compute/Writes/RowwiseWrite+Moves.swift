@@ -109,7 +109,7 @@ extension RowwiseWrite {
 
 extension RowwiseWrite.Change {
   var leavesTablet: Bool { destination?.tabletID != leaf?.tabletID }
-  fileprivate var leavesPartition: Bool { destination?.tableID != leaf?.tableID }
+  var leavesPartition: Bool { destination?.tableID != leaf?.tableID }
   fileprivate var departure: Self { Self(event: .delete, leaf: leaf, key: key, old: old, position: position) }
   fileprivate var arrival: Self { Self(event: .insert, leaf: destination, new: new, position: position) }
 }

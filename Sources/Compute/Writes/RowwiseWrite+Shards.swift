@@ -180,8 +180,9 @@ extension RowwiseWrite {
       try await keyed.computed.indexValues.isEmpty
       ? nil : writes.indexValues(keyed.computed, of: changes.map { $0.new ?? [] })
     // Who waits for a row that stays in its tablet will find it there again.
-    let groups = Dictionary(grouping: changes.indices) {
-      [changes[$0].leaf?.tabletID.rawValue ?? 0, removes && changes[$0].leavesTablet ? 1 : 0]
+    let groups = Dictionary(grouping: changes.indices) { place -> [UInt64] in
+      let (change, moves) = (changes[place], removes && changes[place].leavesTablet)
+      return [change.leaf?.tabletID.rawValue ?? 0, moves ? 1 : 0, moves && change.leavesPartition ? 1 : 0]
     }
     for (group, places) in groups.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
       guard let leaf = changes[places[0]].leaf else { throw SQLError.heldMovingTable }
@@ -196,7 +197,9 @@ extension RowwiseWrite {
         return row + common
       }
       fragments += fragment.forAllCopies.map {
-        let write = WriteFragment(fragment: $0, rows: rows, movesRows: group[1] == 1, isByKey: true)
+        var write = WriteFragment(fragment: $0, rows: rows, movesRows: group[1] == 1, isByKey: true)
+        // InnoDB has no error for a row that has changed its partition.
+        write.leavesPartition = group[2] == 1 && !session.dialect.writesNewestRows
         return removes ? write.moving(changes, at: places) : write
       }
     }

@@ -75,8 +75,10 @@ package struct ShardFragment: Sendable, Equatable {
   /// Set if its statement uses several partitions, one after another. It fails with 40001 if a row that it would have found
   /// at this moment has gone to another partition since.
   package var beganAt: Timestamp?
-  /// The rows that it deletes go to another partition.
+  /// The rows that it deletes go to another partition or piece.
   package var movesRows = false
+  /// They do not just change their piece.
+  package var leavesPartition = false
   /// Until the transaction ends, inserts wait if they would change what it finds.
   package var locksGaps = false
   /// The columns of the written tablet, from 0, that global indexes copy. Changing them is an error without `reportsChanges`.
@@ -135,7 +137,7 @@ extension UnsafePointer<ShardFragment> {
       && pointee.unchangedStrength == other.pointee.unchangedStrength && pointee.rowLocks == other.pointee.rowLocks
       && pointee.lockWait == other.pointee.lockWait
       && pointee.heldRows == other.pointee.heldRows && pointee.beganAt == other.pointee.beganAt
-      && pointee.movesRows == other.pointee.movesRows
+      && pointee.movesRows == other.pointee.movesRows && pointee.leavesPartition == other.pointee.leavesPartition
       && pointee.indexedColumns == other.pointee.indexedColumns
       && pointee.reportsChanges == other.pointee.reportsChanges
       && pointee.ignoresSnapshot == other.pointee.ignoresSnapshot

@@ -18,7 +18,7 @@ extension ShardFragment {
       parameters: Array(wire.parameters), parameterColumns: Int(wire.parameterColumns),
       parameterRows: Int(wire.parameterRows), locking: WriteLocking(wire: wire.locking),
       resultColumns: Int(wire.resultColumns))
-    movesRows = wire.movesRows
+    (movesRows, leavesPartition) = (wire.movesRows, wire.leavesPartition)
     locksGaps = wire.locksGaps
     indexedColumns = wire.indexedColumns.map(Int.init)
     (reportsChanges, ignoresSnapshot) = (wire.reportsChanges, wire.ignoresSnapshot)
@@ -46,6 +46,7 @@ extension ShardFragment {
       $0.parameterRows = UInt32(clamping: parameterRows)
       $0.kind = kind.wire
       $0.movesRows = movesRows
+      if leavesPartition { $0.leavesPartition = true }
       $0.locksGaps = locksGaps
       $0.indexedColumns = indexedColumns.map(UInt32.init)
       ($0.reportsChanges, $0.ignoresSnapshot) = (reportsChanges, ignoresSnapshot)

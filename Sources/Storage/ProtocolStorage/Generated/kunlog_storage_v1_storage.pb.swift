@@ -414,6 +414,12 @@ package nonisolated struct Kunlog_Storage_V1_Fragment: @unchecked Sendable {
     set {_uniqueStorage()._movesRows = newValue}
   }
 
+  /// With `moves_rows`: they do not just change their piece, so those writers must not follow them.
+  package var leavesPartition: Bool {
+    get {_storage._leavesPartition}
+    set {_uniqueStorage()._leavesPartition = newValue}
+  }
+
   /// Until the transaction ends, an insert waits if it would change what this fragment finds. The fragment itself waits
   /// for open transactions that have made such inserts.
   package var locksGaps: Bool {
@@ -2275,7 +2281,7 @@ nonisolated extension Kunlog_Storage_V1_TabletReference: SwiftProtobuf.Message, 
 
 nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Fragment"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}tablets\0\u{1}sql\0\u{1}parameters\0\u{3}parameter_columns\0\u{3}parameter_rows\0\u{3}is_write\0\u{3}result_columns\0\u{1}locking\0\u{3}lock_only\0\u{3}unchanged_strength\0\u{3}row_locks\0\u{3}lock_wait\0\u{3}advisory_lock\0\u{1}counting\0\u{3}moves_rows\0\u{3}locks_gaps\0\u{3}began_at\0\u{3}changes_nothing\0\u{3}locks_values\0\u{1}kind\0\u{3}indexed_columns\0\u{3}reports_changes\0\u{3}ignores_snapshot\0\u{2}\u{7}label\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}tablets\0\u{1}sql\0\u{1}parameters\0\u{3}parameter_columns\0\u{3}parameter_rows\0\u{3}is_write\0\u{3}result_columns\0\u{1}locking\0\u{3}lock_only\0\u{3}unchanged_strength\0\u{3}row_locks\0\u{3}lock_wait\0\u{3}advisory_lock\0\u{1}counting\0\u{3}moves_rows\0\u{3}locks_gaps\0\u{3}began_at\0\u{3}changes_nothing\0\u{3}locks_values\0\u{1}kind\0\u{3}indexed_columns\0\u{3}reports_changes\0\u{3}ignores_snapshot\0\u{2}\u{7}label\0\u{4}\u{5}leaves_partition\0")
 
   fileprivate class _StorageClass {
     var _tablets: [Kunlog_Storage_V1_TabletReference] = []
@@ -2294,6 +2300,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
     var _locksValues: Bool = false
     var _counting: Kunlog_Storage_V1_RowCounting? = nil
     var _movesRows: Bool = false
+    var _leavesPartition: Bool = false
     var _locksGaps: Bool = false
     var _beganAt: Kunlog_Storage_V1_Timestamp? = nil
     var _changesNothing: Bool = false
@@ -2328,6 +2335,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
       _locksValues = source._locksValues
       _counting = source._counting
       _movesRows = source._movesRows
+      _leavesPartition = source._leavesPartition
       _locksGaps = source._locksGaps
       _beganAt = source._beganAt
       _changesNothing = source._changesNothing
@@ -2378,6 +2386,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
         case 22: try { try decoder.decodeSingularBoolField(value: &_storage._reportsChanges) }()
         case 23: try { try decoder.decodeSingularBoolField(value: &_storage._ignoresSnapshot) }()
         case 30: try { try decoder.decodeSingularMessageField(value: &_storage._label) }()
+        case 35: try { try decoder.decodeSingularBoolField(value: &_storage._leavesPartition) }()
         default: break
         }
       }
@@ -2462,6 +2471,9 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
       try { if let v = _storage._label {
         try visitor.visitSingularMessageField(value: v, fieldNumber: 30)
       } }()
+      if _storage._leavesPartition != false {
+        try visitor.visitSingularBoolField(value: _storage._leavesPartition, fieldNumber: 35)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -2487,6 +2499,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
         if _storage._locksValues != rhs_storage._locksValues {return false}
         if _storage._counting != rhs_storage._counting {return false}
         if _storage._movesRows != rhs_storage._movesRows {return false}
+        if _storage._leavesPartition != rhs_storage._leavesPartition {return false}
         if _storage._locksGaps != rhs_storage._locksGaps {return false}
         if _storage._beganAt != rhs_storage._beganAt {return false}
         if _storage._changesNothing != rhs_storage._changesNothing {return false}

@@ -25,7 +25,7 @@ struct EarlyCommit {
   func show(preparedAt index: UInt64) {
     for changeset in changesets {
       guard let history = try? engine.history(of: changeset.tabletID) else { continue }
-      let movedRows = transaction.views[history.tablet]?.movedRows ?? []
+      let movedRows = transaction.views[history.tablet]?.movedRows ?? [:]
       let fork = transaction.views[history.tablet]?.forkAfterCommit(history)
       engine.history.addAhead(changeset, of: transaction.id, preparedAt: index, to: history, movedRows: movedRows)
       history.shownFork = fork

@@ -29,15 +29,16 @@ struct MovedRowCheck {
 
   /// Throws 40001 if the fragment may have missed a row of these tablets.
   func run(on histories: [TabletHistory], _ session: ShardSession) async throws(EngineFailure) {
-    var moved: [TabletID: [Set<Int>]] = [:]
+    var moved: [TabletID: [[Int: RowMove]]] = [:]
     for history in histories where !began.covers(history.lastMove) {
-      guard let commits = history.commits(after: began) else { throw EngineFailure(error: .rowHasMoved) }
+      guard let commits = history.commits(after: began) else { throw EngineFailure(error: RowMove.toPiece.error) }
       moved[history.tablet] = commits.map(\.movedRows).filter { !$0.isEmpty }
     }
     guard !moved.isEmpty else { return }
     func check(_ rows: [TabletLocks.Row], of tablet: TabletID) throws(EngineFailure) {
-      for names in moved[tablet] ?? [] where rows.contains(where: { names.contains($0.name) }) {
-        throw EngineFailure(error: .rowHasMoved, tabletID: tablet)
+      for moves in moved[tablet] ?? [] {
+        guard let move = rows.compactMap({ moves[$0.name] }).max() else { continue }
+        throw EngineFailure(error: move.error, tabletID: tablet)
       }
     }
     let past = EngineTransaction(id: TransactionName([]), options: TransactionOptions(isRepeatableRead: true))
@@ -58,11 +59,4 @@ struct MovedRowCheck {
     try check(written.locks, of: tablet)
     for (piece, _) in written.pieces { try check(try await engine.locks(of: piece, in: tablet).rows, of: tablet) }
   }
-}
-
-extension SQLError {
-  static let rowHasMoved = SQLError(
-    .serializationFailure, "tuple to be locked was already moved to another partition due to concurrent update",
-    hint: "Retry the transaction."
-  ).caused(by: .rowMoved)
 }

@@ -90,8 +90,10 @@ extension SQLiteEngine {
     guard seen.covers(history.indexedSince), let commits = history.commits(after: seen) else { return true }
     guard !commits.isEmpty else { return false }
     let changed = try await changedRows(by: commits, history)
-    guard mindsMoves, rows.contains(where: changed.hasMoved) else { return rows.contains(where: changed.conflicts) }
-    throw EngineFailure(error: .rowHasMoved, tabletID: history.tablet)
+    guard mindsMoves, let move = rows.compactMap(changed.move).max() else {
+      return rows.contains(where: changed.conflicts)
+    }
+    throw EngineFailure(error: move.error, tabletID: history.tablet)
   }
 
   /// What the commits after the transaction's snapshot have changed; nil: it has none, or there are none.

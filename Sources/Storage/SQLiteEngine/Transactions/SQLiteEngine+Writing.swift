@@ -123,7 +123,10 @@ extension SQLiteEngine {
       let stands = try await claim(
         rows, history, seen: seen, transaction, waitsForAll: isRepeated, mindsMoves: !fragment.kind.inserts,
         isInOrder: fragment.kind.changesNothing)
-      if stands, fragment.movesRows { transaction.view(of: history.tablet).movedRows.formUnion(rows.map(\.name)) }
+      if stands, fragment.movesRows {
+        let move: RowMove = fragment.leavesPartition ? .toPartition : .toPiece
+        transaction.view(of: history.tablet).movedRows.merge(rows.map { ($0.name, move) }) { $1 }
+      }
       return stands
     }
     var stands = try await claimRows(written.locks)

@@ -62,7 +62,7 @@ extension SQLiteEngine {
         all.insert(changeset.tabletID)
         if let name, history[changeset.tabletID]?.catchUp(with: name) == true { continue }
         history.add(
-          changeset, of: entry.index, movedRows: transaction.map { $0.views[changeset.tabletID]?.movedRows ?? [] },
+          changeset, of: entry.index, movedRows: transaction.map { $0.views[changeset.tabletID]?.movedRows ?? [:] },
           alterations[entry.index]?[changeset.tabletID])
       }
     }

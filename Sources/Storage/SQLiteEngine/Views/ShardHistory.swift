@@ -90,7 +90,7 @@ final class ShardHistory {
   /// - Parameters:
   ///   - movedRows: see `TabletHistory.Commit`; nil: the transaction has not run here.
   ///   - alteration: for a changeset with definitions, unless the file had it already or it is damaged.
-  func add(_ changeset: TabletChangeset, of entry: UInt64, movedRows: Set<Int>?, _ alteration: Alteration?) {
+  func add(_ changeset: TabletChangeset, of entry: UInt64, movedRows: [Int: RowMove]?, _ alteration: Alteration?) {
     let tablet = changeset.tabletID
     let history = history(of: tablet, index: entry - 1)
     forgetDeparting(tablet)
@@ -105,7 +105,7 @@ final class ShardHistory {
         history.addUnknown(at: moment)
         break
       }
-      history.add(changes, at: moment, movedRows: movedRows ?? [])
+      history.add(changes, at: moment, movedRows: movedRows ?? [:])
       withCommits.insert(tablet)
       addedBytes += changes.count
     }
@@ -115,7 +115,7 @@ final class ShardHistory {
   /// Notes a commit that is visible from now on, although its entry is still to come.
   func addAhead(
     _ changeset: TabletChangeset, of transaction: TransactionName, preparedAt entry: UInt64, to history: TabletHistory,
-    movedRows: Set<Int>
+    movedRows: [Int: RowMove]
   ) {
     history.add(changeset.bytes, at: nextMoment(changeset, entry, history, isOwn: false), movedRows: movedRows)
     history.ahead.append((transaction, changeset.bytes))

@@ -47,8 +47,8 @@ final class TabletHistory {
     /// Covers this commit and all that were applied before it.
     fileprivate let highest: Moment
     let changes: LargeBytes
-    /// The rows that it has deleted because they went to another partition, by `Row.name`.
-    let movedRows: Set<Int>
+    /// The rows that it has deleted because they went to another tablet, by `Row.name`.
+    let movedRows: [Int: RowMove]
     fileprivate let appliedAt = Loop.now
     /// Read from the changes when they are first needed.
     var rows: ChangedRows?
@@ -58,7 +58,7 @@ final class TabletHistory {
     fileprivate var totalBytes: Int { changes.count + Self.overheadBytes }
     private static let overheadBytes = 256
 
-    fileprivate init(_ moment: Moment, highest: Moment, _ changes: LargeBytes, movedRows: Set<Int>) {
+    fileprivate init(_ moment: Moment, highest: Moment, _ changes: LargeBytes, movedRows: [Int: RowMove]) {
       (self.moment, self.highest, self.changes, self.movedRows) = (moment, highest, changes, movedRows)
       sizeBytes = changes.memoryBytes + Self.overheadBytes
     }
@@ -168,7 +168,7 @@ final class TabletHistory {
 
   // MARK: Entries
 
-  func add(_ changes: LargeBytes, at moment: Moment, movedRows: Set<Int>) {
+  func add(_ changes: LargeBytes, at moment: Moment, movedRows: [Int: RowMove]) {
     (last, shownFork) = (last.joined(moment), nil)
     if !movedRows.isEmpty { lastMove = lastMove.joined(moment) }
     let commit = Commit(moment, highest: last, changes, movedRows: movedRows)
@@ -255,13 +255,13 @@ struct ChangedRows: Sendable {
 
   private var merged: [Int: RowLockStrength] = [:]
   private var large: [[Int: RowLockStrength]] = []
-  private var moved: [Set<Int>] = []
+  private var moved: [[Int: RowMove]] = []
   /// Of a new row, in a table without a primary key.
   private(set) var highestHiddenKey: Int64 = 0
 
   init() {}
 
-  init(moved: Set<Int>) { if !moved.isEmpty { self.moved = [moved] } }
+  init(moved: [Int: RowMove]) { if !moved.isEmpty { self.moved = [moved] } }
 
   mutating func add(_ rows: [TabletLocks.Row], highestHiddenKey: Int64) {
     merged.merge(rows.lazy.map { ($0.name, $0.strength) }, uniquingKeysWith: max)
@@ -285,6 +285,8 @@ struct ChangedRows: Sendable {
       || large.contains { $0[row.name]?.conflicts(with: row.strength) == true }
   }
 
-  /// Whether the row has gone to another partition.
-  func hasMoved(_ row: TabletLocks.Row) -> Bool { moved.contains { $0.contains(row.name) } && conflicts(with: row) }
+  /// nil unless the row has gone to another tablet.
+  func move(of row: TabletLocks.Row) -> RowMove? {
+    conflicts(with: row) ? moved.compactMap { $0[row.name] }.max() : nil
+  }
 }

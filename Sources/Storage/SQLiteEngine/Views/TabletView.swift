@@ -68,7 +68,7 @@ final class TabletView {
   /// mark. That snapshot shows them as it has written them.
   private(set) var overtaken: (snapshot: Moment, mark: Int, rows: Set<Int>)?
   /// See `TabletHistory.Commit`.
-  var movedRows: Set<Int> = []
+  var movedRows: [Int: RowMove] = [:]
   /// What was changed after a snapshot, by the commits up to a sequence number.
   var later: (snapshot: Moment, sequence: UInt64, rows: ChangedRows)?
   private var newest: Cache?
