@@ -45,6 +45,8 @@ struct Bookmark {
     guard let row = try database.texts("SELECT place, digests FROM \(name) WHERE id = 1").first,
       let position = LogPosition(text: row[0])
     else { throw ImportFailure("the table \(name) has lost the import's position", .copyAgain) }
+    // On the way back, `ReturnedTables` follows DDL.
+    if database.address.isSource { return position }
     let digests = Set(row[1].split(separator: " ").compactMap { UInt64($0) })
     if let changed = tables.first(where: { !digests.contains(Self.digest($0)) }) {
       throw ImportFailure(

@@ -35,7 +35,8 @@ struct WayBack {
 
   func follower(from cluster: PostgresDatabase, to source: any Database, _ tables: [ImportedTable]) throws -> Follower {
     try Follower(Bookmark(plan, in: source), tables, endOfLog: cluster.endOfLog) {
-      try PostgresFeed(cluster, plan, run.streamed(tables), from: $0, convert: run.adapter.value)
+      try PostgresFeed(
+        cluster, plan, tables, from: $0, returned: ReturnedTables(run, tables, from: cluster, to: source))
     }
   }
 
@@ -45,6 +46,7 @@ struct WayBack {
     // The source would keep its log for the slot.
     try replication.receiver.unpublish(plan)
     try run.handOver()
+    try publishNewTables(replication)
     guard run.control.state.tablesToResync.isEmpty else { return try Resync(replication: replication).run() }
     try run.follow(replication.follower(), in: .cut) {
       run.control.state.request != nil || !run.control.state.tablesToResync.isEmpty
@@ -55,10 +57,25 @@ struct WayBack {
     }
   }
 
+  /// Publishes the tables and partitions that both sides have got since the cutover. Their earlier rows need a resync, for
+  /// which the proof asks.
+  private func publishNewTables(_ replication: OutboundReplication) throws {
+    var (cluster, tables) = (replication.cluster, run.streamed(replication.tables))
+    while let table = try cluster.unpublished(plan, among: tables) {
+      tables.removeAll { $0 == table }
+      guard try !cluster.text("SELECT to_regclass(\(cluster.literal(cluster.name(of: table))))").isEmpty else {
+        continue
+      }
+      try cluster.identifyRows(of: [table])
+      try cluster.run("ALTER PUBLICATION \(plan.ownName) ADD TABLE \(cluster.ownRows(of: table))")
+    }
+  }
+
   private func reverse(_ replication: OutboundReplication) throws {
     let (source, target, cluster, tables) = (
       replication.receiver, replication.sender, replication.cluster, replication.tables
     )
+    try publishNewTables(replication)
     let (proof, follower) = try Proof.beginCutover(replication)
     let spare = try run.targetAddress.connect(Sockets())
     try run.takeOver(source, in: .reversing)

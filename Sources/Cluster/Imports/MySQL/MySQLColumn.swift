@@ -56,7 +56,7 @@ extension ImportedTable.Column {
   func fromPostgres(_ value: [UInt8]) -> [UInt8] {
     let text = String(decoding: kind == .text ? [] : value, as: UTF8.self)
     switch kind {
-    case .binary:
+    case .binary where value.starts(with: [92, 120]):
       func digit(_ place: Int) -> UInt8 { value[place] & 15 + (value[place] > 57 ? 9 : 0) }
       return stride(from: 2, to: value.count - 1, by: 2).map { digit($0) << 4 | digit($0 + 1) }
     case .time where text == "-infinity": return Array((baseType == "date" ? "0000-00-00" : "0000-00-00 00:00:00").utf8)

@@ -47,11 +47,19 @@ final class MySQLDatabase: Database {
   private static func append(_ value: Field, _ kind: ImportedTable.Column.Kind?, to bytes: inout [UInt8]) {
     guard let value else { return bytes += "NULL".utf8 }
     switch kind {
-    case .integer, .bits: bytes += value
+    // On the way back, the cluster's column may have become a text.
+    case .integer, .bits:
+      let isNumber =
+        !value.isEmpty && !value.hasByte { $0 > 57 || $0 < 45 || $0 == 47 } && !value.dropFirst().contains(45)
+      if isNumber { bytes += value } else { append(value, .text, to: &bytes) }
     case .float:
       // Servers write the same number in different ways. Adding 0 removes the sign of negative zero, as their SELECT does.
       let text = Double(String(decoding: value, as: UTF8.self)).map { "\($0 + 0)" } ?? "NULL"
       bytes += (text.contains("e") ? text : text + "e0").utf8
+    case .binary where value.count > 1 << 18:
+      // Twice as many digits could exceed `max_allowed_packet`.
+      bytes += "_binary".utf8
+      append(value, .text, to: &bytes)
     case .binary:
       bytes += "x'\(ByteaText.hexadecimal(value))'".utf8
     case .text, .label, .time, nil:

@@ -66,7 +66,21 @@ extension PostgresDatabase {
     if plan.keepsSource, plan.tables.isEmpty, try !texts("SELECT 1 FROM pg_matviews").isEmpty {
       findings.append(.note("The way back cannot write materialized views. Refresh them after kunlog import reverse."))
     }
+    if plan.keepsSource { findings += try replicaTriggers(of: tables) }
     return try findings + missingTypes(in: tables) + (plan.tables.isEmpty ? missingObjects() : [])
+  }
+
+  /// No setting keeps these triggers from firing.
+  private func replicaTriggers(of tables: [ImportedTable]) throws -> [ImportFinding] {
+    try texts(
+      "SELECT nspname, relname, tgname FROM \(Self.relations) JOIN pg_trigger ON tgrelid = c.oid WHERE tgenabled IN ('A', 'R') ORDER BY 1, 2, 3"
+    ).filter { row in
+      tables.contains { $0.schema == row[0] && $0.name == row[1] } && !row[2].hasPrefix(ImportPlan.ownPrefix)
+    }.map {
+      .obstacle(
+        "--keep-source cannot work: the trigger \($0[2]) of table \($0[0]).\($0[1]) would fire for what flows back. Remove its ENABLE ALWAYS or ENABLE REPLICA."
+      )
+    }
   }
 
   private func missingTypes(in tables: [ImportedTable]) throws -> [ImportFinding] {

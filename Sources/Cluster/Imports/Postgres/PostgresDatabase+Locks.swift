@@ -62,9 +62,16 @@ extension PostgresDatabase {
     where !identified.contains([table.schema, table.name, "t"])
       && (table.key.isEmpty || !identified.contains([table.schema, table.name, "f"]))
     {
-      try run(
-        "ALTER TABLE \(name(of: table)) REPLICA IDENTITY FULL", locking: [name(of: table)],
-        to: "set its replica identity")
+      // In the cluster, a table of MySQL's dialect may have partitions.
+      let partitions =
+        try address.isSource
+        ? []
+        : texts(
+          "SELECT inhrelid::regclass::text FROM pg_inherits JOIN pg_class c ON c.oid = inhrelid AND relispartition WHERE inhparent = \(literal(name(of: table)))::regclass"
+        )
+      for name in partitions.map({ $0[0] }) + [name(of: table)] {
+        try run("ALTER TABLE \(name) REPLICA IDENTITY FULL", locking: [name], to: "set its replica identity")
+      }
     }
   }
 

@@ -29,7 +29,10 @@ final class PostgresDatabase: Database {
   func literal(_ value: Field, of column: ImportedTable.Column) -> [UInt8] {
     guard let value else { return Array("NULL".utf8) }
     let quote = UInt8(ascii: "'")
-    return [quote] + (value.contains(quote) ? value.flatMap { $0 == quote ? [$0, $0] : [$0] } : value) + [quote]
+    // PostgreSQL compares a composite value only with a literal that names its type.
+    let cast = address.isSource && column.isInKey && column.type.contains(".") ? "::" + column.type : ""
+    let text: [UInt8] = [quote] + (value.contains(quote) ? value.flatMap { $0 == quote ? [$0, $0] : [$0] } : value) + [quote]
+    return text + cast.utf8
   }
 
   func condition(forOneOf row: [Field], in table: ImportedTable) -> [UInt8] {
@@ -149,8 +152,10 @@ final class PostgresDatabase: Database {
   func publish(_ plan: ImportPlan, _ tables: [ImportedTable]) throws {
     try unpublish(plan)
     try identifyRows(of: tables)
+    // MySQL's partitions are no tables of their own.
+    let options = address.isSource ? "" : " WITH (publish_via_partition_root)"
     try run(
-      "CREATE PUBLICATION \(plan.ownName) FOR TABLE " + tables.map(ownRows).joined(separator: ", "),
+      "CREATE PUBLICATION \(plan.ownName) FOR TABLE " + tables.map(ownRows).joined(separator: ", ") + options,
       locking: tables.map(name), to: "create a publication")
   }
 

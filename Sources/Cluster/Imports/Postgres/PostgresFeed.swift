@@ -5,6 +5,25 @@ import StreamFormats
 
 /// Reads an import's replication slot, of PostgreSQL or of the cluster.
 final class PostgresFeed: ChangeFeed {
+  /// A table as the stream describes it.
+  struct Relation {
+    var schema: String
+    var name: String
+    var sendsWholeRows: Bool
+    var columns: [LogicalMessage.Column]
+    var text: String { "table \(schema).\(name)" }
+  }
+
+  /// Where the changes of a relation go.
+  struct Layout {
+    var place: Int
+    var table: ImportedTable
+    /// For each value of a change; nil drops the value.
+    var columns: [ImportedTable.Column?]
+
+    init(_ place: Int, _ table: ImportedTable) { (self.place, self.table, columns) = (place, table, table.stored) }
+  }
+
   private static let waitMilliseconds: Int32 = 10
   /// It asks for a sign of life each second.
   private static let silenceMilliseconds: UInt64 = 30_000
@@ -12,10 +31,10 @@ final class PostgresFeed: ChangeFeed {
   private let connection: PostgresConnection
   private let address: ServerAddress
   private let tables: [ImportedTable]
-  /// Turns a value of the stream into one of the tables' dialect.
-  private let convert: ([UInt8], ImportedTable.Column) -> [UInt8]
-  /// The places of the tables, by their oids.
-  private var places: [UInt32: Int] = [:]
+  /// Set on the way back.
+  private let returned: ReturnedTables?
+  /// By OID. The changes of a relation without a layout are dropped.
+  private var layouts: [UInt32: Layout?] = [:]
   private let ownName: String
   /// The OID of the table through which the cluster's markers come.
   private var bookmarkID: UInt32?
@@ -26,9 +45,9 @@ final class PostgresFeed: ChangeFeed {
 
   init(
     _ database: PostgresDatabase, _ plan: ImportPlan, _ tables: [ImportedTable], from position: LogPosition,
-    convert: @escaping ([UInt8], ImportedTable.Column) -> [UInt8] = { value, _ in value }
+    returned: ReturnedTables? = nil
   ) throws {
-    (address, self.tables, self.convert, confirmed) = (database.address, tables, convert, position.value)
+    (address, self.tables, self.returned, confirmed) = (database.address, tables, returned, position.value)
     ownName = plan.ownName
     let slot = try database.texts("SELECT wal_status FROM pg_replication_slots WHERE slot_name = '\(plan.ownName)'")
     guard slot.first?.first ?? "lost" != "lost" else {
@@ -94,29 +113,49 @@ final class PostgresFeed: ChangeFeed {
     case .commit(_, let end, _):
       isInTransaction = false
       return .position(LogPosition(end))
-    case .relation(let id, let schema, let name, _, let columns):
-      guard let place = tables.firstIndex(where: { $0.schema == schema && $0.name == name }),
-        tables[place].stored.map(\.name) == columns.map(\.name)
-      else {
-        throw ImportFailure(
-          "the name or the columns of table \(schema).\(name) have changed at \(address.text)", .copyAgain)
-      }
-      places[id] = place
+    case .relation(let id, let schema, let name, let identity, let columns):
+      return try describe(
+        id, as: Relation(schema: schema, name: name, sendsWholeRows: identity == UInt8(ascii: "f"), columns: columns))
     case .insert(let id, let new): return try change(id, nil, new)
     case .update(let id, let old, let new): return try change(id, old?.values ?? new, new)
     case .delete(let id, let old): return try change(id, old.values, nil)
-    case .truncate(let ids): truncated = ids.compactMap { places[$0] }
+    case .truncate(let ids): truncated = ids.compactMap { layouts[$0]??.place }
     case .type, .origin: break
     }
     return nil
   }
 
-  private func change(_ id: UInt32, _ old: [LogicalMessage.Value]?, _ new: [LogicalMessage.Value]?) throws -> FeedItem {
-    guard let place = places[id], case let columns = tables[place].stored,
+  private func describe(_ id: UInt32, as relation: Relation) throws -> FeedItem? {
+    if let returned {
+      let layout = try returned.layout(of: relation, isAltered: layouts[id] != nil)
+      layouts[id] = .some(layout)
+      return layout.map { .redefine($0.place, $0.table) }
+    }
+    guard let place = tables.firstIndex(where: { $0.schema == relation.schema && $0.name == relation.name }),
+      tables[place].stored.map(\.name) == relation.columns.map(\.name)
+    else {
+      throw ImportFailure("the name or the columns of \(relation.text) have changed at \(address.text)", .copyAgain)
+    }
+    layouts[id] = Layout(place, tables[place])
+    return nil
+  }
+
+  private func change(_ id: UInt32, _ old: [LogicalMessage.Value]?, _ new: [LogicalMessage.Value]?) throws -> FeedItem?
+  {
+    if case .some(nil) = layouts[id] { return nil }
+    guard case let layout?? = layouts[id], case let (place, columns) = (layout.place, layout.columns),
       [old, new].allSatisfy({ $0?.count ?? columns.count == columns.count })
     else { throw ImportFailure("\(address.text) has sent a row that fits no table") }
     func fields(_ values: [LogicalMessage.Value]) -> [Field] {
-      zip(values, columns).map { if case .text(let bytes) = $0 { convert(bytes, $1) } else { nil } }
+      var row: [Field] = []
+      for case (let value, let column?) in zip(values, columns) {
+        if case .text(let bytes) = value {
+          row.append(returned?.value(bytes, of: column) ?? bytes)
+        } else {
+          row.append(nil)
+        }
+      }
+      return row
     }
     let unchanged = new.map { values in values.indices.filter { values[$0] == .unchanged } } ?? []
     return .change(place, SourceChange(old: old.map(fields), new: new.map(fields), unchanged: unchanged))
