@@ -54,6 +54,10 @@ extension MySQLTableChanges {
         statement.bound = .range(from: exchange(&lower, with: upper), to: upper, location: -1)
       }
       try await definitions.run(.createTable(statement))
+      // This dialect cannot set it, and a published partition without a key would refuse updates.
+      guard session.image.properties(of: table.id).replicaIdentity == .full else { continue }
+      let properties = session.image.properties(of: try session.catalog.table(statement.name).id)
+      try await session.append(properties.setting(.replicaIdentity(.full), true))
     }
   }
 
