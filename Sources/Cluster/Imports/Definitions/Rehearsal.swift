@@ -68,6 +68,10 @@ package struct Rehearsal: Sendable {
         try definitions.define(stage, snapshot: "", in: destination, writer: target)
       }
       guard !destination.findings.contains(where: \.isObstacle) else { return }
+      try destination.require("the proof") {
+        for side in [source, target] { _ = try side.schema(plan, tables) }
+        for table in tables { try ImportFailure.about(table.text) { try target.scanForComparison(table) { _, _ in } } }
+      }
       try destination.require("the cutover") {
         _ = try source.counters(tables, only: Set(target.counters(tables, only: nil).keys))
       }

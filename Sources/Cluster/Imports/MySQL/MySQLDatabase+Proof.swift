@@ -39,11 +39,11 @@ extension MySQLDatabase: Provable {
     FROM information_schema.triggers WHERE trigger_schema = database()
     """,
     """
-    SELECT 'view', table_name, '', '', concat_ws(' ', view_definition, check_option), security_type
+    SELECT 'view', table_name, '', '', concat_ws(' ', view_definition, check_option), concat(security_type, definer)
     FROM information_schema.views WHERE table_schema = database()
     """,
     """
-    SELECT lower(routine_type), routine_name, '', '', routine_definition, concat(security_type, created)
+    SELECT lower(routine_type), routine_name, '', '', routine_definition, concat(security_type, definer, created)
     FROM information_schema.routines WHERE routine_schema = database()
     """,
     "SELECT 'event', event_name, '', '', '', '' FROM information_schema.events WHERE event_schema = database()",

@@ -8,6 +8,11 @@ extension PostgresDatabase {
         "has_database_privilege(current_database(), 'CREATE')",
         "The user may not create the import's publication: GRANT CREATE ON DATABASE \(address.database) TO \(address.user)."
       ),
+      (
+        "bool_or(has_function_privilege(oid, 'EXECUTE')) "
+          + "FROM pg_proc WHERE proname = 'pg_logical_emit_message' AND proargtypes[2] = 'text'::regtype",
+        "The user needs EXECUTE on pg_logical_emit_message, to send the proof's marker."
+      ),
       ("has_language_privilege('plpgsql', 'USAGE')", "The user needs USAGE on the language plpgsql, to stop writes."),
       (
         "NOT current_setting('default_transaction_read_only')::bool",
