@@ -94,15 +94,14 @@ struct PieceRestore {
       .compactMap { run.image.tables[$0] }
   }
 
-  /// A restore under another name renames indexes too, so they are found by their columns.
+  /// A restore under another name renames indexes too, so they are found by their columns. Expressions and conditions may be
+  /// spelled differently afterwards, so every match is requested.
   private func indexRequests(_ table: Table, _ image: Image) -> [Command] {
-    GlobalIndexes(backup).states(of: table.backupID).compactMap { state in
-      guard let options = state.request, let old = backup.indexes[state.indexID],
-        let new = image.indexes(of: table.targetID).first(where: {
-          $0.parts.map(\.column) == old.parts.map(\.column) && $0.isUnique == old.isUnique
-        })
-      else { return nil }
-      return .migration(.globalIndex(new.id, .request(options)))
+    GlobalIndexes(backup).states(of: table.backupID).flatMap { state -> [Command] in
+      guard let options = state.request, let old = backup.indexes[state.indexID] else { return [] }
+      return image.indexes(of: table.targetID)
+        .filter { $0.parts.map(\.column) == old.parts.map(\.column) && $0.isUnique == old.isUnique }
+        .map { .migration(.globalIndex($0.id, .request(options))) }
     }
   }
 
