@@ -86,5 +86,13 @@ struct Bookmark {
     try exists() && database.text("SELECT place FROM \(name) WHERE id = 2") == marker
   }
 
+  /// Whether the source's `StagedStop` may be incomplete.
+  func hasStagedStop() throws -> Bool { try exists() && !database.texts("SELECT 1 FROM \(name) WHERE id = 3").isEmpty }
+
+  func set(hasStagedStop: Bool) throws {
+    try database.run("DELETE FROM \(name) WHERE id = 3")
+    if hasStagedStop { try database.run("INSERT INTO \(name) VALUES (3, '', '')") }
+  }
+
   func drop() throws { try database.run("DROP TABLE IF EXISTS \(name)") }
 }

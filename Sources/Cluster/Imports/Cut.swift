@@ -8,7 +8,7 @@ struct Cut {
 
   static func givenUp(_ problem: String) -> String { problem.hasPrefix(failureText) ? problem : failureText + problem }
 
-  private let run: ImportRun
+  let run: ImportRun
   private var plan: ImportPlan { run.plan }
 
   init(_ run: ImportRun) { self.run = run }
@@ -28,23 +28,29 @@ struct Cut {
     let (proof, follower) = try Proof.beginCutover(replication)
     try wayBack?.prepare(tables)
     let spare = try sources.primary.address.connect(Sockets())
-    try run.takeOver(sources.primary, spare: spare, in: .cutting)
+    // An older manager would not complete it.
+    let staged = run.control.recordsProofs ? try sources.primary.stagedStop(of: tables) : nil
+    try run.takeOver(sources.primary, spare: spare, holder: staged?.holder, in: .cutting)
     try run.takeOver(target, in: .cutting)
+    try Bookmark(plan, in: target).set(hasStagedStop: staged != nil)
     let definitions = sources.primary.definitions(plan, tables)
     try definitions.define(.beforeCut, snapshot: "", in: run.destination, writer: target)
     try sources.primary.prepareStop(plan, tables)
     let counters = try ClusterCounters(run, target)
     try run.follow(follower, in: .cutting) { true }
     try Self.limited(run, spare: spare, tables) {
-      try sources.primary.stopWrites(plan, tables)
-      if !plan.standby.isEmpty { try sources.reader.awaitStop(of: tables) }
+      try staged?.lock() ?? sources.primary.stopWrites(plan, tables)
+      try sources.awaitStandby(plan)
       try follower.finish(at: sources.reader.endOfLog())
       try proof.checkSchemaAgain()
       try counters.copy(from: sources.primary, tables)
       try definitions.define(.atCut, snapshot: "", in: run.destination, writer: target)
       try wayBack?.begin(at: sources.primary, tables)
+      try staged?.beginLasting()
     }
     try run.control.report(.cut)
+    // After a failure, `completeStagedStop` goes on.
+    if (try? staged?.awaitLasting()) != nil { try Bookmark(plan, in: target).set(hasStagedStop: false) }
   }
 
   /// Lets the source serve again.

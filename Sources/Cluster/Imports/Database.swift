@@ -154,8 +154,10 @@ protocol Database: AnyObject, Provable, RangeReader {
   func stopWrites(_ plan: ImportPlan, _ tables: [ImportedTable]) throws
   /// Undoes both, as far as they were done.
   func resumeWrites(_ plan: ImportPlan, _ tables: [ImportedTable]) throws
-  /// For the result of `reader(withStandby:)`: returns once its log has all that came before the primary's `stopWrites`.
-  func awaitStop(of tables: [ImportedTable]) throws
+  /// nil if `stopWrites` is quick enough.
+  func stagedStop(of tables: [ImportedTable]) throws -> (any StagedStop)?
+  /// Does what an earlier run's `StagedStop` has left undone.
+  func completeStagedStop(_ plan: ImportPlan) throws
   /// Drops what `resumeWrites` has left.
   func dropStop(_ plan: ImportPlan) throws
   /// Makes this connection find the tables under the names that they have now.

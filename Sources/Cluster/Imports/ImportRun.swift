@@ -63,7 +63,13 @@ final class ImportRun {
       case .reversing:
         try WayBack(self).settle(problem: state.problem.isEmpty ? "the manager was interrupted" : state.problem)
       case _ where state.isPaused: return
-      case .cut: try state.request == .finish || !plan.keepsSource ? end(.completed) : WayBack(self).follow()
+      case .cut:
+        // `finish` must also work if the source is gone.
+        do { try Cut(self).completeStagedStop() } catch let failure as ImportFailure where state.request == .finish {
+          try sockets.check()
+          return try end(.completed, problem: "\(failure)")
+        }
+        try state.request == .finish || !plan.keepsSource ? end(.completed) : WayBack(self).follow()
       case _ where state.request == .abort: try end(.aborted)
       case .planned: try check()
       case .copying: try FirstCopy(run: self).copy()
@@ -92,10 +98,13 @@ final class ImportRun {
   /// ends these in turn. Then asks the log, which refuses a deposed manager.
   ///
   /// - Parameter spare: a second connection to that side.
-  func takeOver(_ side: any Database, spare: (any Database)? = nil, in phase: Import.Phase, problem: String = "") throws
-  {
+  /// - Parameter holder: that of a `StagedStop`.
+  func takeOver(
+    _ side: any Database, spare: (any Database)? = nil, holder: (any Database)? = nil, in phase: Import.Phase,
+    problem: String = ""
+  ) throws {
     let began = nowMilliseconds
-    for (number, connection) in [side, spare ?? side].enumerated() {
+    for (number, connection) in [side, spare ?? side, holder ?? side].enumerated() {
       while try !connection.seizeLock("\(plan.ownName) \(number)") {
         guard nowMilliseconds - began < 10_000 else {
           throw ImportFailure("a session of an earlier manager does not end", .retry)
@@ -172,8 +181,8 @@ final class ImportRun {
   }
 
   /// Removes what the import has made for itself.
-  func end(_ phase: Import.Phase) throws {
-    var problem = ""
+  func end(_ phase: Import.Phase, problem: String = "") throws {
+    var problem = problem
     do { try cleanSource(phase) } catch {
       try sockets.check()
       problem = "\(error). Drop what is named \(plan.ownName) at the source by hand, above all a replication slot"

@@ -12,7 +12,7 @@ CHECKS: dict[str, Callable[[Site], None]] = {
     "postgresql": postgresql_imports.under_load, "postgresql-values": postgresql_imports.values,
     "mariadb": mysql_imports.under_load, "mariadb-values": mysql_imports.values, "mariadb-faults": mysql_imports.faults,
     "postgresql-rights": definitions.postgresql, "mariadb-rights": definitions.mysql,
-    "postgresql-proof": proofs.postgresql, "mariadb-proof": proofs.mariadb,
+    "postgresql-proof": proofs.postgresql, "mariadb-proof": proofs.mariadb, "mariadb-many-tables": proofs.many_tables,
     "postgresql-resumed": resumed_copies.postgresql, "mariadb-resumed": resumed_copies.mysql,
     "mydumper": mysql_imports.dump, "mariadb-standby": mysql_imports.standby,
     "mariadb-failover": mysql_imports.failover, "postgresql-standby": postgresql_imports.standby}

@@ -50,3 +50,17 @@ def postgresql(site: Site) -> None:
     source.psql(rate.format(7))
     site.kunlog("import", "resume", "swapped")
     site.hand_over("reverse", "swapped")
+
+
+def many_tables(site: Site) -> None:
+    """So many tables are locked at the cutover, and renamed after it."""
+    source, target, url = mysql_imports.pair(site, "many")
+    source("".join(f"CREATE TABLE t{number} (id int PRIMARY KEY AUTO_INCREMENT);" for number in range(151)))
+    site.start_import(url, "--keep-source")
+    source("INSERT INTO t99 VALUES (41); DELETE FROM t99")
+    site.hand_over("cut", "many")
+    site.kill("manager-1")
+    expect_failure("doesn't exist", lambda: source("INSERT INTO t99 VALUES ()"))
+    target("INSERT INTO t99 VALUES ()")
+    site.kunlog("import", "reverse", "many")
+    expect("the next id", source("SELECT id FROM t99"), "42")

@@ -12,7 +12,8 @@ from .builds import ROOT
 
 # Every run has these checks of streams. The others are long.
 USUAL_STREAMS = [
-    "subscription", "messages", "slots", "moved-rows", "postgresql", "postgresql-values", "mariadb", "mariadb-values"]
+    "subscription", "messages", "slots", "moved-rows", "postgresql", "postgresql-values", "mariadb", "mariadb-values",
+    "mariadb-proof"]
 LONG_STREAMS = [name for name in CHECKS if name not in USUAL_STREAMS]
 
 

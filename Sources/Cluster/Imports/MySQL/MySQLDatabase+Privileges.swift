@@ -22,6 +22,9 @@ extension MySQLDatabase {
       steps.append(("the snapshot, which needs LOCK TABLES on the database", "LOCK TABLES \(absent) READ"))
       steps.append(("the snapshot, which needs ALTER ROUTINE on the database", "DROP PROCEDURE \(absent)"))
     }
+    if tables.count > MySQLStagedStop.maximumPlainTables {
+      steps.append(("stopping writes, which needs LOCK TABLES on the database", "LOCK TABLES \(absent) WRITE"))
+    }
     var findings = steps.map { subject, sql in
       ImportFinding.ifFailing(subject) {
         do { try run(sql) } catch let failure as ImportFailure where failure.cause == .missingObject {}

@@ -260,10 +260,6 @@ final class MySQLDatabase: Database {
 
   func dropStop(_ plan: ImportPlan) {}
 
-  func awaitStop(of tables: [ImportedTable]) throws {
-    while try stopped(tables).isEmpty { try sockets.sleep(milliseconds: 10) }
-  }
-
   private func rename(_ tables: [ImportedTable], from old: String, to new: String) throws {
     let pairs = tables.map { "\(quoted($0.name + old)) TO \(quoted($0.name + new))" }
     if !pairs.isEmpty { try run("RENAME \(Self.mark) TABLE \(pairs.joined(separator: ", "))") }

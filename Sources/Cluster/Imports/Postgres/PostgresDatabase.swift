@@ -31,7 +31,8 @@ final class PostgresDatabase: Database {
     let quote = UInt8(ascii: "'")
     // PostgreSQL compares a composite value only with a literal that names its type.
     let cast = address.isSource && column.isInKey && column.type.contains(".") ? "::" + column.type : ""
-    let text: [UInt8] = [quote] + (value.contains(quote) ? value.flatMap { $0 == quote ? [$0, $0] : [$0] } : value) + [quote]
+    let text: [UInt8] =
+      [quote] + (value.contains(quote) ? value.flatMap { $0 == quote ? [$0, $0] : [$0] } : value) + [quote]
     return text + cast.utf8
   }
 
@@ -268,7 +269,9 @@ final class PostgresDatabase: Database {
     try run("DROP SCHEMA IF EXISTS \(plan.ownName) CASCADE")
   }
 
-  func awaitStop(of tables: [ImportedTable]) {}
+  func stagedStop(of tables: [ImportedTable]) -> (any StagedStop)? { nil }
+
+  func completeStagedStop(_ plan: ImportPlan) {}
 
   func findTables(_ tables: [ImportedTable]) {}
 

@@ -69,7 +69,7 @@ struct InboundReplication: Replication {
     else {
       return nil
     }
-    try sender.send(marker: "\(UInt64.random(in: 1...UInt64.max))", plan, to: sources.reader)
+    try sources.awaitStandby(plan)
     let (end, feed) = (try sources.reader.endOfLog(), try sources.reader.feed(plan, tables, from: start))
     while true {
       guard case .position(let position)? = try feed.next(before: end) else { continue }
