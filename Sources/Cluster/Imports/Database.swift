@@ -154,6 +154,8 @@ protocol Database: AnyObject, Provable, RangeReader {
   func stopWrites(_ plan: ImportPlan, _ tables: [ImportedTable]) throws
   /// Undoes both, as far as they were done.
   func resumeWrites(_ plan: ImportPlan, _ tables: [ImportedTable]) throws
+  /// Whether only the same connection can undo all of `stopWrites`, which then ends within the limit of a cutover by itself.
+  var resumesOnlyOwnStop: Bool { get }
   /// nil if `stopWrites` is quick enough.
   func stagedStop(of tables: [ImportedTable]) throws -> (any StagedStop)?
   /// Does what an earlier run's `StagedStop` has left undone.

@@ -85,7 +85,8 @@ struct WayBack {
     try source.set(counters: target.counters(tables, only: nil), tables)
     try run.follow(follower, in: .reversing) { true }
     try Cut.limited(run, spare: spare, tables) {
-      try target.stopWrites(plan, tables)
+      try (target.resumesOnlyOwnStop ? spare : target).stopWrites(plan, tables)
+      try target.findTables(tables)
       try follower.finish(at: cluster.endOfLog())
       try proof.checkSchemaAgain()
       try source.set(counters: target.counters(tables, only: nil), tables)

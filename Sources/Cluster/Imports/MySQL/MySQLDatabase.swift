@@ -229,11 +229,15 @@ final class MySQLDatabase: Database {
     return false
   }
 
+  /// The cluster keeps the views of a renamed table only in the session that has renamed it.
+  var resumesOnlyOwnStop: Bool { !address.isSource }
+
   func stopWrites(_ plan: ImportPlan, _ tables: [ImportedTable]) throws {
-    // It may time out, or lose a deadlock with a writer of two tables. The cut's limit ends this.
+    // It may time out, or lose a deadlock with a writer of two tables.
+    let began = nowMilliseconds
     while true {
       do { return try rename(tables, from: "", to: Self.stoppedSuffix) } catch let failure as ImportFailure {
-        guard failure.cause == .lock else { throw failure }
+        guard failure.cause == .lock, nowMilliseconds - began < Cut.limitMilliseconds / 2 else { throw failure }
       }
     }
   }

@@ -269,6 +269,8 @@ final class PostgresDatabase: Database {
     try run("DROP SCHEMA IF EXISTS \(plan.ownName) CASCADE")
   }
 
+  var resumesOnlyOwnStop: Bool { false }
+
   func stagedStop(of tables: [ImportedTable]) -> (any StagedStop)? { nil }
 
   func completeStagedStop(_ plan: ImportPlan) {}
