@@ -13,7 +13,7 @@ from kunlog_tools.compat.connection import Answer
 from .exclusions import MAY_KEEP_NULL, loadable
 from .pair import Finding, Pair, Run
 from .servers import MySQLServer
-from .steps import Step
+from .steps import Step, tokens
 
 # How many of its writes a life repeats after a stage.
 PROBES = 2
@@ -73,14 +73,23 @@ class Stages:
         self.pair.follow(again, reads)
         for write in [step for step in life.steps if step.is_write][-PROBES:]:
             if not again.finding:
-                # A repeated upsert meets the NULL that it has inserted.
-                meets_null = " ON DUPLICATE KEY " in write.sql and "NULL" in write.sql and not write.sql.endswith("*/")
-                self.pair.follow(again, [Step("BEGIN"), Step(write.sql + MAY_KEEP_NULL * meets_null), *reads, Step("ROLLBACK")])
+                repeated = Step(write.sql + MAY_KEEP_NULL * self.meets_null(write))
+                self.pair.follow(again, [Step("BEGIN"), repeated, *reads, Step("ROLLBACK")])
         self.pair.kunlog.enter(life.schema)
         if finding := again.finding:
             shown = again.steps[max((place for place, step in enumerate(again.steps) if step.sql == "BEGIN"), default=-1):]
             finding.steps, finding.probe = life.steps, " ".join(step.line() for step in shown)
         return finding
+
+    def meets_null(self, write: Step) -> bool:
+        """Whether an upsert without a mark assigns a column that has got a NULL since, perhaps from that upsert."""
+        changes = write.sql.partition(" ON DUPLICATE KEY UPDATE ")[2]
+        if not changes or write.sql.endswith("*/"):
+            return False
+        parts = [token for token in tokens(changes) if not token.isspace()]
+        nulls = " OR ".join(f"{name} IS NULL" for name, following in zip(parts, parts[1:]) if following == "=")
+        table = write.sql.partition(" INTO ")[2].split()[0]
+        return bool(self.pair.reference.run(Step(f"SELECT 1 FROM {table} WHERE {nulls}")).rows)
 
     def operator(self) -> Cluster:
         assert self.cluster, "only the dump works without the cluster's directory"
