@@ -25,9 +25,9 @@ SERVER_OPTIONS = [
     f"--sql-mode={SQL_MODE}"]
 
 
-def connect(port: int, timeout: int = 60, user: str = "abc") -> Any:
+def connect(port: int, timeout: int = 60, user: str = "abc", uses_tls: bool = False) -> Any:
     connection = mysql.connector.connect(
-        host="127.0.0.1", port=port, user=user, password="abc", autocommit=True, use_pure=True, ssl_disabled=True,
+        host="127.0.0.1", port=port, user=user, password="abc", autocommit=True, use_pure=True, ssl_disabled=not uses_tls,
         collation="utf8mb4_general_ci", time_zone="+00:00", read_timeout=timeout)
     # Otherwise each cursor begins with a ping, which resets ROW_COUNT().
     vars(connection)["is_connected"] = lambda: True

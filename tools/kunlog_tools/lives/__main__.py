@@ -20,7 +20,9 @@ from kunlog_tools.bench.postgresql import newest_postgresql, scratch_postgresql
 from kunlog_tools.bench.sharded import quick_start
 from kunlog_tools.compat.connection import Lost
 from kunlog_tools.compat.mysql import scratch_mariadb
+from kunlog_tools.streams.site import Site
 
+from . import replication
 from .pair import Finding, Pair, Run
 from .seeds import GRAPH_EVERY, life_of
 from .servers import MySQLServer, PostgreSQLServer, Server
@@ -28,6 +30,8 @@ from .shrink import Shrinker
 from .splits import Splitter
 from .stages import STAGES, Cluster, Stages
 from .steps import Step, parse_script, script_text
+from .under_import import ImportedLife
+from .under_subscriber import SubscribedLife
 
 ROOT = Path(__file__).parents[3]
 PROGRESS_SECONDS = 10
@@ -42,6 +46,9 @@ def parse() -> argparse.Namespace:
     parser.add_argument("--lives", type=int, metavar="N", help="so many lives")
     parser.add_argument("--graphs", action="store_true", help="only the seeds that give graphs of foreign keys")
     parser.add_argument("--split", action="store_true", help="splits the tables, with families and global indexes")
+    parser.add_argument("--import", action="store_true", dest="imports", help="runs the lives at a source that Kunlog imports")
+    parser.add_argument("--mysqld", metavar="FILE", help="with --import --mysql: this MySQL 8.4 server instead of MariaDB")
+    parser.add_argument("--subscriber", action="store_true", help="runs the lives on split tables to which PostgreSQL subscribes")
     parser.add_argument("--script", type=Path, metavar="FILE", help="runs a script that was printed, instead of new lives")
     parser.add_argument("--batch", type=int, default=20, metavar="N", help="lives that share the stages (%(default)s)")
     parser.add_argument("--stages", metavar="NAME,…", help=f"after each batch: {', '.join(STAGES)} (all); or none")
@@ -53,6 +60,13 @@ def parse() -> argparse.Namespace:
     parser.add_argument("--reference-port", type=int, help="of a running PostgreSQL or MariaDB with the user and password abc")
     parser.add_argument("--scratch", default="/var/tmp", help="where the servers that it starts keep their data (%(default)s)")
     given = parser.parse_args()
+    if given.mysqld and not (given.imports and given.mysql):
+        parser.error("--mysqld needs --import and --mysql")
+    if given.subscriber and (given.imports or given.mysql):
+        parser.error("--subscriber works with neither --import nor --mysql")
+    for option in ("split", "script", "batch", "stages", "shrink_seconds", "port", "reference_port", "scratch"):
+        if (given.imports or given.subscriber) and getattr(given, option) != parser.get_default(option):
+            parser.error(f"--{option.replace('_', '-')} works with neither --import nor --subscriber")
     possible = list(STAGES) if given.data or not given.port else ["dump"]
     given.stages = possible if given.stages is None else [] if given.stages == "none" else given.stages.split(",")
     if unknown := [stage for stage in given.stages if stage not in possible]:
@@ -92,6 +106,22 @@ def servers(given: argparse.Namespace) -> Iterator[tuple[Pair, Cluster | None]]:
         yield Pair(*pair), Cluster(find_kunlog(given.kunlog, str(ROOT)), data, loops) if data else None
 
 
+def chosen_seeds(given: argparse.Namespace) -> Iterator[int]:
+    seeds = (seed for seed in itertools.count(given.seed) if not given.graphs or seed % GRAPH_EVERY == 0)
+    return itertools.islice(seeds, 1 if given.script else given.lives)
+
+
+def check_replication(given: argparse.Namespace) -> int:
+    """Returns the number of findings."""
+    flags = "--import" + " --mysql" * given.mysql + f" --mysqld {given.mysqld}" * bool(given.mysqld)
+    with Site(find_kunlog(given.kunlog, str(ROOT)), 0, given.mysqld, loops=1) as site:
+        # Started here, so that a failure to start is no finding.
+        _ = site.mariadb if given.mysql else site.postgresql
+        return replication.check(
+            lambda course: ImportedLife(site, course, given.mysql) if given.imports else SubscribedLife(site, course),
+            chosen_seeds(given), given.seconds, given.findings, f"tools/check-lives {flags if given.imports else '--subscriber'}")
+
+
 class Check:
     def __init__(self, given: argparse.Namespace, pair: Pair, cluster: Cluster | None) -> None:
         self.given, self.pair, self.cluster = given, pair, cluster
@@ -106,8 +136,7 @@ class Check:
 
     def run(self) -> None:
         given = self.given
-        seeds = (seed for seed in itertools.count(given.seed) if not given.graphs or seed % GRAPH_EVERY == 0)
-        for seed in itertools.islice(seeds, 1 if given.script else given.lives):
+        for seed in chosen_seeds(given):
             if self.findings >= given.findings or time.monotonic() - self.began > given.seconds:
                 break
             life = life_of(seed, self.pair.reference)
@@ -203,6 +232,8 @@ def main() -> int:
     # So that `kill` and `timeout` also stop the servers.
     signal.signal(signal.SIGTERM, lambda number, _: sys.exit(128 + number))
     try:
+        if given.imports or given.subscriber:
+            return 1 if check_replication(given) else 0
         with servers(given) as (pair, cluster):
             check = Check(given, pair, cluster)
             check.run()

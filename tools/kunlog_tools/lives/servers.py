@@ -97,18 +97,19 @@ def run_client(command: list[str], script: bytes = b"") -> bytes:
 
 
 class PostgreSQLServer(Server):
-    def __init__(self, name: str, ports: list[int]) -> None:
+    def __init__(self, name: str, ports: list[int], database: str = DATABASE, creates_database: bool = True) -> None:
         super().__init__(name, ports)
+        self.database, self.creates_database = database, creates_database
         self.connections: dict[int, Connection] = {}
         self.schema = ""
 
-    def address(self, session: int = 1, database: str = DATABASE) -> str:
-        return f"host=127.0.0.1 port={self.port(session)} user=abc password=abc dbname={database} sslmode=disable"
+    def address(self, session: int = 1, database: str = "") -> str:
+        return f"host=127.0.0.1 port={self.port(session)} user=abc password=abc dbname={database or self.database} sslmode=disable"
 
     def connection(self, session: int) -> Connection:
-        if not self.connections:
+        if self.creates_database and not self.connections:
             with contextlib.closing(Connection(self.name, self.address(database="postgres"), [])) as first:
-                first.run(f"CREATE DATABASE {DATABASE}")
+                first.run(f"CREATE DATABASE {self.database}")
                 first.run(f"CREATE ROLE {ROLE}")
         if session not in self.connections:
             extensions = [f"CREATE EXTENSION IF NOT EXISTS {name}" for name in ("citext", "hstore")]
@@ -221,11 +222,13 @@ class PostgreSQLServer(Server):
 class MySQLServer(Server):
     """An answer's `sqlstate` is the error's number, and its tag the count of affected rows."""
 
+    uses_tls = False
+
     def run(self, step: Step) -> Answer:
         is_prepared = step.sending is Sending.PARAMETERS
         try:
             if step.session not in self.connections:
-                self.connections[step.session] = connect(self.port(step.session), TIMEOUT_SECONDS)
+                self.connections[step.session] = connect(self.port(step.session), TIMEOUT_SECONDS, uses_tls=self.uses_tls)
             connection = self.connections[step.session]
             with contextlib.closing(connection.cursor(prepared=True) if is_prepared else connection.cursor(raw=True)) as cursor:
                 cursor.execute(*self.with_parameters(step.sql) if is_prepared else [step.sql])

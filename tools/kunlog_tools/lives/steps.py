@@ -41,6 +41,10 @@ class Step:
     def is_write(self) -> bool:
         return self.verb in ("INSERT", "UPDATE", "DELETE", "REPLACE", "MERGE", "WITH")
 
+    @property
+    def is_definition(self) -> bool:
+        return self.verb in ("CREATE", "ALTER", "DROP", "RENAME", "GRANT")
+
     def line(self) -> str:
         how = "" if self.sending is Sending.LITERALS else f", {self.sending}"
         return (f"/* session {self.session}{how} */ " if how or self.session != 1 else "") + visible(self.sql) + ";"
