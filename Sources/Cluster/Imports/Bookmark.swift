@@ -36,7 +36,7 @@ struct Bookmark {
   func start(at position: LogPosition, _ tables: [ImportedTable]) throws {
     try create()
     try database.run("DELETE FROM \(name)")
-    let digests = tables.map { "\(Self.digest($0))" }.joined(separator: " ")
+    let digests = tables.flatMap(\.leaves).map { "\(Self.digest($0))" }.joined(separator: " ")
     try database.run("INSERT INTO \(name) VALUES (1, '\(position.text)', '\(digests)')")
   }
 
@@ -47,6 +47,7 @@ struct Bookmark {
     else { throw ImportFailure("the table \(name) has lost the import's position", .copyAgain) }
     // On the way back, `ReturnedTables` follows DDL.
     if database.address.isSource { return position }
+    let tables = tables.flatMap(\.leaves)
     let digests = Set(row[1].split(separator: " ").compactMap { UInt64($0) })
     if let changed = tables.first(where: { !digests.contains(Self.digest($0)) }) {
       throw ImportFailure(

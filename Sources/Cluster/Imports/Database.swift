@@ -29,11 +29,22 @@ struct ImportedTable: Sendable, Equatable {
   var sizeBytes: UInt64 = 0
   /// In SQL. If it is not empty, only the rows that meet it are read.
   var condition = ""
+  /// PostgreSQL's: its rows are in partitions. See `HashPartitions`.
+  var isPartitioned = false
+  /// Its partitions of all levels.
+  var descendants: [ImportedTable] = []
 
   /// The columns that are copied.
   var stored: [Column] { columns.filter { !$0.isGenerated } }
+  var withDescendants: [ImportedTable] { [self] + descendants }
+  /// The tables under whose names the log has its changes.
+  var leaves: [ImportedTable] { withDescendants.filter { !$0.isPartitioned } }
   var fullName: String { "\(schema).\(name)" }
   var text: String { "table " + fullName }
+
+  func includes(_ schema: String, _ name: String) -> Bool {
+    self.name == name && self.schema == schema || descendants.contains { $0.includes(schema, name) }
+  }
 
   /// Adds the next column. A key with a generated column counts as none: changes lack that column, and the rest is not unique.
   mutating func add(_ column: Column) {
@@ -69,6 +80,8 @@ enum FeedItem {
   /// With the place of the table.
   case change(Int, SourceChange)
   case truncate(Int)
+  /// A change of the table that only a resync can follow.
+  case gap(Int, ImportFailure)
   /// On the way back: later changes of the table have these columns.
   case redefine(Int, ImportedTable)
   /// The end of a transaction, or of a part of the log without changes.

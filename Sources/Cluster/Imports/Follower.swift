@@ -68,6 +68,9 @@ final class Follower {
       case .truncate(let table)?:
         isBetweenTransactions = false
         try writer.truncate(table)
+      case .gap(let table, let failure)?:
+        isBetweenTransactions = false
+        if !skippedTables.contains(table) { throw failure }
       case .redefine(let place, let table)?:
         isBetweenTransactions = false
         try writer.redefine(place, as: table)

@@ -21,7 +21,7 @@ struct ReturnedTables {
   /// - Parameter isAltered: the stream has described the table differently before.
   func layout(of relation: PostgresFeed.Relation, isAltered: Bool) throws -> PostgresFeed.Layout? {
     func isNamed(_ table: ImportedTable) -> Bool {
-      table.name == relation.name && run.home.schema ?? table.schema == relation.schema
+      table.includes(relation.schema == run.home.schema ? table.schema : relation.schema, relation.name)
     }
     let place = tables.firstIndex(where: isNamed)
     var found = place.map { tables[$0] }
@@ -37,7 +37,9 @@ struct ReturnedTables {
     let (sourceKey, sentKey) = (present.key.map { stored[$0].name }, relation.columns.filter(\.isKey).map(\.name))
     let wanted = relation.sendsWholeRows ? sourceKey : sentKey
     let hasKey = wanted.allSatisfy { sentKey.contains($0) && stored.map(\.name).contains($0) }
-    var layout = PostgresFeed.Layout(place, ImportedTable(schema: present.schema, name: present.name, columns: []))
+    var table = present
+    (table.columns, table.key) = ([], [])
+    var layout = PostgresFeed.Layout(place, table)
     for sent in relation.columns {
       guard var column = stored.first(where: { $0.name == sent.name }) else {
         // If the column was renamed, the proof finds the rows that lack its values.

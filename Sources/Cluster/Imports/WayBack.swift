@@ -60,7 +60,7 @@ struct WayBack {
   /// Publishes the tables and partitions that both sides have got since the cutover. Their earlier rows need a resync, for
   /// which the proof asks.
   private func publishNewTables(_ replication: OutboundReplication) throws {
-    var (cluster, tables) = (replication.cluster, run.streamed(replication.tables))
+    var (cluster, tables) = (replication.cluster, run.streamed(replication.tables).flatMap(\.leaves))
     while let table = try cluster.unpublished(plan, among: tables) {
       tables.removeAll { $0 == table }
       guard try !cluster.text("SELECT to_regclass(\(cluster.literal(cluster.name(of: table))))").isEmpty else {

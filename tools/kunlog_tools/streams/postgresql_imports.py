@@ -119,7 +119,11 @@ def values(site: Site) -> None:
         CREATE TABLE keyless (a int, j json);
         CREATE TABLE derived (a int, b int, c int GENERATED ALWAYS AS (-b) STORED, PRIMARY KEY (a, c));
         CREATE TABLE parts (id int PRIMARY KEY, v text) PARTITION BY RANGE (id);
-        CREATE TABLE low PARTITION OF parts FOR VALUES FROM (0) TO (10); CREATE TABLE high PARTITION OF parts DEFAULT;
+        CREATE TABLE low PARTITION OF parts FOR VALUES FROM (0) TO (10);
+        CREATE TABLE high PARTITION OF parts DEFAULT PARTITION BY HASH (id);
+        CREATE TABLE high0 PARTITION OF high FOR VALUES WITH (MODULUS 2, REMAINDER 0);
+        CREATE TABLE high1 PARTITION OF high FOR VALUES WITH (MODULUS 2, REMAINDER 1);
+        INSERT INTO high SELECT generate_series(100, 2000, 100);
         CREATE TABLE audit (id serial PRIMARY KEY, note text); CREATE VIEW glad AS SELECT id FROM kinds WHERE m = 'glad';
         CREATE FUNCTION noted() RETURNS trigger LANGUAGE plpgsql
           AS $$BEGIN INSERT INTO audit (note) VALUES (TG_OP); RETURN NULL; END$$;

@@ -14,21 +14,24 @@ extension PostgresDatabase {
       """
       SELECT n.nspname, c.relname, pg_relation_size(c.oid), a.attname, format_type(a.atttypid, a.atttypmod), a.attgenerated <> '',
         a.attnum = ANY (i.indkey[0:i.indnkeyatts - 1]),
-        a.atttypid IN (SELECT oid FROM pg_type WHERE typoutput::text IN ('float4out', 'float8out'))
+        a.atttypid IN (SELECT oid FROM pg_type WHERE typoutput::text IN ('float4out', 'float8out')), c.relkind
       FROM \(Self.relations)
       JOIN pg_attribute a ON a.attrelid = c.oid AND a.attnum > 0 AND NOT a.attisdropped
       LEFT JOIN pg_index i ON i.indrelid = c.oid AND i.indimmediate
-        AND (i.indisreplident OR i.indisprimary AND c.relreplident IN ('d', 'f'))
-      WHERE c.relkind = 'r' ORDER BY 1, 2, a.attnum
+        AND (i.indisreplident OR i.indisprimary AND c.relreplident <> 'i')
+      WHERE c.relkind IN ('r', 'p') ORDER BY 1, 2, a.attnum
       """)
     var tables: [ImportedTable] = []
     for row in rows {
       if tables.last?.schema != row[0] || tables.last?.name != row[1] {
-        tables.append(ImportedTable(schema: row[0], name: row[1], columns: [], sizeBytes: UInt64(row[2]) ?? 0))
+        tables.append(
+          ImportedTable(
+            schema: row[0], name: row[1], columns: [], sizeBytes: UInt64(row[2]) ?? 0, isPartitioned: row[8] == "p"))
       }
       tables[tables.count - 1].add(
         .init(name: row[3], type: row[4], isGenerated: row[5] == "t", isInKey: row[6] == "t", isFloat: row[7] == "t"))
     }
+    if tables.contains(where: \.isPartitioned) { tables = try HashPartitions(of: self).grouping(tables) }
     return tables.filter { $0.isNamed(by: plan.tables) }
   }
 
@@ -56,10 +59,14 @@ extension PostgresDatabase {
       FROM \(Self.relations)
       WHERE c.relkind = 'f' OR c.relkind = 'r' AND (c.relpersistence = 'u' OR NOT pg_has_role(c.relowner, 'USAGE')) ORDER BY 1, 2
       """)
-    for row in others where ImportedTable(schema: row[0], name: row[1], columns: []).isNamed(by: plan.tables) {
+    for row in others
+    where ImportedTable(schema: row[0], name: row[1], columns: []).isNamed(by: plan.tables)
+      || tables.contains(where: { $0.includes(row[0], row[1]) })
+    {
       findings.append(.obstacle("The table \(row[0]).\(row[1]) \(row[2])."))
     }
-    for table in tables where table.key.isEmpty {
+    findings += try HashPartitions(of: self).findings(plan, tables)
+    for table in tables.flatMap(\.leaves) where table.key.isEmpty {
       findings.append(.note("The \(table.text) gets REPLICA IDENTITY FULL at the source."))
     }
     findings += try PostgresRoles(of: self, plan).findings
@@ -75,7 +82,7 @@ extension PostgresDatabase {
     try texts(
       "SELECT nspname, relname, tgname FROM \(Self.relations) JOIN pg_trigger ON tgrelid = c.oid WHERE tgenabled IN ('A', 'R') ORDER BY 1, 2, 3"
     ).filter { row in
-      tables.contains { $0.schema == row[0] && $0.name == row[1] } && !row[2].hasPrefix(ImportPlan.ownPrefix)
+      tables.contains { $0.includes(row[0], row[1]) } && !row[2].hasPrefix(ImportPlan.ownPrefix)
     }.map {
       .obstacle(
         "--keep-source cannot work: the trigger \($0[2]) of table \($0[0]).\($0[1]) would fire for what flows back. Remove its ENABLE ALWAYS or ENABLE REPLICA."
@@ -91,8 +98,7 @@ extension PostgresDatabase {
       LEFT JOIN pg_type e ON e.oid = t.typelem AND t.typcategory = 'A'
       WHERE c.relkind = 'r' AND coalesce(e.typtype, t.typtype) IN ('b', 'r', 'm') ORDER BY 1, 2, 3
       """
-    ).filter { row in SQLType.named(row[3]) == nil && tables.contains { $0.schema == row[0] && $0.name == row[1] } }.map
-    {
+    ).filter { row in SQLType.named(row[3]) == nil && tables.contains { $0.includes(row[0], row[1]) } }.map {
       .obstacle("The column \($0[2]) of table \($0[0]).\($0[1]) has the type \($0[3]), which Kunlog lacks.")
     }
   }

@@ -93,7 +93,7 @@ extension PostgresDatabase: Provable {
   ]
 
   func schema(_ plan: ImportPlan, _ tables: [ImportedTable]) throws -> Schema {
-    var (schema, chosen) = (Schema(), Set(tables.map { [$0.schema, $0.name] }))
+    var (schema, chosen) = (Schema(), Set(tables.flatMap(\.withDescendants).map { [$0.schema, $0.name] }))
     if !plan.tables.isEmpty {
       let owned = try texts(
         """
@@ -125,7 +125,7 @@ extension PostgresDatabase: Provable {
         SELECT nspname, relname FROM \(Self.classes) WHERE c.oid IN (SELECT prrelid FROM own)
           OR relispartition AND c.oid IN (SELECT inhrelid FROM pg_inherits JOIN own ON inhparent = prrelid)
         """))
-    return tables.first { !published.contains([$0.schema, $0.name]) }
+    return tables.flatMap(\.leaves).first { !published.contains([$0.schema, $0.name]) }
   }
 
   /// A row of a new table would stop the subscribers of the source's own publications for all tables.

@@ -3,8 +3,12 @@ extension PostgresDatabase {
     let relation = literal(name(of: table)) + "::regclass"
     guard byKey else {
       // Ranges of pages need no key, and are read in the order of the disk. The second size includes TOAST.
+      let leaves = table.leaves.map { literal(name(of: $0)) }.joined(separator: ", ")
       let sizes = try texts(
-        "SELECT pg_relation_size(\(relation)) / current_setting('block_size')::int, pg_table_size(\(relation))")[0]
+        """
+        SELECT max(pg_relation_size(leaf)) / current_setting('block_size')::int, sum(pg_table_size(leaf))
+        FROM unnest(ARRAY[\(leaves)]::regclass[]) leaf
+        """)[0]
       let pages = Int(sizes[0]) ?? 0
       let count = max(1, min(pages, (Int(sizes[1]) ?? 0) / TableRanges.rangeBytes + 1))
       let conditions = (0..<count).map {

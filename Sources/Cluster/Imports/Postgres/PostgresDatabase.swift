@@ -44,11 +44,12 @@ final class PostgresDatabase: Database {
       return Array("\(quoted(column.name))\(cast) = (".utf8) + literal(value, of: column)
         + "::\(column.type))\(cast)".utf8
     }
-    return Array("WHERE ctid = (SELECT ctid FROM ONLY \(name(of: table)) WHERE ".utf8)
+    let place = table.isPartitioned ? "tableoid, ctid" : "ctid"
+    return Array("WHERE (\(place)) = (SELECT \(place) FROM \(ownRows(of: table)) WHERE ".utf8)
       + tests.joined(separator: " AND ".utf8) + " LIMIT 1)".utf8
   }
 
-  func ownRows(of table: ImportedTable) -> String { "ONLY " + name(of: table) }
+  func ownRows(of table: ImportedTable) -> String { (table.isPartitioned ? "" : "ONLY ") + name(of: table) }
 
   func beginChanges() throws { try run("BEGIN; SET CONSTRAINTS ALL DEFERRED") }
 
@@ -121,7 +122,8 @@ final class PostgresDatabase: Database {
   func scan(_ table: ImportedTable, each: ([UInt8]) throws -> Void) throws {
     let floats = table.stored.enumerated().filter(\.element.isFloat).map(\.offset)
     try run(
-      (table.condition.isEmpty ? copy(table) : "COPY (SELECT \(columnList(table)) FROM \(from(table)))") + " TO STDOUT")
+      (table.condition.isEmpty && !table.isPartitioned
+        ? copy(table) : "COPY (SELECT \(columnList(table)) FROM \(from(table)))") + " TO STDOUT")
     while true {
       switch try connection.receive(waitingMilliseconds: 1000) {
       case .data(let line): try each(Self.withPlainZeros(line, at: floats))
@@ -152,6 +154,8 @@ final class PostgresDatabase: Database {
   /// Makes the server log the tables' changes for the import, and drops its earlier slot.
   func publish(_ plan: ImportPlan, _ tables: [ImportedTable]) throws {
     try unpublish(plan)
+    // Through its parent, the TRUNCATE of a partition would not be sent.
+    let tables = tables.flatMap(\.leaves)
     try identifyRows(of: tables)
     // MySQL's partitions are no tables of their own.
     let options = address.isSource ? "" : " WITH (publish_via_partition_root)"
@@ -214,7 +218,7 @@ final class PostgresDatabase: Database {
     let parents = try texts(
       "SELECT inhrelid::regclass::text, inhparent::regclass::text FROM pg_inherits JOIN pg_class c ON c.oid = inhparent WHERE relkind IN ('p', 'r')"
     )
-    var names = try tables.map { try text("SELECT \(literal(name(of: $0)))::regclass::text") }
+    var names = try tables.flatMap(\.leaves).map { try text("SELECT \(literal(name(of: $0)))::regclass::text") }
     while let row = parents.first(where: { names.contains($0[0]) && !names.contains($0[1]) }) { names.append(row[1]) }
     for name in names {
       try run(
@@ -236,10 +240,10 @@ final class PostgresDatabase: Database {
 
   func stopWrites(_ plan: ImportPlan, _ tables: [ImportedTable]) throws {
     try setTrigger(plan, refuses: true)
-    // One by one, so that it holds nothing for which a writer waits.
-    for table in tables {
+    // One by one, so that it holds nothing for which a writer waits. Parents too: a writer may not have reached its partition yet.
+    for table in try stoppableTables(plan) {
       try run(
-        "LOCK TABLE \(ownRows(of: table)) IN SHARE MODE", locking: [name(of: table)], to: "let its writers finish",
+        "LOCK TABLE ONLY \(table) IN SHARE MODE", locking: [table], to: "let its writers finish",
         attempts: 2, pauses: false)
     }
     // This commit also makes durable what others have committed asynchronously.

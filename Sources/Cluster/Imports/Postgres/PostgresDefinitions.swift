@@ -89,7 +89,7 @@ struct PostgresDefinitions: Definitions {
   private func objects(_ section: String, _ snapshot: String) throws -> [PostgresDump.Object] {
     var arguments = ["--section=" + section] + (snapshot.isEmpty ? [] : ["--snapshot=" + snapshot])
     if !plan.keepsOwners { arguments.append("--no-owner") }
-    if !plan.tables.isEmpty { arguments += tables.map { "--table=" + source.name(of: $0) } }
+    if !plan.tables.isEmpty { arguments += tables.flatMap(\.withDescendants).map { "--table=" + source.name(of: $0) } }
     return try source.readingCatalog { try PostgresDump.objects(of: source.snapshotAddress, arguments) }.filter {
       $0.kind != "MATERIALIZED VIEW DATA"
     }
@@ -97,7 +97,7 @@ struct PostgresDefinitions: Definitions {
 
   private func createTables(_ snapshot: String, _ destination: Destination) throws {
     let (cluster, all) = (try destination.connect(), try objects("pre-data", snapshot))
-    for schema in Set(tables.map(\.schema)).sorted() where !plan.tables.isEmpty {
+    for schema in Set(tables.flatMap(\.withDescendants).map(\.schema)).sorted() where !plan.tables.isEmpty {
       try cluster.run("CREATE SCHEMA IF NOT EXISTS \(cluster.quoted(schema))")
     }
     // A primary key that came after the rows would make the cluster write them again.

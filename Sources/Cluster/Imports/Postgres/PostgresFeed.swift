@@ -38,7 +38,7 @@ final class PostgresFeed: ChangeFeed {
   private let ownName: String
   /// The OID of the table through which the cluster's markers come.
   private var bookmarkID: UInt32?
-  private var truncated: [Int] = []
+  private var truncations: [FeedItem] = []
   private var isInTransaction = false
   private var confirmed: UInt64
   private var last = (heard: nowMilliseconds, told: UInt64(0))
@@ -70,7 +70,7 @@ final class PostgresFeed: ChangeFeed {
 
   func next(before limit: UInt64) throws -> FeedItem? {
     while true {
-      if let table = truncated.popLast() { return .truncate(table) }
+      if let item = truncations.popLast() { return item }
       // The reply tells how far the server has read.
       if nowMilliseconds - last.told > (limit == .max ? 1000 : 20) { try tell(wantsReply: true) }
       switch try connection.receive(waitingMilliseconds: Self.waitMilliseconds) {
@@ -119,10 +119,19 @@ final class PostgresFeed: ChangeFeed {
     case .insert(let id, let new): return try change(id, nil, new)
     case .update(let id, let old, let new): return try change(id, old?.values ?? new, new)
     case .delete(let id, let old): return try change(id, old.values, nil)
-    case .truncate(let ids): truncated = ids.compactMap { layouts[$0]??.place }
+    case .truncate(let ids): truncations = items(truncating: ids)
     case .type, .origin: break
     }
     return nil
+  }
+
+  private func items(truncating ids: [UInt32]) -> [FeedItem] {
+    Dictionary(grouping: ids.compactMap { layouts[$0] ?? nil }, by: \.place).sorted { $0.key < $1.key }.map {
+      place, parts in
+      guard case let table = parts[0].table, parts.count < table.leaves.count else { return .truncate(place) }
+      let text = "a hash partition of \(table.text) was truncated, and has other rows on the other side"
+      return .gap(place, ImportFailure(text, .resync([table.fullName])))
+    }
   }
 
   private func describe(_ id: UInt32, as relation: Relation) throws -> FeedItem? {
@@ -131,7 +140,7 @@ final class PostgresFeed: ChangeFeed {
       layouts[id] = .some(layout)
       return layout.map { .redefine($0.place, $0.table) }
     }
-    guard let place = tables.firstIndex(where: { $0.schema == relation.schema && $0.name == relation.name }),
+    guard let place = tables.firstIndex(where: { $0.includes(relation.schema, relation.name) }),
       tables[place].stored.map(\.name) == relation.columns.map(\.name)
     else {
       throw ImportFailure("the name or the columns of \(relation.text) have changed at \(address.text)", .copyAgain)

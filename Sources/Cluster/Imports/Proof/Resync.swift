@@ -7,9 +7,9 @@ struct Resync {
   func run() throws {
     let (control, tables) = (replication.run.control, replication.tables)
     let names = control.state.tablesToResync
-    let chosen = Set(tables.indices.filter { tables[$0].isNamed(by: names) })
+    let chosen = Set(tables.indices.filter { tables[$0].withDescendants.contains { $0.isNamed(by: names) } })
     if !chosen.isEmpty { try copy(chosen) }
-    let unknown = names.filter { name in !tables.contains { $0.isNamed(by: [name]) } }
+    let unknown = names.filter { name in !tables.flatMap(\.withDescendants).contains { $0.isNamed(by: [name]) } }
     let problem = "the import has no table \(unknown.joined(separator: ", ")). Name another, or: kunlog import resume "
     try control.report(
       control.state.phase, problem: unknown.isEmpty ? "" : problem + control.plan.name, pauses: !unknown.isEmpty,
