@@ -4,7 +4,7 @@ import StreamFormats
 
 // The values of MySQL's columns.
 extension ImportedTable.Column {
-  enum Kind { case integer, float, bits, binary, time, text, label }
+  enum Kind { case integer, float, bits, binary, time, text, label, uuid }
 
   /// `int` for `int(10) unsigned`.
   var baseType: String { String(type.prefix { $0.isLetter || $0.isNumber }) }
@@ -16,7 +16,7 @@ extension ImportedTable.Column {
     uniqueKeysWithValues: [
       (Kind.integer, "tinyint smallint mediumint int bigint decimal year"), (.float, "float double"), (.bits, "bit"),
       (.binary, "binary varbinary tinyblob blob mediumblob longblob"), (.time, "date time datetime timestamp"),
-      (.text, "char varchar tinytext text mediumtext longtext json"), (.label, "enum set"),
+      (.text, "char varchar tinytext text mediumtext longtext json"), (.label, "enum set"), (.uuid, "uuid"),
     ].flatMap { kind, names in names.split(separator: " ").map { (String($0), kind) } })
 
   /// What a SELECT must ask for: a FLOAT is written with six digits only, and ZEROFILL and YEAR add zeros.
@@ -33,6 +33,7 @@ extension ImportedTable.Column {
     var column = BinlogColumn()
     column.isUnsigned = kind == .integer && type.contains("unsigned")
     if baseType == "binary" { column.fixedBytes = Int(type.filter(\.isNumber)) ?? 1 }
+    if kind == .uuid { column.fixedBytes = 16 }
     if kind == .label { column.labels = labels }
     return column
   }
@@ -74,7 +75,7 @@ extension ImportedTable.Column.Kind {
   func forPostgres(_ value: [UInt8]) -> [UInt8]? {
     switch self {
     case .integer, .bits: value.count < 19 || value.contains(46) ? value : nil
-    case .float: value
+    case .float, .uuid: value
     case .text: value.hasByte { $0 == 0 } ? nil : value
     case .label: value.isEmpty ? nil : value
     case .binary: [92, 120] + ByteaText.hexadecimal(value).utf8
@@ -86,7 +87,7 @@ extension ImportedTable.Column.Kind {
   }
 }
 
-/// Converts texts of the binlog to UTF-8.
+/// Converts texts and UUIDs of the binlog to UTF-8.
 final class CharacterSets {
   /// MySQL's names, and those of iconv.
   private static let names = [
@@ -104,6 +105,10 @@ final class CharacterSets {
   deinit { for converter in converters.values { iconv_close(converter) } }
 
   func utf8(_ value: [UInt8], of column: ImportedTable.Column) throws -> [UInt8] {
+    if column.type == "uuid", value.count == 16 {
+      let groups = [0..<4, 4..<6, 6..<8, 8..<10, 10..<16].map { ByteaText.hexadecimal(Array(value[$0])) }
+      return Array(groups.joined(separator: "-").utf8)
+    }
     guard let name = Self.names[column.characterSet], !value.isEmpty, column.kind != .label else {
       return value
     }

@@ -62,7 +62,7 @@ final class MySQLDatabase: Database {
       append(value, .text, to: &bytes)
     case .binary:
       bytes += "x'\(ByteaText.hexadecimal(value))'".utf8
-    case .text, .label, .time, nil:
+    case .text, .label, .time, .uuid, nil:
       bytes.append(39)
       if value.hasByte(where: { $0 == 39 || $0 == 92 || $0 == 0 }) {
         for byte in value { bytes += byte == 0 ? [92, 48] : byte == 39 || byte == 92 ? [92, byte] : [byte] }
