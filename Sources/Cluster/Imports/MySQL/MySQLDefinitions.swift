@@ -167,7 +167,11 @@ struct MySQLDefinitions: Definitions {
       for blank in [" ", "\n", "\t"] { head = head.replacing(blank + source.address.database + ".", with: blank) }
       sql = head + sql[end...]
     }
-    return (sql.replacing(source.quoted(source.address.database) + ".", with: ""), kind == "VIEW" ? "" : row[1])
+    let mode = kind == "VIEW" ? "" : row[1]
+    let tokens = try SQLTokens(sql, mode: mode).removing(database: source.address.database) {
+      try tables.map(\.name) + views().map(\.name)
+    }
+    return (tokens.text, mode)
   }
 
   // MARK: Privileges

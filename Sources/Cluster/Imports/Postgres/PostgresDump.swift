@@ -58,8 +58,9 @@ enum PostgresDump {
         object.ownership = String(lines.remove(at: last))
       }
       object.sql = lines.joined(separator: "\n")
-      // What an earlier import has left.
-      return object.name.contains("kunlog_import_") ? nil : object
+      // What an earlier import has left outside of its schema.
+      let isOwn = object.kind == "TRIGGER" && object.sql.contains(" STATEMENT EXECUTE FUNCTION kunlog_import_")
+      return isOwn ? nil : object
     }
   }
 

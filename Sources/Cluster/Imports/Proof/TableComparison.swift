@@ -36,10 +36,9 @@ final class TableComparison {
     control.change { ($0.comparedRows, $0.tablesToCompare) = (0, UInt32(tables.count)) }
     defer { control.change { ($0.comparedRows, $0.tablesToCompare) = (0, 0) } }
     try workers.eachTable(tables) { [self] table, sender, receiver in
-      try sender.reading(table) {
-        let (sent, received) = (try checksum(table, sender), try checksum(table, receiver))
-        result.withLock { $0.total.add(sent.sum, rows: sent.rows) }
-        guard sent != received else { return }
+      let (sent, received) = (try checksum(table, sender), try checksum(table, receiver))
+      result.withLock { $0.total.add(sent.sum, rows: sent.rows) }
+      if sent != received {
         let counts = "\(sides[0]) has \(sent.rows) rows, \(sides[1]) \(received.rows)"
         let row = try differingRow(of: table, [sender, receiver], among: max(sent.rows, received.rows))
         let text = sent.rows == received.rows ? row : "\(row) (\(counts))"
