@@ -45,9 +45,12 @@ def postgresql(site: Site) -> None:
     site.kunlog("import", "resync", "swapped", "public.t")
     site.hand_over("cut", "swapped")
     expect("rows and function", target.psql("SELECT sum(v) + rate() FROM t"), "31")
-    target.psql(rate.format(7))
+    target.psql(rate.format(7) + "ALTER TABLE t ALTER v SET DEFAULT 1")
+    source.psql("ALTER TABLE t ALTER v SET DEFAULT 2; CREATE UNIQUE INDEX further ON t (v, id)")
     expect_failure("function public.rate was altered in the cluster", lambda: site.kunlog("import", "reverse", "swapped"))
-    source.psql(rate.format(7))
+    for words in ("column public.t.v is defined differently", "index public.t.further was created in the source"):
+        expect(words, words in str(site.state("swapped")["problem"]), True)
+    source.psql(rate.format(7) + "ALTER TABLE t ALTER v SET DEFAULT 1; DROP INDEX further")
     site.kunlog("import", "resume", "swapped")
     site.hand_over("reverse", "swapped")
 

@@ -34,6 +34,7 @@ struct SQLTokens {
   }
 
   var text: String { tokens.joined() }
+  var isOneString: Bool { tokens.count == 1 && tokens[0].utf8.first == 39 }
 
   /// For MySQL: removes the database from qualified names.
   ///

@@ -39,7 +39,7 @@ extension ImportedTable.Column {
   }
 
   /// Of `enum('a','b''c')`.
-  private var labels: [String] {
+  var labels: [String] {
     var (labels, rest) = ([String](), ArraySlice(type.utf8).drop { $0 != 39 })
     while rest.popFirst() == 39 {
       var label: [UInt8] = []

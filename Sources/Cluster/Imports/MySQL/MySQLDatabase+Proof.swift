@@ -2,7 +2,8 @@ import Metadata
 import SQLTypes
 
 extension MySQLDatabase: Provable {
-  /// Each gives a kind, an object and a part of that object; then the three texts of `Schema.Definition`.
+  /// Each gives a kind, an object and a part of that object; then the three texts of `Schema.Definition`; then a table whose
+  /// writes the object affects; then what `MySQLWording` needs.
   ///
   /// A table's identity is its name, by which the binlog is followed. Triggers and events reach the cluster only at the cutover.
   private static let schemaQueries = [
@@ -14,28 +15,30 @@ extension MySQLDatabase: Provable {
     SELECT 'column', table_name, column_name,
       concat_ws(' ', replace(data_type, 'json', 'longtext'), is_nullable, column_type LIKE '%unsigned%',
         IF(data_type IN ('char', 'varchar', 'binary', 'varbinary', 'decimal', 'enum', 'set'), column_type, '')),
-      concat_ws(' ', column_type, collation_name, extra, generation_expression, hex(column_default)), ordinal_position
+      concat_ws(' ', column_type, collation_name, extra, generation_expression, hex(column_default)), ordinal_position, table_name,
+      column_type, collation_name, extra, generation_expression, column_default, column_default IS NULL
     FROM information_schema.columns WHERE table_schema = database()
     """,
     """
-    SELECT 'index', table_name, index_name, concat_ws(' ', seq_in_index, column_name, non_unique), sub_part, ''
+    SELECT 'index', table_name, index_name, concat_ws(' ', seq_in_index, column_name, non_unique), sub_part, '', IF(non_unique = 0, table_name, '')
     FROM information_schema.statistics WHERE table_schema = database()
     """,
     """
     SELECT 'foreign key', table_name, constraint_name,
-      concat_ws(' ', ordinal_position, column_name, referenced_table_name, referenced_column_name), '', ''
+      concat_ws(' ', ordinal_position, column_name, referenced_table_name, referenced_column_name), '', '', referenced_table_name
     FROM information_schema.key_column_usage WHERE table_schema = database() AND referenced_table_name IS NOT NULL
     """,
     """
-    SELECT 'foreign key', table_name, constraint_name, replace(concat(update_rule, delete_rule), 'NO ACTION', 'RESTRICT'), '', ''
+    SELECT 'foreign key', table_name, constraint_name, replace(concat(update_rule, delete_rule), 'NO ACTION', 'RESTRICT'), '', '', table_name
     FROM information_schema.referential_constraints WHERE constraint_schema = database()
     """,
     """
-    SELECT 'partition', table_name, partition_name, '', concat_ws(' ', partition_method, partition_expression, partition_description), ''
+    SELECT 'partition', table_name, partition_name, '', concat_ws(' ', partition_method, partition_expression, partition_description), '',
+      table_name
     FROM information_schema.partitions WHERE table_schema = database() AND partition_name IS NOT NULL
     """,
     """
-    SELECT 'trigger', event_object_table, trigger_name, '', '', concat_ws(' ', action_timing, event_manipulation, action_statement)
+    SELECT 'trigger', event_object_table, trigger_name, concat(action_timing, event_manipulation), action_statement, '', event_object_table
     FROM information_schema.triggers WHERE trigger_schema = database()
     """,
     """
@@ -52,11 +55,11 @@ extension MySQLDatabase: Provable {
   /// MariaDB's, MySQL's. MariaDB stands in for the type json with a check.
   private static let checkQueries = [
     """
-    SELECT 'checks of', table_name, '', '', check_clause, '' FROM information_schema.check_constraints
+    SELECT 'checks of', table_name, '', '', check_clause, '', table_name FROM information_schema.check_constraints
     WHERE constraint_schema = database() AND check_clause NOT LIKE 'json_valid(%'
     """,
     """
-    SELECT 'checks of', table_name, '', '', concat(check_clause, enforced), '' FROM information_schema.check_constraints
+    SELECT 'checks of', table_name, '', nullif(enforced, 'YES'), check_clause, '', table_name FROM information_schema.check_constraints
     JOIN information_schema.table_constraints USING (constraint_schema, constraint_name) WHERE constraint_schema = database()
     """,
   ]
@@ -72,14 +75,19 @@ extension MySQLDatabase: Provable {
     let hasChecks =
       try !address.isSource || !texts("SHOW TABLES FROM information_schema LIKE 'CHECK_CONSTRAINTS'").isEmpty
     let chosen = Set(tables.map { unstopped($0.name) })
+    let wording = MySQLWording(database: address.database, tables: tables.map(\.name), isOracles: try isOracles)
     var schema = Schema()
-    for query in Self.schemaQueries + (hasChecks ? [Self.checkQueries[try isOracles ? 1 : 0]] : []) {
-      for row in try texts(query) {
+    for query in Self.schemaQueries + (hasChecks ? [Self.checkQueries[wording.isOracles ? 1 : 0]] : []) {
+      for row in try texts(query)
+      where !(row[1].hasPrefix(ImportPlan.ownPrefix) && ["table", "index"].contains(row[0])) {
         // Views have no columns while their tables are renamed.
         guard case let object = unstopped(row[1]), chosen.contains(object) || plan.tables.isEmpty && row[0] != "column"
         else { continue }
         let name = "\(row[0]) \(object)" + (row[2].isEmpty ? "" : "." + unstopped(row[2]))
-        schema.add(name, portable: unstopped(row[3]), wording: unstopped(row[4]), local: row[5])
+        schema.add(name, portable: unstopped(row[3]), wording: unstopped(row[4]), local: row[5]) {
+          wording.normalized(row)
+        }
+        if row.count > 6 { schema.mark(name, asAffecting: unstopped(row[6])) }
       }
     }
     return schema

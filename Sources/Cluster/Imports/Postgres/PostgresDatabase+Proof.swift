@@ -6,8 +6,14 @@ extension PostgresDatabase: Provable {
   private static let classes = "pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace AND \(isOfUser)"
   private static let extensionMembers = "(SELECT objid FROM pg_depend WHERE deptype IN ('e', 'i'))"
   private static let sequencesPerQuery = 100
+  private static let own = "nspname || '.' || c.relname"
 
-  /// Each gives a kind, a schema, an object in it and a part of that object; then the three texts of `Schema.Definition`.
+  private static func fullName(_ oid: String) -> String {
+    "(SELECT m.nspname || '.' || o.relname FROM pg_class o JOIN pg_namespace m ON m.oid = o.relnamespace WHERE o.oid = \(oid))"
+  }
+
+  /// Each gives a kind, a schema, an object in it and a part of that object; then the three texts of `Schema.Definition`;
+  /// then the tables whose writes the object affects.
   private static let schemaQueries = [
     """
     SELECT 'table', nspname, relname, '', concat_ws(' ', relkind, relpersistence, relrowsecurity, relforcerowsecurity),
@@ -16,7 +22,7 @@ extension PostgresDatabase: Provable {
     FROM \(classes) WHERE relkind IN ('r', 'p', 'f')
     """,
     """
-    SELECT 'table', nspname, relname, '', inhparent::regclass, '', ''
+    SELECT 'table', nspname, relname, '', inhparent::regclass, '', '', \(fullName("inhparent"))
     FROM \(classes) JOIN pg_inherits ON inhrelid = c.oid WHERE relkind IN ('r', 'p')
     """,
     """
@@ -26,29 +32,30 @@ extension PostgresDatabase: Provable {
     """
     SELECT 'column', nspname, relname, attname,
       concat_ws(' ', format_type(atttypid, atttypmod), attnotnull, attidentity, attgenerated, atthasdef),
-      concat(attcollation, ' ', pg_get_expr(adbin, adrelid)), concat(attnum, attacl)
+      concat((SELECT collname FROM pg_collation WHERE oid = attcollation), ' ', pg_get_expr(adbin, adrelid)), concat(attnum, attacl), \(own)
     FROM \(classes) JOIN pg_attribute ON attrelid = c.oid AND attnum > 0 AND NOT attisdropped
     LEFT JOIN pg_attrdef ON adrelid = attrelid AND adnum = attnum WHERE relkind IN ('r', 'p', 'c') OR atthasdef OR attacl IS NOT NULL
     """,
     """
-    SELECT 'constraint', nspname, relname, conname, contype, pg_get_constraintdef(k.oid), ''
+    SELECT 'constraint', nspname, relname, conname, contype, pg_get_constraintdef(k.oid), '', \(own), \(fullName("confrelid"))
     FROM \(classes) JOIN pg_constraint k ON conrelid = c.oid WHERE contype <> 'n' AND conparentid = 0
     """,
     """
-    SELECT 'index', nspname, c.relname, i.relname, indisunique, pg_get_indexdef(indexrelid), ''
+    SELECT 'index', nspname, c.relname, i.relname, indisunique, pg_get_indexdef(indexrelid), '', CASE WHEN indisunique THEN \(own) END
     FROM \(classes) JOIN pg_index ON indrelid = c.oid JOIN pg_class i ON i.oid = indexrelid WHERE indisvalid AND NOT i.relispartition
     """,
     """
-    SELECT 'trigger', nspname, relname, tgname, tgtype, pg_get_triggerdef(t.oid), tgenabled
+    SELECT 'trigger', nspname, relname, tgname, concat(tgtype, tgenabled), pg_get_triggerdef(t.oid), '', \(own)
     FROM \(classes) JOIN pg_trigger t ON tgrelid = c.oid WHERE NOT tgisinternal AND tgname !~ '^kunlog_import_'
     """,
     """
-    SELECT 'rule', nspname, relname, rulename, '', pg_get_ruledef(r.oid), ev_enabled
+    SELECT 'rule', nspname, relname, rulename, '', pg_get_ruledef(r.oid), ev_enabled, \(own)
     FROM \(classes) JOIN pg_rewrite r ON ev_class = c.oid WHERE rulename <> '_RETURN'
     """,
     """
     SELECT 'policy', nspname, relname, polname, concat(polcmd, polpermissive),
-      concat(pg_get_expr(polqual, c.oid), ';', pg_get_expr(polwithcheck, c.oid), polroles), ''
+      concat(pg_get_expr(polqual, c.oid), ';', pg_get_expr(polwithcheck, c.oid),
+        (SELECT array_agg(quote_literal(rolname) ORDER BY rolname) FROM pg_roles WHERE oid = ANY (polroles))), '', \(own)
     FROM \(classes) JOIN pg_policy ON polrelid = c.oid
     """,
     """
@@ -72,7 +79,7 @@ extension PostgresDatabase: Provable {
     FROM pg_type t JOIN pg_namespace n ON n.oid = typnamespace AND \(isOfUser) WHERE typtype IN ('e', 'd', 'r')
     """,
     """
-    SELECT 'operator', nspname, oprname, '', '', concat_ws(' ', oprleft, oprright, oprcode), ''
+    SELECT 'operator', nspname, oprname, '', '', concat_ws(' ', format_type(oprleft, NULL), format_type(oprright, NULL), oprcode), ''
     FROM pg_operator o JOIN pg_namespace n ON n.oid = oprnamespace AND \(isOfUser) WHERE o.oid NOT IN \(extensionMembers)
     """,
     """
@@ -80,7 +87,7 @@ extension PostgresDatabase: Provable {
     FROM pg_collation c JOIN pg_namespace n ON n.oid = collnamespace AND \(isOfUser)
     """,
     """
-    SELECT 'cast', '', format_type(castsource, NULL) || ' to ' || format_type(casttarget, NULL), '', castcontext, castfunc, ''
+    SELECT 'cast', '', format_type(castsource, NULL) || ' to ' || format_type(casttarget, NULL), '', castcontext, castfunc::regproc, ''
     FROM pg_cast WHERE oid >= 16384 AND oid NOT IN \(extensionMembers)
     """,
     "SELECT 'text search configuration', '', cfgname, '', '', '', '' FROM pg_ts_config WHERE oid >= 16384",
@@ -104,8 +111,15 @@ extension PostgresDatabase: Provable {
     }
     for query in Self.schemaQueries {
       for row in try catalogTexts(query) where plan.tables.isEmpty || chosen.contains([row[1], row[2]]) {
-        let name = row[1...3].filter { !$0.isEmpty }.joined(separator: ".")
-        schema.add("\(row[0]) \(name)", portable: row[4], wording: row[5], local: row[6])
+        let name = row[0] + " " + row[1...3].filter { !$0.isEmpty }.joined(separator: ".")
+        schema.add(name, portable: row[4], wording: row[5], local: row[6]) {
+          // Only PostgreSQL quotes each value of a function's settings.
+          let lines = row[5].split(separator: "\n" as Character, omittingEmptySubsequences: false).map {
+            row[0] == "function" && $0.hasPrefix(" SET ") ? String($0).replacing("'", with: "") : String($0)
+          }
+          return SQLTokens(lines.joined(separator: "\n"), mode: nil).normalized(ignoresCase: true)
+        }
+        for table in row[7...] { schema.mark(name, asAffecting: table) }
       }
     }
     return schema

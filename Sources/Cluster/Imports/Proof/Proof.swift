@@ -24,9 +24,18 @@ struct Proof {
       ?? (schema.assumedBaseline(copy: received), received.baseline)
     let differences = schema.differences(at: received, baselines: baselines, comparesLocal: !isBack)
     guard differences.isEmpty else {
-      let text = Self.list(differences.map { "\($0.object) was \($0.change) in \(sides[$0.isAtSender ? 0 : 1])" })
+      let text = Self.list(
+        differences.map {
+          $0.object
+            + ($0.isOnBothSides
+              ? " is defined differently on the two sides" : " was \($0.change) in \(sides[$0.isAtSender ? 0 : 1])")
+        })
       if !isBack, differences.contains(where: \.isAtSender) { throw ImportFailure(text, .copyAgain) }
-      throw ImportFailure(text + ". Undo that, or do the same on the other side")
+      let advice =
+        differences.contains(where: \.isOnBothSides)
+        ? "Define it in the cluster with the text that the source shows, or drop it on both sides"
+        : "Undo that, or do the same on the other side"
+      throw ImportFailure("\(text). \(advice)")
     }
     try checkPublication()
   }

@@ -20,19 +20,36 @@ struct Schema {
     var change: String
     /// Whether the side that has the writes has changed it.
     var isAtSender: Bool
+    var isOnBothSides = false
   }
 
   /// By kind and name: `column public.t.id`.
   private(set) var objects: [String: Definition] = [:]
 
+  /// Only the few objects that have changed need them, so they are computed on demand.
+  private var normalizedWordings: [String: [() -> String]] = [:]
+  /// For each object that affects writes: the tables and views whose writes it affects.
+  private var affected: [String: [String]] = [:]
+
   /// An object may come in several parts, in any order.
-  mutating func add(_ object: String, portable: String, wording: String, local: String) {
-    guard !object.contains("kunlog_import_") else { return }
+  ///
+  /// - Parameter normalized: the wording, in a form that two servers share only if they mean the same.
+  mutating func add(
+    _ object: String, portable: String, wording: String, local: String, normalized: @escaping () -> String
+  ) {
+    normalizedWordings[object, default: []].append(normalized)
     let old = objects[object] ?? Definition(portable: 0, wording: 0, local: 0)
     objects[object] = Definition(
       portable: old.portable &+ Self.hash(portable), wording: old.wording &+ Self.hash(wording),
       local: old.local &+ Self.hash(local))
   }
+
+  /// Records that the object can refuse or change writes to a table or view, or add rows to it.
+  mutating func mark(_ object: String, asAffecting relation: String) {
+    affected[object, default: []] += ["table " + relation, "view " + relation]
+  }
+
+  private func normalizedWording(of object: String) -> [String]? { normalizedWordings[object]?.map { $0() }.sorted() }
 
   /// The same in every process. Plain FNV hashes of similar texts could cancel out in a sum.
   private static func hash(_ text: String) -> UInt64 {
@@ -70,29 +87,30 @@ struct Schema {
       }
       let (isAtSender, isAtReceiver) = (!isSame(sent.now, sent.then), !isSame(received.now, received.then))
       guard isAtSender || isAtReceiver, !isSame(sent.now, received.now) else { return nil }
-      // The operator has run DDL on both sides.
-      if isAtSender, isAtReceiver, sent.now?.portable == received.now?.portable { return nil }
-      // A further index or view takes nothing away from the application.
-      if sent.now == nil, sent.then == nil {
-        let isInSentTable = name.hasPrefix("column ") && objects["table " + Self.table(ofColumn: name)] != nil
-        guard isInSentTable else { return nil }
+      if sent.now?.portable == received.now?.portable,
+        normalizedWording(of: name) == receiver.normalizedWording(of: name)
+      {
+        return nil
+      }
+      // A further view or plain index takes nothing away from the application.
+      if sent.now == nil, sent.then == nil, !name.hasPrefix("event "),
+        !receiver.affected[name, default: []].contains(where: { objects[$0] != nil })
+      {
+        return nil
       }
       let side = isAtSender ? sent : received
       return Difference(
         object: name, change: side.now == nil ? "dropped" : side.then == nil ? "created" : "altered",
-        isAtSender: isAtSender)
+        isAtSender: isAtSender, isOnBothSides: isAtSender && isAtReceiver && sent.now != nil && received.now != nil)
     }.sorted { $0.object < $1.object }
     return all.filter { $0.object.hasPrefix("table ") } + all.filter { !$0.object.hasPrefix("table ") }
-  }
-
-  private static func table(ofColumn name: String) -> String {
-    String(name.dropFirst("column ".count).split(separator: "." as Character).dropLast().joined(separator: "."))
   }
 
   /// Stands in for the baseline of an import that an older program has begun: what the copy lacks counts as created since.
   func assumedBaseline(copy: Schema) -> Baseline {
     let kinds = ["table ", "column ", "index ", "view ", "function "]
-    return Schema(objects: objects.filter { copy.objects[$0.key] != nil || !kinds.contains(where: $0.key.hasPrefix) })
-      .baseline
+    var earlier = self
+    earlier.objects = objects.filter { copy.objects[$0.key] != nil || !kinds.contains(where: $0.key.hasPrefix) }
+    return earlier.baseline
   }
 }
