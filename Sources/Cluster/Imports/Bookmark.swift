@@ -53,7 +53,9 @@ struct Bookmark {
       throw ImportFailure(
         "\(changed.text) was created or altered at the source, which an import cannot follow", .copyAgain)
     }
-    guard digests.count == tables.count else { throw ImportFailure("a table was dropped at the source", .copyAgain) }
+    guard digests.count == tables.count else {
+      throw ImportFailure("a table was dropped at the source", .copyAgain).caused(by: .missingObject)
+    }
     return position
   }
 

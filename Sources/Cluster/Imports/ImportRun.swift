@@ -76,9 +76,9 @@ final class ImportRun {
       case _ where !state.tablesToResync.isEmpty:
         // A paused manager must not write rows of its older snapshot.
         try WayBack(self).endEarlierSessions()
-        try Resync(replication: InboundReplication(self)).run()
-      case .catchingUp, .comparing: try compare()
-      default: try Cut(self).follow()
+        try SourceChanges(run: self).explaining { try Resync(replication: InboundReplication(self)).run() }
+      case .catchingUp, .comparing: try SourceChanges(run: self).explaining(compare)
+      default: try SourceChanges(run: self).explaining(Cut(self).follow)
       }
     }
   }

@@ -14,6 +14,10 @@ struct FirstCopy {
     let tables = try source.tables(plan)
     // It is read before the definitions are, so the proof notices any DDL in between.
     let schema = try sources.primary.schema(plan, tables)
+    try SourceChanges(run: run).explaining(since: schema) { try copy(tables, schema, from: source) }
+  }
+
+  private func copy(_ tables: [ImportedTable], _ schema: Schema, from source: any Database) throws {
     let mark = "\(tables.map(Bookmark.digest)) \(schema.checksum)"
     let resumes = try canResume(mark)
     let definitions = source.definitions(plan, tables)

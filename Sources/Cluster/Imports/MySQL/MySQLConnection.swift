@@ -55,6 +55,7 @@ final class MySQLConnection {
     let passes =
       (2000..<3000).contains(number) || [1040, 1045, 1053, 1205, 1213, 1317, 1927].contains(number)
       || ["08", "40"].contains { String(cString: mysql_sqlstate(handle)).hasPrefix($0) }
+    guard number != 1412 else { return ImportFailure("it was altered or truncated after the snapshot began", .retry) }
     guard number != 1236 || text.lowercased().contains("same server_") else {
       return ImportFailure(
         "\(address.text) no longer has the binlog that the import needs; let it keep binlogs for longer (\(text))",

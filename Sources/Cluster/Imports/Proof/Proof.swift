@@ -119,7 +119,7 @@ struct Proof {
       "the publication \(replication.plan.ownName) in \(sides[0]) lacks changes of \(table.text)", .copyAgain)
   }
 
-  private static func list(_ texts: [String]) -> String {
+  static func list(_ texts: [String]) -> String {
     texts.prefix(shownCount).joined(separator: "; ")
       + (texts.count > shownCount ? "; and \(texts.count - shownCount) more" : "")
   }
