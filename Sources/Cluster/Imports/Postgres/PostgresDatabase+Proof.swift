@@ -7,10 +7,8 @@ extension PostgresDatabase: Provable {
   private static let extensionMembers = "(SELECT objid FROM pg_depend WHERE deptype IN ('e', 'i'))"
   private static let sequencesPerQuery = 100
   private static let own = "nspname || '.' || c.relname"
-
-  private static func fullName(_ oid: String) -> String {
-    "(SELECT m.nspname || '.' || o.relname FROM pg_class o JOIN pg_namespace m ON m.oid = o.relnamespace WHERE o.oid = \(oid))"
-  }
+  private static let others =
+    "(SELECT o.oid AS id, nspname || '.' || relname AS other FROM pg_class o JOIN pg_namespace m ON m.oid = relnamespace) others"
 
   /// Each gives a kind, a schema, an object in it and a part of that object; then the three texts of `Schema.Definition`;
   /// then the tables whose writes the object affects.
@@ -22,8 +20,8 @@ extension PostgresDatabase: Provable {
     FROM \(classes) WHERE relkind IN ('r', 'p', 'f')
     """,
     """
-    SELECT 'table', nspname, relname, '', inhparent::regclass, '', '', \(fullName("inhparent"))
-    FROM \(classes) JOIN pg_inherits ON inhrelid = c.oid WHERE relkind IN ('r', 'p')
+    SELECT 'table', nspname, relname, '', inhparent::regclass, '', '', other
+    FROM \(classes) JOIN pg_inherits ON inhrelid = c.oid JOIN \(others) ON id = inhparent WHERE relkind IN ('r', 'p')
     """,
     """
     SELECT 'view', nspname, relname, '', relkind, concat(pg_get_viewdef(c.oid), reloptions), concat(relowner, relacl)
@@ -32,13 +30,15 @@ extension PostgresDatabase: Provable {
     """
     SELECT 'column', nspname, relname, attname,
       concat_ws(' ', format_type(atttypid, atttypmod), attnotnull, attidentity, attgenerated, atthasdef),
-      concat((SELECT collname FROM pg_collation WHERE oid = attcollation), ' ', pg_get_expr(adbin, adrelid)), concat(attnum, attacl), \(own)
+      concat(collname, ' ', pg_get_expr(adbin, adrelid)), concat(attnum, attacl), \(own)
     FROM \(classes) JOIN pg_attribute ON attrelid = c.oid AND attnum > 0 AND NOT attisdropped
+    LEFT JOIN pg_collation l ON l.oid = attcollation
     LEFT JOIN pg_attrdef ON adrelid = attrelid AND adnum = attnum WHERE relkind IN ('r', 'p', 'c') OR atthasdef OR attacl IS NOT NULL
     """,
     """
-    SELECT 'constraint', nspname, relname, conname, contype, pg_get_constraintdef(k.oid), '', \(own), \(fullName("confrelid"))
-    FROM \(classes) JOIN pg_constraint k ON conrelid = c.oid WHERE contype <> 'n' AND conparentid = 0
+    SELECT 'constraint', nspname, relname, conname, contype, pg_get_constraintdef(k.oid), '', \(own), other
+    FROM \(classes) JOIN pg_constraint k ON conrelid = c.oid LEFT JOIN \(others) ON id = confrelid
+    WHERE contype <> 'n' AND conparentid = 0
     """,
     """
     SELECT 'index', nspname, c.relname, i.relname, indisunique, pg_get_indexdef(indexrelid), '', CASE WHEN indisunique THEN \(own) END
