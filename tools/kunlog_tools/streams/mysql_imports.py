@@ -114,6 +114,7 @@ COLUMNS = {
 def values(site: Site) -> None:
     source, target, url = pair(site, "kinds")
     source(KINDS + ROWS)
+    source("CREATE TABLE uuids (u /*M! uuid, unused */ char(36)); CREATE VIEW quoted AS SELECT '`kinds`.a' AS a")
     source("CREATE DATABASE spare; CREATE TABLE spare.child (a int); CREATE DATABASE child; CREATE TABLE child.other (a int)")
     site.start_import(url, "--keep-source")
     changes = ROWS + """
@@ -122,7 +123,10 @@ def values(site: Site) -> None:
     source("TRUNCATE keyless;" + changes + "INSERT INTO kinds (id) VALUES (5000); DELETE FROM kinds WHERE id = 5000;")
     # Both contain the name of an imported table, but empty a table of another database.
     source("TRUNCATE spare.child; TRUNCATE TABLE `child`.`other`")
+    uuid = "01020304-0506-1708-890a-0b0c0d0e0f00"
+    source(f"INSERT INTO uuids (u) VALUES ('{uuid}')")
     site.hand_over("cut", "kinds")
+    expect("a uuid and a literal", target("SELECT u, a FROM uuids, quoted"), uuid + "\t`kinds`.a")
     expect_same(source, target, COLUMNS)
     expect("the next id", target(changes + "SELECT @last > 5000, count(*) > 0 FROM few"), "1\t1")
     # An open transaction blocks the proof's snapshot, so the cluster keeps the writes.

@@ -44,6 +44,15 @@ final class PostgresDatabase: Database {
       return Array("\(quoted(column.name))\(cast) = (".utf8) + literal(value, of: column)
         + "::\(column.type))\(cast)".utf8
     }
+    // The cluster has no ctid if only the partitions have keys. Equal rows would share a partition, so there are none.
+    if let partition = table.descendants.first(where: { $0.columns.contains(where: \.isInKey) }) {
+      // These let the server use an index. The operators of an extension's type are not in the search path.
+      let indexed = partition.columns.filter { $0.isInKey && !$0.type.contains(".") }.map(\.name)
+      let lookups = zip(table.stored, row).filter { indexed.contains($0.name) && $1 != nil }.map {
+        Array("\(quoted($0.name)) = ".utf8) + literal($1, of: $0)
+      }
+      return Array("WHERE ".utf8) + (lookups + tests).joined(separator: " AND ".utf8)
+    }
     let place = table.isPartitioned ? "tableoid, ctid" : "ctid"
     return Array("WHERE (\(place)) = (SELECT \(place) FROM \(ownRows(of: table)) WHERE ".utf8)
       + tests.joined(separator: " AND ".utf8) + " LIMIT 1)".utf8
