@@ -22,11 +22,16 @@ package struct Rehearsal: Sendable {
   package static func findings(of plan: ImportPlan, withObjects: Bool, _ client: MetadataClient, tls: TLSConfiguration?)
     async throws -> [ImportFinding]?
   {
-    let (name, logins) = (
-      "check_" + String(UInt64.random(in: 1 << 63 ... .max), radix: 16), ClusterLogins(client, tls: tls)
-    )
+    let logins = ClusterLogins(client, tls: tls)
     defer { logins.close() }
-    return try await hold(name, of: plan, logins) { try $0.run(withObjects: withObjects) }
+    var attemptsLeft = 3
+    while true {
+      let name = "check_" + String(UInt64.random(in: 1 << 63 ... .max), radix: 16)
+      attemptsLeft -= 1
+      do { return try await hold(name, of: plan, logins) { try $0.run(withObjects: withObjects) } } catch {
+        guard (error as? ImportFailure)?.remedy == .retry, attemptsLeft > 0 else { throw error }
+      }
+    }
   }
 
   /// Drops what a rehearsal has left, unless it is still under way.
@@ -85,10 +90,11 @@ package struct Rehearsal: Sendable {
     let (cluster, target) = (try destination.connect(), try destination.home.target.connect(destination.sockets))
     let streamed = destination.home.streamed(tables)
     let position = try cluster.snapshot(plan, streamed, readers: 0, isFirst: true).position
-    _ = try cluster.feed(plan, streamed, from: position).next(before: .max)
+    let feed = try cluster.feed(plan, streamed, from: position)
     try target.prepareStop(plan, tables)
     try target.stopWrites(plan, tables)
     try target.resumeWrites(plan, tables)
+    _ = try feed.next(before: .max)
   }
 
   private func dropAll(_ cluster: PostgresDatabase) throws {

@@ -53,6 +53,9 @@ extension MySQLDatabase {
         let end = try endOfLog()
         _ = try feed(plan, tables, from: LogPosition(end)).next(before: .max)
       },
+      (try? binlogStatus().hasDatabase) == false
+        ? .obstacle("The binlog of \(address.text) leaves the database out. Change binlog-do-db or binlog-ignore-db.")
+        : nil,
     ].compactMap { $0 }
   }
 }

@@ -171,8 +171,8 @@ final class MySQLDatabase: Database {
   /// The server does not keep its binlog for readers.
   func unpublish(_ plan: ImportPlan) {}
 
-  /// The binlog's present file, and its end.
-  func binlogStatus() throws -> (file: String, offset: UInt64) {
+  /// The binlog's present file, its end, and whether its filters let this database through.
+  func binlogStatus() throws -> (file: String, offset: UInt64, hasDatabase: Bool) {
     // MySQL 8.4 has renamed it.
     let version = try text("SELECT version()")
     let numbers = version.split(separator: ".").prefix(2).compactMap { Int($0) }
@@ -182,11 +182,12 @@ final class MySQLDatabase: Database {
     else {
       throw ImportFailure("\(address.text) writes no binlog")
     }
-    return (row[0], offset)
+    func isListed(_ list: String) -> Bool { ",\(list),".contains(",\(address.database),") }
+    return (row[0], offset, row.count < 4 || (row[2].isEmpty ? !isListed(row[3]) : isListed(row[2])))
   }
 
   func endOfLog() throws -> UInt64 {
-    let (file, offset) = try binlogStatus()
+    let (file, offset, _) = try binlogStatus()
     return BinlogFeed.position(file: file, offset: offset)
   }
 

@@ -1,5 +1,6 @@
 import Metadata
 import SQLParser
+import SQLTree
 import SQLTypes
 
 /// Gives the cluster the definitions of a PostgreSQL source. Only superusers can connect to the copy until it has all owners,
@@ -13,7 +14,11 @@ struct PostgresDefinitions: Definitions {
 
   func unsupportedSyntax() throws -> [ImportFinding] {
     try (objects("pre-data", "") + objects("post-data", "")).filter { $0.kind != "ACL" }.compactMap { object in
-      .ifFailing(object.subject) { _ = try SQLParser.parse(object.sql) }
+      .ifFailing(object.subject) {
+        for case .unsupported(let name, _) in try SQLParser.parse(object.sql).map(\.statement) {
+          throw ImportFailure("\(name) is not supported")
+        }
+      }
     }
   }
 

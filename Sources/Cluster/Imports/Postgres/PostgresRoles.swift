@@ -14,6 +14,15 @@ struct PostgresRoles {
     try readSettings(source)
     if plan.tables.isEmpty { try readDefinedObjects(source, plan) }
     findings += roles.findings(plan)
+    let limited = try source.texts(
+      """
+      SELECT pg_get_userbyid(relowner), min(n.nspname || '.' || relname) FROM \(PostgresDatabase.relations)
+      WHERE relkind <> 'S' AND NOT relacl @> (acldefault('r', relowner))[1] GROUP BY 1 ORDER BY 1
+      """)
+    for row in limited where plan.keepsOwners {
+      findings.append(
+        .note("The role \(row[0]) regains the privileges that it has revoked on its own tables, such as \(row[1])."))
+    }
   }
 
   private mutating func readRoles(_ source: PostgresDatabase) throws {
