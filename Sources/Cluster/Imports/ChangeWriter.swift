@@ -94,14 +94,33 @@ final class ChangeWriter {
 
   private func only(_ place: Int) -> String { target.ownRows(of: tables[place]) }
 
-  /// `(1, 'a')`
+  /// MariaDB converts no character sets in a list of rows, and may scan the table for it. The cluster plans a list faster.
+  private func listsKeys(_ place: Int) -> Bool { !target.address.isSource || tables[place].key.count == 1 }
+
+  /// `(1, 'a')`, or `(id = 1 AND name = 'a')`
   private func key(_ row: [Field], _ place: Int) -> [UInt8] {
-    [40] + tables[place].key.map { target.literal(row[$0], of: columns[place][$0]) }.joined(separator: [44]) + [41]
+    let isListed = listsKeys(place)
+    let parts = tables[place].key.map { number -> [UInt8] in
+      let value = target.literal(row[number], of: columns[place][number])
+      return isListed ? value : Array("\(target.quoted(columns[place][number].name)) = ".utf8) + value
+    }
+    return [40] + parts.joined(separator: (isListed ? "," : " AND ").utf8) + [41]
   }
 
   private func condition(keys: some Collection<[UInt8]>, _ place: Int) -> [UInt8] {
+    guard listsKeys(place) else { return Array("WHERE ".utf8) + keys.joined(separator: " OR ".utf8) }
     let names = tables[place].key.map { target.quoted(columns[place][$0].name) }.joined(separator: ", ")
     return Array("WHERE (\(names)) IN (".utf8) + keys.joined(separator: [44]) + [41]
+  }
+
+  /// The log keeps a refused row even after it has been corrected, so resuming alone may not help.
+  private func load(_ lines: [UInt8], into table: ImportedTable) throws {
+    do { try target.load(lines, into: table) } catch var failure as ImportFailure {
+      if case .resume = failure.remedy {
+        failure.description += ". Adapt the table, or correct the row and run `kunlog import resync` for this table"
+      }
+      throw failure
+    }
   }
 
   private func flush() throws {
@@ -116,9 +135,9 @@ final class ChangeWriter {
         var lines = changes.lines
         for case let row? in changes.rows.values.lazy.map(\.values) {
           lines += target.line(row, of: tables[place])
-          if lines.count > target.loadBytes { try target.load(exchange(&lines, with: []), into: tables[place]) }
+          if lines.count > target.loadBytes { try load(exchange(&lines, with: []), into: tables[place]) }
         }
-        if !lines.isEmpty { try target.load(lines, into: tables[place]) }
+        if !lines.isEmpty { try load(lines, into: tables[place]) }
       }
     }
     (pending, bytes) = ([:], 0)

@@ -91,7 +91,7 @@ KINDS = """
       old varchar(20) CHARSET latin1,
       wide char(100), note text, fixed binary(4), bytes blob, mood enum('sad','it''s ok'), tags set('a','b','c'), doc json,
       twice bigint AS (medium * 2) STORED);
-    CREATE TABLE child (a int, b varchar(5), u int UNIQUE, PRIMARY KEY (a, b),
+    CREATE TABLE child (a int, b varchar(5) CHARSET latin1, u int UNIQUE, PRIMARY KEY (a, b),
       FOREIGN KEY (a) REFERENCES kinds (id) ON DELETE CASCADE);
     CREATE TABLE keyless (a int, t varchar(5)); CREATE VIEW few AS SELECT id FROM kinds;"""
 ROWS = r"""
@@ -104,7 +104,7 @@ ROWS = r"""
       '', 'sad', '', NULL),
     (7, 1, 2, 3.25, 1.1, 1e-7, 5, 1999, '2024-02-29', '2024-01-02 03:04:05.6', '2024-01-02 03:04:05.6', '23:59:59.99', 'ä\t',
       'N', '\\N', 'abc', x'5c00', 'sad', 'b', '[]');
-    SET @last = last_insert_id(); INSERT INTO child VALUES (@last, 'x', @last), (@last, 'y', -@last);
+    SET @last = last_insert_id(); INSERT INTO child VALUES (@last, 'x', @last), (@last, 'é', -@last);
     INSERT INTO keyless VALUES (1, 'a'), (1, 'A'), (1, 'A'), (2, NULL);"""
 COLUMNS = {
     "kinds": "id, big, small, medium, price, f + 0e0, d, bits + 0, y, day, moment, stamp, span, old, wide, hex(note), hex(fixed), "
@@ -125,6 +125,10 @@ def values(site: Site) -> None:
     source("TRUNCATE spare.child; TRUNCATE TABLE `child`.`other`")
     uuid = "01020304-0506-1708-890a-0b0c0d0e0f00"
     source(f"INSERT INTO uuids (u) VALUES ('{uuid}')")
+    # A temporary table makes the server log the rows that it rolls back.
+    source("""
+        BEGIN; INSERT INTO keyless VALUES (7, 'kept'); SAVEPOINT s; INSERT INTO keyless VALUES (7, 'gone');
+        CREATE TEMPORARY TABLE work (a int); ROLLBACK TO s; COMMIT""")
     site.hand_over("cut", "kinds")
     expect("a uuid and a literal", target("SELECT u, a FROM uuids, quoted"), uuid + "\t`kinds`.a")
     expect_same(source, target, COLUMNS)
