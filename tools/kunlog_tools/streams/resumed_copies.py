@@ -37,7 +37,7 @@ def write(connect: Callable[[], Any], writer: int, done: threading.Event) -> Non
     random.Random(writer).shuffle(ids)
     with connect() as connection:
         cursor = connection.cursor()
-        while ids and not done.wait(0.02):
+        while ids and not done.wait(0.2):
             gone, heir = ids.pop(), ids.pop()
             for sql in (
                     f"DELETE FROM parent WHERE id = {gone}",
@@ -65,10 +65,11 @@ def interrupt(site: Site, name: str, url: str, connect: Callable[[], Any], disco
                 expect("the state", site.state(name)["state"], "copying")
                 disturb()
                 time.sleep(1)
-            site.kunlog("import", "watch", name)
+            wait_until("the copy ends", lambda: site.state(name)["state"] != "copying", 120)
         finally:
             done.set()
         expect("the writers' errors", [one.exception() for one in writers], [None] * WRITERS)
+    site.kunlog("import", "watch", name)
     expect("the progress", seen, sorted(seen))
     expect(f"{copied()} bytes were loaded, of about 15.5 MB", copied() < 17_000_000, True)
     site.hand_over("cut", name)

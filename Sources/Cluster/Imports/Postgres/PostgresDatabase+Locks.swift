@@ -10,15 +10,23 @@ extension PostgresDatabase {
     SELECT set_config('deadlock_timeout', '500ms', false) WHERE current_setting('is_superuser') = 'on'
     """
 
+  static let readLocks = ["AccessShareLock", "RowShareLock"]
+
   /// Runs a statement that locks the tables, and gives each attempt a second.
-  func run(_ sql: String, locking tables: [String], to purpose: String, attempts: Int = .max, pauses: Bool = true)
+  ///
+  /// - Parameter compatible: the modes that do not block the statement. The status does not name their holders.
+  func run(
+    _ sql: String, locking tables: [String], beside compatible: [String] = [], to purpose: String, attempts: Int = .max,
+    pauses: Bool = true
+  )
     throws
   {
     let list = tables.map { "to_regclass(\(literal($0)))" }.joined(separator: ", ")
     let subject =
       "a lock on \(tables.count == 1 ? "table " + tables[0] : "the tables") at \(address.text), to \(purpose)"
     let holders =
-      "datname = current_database() AND pid IN (SELECT pid FROM pg_locks WHERE granted AND relation IN (\(list)))"
+      "datname = current_database() AND pid IN (SELECT pid FROM pg_locks WHERE granted AND relation IN (\(list))"
+      + compatible.map { " AND mode <> '\($0)'" }.joined() + ")"
     try sockets.retryingLocks(for: subject + oldestSession(where: holders), attempts: attempts, pauses: pauses) { _ in
       do { try run("BEGIN; SET LOCAL lock_timeout = '1s'; \(sql); COMMIT") } catch {
         _ = try? run("ROLLBACK")

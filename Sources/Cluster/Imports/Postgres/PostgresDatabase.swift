@@ -170,7 +170,7 @@ final class PostgresDatabase: Database {
     let options = address.isSource ? "" : " WITH (publish_via_partition_root)"
     try run(
       "CREATE PUBLICATION \(plan.ownName) FOR TABLE " + tables.map(ownRows).joined(separator: ", ") + options,
-      locking: tables.map(name), to: "create a publication")
+      locking: tables.map(name), beside: Self.readLocks + ["RowExclusiveLock"], to: "create a publication")
   }
 
   func unpublish(_ plan: ImportPlan) throws {
@@ -233,7 +233,7 @@ final class PostgresDatabase: Database {
       try run(
         "CREATE OR REPLACE TRIGGER \(plan.ownName) BEFORE INSERT OR UPDATE OR DELETE OR TRUNCATE ON \(name) "
           + "FOR EACH STATEMENT EXECUTE FUNCTION \(plan.ownName).stop()", locking: [name],
-        to: "add the trigger that stops writes", attempts: 4)
+        beside: Self.readLocks, to: "add the trigger that stops writes", attempts: 4)
     }
   }
 
@@ -252,7 +252,8 @@ final class PostgresDatabase: Database {
     // One by one, so that it holds nothing for which a writer waits. Parents too: a writer may not have reached its partition yet.
     for table in try stoppableTables(plan) {
       try run(
-        "LOCK TABLE ONLY \(table) IN SHARE MODE", locking: [table], to: "let its writers finish",
+        "LOCK TABLE ONLY \(table) IN SHARE MODE", locking: [table], beside: Self.readLocks,
+        to: "let its writers finish",
         attempts: 2, pauses: false)
     }
     // This commit also makes durable what others have committed asynchronously.
