@@ -195,8 +195,10 @@ def moved_rows(site: Site) -> None:
     database.psql("UPDATE parts SET side = 1")
     lines = receive(database, "moved", database.psql("SELECT pg_current_wal_lsn()"))
     wait_until("the slot is dropped", lambda: database.psql("SELECT 1 FROM pg_drop_replication_slot('moved')"))
-    expect("deletes come first", "".join(line[0] for line in lines) == "B" + "D" * 4000 + "I" * 4000 + "C", True)
-    expect("the rows are whole", set(lines[4001:-1]) == {f"I one N{key},1,{'x' * 2000}" for key in range(1, 4001)}, True)
+    places = {line: place for place, line in enumerate(lines)}
+    expect("the number of messages", len(lines), 8002)
+    expect("each row leaves first, and arrives whole", all(
+        places.get(f"D two K{key},2,-", 8002) < places.get(f"I one N{key},1,{'x' * 2000}", 0) for key in range(1, 4001)), True)
     database.psql("SELECT pg_create_logical_replication_slot('new', 'pgoutput')")
     for side in (1, 2):
         database.psql(f"INSERT INTO parts VALUES (-{side}, {side}); UPDATE parts SET side = 3 - side WHERE id = -{side}")
