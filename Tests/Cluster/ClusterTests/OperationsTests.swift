@@ -4,10 +4,11 @@ extension FirstLane {
   /// Scripts that do what operators do. Each says in its first line what it shows.
   @Suite
   struct OperationsTests {
-    @Test(
-      "Scripts that stop or reconfigure a quick start",
-      arguments: ["backups", "upgrade", "meta_loss", "history"])
+    @Test("Scripts that stop or reconfigure a quick start", arguments: ["backups", "upgrade"])
     func scripts(_ name: String) throws { try Cluster().run(script: name) }
+
+    @Test("Scripts on lost meta nodes and on the log's history", .long, arguments: ["meta_loss", "history"])
+    func metadata(_ name: String) throws { try Cluster().run(script: name) }
 
     @Test("Single tables are restored from a backup", .long)
     func tableRestores() throws { try Cluster().run(script: "table_restores") }
