@@ -11,6 +11,8 @@ package struct MirrorKeys {
 
   let table: ObjectID
   let names: [ObjectID]
+  /// Whether the names depend on every column of the key.
+  package let coversKey: Bool
 
   /// nil unless the columns are those of the table's row key.
   ///
@@ -23,7 +25,7 @@ package struct MirrorKeys {
     let places = own.compactMap(columns.firstIndex).filter {
       PartitionHash.isReliable(for: types[$0]) && !Self.unhashed.contains(types[$0].stored.oid)
     }
-    self.table = id
+    (self.table, coversKey) = (id, places.count == own.count)
     names = keys.map { key in
       let hash = PartitionHash.hash(places.map { key[$0] }, types: places.map { types[$0] })
       return ObjectID(rawValue: (UInt32(truncatingIfNeeded: hash) ^ id.rawValue) | Self.firstName.rawValue)

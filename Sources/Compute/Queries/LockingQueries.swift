@@ -173,14 +173,25 @@ extension QueryExecution {
   /// The rows of a query, locked, with the columns that identify them.
   ///
   /// - Parameter write: changes the rows, which locks them too. It gets one try, in place of a request that only locks.
+  /// - Parameter removesKey: whether the statement will remove a row's key from the first target, although its lock is weaker.
   package func lockedRows(
-    _ plan: QueryPlan, _ locks: RowLocks, _ parameters: [StoredValue], _ scope: StatementScope, write: Claim? = nil
+    _ plan: QueryPlan, _ locks: RowLocks, _ parameters: [StoredValue], _ scope: StatementScope, write: Claim? = nil,
+    removesKey: ((ArraySlice<StoredValue>) -> Bool)? = nil
   ) async throws(AttemptFailure) -> RowStore {
     var mirrored: [RowLocks.Target] = []
-    for target in locks.targets where target.strength == .update {
+    for (place, target) in locks.targets.enumerated()
+    where target.strength == .update || place == 0 && removesKey != nil {
       if try await engine.writer.undoMirror(of: plan.relations[target.relation]) { mirrored.append(target) }
     }
     guard !mirrored.isEmpty else { return try await lockAtShards(plan, locks, parameters, scope, write: write) }
+    // Skipping would lose free rows after LIMIT or OFFSET, and where keys share a name.
+    if locks.wait == .skipLocked, !locks.isLimited,
+      mirrored.allSatisfy({ mirrorKeys(of: [], $0, plan)?.coversKey == true })
+    {
+      var skipping = self
+      skipping.skipsMirrorKeys = mirrored
+      return try await skipping.lockAtShards(plan, locks, parameters, scope, write: nil)
+    }
     return try await engine.writer.awaitingMirrorKeys(isNoWait: locks.wait == .noWait, scope) {
       () throws(AttemptFailure) in
       let rows = try await lockAtShards(plan, locks, parameters, scope, write: nil)
@@ -188,12 +199,36 @@ extension QueryExecution {
       let slices = rows.slices(scope.cancellation)
       while let slice = try await failingAsync({ () throws(SQLError) in try await slices.next() }) {
         keys += mirrored.compactMap { target in
-          let values = slice.map { row in target.keyColumns.map { row[row.startIndex + $0] } }
-          return MirrorKeys(values, of: plan.relations[target.relation].tableID, in: session.image)
+          mirrorKeys(of: slice.filter { target.strength == .update || removesKey?($0) == true }, target, plan)
         }
       }
       return (rows, keys)
     }
+  }
+
+  private func mirrorKeys(of rows: [ArraySlice<StoredValue>], _ target: RowLocks.Target, _ plan: QueryPlan)
+    -> MirrorKeys?
+  {
+    let values = rows.map { row in target.keyColumns.map { row[row.startIndex + $0] } }
+    return MirrorKeys(values, of: plan.relations[target.relation].tableID, in: session.image)
+  }
+
+  /// Applies `skipsMirrorKeys`. The mirrors are undone, so a free key stays free.
+  private func withFreeKeys(_ rows: RowStore, _ plan: QueryPlan, _ scope: StatementScope) async throws(SQLError)
+    -> RowStore
+  {
+    let (slices, free) = (rows.slices(scope.cancellation), RowStore(columnCount: rows.columnCount, session))
+    while let slice = try await slices.next() {
+      var pending = [slice]
+      while let part = pending.popLast() {
+        if try await !AutomaticMirrors(session).areHeld(skipsMirrorKeys.compactMap { mirrorKeys(of: part, $0, plan) }) {
+          try await free.append(RowBatch(columnCount: rows.columnCount, rows: part.map { Array($0) }))
+        } else if part.count > 1 {
+          pending += [Array(part.dropFirst(part.count / 2)), Array(part.prefix(part.count / 2))]
+        }
+      }
+    }
+    return free
   }
 
   private func lockAtShards(
@@ -211,11 +246,12 @@ extension QueryExecution {
     reading.locksGaps = session.transaction?.mayLockGaps == true && locks.wait != .skipLocked
     let isOnShards = plan.rowLocks != nil && !query.isLocal
     let skips = locks.wait == .skipLocked
-    if isOnShards, searchSnapshot == nil, let rows = try await reading.uniqueRows(of: query, locks: true, scope) {
+    let locksAsItReads = isOnShards && searchSnapshot == nil && skipsMirrorKeys.isEmpty
+    if locksAsItReads, let rows = try await reading.uniqueRows(of: query, locks: true, scope) {
       return rows
     }
     // Each tablet would lock rows up to the LIMIT, also those that the merge leaves out.
-    if isOnShards, searchSnapshot == nil, !query.isLimitedMerge {
+    if locksAsItReads, !query.isLimitedMerge {
       if case .merge(let fragments, let merge) = query, !skips {
         let needed = try await PieceFinder(reading, scope).needed(among: fragments, merge.probes)
         (query, reading.beginning) = (.merge(needed.fragments, merge), needed.beginning)
@@ -242,7 +278,7 @@ extension QueryExecution {
     }
     try await engine.transactions.takeSnapshot(scope, joins: true)
     if skips { reading.skipsUnless = locks.targets.map(\.strength).max() }
-    reading.searchSnapshot = searchSnapshot
+    (reading.searchSnapshot, reading.skipsMirrorKeys) = (searchSnapshot, skipsMirrorKeys)
     return try await reading.readUntilLocked(query, plan, locks, write: write, scope)
   }
 
@@ -332,7 +368,9 @@ extension QueryExecution {
   ) async throws(AttemptFailure) -> RowStore {
     let watched = mayWait || locksGaps ? session.transaction.map { session.watchForDeadlocks($0.id, scope) } : nil
     defer { if let watched { session.services.deadlocks.end(watched) } }
-    return try await store(open(query, plan, scope), plan.columnCount, scope)
+    let rows = try await store(open(query, plan, scope), plan.columnCount, scope)
+    if skipsMirrorKeys.isEmpty { return rows }
+    return try await failingAsync { () throws(SQLError) in try await withFreeKeys(rows, plan, scope) }
   }
 
   private func claim(

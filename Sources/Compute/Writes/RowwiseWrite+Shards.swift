@@ -1,4 +1,5 @@
 import KeyConstraints
+import Metadata
 import Queries
 import RowStreams
 import SQLPlan
@@ -16,9 +17,31 @@ extension RowwiseWrite {
     if plan.conflict == nil, session.transaction?.readsNewest == false { queries.searchSnapshot = scope.searchSnapshot }
     if plan.isView { queries.shared = try await writes.transactions.snapshot(of: queries.searchSnapshot, scope) }
     if let locks = search.rowLocks {
-      return try await queries.lockedRows(search.query, locks, values, scope, write: write)
+      return try await queries.lockedRows(
+        search.query, locks, values, scope, write: write, removesKey: keyRemoval(by: search))
     }
     return try await rowsOfLockedTablets(search.query, of: search, values, queries)
+  }
+
+  /// Tells whether a found row loses its key. The search then waits for those who have checked the key at an automatic mirror
+  /// before it keeps the row, which they may want too. nil if there can be no such row.
+  private func keyRemoval(by search: RowwisePlan.Search) -> ((ArraySlice<StoredValue>) -> Bool)? {
+    guard !session.image.mirrors.isEmpty, !plan.isView, let key = session.image.rowKey(of: plan.table.id) else {
+      return nil
+    }
+    let places = key.parts.map { search.newColumns.firstIndex(of: $0.column - 1) }
+    guard search.isMerge || places.contains(where: { $0 != nil }) else { return nil }
+    return { row in
+      guard let number = row[row.startIndex + 1 + search.keyCount].integerValue else { return false }
+      let action = search.actions[Int(number)]
+      guard action.event == .update, action.late?.isFilter != true else { return action.event == .delete }
+      let firstNew = row.startIndex + 2 + search.keyCount + search.oldColumns.count
+      return zip(row.dropFirst(), places).contains { old, place in
+        // A late value is still NULL.
+        guard let place, !row[firstNew + place].isNull else { return false }
+        return row[firstNew + place] != old
+      }
+    }
   }
 
   func rowsOfLockedTablets(
