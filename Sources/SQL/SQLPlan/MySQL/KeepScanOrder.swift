@@ -110,7 +110,11 @@ struct KeepScanOrder {
     for call in query.ownExpressions.flatMap(\.aggregates) where call.signature.name == "string_agg" && !call.isDistinct
     {
       // It gets its rows in the order of another aggregate.
-      if call.orderBy.isEmpty, select.aggregateOrder(query) != nil { continue }
+      if call.orderBy.isEmpty, select.aggregateOrder(query) != nil,
+        !select.scansAgainForUnorderedList(query, rangeTable)
+      {
+        continue
+      }
       var sorted = call
       sorted.orderBy += keys(select, after: call.orderBy.isEmpty ? groups : call.orderBy)
       replacements[.aggregate(call)] = .aggregate(sorted)

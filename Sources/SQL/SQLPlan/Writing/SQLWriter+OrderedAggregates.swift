@@ -77,6 +77,18 @@ extension Select {
     return orders
   }
 
+  /// Whether a `string_agg` without ORDER BY gets its own scan, so that it does not take the order of another aggregate.
+  func scansAgainForUnorderedList(_ query: Query, _ rangeTable: RangeTable) -> Bool {
+    let calls = outputs(query).flatMap(\.aggregates)
+    guard !hasWindows,
+      calls.contains(where: { $0.signature.name == "string_agg" && $0.orderBy.isEmpty && !$0.isDistinct })
+    else { return false }
+    var (walker, isRepeatable) = (QueryWalker(rangeTable: rangeTable), true)
+    walker.onExpression = { if $0.isVolatile { isRepeatable = false } }
+    walker.walk(query)
+    return isRepeatable
+  }
+
   /// The expressions computed for each group.
   func outputs(_ query: Query) -> [TypedExpression] {
     targets + [having].compactMap { $0 } + query.orderBy.map(\.expression)
