@@ -81,7 +81,11 @@ final class LocalConnection {
     session.onSetConfig = { [unowned self, unowned session] name, value, isLocal in
       guard let functions else { throw Self.noSession }
       // The rest of the statement reads the new value as the session has normalized it.
-      session.settings[name.lowercased()] = try functions.setSetting(name, to: value, isLocal: isLocal)
+      let shown = try functions.setSetting(name, to: value, isLocal: isLocal)
+      session.settings[name.lowercased()] = shown
+      if name.lowercased() == "timezone", let zone = session.conversion.zone(named: shown) {
+        session.conversion.timeZone = zone
+      }
       if let context = self.context, context.hasFrozenSettings, knownInterpreter?.isIdle != false {
         _ = try functions.answer(.checkFrozenValues, stamp: context.stamp)
       }

@@ -47,6 +47,8 @@ extension RowwisePlanner {
   func noteFrozenReads(
     _ actions: [Action], from: [FromNode], where condition: TypedExpression?, isSorted: Bool, limit: TypedExpression?
   ) {
+    analyzer.noteTimeZoneReads(
+      in: Query(Select(targets: actions.flatMap { $0.values.values }, from: from, condition: condition)))
     guard conflictClause == nil, analyzer.isStepwise || analyzer.searchChangesSettings,
       var finder = FrozenReadFinder(analyzer)
     else { return }
@@ -106,14 +108,32 @@ extension RowwisePlanner {
 }
 
 extension Analyzer {
+  /// Shards and precomputed parameters convert times in the zone that the statement began with, whatever its `set_config` does.
+  fileprivate func noteTimeZoneReads(in query: @autoclosure () -> Query) {
+    guard searchChangesSettings, mysql == nil else { return }
+    var (walker, converts) = (QueryWalker(rangeTable: rangeTable), false)
+    walker.onExpression = { expression in
+      expression.visit(intoQueries: false) { part in
+        let types = ([part] + part.children).map(\.type.withoutDomain.base)
+        if types.contains(.timestamptz), types.contains(where: { $0 != .timestamptz && $0 != .bool }) {
+          converts = true
+        }
+      }
+    }
+    walker.walk(query())
+    if converts { frozenReads.settings.append(.constant(.text("timezone"))) }
+  }
+
   /// For a SELECT statement.
   func noteFrozenReads(of query: Query) {
+    noteTimeZoneReads(in: query)
     guard dependencies.runsRoutines || searchChangesSettings, var finder = FrozenReadFinder(self) else { return }
     finder.visit(query, feedsRoutines: false, rereads: true)
   }
 
   /// For the source of an INSERT.
   func noteFrozenReads(of query: Query, insertedInto table: TableDefinition) {
+    noteTimeZoneReads(in: query)
     guard isStepwise || searchChangesSettings, var finder = FrozenReadFinder(self) else { return }
     // MySQL finishes a SELECT from the written table before it inserts a row.
     var readsTarget = false
