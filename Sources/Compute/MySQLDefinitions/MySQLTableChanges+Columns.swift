@@ -181,14 +181,12 @@ extension MySQLTableChanges {
 
   /// Whether MariaDB would make these changes without copying the table.
   func areInPlace(_ changes: [MySQLDefinition.Change]) -> Bool {
-    let words = definitions.text.lowercased().split { !$0.isLetter }
-    guard !zip(words, words.dropFirst()).contains(where: { $0 == "algorithm" && $1 == "copy" }) else { return false }
-    return changes.allSatisfy { change in
+    changes.allSatisfy { change in
       switch change {
       case .changeColumn(let name, let new):
         guard let old = seen.column(named: name).map({ seen.type($0) }) else { return false }
         return old.name == new.type.name && new.type.contains(old) && (old.name != .char || old.contains(new.type))
-      case .addCheck, .addForeignKey, .collation(_, converts: true), .repartition: return false
+      case .addCheck, .addForeignKey, .collation(_, converts: true), .repartition, .copyAlgorithm: return false
       default: return true
       }
     }

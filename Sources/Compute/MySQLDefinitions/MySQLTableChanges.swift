@@ -28,6 +28,7 @@ struct MySQLTableChanges {
   func apply(_ changes: [MySQLDefinition.Change]) async throws(SQLError) {
     var statement = self
     statement.isInPlace = areInPlace(changes)
+    let changes = changes.filter { $0 != .copyAlgorithm }
     guard changes.count > 1 else {
       for change in changes { try await statement.apply(change) }
       return
@@ -83,6 +84,7 @@ struct MySQLTableChanges {
     case .autoIncrement(let next): try await restartCounter(at: next)
     case .comment(let text):
       try await definitions.run(.comment(CommentStatement(target: .relation(name, kind: "table"), text: text)))
+    case .copyAlgorithm: break
     case .option(let option): try await setOptions([option.name: option.value.text])
     case .rename(let new):
       try await definitions.renaming { () throws(SQLError) in try await definitions.rename(name, to: new) }

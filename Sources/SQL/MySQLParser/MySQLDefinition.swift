@@ -106,6 +106,8 @@ package indirect enum MySQLDefinition: Sendable, Hashable {
     case replacePartitions([String], [Partition])
     /// ADD PARTITION PARTITIONS, or COALESCE PARTITION with a negative number.
     case addHashPartitions(Int)
+    /// ALGORITHM=COPY.
+    case copyAlgorithm
     /// PARTITION BY; nil: REMOVE PARTITIONING.
     case repartition(Partitioning?)
   }

@@ -178,6 +178,7 @@ extension MySQLParser {
     if name == "comment" { return [.comment(try string())] }
     let value: DefinitionOption.Value =
       token.kind == .number ? .integer(Int64(try integer())) : .string(take(any: "all") != nil ? "all" : try word())
+    if name == "algorithm", case .string(let word) = value, word.lowercased() == "copy" { return [.copyAlgorithm] }
     return ["shard", "tablegroup", "shard_class", "cold_after"].contains(name)
       ? [.option(DefinitionOption(name: name, value: value))] : []
   }

@@ -47,10 +47,6 @@ extension MySQLParser {
     } else {
       insert.source = .query(take(any: "values", "value") != nil ? try values() : try query())
     }
-    var named: Set<ExactText> = []
-    for target in insert.columns where !named.insert(ExactText(target.column.lowercased())).inserted {
-      throw SQLError(mysql: 1110, "Column '\(target.column)' specified twice")
-    }
     if !ignores, case .query(let query) = insert.source, case .values(let rows) = query.body, rows.count == 1 {
       insert.mysql?.insert(.refusesNull)
     }

@@ -42,6 +42,7 @@ struct InsertPlanner {
       let index = try analyzer.writes.targetColumn(target, table)
       let earlier = zip(given, statement.columns).filter { $0.0 == index }.map(\.1)
       guard earlier.isEmpty || (earlier + [target]).allSatisfy({ !$0.indirection.isEmpty }) else {
+        if statement.mysql != nil { throw SQLError(mysql: 1110, "Column '\(target.column)' specified twice") }
         throw analyzer.failure(
           .duplicateColumn, "column \"\(target.column)\" specified more than once", at: target.location
         ).about(target.column)
