@@ -269,6 +269,9 @@ extension MySQLParser {
       // An unset variable stays NULL for the whole statement.
       if programScope == nil, session?("unset " + name)?.value == .integer(1) { return value }
       // The planner finds out whether a trigger or function assigns it.
+      if programScope != nil, let isUnset = sessionValue("unset " + name) {
+        return .call("_value", value, .string(name), isUnset)
+      }
       return .call("_value", value, .string(name))
     }
     return take(":=") ? .call("_assign", .string(name), try expression()) : .call("_variable", .string(name), value)

@@ -109,6 +109,8 @@ struct RoutineRequests {
     case "connection_id()": .integer(session.state.info.processID)
     case "last_insert_id()": .integer(session.state.sequences.last.flatMap { session.state.sequences.values[$0] } ?? 0)
     case "row_count()", "found_rows()": .integer(0)
+    case _ where name.hasPrefix("unset @"):
+      .integer(session.state.routines.variables[String(name.dropFirst(6))] == nil ? 1 : 0)
     default: name.hasPrefix("@@") || !name.hasPrefix("@") ? nil : session.state.routines.variables[name] ?? .null
     }
   }

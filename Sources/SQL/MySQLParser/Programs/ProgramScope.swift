@@ -62,7 +62,7 @@ struct ProgramScope {
 
   /// nil if the session has no such value.
   mutating func sessionValue(_ name: String) -> Expression? {
-    guard name.hasPrefix("@") || Self.sessionFunctions.contains(name) else { return nil }
+    guard name.hasPrefix("@") || name.hasPrefix("unset @") || Self.sessionFunctions.contains(name) else { return nil }
     if !read.contains(where: { $0.name == name }) { read.append(Program.Name(name, slot: sessionSlot(name))) }
     return .call("_value", .column([name], isStar: false, location: -1))
   }

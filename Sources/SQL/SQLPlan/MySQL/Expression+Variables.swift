@@ -6,11 +6,22 @@ extension Expression {
   func rereading(_ variables: Set<String>) -> Expression {
     guard namesColumn else { return self }
     return mapOperands { operand in
-      guard case .function(let call) = operand, call.name == ["_value"], call.arguments.count == 2,
+      guard case .function(let call) = operand, call.name == ["_value"], call.arguments.count >= 2,
         case .constant(.string(let name), _) = call.arguments[1], variables.contains(name)
       else { return operand.rereading(variables) }
-      return .function(FunctionCall(name: ["_variable"], arguments: call.arguments.reversed()))
+      return .presentValue(call.arguments)
     }
+  }
+
+  /// Reads a user variable while the statement runs.
+  ///
+  /// - Parameter arguments: its value at the start, its name, and in a stored program whether it was unset. It stays NULL then.
+  static func presentValue(_ arguments: [Expression]) -> Expression {
+    let present = Expression.function(FunctionCall(name: ["_variable"], arguments: [arguments[1], arguments[0]]))
+    guard arguments.count > 2 else { return present }
+    let isSet = Expression.not(arguments[2], location: -1)
+    return .caseWhen(
+      operand: nil, branches: [CaseBranch(condition: isSet, result: present)], otherwise: nil, location: -1)
   }
 
   private var namesColumn: Bool {

@@ -14,11 +14,11 @@ extension TypeResolver {
     func number(_ value: Int) -> Expression { .constant(.integer(Int64(value)), location: -1) }
     switch (call.name[0], a.count) {
     case ("_value", 1): return a[0]
-    case ("_value", 2):
+    case ("_value", 2...3):
       guard case .constant(.string(let name), _) = a[1] else { return nil }
       analyzer.noteVariable(name, isAssigned: false)
       let changes = analyzer.changing.variables.contains(name) && analyzer.seesChangingValues
-      return changes ? other("_variable", a[1], a[0]) : a[0]
+      return changes ? Expression.presentValue(a) : a[0]
     case ("if", 3):
       return .caseWhen(
         operand: nil, branches: [CaseBranch(condition: a[0], result: a[1])], otherwise: a[2], location: -1)
