@@ -31,8 +31,12 @@ struct KeepScanOrder {
       operation == .union && isAll
         ? isShown && query.orderBy.isEmpty : query.columns.contains(where: \.type.hasSpellings)
     {
-      query.body = .setOperation(
-        operation, isAll: isAll, left: ordered(left, isShown: true), right: ordered(right, isShown: true))
+      // SQLite ignores an operand's ORDER BY when it removes duplicates.
+      let sides = [left, right].map { side in
+        let sorted = ordered(side, isShown: true)
+        return isAll || sorted == side ? sorted : sorted.fenced
+      }
+      query.body = .setOperation(operation, isAll: isAll, left: sides[0], right: sides[1])
     }
     guard case .select(let select) = query.body else { return query }
     if select.isGrouped { return orderingGroups(query, select) }
@@ -107,7 +111,8 @@ struct KeepScanOrder {
   /// GROUP_CONCAT, JSON_ARRAYAGG and JSON_OBJECTAGG.
   private func orderingAggregates(_ query: Query, _ select: Select, _ groups: [SortKey]) -> Query {
     var replacements: [TypedExpression: TypedExpression] = [:]
-    for call in query.ownExpressions.flatMap(\.aggregates) where call.signature.name == "string_agg" && !call.isDistinct
+    let names = ["string_agg", "array_agg"]
+    for call in query.ownExpressions.flatMap(\.aggregates) where names.contains(call.signature.name) && !call.isDistinct
     {
       // It gets its rows in the order of another aggregate.
       if call.orderBy.isEmpty, select.aggregateOrder(query) != nil,
@@ -127,6 +132,8 @@ struct KeepScanOrder {
     guard query.orderBy.isEmpty, !select.hasWindows, !select.targets.contains(where: \.isVolatile),
       shared.isDisjoint(with: query.ownRelations)
     else { return query }
+    // The branch of an OR is too coarse to order groups by.
+    if case .caseWhen = keys[0].expression { return overSortedRows(query, select, by: keys) }
     var grouped = select
     (grouped.groupBy, grouped.distinct) = (select.targets.filter { !$0.isRowIndependent }, .no)
     guard !grouped.groupBy.isEmpty else { return query }

@@ -8,6 +8,8 @@ struct KeepSpelling {
   let position: [SortKey]
   /// What shards must also group by, because several extremes come from several rows.
   let extraKeys: [TypedExpression]
+  /// Shards sort their groups by these keys, so that they too read the index backwards.
+  let backwardOrder: [SortKey]
   private let order: KeepScanOrder
 
   /// nil if the query shows no such string.
@@ -39,6 +41,7 @@ struct KeepSpelling {
       wanted = call.arguments.map { Self.key($0, isDescending: call.signature.name == "max") }
     }
     (self.order, position) = (order, order.keys(select, after: wanted))
+    backwardOrder = position.contains(where: \.isDescending) ? wanted : []
     extraKeys = !shown.isEmpty && extremes.count + lists.count > 1 ? extremes.flatMap(\.arguments) : []
     if position.isEmpty { return nil }
   }

@@ -135,6 +135,8 @@ struct ScanOrder {
 
   /// The same if SQLite searches an index for each branch of an OR in turn; nil if it does not.
   func keysOfBranches(after sorted: [SortKey]) -> [SortKey]? {
+    // A join by equality gets an automatic index instead.
+    guard scan(where: conjuncts.filter { $0.relations.count > 1 }).fixed.isEmpty else { return nil }
     for case .or(let items) in conjuncts where items.count <= Self.maximumBranches {
       let others = conjuncts.filter { $0 != .or(items) }
       let (rest, branches) = (scan(where: others).selectivity, items.map { scan(where: [$0] + others) })

@@ -91,7 +91,9 @@ struct SplitAggregates {
     let position = (spelling?.position ?? []).map(\.expression).filter { $0.relations.isSubset(of: relations) }
     inner.targets += position
     guard rewriter.colocation(of: Query(inner)) != nil else { return nil }
-    let (node, columns) = rewriter.addIsland(Query(inner))
+    var island = Query(inner)
+    if let order = spelling?.backwardOrder, order.map(\.expression) == keys { island.orderBy = order }
+    let (node, columns) = rewriter.addIsland(island)
     var replacements = Dictionary(uniqueKeysWithValues: zip(keys, columns))
     for (call, column) in zip(parts, columns.dropFirst(keys.count)) {
       replacements[.aggregate(call)] = .aggregate(call.combining(column))

@@ -7,3 +7,4 @@ SELECT DISTINCT name FROM tag WHERE id > 37 ORDER BY name;
 SELECT max(name) AS high FROM tag WHERE id > 74;
 SELECT n, min(name) AS low, max(name) AS high, count(*) AS c FROM tag GROUP BY n ORDER BY n;
 SELECT min(name) AS low, max(name) AS high, count(*) AS c FROM tag WHERE n = 3;
+SELECT group_concat(DISTINCT name) AS names FROM tag;
