@@ -46,7 +46,7 @@ extension DefinitionCommands {
     try await session.writer.lock(table: table.id)
     let old = "DELETE FROM \(TabletSchema.quoted(schema)).\(TabletSchema.quoted(table.name))"
     try await session.internalStatements.write(InternalStatement(old), scope)
-    if isFilled, !session.admission.isImporting,
+    if isFilled, !session.state.isImporting,
       case .select(let query)? = try SQLParser.parse(view.query).first?.statement
     {
       let insert = InsertStatement(table: RelationName(schema: schema, name: table.name), source: .query(query))

@@ -106,14 +106,17 @@ package final class Admission {
     if deletes { identified.deleted.insert(table) } else { identified.updated.insert(table) }
   }
 
-  /// Whether an import writes in this session. It copies the rows of materialized views, which may be older than their tables'.
-  package var isImporting: Bool {
-    session.statementSettings.isReplica && session.isSuperuser && session.user.hasPrefix(ImportPlan.ownPrefix)
-  }
-
-  /// Throws 42809 for a write to a materialized view, except by REFRESH or an import.
+  /// Throws 42809 for a write to a materialized view, except by REFRESH or an import, which copies the view's rows.
   private func checkIsNoMaterializedView(_ table: ObjectID) throws(SQLError) {
-    guard filledView != table, session.image.materializedViews[table] != nil, !isImporting else { return }
+    guard filledView != table, session.image.materializedViews[table] != nil, !session.isImporting else { return }
     throw SQLError(.wrongObjectType, "cannot change materialized view \"\(session.catalog.name(of: table))\"")
+  }
+}
+
+extension SessionState {
+  /// Whether an import writes in this session, also within a SECURITY DEFINER function.
+  package var isImporting: Bool {
+    statementSettings.isReplica && ownRole.name.hasPrefix(ImportPlan.ownPrefix)
+      && services.metadata.image.roles[ownRole.id]?.isSuperuser == true
   }
 }

@@ -1,5 +1,6 @@
 import EventLoop
 import Metadata
+import PlanAdmission
 import Planning
 import SQLPlan
 import SQLRoutines
@@ -20,7 +21,7 @@ package struct Triggers {
   {
     guard !session.isAltering else { return [] }
     // An import also brings the rows that ENABLE ALWAYS triggers have written at its source.
-    if session.statementSettings.isReplica, session.ownRole.name.hasPrefix(ImportPlan.ownPrefix) { return [] }
+    if session.isImporting { return [] }
     let (image, firing) = (session.image, ["A", session.statementSettings.isReplica ? "R" : "O"])
     return image.triggers(of: relation).filter {
       guard let trigger = $0.trigger, trigger.kind.moment == moment, firing.contains(trigger.firing) else {
