@@ -209,6 +209,7 @@ struct RoleCommands {
     guard !password.isEmpty else {
       throw SQLError(.invalidParameterValue, "the empty string is not a valid password")
     }
+    try RoleVerifier.check(rounds: ImportedHash(password)?.rounds)
     return RoleVerifier.make(password: password, for: session.image)
   }
 }

@@ -8,7 +8,7 @@ package struct ImportedHash {
   /// MySQL's limit. The work grows with the square of the length.
   private static let maximumPasswordBytes = 256
 
-  private let rounds: Int
+  package let rounds: Int
   private let salt: [UInt8]
   private let digest: [UInt8]
 
