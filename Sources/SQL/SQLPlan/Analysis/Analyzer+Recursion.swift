@@ -40,11 +40,28 @@ extension Analyzer {
       }
       types.append(column.type)
     }
-    second = try coerceColumns(second, types, context: "UNION")
+    second = try coerce(recursiveTerm: second, to: types, isAll: isAll)
     try addTracking(table, id, &first, &second)
     let body = Query.Body.setOperation(.union, isAll: isAll, left: first, right: second)
     let query = Query(body: body, columns: first.columns, outputRelation: rangeTable.addOutput(first.columns))
     return CommonTableQuery(id: id, name: table.name, query: query, isRecursive: true)
+  }
+
+  /// SQLite allows no subquery around the term, so its values are converted before DISTINCT.
+  private func coerce(recursiveTerm term: Query, to types: [SQLType], isAll: Bool) throws(SQLError) -> Query {
+    guard case .select(var select) = term.body, select.distinct == .all, term.columns.map(\.type) != types else {
+      return try coerceColumns(term, types, context: "UNION")
+    }
+    let keepsEquality = zip(term.columns, types).allSatisfy {
+      $0.type.isEqualOnlyToItself || $0.type.equalityCollation == $1.equalityCollation
+    }
+    guard !isAll, keepsEquality else {
+      throw unsupported(
+        "DISTINCT in a recursive term whose columns must be converted", hint: "Use UNION, and SELECT without DISTINCT.")
+    }
+    // UNION removes the same rows.
+    select.distinct = .no
+    return try coerceColumns(term.with(select), types, context: "UNION")
   }
 
   /// The two sides of the entry's UNION; references to itself in other places are refused with 42P19.
