@@ -13,11 +13,11 @@ extension SQLWriter {
   }
 
   /// The same where it must not move to WITH, as the parts of a recursive query.
-  mutating func queryInPlace(_ query: Query) throws(SQLError) -> SQLText {
+  mutating func queryInPlace(_ query: Query, isRecursive: Bool = false) throws(SQLError) -> SQLText {
     let outer = (isNested, keptPlaces, isRepeated)
     (isNested, keptPlaces, isRepeated) = (false, nil, isRepeated || isNested)
     defer { (isNested, keptPlaces, isRepeated) = outer }
-    guard hoisted == nil || !query.commonTables.isEmpty else { return try body(of: query) }
+    guard hoisted == nil || !query.commonTables.isEmpty else { return try body(of: query, isRecursive: isRecursive) }
     let outerTables = exchange(&hoisted, with: [])
     defer { hoisted = outerTables }
     for table in query.commonTables {
@@ -25,19 +25,21 @@ extension SQLWriter {
       let definition = try definition(of: table, in: query)
       hoisted?.append("q\(table.id)(\(columns)) AS \(definition)")
     }
-    let text = try body(of: query)
+    let text = try body(of: query, isRecursive: isRecursive)
     guard let tables = hoisted, !tables.isEmpty else { return text }
     let keyword: SQLText = query.commonTables.contains(where: \.isRecursive) ? "WITH RECURSIVE " : "WITH "
     return keyword + tables.joined(separator: ", ") + " " + text
   }
 
-  private mutating func body(of query: Query) throws(SQLError) -> SQLText {
+  private mutating func body(of query: Query, isRecursive: Bool) throws(SQLError) -> SQLText {
     if query.countsByOuterRow(rangeTable) { return try numberedRows(query) }
     switch query.body {
     case .select(let select): return try self.select(select, query)
     case .values(let rows): return try values(rows, query)
     case .setOperation(let operation, let isAll, let left, let right):
-      let compound = try setOperation(operation, isAll, left, right, columns: query.columns)
+      let compound =
+        try !isAll && !isRecursive && query.columns.contains(where: \.type.hasSpellings)
+        ? keepingFirstRows(operation, left, right) : setOperation(operation, isAll, left, right, columns: query.columns)
       if query.orderBy.isEmpty, query.limit == nil, query.offset == nil { return compound }
       heaviest += Self.queryWeight
       return "SELECT \(outputList(query.columns)) FROM (\(compound))" + (try tail(query))
@@ -353,22 +355,42 @@ extension SQLWriter {
       + "\(numbered) (\(try query(right))))"
   }
 
+  /// Of strings that are equal by their collation, SQLite's set operators keep the last, but DISTINCT keeps the first.
+  private mutating func keepingFirstRows(
+    _ operation: SelectStatement.SetOperation, _ left: Query, _ right: Query
+  ) throws(SQLError) -> SQLText {
+    // A chain of unions gets only one subquery deeper with each operand.
+    var isChain = false
+    if case .setOperation(.union, isAll: false, _, _) = left.body { isChain = !left.hasTail }
+    let first = try isChain ? query(left) : operand(left, isLeft: true)
+    let second = try operand(right, isLeft: false)
+    let list = collatedList(left.columns)
+    heaviest += Self.queryWeight
+    if operation == .union { return "SELECT DISTINCT \(list) FROM (\(first) UNION ALL \(second))" }
+    // SQLite ignores the DISTINCT of an operand itself.
+    heaviest += Self.queryWeight
+    return "SELECT \(list) FROM (SELECT DISTINCT \(list) FROM (\(first))) \(trusted: operation.name) \(second)"
+  }
+
   /// An operand of a set operation. In a UNION ALL with ORDER BY, SQLite 3.40 drops the WHERE of the other operands if
   /// one has a RIGHT or FULL JOIN, unless that one is a subquery.
   private mutating func operand(_ query: Query, isLeft: Bool) throws(SQLError) -> SQLText {
-    let hasTail = !query.orderBy.isEmpty || query.limit != nil || query.offset != nil || !query.commonTables.isEmpty
     // The left operand decides the collation. A recursive one on the right must not be a subquery.
     let isCollated = isLeft && query.columns.contains { $0.type.equalityCollation != nil }
-    if !hasTail, !isCollated {
+    if !query.hasTail, !isCollated {
       if case .select(let select) = query.body, !select.from.contains(where: \.hasRightOrFullJoin) {
         if case .on = select.distinct {} else { return try queryInPlace(query) }
       }
       if case .setOperation = query.body, isLeft { return try queryInPlace(query) }
     }
-    let list: [SQLText] = query.columns.enumerated().map { index, column in
+    return "SELECT \(collatedList(query.columns)) FROM (\(try self.query(query)))"
+  }
+
+  private func collatedList(_ columns: [Query.Column]) -> SQLText {
+    let list: [SQLText] = columns.enumerated().map { index, column in
       column.type.equalityCollation == nil ? "c\(index + 1)" : "\(key("c\(index + 1)", column.type)) AS c\(index + 1)"
     }
-    return "SELECT \(list.joined(separator: ", ")) FROM (\(try self.query(query)))"
+    return list.joined(separator: ", ")
   }
 
   // MARK: - LIMIT
@@ -425,6 +447,8 @@ extension FromNode {
 }
 
 extension Query {
+  fileprivate var hasTail: Bool { !orderBy.isEmpty || limit != nil || offset != nil || !commonTables.isEmpty }
+
   fileprivate func countsByOuterRow(_ rangeTable: RangeTable) -> Bool {
     [limit, offset].contains { $0.map { !QueryWalker.outerRelations(of: $0, rangeTable).isEmpty } == true }
   }

@@ -38,7 +38,7 @@ extension SQLWriter {
   mutating func definition(of table: CommonTableQuery, in query: Query) throws(SQLError) -> SQLText {
     guard !table.isRecursive, table.query.isVolatile(rangeTable) else {
       let query = isRepeated ? table.query : table.countingRecursion
-      return "(\(try table.isRecursive ? queryInPlace(query) : self.query(query)))"
+      return "(\(try table.isRecursive ? queryInPlace(query, isRecursive: true) : self.query(query)))"
     }
     // SQLite stores a table that is named twice. One that only the main FROM names is read as far as it is needed.
     if case .select(let select) = query.body {
