@@ -68,6 +68,10 @@ extension MySQLTableChanges {
     if case .after(let other)? = column.position, try self.column(other) == index {
       throw SQLError(mysql: 1054, "Unknown column '\(other)' in '\(table.name)'")
     }
+    let keys = keysLosingPrefix(of: index, as: column.type)
+    guard keys.isEmpty else {
+      return try await apply([.changeColumn(old.name, column)] + keys.flatMap { [.dropKey($0.name!), .addKey($0)] })
+    }
     // A new counter needs the table locked until it is above all rows.
     guard column.isAutoIncrement, old.identity == nil else { return try await redefine(index, as: column) }
     try await session.atomically { () throws(SQLError) in try await redefine(index, as: column) }
@@ -256,11 +260,11 @@ extension MySQLTableChanges {
     if let unique = remaining.first(where: \.definition.isUnique) {
       throw SQLError(mysql: 1072, "Column '\(name)' is a part of the unique key '\(unique.name)'; drop that first")
     }
-    try await alter(.dropColumn(before.columns[index].name, ifExists: false, isCascade: false))
     let options =
       [MySQLTable.columnOption(before.attributeNumber(ofColumn: index + 1))]
-      + indexes.map { MySQLTable.indexOption($0.definition.name) }
-    try await setOptions(Dictionary(uniqueKeysWithValues: options.map { ($0, nil) }))
+      + indexes.flatMap(self.indexes(of:)).map { MySQLTable.indexOption($0.name) }
+    try await alter(.dropColumn(before.columns[index].name, ifExists: false, isCascade: false))
+    try await setOptions(Dictionary(options.map { ($0, nil) }) { first, _ in first })
     for old in remaining {
       let columns = before.names(of: old.definition.parts.map(\.column).filter { $0 != index + 1 })
       if !columns.isEmpty {

@@ -172,7 +172,7 @@ extension MySQLTableChanges {
     }
     guard
       !hasTypes || copy.checks.count != table.checks.count
-        || image.indexes(of: copy.id).count != image.indexes(of: table.id).count
+        || Set(texts: MySQLTable(copy, image).indexes.map(\.name)).count != Set(texts: seen.indexes.map(\.name)).count
         || !image.inheritance.parents(of: table.id).isEmpty || !image.inheritance.children(of: table.id).isEmpty
     else { return }
     throw SQLError(

@@ -55,10 +55,9 @@ struct MySQLTableChanges {
     case .renameKey(let old, let new):
       let index = try index(old)
       try checkIsFree(new)
-      try await setOptions([
-        MySQLTable.indexOption(index.definition.name): MySQLTable.indexValue(
-          name: new, isFulltext: index.isFulltext, lengths: index.lengths)
-      ])
+      let value = MySQLTable.indexValue(name: new, isFulltext: index.isFulltext, lengths: index.lengths)
+      try await setOptions(
+        Dictionary(uniqueKeysWithValues: indexes(of: index).map { (MySQLTable.indexOption($0.name), value) }))
     case .dropKey(let name): try await drop(index(name))
     case .addForeignKey(let name, let key): try await add(key, named: name)
     case .addCheck(let name, let check):
@@ -156,6 +155,13 @@ struct MySQLTableChanges {
     return index
   }
 
+  /// The indexes that make up a key. One that enforces prefixes is the last.
+  func indexes(of key: MySQLTable.Index) -> [IndexDefinition] {
+    guard key.lengths.contains(where: { $0 != nil }) else { return [key.definition] }
+    let all = seen.indexes.filter { $0.name == key.name && $0.lengths == key.lengths }.map(\.definition)
+    return all.filter { $0.keyColumns != nil } + all.filter { $0.keyColumns == nil }
+  }
+
   private func checkIsFree(_ name: String) throws(SQLError) {
     guard (try? index(name)) == nil else {
       throw name == "PRIMARY"
@@ -180,17 +186,11 @@ struct MySQLTableChanges {
       }
       return try await alter(actions + [.addConstraint(ConstraintDeclaration(kind: .primaryKey(columns)))])
     }
-    // Indexes share the names of their schema with tables, none of which has such a name in MySQL.
-    var stem = "\(table.name).\(shown)"
-    while stem.utf8.count > 58 { stem.removeLast() }
-    let own = (0...).lazy.map { $0 == 0 ? stem : "\(stem).\($0)" }.first {
-      session.image.relation(named: $0, in: table.schemaID) == nil
-    }!
     let parts = zip(columns, key.parts).map {
       CreateIndexStatement.Part(key: .column($0), isDescending: $1.isDescending)
     }
     var statement = CreateIndexStatement(
-      name: own, table: name, parts: parts, isUnique: key.kind == .unique, ifNotExists: false)
+      name: nil, table: name, parts: parts, isUnique: key.kind == .unique, ifNotExists: false)
     if key.kind == .fulltext {
       if let other = columns.first(where: { seen.column(named: $0).map { !seen.type($0).isText } == true }) {
         throw SQLError(mysql: 1283, "Column '\(other)' cannot be part of FULLTEXT index")
@@ -200,19 +200,61 @@ struct MySQLTableChanges {
         (statement.parts[place].operatorClass, statement.parts[place].isDescending) = (KeyTable.wordClass, false)
       }
     }
-    try await definitions.run(.createIndex(statement))
     let lengths = zip(columns, key.lengths).map { name, length in
-      length == seen.column(named: name).flatMap { seen.type($0).length } ? nil : length
+      seen.column(named: name).map { seen.type($0).hasPrefix(length) } == true ? length : nil
     }
-    try await setOptions([
-      MySQLTable.indexOption(own): MySQLTable.indexValue(
-        name: shown, isFulltext: key.kind == .fulltext, lengths: lengths)
-    ])
+    let option = MySQLTable.indexValue(name: shown, isFulltext: key.kind == .fulltext, lengths: lengths)
+    var prefixes = statement
+    for case (let place, let length?) in lengths.enumerated() {
+      let arguments: [Expression] = [
+        .column([columns[place]], isStar: false, location: -1), .integer(1), .integer(length),
+      ]
+      prefixes.parts[place].key = .expression(
+        .function(FunctionCall(name: ["pg_catalog", "substr"], arguments: arguments)))
+    }
+    guard key.kind == .unique, prefixes != statement, session.image.featureLevel >= FeatureLevel.exactColumns else {
+      return try await create(statement, named: shown, option: option)
+    }
+    // The stricter index comes first, so that duplicates leave no half of the key.
+    try await create(prefixes, named: shown + ".prefix", option: option)
+    do { try await create(statement, named: shown, option: option) } catch {
+      if session.transaction == nil { try? await drop(index(shown)) }
+      throw error
+    }
   }
 
-  private func drop(_ index: MySQLTable.Index) async throws(SQLError) {
-    let own = index.definition.name
-    if index.definition.constraint == nil {
+  private func create(_ index: CreateIndexStatement, named name: String, option: String) async throws(SQLError) {
+    // Indexes share the names of their schema with tables, none of which has such a name in MySQL.
+    var (statement, stem) = (index, "\(table.name).\(name)")
+    while stem.utf8.count > 58 { stem.removeLast() }
+    let own = (0...).lazy.map { $0 == 0 ? stem : "\(stem).\($0)" }.first {
+      session.image.relation(named: $0, in: table.schemaID) == nil
+    }!
+    statement.name = own
+    try await definitions.run(.createIndex(statement))
+    try await setOptions([MySQLTable.indexOption(own): option])
+  }
+
+  /// The unique keys that enforce a prefix of a column, if its new type has no such prefix.
+  func keysLosingPrefix(of column: Int, as type: MySQLType) -> [MySQLDefinition.Key] {
+    seen.indexes.compactMap { index in
+      guard let columns = index.definition.keyColumns, indexes(of: index).count > 1,
+        zip(columns, index.lengths).contains(where: { $0 == column + 1 && $1 != nil && !type.hasPrefix($1) })
+      else { return nil }
+      var key = MySQLDefinition.Key(.unique, name: index.name, columns: table.names(of: columns))
+      key.lengths = index.lengths
+      for (place, part) in index.definition.parts.enumerated() { key.parts[place].isDescending = part.isDescending }
+      return key
+    }
+  }
+
+  private func drop(_ key: MySQLTable.Index) async throws(SQLError) {
+    for index in indexes(of: key) { try await drop(index) }
+  }
+
+  private func drop(_ index: IndexDefinition) async throws(SQLError) {
+    let own = index.name
+    if index.constraint == nil {
       try await definitions.run(
         .drop(DropStatement(kind: .index, names: [[name.schema ?? "", own]], ifExists: false, isCascade: false)))
     } else {
@@ -248,11 +290,19 @@ struct MySQLTableChanges {
     }
     guard
       !seen.indexes.contains(where: {
-        !$0.isFulltext && table.names(of: $0.definition.parts.map(\.column)).starts(with: key.columns)
+        !$0.isFulltext && table.names(of: $0.definition.parts.map(\.column).prefix { $0 > 0 }).starts(with: key.columns)
       })
     else { return }
     try await add(
       MySQLDefinition.Key(.plain, name: given.flatMap { (try? index($0)) == nil ? $0 : nil }, columns: key.columns))
+  }
+}
+
+extension MySQLType {
+  /// Whether a prefix of this length can be less than the whole value.
+  fileprivate func hasPrefix(_ count: Int?) -> Bool {
+    guard let count, isText || stored.oid == SQLType.bytea.oid else { return false }
+    return count > 0 && count < length ?? .max
   }
 }
 

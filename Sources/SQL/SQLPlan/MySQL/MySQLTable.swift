@@ -10,6 +10,9 @@ import SQLTypes
 ///     mysql.check.NAME  set if the check belongs to the table, although a column has its name
 ///     mysql.collation   the default of new columns
 ///     mysql.bounds      the function in which bounds of partitions are given, such as YEAR
+///
+/// A unique key with prefixes is two indexes with the same name: one on the whole columns for searches and foreign keys, and one on
+/// expressions that enforces the prefixes.
 package struct MySQLTable {
   package struct Index {
     package var definition: IndexDefinition
@@ -114,7 +117,7 @@ package struct MySQLTable {
       let isNullable = index.definition.parts.contains { $0.column < 1 || !table.columns[$0.column - 1].isNotNull }
       return index.name == "PRIMARY" ? 0 : (isNullable ? 3 : 1) + (index.lengths.contains { $0 != nil } ? 1 : 0)
     }
-    return image.indexes(of: table.id).map { definition in
+    let all: [Index] = image.indexes(of: table.id).map { definition in
       var index = Index(definition: definition, name: definition.name)
       if let parts = try? ArrayText.parse(table.options[Self.indexOption(definition.name)] ?? "").texts,
         parts.count >= 2
@@ -125,7 +128,9 @@ package struct MySQLTable {
       }
       if definition.constraint == .primaryKey { index.name = "PRIMARY" }
       return index
-    }.sorted { (rank($0), $0.definition.id) < (rank($1), $1.definition.id) }
+    }
+    let ranks = Dictionary(all.map { ($0.name, rank($0)) }, uniquingKeysWith: min)
+    return all.sorted { (ranks[$0.name]!, $0.definition.id) < (ranks[$1.name]!, $1.definition.id) }
   }
 
   /// `PRI`, `UNI`, `MUL` or nothing.
