@@ -40,6 +40,10 @@ struct KeepScanOrder {
     }
     guard case .select(let select) = query.body else { return query }
     if select.isGrouped { return orderingGroups(query, select) }
+    if sortsByFirstRows(query, select), case let keys = keys(select, after: query.orderBy, isWhole: true), !keys.isEmpty
+    {
+      return overSortedRows(query, select, by: keys)
+    }
     let isComputedInOrder =
       select.hasWindows
       || (select.targets + [select.condition].compactMap(\.self)).contains { $0.isVolatile && $0.mustStayLocal }
@@ -55,6 +59,15 @@ struct KeepScanOrder {
     }
     query.orderBy += keys
     return query
+  }
+
+  /// Whether DISTINCT is sorted by values that differ among equal rows. The row that the scan meets first supplies them.
+  private func sortsByFirstRows(_ query: Query, _ select: Select) -> Bool {
+    let others = query.orderBy.map(\.expression).filter { !select.targets.contains($0) }
+    guard select.distinct == .all, !others.isEmpty, shared.isDisjoint(with: query.ownRelations) else { return false }
+    var grouped = select
+    grouped.groupBy = select.targets
+    return !fixedInGroups(grouped).isSuperset(of: rangeTable.columns(in: others, of: Set(query.ownRelations)))
   }
 
   private func orderSource(of query: inout Query) {
@@ -170,7 +183,7 @@ struct KeepScanOrder {
   }
 
   /// The order of nested loops over the tables of FROM. Empty if none of them is split.
-  func keys(_ select: Select, after sorted: [SortKey]) -> [SortKey] {
+  func keys(_ select: Select, after sorted: [SortKey], isWhole: Bool = false) -> [SortKey] {
     var (unread, isSplit) = ([Int](), false)
     for id in select.from.flatMap(\.relations) {
       if case .subquery(let inner) = rangeTable[id].source, inner.hasOneRowAtMost { continue }
@@ -192,7 +205,9 @@ struct KeepScanOrder {
     }
     var keys: [SortKey] = []
     while let id = unread.map({ ($0, merit($0)) }).max(by: { $0.1 < $1.1 })?.0, let next = scan(id) {
-      keys += next.keysOfBranches(after: sorted) ?? next.keys(after: sorted, reading: usedColumns[id] ?? [])
+      keys +=
+        next.keysOfBranches(after: isWhole ? Array(sorted.prefix(1)) : sorted)
+        ?? next.keys(after: sorted, reading: usedColumns[id] ?? [], isWhole: isWhole)
       unread.removeAll { $0 == id }
     }
     return keys

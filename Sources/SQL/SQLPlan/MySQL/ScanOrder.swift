@@ -101,16 +101,19 @@ struct ScanOrder {
 
   /// The keys that order the rows which are equal in `sorted`.
   ///
-  /// - Parameter used: the columns that the query reads; nil: whole rows.
-  func keys(after sorted: [SortKey], reading used: Set<Int>?) -> [SortKey] {
+  /// - Parameters:
+  ///   - used: the columns that the query reads; nil: whole rows.
+  ///   - isWhole: returns the order of all rows before they are sorted.
+  func keys(after sorted: [SortKey], reading used: Set<Int>?, isWhole: Bool = false) -> [SortKey] {
     let wanted = sorted.filter { estimates.column($0.expression).map(isConstant) != true }
     let columns = wanted.map { estimates.column($0.expression) }
-    guard !estimates.hasUniqueKey(within: fixed.union(columns.compactMap(\.self).filter(isNotNull))) else { return [] }
+    let known = isWhole ? [] : columns.compactMap(\.self)
+    guard !estimates.hasUniqueKey(within: fixed.union(known.filter(isNotNull))) else { return [] }
     func varying(_ index: IndexDefinition) -> [Part] { parts(index).filter { !isConstant($0.column - 1) } }
     /// Whether the index is read backwards to give the wanted order; nil if it cannot.
     func isReversed(_ index: IndexDefinition) -> Bool? {
       let turns = Set(zip(varying(index), wanted).map { $0.isDescending != $1.isDescending })
-      return turns.count == 1 && varying(index).map { $0.column - 1 }.starts(with: columns) ? turns.first : nil
+      return turns.count == 1 && zip(varying(index), columns).allSatisfy { $0.column - 1 == $1 } ? turns.first : nil
     }
     func merit(_ index: IndexDefinition) -> (Int, Double, Int, Int) {
       let missing = Set(table.columns.indices).subtracting(parts(index).map { $0.column - 1 })
@@ -125,7 +128,7 @@ struct ScanOrder {
       return (max(selectivity(index), isSorted), values, isSorted, covers)
     }
     let index = indexes.max { merit($0) < merit($1) } ?? key
-    return varying(index).filter { !columns.contains($0.column - 1) }.map { part in
+    return varying(index).filter { !known.contains($0.column - 1) }.map { part in
       let isDescending = part.isDescending != (isReversed(index) ?? false)
       return SortKey(
         expression: .column(relation: id, index: part.column - 1, rangeColumns[part.column - 1].type),

@@ -8,3 +8,4 @@ SELECT max(name) AS high FROM tag WHERE id > 74;
 SELECT n, min(name) AS low, max(name) AS high, count(*) AS c FROM tag GROUP BY n ORDER BY n;
 SELECT min(name) AS low, max(name) AS high, count(*) AS c FROM tag WHERE n = 3;
 SELECT group_concat(DISTINCT name) AS names FROM tag;
+SELECT DISTINCT name FROM tag ORDER BY n, id;
