@@ -1,0 +1,14 @@
+CREATE TABLE code (id int PRIMARY KEY, p varchar(9), n int, UNIQUE KEY short (p(3)));
+INSERT INTO code VALUES (1, 'abcd', 0);
+INSERT INTO code VALUES (2, 'ABCe', 0);
+INSERT INTO code VALUES (2, 'ABCe', 0) ON DUPLICATE KEY UPDATE n = 1;
+SELECT * FROM code WHERE p = 'abcd';
+REPLACE INTO code VALUES (3, 'abcf', 0);
+ALTER TABLE code RENAME KEY short TO brief;
+SHOW CREATE TABLE code;
+ALTER TABLE code DROP KEY brief;
+INSERT INTO code VALUES (4, 'abcg', 0);
+ALTER TABLE code ADD UNIQUE (p(3));
+SELECT 'a' AS s UNION SELECT 'b' UNION SELECT 'A' ORDER BY 1;
+(SELECT 'a' AS s UNION ALL SELECT 'A') EXCEPT SELECT 'b';
+WITH RECURSIVE z (s, k) AS (SELECT 'first', 3 UNION SELECT DISTINCT p, k + 1 FROM z JOIN code ON id = k) SELECT * FROM z ORDER BY k;
