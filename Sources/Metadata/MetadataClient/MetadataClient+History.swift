@@ -120,7 +120,8 @@ extension MetadataClient {
           }
         }
       }
-      guard case .unavailable = failure, deadline.remainingMilliseconds > 0 else { throw failure }
+      // In a cancelled task, calls and sleeps end at once, so retries would block the loop until the deadline.
+      guard case .unavailable = failure, deadline.remainingMilliseconds > 0, !Task.isCancelled else { throw failure }
       try? await loopSleep(milliseconds: 100)
     }
   }
