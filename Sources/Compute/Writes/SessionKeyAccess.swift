@@ -58,7 +58,10 @@ struct SessionKeyAccess: KeyAccess {
   }
 
   func splitKeys(of values: [[StoredValue]], in index: IndexDefinition) async throws(SQLError) -> [[StoredValue]]? {
-    guard let global = GlobalIndexes(image).of(index: index), let source = EntrySource(global, image) else {
+    // Under SERIALIZABLE, reads of entries are only hints, and miss the transaction's own writes.
+    guard let global = GlobalIndexes(image).of(index: index), let source = EntrySource(global, image),
+      writes.queries.trusts(source)
+    else {
       return nil
     }
     return try await writes.transactions.onNewestRows { () throws(SQLError) in

@@ -26,3 +26,8 @@ INSERT INTO tag VALUES (20, 3.00, 'new');
 UPDATE tag SET label = 't1' WHERE weight = 7.0;
 DELETE FROM tag WHERE label = 't1' RETURNING owner_id;
 UPDATE tag SET label = 't1' WHERE weight = 7.0;
+BEGIN ISOLATION LEVEL SERIALIZABLE;
+INSERT INTO member (id, door, mail) VALUES (30, 30, 'own');
+INSERT INTO member (id, door, mail) SELECT g, g, 'OWN' FROM generate_series(31, 39) g ON CONFLICT DO NOTHING;
+UPDATE member SET seat = 1 WHERE id = 30;
+ROLLBACK;
