@@ -125,7 +125,12 @@ struct ComputedSearch: Sendable {
       return false
     }
     if let part { return .column(relation: Self.parts, index: part, value.type) }
-    if case .call(let call) = value, call.signature.name == "=", !call.signature.isNativeEquality { return value }
+    // Another kind of `=` could find values equal whose keys differ.
+    if case .call(let call) = value, call.signature.name == "=", !call.signature.isNativeEquality,
+      call.arguments[0].type.sqliteKeyFunction == nil
+    {
+      return value
+    }
     return value.mapChildren { overParts($0, index, id, writer) }
   }
 
