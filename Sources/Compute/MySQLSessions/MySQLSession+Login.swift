@@ -79,7 +79,6 @@ extension MySQLSession {
       case .sendPublicKey: step = .ask([1] + (await logins.key.value.publicKey))
       case .decrypt(let bytes): step = authentication.decrypted(await logins.key.value.decrypt(bytes))
       case .check(let password):
-        try RoleVerifier.check(rounds: SCRAMVerifier(scram)?.iterations ?? ImportedHash(scram)?.rounds)
         let isRight =
           SCRAMVerifier(scram)?.matches(password, cryptography: .openSSL) ?? ImportedHash(scram)?.matches(password)
         guard isRight == true else { return false }
