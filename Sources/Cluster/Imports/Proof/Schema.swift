@@ -100,7 +100,7 @@ struct Schema {
       }
       let side = isAtSender ? sent : received
       return Difference(
-        object: name, change: side.now == nil ? "dropped" : side.then == nil ? "created" : "altered",
+        object: name, change: side.now == nil ? "dropped or renamed" : side.then == nil ? "created" : "altered",
         isAtSender: isAtSender, isOnBothSides: isAtSender && isAtReceiver && sent.now != nil && received.now != nil)
     }.sorted { $0.object < $1.object }
     return all.filter { $0.object.hasPrefix("table ") } + all.filter { !$0.object.hasPrefix("table ") }
