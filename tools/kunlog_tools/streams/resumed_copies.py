@@ -5,11 +5,14 @@ import threading
 import time
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from functools import partial
 from typing import Any
 
 import psycopg
 import pymysql
+
+from kunlog_tools.bench.common import Failure
 
 from . import mysql_imports, postgresql_imports
 from .site import Site, expect, wait_until
@@ -59,9 +62,9 @@ def interrupt(site: Site, name: str, url: str, connect: Callable[[], Any], disco
     with ThreadPoolExecutor(WRITERS) as pool:
         writers = [pool.submit(write, connect, writer, done) for writer in range(WRITERS)]
         try:
-            site.start_import(url, "--throttle", "1MiB", "--no-wait")
+            site.start_import(url, "--throttle", "512KiB", "--no-wait")
             for disturb in (partial(site.kill, "manager-1"), disconnect):
-                wait_until("more rows are copied", partial(has_copied, copied() + 4_000_000))
+                wait_until("more rows are copied", partial(has_copied, copied() + 3_000_000))
                 expect("the state", site.state(name)["state"], "copying")
                 disturb()
                 time.sleep(1)
@@ -98,6 +101,9 @@ def mysql(site: Site) -> None:
         init_command="SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED")
 
     def disconnect() -> None:
-        source(source("SELECT concat('KILL ', max(id)) FROM information_schema.processlist WHERE user = 'mover'"))
+        for session in source("SELECT id FROM information_schema.processlist WHERE user = 'mover'").split():
+            # The import closes its other connections when one fails.
+            with suppress(Failure):
+                source(f"KILL {session}")
     interrupt(site, "resumed_my", url.replace("abc@", "mover@"), connect, disconnect)
     mysql_imports.expect_same(source, target, dict.fromkeys(TABLES, "*"))
