@@ -80,8 +80,12 @@ final class MySQLDatabase: Database {
       guard column.kind == .text || column.kind == .label else {
         return Array("\(column.expression(name)) <=> ".utf8) + literal(value, of: column)
       }
-      return Array("CAST(CONVERT(\(name) USING utf8mb4) AS BINARY) <=> ".utf8)
-        + literal(value, of: .init(name: "", type: "blob"))
+      let test = Array("CAST(CONVERT(\(name) USING utf8mb4) AS BINARY) <=> ".utf8)
+      let exact = test + literal(value, of: .init(name: "", type: "blob"))
+      guard address.isSource, column.type == "json" else { return exact }
+      // MySQL has rewritten a document that came from the cluster.
+      let rewritten = Array("CAST(CAST(".utf8) + literal(value, of: column) + " AS JSON) AS BINARY)".utf8
+      return Array([[40], exact, Array(" OR ".utf8), test, rewritten, [41]].joined())
     }
     return Array("WHERE ".utf8) + tests.joined(separator: " AND ".utf8) + " LIMIT 1".utf8
   }
