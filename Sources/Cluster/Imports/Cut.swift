@@ -25,7 +25,15 @@ struct Cut {
     guard run.control.state.tablesToResync.isEmpty else { return }
     // PostgreSQL's log does not tell of definitions.
     _ = try Bookmark(plan, in: target).position(of: sources.reader.tables(plan))
-    let (proof, follower) = try Proof.beginCutover(replication)
+    let definitions = sources.primary.definitions(plan, tables)
+    let (proof, follower) = try Proof.beginCutover(replication) {
+      guard !definitions.copiesGrantsAgain else { return }
+      do { try PrivilegeComparison(run, source: sources.primary, target: target).check(since: .copy) } catch {
+        // The operator's GRANT may need a role that is new at the source.
+        try definitions.define(.beforeCut, snapshot: "", in: run.destination, writer: target)
+        throw error
+      }
+    }
     try wayBack?.prepare(tables)
     let spare = try sources.primary.address.connect(Sockets())
     // An older manager would not complete it.
@@ -33,8 +41,10 @@ struct Cut {
     try run.takeOver(sources.primary, spare: spare, holder: staged?.holder, in: .cutting)
     try run.takeOver(target, in: .cutting)
     try Bookmark(plan, in: target).set(hasStagedStop: staged != nil)
-    let definitions = sources.primary.definitions(plan, tables)
+    let accessVersion = try definitions.accessVersion()
     try definitions.define(.beforeCut, snapshot: "", in: run.destination, writer: target)
+    var privileges = try PrivilegeComparison(run, source: sources.primary, target: target)
+    if plan.keepsSource { try privileges.storeBaseline(at: .cutover) }
     try sources.primary.prepareStop(plan, tables)
     let counters = try ClusterCounters(run, target)
     try run.follow(follower, in: .cutting) { true }
@@ -43,6 +53,10 @@ struct Cut {
       try sources.awaitStandby(plan)
       try follower.finish(at: sources.reader.endOfLog())
       try proof.checkSchemaAgain()
+      try privileges.checkAgain(since: .copy)
+      guard try definitions.accessVersion() == accessVersion else {
+        throw ImportFailure("a role, grant or setting has just changed at the source; the next cut copies it", .retry)
+      }
       try counters.copy(from: sources.primary, tables)
       try definitions.define(.atCut, snapshot: "", in: run.destination, writer: target)
       try wayBack?.begin(at: sources.primary, tables)

@@ -76,10 +76,15 @@ struct WayBack {
       replication.receiver, replication.sender, replication.cluster, replication.tables
     )
     try publishNewTables(replication)
-    let (proof, follower) = try Proof.beginCutover(replication)
+    let (proof, follower) = try Proof.beginCutover(replication) {
+      try PrivilegeComparison(run, source: source, target: target).check(since: .cutover)
+    }
     let spare = try run.targetAddress.connect(Sockets())
     try run.takeOver(source, in: .reversing)
     try run.takeOver(target, spare: spare, in: .reversing)
+    var privileges = try PrivilegeComparison(run, source: source, target: target)
+    // MySQL's views are gone while writes are stopped.
+    try privileges.check(since: .cutover)
     try target.prepareStop(plan, tables)
     // Then only the counters that are in use are left for the time in which writes are stopped.
     try source.set(counters: target.counters(tables, only: nil), tables)
@@ -89,6 +94,7 @@ struct WayBack {
       try target.findTables(tables)
       try follower.finish(at: cluster.endOfLog())
       try proof.checkSchemaAgain()
+      try privileges.checkAgain(since: .cutover)
       try source.set(counters: target.counters(tables, only: nil), tables)
     }
     let decidedAt = nowMilliseconds

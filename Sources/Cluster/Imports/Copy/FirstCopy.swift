@@ -14,13 +14,15 @@ struct FirstCopy {
     let tables = try source.tables(plan)
     // It is read before the definitions are, so the proof notices any DDL in between.
     let schema = try sources.primary.schema(plan, tables)
-    try SourceChanges(run: run).explaining(since: schema) { try copy(tables, schema, from: source) }
+    try SourceChanges(run: run).explaining(since: schema) { try copy(tables, schema, from: sources) }
   }
 
-  private func copy(_ tables: [ImportedTable], _ schema: Schema, from source: any Database) throws {
-    let mark = "\(tables.map(Bookmark.digest)) \(schema.checksum)"
-    let resumes = try canResume(mark)
+  private func copy(_ tables: [ImportedTable], _ schema: Schema, from sources: Sources) throws {
+    let source = sources.reader
     let definitions = source.definitions(plan, tables)
+    let privileges = definitions.copiesGrantsAgain ? nil : try sources.primary.privileges(plan, cluster: nil)
+    let mark = "\(tables.map(Bookmark.digest)) \(schema.checksum) \(privileges?.checksum ?? 0)"
+    let resumes = try canResume(mark)
     if !resumes { try createTarget(definitions) }
     let target = try run.writer()
     let bookmark = Bookmark(plan, in: target)
@@ -39,6 +41,10 @@ struct FirstCopy {
     try definitions.define(.afterRows, snapshot: snapshot.name, in: run.destination, writer: target)
     try SchemaBaselines(plan, in: target).store((schema.baseline, target.schema(plan, tables).baseline))
     try run.handOver()
+    if let privileges {
+      try PrivilegeComparison(run, source: sources.primary, target: target).storeBaseline(
+        at: .copy, earlier: privileges)
+    }
     try bookmark.start(at: snapshot.position, tables)
     try run.control.report(.catchingUp)
   }

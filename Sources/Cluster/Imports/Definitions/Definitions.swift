@@ -6,6 +6,10 @@ protocol Definitions {
   func createDatabase(in destination: Destination) throws
   /// - Parameter snapshot: a `Snapshot.name`; empty: the present.
   func define(_ stage: DefinitionStage, snapshot: String, in destination: Destination, writer: any Database) throws
+  /// Whether the stage `beforeCut` copies changed grants. Otherwise `PrivilegeComparison` has to find them.
+  var copiesGrantsAgain: Bool { get }
+  /// Changes with the roles, settings and grants that the stage `beforeCut` copies. It is quick, and the same while writes are stopped.
+  func accessVersion() throws -> [String]
   /// Drops what the stage `atCut` has created.
   func undoCut(in destination: Destination) throws
 }

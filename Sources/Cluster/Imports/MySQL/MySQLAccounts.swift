@@ -8,9 +8,10 @@ struct MySQLAccounts {
   private(set) var findings: [ImportFinding] = []
 
   /// nil if the user may not read the grant tables.
-  init?(of source: MySQLDatabase, _ plan: ImportPlan) throws {
+  init?(of source: MySQLDatabase, _ plan: ImportPlan, scope: MySQLGrantTables.Scope = .existingObjects) throws {
     let all: [MySQLGrantTables.Account]
-    do { all = try MySQLGrantTables(source, plan).accounts.values.sorted { $0.text < $1.text } } catch let failure
+    do { all = try MySQLGrantTables(source, plan, scope: scope).accounts.values.sorted { $0.text < $1.text } } catch let
+      failure
       as ImportFailure
     {
       guard failure.cause == .denied else { throw failure }

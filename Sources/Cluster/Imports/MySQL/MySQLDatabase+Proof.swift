@@ -49,7 +49,17 @@ extension MySQLDatabase: Provable {
     SELECT lower(routine_type), routine_name, '', '', routine_definition, concat(security_type, definer, created)
     FROM information_schema.routines WHERE routine_schema = database()
     """,
-    "SELECT 'event', event_name, '', '', '', '' FROM information_schema.events WHERE event_schema = database()",
+    """
+    SELECT lower(routine_type), specific_name, '',
+      concat_ws(' ', ordinal_position, parameter_mode, lower(parameter_name), dtd_identifier LIKE '%unsigned%'),
+      concat(ordinal_position, dtd_identifier), '', '', dtd_identifier
+    FROM information_schema.parameters WHERE specific_schema = database()
+    """,
+    """
+    SELECT 'event', event_name, '', concat_ws(' ', execute_at, interval_field, IF(locate('_', interval_field), '', interval_value), ends),
+      event_definition, ''
+    FROM information_schema.events WHERE event_schema = database()
+    """,
   ]
 
   /// MariaDB's, MySQL's. MariaDB stands in for the type json with a check.
@@ -85,12 +95,21 @@ extension MySQLDatabase: Provable {
         else { continue }
         let name = "\(row[0]) \(object)" + (row[2].isEmpty ? "" : "." + unstopped(row[2]))
         schema.add(name, portable: unstopped(row[3]), wording: unstopped(row[4]), local: row[5]) {
-          wording.normalized(row)
+          (row[0] == "event" ? self.creation(ofEvent: row[1]).map(wording.body) : nil) ?? wording.normalized(row)
         }
         if row.count > 6 { schema.mark(name, asAffecting: unstopped(row[6])) }
       }
     }
     return schema
+  }
+
+  /// information_schema drops the escapes of strings, and each server does so in its own way.
+  private func creation(ofEvent name: String) -> String? {
+    (try? texts("SHOW CREATE EVENT \(quoted(name))"))?.first?.dropFirst(3).first
+  }
+
+  func privileges(_ plan: ImportPlan, cluster: PostgresDatabase?) throws -> Privileges {
+    try MySQLPrivileges(of: self, plan, cluster: cluster).all
   }
 
   func scanForComparison(_ table: ImportedTable, each: ([UInt8], () -> [Field]) throws -> Void) throws {

@@ -41,6 +41,13 @@ struct MySQLDefinitions: Definitions {
     try destination.home.server.connect(destination.sockets).run(
       "CREATE DATABASE \(source.quoted(plan.database)) COLLATE \(try source.text("SELECT @@collation_database"))")
     if let accounts = try MySQLAccounts(of: source, plan) { try RoleCopies(destination).copy(accounts.roles) }
+    // The server tells only an abbreviation of its zone, which several zones share.
+    let events = "events WHERE time_zone = 'SYSTEM' AND @@system_time_zone <> 'UTC' AND event_schema"
+    for event in try objects("'EVENT', event_name, \(Self.systemOffset)", events) {
+      destination.note(
+        "The \(event.subject) gets the fixed offset \(event.detail) for the time zone SYSTEM, without daylight saving time. "
+          + "To avoid that, create it again after SET time_zone with a zone's name.")
+    }
   }
 
   func define(_ stage: DefinitionStage, snapshot: String, in destination: Destination, writer: any Database) throws {
@@ -175,6 +182,14 @@ struct MySQLDefinitions: Definitions {
   }
 
   // MARK: Privileges
+
+  var copiesGrantsAgain: Bool { true }
+
+  func accessVersion() throws -> [String] {
+    do {
+      return try MySQLGrantTables(source, plan, scope: .grantTables).accounts.values.map(\.version).sorted()
+    } catch let failure as ImportFailure where failure.cause == .denied { return [] }
+  }
 
   private func copyAccounts(_ destination: Destination) throws {
     let roles = try RoleCopies(destination)

@@ -31,6 +31,9 @@ struct MySQLGrantTables {
     var groups: [(name: String, isAdmin: Bool, isActive: Bool)] = []
 
     var text: String { "\(user)@\(host)" }
+    var version: String {
+      "\(text) \(verifier ?? "") \(connectionLimit) \([isLocked, isSuperuser, requiresTLS]) \(groups) \(rights.map(\.text).sorted())"
+    }
     var ownsData: Bool { ["select", "insert", "update", "delete"].allSatisfy { has(Right(privilege: $0)) } }
 
     func has(_ right: Right) -> Bool {
@@ -47,6 +50,13 @@ struct MySQLGrantTables {
     }
   }
 
+  /// How much of the database's own catalog is read. Only the last depends on whether writes are stopped.
+  enum Scope {
+    case grantTables, withDefiners
+    /// Also leaves out the privileges on objects that are gone or not imported.
+    case existingObjects
+  }
+
   /// Those that have an effect in the cluster.
   static let privileges = [
     "select", "insert", "update", "delete", "references", "trigger", "execute", "create", "alter", "drop",
@@ -61,15 +71,15 @@ struct MySQLGrantTables {
   private let source: MySQLDatabase
   private let isMariaDB: Bool
 
-  init(_ source: MySQLDatabase, _ plan: ImportPlan) throws {
+  init(_ source: MySQLDatabase, _ plan: ImportPlan, scope: Scope) throws {
     (self.source, isMariaDB) = (source, try source.text("SELECT version()").contains("MariaDB"))
     let hasRoles = try !source.text("SELECT version()").hasPrefix("5.")
     try readAccounts(hasRestrictions: hasRoles && !isMariaDB)
     try readDatabaseGrants()
-    try readObjectGrants(plan)
+    try readObjectGrants(on: scope == .existingObjects ? existingObjects(plan) : nil)
     if hasRoles { try readMemberships() }
     let kinds = [("triggers", "trigger"), ("views", "table"), ("routines", "routine"), ("events", "event")]
-    for (table, prefix) in kinds.prefix(plan.tables.isEmpty ? 4 : 1) {
+    for (table, prefix) in kinds.prefix(plan.tables.isEmpty ? 4 : 1) where scope != .grantTables {
       for row in try source.texts(
         "SELECT DISTINCT definer FROM information_schema.\(table) WHERE \(prefix)_schema = database()")
       {
@@ -135,8 +145,8 @@ struct MySQLGrantTables {
     }
   }
 
-  private mutating func readObjectGrants(_ plan: ImportPlan) throws {
-    // Privileges outlast their tables and columns.
+  /// Privileges outlast their tables and columns.
+  private func existingObjects(_ plan: ImportPlan) throws -> [[String]: String] {
     var columns: [[String]: String] = [:]
     for row in try source.texts(
       "SELECT table_name, column_name FROM information_schema.columns WHERE table_schema = database()")
@@ -147,13 +157,18 @@ struct MySQLGrantTables {
     for row in try source.texts(
       "SELECT routine_type, lower(routine_name), '' FROM information_schema.routines WHERE routine_schema = database()")
     where plan.tables.isEmpty { columns[row] = "" }
+    return columns
+  }
+
+  private mutating func readObjectGrants(on columns: [[String]: String]?) throws {
     for list in [
       "'TABLE', table_name, '', table_priv FROM mysql.tables_priv",
       "'TABLE', table_name, column_name, column_priv FROM mysql.columns_priv",
       "routine_type, lower(routine_name), '', proc_priv FROM mysql.procs_priv",
     ] {
       for row in try source.texts("SELECT concat(user, '@', host), \(list) WHERE db = database()") {
-        guard let column = columns[[row[1], row[2], row[3].lowercased()]] else { continue }
+        let written = row[3].isEmpty ? "" : "(\(source.quoted(row[3])))"
+        guard let column = columns == nil ? written : columns?[[row[1], row[2], row[3].lowercased()]] else { continue }
         let (privileges, object) = (words(row[4]), "\(row[1]) \(source.quoted(row[2]))")
         accounts[row[0]]?.add(privileges, on: object, column: column)
         accounts[row[0]]?.isNamedInGrants = true

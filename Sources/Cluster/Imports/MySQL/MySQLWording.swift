@@ -12,9 +12,20 @@ struct MySQLWording {
       let value = row[12] == "1" ? "" : defaultValue(row[11], isExpression: extra != row[9])
       return [type(row[7], collation: row[8]), expression(extra), expression(row[10]), value].joined(separator: "\n")
     case "checks of", "partition": return expression(row[4])
-    // The names of tables are case-sensitive.
-    default: return SQLTokens(row[4], mode: "").removing(database: database) { tables }.normalized(ignoresCase: false)
+    // A routine's parameter or result.
+    case _ where row.count == 8: return row[3] + type(row[7], collation: "utf8mb4_bin")
+    default: return statement(row[4])
     }
+  }
+
+  func body(ofEvent creation: String) -> String {
+    statement(creation).split(separator: "\0" as Character).drop { $0.uppercased() != "DO" }.dropFirst().joined(
+      separator: "\0")
+  }
+
+  /// The names of tables are case-sensitive.
+  private func statement(_ text: String) -> String {
+    SQLTokens(text, mode: "").removing(database: database) { tables }.normalized(ignoresCase: false)
   }
 
   private func type(_ text: String, collation: String) -> String {

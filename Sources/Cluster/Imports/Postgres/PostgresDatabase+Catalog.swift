@@ -69,7 +69,15 @@ extension PostgresDatabase {
     for table in tables.flatMap(\.leaves) where table.key.isEmpty {
       findings.append(.note("The \(table.text) gets REPLICA IDENTITY FULL at the source."))
     }
-    findings += try PostgresRoles(of: self, plan).findings
+    findings +=
+      try PostgresRoles(of: self, plan).findings + PostgresPrivileges(database: self, plan: plan).ownerFindings()
+    let floats = tables.flatMap { table in table.stored.filter(\.isFloat).map { "\(table.fullName).\($0.name)" } }
+    if !floats.isEmpty {
+      findings.append(
+        .note(
+          "A negative zero (-0) becomes 0, which the proof counts as equal, in these float columns: \(Proof.list(floats))."
+        ))
+    }
     if plan.keepsSource, plan.tables.isEmpty, try !texts("SELECT 1 FROM pg_matviews").isEmpty {
       findings.append(.note("The way back cannot write materialized views. Refresh them after kunlog import reverse."))
     }

@@ -16,7 +16,7 @@ extension PostgresDatabase: Provable {
     """
     SELECT 'table', nspname, relname, '', concat_ws(' ', relkind, relpersistence, relrowsecurity, relforcerowsecurity),
       concat(CASE WHEN relkind = 'p' THEN pg_get_partkeydef(c.oid) END, pg_get_expr(relpartbound, c.oid)),
-      concat_ws(' ', c.oid, relowner, relacl)
+      c.oid
     FROM \(classes) WHERE relkind IN ('r', 'p', 'f')
     """,
     """
@@ -24,16 +24,16 @@ extension PostgresDatabase: Provable {
     FROM \(classes) JOIN pg_inherits ON inhrelid = c.oid JOIN \(others) ON id = inhparent WHERE relkind IN ('r', 'p')
     """,
     """
-    SELECT 'view', nspname, relname, '', relkind, concat(pg_get_viewdef(c.oid), reloptions), concat(relowner, relacl)
+    SELECT 'view', nspname, relname, '', relkind, concat(pg_get_viewdef(c.oid), reloptions), ''
     FROM \(classes) WHERE relkind IN ('v', 'm')
     """,
     """
     SELECT 'column', nspname, relname, attname,
       concat_ws(' ', format_type(atttypid, atttypmod), attnotnull, attidentity, attgenerated, atthasdef),
-      concat(collname, ' ', pg_get_expr(adbin, adrelid)), concat(attnum, attacl), \(own)
+      concat(collname, ' ', pg_get_expr(adbin, adrelid)), attnum, \(own)
     FROM \(classes) JOIN pg_attribute ON attrelid = c.oid AND attnum > 0 AND NOT attisdropped
     LEFT JOIN pg_collation l ON l.oid = attcollation
-    LEFT JOIN pg_attrdef ON adrelid = attrelid AND adnum = attnum WHERE relkind IN ('r', 'p', 'c') OR atthasdef OR attacl IS NOT NULL
+    LEFT JOIN pg_attrdef ON adrelid = attrelid AND adnum = attnum WHERE relkind IN ('r', 'p', 'c') OR atthasdef
     """,
     """
     SELECT 'constraint', nspname, relname, conname, contype, pg_get_constraintdef(k.oid), '', \(own), other
@@ -59,14 +59,13 @@ extension PostgresDatabase: Provable {
     FROM \(classes) JOIN pg_policy ON polrelid = c.oid
     """,
     """
-    SELECT 'sequence', nspname, relname, '', concat_ws(' ', seqtypid, seqstart, seqincrement, seqmin, seqmax, seqcycle), '',
-      concat(relowner, relacl)
+    SELECT 'sequence', nspname, relname, '', concat_ws(' ', seqtypid, seqstart, seqincrement, seqmin, seqmax, seqcycle), '', ''
     FROM \(classes) JOIN pg_sequence ON seqrelid = c.oid
     """,
     """
     SELECT 'function', nspname, proname, '',
       concat_ws(' ', prokind, pronargs, prosecdef, proisstrict, provolatile, prosrc),
-      CASE WHEN prokind = 'a' THEN p.oid::text ELSE pg_get_functiondef(p.oid) END, concat(proowner, proacl)
+      CASE WHEN prokind = 'a' THEN p.oid::text ELSE pg_get_functiondef(p.oid) END, ''
     FROM pg_proc p JOIN pg_namespace n ON n.oid = pronamespace AND \(isOfUser)
     WHERE p.oid NOT IN \(extensionMembers) AND (prokind = 'a' OR prolang NOT IN (SELECT oid FROM pg_language WHERE lanname = 'internal'))
     """,
@@ -74,8 +73,7 @@ extension PostgresDatabase: Provable {
     SELECT 'type', nspname, typname, '',
       concat(typtype, typnotnull, (SELECT array_agg(enumlabel ORDER BY enumsortorder) FROM pg_enum WHERE enumtypid = t.oid)),
       concat(format_type(typbasetype, typtypmod), typdefault,
-        (SELECT array_agg(pg_get_constraintdef(k.oid) ORDER BY conname) FROM pg_constraint k WHERE contypid = t.oid)),
-      concat(typowner, typacl)
+        (SELECT array_agg(pg_get_constraintdef(k.oid) ORDER BY conname) FROM pg_constraint k WHERE contypid = t.oid)), ''
     FROM pg_type t JOIN pg_namespace n ON n.oid = typnamespace AND \(isOfUser) WHERE typtype IN ('e', 'd', 'r')
     """,
     """
@@ -94,9 +92,7 @@ extension PostgresDatabase: Provable {
     "SELECT 'event trigger', '', evtname, '', '', evtfoid, '' FROM pg_event_trigger",
     "SELECT 'storage', '', 'of large objects', '', '', '', '' FROM pg_largeobject_metadata LIMIT 1",
     "SELECT 'extension', '', extname, '', '', '', '' FROM pg_extension",
-    "SELECT 'schema', nspname, '', '', '', '', concat(nspowner, nspacl) FROM pg_namespace n WHERE \(isOfUser)",
-    "SELECT 'the', '', 'database', '', '', '', concat(datdba, datacl) FROM pg_database WHERE datname = current_database()",
-    "SELECT 'the', '', 'database', '', '', '', concat_ws(' ', defaclrole, defaclnamespace, defaclacl) FROM pg_default_acl",
+    "SELECT 'schema', nspname, '', '', '', '', '' FROM pg_namespace n WHERE \(isOfUser)",
   ]
 
   func schema(_ plan: ImportPlan, _ tables: [ImportedTable]) throws -> Schema {
@@ -123,6 +119,10 @@ extension PostgresDatabase: Provable {
       }
     }
     return schema
+  }
+
+  func privileges(_ plan: ImportPlan, cluster: PostgresDatabase?) throws -> Privileges {
+    try PostgresPrivileges(database: self, plan: plan).all()
   }
 
   func scanForComparison(_ table: ImportedTable, each: ([UInt8], () -> [Field]) throws -> Void) throws {

@@ -69,16 +69,33 @@ struct PostgresDefinitions: Definitions {
 
   func undoCut(in destination: Destination) {}
 
-  private func copyRolesAndSettings(to destination: Destination, isFirst: Bool) throws {
-    let roles = try RoleCopies(destination)
-    guard isFirst || roles.wereCopied else { return }
-    try roles.copy(PostgresRoles(of: source, plan).roles)
-    let settings = try source.texts(
+  var copiesGrantsAgain: Bool { false }
+
+  func accessVersion() throws -> [String] {
+    try PostgresRoles(of: source, plan, readsObjects: false).roles.map { "\($0.name) \($0.version)" } + settings()
+  }
+
+  private func settings() throws -> [String] {
+    try source.texts(
       """
       SELECT unnest(setconfig), setdatabase FROM pg_db_role_setting
       WHERE setrole = 0 AND setdatabase IN (0, (SELECT oid FROM \(Self.here))) ORDER BY 2, 1
       """
     ).map { $0[0] }
+  }
+
+  private func checkBuiltInObjects(_ destination: Destination) throws {
+    try destination.require("a REVOKE on built-in objects") {
+      try PostgresPrivileges(database: source, plan: plan).checkBuiltInObjects(in: destination.connect())
+    }
+  }
+
+  private func copyRolesAndSettings(to destination: Destination, isFirst: Bool) throws {
+    let roles = try RoleCopies(destination)
+    guard isFirst || roles.wereCopied else { return }
+    try roles.copy(PostgresRoles(of: source, plan).roles)
+    try checkBuiltInObjects(destination)
+    let settings = try settings()
     let (cluster, database) = (try destination.connect(), "DATABASE " + source.quoted(plan.database))
     let (versions, version) = (try CopiedVersions(plan, in: cluster), settings.joined(separator: "\n"))
     guard versions["settings"] ?? "" != version else { return }
@@ -108,6 +125,8 @@ struct PostgresDefinitions: Definitions {
     // A primary key that came after the rows would make the cluster write them again.
     try run(all.filter { $0.kind != "ACL" } + objects("post-data", snapshot).filter(\.isPrimaryKey), destination)
     try copySchemaPrivileges(destination, cluster)
+    // The extensions exist now.
+    try checkBuiltInObjects(destination)
     let builtIn = try source.texts(
       """
       SELECT format('FUNCTION %I(%s)', proname, pg_get_function_identity_arguments(oid)), nspname

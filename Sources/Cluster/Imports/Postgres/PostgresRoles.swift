@@ -8,21 +8,12 @@ struct PostgresRoles {
   private(set) var findings: [ImportFinding] = []
   private var places: [String: Int] = [:]
 
-  init(of source: PostgresDatabase, _ plan: ImportPlan) throws {
+  init(of source: PostgresDatabase, _ plan: ImportPlan, readsObjects: Bool = true) throws {
     try readRoles(source)
     try readMemberships(source)
     try readSettings(source)
-    if plan.tables.isEmpty { try readDefinedObjects(source, plan) }
+    if readsObjects, plan.tables.isEmpty { try readDefinedObjects(source, plan) }
     findings += roles.findings(plan)
-    let limited = try source.texts(
-      """
-      SELECT pg_get_userbyid(relowner), min(n.nspname || '.' || relname) FROM \(PostgresDatabase.relations)
-      WHERE relkind <> 'S' AND NOT relacl @> (acldefault('r', relowner))[1] GROUP BY 1 ORDER BY 1
-      """)
-    for row in limited where plan.keepsOwners {
-      findings.append(
-        .note("The role \(row[0]) regains the privileges that it has revoked on its own tables, such as \(row[1])."))
-    }
   }
 
   private mutating func readRoles(_ source: PostgresDatabase) throws {

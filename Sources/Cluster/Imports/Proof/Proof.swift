@@ -43,11 +43,14 @@ struct Proof {
   /// Proves all, catches up again, and records the proof, which begins the phase `cutting` or `reversing`.
   ///
   /// A difference pauses the import. Any other failure gives the cutover up.
-  static func beginCutover(_ replication: any Replication) throws -> (Proof, Follower) {
+  static func beginCutover(_ replication: any Replication, comparePrivileges: () throws -> Void) throws -> (
+    Proof, Follower
+  ) {
     let run = replication.run
     let (proof, record): (Proof, Import.Proof)
     do {
       proof = try Proof(replication)
+      try comparePrivileges()
       record = try proof.compareRowsAfterMarker()
     } catch let failure as ImportFailure where failure.remedy == .retry {
       throw ImportFailure(failure.description, .askAgain)

@@ -4,6 +4,8 @@ import Metadata
 protocol Provable {
   /// It is the same while writes are stopped. It takes a few queries, however many objects there are.
   func schema(_ plan: ImportPlan, _ tables: [ImportedTable]) throws -> Schema
+  /// - Parameter cluster: the same database in PostgreSQL's dialect; nil for a source.
+  func privileges(_ plan: ImportPlan, cluster: PostgresDatabase?) throws -> Privileges
   /// Passes on a line for each row, and its values on demand. Equal rows have equal lines on all servers.
   func scanForComparison(_ table: ImportedTable, each: (_ line: [UInt8], _ fields: () -> [Field]) throws -> Void) throws
   /// A table whose changes the server does not send to the import.

@@ -7,7 +7,7 @@ struct Schema {
     var portable: UInt64
     /// Of what each server writes in its own way, such as a view's query.
     var wording: UInt64
-    /// Of what only has a meaning on this server, such as a table's OID and privileges.
+    /// Of what only has a meaning on this server, such as a table's OID.
     var local: UInt64
   }
 
@@ -83,7 +83,7 @@ struct Schema {
       let sent = (now: objects[name], then: baselines.sender[Self.hash(name)])
       let received = (now: receiver.objects[name], then: baselines.receiver[Self.hash(name)])
       if comparesLocal, let now = sent.now, let then = sent.then, now.local != then.local {
-        return Difference(object: name, change: "replaced, altered or given other privileges", isAtSender: true)
+        return Difference(object: name, change: "replaced or altered", isAtSender: true)
       }
       let (isAtSender, isAtReceiver) = (!isSame(sent.now, sent.then), !isSame(received.now, received.then))
       guard isAtSender || isAtReceiver, !isSame(sent.now, received.now) else { return nil }
