@@ -1,12 +1,13 @@
 """Imports bring roles, privileges, settings and materialized views along, and `import check` rehearses them."""
 
 import subprocess
+from concurrent.futures import ThreadPoolExecutor
 
 import psycopg
 import pymysql
 
 from . import mysql_imports, postgresql_imports
-from .site import Site, expect, wait_until
+from .site import Site, expect, expect_failure, wait_until
 
 SCRATCH = """
     SELECT * FROM (SELECT rolname FROM pg_roles UNION ALL SELECT datname FROM pg_database UNION ALL SELECT nspname FROM pg_namespace
@@ -52,7 +53,12 @@ def postgresql(site: Site) -> None:
     source.psql(POSTGRESQL)
     source.psql("CREATE VIEW files AS SELECT pg_ls_dir('.')")
     expect_check(site, url, status=1, words="view files")
-    source.psql("DROP VIEW files")
+    source.psql("DROP VIEW files; REVOKE ALL ON FUNCTION pg_sleep FROM PUBLIC")
+    expect_check(site, url, status=1, words="every role use function pg_sleep")
+    source.psql("GRANT ALL ON FUNCTION pg_sleep TO PUBLIC; REVOKE DELETE ON t FROM keeper; CREATE TABLE measured (x float8)")
+    for words in ("could use them through function app.total", "float columns: app.measured.x"):
+        expect_check(site, url, status=1, words=words)
+    source.psql("GRANT DELETE ON t TO keeper")
     expect_check(site, url, "--keep-source", status=0, words="leaves out the setting log_statement")
     with subprocess.Popen(check_command(site, url), stdout=subprocess.DEVNULL) as killed:
         wait_until("the rehearsal begins", lambda: killed.poll() is not None or site.cluster.psql(SCRATCH))
@@ -64,7 +70,20 @@ def postgresql(site: Site) -> None:
     expect("owner and attributes", [target.psql(owner), target.psql(privileged)], ["known", "guest keeper"])
     site.kunlog("import", "abort", "rights")
     expect("roles after an abort", site.cluster.psql(roles), "known")
-    site.start_import(url)
+    site.start_import(url, "--keep-source")
+    source.psql("CREATE ROLE late; GRANT SELECT ON t TO late")
+    expect_failure("late has SELECT on table app.t only in the source", lambda: site.kunlog("import", "cut", "rights"))
+    target.psql("GRANT SELECT ON t TO late")
+    site.kunlog("import", "resume", "rights")
+    # The cutover waits for this writer after it has copied the roles.
+    with psycopg.connect(host=source.host, port=source.port, user=source.user, password=source.password, dbname="rights") as writer:
+        writer.execute("LOCK t IN ROW EXCLUSIVE MODE")
+        with ThreadPoolExecutor() as pool:
+            cut = pool.submit(site.kunlog, "import", "cut", "rights")
+            wait_until("the cutover waits", lambda: source.psql("SELECT 1 FROM pg_proc WHERE proname = 'stop'"))
+            writer.execute("ALTER ROLE late CREATEDB")
+            writer.commit()
+            expect_failure("has just changed at the source", cut.result)
     source.psql("UPDATE t SET v = 5; REFRESH MATERIALIZED VIEW CONCURRENTLY m; UPDATE t SET v = 7; ALTER ROLE clerk PASSWORD 'abc'")
     site.hand_over("cut", "rights")
     expect("owner and attributes", [target.psql(owner), target.psql(privileged)], ["keeper", ""])
@@ -75,6 +94,12 @@ def postgresql(site: Site) -> None:
             ("guest", "SELECT total()", "42501"), ("guest", "TABLE t", "42501"), ("guest", "CREATE SCHEMA own", "42501"),
             ("guest", "CREATE TABLE public.own (a int)", "42501"), ("guest", "SELECT nextval('t_id_seq')", "42501")]:
         expect(f"{user}: {sql}", answer(user, sql), wanted)
+    changes = 'REVOKE SELECT ON t FROM late; ALTER TABLE measured OWNER TO late; REVOKE "The, ""staff" FROM clerk'
+    target.psql("DROP TABLE later;" + changes)
+    expect_failure("OWNER on table app.measured only in the source; clerk has MEMBER", lambda: site.kunlog("import", "reverse", "rights"))
+    source.psql(changes)
+    site.kunlog("import", "resume", "rights")
+    site.hand_over("reverse", "rights")
     wait_until("the manager cleans up after the killed rehearsal", lambda: not site.cluster.psql(SCRATCH))
 
 

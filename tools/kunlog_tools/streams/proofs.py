@@ -10,7 +10,9 @@ def mariadb(site: Site) -> None:
     source("""
         CREATE TABLE t (id int PRIMARY KEY AUTO_INCREMENT, v text); INSERT INTO t SELECT seq, 'a' FROM seq_1_to_21000;
         CREATE TABLE child (id int PRIMARY KEY, FOREIGN KEY (id) REFERENCES t (id) ON DELETE CASCADE);
-        INSERT INTO child VALUES (1), (2)""")
+        INSERT INTO child VALUES (1), (2); CREATE USER reader; GRANT SELECT (v), DELETE ON t TO reader;
+        GRANT INSERT ON proved.* TO reader; CREATE VIEW ids AS SELECT id FROM t; GRANT SELECT ON ids TO reader;
+        CREATE EVENT kept ON SCHEDULE EVERY 1 DAY DISABLE DO SELECT 'it''s' FROM proved.t""")
     site.start_import(url, "--keep-source")
     source("SET sql_log_bin = 0; UPDATE t SET v = 'secret' WHERE id = 777")
     expect_failure("table proved.t: the row with key (id)=(777) differs", lambda: site.kunlog("import", "cut", "proved"))
@@ -21,6 +23,17 @@ def mariadb(site: Site) -> None:
     site.hand_over("cut", "proved")
     expect("the proof", str(site.state("proved")["proof"]).split(" at ")[0], "21000 rows of 2 tables equal")
     expect("the mended rows", target("SELECT v FROM t WHERE id = 777; SELECT * FROM child"), "secret\n2")
+    programs = """DROP EVENT IF EXISTS e; CREATE EVENT e ON SCHEDULE EVERY 1 DAY DISABLE DO SELECT {0};
+        DROP PROCEDURE IF EXISTS p; CREATE PROCEDURE p(a char({0})) SELECT a;"""
+    revokes = "REVOKE SELECT (v) ON t FROM reader; REVOKE INSERT ON proved.* FROM reader"
+    target(programs.format(1) + revokes)
+    for number, words in [
+            (2, "event e is defined differently on the two sides; procedure p is defined differently"),
+            (1, "reader has INSERT on the database only in the source; reader has SELECT on table t (v) only in the source")]:
+        source(programs.format(number))
+        expect_failure(words, lambda: site.kunlog("import", "reverse", "proved"))
+        site.kunlog("import", "resume", "proved")
+    source(revokes)
     source("DELETE FROM child__moved")
     expect_failure("(id)=(2) is missing in the source", lambda: site.kunlog("import", "reverse", "proved"))
     site.kunlog("import", "resync", "proved", "child")

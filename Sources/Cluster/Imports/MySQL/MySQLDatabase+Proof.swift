@@ -56,7 +56,7 @@ extension MySQLDatabase: Provable {
     FROM information_schema.parameters WHERE specific_schema = database()
     """,
     """
-    SELECT 'event', event_name, '', concat_ws(' ', execute_at, interval_field, IF(locate('_', interval_field), '', interval_value), ends),
+    SELECT 'event', event_name, '', concat_ws(' ', execute_at, interval_field, interval_value, ends),
       event_definition, ''
     FROM information_schema.events WHERE event_schema = database()
     """,

@@ -11,7 +11,7 @@ struct PostgresPrivileges {
     FROM \(PostgresDatabase.relations) WHERE relkind IN ('r', 'p', 'v', 'm', 'S')
     """,
     """
-    SELECT 'function ' || nspname || '.' || proname, '(' || oidvectortypes(proargtypes) || ')', proowner,
+    SELECT 'function ' || nspname || '.' || proname, substr(p.oid::regprocedure::text, strpos(p.oid::regprocedure::text, '(')), proowner,
       coalesce(proacl, acldefault('f', proowner))
     FROM pg_proc p JOIN pg_namespace n ON n.oid = pronamespace AND \(isOfUser)
     WHERE p.oid NOT IN (SELECT objid FROM pg_depend WHERE deptype IN ('e', 'i'))
