@@ -85,7 +85,8 @@ final class SlotReader: MessageReceiver {
   private func read(_ merger: CommitMerger, from start: UInt64) async throws(SQLError) {
     let idle = try idleSession()
     defer { idle.close() }
-    let encoder = options.map { ChangeEncoder(idle, $0, encoding: .utf8) }
+    let encoding = try ClientEncoding(named: session.state.settings.known("client_encoding"))
+    let encoder = options.map { ChangeEncoder(idle, $0, encoding: encoding) }
     while merger.nextLSN < limit.lsn {
       guard let commit = try merger.next() else {
         try await serve(waits: merger.nextLSN < limit.lsn)
