@@ -69,7 +69,7 @@ struct MySQLProgramCommands {
     }
     if written.schedule != nil, try await !resolveSchedule(&definition) { return }
     let table = try written.trigger.map { trigger throws(SQLError) in try triggerTable(trigger, of: definition.name) }
-    let schema = if let table { table.schemaID } else { try session.catalog.creationSchema(definition.name).id }
+    let schema = if let table { table.schemaID } else { try session.catalog.allowedSchema(definition.name).id }
     let function = try function(definition, in: schema, owner: definer(of: written) ?? session.roleID)
     if let known { try checkMayChange(known) }
     try await record { () throws(SQLError) in
@@ -92,7 +92,7 @@ struct MySQLProgramCommands {
     var definition = known.definition.altered(by: change)
     if change.schedule != nil, try await !resolveSchedule(&definition) { return }
     let schema =
-      if let name = change.newName { try session.catalog.creationSchema(name).id } else { known.function.schemaID }
+      if let name = change.newName { try session.catalog.allowedSchema(name).id } else { known.function.schemaID }
     // Nobody may put statements of their own into another one's event.
     let owner = try definer(of: change) ?? (change.body == nil ? known.function.ownerID : session.roleID)
     var function = try function(definition, in: schema, owner: owner)
