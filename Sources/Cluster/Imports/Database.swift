@@ -10,6 +10,8 @@ struct ImportedTable: Sendable, Equatable {
     /// As its server writes it.
     var type: String
     var isGenerated = false
+    /// MySQL's: it is computed at each read, and may depend on the time.
+    var isVirtual = false
     /// Whether it is part of the primary key, or of the key that stands in for it.
     var isInKey = false
     /// MySQL's: of a text.

@@ -116,6 +116,7 @@ def values(site: Site) -> None:
     source(KINDS + ROWS)
     source("CREATE TABLE uuids (u /*M! uuid, unused */ char(36)); CREATE VIEW quoted AS SELECT '`kinds`.a' AS a")
     source("CREATE DATABASE spare; CREATE TABLE spare.child (a int); CREATE DATABASE child; CREATE TABLE child.other (a int)")
+    source("CREATE TABLE defaults (b varbinary(9) NOT NULL DEFAULT 0xFF80, f float DEFAULT 1.2345678)")
     site.start_import(url, "--keep-source")
     changes = ROWS + """
         UPDATE kinds SET small = 1 WHERE id = @last; UPDATE child SET b = 'X' WHERE b = 'x'; DELETE FROM kinds ORDER BY id LIMIT 1;
@@ -130,6 +131,8 @@ def values(site: Site) -> None:
         BEGIN; INSERT INTO keyless VALUES (7, 'kept'); SAVEPOINT s; INSERT INTO keyless VALUES (7, 'gone');
         CREATE TEMPORARY TABLE work (a int); ROLLBACK TO s; COMMIT""")
     site.hand_over("cut", "kinds")
+    defaults = target("INSERT INTO defaults VALUES (); SELECT hex(b), round(f, 6) FROM defaults")
+    expect("defaults that SHOW CREATE TABLE distorts", defaults, "FF80\t1.234568")
     expect("a uuid and a literal", target("SELECT u, a FROM uuids, quoted"), uuid + "\t`kinds`.a")
     expect_same(source, target, COLUMNS)
     expect("the next id", target(changes + "SELECT @last > 5000, count(*) > 0 FROM few"), "1\t1")

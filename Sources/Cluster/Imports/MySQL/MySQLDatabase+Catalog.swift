@@ -35,7 +35,8 @@ extension MySQLDatabase {
       // The server also shows the first unique key without NULL as PRI.
       table.add(
         .init(
-          name: row[1], type: row[2], isGenerated: isGenerated, isInKey: row[5] == "PRI", characterSet: row[4],
+          name: row[1], type: row[2], isGenerated: isGenerated, isVirtual: row[3].contains("VIRTUAL"),
+          isInKey: row[5] == "PRI", characterSet: row[4],
           cascades: acting.contains { $0 == [row[0], row[1]] }))
       tables[row[0]] = table
     }
@@ -68,7 +69,8 @@ extension MySQLDatabase {
       SELECT table_name, concat(engine, ', ', table_type) FROM information_schema.tables
       WHERE table_schema = database() AND table_type <> 'VIEW' AND (engine <> 'InnoDB' OR table_type <> 'BASE TABLE') ORDER BY 1
       """)
-    for row in engines where plan.tables.isEmpty || plan.tables.contains(row[0]) {
+    for row in engines where ImportedTable(schema: address.database, name: row[0], columns: []).isNamed(by: plan.tables)
+    {
       findings.append(
         .obstacle("The table \(row[0]) is no plain table of InnoDB (\(row[1])), so it has no consistent snapshot."))
     }

@@ -79,7 +79,7 @@ extension MySQLDatabase: Provable {
     text.contains(Self.stoppedSuffix) ? text.replacing(Self.stoppedSuffix, with: "") : text
   }
 
-  private var isOracles: Bool { get throws { try address.isSource && !text("SELECT version()").contains("MariaDB") } }
+  var isOracles: Bool { get throws { try address.isSource && !text("SELECT version()").contains("MariaDB") } }
 
   func schema(_ plan: ImportPlan, _ tables: [ImportedTable]) throws -> Schema {
     let hasChecks =

@@ -8,6 +8,11 @@ final class MySQLDatabase: Database {
   static let stoppedSuffix = "__moved"
   /// Marks the import's own statements in the binlog.
   static let mark = "/* kunlog import */"
+  /// Overrides the server's defaults and `init_connect`. Rows or characters that they hide would be hidden from the proof too.
+  private static let sourceSettings = """
+    SET NAMES utf8mb4, sql_select_limit = \(UInt64.max), sql_big_selects = 1, sql_safe_updates = 0, sql_auto_is_null = 0,
+      sql_quote_show_create = 1, completion_type = 0 /*M! , max_statement_time = 0 */ /*!50708 , max_execution_time = 0 */
+    """
 
   let address: ServerAddress
   let sockets: Sockets
@@ -23,6 +28,7 @@ final class MySQLDatabase: Database {
     try run(
       "SET time_zone = '+00:00', sql_mode = 'NO_AUTO_VALUE_ON_ZERO', lock_wait_timeout = 1, net_write_timeout = 3600, "
         + "autocommit = 1, wait_timeout = 2000000")
+    if address.isSource { try run(Self.sourceSettings) }
   }
 
   @discardableResult

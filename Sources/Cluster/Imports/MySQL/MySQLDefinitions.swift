@@ -54,6 +54,7 @@ struct MySQLDefinitions: Definitions {
     switch stage {
     case .beforeRows:
       try create(tablesAndRoutines(), destination)
+      try destination.require("the defaults") { try MySQLDefaults(source: source).correct(tables, in: writer) }
       try createViews(destination)
       // They must not fire before the cutover, but a refusal must not come only then.
       try create(triggersAndEvents(), destination, isTrial: true)

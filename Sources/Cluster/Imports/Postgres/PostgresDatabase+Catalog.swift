@@ -81,8 +81,21 @@ extension PostgresDatabase {
     if plan.keepsSource, plan.tables.isEmpty, try !texts("SELECT 1 FROM pg_matviews").isEmpty {
       findings.append(.note("The way back cannot write materialized views. Refresh them after kunlog import reverse."))
     }
+    if let name = try subscription(writing: tables) {
+      findings.append(.note("The subscription \(name) is not imported. Disable it before the cutover."))
+    }
     if plan.keepsSource { findings += try replicaTriggers(of: tables) }
     return try findings + missingTypes(in: tables) + (plan.tables.isEmpty ? missingObjects() : [])
+  }
+
+  /// Its writes would pass the triggers that stop all others.
+  func subscription(writing tables: [ImportedTable]) throws -> String? {
+    try texts(
+      """
+      SELECT nspname, relname, subname FROM \(Self.relations), pg_subscription_rel JOIN pg_subscription s ON s.oid = srsubid
+      WHERE subenabled AND (srrelid = c.oid OR srrelid IN (SELECT pg_partition_ancestors(c.oid))) ORDER BY 3
+      """
+    ).first { row in tables.contains { $0.includes(row[0], row[1]) } }?[2]
   }
 
   /// No setting keeps these triggers from firing.

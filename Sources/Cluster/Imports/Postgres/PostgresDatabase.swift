@@ -222,6 +222,9 @@ final class PostgresDatabase: Database {
   }
 
   func prepareStop(_ plan: ImportPlan, _ tables: [ImportedTable]) throws {
+    if address.isSource, let name = try subscription(writing: tables) {
+      throw ImportFailure("the subscription \(name) would keep writing to the source; disable it")
+    }
     try setTrigger(plan, refuses: false)
     // A statement fires only the triggers of the table that it names.
     let parents = try texts(

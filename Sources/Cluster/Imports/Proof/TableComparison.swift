@@ -36,11 +36,16 @@ final class TableComparison {
     control.change { ($0.comparedRows, $0.tablesToCompare) = (0, UInt32(tables.count)) }
     defer { control.change { ($0.comparedRows, $0.tablesToCompare) = (0, 0) } }
     try workers.eachTable(tables) { [self] table, sender, receiver in
-      let (sent, received) = (try checksum(table, sender), try checksum(table, receiver))
+      let whole = table.withGeneratedValues
+      let (sent, received) = (try checksum(whole, sender), try checksum(whole, receiver))
       result.withLock { $0.total.add(sent.sum, rows: sent.rows) }
       if sent != received {
         let counts = "\(sides[0]) has \(sent.rows) rows, \(sides[1]) \(received.rows)"
-        let row = try differingRow(of: table, [sender, receiver], among: max(sent.rows, received.rows))
+        var row = try differingRow(of: whole, [sender, receiver], among: max(sent.rows, received.rows))
+        if try whole != table && checksum(table, sender) == checksum(table, receiver) {
+          row +=
+            " (only in a generated column: UPDATE such rows in \(sides[0]) to recompute it, or make it a plain column)"
+        }
         let text = sent.rows == received.rows ? row : "\(row) (\(counts))"
         result.withLock { $0.differences.append((table, text)) }
       }
@@ -105,6 +110,20 @@ final class TableComparison {
     }
     let fault = sums.firstIndex { $0.rows == 0 }.map { "is missing in \(sides[$0])" } ?? "differs"
     return "the row with key (\(table.key.map { columns[$0].name }.joined(separator: ", ")))=(\(key)) \(fault)"
+  }
+}
+
+extension ImportedTable {
+  /// Reads the stored generated columns too, after the others. Each side computes them, and may get other values.
+  fileprivate var withGeneratedValues: ImportedTable {
+    guard case let generated = columns.filter({ $0.isGenerated && !$0.isVirtual }), !generated.isEmpty else {
+      return self
+    }
+    // COPY reads them only through a query.
+    var table = restricted(to: "true")
+    table.columns = stored + generated
+    for place in table.columns.indices { table.columns[place].isGenerated = false }
+    return table
   }
 }
 
