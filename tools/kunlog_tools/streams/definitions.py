@@ -96,7 +96,8 @@ def postgresql(site: Site) -> None:
         expect(f"{user}: {sql}", answer(user, sql), wanted)
     changes = 'REVOKE SELECT ON t FROM late; ALTER TABLE measured OWNER TO late; REVOKE "The, ""staff" FROM clerk'
     target.psql("DROP TABLE later;" + changes)
-    expect_failure("OWNER on table app.measured only in the source; clerk has MEMBER", lambda: site.kunlog("import", "reverse", "rights"))
+    expect_failure(
+        "OWNER on table app.measured only in the source; clerk has MEMBER", lambda: site.kunlog("import", "reverse", "rights"))
     source.psql(changes)
     site.kunlog("import", "resume", "rights")
     site.hand_over("reverse", "rights")

@@ -10,9 +10,10 @@ def mariadb(site: Site) -> None:
     source("""
         CREATE TABLE t (id int PRIMARY KEY AUTO_INCREMENT, v text); INSERT INTO t SELECT seq, 'a' FROM seq_1_to_21000;
         CREATE TABLE child (id int PRIMARY KEY, FOREIGN KEY (id) REFERENCES t (id) ON DELETE CASCADE);
-        INSERT INTO child VALUES (1), (2); CREATE USER reader; GRANT SELECT (v), DELETE ON t TO reader;
-        GRANT INSERT ON proved.* TO reader; CREATE VIEW ids AS SELECT id FROM t; GRANT SELECT ON ids TO reader;
+        INSERT INTO child VALUES (1), (2); CREATE VIEW ids AS SELECT id FROM t;
         CREATE EVENT kept ON SCHEDULE EVERY 1 DAY DISABLE DO SELECT 'it''s' FROM proved.t""")
+    site.mariadb.query("""USE proved; CREATE USER reader; GRANT SELECT (v), DELETE ON t TO reader;
+        GRANT INSERT ON proved.* TO reader; GRANT SELECT ON ids TO reader""")
     site.start_import(url, "--keep-source")
     source("SET sql_log_bin = 0; UPDATE t SET v = 'secret' WHERE id = 777")
     expect_failure("table proved.t: the row with key (id)=(777) differs", lambda: site.kunlog("import", "cut", "proved"))
@@ -33,7 +34,7 @@ def mariadb(site: Site) -> None:
         source(programs.format(number))
         expect_failure(words, lambda: site.kunlog("import", "reverse", "proved"))
         site.kunlog("import", "resume", "proved")
-    source(revokes)
+    site.mariadb.query("USE proved;" + revokes)
     source("DELETE FROM child__moved")
     expect_failure("(id)=(2) is missing in the source", lambda: site.kunlog("import", "reverse", "proved"))
     site.kunlog("import", "resync", "proved", "child")
