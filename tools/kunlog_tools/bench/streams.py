@@ -9,10 +9,10 @@ import threading
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from functools import partial
 from pathlib import Path
 from statistics import median
 
-from kunlog_tools.streams import mysql_imports, postgresql_imports
 from kunlog_tools.streams.site import Site, other_database, query, wait_until
 
 from .clusters import find_kunlog
@@ -133,10 +133,14 @@ def cutover(site: Site, count: int) -> None:
             seconds = timed(lambda: run([site.program, "import", request, database, "--data", site.data]))  # noqa: B023
             print(f"| {name} | `{request}` | {seconds:.0f} s | {site.state(database)['stop_milliseconds']} ms |", flush=True)
     print("| Source | Command | Time, with the proof | Writes stopped |\n|---|---|--:|--:|")
-    source, target, url = postgresql_imports.pair(site, "sequences")
-    measure("PostgreSQL", source.psql, target.psql, url)
+    site.postgresql.psql("CREATE DATABASE sequences")
+    source, target = other_database(site.postgresql, "sequences"), other_database(site.cluster, "sequences")
+    measure("PostgreSQL", source.psql, target.psql, f"postgresql://abc@127.0.0.1:{source.port}/sequences")
     site.cluster.psql("DROP DATABASE sequences WITH (FORCE)")
-    measure("MariaDB", *mysql_imports.pair(site, "counters"))
+    site.mariadb.query("CREATE DATABASE counters")
+    port = site.mariadb.port
+    url = f"mysql://abc@127.0.0.1:{port}/counters"
+    measure("MariaDB", partial(query, port, "counters"), partial(query, site.port + 3, "counters"), url)
 
 
 @contextmanager
