@@ -74,6 +74,7 @@ struct Cut {
     try run.takeOver(source, in: .cutting, problem: problem)
     let tables = try source.tables(plan)
     try source.resumeWrites(plan, tables)
+    try source.undoPrepareStop(plan)
     try source.definitions(plan, tables).undoCut(in: run.destination)
     try PostgresDatabase(run.streamAddress, run.sockets).unpublish(plan)
     try run.control.report(.ready, problem: Self.givenUp(problem))

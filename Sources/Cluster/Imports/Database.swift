@@ -167,15 +167,17 @@ protocol Database: AnyObject, Provable, RangeReader {
   func prepareStop(_ plan: ImportPlan, _ tables: [ImportedTable]) throws
   /// Returns once no transaction writes the tables, and none can. Only an import's connection still may.
   func stopWrites(_ plan: ImportPlan, _ tables: [ImportedTable]) throws
-  /// Undoes both, as far as they were done.
+  /// Undoes `stopWrites`, as far as it was done.
   func resumeWrites(_ plan: ImportPlan, _ tables: [ImportedTable]) throws
+  /// Call it after `resumeWrites`. It takes time, and skips tables that are busy.
+  func undoPrepareStop(_ plan: ImportPlan) throws
   /// Whether only the same connection can undo all of `stopWrites`, which then ends within the limit of a cutover by itself.
   var resumesOnlyOwnStop: Bool { get }
   /// nil if `stopWrites` is quick enough.
   func stagedStop(of tables: [ImportedTable]) throws -> (any StagedStop)?
   /// Does what an earlier run's `StagedStop` has left undone.
   func completeStagedStop(_ plan: ImportPlan) throws
-  /// Drops what `resumeWrites` has left.
+  /// Drops what `undoPrepareStop` has left.
   func dropStop(_ plan: ImportPlan) throws
   /// Makes this connection find the tables under the names that they have now.
   func findTables(_ tables: [ImportedTable]) throws

@@ -113,9 +113,11 @@ struct WayBack {
     guard try !Bookmark(plan, in: source).exists() else {
       try run.takeOver(target, in: .reversing, problem: problem)
       try target.resumeWrites(plan, tables)
+      try target.undoPrepareStop(plan)
       return try run.control.report(.cut, problem: Cut.givenUp(problem))
     }
     try source.resumeWrites(plan, tables)
+    try source.undoPrepareStop(plan)
     try run.end(.reversed)
   }
 }

@@ -273,6 +273,8 @@ final class MySQLDatabase: Database {
 
   func findTables(_ tables: [ImportedTable]) throws { suffix = try stopped(tables).isEmpty ? "" : Self.stoppedSuffix }
 
+  func undoPrepareStop(_ plan: ImportPlan) {}
+
   func dropStop(_ plan: ImportPlan) {}
 
   private func rename(_ tables: [ImportedTable], from old: String, to new: String) throws {

@@ -3,6 +3,8 @@ import SQLTypes
 
 /// A database in PostgreSQL's dialect.
 final class PostgresDatabase: Database {
+  private static let tablesPerLock = 25
+
   let address: ServerAddress
   let sockets: Sockets
   var standby: PostgresStandby?
@@ -253,7 +255,7 @@ final class PostgresDatabase: Database {
   func stopWrites(_ plan: ImportPlan, _ tables: [ImportedTable]) throws {
     try setTrigger(plan, refuses: true)
     // One by one, so that it holds nothing for which a writer waits. Parents too: a writer may not have reached its partition yet.
-    for table in try stoppableTables(plan) {
+    for table in try possiblyWritten(stoppableTables(plan)) {
       try run(
         "LOCK TABLE ONLY \(table) IN SHARE MODE", locking: [table], beside: Self.readLocks,
         to: "let its writers finish",
@@ -263,10 +265,28 @@ final class PostgresDatabase: Database {
     try setTrigger(plan, refuses: true)
   }
 
+  /// Leaves out the groups of tables that have no writer. In the cluster, a transaction for each table takes too long.
+  private func possiblyWritten(_ tables: [String]) throws -> [String] {
+    guard !address.isSource else { return tables }
+    return try stride(from: 0, to: tables.count, by: Self.tablesPerLock).flatMap { start -> ArraySlice<String> in
+      let group = tables[start...].prefix(Self.tablesPerLock)
+      do {
+        try run("BEGIN; LOCK TABLE ONLY \(group.joined(separator: ", ONLY ")) IN SHARE MODE NOWAIT; COMMIT")
+        return []
+      } catch let failure as ImportFailure where failure.cause == .lock {
+        try run("ROLLBACK")
+        return group
+      }
+    }
+  }
+
   func resumeWrites(_ plan: ImportPlan, _ tables: [ImportedTable]) throws {
     let own = "pg_proc p JOIN pg_namespace n ON n.oid = pronamespace AND nspname = '\(plan.ownName)'"
     guard try !texts("SELECT 1 FROM \(own)").isEmpty else { return }
     try setTrigger(plan, refuses: false)
+  }
+
+  func undoPrepareStop(_ plan: ImportPlan) throws {
     // A long query may be in the way. The triggers do nothing any more, and the end of the import drops them.
     for table in try stoppableTables(plan) {
       _ = try? run("SET LOCAL lock_timeout = '200ms'; DROP TRIGGER \(plan.ownName) ON \(table)")
