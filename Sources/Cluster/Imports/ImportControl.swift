@@ -17,6 +17,8 @@ final class ImportControl: Sendable {
     /// nil with `ends`: the login is dropped.
     var admit: @LoopActor @Sendable (_ ends: Bool) async throws -> Login?
     var featureLevel: @LoopActor @Sendable () -> UInt32
+    /// Catches up with the log first. Sequences that do not exist are left out.
+    var sequences: @LoopActor @Sendable ([ObjectID]) async throws -> [SequenceDefinition]
   }
 
   /// The least time between two records of progress.
@@ -66,6 +68,11 @@ final class ImportControl: Sendable {
   func reportUnlessInterrupted(_ phase: Import.Phase, _ outcome: Import.Outcome) throws {
     let command = StreamCommand.reportImport(plan.name, phase, progress, problem: "", pauses: false, outcome: outcome)
     try Awaited(onLoop: { [services] in try await services.append(command) }).value(unlessInterrupted: sockets)
+  }
+
+  /// Their present state. An interruption ends the wait for the log.
+  func sequences(_ ids: [ObjectID]) throws -> [SequenceDefinition] {
+    try Awaited(onLoop: { [services] in try await services.sequences(ids) }).value(unlessInterrupted: sockets)
   }
 
   /// Whether the cluster's feature level has `Import.Outcome`.

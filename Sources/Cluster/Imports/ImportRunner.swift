@@ -64,7 +64,11 @@ package final class ImportRunner {
             principal: client.configuration.principal, managerEpoch: epoch, commands: [.stream(command)])
           _ = try await client.append(request)
         }, admit: { [logins] in try await logins.admit(name, ends: $0) },
-        featureLevel: { [client] in client.image.featureLevel }))
+        featureLevel: { [client] in client.image.featureLevel },
+        sequences: { [client] ids in
+          try await client.catchUp()
+          return ids.compactMap { client.image.sequences[$0] }
+        }))
     running[name] = control
     LoopActor.start { [self] in
       // A report whose outcome is unknown may have been recorded.

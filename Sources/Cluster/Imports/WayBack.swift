@@ -86,8 +86,9 @@ struct WayBack {
     // MySQL's views are gone while writes are stopped.
     try privileges.check(since: .cutover)
     try target.prepareStop(plan, tables)
+    let counters = try ClusterCounters(run, target)
     // Then only the counters that are in use are left for the time in which writes are stopped.
-    try source.set(counters: target.counters(tables, only: nil), tables)
+    try counters.copy(to: source, tables)
     try run.follow(follower, in: .reversing) { true }
     try Cut.limited(run, spare: spare, tables) {
       try (target.resumesOnlyOwnStop ? spare : target).stopWrites(plan, tables)
@@ -95,7 +96,7 @@ struct WayBack {
       try follower.finish(at: cluster.endOfLog())
       try proof.checkSchemaAgain()
       try privileges.checkAgain(since: .cutover)
-      try source.set(counters: target.counters(tables, only: nil), tables)
+      try counters.copy(to: source, tables)
     }
     let decidedAt = nowMilliseconds
     // This decides it: see `settle`.

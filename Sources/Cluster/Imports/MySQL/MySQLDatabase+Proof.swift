@@ -180,7 +180,9 @@ extension MySQLDatabase: Provable {
   func set(counters new: [String: Counter], _ tables: [ImportedTable]) throws {
     let old = try counters(tables, only: nil)
     for table in tables {
-      guard let next = new[table.name]?.value, next > old[table.name]?.value ?? 1 else { continue }
+      guard let counter = new[table.name] else { continue }
+      let next = counter.isCalled && counter.value < .max ? counter.value + 1 : counter.value
+      guard next > old[table.name]?.value ?? 1 else { continue }
       try run("ALTER \(Self.mark) TABLE \(name(of: table)) AUTO_INCREMENT = \(next)")
     }
   }

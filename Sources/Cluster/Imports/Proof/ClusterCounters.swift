@@ -1,6 +1,6 @@
 import Metadata
 
-/// Gives the cluster's sequences the values of the source's.
+/// Copies the values of sequences between the source and the cluster.
 struct ClusterCounters {
   private static let countersPerRecord = 5000
 
@@ -14,6 +14,21 @@ struct ClusterCounters {
     for row in try cluster.texts(target.sequencesQuery(cluster)) {
       sequences[row[0]] = (ObjectID(rawValue: UInt32(row[1]) ?? 0), Int64(row[2]) ?? .max)
     }
+  }
+
+  /// Reads the metadata log, because SQL needs a query for each sequence.
+  func copy(to source: any Database, _ tables: [ImportedTable]) throws {
+    let names = sequences.sorted { $0.key < $1.key }
+    let found = try control.sequences(names.map(\.value.id))
+    guard found.count == names.count else {
+      throw ImportFailure("a sequence has just been dropped or restarted in the cluster", .retry)
+    }
+    var counters: [String: Counter] = [:]
+    for (name, sequence) in zip(names, found) {
+      counters[name.key] = Counter(
+        value: sequence.lastReserved ?? sequence.resumesAt, isCalled: sequence.lastReserved != nil)
+    }
+    try source.set(counters: counters, tables)
   }
 
   func copy(from source: any Database, _ tables: [ImportedTable]) throws {
