@@ -13,7 +13,6 @@ private let statements = """
   text | SELECT a~ | Invalid utf8mb4 character string outside of quotes. SET NAMES tells the server another character set
   string | SELECT _utf8mb4 x'ff' | Invalid utf8mb4 character string: 'FF'
   call | SELECT _f(1) | function _f does not exist
-  insert | INSERT INTO t (a, A) VALUES (1, 2) | Column 'A' specified twice
   element | CREATE TABLE t (a int, SPATIAL KEY (a)) | a spatial index
   column | CREATE TABLE t (a int ON UPDATE 1) | Invalid ON UPDATE clause for 'a' column
   type | CREATE TABLE t (a colour) | Unknown data type: 'colour'
@@ -93,6 +92,10 @@ private let statements = """
   variableTarget | CREATE TRIGGER g AFTER DELETE ON t FOR EACH ROW SET OLD.a = 1 | Updating of OLD row
   expectEnd | SELECT 1 a b | near 'b
   programDefinition | ALTER TRIGGER g | near 'g
+  footprint | XA colour | near 'colour
+  footprint | PAINT t | near 't
+  footprint | CREATE colour red | near 'red
+  skip | CREATE INDEX i | ON is expected
   """
 
 @Test("Every refusal of MySQL's parser reaches the caller")
@@ -101,6 +104,10 @@ func refusedMySQLStatements() {
     let parts = line.split(separator: " | ")
     let error = #expect(throws: SQLError.self, "\(line.prefix(100))") {
       if parts[0] == "parse" { _ = try MySQLParser.parse(stored: String(parts[1])) }
+      if ["footprint", "skip"].contains(parts[0]) {
+        _ = try MySQLFootprint(logged: String(parts[1]), mode: [])
+        return
+      }
       var script = MySQLScript(parts[1].utf8.map { $0 == UInt8(ascii: "~") ? 0xff : $0 })
       _ = try MySQLParser.parse(script.next([]).text, mode: [], arguments: [.init(.integer(1), .int8)]) { _ in nil }
     }

@@ -127,7 +127,8 @@ def cutover(site: Site, count: int) -> None:
         database = url.rsplit("/", 1)[1]
         progress(f"importing {count} tables from {name}")
         in_all(source, "CREATE TABLE {} (id serial PRIMARY KEY, v int)")
-        run([site.program, "import", "start", url, "--password-file", str(site.password_file), "--keep-source", "--data", site.data])
+        options = ["--password-file", str(site.password_file), "--keep-source", "--data", site.data]
+        run([site.program, "import", "start", url, *options])
         for request, writer in (("cut", source), ("reverse", target)):
             in_all(writer, "INSERT INTO {} (v) VALUES (1)")
             seconds = timed(lambda: run([site.program, "import", request, database, "--data", site.data]))  # noqa: B023

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 
-from . import definitions, mysql_imports, postgresql_imports, resumed_copies, proofs, subscribers
+from . import definitions, mysql_imports, postgresql_imports, proofs, resumed_copies, subscribers
 from .site import Site
 
 CHECKS: dict[str, Callable[[Site], None]] = {
