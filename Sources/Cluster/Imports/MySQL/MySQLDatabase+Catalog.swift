@@ -81,6 +81,7 @@ extension MySQLDatabase {
       findings.append(
         .obstacle("--keep-source cannot work: the trigger \(trigger) would fire again for what flows back."))
     }
+    findings += try MySQLDefaults(source: self).findings(tables)
     return try findings + tables.flatMap(obstacles) + obstacles(toFollowing: tables)
   }
 

@@ -24,6 +24,23 @@ struct MySQLDefaults {
     }
   }
 
+  /// Names the defaults that `correct` cannot read.
+  func findings(_ tables: [ImportedTable]) throws -> [ImportFinding] {
+    try source.texts(
+      """
+      SELECT table_name, column_name, column_default FROM information_schema.columns
+      WHERE table_schema = database() AND extra = '' AND column_type IN ('float', 'float unsigned') AND is_nullable = 'NO' ORDER BY 1, 2
+      """
+    ).compactMap { row in
+      guard Float(row[2]) ?? 0 != 0, let table = tables.first(where: { $0.name == row[0] }),
+        (try? source.hasRows(in: table)) != true
+      else { return nil }
+      return .note(
+        "The FLOAT column \(row[1]) of the empty \(table.text) gets the default \(row[2]). If it has more than six digits at the source, set it again after the cutover."
+      )
+    }
+  }
+
   private func value(of column: ImportedTable.Column, in table: ImportedTable) throws -> Field {
     let (name, from) = (source.quoted(column.name), source.name(of: table))
     let query =

@@ -85,7 +85,34 @@ extension PostgresDatabase {
       findings.append(.note("The subscription \(name) is not imported. Disable it before the cutover."))
     }
     if plan.keepsSource { findings += try replicaTriggers(of: tables) }
-    return try findings + missingTypes(in: tables) + (plan.tables.isEmpty ? missingObjects() : [])
+    return try findings + missingTypes(in: tables)
+      + (plan.tables.isEmpty ? missingObjects() : tiesToOthers(plan, tables))
+  }
+
+  /// What the tables of `--table` share with those that stay behind.
+  private func tiesToOthers(_ plan: ImportPlan, _ tables: [ImportedTable]) throws -> [ImportFinding] {
+    let chosen = Set(tables.flatMap(\.withDescendants).map { "\($0.schema).\($0.name)" })
+    return try texts(
+      """
+      WITH names AS (SELECT c.oid, nspname || '.' || relname AS name, relkind FROM \(Self.relations))
+      SELECT DISTINCT a.name, b.name, shared FROM (
+        SELECT inhparent, inhrelid, '' FROM pg_inherits
+        UNION ALL SELECT o.refobjid, adrelid, s.name FROM names s
+          JOIN pg_depend o ON o.classid = 'pg_class'::regclass AND o.objid = s.oid AND o.deptype IN ('a', 'i')
+          JOIN pg_depend u ON u.refclassid = o.classid AND u.refobjid = s.oid
+          JOIN pg_attrdef d ON u.classid = d.tableoid AND u.objid = d.oid WHERE relkind = 'S'
+      ) ties (one, other, shared) JOIN names a ON a.oid = one JOIN names b ON b.oid = other ORDER BY 1, 2, 3
+      """
+    ).filter { chosen.contains($0[0]) && !chosen.contains($0[1]) }.map { row in
+      let advice = "Add --table \(row[1])."
+      if row[2].isEmpty { return .note("Queries of \(row[0]) will lack the rows of its child \(row[1]). \(advice)") }
+      // The way back would rewind the source's sequence.
+      return ImportFinding(
+        isObstacle: plan.keepsSource,
+        text:
+          "The table \(row[1]) also uses the sequence \(row[2]), so both sides would hand out the same values. \(advice)"
+      )
+    }
   }
 
   /// Its writes would pass the triggers that stop all others.

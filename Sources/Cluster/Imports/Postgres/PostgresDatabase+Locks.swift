@@ -6,7 +6,7 @@ import SQLTypes
 extension PostgresDatabase {
   /// Autovacuum yields only to a lock request that has waited for `deadlock_timeout`, which only a superuser can shorten.
   static let sourceSettings = """
-    SET lock_timeout = '1s';
+    SET array_nulls = on; SET xmloption = content; SET quote_all_identifiers = off; SET lock_timeout = '1s';
     SELECT set_config('deadlock_timeout', '500ms', false) WHERE current_setting('is_superuser') = 'on'
     """
 

@@ -63,6 +63,11 @@ extension PostgresDatabase: Provable {
     FROM \(classes) JOIN pg_sequence ON seqrelid = c.oid
     """,
     """
+    SELECT 'sequence', nspname, relname, '', concat(refobjid::regclass, ' ', attname), '', ''
+    FROM \(classes) JOIN pg_depend ON objid = c.oid AND deptype = 'a'
+    JOIN pg_attribute ON attrelid = refobjid AND attnum = refobjsubid WHERE relkind = 'S'
+    """,
+    """
     SELECT 'function', nspname, proname, '',
       concat_ws(' ', prokind, pronargs, prosecdef, proisstrict, provolatile, prosrc),
       CASE WHEN prokind = 'a' THEN p.oid::text ELSE pg_get_functiondef(p.oid) END, ''

@@ -211,12 +211,14 @@ final class PostgresDatabase: Database {
   // MARK: Stopping writes
 
   // Each table gets a trigger whose function does nothing. Replacing that function needs no lock of a table, and stops all
-  // writes at once. Reads go on, and so do writes with session_replication_role = replica.
+  // writes at once. Reads go on, and so do the import's own writes.
 
   private func setTrigger(_ plan: ImportPlan, refuses: Bool) throws {
+    let isOwn =
+      "current_setting('session_replication_role') = 'replica' AND current_setting('application_name') = 'kunlog import'"
     let body =
       refuses
-      ? "RAISE read_only_sql_transaction USING MESSAGE = 'this database has moved: import \(plan.name)';"
+      ? "IF \(isOwn) THEN RETURN NULL; END IF; RAISE read_only_sql_transaction USING MESSAGE = 'this database has moved: import \(plan.name)';"
       : "RETURN NULL;"
     try run(
       "SET synchronous_commit = on; CREATE SCHEMA IF NOT EXISTS \(plan.ownName); "
@@ -235,9 +237,14 @@ final class PostgresDatabase: Database {
     var names = try tables.flatMap(\.leaves).map { try text("SELECT \(literal(name(of: $0)))::regclass::text") }
     while let row = parents.first(where: { names.contains($0[0]) && !names.contains($0[1]) }) { names.append(row[1]) }
     for name in names {
+      // Otherwise it would not fire under session_replication_role = replica. A parent may have another owner.
+      let isOwner = "SELECT pg_has_role(relowner, 'USAGE') FROM pg_class WHERE oid = \(literal(name))::regclass"
+      let always =
+        try address.isSource && text(isOwner) == "t"
+        ? "; ALTER TABLE ONLY \(name) ENABLE ALWAYS TRIGGER \(plan.ownName)" : ""
       try run(
         "CREATE OR REPLACE TRIGGER \(plan.ownName) BEFORE INSERT OR UPDATE OR DELETE OR TRUNCATE ON \(name) "
-          + "FOR EACH STATEMENT EXECUTE FUNCTION \(plan.ownName).stop()", locking: [name],
+          + "FOR EACH STATEMENT EXECUTE FUNCTION \(plan.ownName).stop()" + always, locking: [name],
         beside: Self.readLocks, to: "add the trigger that stops writes", attempts: 4)
     }
   }

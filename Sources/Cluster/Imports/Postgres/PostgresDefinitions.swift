@@ -53,6 +53,7 @@ struct PostgresDefinitions: Definitions {
       try server.run("ALTER ROLE \(plan.ownName) SET \(setting)")
     }
     try copyRolesAndSettings(to: destination, isFirst: true)
+    try CommentCopies(from: source, to: destination).record()
   }
 
   func define(_ stage: DefinitionStage, snapshot: String, in destination: Destination, writer: any Database) throws {
@@ -61,7 +62,9 @@ struct PostgresDefinitions: Definitions {
     case .afterRows:
       try run(objects("post-data", snapshot).filter { !$0.isPrimaryKey }, destination, skipsExisting: true)
       if !destination.isRehearsal { try open(destination) }
-    case .beforeCut: try copyRolesAndSettings(to: destination, isFirst: false)
+    case .beforeCut:
+      try copyRolesAndSettings(to: destination, isFirst: false)
+      try CommentCopies(from: source, to: destination).copy()
     case .atCut: break
     }
     try MaterializedViewCopies(source: source, destination: destination, target: writer).copy()
