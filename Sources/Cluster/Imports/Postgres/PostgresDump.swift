@@ -73,7 +73,9 @@ enum PostgresDump {
     }
     let (words, variables) = (
       (["pg_dump", "--no-password", "--dbname=" + connection.joined(separator: " ")] + arguments).map { strdup($0) },
-      (inherited + ["PGPASSWORD=" + address.password]).map { strdup($0) }
+      (inherited + [
+        "PGPASSWORD=" + address.password, "PGOPTIONS=-c standard_conforming_strings=on -c quote_all_identifiers=off",
+      ]).map { strdup($0) }
     )
     defer { for text in words + variables { free(text) } }
     guard let script = tmpfile(), let errors = tmpfile() else {

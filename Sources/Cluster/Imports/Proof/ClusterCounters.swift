@@ -33,7 +33,10 @@ struct ClusterCounters {
 
   func copy(from source: any Database, _ tables: [ImportedTable]) throws {
     let counters = try source.counters(tables, only: Set(sequences.keys)).compactMap { name, counter in
-      sequences[name].map { Import.Counter($0.id, value: min(counter.value, $0.maximum), isCalled: counter.isCalled) }
+      sequences[name].map {
+        Import.Counter(
+          $0.id, value: min(counter.value, $0.maximum), isCalled: counter.isCalled || counter.value > $0.maximum)
+      }
     }.sorted { $0.sequence < $1.sequence }
     guard control.recordsProofs else {
       for one in counters {
