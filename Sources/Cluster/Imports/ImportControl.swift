@@ -19,6 +19,8 @@ final class ImportControl: Sendable {
     var featureLevel: @LoopActor @Sendable () -> UInt32
     /// Catches up with the log first. Sequences that do not exist are left out.
     var sequences: @LoopActor @Sendable ([ObjectID]) async throws -> [SequenceDefinition]
+    /// Catches up with the log first.
+    var definitionsVersion: @LoopActor @Sendable () async throws -> Int?
   }
 
   /// The least time between two records of progress.
@@ -73,6 +75,11 @@ final class ImportControl: Sendable {
   /// Their present state. An interruption ends the wait for the log.
   func sequences(_ ids: [ObjectID]) throws -> [SequenceDefinition] {
     try Awaited(onLoop: { [services] in try await services.sequences(ids) }).value(unlessInterrupted: sockets)
+  }
+
+  /// The present value of `DefinitionsVersion`.
+  func definitionsVersion() throws -> Int? {
+    try Awaited(onLoop: services.definitionsVersion).value(unlessInterrupted: sockets)
   }
 
   /// Whether the cluster's feature level has `Import.Outcome`.

@@ -12,13 +12,17 @@ package final class ImportRunner {
   private let client: MetadataClient
   private let logins: ClusterLogins
   private var rehearsals: Set<String> = []
+  private var definitionsVersion = DefinitionsVersion()
   private var epoch: UInt64?
   private var running: [String: ImportControl] = [:]
   private var failures: [String: (count: Int, at: UInt64)] = [:]
 
   package init(client: MetadataClient, tls: TLSConfiguration?) {
     (self.client, logins) = (client, ClusterLogins(client, tls: tls))
-    client.observe(withOutcomes: false) { [weak self] _ in self?.adjust() }
+    client.observe(withOutcomes: false) { [weak self] change in
+      self?.definitionsVersion.observe(change)
+      self?.adjust()
+    }
   }
 
   /// nil: the manager does not act.
@@ -68,6 +72,10 @@ package final class ImportRunner {
         sequences: { [client] ids in
           try await client.catchUp()
           return ids.compactMap { client.image.sequences[$0] }
+        },
+        definitionsVersion: { [self] in
+          try await client.catchUp()
+          return definitionsVersion.value(in: client.image)
         }))
     running[name] = control
     LoopActor.start { [self] in

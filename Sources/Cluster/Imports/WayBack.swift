@@ -85,7 +85,14 @@ struct WayBack {
     var privileges = try PrivilegeComparison(run, source: source, target: target)
     // MySQL's views are gone while writes are stopped.
     try privileges.check(since: .cutover)
+    func checkDefinitions() throws {
+      try proof.checkSchemaAgain()
+      try privileges.checkAgain(since: .cutover)
+    }
+    // The DDL of `prepareStop` brings the session's catalog up to this version. MySQL's stop always changes the version.
+    let version = try run.control.definitionsVersion()
     try target.prepareStop(plan, tables)
+    try checkDefinitions()
     let counters = try ClusterCounters(run, target)
     // Then only the counters that are in use are left for the time in which writes are stopped.
     try counters.copy(to: source, tables)
@@ -94,8 +101,7 @@ struct WayBack {
       try (target.resumesOnlyOwnStop ? spare : target).stopWrites(plan, tables)
       try target.findTables(tables)
       try follower.finish(at: cluster.endOfLog())
-      try proof.checkSchemaAgain()
-      try privileges.checkAgain(since: .cutover)
+      if try version == nil || run.control.definitionsVersion() != version { try checkDefinitions() }
       try counters.copy(to: source, tables)
     }
     let decidedAt = nowMilliseconds

@@ -49,7 +49,7 @@ struct PrivilegeComparison {
     }
   }
 
-  /// Call it while writes are stopped. It reads only the side that had them.
+  /// Its result must hold while writes are stopped. It reads only the side that had them.
   mutating func checkAgain(since moment: Moment) throws {
     guard versions[moment.rawValue] != nil else { return }
     switch moment {

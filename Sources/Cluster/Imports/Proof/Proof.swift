@@ -99,7 +99,7 @@ struct Proof {
     return result.total
   }
 
-  /// Call it while writes are stopped. Not all DDL shows in the log.
+  /// Its result must hold while writes are stopped. Not all DDL shows in the log.
   func checkSchemaAgain() throws {
     let sender = replication.sender
     let now = try sender.schema(replication.plan, replication.tables)

@@ -1,0 +1,28 @@
+import Metadata
+import MetadataClient
+
+/// Counts the records that may have changed a definition, a privilege or a publication in the cluster.
+struct DefinitionsVersion {
+  private var count = 0
+
+  mutating func observe(_ change: MetadataClient.Change) {
+    if change.record?.events.allSatisfy({ Self.isHarmless($0, change.after) }) != true { count += 1 }
+  }
+
+  /// nil while a transaction has uncommitted DDL, because its commit is not counted.
+  func value(in image: Image) -> Int? { image.transactions.definitions.isEmpty ? count : nil }
+
+  /// The objects with which an import stops writes are harmless, since the proof leaves them out.
+  private static func isHarmless(_ event: Event, _ image: Image) -> Bool {
+    switch event {
+    case .transaction(.definitionsAdded(_, let events)): events.allSatisfy { isHarmless($0, image) }
+    case .transaction, .stream, .noteRecorded, .sequenceReserved, .sequenceValueSet: true
+    case .schemaCreated(let schema): schema.name.hasPrefix(ImportPlan.ownPrefix)
+    case .attachment(.set(let attachment)): attachment.trigger != nil && attachment.name.hasPrefix(ImportPlan.ownPrefix)
+    // The image lacks a schema that the same transaction has created. That creation is judged above.
+    case .function(.created(let function)), .function(.replaced(let function)):
+      function.name == "stop" && image.schemas[function.schemaID]?.name.hasPrefix(ImportPlan.ownPrefix) != false
+    default: false
+    }
+  }
+}
