@@ -16,7 +16,7 @@ struct DefinitionsVersion {
   private static func isHarmless(_ event: Event, _ image: Image) -> Bool {
     switch event {
     case .transaction(.definitionsAdded(_, let events)): events.allSatisfy { isHarmless($0, image) }
-    case .transaction, .stream, .noteRecorded, .sequenceReserved, .sequenceValueSet: true
+    case .transaction, .stream, .noteRecorded, .schemaChange(.stated), .sequenceReserved, .sequenceValueSet: true
     case .schemaCreated(let schema): schema.name.hasPrefix(ImportPlan.ownPrefix)
     case .attachment(.set(let attachment)): attachment.trigger != nil && attachment.name.hasPrefix(ImportPlan.ownPrefix)
     // The image lacks a schema that the same transaction has created. That creation is judged above.
