@@ -218,7 +218,7 @@ def split_tables(site: Site) -> None:
 
     def kinds(verb: str) -> str:
         return database.psql(f"SELECT string_agg(chr(get_byte(data, 0)), '') FROM pg_logical_slot_{verb}_binary_changes("
-                             "'pieces', NULL, NULL, 'proto_version', '1', 'publication_names', 'everything')")
+                             "'pieces', NULL, NULL, 'proto_version', '1', 'publication_names', 'everything') JOIN seat ON id = 100")
 
     database.psql("UPDATE seat SET n = 3 - n WHERE n < 3")
     expect("a swap", [kinds("peek"), kinds("get"), kinds("peek")], ["BRDUIC", "BRDUIC", ""])

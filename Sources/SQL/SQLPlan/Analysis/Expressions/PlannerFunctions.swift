@@ -94,7 +94,7 @@ package enum PlannerFunctions {
     + CatalogSignatures.all
 
   private static let implementations: Set<String> = Set(signatures.compactMap { implementationName($0) })
-    .union(sessionNames)
+    .union(sessionNames).union(RecordFunction.ofSlots)
 
   private static func implementationName(_ signature: FunctionSignature) -> String? {
     switch signature.implementation {
