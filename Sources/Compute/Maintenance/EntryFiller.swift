@@ -17,6 +17,7 @@ struct EntryFiller {
   private static let maximumRows = 2000
   private static let maximumBytes = 2 << 20
   private static let bytesPerSpaceCheck = 8 << 20
+  /// Short enough that a shard ends the wait if the row's holder asks for the whole tablet (`TabletLocks`).
   private static let patienceMilliseconds = 100
 
   private let session: ComputeSession

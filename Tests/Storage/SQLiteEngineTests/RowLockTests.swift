@@ -205,6 +205,24 @@ struct RowLockTests {
     await fixture.finish()
   }
 
+  @Test("A wait with a short timeout ends when the row's holder asks for the whole tablet")
+  func yieldingWait() async throws {
+    let fixture = try await engineWithRows()
+    let (holder, builder) = (try fixture.begin(), try fixture.begin(TransactionOptions(lockTimeoutMilliseconds: 100)))
+    try await add(1, to: 1, in: holder, fixture)
+    let waiting = Task {
+      let failure = await #expect(throws: EngineFailure.self) { try await add(1, to: 1, in: builder, fixture) }
+      await fixture.engine.rollback(builder)
+      return failure?.error.sqlState
+    }
+    // On a busy machine the wait may pass unseen.
+    for _ in 0..<1000 where fixture.engine.locks[builder]?.wait == nil { try await loopSleep(milliseconds: 1) }
+    #expect(try await fixture.write("UPDATE t1 SET amount = 2", 1, in: holder) == 3)
+    #expect(await waiting.value == .lockNotAvailable)
+    await fixture.engine.rollback(holder)
+    await fixture.finish()
+  }
+
   @Test("Two that wait for each other's rows: one gets 40P01")
   func deadlock() async throws {
     let fixture = try await engineWithRows()

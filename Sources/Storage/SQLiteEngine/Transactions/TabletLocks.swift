@@ -15,8 +15,14 @@ final class TabletLocks {
 
   private struct Waiter {
     var timer: LoopTimer?
+    /// Whether it loses a deadlock with a request for a tablet.
+    var yields = false
     let continuation: UnsafeContinuation<SQLError?, Never>
   }
+
+  /// A wait with at most this timeout `yields`. The builder of a global index waits like this (`EntryFiller`).
+  private static let yieldingMilliseconds = 100
+  private static let timeout = SQLError(.lockNotAvailable, "canceling statement due to lock timeout")
 
   private(set) var table = Table()
   private var waiters: [Table.Ticket: Waiter] = [:]
@@ -26,7 +32,12 @@ final class TabletLocks {
   func acquire(
     _ tablet: TabletID, _ mode: Mode = .exclusive, for owner: Owner, timeoutMilliseconds: Int
   ) async throws(SQLError) {
-    try await pass(table.acquire(tablet, mode, for: owner, now: Loop.now), tablet, timeoutMilliseconds)
+    var answer = table.acquire(tablet, mode, for: owner, now: Loop.now)
+    if answer == .deadlock, let name = owner.transaction {
+      endYieldingWaits(for: name, among: table.holders(of: tablet))
+      answer = table.acquire(tablet, mode, for: owner, now: Loop.now)
+    }
+    try await pass(answer, tablet, timeoutMilliseconds)
   }
 
   /// Locks a row of a tablet that the owner holds. Throws as `acquire`.
@@ -121,11 +132,21 @@ final class TabletLocks {
       let error = await withUnsafeContinuation { continuation in
         waiters[ticket] = Waiter(continuation: continuation)
         guard timeoutMilliseconds > 0 else { return }
+        waiters[ticket]!.yields = timeoutMilliseconds <= Self.yieldingMilliseconds
         waiters[ticket]!.timer = LoopTimer(afterMilliseconds: timeoutMilliseconds) { [weak self] in
-          self?.cancel(ticket, SQLError(.lockNotAvailable, "canceling statement due to lock timeout"))
+          self?.cancel(ticket, Self.timeout)
         }
       }
       if let error { throw error }
+    }
+  }
+
+  /// In PostgreSQL too, such waits time out before a deadlock is found.
+  private func endYieldingWaits(for blocker: TransactionName, among holders: [Owner]) {
+    let holdings = table.holdings
+    for name in holders.compactMap(\.transaction) where holdings[name]?.wait?.blockers.contains(blocker) == true {
+      guard let ticket = table.ticket(of: .transaction(name)), waiters[ticket]?.yields == true else { continue }
+      cancel(ticket, Self.timeout)
     }
   }
 
