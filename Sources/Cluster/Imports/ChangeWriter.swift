@@ -9,6 +9,7 @@ final class ChangeWriter {
     var rows: [[UInt8]: (existed: Bool, values: [Field]?)] = [:]
     /// Of a table without a key.
     var lines: [UInt8] = []
+    var bytes = 0
   }
 
   private static let pendingBytes = 8 << 20
@@ -38,7 +39,8 @@ final class ChangeWriter {
       change.unchanged.isEmpty ? change.new : try ImportFailure.about(table.text) { try wholeRow(change, place) }
     if table.key.isEmpty {
       if let old = change.old {
-        try flush()
+        // The row may be pending. Other tables can wait, because foreign keys are not checked.
+        try flush(only: place)
         try ImportFailure.about(table.text) { try write(SourceChange(old: old), to: place) }
       }
       if let new { pending[place, default: Pending()].lines += target.line(new, of: table) }
@@ -48,7 +50,9 @@ final class ChangeWriter {
       }
       if let new { pending[place, default: Pending()].rows[key(new, place), default: (false, nil)].values = new }
     }
-    bytes += 100 + (new?.memoryBytes ?? 0)
+    let added = 100 + (new?.memoryBytes ?? 0)
+    pending[place, default: Pending()].bytes += added
+    bytes += added
     if bytes > Self.pendingBytes { try flush() }
   }
 
@@ -74,7 +78,8 @@ final class ChangeWriter {
   }
 
   func truncate(_ place: Int) throws {
-    (hasChanges, pending[place]) = (true, nil)
+    hasChanges = true
+    bytes -= pending.removeValue(forKey: place)?.bytes ?? 0
     try begin()
     try target.run("DELETE FROM \(only(place))")
   }
@@ -123,9 +128,10 @@ final class ChangeWriter {
     }
   }
 
-  private func flush() throws {
+  private func flush(only table: Int? = nil) throws {
     try begin()
-    for (place, changes) in pending.sorted(by: { $0.key < $1.key }) {
+    for place in table.map({ [$0] }) ?? pending.keys.sorted() {
+      guard let changes = pending[place] else { continue }
       try ImportFailure.about(tables[place].text) {
         let keys = changes.rows.filter(\.value.existed).map(\.key)
         for start in stride(from: 0, to: keys.count, by: Self.keysPerDelete) {
@@ -139,8 +145,9 @@ final class ChangeWriter {
         }
         if !lines.isEmpty { try load(lines, into: tables[place]) }
       }
+      pending[place] = nil
+      bytes -= changes.bytes
     }
-    (pending, bytes) = ([:], 0)
   }
 
   /// Writes an update or delete as it is.
