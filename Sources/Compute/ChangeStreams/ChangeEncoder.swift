@@ -73,7 +73,7 @@ final class ChangeEncoder {
   func messages(_ change: RowChange, _ part: ChangeOrder.Part = .whole, _ shape: Shape) async throws(SQLError)
     -> [LogicalMessage]
   {
-    guard part != .whole || !change.onlyFillsIndexValues(of: shape.written),
+    guard part != .whole || !change.onlyFillsComputedValues(of: shape.written),
       let message = try await message(change, part, shape)
     else { return [] }
     return description(shape) + [message]

@@ -20,10 +20,13 @@ struct RowChange {
     }
   }
 
-  /// Whether it comes from CREATE INDEX or REINDEX: an update that changes only the hidden columns of index values.
-  func onlyFillsIndexValues(of table: TableDefinition) -> Bool {
-    guard !table.valueAttributes.isEmpty, let old, let new, old != new else { return false }
-    return old.indices.allSatisfy { old[$0] == new[$0] || table.valueAttributes.contains($0 + 1) }
+  /// Whether it comes from DDL: an update that changes only generated columns, or the hidden columns of index values.
+  func onlyFillsComputedValues(of table: TableDefinition) -> Bool {
+    guard let old, let new, old != new else { return false }
+    return old.indices.allSatisfy { place in
+      if old[place] == new[place] || table.valueAttributes.contains(place + 1) { return true }
+      return table.column(ofAttribute: place + 1).map { table.columns[$0 - 1].isGenerated } ?? false
+    }
   }
 
   private struct Mismatch: Error {}
