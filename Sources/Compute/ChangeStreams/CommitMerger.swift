@@ -19,6 +19,8 @@ final class CommitMerger {
     var lengthBytes: UInt64
     /// The tables with rows that it empties.
     var truncated: [ObjectID]
+    /// Whether it is a TRUNCATE … RESTART IDENTITY outside a transaction block.
+    var restartsIdentity: Bool
     /// The DDL of its transactions, if their changes are labelled.
     var definitions: [(id: GlobalTransactionID, steps: [TransactionDefinitions.Step])]
     /// The metadata before it, after it, and as the shards knew them when it wrote.
@@ -131,8 +133,8 @@ final class CommitMerger {
     let (lsn, changesEnd) = (isDecided ? nil : range?.commit(lengthBytes: length, from: nextLSN)) ?? (least, least)
     return Commit(
       timestamp: timestamp, lsn: lsn, changesEnd: changesEnd, time: time, lengthBytes: length,
-      truncated: truncated, definitions: isDecided ? last?.committedDefinitions ?? [] : [], before: before,
-      image: image,
+      truncated: truncated, restartsIdentity: !truncated.isEmpty && last?.restartsIdentity == true,
+      definitions: isDecided ? last?.committedDefinitions ?? [] : [], before: before, image: image,
       writtenImage: before.transactions.definitions.isEmpty ? before : before.withTabletsOfTransactions)
   }
 
@@ -214,6 +216,12 @@ extension MetadataClient.Change {
       guard case .transaction(.decided(let id, .commit, _)) = event else { return nil }
       return before.transactions.definitions[id].map { (id, $0.steps) }
     }
+  }
+
+  fileprivate var restartsIdentity: Bool {
+    let events = record?.events ?? []
+    return events.contains { if case .tabletCleared = $0 { true } else { false } }
+      && events.contains { if case .sequenceValueSet = $0 { true } else { false } }
   }
 
   /// TRUNCATE clears a table's tablets, or in a transaction block gives it new ones. So does a split, which is a migration.
