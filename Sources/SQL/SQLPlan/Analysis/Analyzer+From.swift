@@ -219,7 +219,14 @@ extension Analyzer {
       id = try partitionAncestors(call, scope, hasOrdinality: hasOrdinality)
     } else if !hasOrdinality, let relation = catalogRelation(call) {
       id = relation
-    } else if let function = try records == nil ? setFunction(call, scope) : records {
+    } else if var function = try records == nil ? setFunction(call, scope) : records {
+      if routine == nil, !function.isLateral, RecordFunction.ofSlots.contains(name) {
+        // SQLite runs this subquery once, even within a correlated one. A second call would find the changes consumed.
+        let once = FunctionSignature(
+          kind: .function, name: name, argumentTypes: [.textArray], resultType: .textArray, isStrict: false,
+          implementation: .inline("(SELECT $1)"))
+        function = function.mapArguments { .call(.init(signature: once, arguments: [$0], type: .textArray)) }
+      }
       let own = Self.columnName(name, routine) ?? alias?.name ?? name
       var columns = [RangeTable.Column(name: own, type: function.type)]
       if hasOrdinality { columns.append(RangeTable.Column(name: "ordinality", type: .int8)) }

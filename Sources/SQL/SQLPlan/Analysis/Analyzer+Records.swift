@@ -38,9 +38,12 @@ extension Analyzer {
       kind: .function, name: function.name, argumentTypes: [.int4] + given.map { _ in .any }, resultType: .textArray,
       isStrict: !function.hasOptions, volatility: function.changesState ? .volatile : .stable,
       implementation: .sqlite(function.changesState ? function.name : "pg_catalog_records"))
-    return setFunction(
-      .elements(.call(TypedExpression.Call(signature: signature, arguments: arguments, type: .textArray))),
-      of: function.rowType)
+    var records = TypedExpression.call(.init(signature: signature, arguments: arguments, type: .textArray))
+    // These return one record, not a set, so a NULL argument gives a NULL record.
+    if function.changesState, !function.hasOptions {
+      records = .coalesce([records, .constant(.text("{NULL}"), .textArray)], .textArray)
+    }
+    return setFunction(.elements(records), of: function.rowType)
   }
 
   /// Adds the relation of the catalog that a call returns; nil if it is another function.
