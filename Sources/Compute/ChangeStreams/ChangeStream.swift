@@ -99,8 +99,8 @@ final class ChangeStream: MessageReceiver {
     while try await merger.nextPiece(of: commit, for: self) != nil {}
   }
 
-  func send(_ message: LogicalMessage, encoded bytes: [UInt8], at lsn: UInt64) {
-    send(.data(lsn: lsn, bytes[...]))
+  func send(_ message: LogicalMessage, at lsn: UInt64) {
+    send(.data(lsn: lsn, message.bytes[...]))
     if case .commit = message { toldLSN = lsn }
   }
 

@@ -38,7 +38,7 @@ final class CommitDecoder {
     encoder.use(commit.image)
     let replayed = commit.definitions.flatMap(\.steps).flatMap(\.truncatedTables)
     let cleared = commit.truncated.filter { !replayed.contains($0) }
-    send(try encoder.messages(truncating: cleared), restartsIdentity: commit.restartsIdentity)
+    send(try encoder.messages(truncating: cleared, restartsIdentity: commit.restartsIdentity))
     while let (shard, piece) = try await merger.nextPiece(of: commit, for: receiver) {
       let source = LoggedTransaction.Source(
         shard: shard, tablet: TabletID(rawValue: piece.tabletID), definition: Array(piece.definition))
@@ -77,13 +77,13 @@ final class CommitDecoder {
       try await RunSender(earlier, sources, self).run()
       step.apply(to: &catalog, over: commit.before)
       encoder.use(catalog)
-      send(try encoder.messages(truncating: step.truncatedTables), restartsIdentity: step.restartsIdentity)
+      send(try encoder.messages(truncating: step.truncatedTables, restartsIdentity: step.restartsIdentity))
     }
     encoder.use(catalog)
     try await RunSender(runs, sources, self).run()
   }
 
-  func send(_ messages: [LogicalMessage], restartsIdentity: Bool = false) {
+  func send(_ messages: [LogicalMessage]) {
     for message in messages {
       // Clients tell the changes of a transaction apart by their LSNs.
       var next = lsn ?? commit.changesEnd - min(commit.changesEnd, commit.lengthBytes + 2)
@@ -97,10 +97,7 @@ final class CommitDecoder {
       case .begin, .commit, .relation, .type, .origin: break
       }
       lsn = next
-      var bytes = message.bytes
-      // The option bits follow the tag and the number of tables.
-      if restartsIdentity, case .truncate = message { bytes[5] = 2 }
-      receiver.send(message, encoded: bytes, at: next)
+      receiver.send(message, at: next)
     }
   }
 }
@@ -108,15 +105,11 @@ final class CommitDecoder {
 /// Takes the messages of a slot.
 @LoopActor
 protocol MessageReceiver: AnyObject {
-  func send(_ message: LogicalMessage, encoded bytes: [UInt8], at lsn: UInt64)
+  func send(_ message: LogicalMessage, at lsn: UInt64)
   /// Lets others use the loop from time to time. Throws if reading must end.
   ///
   /// - Parameter waits: for news from the shards.
   func serve(waits: Bool) async throws(SQLError)
-}
-
-extension MessageReceiver {
-  fileprivate func send(_ message: LogicalMessage, at lsn: UInt64) { send(message, encoded: message.bytes, at: lsn) }
 }
 
 extension TransactionDefinitions.Step {

@@ -116,9 +116,9 @@ final class SlotReader: MessageReceiver {
 
   private static func stored(_ lsn: UInt64) -> String { "\(StoredValue.lsn(lsn).integerValue ?? 0)" }
 
-  func send(_ message: LogicalMessage, encoded bytes: [UInt8], at lsn: UInt64) {
+  func send(_ message: LogicalMessage, at lsn: UInt64) {
     if case .begin(_, _, let id) = message { transactionID = id }
-    let row = RecordText.text([Self.stored(lsn), "\(transactionID)", "\\x" + ByteaText.hexadecimal(bytes)])
+    let row = RecordText.text([Self.stored(lsn), "\(transactionID)", "\\x" + ByteaText.hexadecimal(message.bytes)])
     rowBytes += row.utf8.count / 2
     rows.append(row)
   }

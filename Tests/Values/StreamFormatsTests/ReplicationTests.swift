@@ -9,7 +9,8 @@ struct ReplicationTests {
     .begin(commitLSN: .max, time: -5, transactionID: 7), .commit(commitLSN: 1, endLSN: 2, time: 3), .origin,
     .relation(16_384, schema: "é", name: "t", identity: 100, [.init(name: "a", isKey: true, typeID: 23, modifier: -1)]),
     .type(16_390, schema: "public", name: "mood"), .insert(1, row), .update(1, old: nil, row),
-    .update(1, old: .init(isWhole: false, row), row), .delete(1, .init(isWhole: true, row)), .truncate([1, 2]),
+    .update(1, old: .init(isWhole: false, row), row), .delete(1, .init(isWhole: true, row)),
+    .truncate([1, 2], restartsIdentity: true),
   ]
 
   @Test func messagesAndFramesAreReadAsTheyWereWritten() throws {

@@ -150,6 +150,9 @@ STATEMENTS = [
     "INSERT INTO late VALUES (2); COMMIT",
     "BEGIN; DELETE FROM late WHERE a = 1; ALTER TABLE late ADD b int; UPDATE late SET b = 1; INSERT INTO keyless VALUES (3); "
     "TRUNCATE late; ALTER TABLE late RENAME TO later; INSERT INTO later VALUES (3); DROP TABLE later; COMMIT",
+    "CREATE TABLE counted (id serial PRIMARY KEY)", "INSERT INTO counted VALUES (1)", "TRUNCATE counted RESTART IDENTITY",
+    "BEGIN; INSERT INTO counted VALUES (2); TRUNCATE counted RESTART IDENTITY; COMMIT",
+    "INSERT INTO counted VALUES (3)", "ALTER TABLE counted ADD twice int GENERATED ALWAYS AS (2 * id) STORED",
     "CREATE UNLOGGED TABLE scratch AS SELECT 1 AS a; UPDATE scratch SET a = 2",
     "INSERT INTO plain SELECT g, g, g FROM generate_series(100, 30000) g"]
 
