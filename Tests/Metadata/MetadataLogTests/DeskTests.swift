@@ -199,18 +199,18 @@ import Testing
     let raise = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(nil), note("a")])
     #expect(
       try decide(raise, image).get() == [
-        .featureLevelRaised(20), .noteRecorded(topic: "test", content: Array("a".utf8)),
+        .featureLevelRaised(21), .noteRecorded(topic: "test", content: Array("a".utf8)),
       ])
   }
 
   @Test func aLevelThatNobodyUnderstandsIsRefused() throws {
     let image = try LogFixture().leader.image
-    let request = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(21)])
+    let request = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(22)])
     #expect(
       decide(request, image)
         == .failure(
           Rejection(
-            .featureNotSupported, "the leader understands feature level 20, not 21",
+            .featureNotSupported, "the leader understands feature level 21, not 22",
             hint: "Run a newer version of kunlog.")))
   }
 
