@@ -46,7 +46,7 @@ extension CatalogView {
   private func sequenceRows(_ id: ObjectID, _ indexes: [Int]) -> [[StoredValue]] {
     guard let sequence = image.sequences[id] else { return [] }
     let row: [StoredValue] = [
-      .integer(sequence.lastReserved ?? sequence.start), .integer(0), .boolean(sequence.lastReserved != nil),
+      .integer(sequence.lastReserved ?? sequence.resumesAt), .integer(0), .boolean(sequence.lastReserved != nil),
       .integer(sequence.nextUnreserved),
     ]
     return [indexes.map { row[$0] }]

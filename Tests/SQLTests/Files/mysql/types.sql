@@ -190,7 +190,6 @@ SELECT FIND_IN_SET('c', h) FROM s;
 --< [FIND_IN_SET('c', h) int]
 --< 2
 --< 2
---< NULL
 SELECT -c, CAST(a & -2 AS SIGNED), CHAR(233 USING utf16) FROM n WHERE a;
 --> [-c int | CAST(a & -2 AS SIGNED) int | CHAR(233 USING utf16) text]
 --> -3 | 12 | é

@@ -113,3 +113,9 @@ select id, b from t order by id;
 --> [id int4 | b text]
 --> 1 | new
 --> 2 | next
+-- pg_dump reads a sequence in this way.
+CREATE SEQUENCE resumed;
+ALTER SEQUENCE resumed RESTART 70;
+SELECT last_value, is_called FROM resumed;
+SELECT setval('resumed', 50, false);
+SELECT last_value, is_called FROM resumed;
