@@ -31,6 +31,7 @@ final class ImportControl: Sendable {
   private let services: Services
   private let firstRequest: Import.Request?
   private let shared: Mutex<(state: Import, progress: Import.Progress, reportedAt: UInt64)>
+  private let sawResyncRequest = Mutex(false)
 
   init(_ state: Import, _ services: Services) {
     (plan, self.services, firstRequest) = (state.plan, services, state.request)
@@ -50,8 +51,14 @@ final class ImportControl: Sendable {
   /// As the metadata log has it.
   var state: Import {
     get { shared.withLock { $0.state } }
-    set { shared.withLock { $0.state = newValue } }
+    set {
+      if !Set(newValue.tablesToResync).isSubset(of: state.tablesToResync) { sawResyncRequest.withLock { $0 = true } }
+      shared.withLock { $0.state = newValue }
+    }
   }
+
+  /// Whether a resync is pending that an operator has requested since the run began.
+  var hasNewResync: Bool { !state.tablesToResync.isEmpty && sawResyncRequest.withLock { $0 } }
 
   /// Whether an operator has asked for the end since the run began, which interrupts it.
   var isCalledOff: Bool { state.request != firstRequest && [.abort, .finish].contains(state.request) }

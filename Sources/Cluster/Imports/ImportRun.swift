@@ -34,6 +34,8 @@ final class ImportRun {
     switch failure.remedy {
     case _ where isStopping, .retry: try control.report(state.phase, problem: "\(failure)")
     case .askAgain: try control.report(state.phase == .cut ? .reversing : .cutting, problem: Cut.givenUp("\(failure)"))
+    // The next run begins with that resync, and pauses if the failure remains.
+    case .resync where control.hasNewResync: break
     case .resync(let tables) where control.recordsProofs:
       let advice = "To copy the rows again: kunlog import resync \(name) \(tables.joined(separator: " "))"
       try control.report(state.phase, problem: "\(failure). \(advice)", pauses: true)

@@ -46,12 +46,8 @@ struct CommentCopies {
     }
     for object in Set(old.keys).union(comments.keys).sorted() where old[object] != comments[object] {
       let sql = "COMMENT ON \(object) IS \(comments[object].map { cluster.literal($0) } ?? "NULL")"
-      if plan.tables.isEmpty, comments[object] != nil {
-        try destination.require("the comment on \(object)") { try cluster.run(sql) }
-      } else {
-        // The object may be dropped, or no part of the import.
-        try destination.attempt("the comment on \(object)") { try cluster.run(sql) }
-      }
+      // The object may be dropped, no part of the import, or of a kind that has no comments in the cluster.
+      try destination.attempt("the comment on \(object)") { try cluster.run(sql) }
     }
     try record()
   }

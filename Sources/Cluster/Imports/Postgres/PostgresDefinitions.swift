@@ -14,11 +14,13 @@ struct PostgresDefinitions: Definitions {
 
   func unsupportedSyntax() throws -> [ImportFinding] {
     try (objects("pre-data", "") + objects("post-data", "")).filter { $0.kind != "ACL" }.compactMap { object in
-      .ifFailing(object.subject) {
+      let finding = ImportFinding.ifFailing(object.subject) {
         for case .unsupported(let name, _) in try SQLParser.parse(object.sql).map(\.statement) {
           throw ImportFailure("\(name) is not supported")
         }
       }
+      guard finding != nil, object.kind == "COMMENT" else { return finding }
+      return ImportFinding.note("The import leaves out the comment on \(object.name).")
     }
   }
 
@@ -155,6 +157,10 @@ struct PostgresDefinitions: Definitions {
     // The script changes the settings of its session.
     let (session, databaseOwner) = (try destination.connect(), try databaseOwner())
     for object in objects {
+      guard object.kind != "COMMENT" else {
+        try destination.attempt("the comment on \(object.name)") { try session.run(object.sql) }
+        continue
+      }
       let namesRoles = ["ACL", "DEFAULT ACL", "POLICY"].contains(object.kind)
       try destination.require(object.subject) {
         do {
