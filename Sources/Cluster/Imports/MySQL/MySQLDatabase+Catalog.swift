@@ -10,9 +10,10 @@ extension MySQLDatabase {
     }
     let here = "table_schema = database()"
     var tables: [String: ImportedTable] = [:]
-    for row in try texts(
+    let listed = try texts(
       "SELECT table_name, data_length FROM information_schema.tables WHERE \(here) AND table_type = 'BASE TABLE'")
-    where !row[0].hasPrefix("kunlog_import_") {
+    try ImportFailure.refuseEquivalent(names: listed.map { $0[0] })
+    for row in listed where !row[0].hasPrefix("kunlog_import_") {
       tables[row[0]] = ImportedTable(
         schema: address.database, name: own(row[0]), columns: [], sizeBytes: UInt64(row[1]) ?? 0)
     }

@@ -52,6 +52,8 @@ extension PostgresDatabase {
     findings += try standby?.findings(of: self) ?? []
     if let problem = PostgresDump.problem(for: address) { findings.append(.obstacle(problem)) }
     let tables = try tables(plan)
+    let all = try plan.tables.isEmpty ? texts("SELECT nspname, relname FROM \(Self.relations)") : []
+    try ImportFailure.refuseEquivalent(names: all.map { "\($0[0]).\($0[1])" } + tables.map(\.fullName))
     let others = try texts(
       """
       SELECT n.nspname, c.relname, CASE WHEN c.relkind = 'f' THEN 'is a foreign table'

@@ -10,6 +10,7 @@ struct PostgresRoles {
 
   init(of source: PostgresDatabase, _ plan: ImportPlan, readsObjects: Bool = true) throws {
     try readRoles(source)
+    try ImportFailure.refuseEquivalent(names: roles.map(\.name))
     try readMemberships(source)
     try readSettings(source)
     if readsObjects, plan.tables.isEmpty { try readDefinedObjects(source, plan) }

@@ -11,7 +11,9 @@ struct ClusterCounters {
   /// Does what need not wait until writes are stopped.
   init(_ run: ImportRun, _ target: any Database) throws {
     (control, cluster) = (run.control, try PostgresDatabase(run.streamAddress, run.sockets))
-    for row in try cluster.texts(target.sequencesQuery(cluster)) {
+    let rows = try cluster.texts(target.sequencesQuery(cluster))
+    try ImportFailure.refuseEquivalent(names: rows.map { $0[0] })
+    for row in rows {
       sequences[row[0]] = (ObjectID(rawValue: UInt32(row[1]) ?? 0), Int64(row[2]) ?? .max)
     }
   }
