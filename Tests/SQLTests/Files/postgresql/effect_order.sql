@@ -106,12 +106,6 @@ SELECT * FROM place;
 --> 5 | -2
 --> 6 | -3
 --> 7 | -4
--- differs in pieces: follows from that
---< [id int4 | v int4]
---< 3 | -1
---< 4 | -2
---< 5 | -3
---< 6 | -4
 -- Each row sees the settings that routines have changed for earlier rows.
 CREATE TABLE tally (id int PRIMARY KEY, v int DEFAULT current_setting('app.n')::int);
 --> CREATE TABLE

@@ -115,7 +115,15 @@ select id, b from t order by id;
 --> 2 | next
 -- pg_dump reads a sequence in this way.
 CREATE SEQUENCE resumed;
+--> CREATE SEQUENCE
 ALTER SEQUENCE resumed RESTART 70;
+--> ALTER SEQUENCE
 SELECT last_value, is_called FROM resumed;
+--> [last_value int8 | is_called bool]
+--> 70 | f
 SELECT setval('resumed', 50, false);
+--> [setval int8]
+--> 50
 SELECT last_value, is_called FROM resumed;
+--> [last_value int8 | is_called bool]
+--> 50 | f
