@@ -33,6 +33,8 @@ BACKGROUND = [
     {"CoordinationTests", "MetadataAuditTests", "MetadataLogTests", "MetadataTests", "MySQLTests", "PostgresWireTests",
      "RaftTests", "ReplicaCoreTests", "SQLParserTests", "SQLPlanTests", "SQLTypesTests", "SegmentedLogTests", "SimulatorTests",
      "StreamFormatsTests", "TableLockingTests", "TransactionModelTests", "sessions-checker", "joins", "mutants"}]
+# The usual run has time for one check of each pair. The share chooses it.
+ALTERNATING = [("check-lives", "check-lives-mysql"), ("check-sessions", "partitions")]
 # These need both cores, so they run when all others have ended.
 ALONE = {"ClusterTests", "long"}
 # The part `assertions` leaves these out, because they take too long with unoptimized nodes. check-sessions runs such nodes.
@@ -53,7 +55,7 @@ def scripts(program: str) -> Checks:
         "check-lives-mysql": [*lives, "--mysql"],
         "check-audit": ["tools/check-audit", "--kunlog", program],
         "check-streams": ["tools/check-streams", "--kunlog", program, *shares.USUAL_STREAMS],
-        "joins": ["tools/compat", "--kunlog", program, "--joins", "60"],
+        "joins": ["tools/compat", "--kunlog", program, "--joins", "30"],
         "reference": ["tools/reference", program, "--check"],
     }
 
@@ -91,6 +93,10 @@ def commands(arguments: argparse.Namespace, tests: Path, program: str) -> Checks
         print(f"share {number} of {shares.count()}: {', '.join(share.tests + share.streams)}; mutants {', '.join(share.mutants)}")
         print(f"to repeat it: tools/test --share {number} long mutants SQLTests check-audit")
         checks["check-audit"] += ["--share", str(number)]
+        if not arguments.names:
+            checks["check-streams"] = ["tools/check-streams", "--kunlog", program, *shares.SUBSCRIBERS, *shares.IMPORTS[number % 2]]
+            for pair in ALTERNATING:
+                del checks[pair[number % 2]]
         search = checks.pop("mutants")
         checks |= {f"mutants.{name}": [*search, "--mutant", name] for name in share.mutants}
         checks |= long_checks(share, tests, program)

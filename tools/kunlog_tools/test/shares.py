@@ -10,10 +10,10 @@ from kunlog_tools.streams.checks import CHECKS
 
 from .builds import ROOT
 
-# Every run has these checks of streams. The others are long.
-USUAL_STREAMS = [
-    "subscription", "messages", "slots", "moved-rows", "postgresql", "postgresql-values", "mariadb", "mariadb-values",
-    "mariadb-proof"]
+# Every run has the first checks of streams, and the imports from one of the two servers. The others are long.
+SUBSCRIBERS = ["subscription", "messages", "slots", "moved-rows"]
+IMPORTS = [["postgresql", "postgresql-values"], ["mariadb", "mariadb-values", "mariadb-proof"]]
+USUAL_STREAMS = [*SUBSCRIBERS, *IMPORTS[0], *IMPORTS[1]]
 LONG_STREAMS = [name for name in CHECKS if name not in USUAL_STREAMS]
 
 
