@@ -209,6 +209,13 @@ extension [Field] {
 }
 
 extension [UInt8] {
+  /// Differs from process to process. Unlike `hashValue`, it takes all bytes at once.
+  var keyedHash: Int {
+    var hasher = Hasher()
+    withUnsafeBytes { hasher.combine(bytes: $0) }
+    return hasher.finalize()
+  }
+
   /// Like `contains(where:)`, but a loop that the compiler makes fast also where it optimizes for size.
   @inline(__always) func hasByte(where test: (UInt8) -> Bool) -> Bool {
     var place = 0

@@ -33,9 +33,7 @@ struct FirstCopy {
       try definitions.define(.beforeRows, snapshot: snapshot.name, in: run.destination, writer: target)
       try bookmark.markCopy(mark)
     }
-    try TableCopies(run.control, run.streamed(tables), run.workers(snapshot)) {
-      try $0.address == run.streamAddress ? $0 : run.writer(to: run.streamAddress)
-    }.copy(resumes: resumes)
+    try TableCopies(run, tables, run.workers(snapshot)).copy(resumes: resumes)
     // The source keeps old versions of rows for them.
     for reader in snapshot.readers { try reader.run("ROLLBACK") }
     try definitions.define(.afterRows, snapshot: snapshot.name, in: run.destination, writer: target)

@@ -38,12 +38,12 @@ struct RangeCopy {
     // How many of the cluster's rows have each hash and no equal row in the snapshot.
     var unmatched: [Int: Int] = [:]
     func take(_ line: [UInt8]) -> Bool {
-      guard case let hash = Self.hash(line), let count = unmatched.removeValue(forKey: hash) else { return false }
+      guard case let hash = line.keyedHash, let count = unmatched.removeValue(forKey: hash) else { return false }
       if count > 1 { unmatched[hash] = count - 1 }
       return true
     }
     try target.export(range) { line, _ in
-      if unmatched.count < Self.maximumHashes { unmatched[Self.hash(line), default: 0] += 1 }
+      if unmatched.count < Self.maximumHashes { unmatched[line.keyedHash, default: 0] += 1 }
     }
     guard unmatched.count < Self.maximumHashes else { return nil }
     // As far as memory allows, changed rows wait until their old versions are deleted.
@@ -56,12 +56,6 @@ struct RangeCopy {
     guard try unmatched.isEmpty || delete(from: range, where: take) else { return nil }
     for batch in waiting { isComplete = try load(batch, into: range, mayCollide: true) && isComplete }
     return isComplete ? rows : nil
-  }
-
-  private static func hash(_ line: [UInt8]) -> Int {
-    var hasher = Hasher()
-    line.withUnsafeBytes { hasher.combine(bytes: $0) }
-    return hasher.finalize()
   }
 
   /// - Returns: the number of rows, with the skipped ones.

@@ -17,20 +17,16 @@ final class TableCopies {
     var rows: [Int: UInt64] = [:]
   }
 
-  private let control: ImportControl
+  private let run: ImportRun
+  private var control: ImportControl { run.control }
   private let tables: [ImportedTable]
   private let workers: Workers
-  private let connectForCopy: (any Database) throws -> any Database
   private let state = Mutex(State())
   private var start = (bytes: UInt64(0), milliseconds: nowMilliseconds)
 
-  /// - Parameter connectForCopy: given a connection to the cluster, returns one in PostgreSQL's dialect.
-  init(
-    _ control: ImportControl, _ tables: [ImportedTable], _ workers: Workers,
-    connectForCopy: @escaping (any Database) throws -> any Database
-  ) {
-    (self.control, self.workers, self.connectForCopy) = (control, workers, connectForCopy)
-    self.tables = tables.sorted { $0.sizeBytes > $1.sizeBytes }
+  init(_ run: ImportRun, _ tables: [ImportedTable], _ workers: Workers) {
+    (self.run, self.workers) = (run, workers)
+    self.tables = run.streamed(tables).sorted { $0.sizeBytes > $1.sizeBytes }
   }
 
   /// - Parameter resumes: the cluster's tables may have rows.
@@ -91,8 +87,9 @@ final class TableCopies {
   ) throws {
     let limit = control.plan.bytesPerSecond > 0 ? Int(clamping: control.plan.bytesPerSecond / 8) : .max
     try ImportFailure.about(table.text) {
+      let copyTarget = try target.address == run.streamAddress ? target : run.writer(to: run.streamAddress)
       let copy = RangeCopy(
-        source: source, target: target, copyTarget: try connectForCopy(target), batchLimitBytes: limit, didLoad: count)
+        source: source, target: target, copyTarget: copyTarget, batchLimitBytes: limit, didLoad: count)
       try source.reading(table) { try body(copy) }
     }
   }

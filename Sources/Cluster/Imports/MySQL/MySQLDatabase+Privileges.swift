@@ -18,7 +18,7 @@ extension MySQLDatabase {
       steps.append(("listing routines, which needs EXECUTE on the database", "CALL \(absent)()"))
       steps.append(("listing events, which needs EVENT on the database", "SHOW EVENTS"))
     }
-    if try !text("SELECT version()").contains("MariaDB") {
+    if !isMariaDB {
       steps.append(("the snapshot, which needs LOCK TABLES on the database", "LOCK TABLES \(absent) READ"))
       steps.append(("the snapshot, which needs ALTER ROUTINE on the database", "DROP PROCEDURE \(absent)"))
     }

@@ -79,13 +79,13 @@ extension MySQLDatabase: Provable {
     text.contains(Self.stoppedSuffix) ? text.replacing(Self.stoppedSuffix, with: "") : text
   }
 
-  var isOracles: Bool { get throws { try address.isSource && !text("SELECT version()").contains("MariaDB") } }
+  var isOracles: Bool { address.isSource && !isMariaDB }
 
   func schema(_ plan: ImportPlan, _ tables: [ImportedTable]) throws -> Schema {
     let hasChecks =
       try !address.isSource || !texts("SHOW TABLES FROM information_schema LIKE 'CHECK_CONSTRAINTS'").isEmpty
     let chosen = Set(tables.map { unstopped($0.name) })
-    let wording = MySQLWording(database: address.database, tables: tables.map(\.name), isOracles: try isOracles)
+    let wording = MySQLWording(database: address.database, tables: tables.map(\.name), isOracles: isOracles)
     var schema = Schema()
     for query in Self.schemaQueries + (hasChecks ? [Self.checkQueries[wording.isOracles ? 1 : 0]] : []) {
       for row in try texts(query)
@@ -160,7 +160,7 @@ extension MySQLDatabase: Provable {
 
   func counters(_ tables: [ImportedTable], only names: Set<String>?) throws -> [String: Counter] {
     // Otherwise MySQL answers from a cache.
-    if try isOracles, try !texts("SHOW VARIABLES LIKE 'information_schema_stats_expiry'").isEmpty {
+    if isOracles, try !texts("SHOW VARIABLES LIKE 'information_schema_stats_expiry'").isEmpty {
       try run("SET information_schema_stats_expiry = 0")
     }
     var (values, counters) = ([String: UInt64](), [String: Counter]())

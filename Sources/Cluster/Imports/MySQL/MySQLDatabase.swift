@@ -21,6 +21,9 @@ final class MySQLDatabase: Database {
   private var suffix = ""
   /// If it is set, rows are read there.
   private(set) var dump: DumpFolder?
+  /// The server's.
+  private(set) var version = ""
+  var isMariaDB: Bool { version.contains("MariaDB") }
 
   init(_ address: ServerAddress, _ sockets: Sockets) throws {
     (self.address, self.sockets, connection) = (address, sockets, try MySQLConnection(address, sockets))
@@ -29,6 +32,7 @@ final class MySQLDatabase: Database {
       "SET time_zone = '+00:00', sql_mode = 'NO_AUTO_VALUE_ON_ZERO', lock_wait_timeout = 1, net_write_timeout = 3600, "
         + "autocommit = 1, wait_timeout = 2000000")
     if address.isSource { try run(Self.sourceSettings) }
+    version = try text("SELECT version()")
   }
 
   @discardableResult
@@ -184,9 +188,8 @@ final class MySQLDatabase: Database {
   /// The binlog's present file, its end, and whether its filters let this database through.
   func binlogStatus() throws -> (file: String, offset: UInt64, hasDatabase: Bool) {
     // MySQL 8.4 has renamed it.
-    let version = try text("SELECT version()")
     let numbers = version.split(separator: ".").prefix(2).compactMap { Int($0) }
-    let isNew = !version.contains("MariaDB") && !numbers.lexicographicallyPrecedes([8, 4])
+    let isNew = !isMariaDB && !numbers.lexicographicallyPrecedes([8, 4])
     guard let row = try texts(isNew ? "SHOW BINARY LOG STATUS" : "SHOW MASTER STATUS").first,
       let offset = UInt64(row[1])
     else {
@@ -205,7 +208,6 @@ final class MySQLDatabase: Database {
 
   /// What the binlog has; nil if the server names no transactions.
   func loggedGTIDs() throws -> GTIDSet? {
-    let isMariaDB = try text("SELECT version()").contains("MariaDB")
     return GTIDSet(
       try text(
         isMariaDB ? "SELECT @@gtid_binlog_pos" : "SELECT @@global.gtid_executed FROM DUAL WHERE @@gtid_mode = 'ON'"))

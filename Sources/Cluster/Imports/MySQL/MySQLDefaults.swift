@@ -6,7 +6,7 @@ struct MySQLDefaults {
 
   /// Gives the new tables the defaults that the source really uses.
   func correct(_ tables: [ImportedTable], in target: any Database) throws {
-    let isOracles = try source.isOracles
+    let isOracles = source.isOracles
     let doubtful = try source.texts(
       """
       SELECT table_name, column_name, column_default FROM information_schema.columns WHERE table_schema = database() AND extra = ''

@@ -72,8 +72,8 @@ struct MySQLGrantTables {
   private let isMariaDB: Bool
 
   init(_ source: MySQLDatabase, _ plan: ImportPlan, scope: Scope) throws {
-    (self.source, isMariaDB) = (source, try source.text("SELECT version()").contains("MariaDB"))
-    let hasRoles = try !source.text("SELECT version()").hasPrefix("5.")
+    (self.source, isMariaDB) = (source, source.isMariaDB)
+    let hasRoles = !source.version.hasPrefix("5.")
     try readAccounts(hasRestrictions: hasRoles && !isMariaDB)
     try readDatabaseGrants()
     try readObjectGrants(on: scope == .existingObjects ? existingObjects(plan) : nil)

@@ -15,7 +15,7 @@ struct MySQLSnapshots {
   func snapshot(_ plan: ImportPlan, _ tables: [ImportedTable]) throws -> Snapshot {
     for reader in readers { try reader.run("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ") }
     _ = try xaCounters()
-    let isMariaDB = try database.text("SELECT version()").contains("MariaDB")
+    let isMariaDB = database.isMariaDB
     let search = try isMariaDB ? nil : SnapshotSearch(database, plan, tables)
     for attempt in 0..<Self.attemptsPerReader * (readers.count + 1) {
       let counters = try xaCounters()

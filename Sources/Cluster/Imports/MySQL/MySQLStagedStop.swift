@@ -29,7 +29,7 @@ struct MySQLStagedStop: StagedStop {
     let pairs = tables.map { (database.quoted($0.name), database.quoted($0.name + MySQLDatabase.stoppedSuffix)) }
     // MariaDB refuses RENAME TABLE under LOCK TABLES.
     try database.connection.send(
-      database.text("SELECT version()").contains("MariaDB")
+      database.isMariaDB
         ? "BEGIN NOT ATOMIC \(pairs.map { "ALTER \(MySQLDatabase.mark) TABLE \($0) RENAME TO \($1);" }.joined()) END"
         : "RENAME \(MySQLDatabase.mark) TABLE \(pairs.map { "\($0) TO \($1)" }.joined(separator: ", "))")
   }
@@ -43,7 +43,7 @@ struct MySQLStagedStop: StagedStop {
 extension MySQLDatabase {
   func stagedStop(of tables: [ImportedTable]) throws -> (any StagedStop)? {
     // MySQL 5.7 cannot rename locked tables.
-    guard try tables.count > MySQLStagedStop.maximumPlainTables && !text("SELECT version()").hasPrefix("5.") else {
+    guard tables.count > MySQLStagedStop.maximumPlainTables && !version.hasPrefix("5.") else {
       return nil
     }
     return MySQLStagedStop(database: try MySQLDatabase(address, sockets), tables: tables)

@@ -3,11 +3,10 @@ import SQLTypes
 
 // What a PostgreSQL source has, and how the cluster gets the same.
 extension PostgresDatabase {
+  /// Holds for the schemas of users, as `n`.
+  static let isOfUser = "n.nspname !~ '^(pg_|information_schema$|kunlog_import_)'"
   /// The relations of users as `c`, in their schemas `n`.
-  static let relations = """
-    pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
-      AND n.nspname !~ '^(pg_|information_schema$|kunlog_import_)'
-    """
+  static let relations = "pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace AND \(isOfUser)"
 
   func tables(_ plan: ImportPlan) throws -> [ImportedTable] {
     let rows = try catalogTexts(

@@ -2,8 +2,6 @@ import Metadata
 import SQLTypes
 
 extension PostgresDatabase: Provable {
-  private static let isOfUser = "n.nspname !~ '^(pg_|information_schema$|kunlog_import_)'"
-  private static let classes = "pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace AND \(isOfUser)"
   private static let extensionMembers = "(SELECT objid FROM pg_depend WHERE deptype IN ('e', 'i'))"
   private static let sequencesPerQuery = 100
   private static let own = "nspname || '.' || c.relname"
@@ -17,54 +15,54 @@ extension PostgresDatabase: Provable {
     SELECT 'table', nspname, relname, '', concat_ws(' ', relkind, relpersistence, relrowsecurity, relforcerowsecurity),
       concat(CASE WHEN relkind = 'p' THEN pg_get_partkeydef(c.oid) END, pg_get_expr(relpartbound, c.oid)),
       c.oid
-    FROM \(classes) WHERE relkind IN ('r', 'p', 'f')
+    FROM \(relations) WHERE relkind IN ('r', 'p', 'f')
     """,
     """
     SELECT 'table', nspname, relname, '', inhparent::regclass, '', '', other
-    FROM \(classes) JOIN pg_inherits ON inhrelid = c.oid JOIN \(others) ON id = inhparent WHERE relkind IN ('r', 'p')
+    FROM \(relations) JOIN pg_inherits ON inhrelid = c.oid JOIN \(others) ON id = inhparent WHERE relkind IN ('r', 'p')
     """,
     """
     SELECT 'view', nspname, relname, '', relkind, concat(pg_get_viewdef(c.oid), reloptions), ''
-    FROM \(classes) WHERE relkind IN ('v', 'm')
+    FROM \(relations) WHERE relkind IN ('v', 'm')
     """,
     """
     SELECT 'column', nspname, relname, attname,
       concat_ws(' ', format_type(atttypid, atttypmod), attnotnull, attidentity, attgenerated, atthasdef),
       concat(collname, ' ', pg_get_expr(adbin, adrelid)), attnum, \(own)
-    FROM \(classes) JOIN pg_attribute ON attrelid = c.oid AND attnum > 0 AND NOT attisdropped
+    FROM \(relations) JOIN pg_attribute ON attrelid = c.oid AND attnum > 0 AND NOT attisdropped
     LEFT JOIN pg_collation l ON l.oid = attcollation
     LEFT JOIN pg_attrdef ON adrelid = attrelid AND adnum = attnum WHERE relkind IN ('r', 'p', 'c') OR atthasdef
     """,
     """
     SELECT 'constraint', nspname, relname, conname, contype, pg_get_constraintdef(k.oid), '', \(own), other
-    FROM \(classes) JOIN pg_constraint k ON conrelid = c.oid LEFT JOIN \(others) ON id = confrelid
+    FROM \(relations) JOIN pg_constraint k ON conrelid = c.oid LEFT JOIN \(others) ON id = confrelid
     WHERE contype <> 'n' AND conparentid = 0
     """,
     """
     SELECT 'index', nspname, c.relname, i.relname, indisunique, pg_get_indexdef(indexrelid), '', CASE WHEN indisunique THEN \(own) END
-    FROM \(classes) JOIN pg_index ON indrelid = c.oid JOIN pg_class i ON i.oid = indexrelid WHERE indisvalid AND NOT i.relispartition
+    FROM \(relations) JOIN pg_index ON indrelid = c.oid JOIN pg_class i ON i.oid = indexrelid WHERE indisvalid AND NOT i.relispartition
     """,
     """
     SELECT 'trigger', nspname, relname, tgname, concat(tgtype, tgenabled), pg_get_triggerdef(t.oid), '', \(own)
-    FROM \(classes) JOIN pg_trigger t ON tgrelid = c.oid WHERE NOT tgisinternal AND tgname !~ '^kunlog_import_'
+    FROM \(relations) JOIN pg_trigger t ON tgrelid = c.oid WHERE NOT tgisinternal AND tgname !~ '^kunlog_import_'
     """,
     """
     SELECT 'rule', nspname, relname, rulename, '', pg_get_ruledef(r.oid), ev_enabled, \(own)
-    FROM \(classes) JOIN pg_rewrite r ON ev_class = c.oid WHERE rulename <> '_RETURN'
+    FROM \(relations) JOIN pg_rewrite r ON ev_class = c.oid WHERE rulename <> '_RETURN'
     """,
     """
     SELECT 'policy', nspname, relname, polname, concat(polcmd, polpermissive),
       concat(pg_get_expr(polqual, c.oid), ';', pg_get_expr(polwithcheck, c.oid),
         (SELECT array_agg(quote_literal(rolname) ORDER BY rolname) FROM pg_roles WHERE oid = ANY (polroles))), '', \(own)
-    FROM \(classes) JOIN pg_policy ON polrelid = c.oid
+    FROM \(relations) JOIN pg_policy ON polrelid = c.oid
     """,
     """
     SELECT 'sequence', nspname, relname, '', concat_ws(' ', seqtypid, seqstart, seqincrement, seqmin, seqmax, seqcycle), '', ''
-    FROM \(classes) JOIN pg_sequence ON seqrelid = c.oid
+    FROM \(relations) JOIN pg_sequence ON seqrelid = c.oid
     """,
     """
     SELECT 'sequence', nspname, relname, '', concat(refobjid::regclass, ' ', attname), '', ''
-    FROM \(classes) JOIN pg_depend ON objid = c.oid AND deptype = 'a'
+    FROM \(relations) JOIN pg_depend ON objid = c.oid AND deptype = 'a'
     JOIN pg_attribute ON attrelid = refobjid AND attnum = refobjsubid WHERE relkind = 'S'
     """,
     """
@@ -105,7 +103,7 @@ extension PostgresDatabase: Provable {
     if !plan.tables.isEmpty {
       let owned = try texts(
         """
-        SELECT nspname, t.relname, c.relname FROM \(Self.classes) JOIN pg_depend ON objid = c.oid AND deptype IN ('a', 'i')
+        SELECT nspname, t.relname, c.relname FROM \(Self.relations) JOIN pg_depend ON objid = c.oid AND deptype IN ('a', 'i')
         JOIN pg_class t ON t.oid = refobjid WHERE c.relkind = 'S'
         """)
       for row in owned where chosen.contains([row[0], row[1]]) { chosen.insert([row[0], row[2]]) }
@@ -141,7 +139,7 @@ extension PostgresDatabase: Provable {
         """
         WITH own AS (SELECT prrelid FROM pg_publication_rel JOIN pg_publication p ON p.oid = prpubid
           WHERE pubname = '\(plan.ownName)' AND pubinsert AND pubupdate AND pubdelete AND pubtruncate)
-        SELECT nspname, relname FROM \(Self.classes) WHERE c.oid IN (SELECT prrelid FROM own)
+        SELECT nspname, relname FROM \(Self.relations) WHERE c.oid IN (SELECT prrelid FROM own)
           OR relispartition AND c.oid IN (SELECT inhrelid FROM pg_inherits JOIN own ON inhparent = prrelid)
         """))
     return tables.flatMap(\.leaves).first { !published.contains([$0.schema, $0.name]) }
@@ -161,7 +159,7 @@ extension PostgresDatabase: Provable {
   func sequencesQuery(_ cluster: PostgresDatabase) -> String {
     """
     SELECT '"' || replace(nspname, '"', '""') || '"."' || replace(relname, '"', '""') || '"', c.oid, seqmax
-    FROM \(Self.classes) JOIN pg_sequence ON seqrelid = c.oid
+    FROM \(Self.relations) JOIN pg_sequence ON seqrelid = c.oid
     """
   }
 

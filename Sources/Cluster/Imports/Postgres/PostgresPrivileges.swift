@@ -2,8 +2,6 @@ import Metadata
 
 /// Reads `Privileges` from PostgreSQL's catalog, at a source or in the cluster.
 struct PostgresPrivileges {
-  private static let isOfUser = "nspname !~ '^(pg_|information_schema$|kunlog_import_)'"
-
   /// Each gives an object, a part of it, its owner and its ACL.
   private static let objectQueries = [
     """
@@ -13,15 +11,15 @@ struct PostgresPrivileges {
     """
     SELECT 'function ' || nspname || '.' || proname, substr(p.oid::regprocedure::text, strpos(p.oid::regprocedure::text, '(')), proowner,
       coalesce(proacl, acldefault('f', proowner))
-    FROM pg_proc p JOIN pg_namespace n ON n.oid = pronamespace AND \(isOfUser)
+    FROM pg_proc p JOIN pg_namespace n ON n.oid = pronamespace AND \(PostgresDatabase.isOfUser)
     WHERE p.oid NOT IN (SELECT objid FROM pg_depend WHERE deptype IN ('e', 'i'))
     """,
     """
     SELECT 'type ' || nspname || '.' || typname, '', typowner, coalesce(typacl, acldefault('T', typowner))
-    FROM pg_type JOIN pg_namespace n ON n.oid = typnamespace AND \(isOfUser)
+    FROM pg_type JOIN pg_namespace n ON n.oid = typnamespace AND \(PostgresDatabase.isOfUser)
     WHERE typtype IN ('e', 'd', 'r') OR typrelid IN (SELECT oid FROM pg_class WHERE relkind = 'c')
     """,
-    "SELECT 'schema ' || nspname, '', nspowner, nspacl FROM pg_namespace WHERE \(isOfUser)",
+    "SELECT 'schema ' || nspname, '', nspowner, nspacl FROM pg_namespace n WHERE \(PostgresDatabase.isOfUser)",
     "SELECT 'the database', '', datdba, coalesce(datacl, acldefault('d', datdba)) FROM pg_database WHERE datname = current_database()",
   ]
   private static let columnQuery = """

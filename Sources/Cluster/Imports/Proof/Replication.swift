@@ -85,9 +85,7 @@ struct InboundReplication: Replication {
     // The figures are those of the first copy.
     let progress = run.control.progress
     defer { run.control.change { $0 = progress } }
-    try TableCopies(run.control, run.streamed(tables), workers) {
-      try $0.address == run.streamAddress ? $0 : run.writer(to: run.streamAddress)
-    }.copy(resumes: true)
+    try TableCopies(run, tables, workers).copy(resumes: true)
   }
 }
 

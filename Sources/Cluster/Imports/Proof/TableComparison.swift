@@ -56,11 +56,7 @@ final class TableComparison {
     }
   }
 
-  private static func hash(_ bytes: [UInt8]) -> UInt64 {
-    var hasher = Hasher()
-    bytes.withUnsafeBytes { hasher.combine(bytes: $0) }
-    return UInt64(truncatingIfNeeded: hasher.finalize())
-  }
+  private static func hash(_ bytes: [UInt8]) -> UInt64 { UInt64(truncatingIfNeeded: bytes.keyedHash) }
 
   private func checksum(_ table: ImportedTable, _ database: any Database) throws -> Checksum {
     var result = Checksum()

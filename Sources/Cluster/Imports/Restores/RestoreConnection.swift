@@ -55,10 +55,7 @@ package struct RestoreConnection {
       switch try connection.receive(waitingMilliseconds: 1000) {
       case .nothing: continue
       case .end: return sum
-      case .data(let row):
-        var hasher = Hasher()
-        row.withUnsafeBytes { hasher.combine(bytes: $0) }
-        sum &+= hasher.finalize()
+      case .data(let row): sum &+= row.keyedHash
       }
     }
   }
