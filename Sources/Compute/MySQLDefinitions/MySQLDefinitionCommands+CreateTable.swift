@@ -28,13 +28,14 @@ extension MySQLDefinitionCommands {
     var statement = CreateTableStatement(name: written.isTemporary ? RelationName(name: name.name) : name)
     statement.isTemporary = written.isTemporary
     var collation = session.image.mysqlCollation(ofSchema: schema.id)
-    var (columns, others, key) = ([MySQLDefinition.Column](), [MySQLDefinition.Change](), [String]())
+    var (columns, others) = ([MySQLDefinition.Column](), [MySQLDefinition.Change]())
+    var primaryKey: MySQLDefinition.Key?
     for change in table.changes {
       switch change {
       case .addColumn(let column): columns.append(column)
       case .collation(let given, _): collation = given
       case .option(let option): statement.options.append(option)
-      case .addKey(let given) where given.kind == .primary && key.isEmpty: key = given.columns
+      case .addKey(let given) where given.kind == .primary && primaryKey == nil: primaryKey = given
       default: others.append(change)
       }
     }
@@ -51,7 +52,7 @@ extension MySQLDefinitionCommands {
       statement.options.append(.init(name: MySQLTable.columnOption(place + 1), value: .string(column.type.encoded)))
     }
     statement.options.append(.init(name: MySQLTable.collationOption, value: .string(collation.name)))
-    key = try Self.spelled(key, as: columns.map(\.name))
+    let key = try Self.spelled(primaryKey?.columns ?? [], as: columns.map(\.name))
     if !key.isEmpty { statement.constraints = [ConstraintDeclaration(kind: .primaryKey(key))] }
     if let partitioning = table.partitioning {
       let names = partitioning.columns.isEmpty ? key : try Self.spelled(partitioning.columns, as: columns.map(\.name))
@@ -64,6 +65,7 @@ extension MySQLDefinitionCommands {
     try await run(.createTable(statement))
     let changes = MySQLTableChanges(self, try session.catalog.table(name))
     for column in columns { try await changes.setComment(of: column) }
+    if let primaryKey { try await changes.enforcePrefixes(ofPrimaryKey: primaryKey, on: key) }
     try await changes.apply(others)
     guard let query = table.query else { return }
     var insert = InsertStatement(

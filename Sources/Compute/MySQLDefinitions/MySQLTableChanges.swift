@@ -184,11 +184,14 @@ struct MySQLTableChanges {
         guard try await replacesNull(in: index) else { continue }
         actions += retyping(index, to: seen.type(index), stored: table.columns[index].type, replacingNull: true)
       }
-      return try await alter(actions + [.addConstraint(ConstraintDeclaration(kind: .primaryKey(columns)))])
+      actions.append(.addConstraint(ConstraintDeclaration(kind: .primaryKey(columns))))
+      guard prefixIndex(of: key, on: columns) != nil else { return try await alter(actions) }
+      return try await session.atomically { () throws(SQLError) in
+        try await alter(actions)
+        try await enforcePrefixes(ofPrimaryKey: key, on: columns)
+      }
     }
-    let parts = zip(columns, key.parts).map {
-      CreateIndexStatement.Part(key: .column($0), isDescending: $1.isDescending)
-    }
+    let parts = key.indexParts(on: columns)
     var statement = CreateIndexStatement(
       name: nil, table: name, parts: parts, isUnique: key.kind == .unique, ifNotExists: false)
     if key.kind == .fulltext {
@@ -200,19 +203,9 @@ struct MySQLTableChanges {
         (statement.parts[place].operatorClass, statement.parts[place].isDescending) = (KeyTable.wordClass, false)
       }
     }
-    let lengths = zip(columns, key.lengths).map { name, length in
-      seen.column(named: name).map { seen.type($0).hasPrefix(length) } == true ? length : nil
-    }
-    let option = MySQLTable.indexValue(name: shown, isFulltext: key.kind == .fulltext, lengths: lengths)
-    var prefixes = statement
-    for case (let place, let length?) in lengths.enumerated() {
-      let arguments: [Expression] = [
-        .column([columns[place]], isStar: false, location: -1), .integer(1), .integer(length),
-      ]
-      prefixes.parts[place].key = .expression(
-        .function(FunctionCall(name: ["pg_catalog", "substr"], arguments: arguments)))
-    }
-    guard key.kind == .unique, prefixes != statement, session.image.featureLevel >= FeatureLevel.exactColumns else {
+    let option = MySQLTable.indexValue(
+      name: shown, isFulltext: key.kind == .fulltext, lengths: prefixLengths(of: key, on: columns))
+    guard key.kind == .unique, let prefixes = prefixIndex(of: key, on: columns) else {
       return try await create(statement, named: shown, option: option)
     }
     // The stricter index comes first, so that duplicates leave no half of the key.
@@ -221,6 +214,37 @@ struct MySQLTableChanges {
       if session.transaction == nil { try? await drop(index(shown)) }
       throw error
     }
+  }
+
+  /// Call it once the table has the key's whole columns as its primary key.
+  func enforcePrefixes(ofPrimaryKey key: MySQLDefinition.Key, on columns: [String]) async throws(SQLError) {
+    guard let prefixes = prefixIndex(of: key, on: columns) else { return }
+    let option = MySQLTable.indexValue(name: "PRIMARY", isFulltext: false, lengths: prefixLengths(of: key, on: columns))
+    try await setOptions([MySQLTable.indexOption(index("PRIMARY").definition.name): option])
+    try await create(prefixes, named: "PRIMARY.prefix", option: option)
+  }
+
+  /// nil for a whole column.
+  private func prefixLengths(of key: MySQLDefinition.Key, on columns: [String]) -> [Int?] {
+    zip(columns, key.lengths).map { name, length in
+      seen.column(named: name).map { seen.type($0).hasPrefix(length) } == true ? length : nil
+    }
+  }
+
+  /// The index that keeps a key's prefixes unique; nil if the key gets none.
+  private func prefixIndex(of key: MySQLDefinition.Key, on columns: [String]) -> CreateIndexStatement? {
+    let lengths = prefixLengths(of: key, on: columns)
+    guard lengths.contains(where: { $0 != nil }), session.image.featureLevel >= FeatureLevel.exactColumns else {
+      return nil
+    }
+    var parts = key.indexParts(on: columns)
+    for case (let place, let length?) in lengths.enumerated() {
+      let arguments: [Expression] = [
+        .column([columns[place]], isStar: false, location: -1), .integer(1), .integer(length),
+      ]
+      parts[place].key = .expression(.function(FunctionCall(name: ["pg_catalog", "substr"], arguments: arguments)))
+    }
+    return CreateIndexStatement(name: nil, table: name, parts: parts, isUnique: true, ifNotExists: false)
   }
 
   private func create(_ index: CreateIndexStatement, named name: String, option: String) async throws(SQLError) {
@@ -241,7 +265,8 @@ struct MySQLTableChanges {
       guard let columns = index.definition.keyColumns, indexes(of: index).count > 1,
         zip(columns, index.lengths).contains(where: { $0 == column + 1 && $1 != nil && !type.hasPrefix($1) })
       else { return nil }
-      var key = MySQLDefinition.Key(.unique, name: index.name, columns: table.names(of: columns))
+      var key = MySQLDefinition.Key(
+        index.name == "PRIMARY" ? .primary : .unique, name: index.name, columns: table.names(of: columns))
       key.lengths = index.lengths
       for (place, part) in index.definition.parts.enumerated() { key.parts[place].isDescending = part.isDescending }
       return key
@@ -295,6 +320,13 @@ struct MySQLTableChanges {
     else { return }
     try await add(
       MySQLDefinition.Key(.plain, name: given.flatMap { (try? index($0)) == nil ? $0 : nil }, columns: key.columns))
+  }
+}
+
+extension MySQLDefinition.Key {
+  /// - Parameter columns: its columns, as their table spells them.
+  fileprivate func indexParts(on columns: [String]) -> [CreateIndexStatement.Part] {
+    zip(columns, parts).map { CreateIndexStatement.Part(key: .column($0), isDescending: $1.isDescending) }
   }
 }
 

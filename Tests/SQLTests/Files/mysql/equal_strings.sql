@@ -34,3 +34,48 @@ WITH RECURSIVE z (s, k) AS (SELECT 'first', 3 UNION SELECT DISTINCT p, k + 1 FRO
 --> first | 3
 --> abcf | 4
 --> abcg | 5
+CREATE TABLE slug (p varchar(9), n int, PRIMARY KEY (p(3)));
+--> OK
+INSERT INTO slug VALUES ('abcd', 0), ('xyz', 0);
+--> OK, 2 affected
+INSERT INTO slug VALUES ('ABCe', 0);
+--> ERROR 1062 23000: Duplicate entry 'ABC' for key 'PRIMARY'
+UPDATE slug SET p = 'abcx' WHERE p = 'xyz';
+--> ERROR 1062 23000: Duplicate entry 'abc' for key 'PRIMARY'
+INSERT INTO slug VALUES ('abce', 0) ON DUPLICATE KEY UPDATE n = 1;
+--> OK, 2 affected
+REPLACE INTO slug VALUES ('xyzz', 2);
+--> OK, 2 affected
+SELECT * FROM slug ORDER BY p;
+--> [p text | n int]
+--> abcd | 1
+--> xyzz | 2
+RENAME TABLE slug TO stub;
+--> OK
+CREATE TABLE slug LIKE stub;
+--> OK
+INSERT INTO slug VALUES ('abcd', 0), ('abce', 0);
+--> ERROR 1062 23000: Duplicate entry 'abc' for key 'PRIMARY'
+SHOW CREATE TABLE stub;
+--> [Table text | Create Table text]
+--> stub | "CREATE TABLE `stub` (\n  `p` varchar(9) NOT NULL,\n  `n` int(11) DEFAULT NULL,\n  PRIMARY KEY (`p`(3))\n) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_general_ci"
+ALTER TABLE stub DROP PRIMARY KEY;
+--> OK
+INSERT INTO stub VALUES ('abce', 3);
+--> OK, 1 affected
+ALTER TABLE stub ADD PRIMARY KEY (p(3));
+--> ERROR 1062 23000: Duplicate entry 'abcd' for key 'PRIMARY'
+ALTER TABLE stub ADD PRIMARY KEY (n, p(2));
+--> OK
+INSERT INTO stub VALUES ('abz', 3);
+--> ERROR 1062 23000: Duplicate entry '3-ab' for key 'PRIMARY'
+SELECT constraint_name AS c FROM information_schema.table_constraints WHERE table_schema = database() AND table_name = 'stub';
+--> [c text]
+--> PRIMARY
+ALTER TABLE slug MODIFY p int;
+--> OK
+INSERT INTO slug VALUES (1234, 0), (1235, 0);
+--> OK, 2 affected
+SHOW CREATE TABLE slug;
+--> [Table text | Create Table text]
+--> slug | "CREATE TABLE `slug` (\n  `p` int(11) NOT NULL,\n  `n` int(11) DEFAULT NULL,\n  PRIMARY KEY (`p`)\n) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_general_ci"
