@@ -7,6 +7,9 @@ INSERT INTO listed VALUES (1, 3), (2, 1), (3, 2);
 SELECT GROUP_CONCAT(id) AS scanned, GROUP_CONCAT(id ORDER BY a) AS sorted FROM listed;
 --> [scanned text | sorted text]
 --> 1,2,3 | 2,3,1
+SELECT JSON_OBJECTAGG(id, a) AS scanned, JSON_ARRAYAGG(id ORDER BY a) AS sorted FROM listed;
+--> [scanned text | sorted text]
+--> {"1":3, "2":1, "3":2} | [2,3,1]
 -- In a stored program too, an unset variable stays NULL for the whole statement.
 CREATE TABLE noted (id int PRIMARY KEY, n int);
 --> OK
