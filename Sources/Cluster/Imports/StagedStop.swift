@@ -1,7 +1,7 @@
 import Metadata
 
 /// Stops a source's writes with locks, and makes that last while the cluster already serves. For servers on which
-/// `Database.stopWrites` would take longer than a cutover may.
+/// `WriteStopper.stopWrites` would take longer than a cutover may.
 protocol StagedStop {
   /// The locks end with it.
   var holder: any Database { get }
