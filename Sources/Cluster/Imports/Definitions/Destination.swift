@@ -52,7 +52,7 @@ final class Destination {
   func store(setting: String, for object: String, called subject: String, in cluster: any Database) throws {
     let name = String(setting.prefix { $0 != "=" })
     var values = [String(setting.drop { $0 != "=" }.dropFirst())]
-    if name == "search_path", case let schemas = SQLWords(values[0]).names, !schemas.isEmpty { values = schemas }
+    if name == "search_path", case let schemas = SQLTokens(values[0]).names, !schemas.isEmpty { values = schemas }
     let list = values.map { cluster.literal($0) }.joined(separator: ", ")
     try attempt("the setting \(name) of \(subject)") {
       try cluster.run("ALTER \(object) SET \(cluster.quoted(name)) = \(list)")

@@ -5,7 +5,7 @@ struct SQLTokens {
   private var tokens: [String] = []
 
   /// - Parameter mode: MySQL's `sql_mode`; nil for PostgreSQL's dialect.
-  init(_ text: String, mode: String?) {
+  init(_ text: String, mode: String? = nil) {
     let escaping: [UInt8] =
       mode?.contains("NO_BACKSLASH_ESCAPES") != false ? [] : mode?.contains("ANSI_QUOTES") == true ? [39] : [39, 34]
     var rest = ArraySlice(text.utf8)
@@ -35,6 +35,28 @@ struct SQLTokens {
 
   var text: String { tokens.joined() }
   var isOneString: Bool { tokens.count == 1 && tokens[0].utf8.first == 39 }
+
+  private static func postgresName(_ token: String) -> String {
+    token.hasPrefix("\"") ? String(token.dropFirst().dropLast()).replacing("\"\"", with: "\"") : token.lowercased()
+  }
+
+  /// For PostgreSQL: the items of a list of identifiers.
+  var names: [String] {
+    tokens.split { $0 == "," || $0.utf8.first ?? 0 <= 32 }.map { Self.postgresName($0.joined()) }
+  }
+
+  /// For pg_dump's owners, privileges and policies, in which only keywords are in upper case without quotes.
+  func replacingRoles(with replacement: (String) -> String) -> String {
+    var (result, expectsRole, followsRole) = (tokens, false, false)
+    for (place, token) in tokens.enumerated() where token != " " {
+      if token == "USING" || token == "CHECK" { break }
+      let isRole = expectsRole && ![",", ";", "\n"].contains(token)
+      if isRole, token != "PUBLIC" { result[place] = replacement(Self.postgresName(token)) }
+      expectsRole = ["TO", "FROM", "ROLE", "AUTHORIZATION"].contains(token) || token == "," && followsRole
+      followsRole = isRole
+    }
+    return result.joined()
+  }
 
   /// For MySQL: removes the database from qualified names.
   ///

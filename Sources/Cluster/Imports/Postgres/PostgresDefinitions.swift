@@ -164,14 +164,14 @@ struct PostgresDefinitions: Definitions {
       let namesRoles = ["ACL", "DEFAULT ACL", "POLICY"].contains(object.kind)
       try destination.require(object.subject) {
         do {
-          try session.run(namesRoles ? SQLWords(object.sql).replacingRoles(with: destination.quoted) : object.sql)
+          try session.run(namesRoles ? SQLTokens(object.sql).replacingRoles(with: destination.quoted) : object.sql)
         } catch let failure as ImportFailure {
           guard skipsExisting, !destination.isRehearsal, failure.cause == .duplicateObject else { throw failure }
         }
         // `open` hands over the rest in one statement.
         guard let ownership = object.ownership, object.owner != plan.owner else { return }
         try session.run(
-          SQLWords(ownership).replacingRoles {
+          SQLTokens(ownership).replacingRoles {
             destination.quoted(role: $0 == "pg_database_owner" ? databaseOwner : $0)
           })
       }
