@@ -23,6 +23,14 @@ package struct LockCommand {
     guard session.isInBlock else {
       throw SQLError(.noActiveSQLTransaction, "LOCK TABLE can only be used in transaction blocks")
     }
+    // Free tables take one request to the other nodes. Otherwise the loop finds the table that the error must name.
+    if isNoWait, names.count > 1 {
+      do {
+        try await lockCommands.take(.noWait) {
+          names.flatMap { (try? lockCommands.locks(on: $0, mode)) ?? [] }
+        }
+      } catch { guard error.sqlState == .lockNotAvailable else { throw error } }
+    }
     for name in names {
       var locks: [TableLock] = []
       try await lockCommands.take(isNoWait ? .noWait : .queued) { () throws(SQLError) in
