@@ -1,5 +1,6 @@
 import Execution
 import Metadata
+import SQLPlan
 import SQLTree
 import SQLTypes
 
@@ -22,7 +23,17 @@ extension DefinitionCommands {
       throw SQLError(.insufficientPrivilege, "must be superuser to change settings for everybody")
     }
     let properties = session.image.properties(of: id)
-    let commands = try session.settingCommands.stored(statement, among: properties.settings.map(\.name)).flatMap {
+    let ordinary = properties.settings.map(\.name).filter { !$0.hasPrefix(RoleAccess.settingPrefix) }
+    let changes = try session.settingCommands.stored(statement, among: ordinary)
+    for (name, value) in changes where name.hasPrefix(RoleAccess.settingPrefix) {
+      guard session.isSuperuser else {
+        throw SQLError(.insufficientPrivilege, "permission denied to set parameter \"\(name)\"")
+      }
+      guard role != nil, [nil, "on", "off"].contains(value) else {
+        throw SQLError(.invalidParameterValue, "parameter \"\(name)\" can only be set to on or off for a role")
+      }
+    }
+    let commands = changes.flatMap {
       properties.setting(.setting(name: $0, value: $1 ?? ""), $1 != nil)
     }
     if !commands.isEmpty { try await session.append(commands) }

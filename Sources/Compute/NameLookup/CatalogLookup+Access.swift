@@ -29,7 +29,7 @@ extension CatalogLookup {
 
   /// One of the privileges is enough.
   package func check(_ privileges: Privileges, on id: ObjectID) throws(SQLError) {
-    if session.image.privileges(of: session.roleID, on: id).isDisjoint(with: privileges) { throw denial(id) }
+    if RoleAccess(session.roleID, session.image).privileges(on: id).isDisjoint(with: privileges) { throw denial(id) }
   }
 
   /// Returns whether errors must hide the rows that the plan writes.
@@ -53,7 +53,7 @@ extension CatalogLookup {
       }
       let held =
         access.viewOwner == nil
-        ? try ownPrivileges(on: access.relation) : session.image.privileges(of: role, on: access.relation)
+        ? try ownPrivileges(on: access.relation) : RoleAccess(role, session.image).privileges(on: access.relation)
       guard held.contains(access.privileges) || access.isMetByColumns(for: role, session.image) else {
         throw denial(access.relation)
       }
@@ -83,7 +83,7 @@ extension CatalogLookup {
     let image = session.image
     let schema = image.containers(of: relation)[0]
     if !image.isOpen(schema) { try check(.usage, on: schema) }
-    let held = image.privileges(of: role, on: relation)
+    let held = RoleAccess(role, image).privileges(on: relation)
     if index != nil { session.knownPrivileges.held[relation] = held }
     return held
   }

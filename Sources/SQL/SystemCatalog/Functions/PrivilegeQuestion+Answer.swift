@@ -39,7 +39,7 @@ extension PrivilegeQuestion {
         guard id < .firstUser || image.indexes[id] != nil else { return .null }
         held = image.roles[role]?.isSuperuser == true ? wanted : [.select, .usage, .execute]
       case .anyColumn: held = image.privileges(of: role, onAnyColumnOf: id, toGrant: toGrant)
-      default: held = image.privileges(of: role, on: id, scope: scope, toGrant: toGrant)
+      default: held = RoleAccess(role, image).privileges(on: id, scope: scope, toGrant: toGrant)
       }
       if held.contains(wanted) { isAllowed = true }
     }
