@@ -329,7 +329,7 @@ let package = Package(
           "PlanAdmission",
           [
             "Cursors", "EventLoop", "LoopPeers", "Metadata", "SQLPlan", "SQLTree", "SQLTypes", "SessionCore",
-            "TableLocking", "TransactionSteps",
+            "Settings", "TableLocking", "TransactionSteps",
           ]),
         target(
           "Planning",

@@ -112,11 +112,3 @@ package final class Admission {
     throw SQLError(.wrongObjectType, "cannot change materialized view \"\(session.catalog.name(of: table))\"")
   }
 }
-
-extension SessionState {
-  /// Whether an import writes in this session, also within a SECURITY DEFINER function.
-  package var isImporting: Bool {
-    statementSettings.isReplica && ownRole.name.hasPrefix(ImportPlan.ownPrefix)
-      && services.metadata.image.roles[ownRole.id]?.isSuperuser == true
-  }
-}

@@ -125,6 +125,8 @@ final class TableCopySink: CopySink {
     let batch = pending
     pending = []
     pendingBytes = 0
+    let unconfined = session.confineImport(to: plan.writes.first?.table)
+    defer { if let unconfined { session.settings = unconfined } }
     try await reporting {
       // Routing needs no answer, so it goes on while the shards write the last batch. That one's error comes first.
       var routed: [WriteFragment]?

@@ -17,6 +17,13 @@ package struct InternalStatements {
 
   /// All rows of a query.
   package func rows(of statement: InternalStatement, _ scope: StatementScope) async throws(SQLError) -> RowBatch {
+    // A new constraint or index calls functions for the existing rows.
+    var table: ObjectID?
+    if session.isImporting, case .query(let plan) = try await writes.plans.plan(statement).plan {
+      table = plan.relations.first?.tableID
+    }
+    let unconfined = session.confineImport(to: table)
+    defer { if let unconfined { session.settings = unconfined } }
     let (source, columnCount) = try await open(statement, scope)
     return try await writes.queries.drain(source, columnCount, scope)
   }

@@ -52,6 +52,8 @@ package final class WriteExecution {
   package func write(
     _ analyzed: AnalyzedStatement, _ usual: WritePlan, _ parameters: [StoredValue], _ end: StatementEnd, mayCommit: Bool
   ) async throws(AttemptFailure) -> WriteOutcome {
+    let unconfined = session.confineImport(to: analyzed.writes.first?.table)
+    defer { if let unconfined { session.settings = unconfined } }
     for locks in analyzed.subqueryLocks { try await writer.lock(locks, parameters, end.scope) }
     var plan = usual
     if analyzed.stepwise != nil || analyzed.numbersRowsOnComputeNode {
