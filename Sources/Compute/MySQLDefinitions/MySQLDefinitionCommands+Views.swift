@@ -22,6 +22,34 @@ extension MySQLDefinitionCommands {
     }
   }
 
+  func create(_ written: CreateViewStatement, definer: String?, isInvoker: Bool?, isAlter: Bool) async throws(SQLError)
+  {
+    let (image, schema) = (session.image, try session.catalog.allowedSchema(written.name))
+    try check(.view, in: schema)
+    let old = try session.catalog.optionalRelation(written.name).flatMap { image.views[$0.id] }
+    let kept = isAlter ? old : nil
+    let owner = try self.definer(named: definer ?? kept.flatMap { image.roles[$0.ownerID]?.name }) ?? session.roleID
+    var view = written
+    if isInvoker ?? (image.properties(of: kept?.id).option("security_invoker") == "true") {
+      view.options = [DefinitionOption(name: "security_invoker", value: .string("true"))]
+    }
+    try await session.atomically { () throws(SQLError) in
+      if view.orReplace, let old { try await drop(.view, [.view(old)]) }
+      try await run(.createView(view))
+      guard let id = session.image.relation(named: view.name.name, in: schema.id)?.id else { return }
+      let grants = (old.flatMap { image.grants[$0.id] } ?? []).compactMap { grant -> PrivilegeGrant? in
+        guard let old, case .column(let attribute) = grant.scope else { return grant }
+        guard let scope = session.image.scope(ofColumn: old.columns[attribute - 1].name, of: id) else { return nil }
+        var moved = grant
+        moved.scope = scope
+        return moved
+      }
+      let ownership: [Command] = owner == session.roleID ? [] : [.alterObject(id, .owner(owner))]
+      let commands = ownership + grants.flatMap { $0.commands(on: id) }
+      if !commands.isEmpty { try await session.append(commands) }
+    }
+  }
+
   /// Runs renames as one. Afterwards the views of MySQL's dialect read the relations that now have the old names.
   func renaming(_ body: () async throws(SQLError) -> Void) async throws(SQLError) {
     try await session.atomically { () throws(SQLError) in

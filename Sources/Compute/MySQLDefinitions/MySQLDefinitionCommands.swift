@@ -73,7 +73,13 @@ struct MySQLDefinitionCommands {
       try await run(
         .comment(CommentStatement(target: .schema(schema.name), text: Image.collationComment + collation.name)))
     case .dropDatabase(let name, let ifExists): try await dropDatabase(name, ifExists: ifExists)
-    case .createTable(let table): try await session.atomically { () throws(SQLError) in try await create(table) }
+    case .createTable(let table):
+      if table.isTemporary,
+        let schema = (table.name.schema ?? backend.variables.database).flatMap({ session.image.schema(named: $0) })
+      {
+        try check(.temporaryTable, in: schema)
+      }
+      try await session.atomically { () throws(SQLError) in try await create(table) }
     case .alterTable(let name, let ifExists, let changes):
       if ifExists, try session.catalog.optionalRelation(name) == nil { return }
       let table = try session.catalog.table(name)
@@ -90,13 +96,9 @@ struct MySQLDefinitionCommands {
     case .dropTables(let names, let ifExists, let isTemporary):
       try await dropTables(names, ifExists: ifExists, isTemporary: isTemporary)
     case .truncate(let name): try await truncate(name)
-    case .createView(let view, let ifNotExists):
-      let existing = try session.catalog.optionalRelation(view.name)
-      if ifNotExists, existing != nil { return }
-      try await session.atomically { () throws(SQLError) in
-        if view.orReplace, case .view? = existing, let existing { try await drop(.view, [existing]) }
-        try await run(.createView(view))
-      }
+    case .createView(let view, let ifNotExists, let definer, let isInvoker, let isAlter):
+      if ifNotExists, try session.catalog.optionalRelation(view.name) != nil { return }
+      try await create(view, definer: definer, isInvoker: isInvoker, isAlter: isAlter)
     case .dropViews(let names, let ifExists):
       try await drop(
         .view, existing(names, ifExists: ifExists, error: 4092) { if case .view = $0 { true } else { false } })
@@ -278,7 +280,7 @@ struct MySQLDefinitionCommands {
   }
 
   /// Drops relations, and postpones what depends on them.
-  private func drop(_ kind: DropStatement.Kind, _ relations: [Relation]) async throws(SQLError) {
+  func drop(_ kind: DropStatement.Kind, _ relations: [Relation]) async throws(SQLError) {
     guard !relations.isEmpty else { return }
     let (image, ids, names) = (session.image, Set(relations.map(\.id)), relations.map(name))
     runner.postponed.removeAll { names.contains($0.relation) }

@@ -69,8 +69,9 @@ struct MySQLProgramCommands {
     }
     if written.schedule != nil, try await !resolveSchedule(&definition) { return }
     let table = try written.trigger.map { trigger throws(SQLError) in try triggerTable(trigger, of: definition.name) }
-    let schema = if let table { table.schemaID } else { try session.catalog.allowedSchema(definition.name).id }
-    let function = try function(definition, in: schema, owner: definer(of: written) ?? session.roleID)
+    let schema = if let table { table.schemaID } else { try allowedSchema(definition.name, for: written.kind) }
+    let function = try function(
+      definition, in: schema, owner: definitions.definer(named: written.definer) ?? session.roleID)
     if let known { try checkMayChange(known) }
     try await record { () throws(SQLError) in
       // A function stays when PostgreSQL's dialect drops its trigger.
@@ -92,9 +93,10 @@ struct MySQLProgramCommands {
     var definition = known.definition.altered(by: change)
     if change.schedule != nil, try await !resolveSchedule(&definition) { return }
     let schema =
-      if let name = change.newName { try session.catalog.allowedSchema(name).id } else { known.function.schemaID }
+      if let name = change.newName { try allowedSchema(name, for: change.kind) } else { known.function.schemaID }
     // Nobody may put statements of their own into another one's event.
-    let owner = try definer(of: change) ?? (change.body == nil ? known.function.ownerID : session.roleID)
+    let owner =
+      try definitions.definer(named: change.definer) ?? (change.body == nil ? known.function.ownerID : session.roleID)
     var function = try function(definition, in: schema, owner: owner)
     function.id = known.function.id
     if change.kind == .event, change.schedule == nil { function.mysqlTimeZone = known.function.mysqlTimeZone }
@@ -121,19 +123,10 @@ struct MySQLProgramCommands {
 
   // MARK: Parts
 
-  /// nil if it names none. Dumps name users of the old server, who need not exist here.
-  private func definer(of definition: MySQLProgram) throws(SQLError) -> ObjectID? {
-    guard let name = definition.definer else { return nil }
-    guard let role = session.image.role(named: name) else {
-      backend.warn(
-        SQLError(
-          mysql: 1449, "The user specified as a definer ('\(name)') does not exist; the definer is '\(session.user)'"))
-      return session.roleID
-    }
-    guard session.image.acts(session.roleID, as: role.id) else {
-      throw SQLError(mysql: 1227, "Access denied; only a superuser can name another definer")
-    }
-    return role.id
+  private func allowedSchema(_ name: RelationName, for kind: MySQLProgram.Kind) throws(SQLError) -> ObjectID {
+    let schema = try session.catalog.creationSchema(name)
+    try definitions.check(kind == .event ? .event : .routine, in: schema)
+    return schema.id
   }
 
   private func function(_ definition: MySQLProgram, in schema: ObjectID, owner: ObjectID) throws(SQLError)

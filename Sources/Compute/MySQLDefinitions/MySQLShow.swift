@@ -69,6 +69,8 @@ struct MySQLShow {
       let text =
         "CREATE DATABASE \(show.isFull ? "/*!32312 IF NOT EXISTS*/ " : "")\(MySQLQuoting.name(show.name)) /*!40100 DEFAULT CHARACTER SET \(collation.characterSet) COLLATE \(collation.name) */"
       try await backend.send(["Database", "Create Database"], [[.text(show.name), .text(text)]])
+    case "grants" where show.name.lowercased() == "public" && session.image.role(named: show.name) == nil:
+      try await backend.send(["Grants for PUBLIC"], session.image.mysqlGrants(of: nil).map { [.text($0)] })
     case "grants":
       let isOwn = session.image.role(named: show.name).map { session.image.isMember(session.roleID, of: $0.id) }
       guard show.name.isEmpty || isOwn == true || session.image.readsMySQLUsers(session.roleID) else {

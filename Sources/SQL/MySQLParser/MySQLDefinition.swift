@@ -12,7 +12,8 @@ package indirect enum MySQLDefinition: Sendable, Hashable {
   case renameTables(from: [RelationName], to: [RelationName])
   case dropTables([RelationName], ifExists: Bool, isTemporary: Bool)
   case truncate(RelationName)
-  case createView(CreateViewStatement, ifNotExists: Bool)
+  /// The empty definer is CURRENT_USER. ALTER VIEW keeps the definer and the SQL SECURITY that it does not name.
+  case createView(CreateViewStatement, ifNotExists: Bool, definer: String?, isInvoker: Bool?, isAlter: Bool)
   case dropViews([RelationName], ifExists: Bool)
   case createProgram(MySQLProgram, orReplace: Bool, ifNotExists: Bool)
   case alterProgram(MySQLProgram)

@@ -13,8 +13,9 @@ extension MySQLParser {
     }
     let orReplace = take("or", "replace")
     if take("algorithm", "=") { _ = try word() }
-    let definer = take("definer", "=") ? try userName() : nil
-    let isInvoker = take("sql", "security") ? try word().lowercased() == "invoker" : false
+    let hasDefiner = take("definer", "=")
+    let definer = hasDefiner ? try userName() : nil
+    let isInvoker = take("sql", "security") ? try word().lowercased() == "invoker" : nil
     if let kind = MySQLProgram.Kind(rawValue: key) {
       place += 1
       return try programDefinition(verb, kind, definer: definer, orReplace: orReplace)
@@ -63,9 +64,9 @@ extension MySQLParser {
         table, ifExists: false,
         (orReplace ? [.ifPossible(.dropKey(name))] : []) + [isOptional ? .ifPossible(change) : change])
     case ("create", "view"), ("alter", "view"):
-      var view = try view(orReplace: orReplace || verb == "alter")
-      if isInvoker { view.options = [DefinitionOption(name: "security_invoker", value: .string("true"))] }
-      return .createView(view, ifNotExists: isOptional)
+      return .createView(
+        try view(orReplace: orReplace || verb == "alter"), ifNotExists: isOptional,
+        definer: hasDefiner ? definer ?? "" : nil, isInvoker: isInvoker, isAlter: verb == "alter")
     case ("create", "database"): return .createDatabase(try name(), ifNotExists: isOptional, try collation())
     case ("alter", "database"):
       return .alterDatabase(isAtName && key != "character" && key != "charset" ? try name() : nil, try collation())
