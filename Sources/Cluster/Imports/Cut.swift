@@ -44,7 +44,10 @@ struct Cut {
     let accessVersion = try definitions.accessVersion()
     try definitions.define(.beforeCut, snapshot: "", in: run.destination, writer: target)
     var privileges = try PrivilegeComparison(run, source: sources.primary, target: target)
-    if plan.keepsSource { try privileges.storeBaseline(at: .cutover) }
+    if plan.keepsSource {
+      try privileges.storeBaseline(at: .cutover)
+      try DetailComparison(run, definitions).storeBaseline()
+    }
     try sources.primary.prepareStop(plan, tables)
     let counters = try ClusterCounters(run, target)
     try run.follow(follower, in: .cutting) { true }

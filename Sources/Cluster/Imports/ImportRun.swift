@@ -4,6 +4,9 @@ import SQLTypes
 
 /// Takes an import from its recorded phase to its end, on a thread of its own. After a failure a new run goes on.
 final class ImportRun {
+  /// Ends a run that has recorded its pause itself.
+  struct Paused: Error {}
+
   let control: ImportControl
   let plan: ImportPlan
   /// The cluster's first database, in PostgreSQL's dialect.
@@ -21,6 +24,8 @@ final class ImportRun {
     do {
       try ImportRun(control).run()
       return true
+    } catch is Paused {
+      return false
     } catch {
       let (state, failure) = (control.state, error as? ImportFailure ?? ImportFailure("\(error)"))
       guard !state.isPaused || !state.phase.isBeforeCut, !control.isCalledOff else { return true }

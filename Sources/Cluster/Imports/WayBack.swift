@@ -76,8 +76,10 @@ struct WayBack {
       replication.receiver, replication.sender, replication.cluster, replication.tables
     )
     try publishNewTables(replication)
+    var details = try DetailComparison(run, source.definitions(plan, tables))
     let (proof, follower) = try Proof.beginCutover(replication) {
       try PrivilegeComparison(run, source: source, target: target).check(since: .cutover)
+      try details.check()
     }
     let spare = try run.targetAddress.connect(Sockets())
     try run.takeOver(source, in: .reversing)
@@ -88,6 +90,7 @@ struct WayBack {
     func checkDefinitions() throws {
       try proof.checkSchemaAgain()
       try privileges.checkAgain(since: .cutover)
+      try details.checkAgain()
     }
     // The DDL of `prepareStop` brings the session's catalog up to this version. MySQL's stop always changes the version.
     let version = try run.control.definitionsVersion()

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 
-from . import definitions, mysql_imports, postgresql_imports, proofs, resumed_copies, subscribers
+from . import definitions, mysql_imports, postgresql_imports, proofs, resumed_copies, rights, subscribers
 from .site import Site
 
 CHECKS: dict[str, Callable[[Site], None]] = {
@@ -12,6 +12,8 @@ CHECKS: dict[str, Callable[[Site], None]] = {
     "postgresql": postgresql_imports.under_load, "postgresql-values": postgresql_imports.values,
     "mariadb": mysql_imports.under_load, "mariadb-values": mysql_imports.values, "mariadb-faults": mysql_imports.faults,
     "postgresql-rights": definitions.postgresql, "mariadb-rights": definitions.mysql,
+    "postgresql-same-rights": rights.postgresql, "mariadb-same-rights": rights.mysql,
+    "postgresql-definitions": rights.postgresql_definitions, "mariadb-definitions": rights.mysql_definitions,
     "postgresql-proof": proofs.postgresql, "mariadb-proof": proofs.mariadb, "mariadb-many-tables": proofs.many_tables,
     "postgresql-resumed": resumed_copies.postgresql, "mariadb-resumed": resumed_copies.mysql,
     "mydumper": mysql_imports.dump, "mariadb-standby": mysql_imports.standby,

@@ -34,6 +34,18 @@ final class CopiedVersions {
     versions[name] = version
   }
 
+  /// A version that consists of rows, in no particular order.
+  func rows(_ name: String) -> [[String]]? {
+    versions[name]?.utf8.split(separator: 10).map { line in
+      PostgresDatabase.fields(ofLine: Array(line) + [10]).map { String(decoding: $0 ?? [], as: UTF8.self) }
+    }
+  }
+
+  func set(_ name: String, rows: [[String]]) throws {
+    let lines = rows.map { String(decoding: PostgresDatabase.line($0.map { Array($0.utf8) }), as: UTF8.self) }
+    try set(name, to: lines.sorted().joined())
+  }
+
   static func drop(_ plan: ImportPlan, in cluster: any Database) throws {
     try cluster.run("DROP SCHEMA IF EXISTS \(schema(plan)) CASCADE")
   }

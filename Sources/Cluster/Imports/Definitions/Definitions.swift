@@ -10,6 +10,9 @@ protocol Definitions {
   var copiesGrantsAgain: Bool { get }
   /// Changes with the roles, settings and grants that the stage `beforeCut` copies. It is quick, and the same while writes are stopped.
   func accessVersion() throws -> [String]
+  /// - Parameter destination: nil reads the source.
+  /// - Parameter isQuick: omits what is slow to read, or looks different, while writes are stopped.
+  func details(in destination: Destination?, isQuick: Bool) throws -> Details
   /// Drops what the stage `atCut` has created.
   func undoCut(in destination: Destination) throws
 }

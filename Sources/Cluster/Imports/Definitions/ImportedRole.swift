@@ -3,6 +3,9 @@ import SQLTypes
 
 /// A role or account of the source, as the cluster is to have it.
 struct ImportedRole {
+  /// Begins the names of the cluster's own settings that record privileges.
+  static let accessPrefix = "kunlog_access."
+
   var name: String
   /// Of CREATE ROLE.
   var options: [String] = []
@@ -17,10 +20,12 @@ struct ImportedRole {
   var definedObject: String?
   /// Whether a restrictive policy applies to its members, who would see more without their membership.
   var restrictsMembers = false
+  /// Whether it needs a grant even in the cluster's open databases and schemas.
+  var isStrict = true
 
   var version: String {
     let parts: [[String]] = [
-      options, privilegedOptions, [verifier ?? ""], settings, groups.map { "\($0.name) \($0.isAdmin)" },
+      options, privilegedOptions, [verifier ?? "", "\(isStrict)"], settings, groups.map { "\($0.name) \($0.isAdmin)" },
     ]
     return String(parts.joined().joined(separator: "\0").utf8.fnvHash)
   }

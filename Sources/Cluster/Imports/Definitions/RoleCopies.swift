@@ -59,14 +59,14 @@ struct RoleCopies {
       try versions.set("role " + role.name, to: role.version)
     }
     try versions.set("roles", to: "copied")
-    guard roles.contains(where: { existing[$0.name] == nil && $0.options.contains("LOGIN") }) else { return }
-    for name in try cluster.texts("SELECT datname FROM pg_database WHERE datacl IS NULL ORDER BY oid LIMIT 3").joined()
-    {
+    if destination.login.featureLevel < FeatureLevel.importProofs {
       destination.note(
-        "New roles can create objects in the cluster's database \(name), until you run REVOKE CREATE on it and its schemas."
+        "Older compute nodes let new roles create objects in open databases, and run the source's functions as a superuser. Finish the upgrade first."
       )
     }
   }
+
+  func isNew(_ role: String) -> Bool { existing[role] == nil }
 
   /// A new member of an existing role would get all that this role has in the cluster.
   private func mayJoin(_ role: ImportedRole, _ group: String) -> Bool {
@@ -106,10 +106,11 @@ struct RoleCopies {
     if destination.isRehearsal { (options, verifier) = (role.options.filter { $0 != "LOGIN" }, nil) }
     options += Self.flags.filter { !options.contains($0) }.map { "NO" + $0 }
     options.append("PASSWORD " + (verifier.map { cluster.literal($0) } ?? "NULL"))
-    let list = options.joined(separator: " ")
-    try cluster.run(isNew ? "CREATE ROLE \(name) ROLE \(plan.ownName) \(list)" : "ALTER ROLE \(name) \(list)")
-    if !isNew { try cluster.run("ALTER ROLE \(name) RESET ALL") }
-    for setting in role.settings {
+    try cluster.run(isNew ? "CREATE ROLE \(name) ROLE \(plan.ownName)" : "ALTER ROLE \(name) RESET ALL")
+    // It must be strict before it can log in.
+    try cluster.run("ALTER ROLE \(name) SET \(ImportedRole.accessPrefix)strict = \(role.isStrict ? "on" : "DEFAULT")")
+    try cluster.run("ALTER ROLE \(name) \(options.joined(separator: " "))")
+    for setting in role.settings where !setting.lowercased().hasPrefix(ImportedRole.accessPrefix) {
       try destination.store(setting: setting, for: "ROLE " + name, called: "role " + role.name, in: cluster)
     }
   }

@@ -44,6 +44,7 @@ struct MySQLAccounts {
     }
     var role = ImportedRole(
       name: main.user, options: ["INHERIT", "CONNECTION LIMIT \(main.connectionLimit)"], verifier: main.verifier)
+    role.isStrict = !accounts.allSatisfy(\.createsAnywhere)
     if accounts.allSatisfy(\.isSuperuser) { role.privilegedOptions = ["SUPERUSER"] }
     if accounts.contains(where: { $0.isDefiner && !$0.ownsData }) {
       role.definedObject = "its views and stored programs"

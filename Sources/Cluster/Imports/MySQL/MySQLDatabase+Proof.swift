@@ -8,15 +8,15 @@ extension MySQLDatabase: Provable {
   /// A table's identity is its name, by which the binlog is followed. Triggers and events reach the cluster only at the cutover.
   private static let schemaQueries = [
     """
-    SELECT 'table', table_name, '', '', table_collation, concat(engine, table_type)
+    SELECT 'table', table_name, '', '', table_collation, concat(engine, table_type, table_comment)
     FROM information_schema.tables WHERE table_schema = database() AND table_type <> 'VIEW'
     """,
     """
     SELECT 'column', table_name, column_name,
       concat_ws(' ', replace(data_type, 'json', 'longtext'), is_nullable, column_type LIKE '%unsigned%',
         IF(data_type IN ('char', 'varchar', 'binary', 'varbinary', 'decimal', 'enum', 'set'), column_type, '')),
-      concat_ws(' ', column_type, collation_name, extra, generation_expression, hex(column_default)), ordinal_position, table_name,
-      column_type, collation_name, extra, generation_expression, column_default, column_default IS NULL
+      concat_ws(' ', column_type, collation_name, extra, generation_expression, hex(column_default)),
+      concat(ordinal_position, column_comment), table_name, column_type, collation_name, extra, generation_expression, column_default, column_default IS NULL
     FROM information_schema.columns WHERE table_schema = database()
     """,
     """

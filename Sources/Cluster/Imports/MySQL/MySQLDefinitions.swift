@@ -134,7 +134,7 @@ struct MySQLDefinitions: Definitions {
     for view in all {
       let alter = "ALTER VIEW \(cluster.quoted(plan.database)).\(cluster.quoted(view.name))"
       try destination.require(view.subject) {
-        // Older compute nodes ignore SQL SECURITY.
+        // Older compute nodes ignore SQL SECURITY and DEFINER.
         if view.detail == "INVOKER" { try cluster.run("\(alter) SET (security_invoker = true)") }
         if let role = definer(view) { try cluster.run("\(alter) OWNER TO \(cluster.quoted(role))") }
       }
@@ -192,6 +192,13 @@ struct MySQLDefinitions: Definitions {
     } catch let failure as ImportFailure where failure.cause == .denied { return [] }
   }
 
+  func details(in destination: Destination?, isQuick: Bool) throws -> Details {
+    guard let destination else { return try MySQLDetails(database: source, plan: plan).ofSource() }
+    let target = try MySQLDatabase(destination.home.target, destination.sockets)
+    return try MySQLDetails(database: target, plan: plan).ofCluster(
+      destination.connect(), withTables: !isQuick, withGrants: !isQuick && accessVersion().isEmpty)
+  }
+
   private func copyAccounts(_ destination: Destination) throws {
     let roles = try RoleCopies(destination)
     guard roles.wereCopied else { return }
@@ -204,7 +211,11 @@ struct MySQLDefinitions: Definitions {
     if !destination.isRehearsal {
       try cluster.run("REASSIGN OWNED BY \(plan.ownName) TO \(cluster.quoted(plan.owner))")
     }
-    let wanted = accounts.rights.flatMap { grants(of: $0.rights, to: $0.role, destination) }
+    let wanted = accounts.rights.flatMap { role, rights in
+      // These are stored with the role, and an existing role is not altered.
+      let omitted = roles.isNew(role) ? [] : MySQLGrantTables.creationPrivileges
+      return grants(of: rights.filter { !omitted.contains($0.privilege) }, to: role, destination)
+    }
     let versions = try CopiedVersions(plan, in: cluster)
     let (version, separator) = (wanted.map(\.grant).joined(), "\u{1}" as Character)
     guard versions["grants"] != version else { return }
@@ -229,6 +240,9 @@ struct MySQLDefinitions: Definitions {
       {
         words.removeAll { $0 == "alter" || $0 == "drop" }
         destination.note("The role \(role) gets neither ALTER nor DROP, which would allow it more in Kunlog.")
+      }
+      if words.contains("create"), !words.contains("alter") {
+        destination.note("The role \(role) will own the tables that it creates, and so have all privileges on them.")
       }
       guard !words.isEmpty else { return nil }
       let object = rights[0].object.isEmpty ? source.quoted(plan.database) + ".*" : rights[0].object

@@ -23,6 +23,8 @@ struct MySQLGrantTables {
     var isRole = false
     var isSuperuser = false
     var requiresTLS = false
+    /// Whether it may create databases, and all kinds of objects in them.
+    var createsAnywhere = false
     var isDefiner = false
     /// Whether it has more than global privileges.
     var isNamedInGrants = false
@@ -32,7 +34,7 @@ struct MySQLGrantTables {
 
     var text: String { "\(user)@\(host)" }
     var version: String {
-      "\(text) \(verifier ?? "") \(connectionLimit) \([isLocked, isSuperuser, requiresTLS]) \(groups) \(rights.map(\.text).sorted())"
+      "\(text) \(verifier ?? "") \(connectionLimit) \([isLocked, isSuperuser, requiresTLS, createsAnywhere]) \(groups) \(rights.map(\.text).sorted())"
     }
     var ownsData: Bool { ["select", "insert", "update", "delete"].allSatisfy { has(Right(privilege: $0)) } }
 
@@ -41,8 +43,9 @@ struct MySQLGrantTables {
     }
 
     fileprivate mutating func add(_ privileges: Set<String>, on object: String = "", column: String = "") {
-      // The cluster has CREATE, ALTER and DROP only for whole databases.
-      for privilege in privileges.intersection(MySQLGrantTables.privileges.dropLast(object.isEmpty ? 0 : 3)) {
+      for privilege in privileges.intersection(
+        object.isEmpty ? MySQLGrantTables.privileges : MySQLGrantTables.tablePrivileges + ["execute"])
+      {
         for isGrantable in [false, privileges.contains("grant")] {
           rights.insert(Right(privilege: privilege, object: object, column: column, isGrantable: isGrantable))
         }
@@ -57,14 +60,18 @@ struct MySQLGrantTables {
     case existingObjects
   }
 
-  /// Those that have an effect in the cluster.
-  static let privileges = [
-    "select", "insert", "update", "delete", "references", "trigger", "execute", "create", "alter", "drop",
-  ]
+  static let tablePrivileges = ["select", "insert", "update", "delete", "references", "trigger"]
+  static let creationPrivileges = ["create temporary tables", "create view", "create routine", "event"]
+  /// Those that have an effect on a whole database in the cluster.
+  static let privileges = tablePrivileges + ["execute", "create", "alter", "drop"] + creationPrivileges
   /// The columns of mysql.user and mysql.db, as a list like that of mysql.tables_priv.
-  private static let list =
-    "concat_ws(',', " + (privileges + ["grant"]).map { "if(\($0)_priv = 'Y', '\($0)', NULL)" }.joined(separator: ", ")
-    + ")"
+  private static var list: String {
+    let items = (privileges + ["grant"]).map {
+      let column = $0.replacing("temporary tables", with: "tmp table").replacing(" ", with: "_")
+      return "if(\(column)_priv = 'Y', '\($0)', NULL)"
+    }
+    return "concat_ws(',', \(items.joined(separator: ", ")))"
+  }
 
   /// By `text`.
   private(set) var accounts: [String: Account] = [:]
@@ -127,6 +134,7 @@ struct MySQLGrantTables {
       (account.requiresTLS, account.isRole) = (!row[6].isEmpty, row[9] == "Y")
       account.isLocked = row[7] == "Y" || row[10] == "1"
       account.isSuperuser = row[8] == "Y" && privileges.isSuperset(of: Self.privileges + ["grant"])
+      account.createsAnywhere = privileges.isSuperset(of: Self.creationPrivileges + ["create"])
       accounts[account.text] = account
     }
   }

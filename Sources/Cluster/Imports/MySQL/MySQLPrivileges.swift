@@ -22,12 +22,13 @@ struct MySQLPrivileges {
           add(shownGrant: row[0], to: role, in: database.address.database)
         }
       }
-      for row in try cluster.texts(
-        """
-        SELECT privilege_type, relname FROM \(PostgresDatabase.relations), aclexplode(relacl)
-        WHERE nspname = \(cluster.literal(database.address.database)) AND grantee = 0 AND privilege_type <> 'TRUNCATE'
-        """)
-      { all.add(row[0], on: Self.name("table", row[1]), to: "PUBLIC") }
+      do {
+        for row in try database.texts("SHOW GRANTS FOR public") {
+          add(shownGrant: row[0], to: "PUBLIC", in: database.address.database)
+        }
+      } catch let failure as ImportFailure where failure.remedy != .retry {
+        // An older compute node does not show them.
+      }
     } else {
       guard let accounts = try MySQLAccounts(of: database, plan, scope: .withDefiners) else { return }
       add(accounts)
@@ -56,8 +57,11 @@ struct MySQLPrivileges {
 
   private mutating func add(_ privilege: String, on object: String, column: String?, to role: String, isGrantable: Bool)
   {
+    // The cluster records these only for roles, and without a grant option of their own.
+    let isCreation = MySQLGrantTables.creationPrivileges.contains(privilege.lowercased())
+    guard !isCreation || role != "PUBLIC" else { return }
     all.add(privilege.uppercased(), on: object, part: column.map { " (\($0.lowercased()))" } ?? "", to: role)
-    if isGrantable { all.add("GRANT OPTION", on: object, to: role) }
+    if isGrantable, !isCreation { all.add("GRANT OPTION", on: object, to: role) }
   }
 
   private mutating func add(_ accounts: MySQLAccounts) {
@@ -92,8 +96,12 @@ struct MySQLPrivileges {
     let (isRoutine, isWhole) = (words[dot - 2] != "ON", words[dot + 1] == "*")
     let object = isWhole ? Self.whole : Self.name(isRoutine ? words[dot - 2] : "table", words[dot + 1])
     for item in words[1..<dot - (isRoutine ? 3 : 2)].split(separator: ",") {
-      for privilege in item.first == "ALL" ? MySQLGrantTables.privileges.dropLast(isWhole ? 0 : 4) : item.prefix(1) {
-        add(privilege, on: object, column: item.dropFirst(2).first, to: role, isGrantable: words.last == "OPTION")
+      let every = isWhole ? MySQLGrantTables.privileges : MySQLGrantTables.tablePrivileges
+      let name = item.prefix { $0 != "(" }
+      for privilege in item.first == "ALL" ? every : [name.joined(separator: " ")] {
+        add(
+          privilege, on: object, column: item.dropFirst(name.count + 1).first, to: role,
+          isGrantable: words.last == "OPTION")
       }
     }
   }

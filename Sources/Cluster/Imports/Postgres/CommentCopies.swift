@@ -30,25 +30,27 @@ struct CommentCopies {
   }
 
   /// Records the comments as copied.
-  func record() throws {
-    let lines = comments.sorted { $0.key < $1.key }.flatMap {
-      PostgresDatabase.line([Array($0.key.utf8), Array($0.value.utf8)])
-    }
-    try versions.set(Self.key, to: String(decoding: lines, as: UTF8.self))
-  }
+  func record() throws { try versions.set(Self.key, rows: comments.map { [$0, $1] }) }
 
-  func copy() throws {
-    guard let recorded = versions[Self.key] else { return }
+  /// Gives the cutover up once if the cluster refuses a comment, so that the operator hears of it.
+  func copy(_ tables: [ImportedTable]) throws {
+    guard let recorded = versions.rows(Self.key) else { return }
     var old: [String: String] = [:]
-    for line in Array(recorded.utf8).split(separator: 10) {
-      let texts = PostgresDatabase.fields(ofLine: Array(line) + [10]).map { String(decoding: $0 ?? [], as: UTF8.self) }
-      old[texts[0]] = texts[1]
-    }
+    for row in recorded { old[row[0]] = row[1] }
+    var refused: [String] = []
     for object in Set(old.keys).union(comments.keys).sorted() where old[object] != comments[object] {
       let sql = "COMMENT ON \(object) IS \(comments[object].map { cluster.literal($0) } ?? "NULL")"
-      // The object may be dropped, no part of the import, or of a kind that has no comments in the cluster.
-      try destination.attempt("the comment on \(object)") { try cluster.run(sql) }
+      do { try cluster.run(sql) } catch let failure as ImportFailure where failure.remedy != .retry {
+        // The object may be dropped, or no part of the import.
+        let isImported =
+          plan.tables.isEmpty || failure.cause != .missingObject && tables.contains { object.contains($0.name) }
+        if comments[object] != nil, isImported { refused.append(object) }
+      }
     }
     try record()
+    guard refused.isEmpty else {
+      throw ImportFailure(
+        "the cluster refuses the comment on \(Proof.list(refused)); the next cut goes on without that", .retry)
+    }
   }
 }

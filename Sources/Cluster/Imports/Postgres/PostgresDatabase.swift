@@ -15,8 +15,8 @@ final class PostgresDatabase: Database {
 
   init(_ address: ServerAddress, _ sockets: Sockets) throws {
     (self.address, self.sockets, connection) = (address, sockets, try PostgresConnection(address, sockets))
-    // Then the catalog's functions write all names with their schemas.
-    try run("SET search_path = pg_catalog" + (address.isSource ? "; " + Self.sourceSettings : ""))
+    // Then the catalog's functions write all names with their schemas, and no function's temporary table hides a catalog.
+    try run("SET search_path = pg_catalog, pg_temp" + (address.isSource ? "; " + Self.sourceSettings : ""))
   }
 
   @discardableResult
@@ -240,7 +240,7 @@ final class PostgresDatabase: Database {
       // Otherwise it would not fire under session_replication_role = replica. A parent may have another owner.
       let isOwner = "SELECT pg_has_role(relowner, 'USAGE') FROM pg_class WHERE oid = \(literal(name))::regclass"
       let always =
-        try address.isSource && text(isOwner) == "t"
+        try !address.isSource || text(isOwner) == "t"
         ? "; ALTER TABLE ONLY \(name) ENABLE ALWAYS TRIGGER \(plan.ownName)" : ""
       try run(
         "CREATE OR REPLACE TRIGGER \(plan.ownName) BEFORE INSERT OR UPDATE OR DELETE OR TRUNCATE ON \(name) "

@@ -3,7 +3,7 @@ import SQLParser
 import SQLTree
 import SQLTypes
 
-/// Gives the cluster the definitions of a PostgreSQL source. Only superusers can connect to the copy until it has all owners,
+/// Gives the cluster the definitions of a PostgreSQL source. Only superusers and the import's owner can connect to the copy until it has all owners,
 /// privileges and policies.
 struct PostgresDefinitions: Definitions {
   private static let here = "pg_database d WHERE datname = current_database()"
@@ -54,6 +54,7 @@ struct PostgresDefinitions: Definitions {
     ] {
       try server.run("ALTER ROLE \(plan.ownName) SET \(setting)")
     }
+    if plan.keepsSource { try noteFunctionsOfWayBack(destination) }
     try copyRolesAndSettings(to: destination, isFirst: true)
     try CommentCopies(from: source, to: destination).record()
   }
@@ -66,7 +67,7 @@ struct PostgresDefinitions: Definitions {
       if !destination.isRehearsal { try open(destination) }
     case .beforeCut:
       try copyRolesAndSettings(to: destination, isFirst: false)
-      try CommentCopies(from: source, to: destination).copy()
+      try CommentCopies(from: source, to: destination).copy(tables)
     case .atCut: break
     }
     try MaterializedViewCopies(source: source, destination: destination, target: writer).copy()
@@ -80,6 +81,10 @@ struct PostgresDefinitions: Definitions {
     try PostgresRoles(of: source, plan, readsObjects: false).roles.map { "\($0.name) \($0.version)" } + settings()
   }
 
+  func details(in destination: Destination?, isQuick: Bool) throws -> Details {
+    try PostgresDetails(database: destination?.connect() ?? source, plan: plan).all()
+  }
+
   private func settings() throws -> [String] {
     try source.texts(
       """
@@ -87,6 +92,20 @@ struct PostgresDefinitions: Definitions {
       WHERE setrole = 0 AND setdatabase IN (0, (SELECT oid FROM \(Self.here))) ORDER BY 2, 1
       """
     ).map { $0[0] }
+  }
+
+  /// A client of PostgreSQL cannot give up its privileges in a way that a function could not undo.
+  private func noteFunctionsOfWayBack(_ destination: Destination) throws {
+    let names = try source.texts(
+      """
+      SELECT DISTINCT p.oid::regprocedure::text FROM pg_proc p JOIN pg_depend ON refclassid = p.tableoid AND refobjid = p.oid
+      WHERE NOT prosecdef AND NOT pg_has_role(proowner, current_user, 'MEMBER')
+        AND (classid IN ('pg_constraint'::regclass, 'pg_class'::regclass) OR classid = 'pg_attrdef'::regclass AND provolatile = 'i') ORDER BY 1
+      """
+    ).map { $0[0] }
+    guard !names.isEmpty else { return }
+    destination.note(
+      "On the way back, the source runs other roles' functions as \(source.address.user): \(Proof.list(names)).")
   }
 
   private func checkBuiltInObjects(_ destination: Destination) throws {
@@ -150,12 +169,17 @@ struct PostgresDefinitions: Definitions {
       return false
     }
     try run(privileges, destination)
+    guard !destination.isRehearsal else { return }
+    // The source's functions will run as the owners of their tables.
+    try cluster.run("REASSIGN OWNED BY \(plan.ownName) TO \(cluster.quoted(plan.owner))")
   }
 
   /// - Parameter skipsExisting: an interrupted run may have created some of them.
   private func run(_ objects: [PostgresDump.Object], _ destination: Destination, skipsExisting: Bool = false) throws {
     // The script changes the settings of its session.
     let (session, databaseOwner) = (try destination.connect(), try databaseOwner())
+    // Otherwise a new constraint would call its functions as the superuser.
+    try session.becomeWriter()
     for object in objects {
       guard object.kind != "COMMENT" else {
         try destination.attempt("the comment on \(object.name)") { try session.run(object.sql) }
@@ -168,7 +192,7 @@ struct PostgresDefinitions: Definitions {
         } catch let failure as ImportFailure {
           guard skipsExisting, !destination.isRehearsal, failure.cause == .duplicateObject else { throw failure }
         }
-        // `open` hands over the rest in one statement.
+        // One REASSIGN OWNED hands over the rest.
         guard let ownership = object.ownership, object.owner != plan.owner else { return }
         try session.run(
           SQLTokens(ownership).replacingRoles {

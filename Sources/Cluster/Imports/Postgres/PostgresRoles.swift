@@ -38,7 +38,7 @@ struct PostgresRoles {
       var role = ImportedRole(
         name: row[0], options: flags(from: 1, "LOGIN", "CREATEDB", "INHERIT") + ["CONNECTION LIMIT " + row[8]],
         privilegedOptions: flags(from: 4, "SUPERUSER", "CREATEROLE", "REPLICATION", "BYPASSRLS"),
-        restrictsMembers: row[11] == "t" && row[4] != "t")
+        restrictsMembers: row[11] == "t" && row[4] != "t", isStrict: row[4] != "t")
       if !row[9].isEmpty { role.options.append("VALID UNTIL " + source.literal(row[9])) }
       if RoleVerifier.isWellFormed(row[10]) {
         role.verifier = row[10]
