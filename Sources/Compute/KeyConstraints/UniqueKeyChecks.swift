@@ -37,6 +37,31 @@ package struct UniqueKeyChecks {
   /// Throws 23505 or 23P01 if a row with one of the values conflicts with another.
   func check(_ values: [Value], _ index: IndexDefinition) async throws(SQLError) {
     guard let table = access.image.tables[index.tableID] else { return }
+    for (own, values) in byGlobalIndex(values, index, table) {
+      if let found = try await firstConflict(values, own) { throw violation(found, index, table) }
+    }
+  }
+
+  /// Only partitions have global indexes. Pairs these with their values, and the table's index with the rest.
+  private func byGlobalIndex(_ values: [Value], _ index: IndexDefinition, _ table: TableDefinition)
+    -> [(IndexDefinition, [Value])]
+  {
+    guard table.partitioning != nil else { return [(index, values)] }
+    let image = access.image
+    let global = image.leaves(of: table.id).flatMap { GlobalIndexes(image).of(table: $0.id) }.map(\.index).filter {
+      own in
+      sequence(first: own) { $0.parentID.flatMap { image.indexes[$0] } }.contains { $0.id == index.id }
+    }
+    guard !global.isEmpty else { return [(index, values)] }
+    let (tree, columns) = (PartitionTree(table.id, image: image), index.parts.map { $0.column - 1 })
+    let partitions = Set(global.map(\.tableID))
+    let groups = Dictionary(grouping: values) {
+      tree.partition(of: $0, columns: columns).flatMap { partitions.contains($0) ? $0 : nil } ?? table.id
+    }
+    return (global + [index]).compactMap { own in groups[own.tableID].map { (own, $0) } }
+  }
+
+  private func firstConflict(_ values: [Value], _ index: IndexDefinition) async throws(SQLError) -> Value? {
     let suspects = try await self.values(values, withEntries: 2, index) ?? values
     for part in BoundKeyStatement.batches(suspects, of: access.batchSize) {
       let query = index.statement(.findViolation, keys: part)
@@ -45,8 +70,9 @@ package struct UniqueKeyChecks {
         _ = try await lockRows(part, index)
         found = try await access.newestRows(of: query).first
       }
-      if let found { throw violation(found, index, table) }
+      if let found { return found }
     }
+    return nil
   }
 
   private func violation(_ found: Value, _ index: IndexDefinition, _ table: TableDefinition) -> SQLError {

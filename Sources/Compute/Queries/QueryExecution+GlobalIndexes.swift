@@ -33,7 +33,7 @@ extension QueryExecution {
     guard canRead(source, at: own) else { return false }
     guard let transaction = session.transaction else { return true }
     // Each piece guards the absence of rows by the statement that it has run.
-    if locksGaps || transaction.isSerializable { return false }
+    if locksGaps || transaction.checksReads { return false }
     // A shared snapshot shows the newest version of a row that the transaction has written, but perhaps an older entry.
     return shared == nil || !source.pieces.leaves.contains { transaction.mayHaveWritten($0.tabletID) }
   }
@@ -93,6 +93,11 @@ extension QueryExecution {
       return try await read(without: finder.emptyPieces(probes, at: snapshot) ?? [], at: snapshot)
     }
   }
+}
+
+extension SessionTransaction {
+  /// Whether shards note what it reads now, to check that at its commit. The checks of keys rely on locks instead.
+  var checksReads: Bool { isSerializable && !readsNewest }
 }
 
 extension MergePlan {

@@ -222,8 +222,8 @@ package struct QueryExecution {
 
   func mustJoin(_ shard: ShardID) -> Bool {
     guard let transaction = session.transaction else { return false }
-    // A view of entries would only tie the transaction to their tablet. SERIALIZABLE takes them as hints.
-    if readsEntries { return !transaction.isSerializable && transaction.shards.hasChanges(on: shard) }
+    // A view of entries would only tie the transaction to their tablet. Checked reads take them as hints.
+    if readsEntries { return !transaction.checksReads && transaction.shards.hasChanges(on: shard) }
     // SKIP LOCKED must tell the transaction's own locks from others.
     if transaction.mustJoin(shard) || locksGaps || skipsUnless != nil { return true }
     // The shard then keeps its view of the snapshot for the next query.

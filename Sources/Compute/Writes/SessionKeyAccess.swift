@@ -58,14 +58,12 @@ struct SessionKeyAccess: KeyAccess {
   }
 
   func splitKeys(of values: [[StoredValue]], in index: IndexDefinition) async throws(SQLError) -> [[StoredValue]]? {
-    // Under SERIALIZABLE, reads of entries are only hints, and miss the transaction's own writes.
-    guard let global = GlobalIndexes(image).of(index: index), let source = EntrySource(global, image),
-      writes.queries.trusts(source)
-    else {
+    guard let global = GlobalIndexes(image).of(index: index), let source = EntrySource(global, image) else {
       return nil
     }
-    return try await writes.transactions.onNewestRows { () throws(SQLError) in
-      try await writes.transactions.withReplanning(scope) { () throws(AttemptFailure) in
+    return try await writes.transactions.onNewestRows { () throws(SQLError) -> [[StoredValue]]? in
+      guard writes.queries.trusts(source) else { return nil }
+      return try await writes.transactions.withReplanning(scope) { () throws(AttemptFailure) in
         try await PieceFinder(writes.queries, scope).splitKeys(of: values, source)
       }
     }

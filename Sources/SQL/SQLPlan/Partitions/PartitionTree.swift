@@ -78,6 +78,19 @@ package struct PartitionTree: Sendable {
     return node
   }
 
+  /// The partition of the rows with these values in these columns, from 0; nil if the values do not tell.
+  package func partition(of values: [StoredValue], columns: [Int]) -> ObjectID? {
+    var node = root
+    while node.leaf == nil, !node.isSplit {
+      let key = node.keyColumns.compactMap(columns.firstIndex).map { values[$0] }
+      guard key.count == node.keyTypes.count, node.keyTypes.allSatisfy(node.canPrune),
+        let child = node.child(forKey: key)
+      else { return nil }
+      node = node.children[child].node
+    }
+    return node.tableID
+  }
+
   private mutating func makeLeaf(_ node: Node, _ tablet: TabletDefinition, _ table: TableDefinition) -> Node {
     var leaf = node
     leaf.leaf = leaves.count
