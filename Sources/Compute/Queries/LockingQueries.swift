@@ -184,13 +184,11 @@ extension QueryExecution {
       if try await engine.writer.undoMirror(of: plan.relations[target.relation]) { mirrored.append(target) }
     }
     guard !mirrored.isEmpty else { return try await lockAtShards(plan, locks, parameters, scope, write: write) }
-    // Skipping would lose free rows after LIMIT or OFFSET, and where keys share a name.
-    if locks.wait == .skipLocked, !locks.isLimited,
-      mirrored.allSatisfy({ mirrorKeys(of: [], $0, plan)?.coversKey == true })
+    // Skipping would lose free rows after a LIMIT or OFFSET of the shards, and where keys share a name.
+    if locks.wait == .skipLocked, !locks.isLimited || locks.unlimited != nil,
+      mirrored.allSatisfy({ MirrorKeys(of: [], $0, plan, session.image)?.coversKey == true })
     {
-      var skipping = self
-      skipping.skipsMirrorKeys = mirrored
-      return try await skipping.lockAtShards(plan, locks, parameters, scope, write: nil)
+      return try await lockFreeRows(plan, locks, MirrorKeyFilter(mirrored, of: plan), parameters, scope)
     }
     return try await engine.writer.awaitingMirrorKeys(isNoWait: locks.wait == .noWait, scope) {
       () throws(AttemptFailure) in
@@ -199,36 +197,28 @@ extension QueryExecution {
       let slices = rows.slices(scope.cancellation)
       while let slice = try await failingAsync({ () throws(SQLError) in try await slices.next() }) {
         keys += mirrored.compactMap { target in
-          mirrorKeys(of: slice.filter { target.strength == .update || removesKey?($0) == true }, target, plan)
+          MirrorKeys(
+            of: slice.filter { target.strength == .update || removesKey?($0) == true }, target, plan, session.image)
         }
       }
       return (rows, keys)
     }
   }
 
-  private func mirrorKeys(of rows: [ArraySlice<StoredValue>], _ target: RowLocks.Target, _ plan: QueryPlan)
-    -> MirrorKeys?
-  {
-    let values = rows.map { row in target.keyColumns.map { row[row.startIndex + $0] } }
-    return MirrorKeys(values, of: plan.relations[target.relation].tableID, in: session.image)
-  }
-
-  /// Applies `skipsMirrorKeys`. The mirrors are undone, so a free key stays free.
-  private func withFreeKeys(_ rows: RowStore, _ plan: QueryPlan, _ scope: StatementScope) async throws(SQLError)
-    -> RowStore
-  {
-    let (slices, free) = (rows.slices(scope.cancellation), RowStore(columnCount: rows.columnCount, session))
-    while let slice = try await slices.next() {
-      var pending = [slice]
-      while let part = pending.popLast() {
-        if try await !AutomaticMirrors(session).areHeld(skipsMirrorKeys.compactMap { mirrorKeys(of: part, $0, plan) }) {
-          try await free.append(RowBatch(columnCount: rows.columnCount, rows: part.map { Array($0) }))
-        } else if part.count > 1 {
-          pending += [Array(part.dropFirst(part.count / 2)), Array(part.prefix(part.count / 2))]
-        }
+  private func lockFreeRows(
+    _ plan: QueryPlan, _ locks: RowLocks, _ filter: MirrorKeyFilter, _ parameters: [StoredValue],
+    _ scope: StatementScope
+  ) async throws(AttemptFailure) -> RowStore {
+    var (skipping, plan, locks) = (self, plan, locks)
+    skipping.mirrorKeyFilter = filter
+    if let unlimited = locks.unlimited {
+      let counts = try await failingAsync { () throws(SQLError) in
+        try await engine.expressions.evaluate([unlimited.offset, unlimited.limit].map { $0.bound(parameters) })
       }
+      (filter.offset, filter.limit) = (Int(max(0, counts[0].integerValue ?? 0)), Int(counts[1].integerValue ?? .max))
+      (plan, locks) = (unlimited.plan, unlimited.plan.rowLocks ?? locks)
     }
-    return free
+    return try await skipping.lockAtShards(plan, locks, parameters, scope, write: nil)
   }
 
   private func lockAtShards(
@@ -246,7 +236,7 @@ extension QueryExecution {
     reading.locksGaps = session.transaction?.mayLockGaps == true && locks.wait != .skipLocked
     let isOnShards = plan.rowLocks != nil && !query.isLocal
     let skips = locks.wait == .skipLocked
-    let locksAsItReads = isOnShards && searchSnapshot == nil && skipsMirrorKeys.isEmpty
+    let locksAsItReads = isOnShards && searchSnapshot == nil && mirrorKeyFilter == nil
     if locksAsItReads, let rows = try await reading.uniqueRows(of: query, locks: true, scope) {
       return rows
     }
@@ -278,7 +268,7 @@ extension QueryExecution {
     }
     try await engine.transactions.takeSnapshot(scope, joins: true)
     if skips { reading.skipsUnless = locks.targets.map(\.strength).max() }
-    (reading.searchSnapshot, reading.skipsMirrorKeys) = (searchSnapshot, skipsMirrorKeys)
+    (reading.searchSnapshot, reading.mirrorKeyFilter) = (searchSnapshot, mirrorKeyFilter)
     return try await reading.readUntilLocked(query, plan, locks, write: write, scope)
   }
 
@@ -369,8 +359,9 @@ extension QueryExecution {
     let watched = mayWait || locksGaps ? session.transaction.map { session.watchForDeadlocks($0.id, scope) } : nil
     defer { if let watched { session.services.deadlocks.end(watched) } }
     let rows = try await store(open(query, plan, scope), plan.columnCount, scope)
-    if skipsMirrorKeys.isEmpty { return rows }
-    return try await failingAsync { () throws(SQLError) in try await withFreeKeys(rows, plan, scope) }
+    guard let mirrorKeyFilter else { return rows }
+    return try await failingAsync { () throws(SQLError) in try await mirrorKeyFilter.freeRows(of: rows, session, scope)
+    }
   }
 
   private func claim(

@@ -20,8 +20,8 @@ package struct QueryExecution {
   package var locksGaps = false
   /// For SKIP LOCKED in a query that the compute node finishes: the lock that rows must admit.
   var skipsUnless: RowLockStrength?
-  /// It also skips the rows of these targets whose keys others have checked at the copy of an automatic mirror.
-  var skipsMirrorKeys: [RowLocks.Target] = []
+  /// The further rows that it skips.
+  var mirrorKeyFilter: MirrorKeyFilter?
   /// The snapshot that it shares with other queries, if the transaction has none.
   package var shared: ClusterSnapshot?
   /// See `StatementScope.searchSnapshot`.
