@@ -133,7 +133,7 @@ struct StatementCost {
     let number = use.joined[key.column].map { givenNumbers.contains($0) ? 0 : $0 } ?? (count == 1 ? 0 : nil)
     if !count.isFinite, let index = place.indexes.first(where: { valueCount($0.first, use).isFinite }) {
       visit(.other(index.id), place, valueCount(index.first, use), Self.readWork)
-      if work == Self.readWork, use.read.isSubset(of: index.columns) { return }
+      if work == Self.readWork, index.canCover, use.read.isSubset(of: index.columns) { return }
       count = rows
     }
     let site = number.map { Site.family(key.origin, $0) } ?? .other(use.tableID)

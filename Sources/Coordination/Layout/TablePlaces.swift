@@ -8,6 +8,8 @@ struct TablePlaces {
     var first: Int
     var columns: Set<Int>
     var hashesRuns: Bool
+    /// Whether entries have the values of `columns`, and not just a key that is computed from them.
+    var canCover: Bool
   }
 
   /// Columns are attribute numbers of the table that statements name.
@@ -45,6 +47,9 @@ struct TablePlaces {
     let shards = plan?.shards ?? tablets.map(\.shardID)
     var place = Place(shares: Dictionary(shards.map { ($0, 1 / Double(shards.count)) }, uniquingKeysWith: +))
     place.uniqueKeys = image.indexes(of: table.id).compactMap(\.keyColumns).map(attributes)
+    for index in image.indexes(of: table.id) where index.isAlwaysUnique && index.parts.map(\.column) == [0] {
+      place.uniqueKeys.append([firstAttribute(of: index, in: named)])
+    }
     place.isMirrored =
       shards.count == 1
       && (mirrors.contains(id) || tablets.contains { $0.isMirror || $0.automaticMirror?.phase == .serving })
@@ -59,12 +64,28 @@ struct TablePlaces {
         let included = options.includedAttributes.compactMap(table.column(ofAttribute:)) + [key.column]
         let columns =
           options.includesAllColumns ? Array(1...table.columns.count) : index.columns + rowKey + included
-        let first = named.attributeNumber(ofColumn: index.parts[0].column)
+        let isComputed = GlobalIndexes(image).needsComputedKey(index, splitBy: key.column)
+        let texts = (index.parts.map(\.expression) + [index.options.condition]).compactMap { $0?.storageExpression }
+        let inputs = (1...table.columns.count).filter { column in
+          texts.contains { $0.contains("\"\(table.columns[column - 1].name)\"") }
+        }
         place.indexes.append(
-          Index(id: index.id, first: first, columns: attributes(columns), hashesRuns: options.hashesRuns))
+          Index(
+            id: index.id, first: firstAttribute(of: index, in: named),
+            columns: attributes(isComputed ? columns + inputs : columns), hashesRuns: options.hashesRuns,
+            canCover: !isComputed))
       }
     }
     known[id] = place
     return place
+  }
+
+  /// Statements name an expression by the least id of the indexes that begin with it. Ids lie above all attribute numbers.
+  private func firstAttribute(of index: IndexDefinition, in named: TableDefinition) -> Int {
+    guard let text = index.parts[0].expression?.storageExpression else {
+      return named.attributeNumber(ofColumn: index.parts[0].column)
+    }
+    let alike = image.indexes(of: named.id).filter { $0.parts[0].expression?.storageExpression == text }
+    return Int((alike.map(\.id).min() ?? index.id).rawValue)
   }
 }

@@ -5,12 +5,13 @@ struct TableUseCollector {
   private typealias Column = (entry: Int, attribute: Int)
 
   private let rangeTable: RangeTable
+  private let image: Image
   /// By entry of the range table.
   private var uses: [Int: TableUse] = [:]
   private var lastNumber = 0
 
   static func uses(_ analyzer: Analyzer) -> [TableUse] {
-    var collector = Self(rangeTable: analyzer.rangeTable)
+    var collector = Self(analyzer.rangeTable, analyzer.planner.image)
     let access = analyzer.dependencies.access
     for (entry, place) in analyzer.accessPlaces where place < access.count {
       if case .table(let table) = analyzer.rangeTable[entry].source { collector.uses[entry] = TableUse(table.id) }
@@ -33,7 +34,7 @@ struct TableUseCollector {
     return uses
   }
 
-  private init(rangeTable: RangeTable) { self.rangeTable = rangeTable }
+  private init(_ rangeTable: RangeTable, _ image: Image) { (self.rangeTable, self.image) = (rangeTable, image) }
 
   private mutating func add(_ condition: TypedExpression, isAlternative: Bool) {
     switch condition.unwrapped {
@@ -79,7 +80,7 @@ struct TableUseCollector {
       return target(0, of: subquery.query).flatMap { column($0) }
     }
     guard case .column(let entry, let index, _) = value.unwrapped, rangeTable.entries.indices.contains(entry) else {
-      return nil
+      return indexedExpression(value)
     }
     switch rangeTable[entry].source {
     case .table(let table) where index < table.columns.count:
@@ -88,6 +89,18 @@ struct TableUseCollector {
     case .subquery(let query): return target(index, of: query).flatMap { column($0) }
     default: return nil
     }
+  }
+
+  /// An expression with which an index begins counts as a column. Its number is the least id of such an index, as in `TablePlaces`.
+  private mutating func indexedExpression(_ value: TypedExpression) -> Column? {
+    guard case let entries = value.relations, entries.count == 1, let entry = entries.first,
+      rangeTable.entries.indices.contains(entry), !rangeTable[entry].indexes.expressions.isEmpty,
+      case .table(let table) = rangeTable[entry].source, value.isPushable,
+      let text = SQLWriter(definitionOver: rangeTable, entry).definitionText(value, of: entry)?.plain,
+      let id = image.indexes(of: table.id).filter({ $0.parts[0].expression?.storageExpression == text }).map(\.id).min()
+    else { return nil }
+    if uses[entry] == nil { uses[entry] = TableUse(table.id) }
+    return (entry, Int(id.rawValue))
   }
 
   private func target(_ index: Int, of query: Query) -> TypedExpression? {
