@@ -40,9 +40,17 @@ struct LookupPlanner {
   func plan(_ given: Query, finish: (Query, Rewriter) throws(SQLError) -> LocalPlan) throws(SQLError) -> LookupPlan? {
     guard let (guarded, readsSettings) = withGuardedEffects(given) else { return nil }
     let keys = SubqueryKeys(rewriter: rewriter, shared: shared)
-    let root = rewriter.rewrite(guarded) { query, _ in
-      fenceSidesOfFullJoins(in: query)
+    var hasFullJoin = false
+    var root = rewriter.rewrite(guarded) { query, _ in
+      if query.hasRightOrFullJoin {
+        hasFullJoin = true
+        fenceSubqueries(of: query)
+      }
       return keys.apply(to: query)
+    }
+    if hasFullJoin {
+      let isolation = IsolateFullJoins(rewriter, root: root)
+      root = rewriter.rewrite(root) { query, _ in isolation.apply(to: query) }
     }
     let loops = loops(in: root)
     let searches = needed(searches(of: loops, in: root), root)
@@ -117,9 +125,8 @@ struct LookupPlanner {
     kind: .function, name: "pg_lookups_done", argumentTypes: [], resultType: .bool, isStrict: false,
     implementation: .sqlite("pg_lookups_done"))
 
-  /// See `selectsApartFromRightJoins`.
-  private func fenceSidesOfFullJoins(in query: Query) {
-    guard query.hasRightOrFullJoin else { return }
+  /// See `IsolateFullJoins`.
+  private func fenceSubqueries(of query: Query) {
     for id in query.ownRelations {
       if case .subquery(let side) = rewriter.rangeTable[id].source {
         rewriter.rangeTable.replace(id, .subquery(side.fenced))
@@ -137,7 +144,7 @@ struct LookupPlanner {
     walker.walk(root)
     queries = queries.withoutRepeats
     var usable = queries
-    if queries.contains(where: \.hasRightOrFullJoin) {
+    if queries.contains(where: { $0.hasRightOrFullJoin && $0.sidesOfIsolatedJoin == nil }) {
       let separate = subqueries.map(\.query) + queries.filter { $0.offset != nil }
       usable = queries.filter(Set(separate.flatMap(selectsApartFromRightJoins)).contains)
     }
@@ -152,8 +159,8 @@ struct LookupPlanner {
     }
   }
 
-  /// SQLite reads the sides of a RIGHT or FULL JOIN a second time, without the rows that give a lookup its arguments. So lookups must be
-  /// in a subquery that SQLite computes by itself, and that has no such join. Returns the queries in it, or none.
+  /// Beside a RIGHT or FULL JOIN that is not isolated, lookups must be in a subquery that SQLite computes by itself, and that has no
+  /// such join. Returns the queries in it, or none.
   private func selectsApartFromRightJoins(in subquery: Query) -> [Query] {
     var (walker, queries, readsWith) = (QueryWalker(rangeTable: rewriter.rangeTable), [Query](), false)
     walker.onQuery = { queries.append($0) }

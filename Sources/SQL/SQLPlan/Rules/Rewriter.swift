@@ -38,6 +38,27 @@ final class Rewriter {
     return below(rule(root, true) ?? root)
   }
 
+  func columns(of node: FromNode, among used: [Int: Set<Int>]) -> [TypedExpression] {
+    node.relations.flatMap { id in
+      (used[id] ?? []).sorted().map { TypedExpression.column(relation: id, index: $0, rangeTable[id].columns[$0].type) }
+    }
+  }
+
+  /// Makes a SELECT read a part of its FROM through a subquery, which returns these columns of that part.
+  func replace(_ node: FromNode, in query: Query, bySubquery id: Int, returning columns: [TypedExpression]) -> Query {
+    guard case .select(var select) = query.body else { return query }
+    select.from = select.from.map { $0.replacing(node, by: .relation(id)) }
+    // The subquery itself must go on naming the tables.
+    let source = rangeTable[id].source
+    rangeTable.replace(id, .single([]))
+    defer { rangeTable.replace(id, source) }
+    return rangeTable.replace(in: query.with(select)) { part in
+      guard case .column(let relation, let index, let type) = part else { return nil }
+      return columns.firstIndex { if case .column(relation, index, _) = $0 { true } else { false } }
+        .map { .column(relation: id, index: $0, type) }
+    }
+  }
+
   /// Adds a query that shards run, and returns its columns.
   func addIsland(_ query: Query) -> (node: FromNode, columns: [TypedExpression]) {
     let id = rangeTable.add(query, name: "", isIsland: true)

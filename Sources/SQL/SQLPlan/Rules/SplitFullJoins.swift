@@ -23,23 +23,12 @@ final class SplitFullJoins {
 
   func apply(to given: Query) -> Query? {
     var query = given
-    while case .select(var select) = query.body, let node = select.from.lazy.compactMap(candidate).first {
-      let columns = node.relations.flatMap { id in
-        (usedColumns[id] ?? []).sorted().map {
-          TypedExpression.column(relation: id, index: $0, rewriter.rangeTable[id].columns[$0].type)
-        }
-      }
+    while case .select(let select) = query.body, let node = select.from.lazy.compactMap(candidate).first {
+      let columns = rewriter.columns(of: node, among: usedColumns)
       guard let (id, union) = unions[node] ?? union(of: node, columns) else { break }
       unions[node] = (id, union)
-      select.from = select.from.map { $0.replacing(node, by: .relation(id)) }
-      // The union itself must go on naming the tables.
-      rewriter.rangeTable.replace(id, .single([]))
-      query = rewriter.rangeTable.replace(in: query.with(select)) { part in
-        guard case .column(let relation, let index, let type) = part else { return nil }
-        return columns.firstIndex { if case .column(relation, index, _) = $0 { true } else { false } }
-          .map { .column(relation: id, index: $0, type) }
-      }
       rewriter.rangeTable.replace(id, .subquery(union))
+      query = rewriter.replace(node, in: query, bySubquery: id, returning: columns)
     }
     return query
   }
