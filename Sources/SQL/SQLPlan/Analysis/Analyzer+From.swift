@@ -219,20 +219,14 @@ extension Analyzer {
       id = try partitionAncestors(call, scope, hasOrdinality: hasOrdinality)
     } else if !hasOrdinality, let relation = catalogRelation(call) {
       id = relation
-    } else if var function = try records == nil ? setFunction(call, scope) : records {
-      if routine == nil, !function.isLateral, RecordFunction.ofSlots.contains(name) {
-        // SQLite runs this subquery once, even within a correlated one. A second call would find the changes consumed.
-        let once = FunctionSignature(
-          kind: .function, name: name, argumentTypes: [.textArray], resultType: .textArray, isStrict: false,
-          implementation: .inline("(SELECT $1)"))
-        function = function.mapArguments { .call(.init(signature: once, arguments: [$0], type: .textArray)) }
-      }
+    } else if let function = try records == nil ? setFunction(call, scope) : records {
       let own = Self.columnName(name, routine) ?? alias?.name ?? name
       var columns = [RangeTable.Column(name: own, type: function.type)]
       if hasOrdinality { columns.append(RangeTable.Column(name: "ordinality", type: .int8)) }
-      id = rangeTable.add(RangeTable.Entry(name: name, columns: columns, source: .setFunction(function)))
+      id = rangeTable.add(RangeTable.Entry(name: name, columns: columns, source: .setFunction(function.computedOnce)))
     } else {
-      let value = try self.expressions.function(call, scope)
+      var value = try self.expressions.function(call, scope)
+      if value.isVolatile, QueryWalker.outerRelations(of: value, rangeTable).isEmpty { value = value.computedOnce }
       var columns = [RangeTable.Column(name: alias?.name ?? name, type: value.type)]
       if hasOrdinality { columns.append(RangeTable.Column(name: "ordinality", type: .int8)) }
       id = rangeTable.add(
@@ -260,7 +254,7 @@ extension Analyzer {
       guard let function = try setFunction(call, scope) else {
         throw unsupported("function \(name) in ROWS FROM", at: call.location)
       }
-      functions.append(function)
+      functions.append(function.computedOnce)
       let own = Self.columnName(name, try expressions.routine(call, scope)) ?? name
       columns.append(RangeTable.Column(name: own, type: function.type))
     }

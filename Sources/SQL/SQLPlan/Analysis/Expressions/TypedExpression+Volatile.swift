@@ -18,6 +18,15 @@ extension TypedExpression {
     }
   }
 
+  /// As in PostgreSQL, a function in FROM that names no column runs once, even if its query runs for each row of another.
+  /// SQLite keeps the value of such a subquery.
+  var computedOnce: TypedExpression {
+    let once = FunctionSignature(
+      kind: .function, name: "once", argumentTypes: [type], resultType: type, isStrict: false,
+      implementation: .inline("(SELECT $1)"))
+    return .call(.init(signature: once, arguments: [self], type: type))
+  }
+
   /// The operands that are computed along with it. Those of aggregates and windows are computed at other times.
   var ownOperands: [TypedExpression] {
     switch self {
@@ -72,6 +81,11 @@ extension TypedExpression {
     }
     return shared
   }
+}
+
+extension RangeTable.SetFunction {
+  /// See `TypedExpression.computedOnce`.
+  var computedOnce: Self { isLateral ? self : mapArguments { $0.isVolatile ? $0.computedOnce : $0 } }
 }
 
 extension Query {
