@@ -11,10 +11,16 @@ struct LiftedGroups: Pass {
   mutating func lifted(_ query: Query, aggregates: [TypedExpression], relation: Int?) -> Query {
     var query = query
     let isDeep = { (has: (TypedExpression) -> Bool) in query.ownExpressions.contains { has($0) && $0.needsPieces } }
-    if relation != nil || isDeep(\.hasAggregate) {
+    if relation != nil || isDeep(\.hasAggregate) || hasSeveralOrdersBesideWindows(query) {
       query = lifted(query, windows: false, first: aggregates, as: relation)
     }
     return isDeep(\.hasWindow) ? lifted(query, windows: true, first: [], as: nil) : query
+  }
+
+  /// Aggregates with different orders become a join, whose rows the windows must read (`SQLWriter.aggregationByOrder`).
+  private func hasSeveralOrdersBesideWindows(_ query: Query) -> Bool {
+    guard case .select(let select) = query.body, select.hasWindows else { return false }
+    return select.scanOrders(query, rangeTable).count > 1
   }
 
   private mutating func lifted(_ query: Query, windows: Bool, first: [TypedExpression], as reserved: Int?) -> Query {

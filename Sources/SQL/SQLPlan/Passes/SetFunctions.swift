@@ -21,6 +21,9 @@ struct SetFunctions: Pass {
     let columns = inner.targets.enumerated().map { Query.Column(name: "c\($0 + 1)", type: $1.type) }
     var rows = Query(body: .select(inner), columns: columns, outputRelation: -1)
     if picksFirst { rows.orderBy = query.orderBy }
+    var groups = LiftedGroups(rangeTable: rangeTable)
+    rows = groups.lifted(rows, aggregates: [], relation: nil)
+    rangeTable = groups.rangeTable
     let id = rangeTable.add(rows, name: "*SELECT*")
     func outside(_ expression: TypedExpression) -> TypedExpression {
       if let index = inner.targets.firstIndex(of: expression) {

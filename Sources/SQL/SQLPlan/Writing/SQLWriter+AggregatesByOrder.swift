@@ -4,8 +4,7 @@ import SQLTypes
 extension SQLWriter {
   /// The query if its aggregates use more than one order, else nil.
   mutating func aggregationByOrder(_ select: Select, _ query: Query) throws(SQLError) -> SQLText? {
-    var orders = select.aggregateOrders(query)
-    if !orders.isEmpty, select.scansAgainForUnorderedList(query, rangeTable) { orders.insert([], at: 0) }
+    let orders = select.scanOrders(query, rangeTable)
     guard orders.count > 1 else { return nil }
     guard !select.hasWindows else {
       throw SQLError(

@@ -77,16 +77,20 @@ extension Select {
     return orders
   }
 
+  /// The order of each scan that its aggregates need; empty if none needs an order.
+  func scanOrders(_ query: Query, _ rangeTable: RangeTable) -> [[SortKey]] {
+    let orders = aggregateOrders(query)
+    return !orders.isEmpty && scansAgainForUnorderedList(query, rangeTable) ? [[]] + orders : orders
+  }
+
   /// Whether a `string_agg` without ORDER BY gets its own scan, so that it does not take the order of another aggregate.
   func scansAgainForUnorderedList(_ query: Query, _ rangeTable: RangeTable) -> Bool {
     let calls = outputs(query).flatMap(\.aggregates)
-    guard !hasWindows,
-      calls.contains(where: { $0.signature.name == "string_agg" && $0.orderBy.isEmpty && !$0.isDistinct })
+    guard calls.contains(where: { $0.signature.name == "string_agg" && $0.orderBy.isEmpty && !$0.isDistinct })
     else { return false }
-    var (walker, isRepeatable) = (QueryWalker(rangeTable: rangeTable), true)
-    walker.onExpression = { if $0.isVolatile { isRepeatable = false } }
-    walker.walk(query)
-    return isRepeatable
+    // Each aggregate is computed once, so it may call `random`. The order of calls with effects must stay.
+    return !Query(Select(targets: groupBy, from: from, condition: condition)).isVolatile(rangeTable)
+      && !calls.map(TypedExpression.aggregate).contains { $0.isVolatile && ($0.mustStayLocal || $0.hasSubquery) }
   }
 
   /// The expressions computed for each group.
