@@ -140,6 +140,12 @@ final class LocalConnection {
 
   func clear(_ table: String) { inputs[table]?.removeAll() }
 
+  func reorder(_ table: String, by sql: String) throws(SQLError) {
+    let query: SQLiteStatement
+    do { query = try database.prepare(sql) } catch { throw error.sqlError }
+    try inputs[table]?.reorder(by: query)
+  }
+
   func load(_ table: String, rowCount: Int, values: [UInt8]) throws(SQLError) {
     try inputs[table]?.append(values, rowCount: rowCount)
   }

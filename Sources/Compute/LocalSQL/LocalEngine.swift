@@ -90,6 +90,8 @@ package protocol LocalRun: AnyObject {
   func create(_ table: String, sql: String, columnCount: Int)
   /// Deletes a table's rows.
   func clear(_ table: String)
+  /// Sorts a table: see `BoundInput.orderSQL`.
+  func reorder(_ table: String, by sql: String)
   /// Appends rows (as `RowCodec` encodes them) to a table.
   func load(_ table: String, rowCount: Int, values: [UInt8]) async throws(SQLError)
   /// Runs other work on the statement's own thread instead of the loop.

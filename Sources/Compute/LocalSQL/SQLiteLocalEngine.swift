@@ -352,6 +352,8 @@ private final class SQLiteLocalRun: LocalRun, StatementResource {
 
   func clear(_ table: String) { waiting.append { $0.clear(table) } }
 
+  func reorder(_ table: String, by sql: String) { waiting.append { try $0.reorder(table, by: sql) } }
+
   func load(_ table: String, rowCount: Int, values: [UInt8]) async throws(SQLError) {
     waiting.append { try $0.load(table, rowCount: rowCount, values: values) }
     waitingBytes += values.count

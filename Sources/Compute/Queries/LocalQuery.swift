@@ -113,6 +113,7 @@ struct LocalQuery {
       }
       try await failingAsync { () throws(SQLError) in for rows in try schedule.endRound() { try await load(rows) } }
     }
+    for input in inputs { if let sql = input.orderSQL { run.reorder(input.table, by: sql) } }
   }
 
   /// Sends one request to each shard. Both closures get the index of a fragment; `input` names it for EXPLAIN.

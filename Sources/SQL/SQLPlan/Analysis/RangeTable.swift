@@ -38,6 +38,8 @@ struct RangeTable {
     var isIsland = false
     /// For a table: its indexes that conditions must be written for.
     var indexes = TableIndexes()
+    /// For a table: the order into which the compute node brings its rows before it joins them (`KeepScanOrder`).
+    var scanOrder: [SortKey] = []
   }
   /// A function that returns rows with one column, and with their number for WITH ORDINALITY.
   struct SetFunction {
@@ -92,6 +94,8 @@ struct RangeTable {
 
   /// Changes the source of an entry.
   mutating func replace(_ id: Int, _ source: Source) { entries[id].source = source }
+
+  mutating func setScanOrder(_ keys: [SortKey], of id: Int) { entries[id].scanOrder = keys }
 
   /// Appends hidden columns, which names do not find.
   mutating func extend(_ id: Int, with columns: [Column]) { entries[id].columns += columns }

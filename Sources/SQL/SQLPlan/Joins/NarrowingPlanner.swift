@@ -123,6 +123,7 @@ struct NarrowingPlanner {
     for (place, input) in inputs.enumerated() where preserved.contains(input.relation) {
       let (id, columns) = (input.relation, input.columns)
       guard !rangeTable[id].isIsland else { continue }
+      let keys = keys.isEmpty ? rangeTable[id].scanOrder : keys
       let own = keys.prefix { Self.column($0.expression, of: id) != nil }
       let sorted = own.compactMap { Self.column($0.expression, of: id) }
       let grouped = select.groupBy.compactMap { Self.column($0, of: id) }

@@ -19,7 +19,25 @@ struct KeepScanOrder {
     }
     walker.walk(root)
     return rewriter.rewrite(root) { query, isRoot in
-      recursive.contains(query) ? nil : ordered(query, isShown: isRoot || query.limit != nil)
+      guard recursive.contains(query) else { return ordered(query, isShown: isRoot || query.limit != nil) }
+      orderInputs(of: query)
+      return nil
+    }
+  }
+
+  /// ORDER BY cannot express the order of a recursion, or of a join with a subquery. There, each split table is sorted by itself.
+  private func orderInputs(of query: Query) {
+    if case .setOperation(_, _, let left, let right) = query.body { [left, right].forEach(orderInputs) }
+    guard case .select(let select) = query.body else { return }
+    let conditions = select.from.flatMap(\.conditions) + [select.condition].compactMap(\.self)
+    for id in query.ownRelations {
+      guard case .table(let table) = rangeTable[id].source, rewriter.image.hasPieces(table) else { continue }
+      // As the inner loop or, if that would find one row, as the outer one.
+      let orders = [[id], Set(query.ownRelations)].compactMap {
+        ScanOrder(id, conditions, unread: $0, rangeTable, rewriter.image)?.keys(
+          after: [], reading: usedColumns[id] ?? [])
+      }
+      rewriter.rangeTable.setScanOrder(orders.first { !$0.isEmpty } ?? [], of: id)
     }
   }
 
@@ -49,6 +67,9 @@ struct KeepScanOrder {
       || (select.targets + [select.condition].compactMap(\.self)).contains { $0.isVolatile && $0.mustStayLocal }
     guard isShown || isComputedInOrder else { return query }
     if query.orderBy.isEmpty, query.ownRelations.count == 1 { orderSource(of: &query) }
+    if query.ownRelations.contains(where: { if case .table = rangeTable[$0].source { false } else { true } }) {
+      orderInputs(of: query)
+    }
     let keys = keys(select, after: query.orderBy)
     guard !keys.isEmpty else { return query }
     guard select.distinct == .no else { return byFirstRows(query, select, keys) }

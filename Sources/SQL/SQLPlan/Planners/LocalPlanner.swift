@@ -108,9 +108,16 @@ struct LocalPlanner {
     if !conditions.isEmpty { text += " WHERE " + (try writer.filter(all: conditions)) }
     text += SQLText(slot: .keys(hasCondition: !conditions.isEmpty))
     let placement = shards.placement(Colocation(tables: [id], drivers: [id]))
-    let input = LocalInput(
+    var input = LocalInput(
       table: name, createSQL: createTable(name, id, columns), columnCount: columns.count,
       source: .tablets(placement, writer.template(text, columnCount: columns.count)))
+    if case let entry = rangeTable[id], !entry.scanOrder.isEmpty,
+      let number = ["rowid", "_rowid_", "oid"].first(where: { !entry.columns.map { $0.name.lowercased() }.contains($0) }
+      )
+    {
+      input.orderSQL =
+        "SELECT \(number) FROM \(name) AS r\(id) ORDER BY " + (try writer.sortList(entry.scanOrder).plain)
+    }
     return (input, NarrowingPlanner.Input(relation: id, columns: columns, tables: [id]))
   }
 

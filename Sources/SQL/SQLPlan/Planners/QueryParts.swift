@@ -16,6 +16,9 @@ struct QueryParts {
     var parts = self
     var walker = QueryWalker(rangeTable: rangeTable, entersIslands: false)
     walker.onRelation = { id in
+      for key in rangeTable[id].scanOrder {
+        if case .column(_, let index, _) = key.expression { parts.usedColumns[id, default: []].insert(index) }
+      }
       switch rangeTable[id].source {
       case .table: if !parts.tables.contains(id) { parts.tables.append(id) }
       case .virtual: if !parts.virtuals.contains(id) { parts.virtuals.append(id) }

@@ -24,6 +24,7 @@ package struct LocalInput: Sendable {
   var narrowing = Narrowing()
   /// Without keys of other inputs.
   var estimate = RowEstimate()
+  var orderSQL: String?
 }
 
 /// An input of tier 3 with its fragments.
@@ -42,6 +43,8 @@ package struct BoundInput: Sendable {
   var origin: (placement: Placement, template: SQLTemplate, values: [StoredValue])?
   /// Those of the relations that prune its fragments.
   var searches: [EntrySearch] = []
+  /// A query for the numbers of its rows, in the order that they must have. nil: any order will do.
+  package var orderSQL: String?
 
   /// Those that fetch all rows that meet the table's own conditions; nil for a relation of the catalog.
   package var fragments: [Fragment]? { if case .fragments(let all) = source { all } else { nil } }

@@ -9,6 +9,33 @@ extension CommonTableQuery {
       "(\(OptionalSQL.start)CASE WHEN pg_recursion_row() THEN \(OptionalSQL.end)$1"
         + "\(OptionalSQL.start) END\(OptionalSQL.end))"))
 
+  /// `UNION ALL SELECT DISTINCT` removes the duplicates within each step, but SQLite runs the term for one row at a time. So a last
+  /// column gets the number of the step, and UNION removes them. The first rows get different negative numbers, and all stay.
+  func withDistinctSteps(_ rangeTable: inout RangeTable) -> CommonTableQuery {
+    guard isRecursive, case .setOperation(.union, isAll: true, let start, var term) = query.body,
+      case .select(var select) = term.body, select.distinct == .all,
+      let own = term.ownRelations.first(where: {
+        if case .commonTable(id) = rangeTable[$0].source { true } else { false }
+      })
+    else { return self }
+    func step(_ sql: String, _ arguments: [TypedExpression]) -> TypedExpression {
+      let signature = FunctionSignature(
+        kind: .function, name: "recursion_step", argumentTypes: arguments.map(\.type), resultType: .int8,
+        isStrict: false, implementation: .inline(sql))
+      return .call(.init(signature: signature, arguments: arguments, type: .int8))
+    }
+    let rows = rangeTable.add(start, name: "")
+    let values = start.columns.enumerated().map { TypedExpression.column(relation: rows, index: $0, $1.type) }
+    let first = Query(Select(targets: values + [step("(-row_number() OVER ())", [])], from: [.relation(rows)]))
+    rangeTable.extend(own, with: [RangeTable.Column(name: "", type: .int8)])
+    select.targets.append(step("(max($1, 0) + 1)", [.column(relation: own, index: values.count, .int8)]))
+    (select.distinct, term.columns) = (.no, first.columns)
+    var table = self
+    table.query.body = .setOperation(.union, isAll: false, left: first.fenced, right: term.with(select))
+    table.query.columns = first.columns
+    return table
+  }
+
   /// The query, in which each row of the recursive term counts against the statement's memory.
   var countingRecursion: Query {
     guard isRecursive, case .setOperation(.union, let isAll, let left, var right) = query.body,

@@ -20,7 +20,8 @@ extension SQLWriter {
     guard hoisted == nil || !query.commonTables.isEmpty else { return try body(of: query, isRecursive: isRecursive) }
     let outerTables = exchange(&hoisted, with: [])
     defer { hoisted = outerTables }
-    for table in query.commonTables {
+    for given in query.commonTables {
+      let table = given.withDistinctSteps(&rangeTable)
       let columns: SQLText = (0..<max(1, table.query.columns.count)).map { "c\($0 + 1)" }.joined(separator: ", ")
       let definition = try definition(of: table, in: query)
       hoisted?.append("q\(table.id)(\(columns)) AS \(definition)")
@@ -307,7 +308,11 @@ extension SQLWriter {
     case .single(let values) where isPacked(id): return try packed(values, id)
     case .single(let values): return "(\(try source(Query(Select(targets: values))))) AS r\(id)"
     case .lookup(let number, _, let arguments):
-      return "json_each(\(SQLText.call("pg_lookup", ["\(number)"] + (try list(arguments))))) AS r\(id)"
+      let rows: SQLText = "json_each(\(SQLText.call("pg_lookup", ["\(number)"] + (try list(arguments))))) AS r\(id)"
+      guard !rangeTable[id].scanOrder.isEmpty else { return rows }
+      let order = try sortList(rangeTable[id].scanOrder)
+      return "json_each((SELECT json_group_array(c1) FROM (SELECT r\(id).value AS c1 FROM \(rows) "
+        + "ORDER BY \(order) LIMIT -1))) AS r\(id)"
     case .excluded: throw SQLError(.internalError, "excluded in FROM")
     }
   }

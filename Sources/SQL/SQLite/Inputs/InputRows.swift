@@ -46,6 +46,22 @@ package final class InputRows {
     count += rowCount
   }
 
+  /// Puts the rows in the order in which the query returns all their numbers. No other statement may be reading.
+  package func reorder(by query: SQLiteStatement) throws(SQLError) {
+    let sorted = SpillBuffer()
+    let starts = try sorted.extend(by: offsets.count).assumingMemoryBound(to: Int.self)
+    defer { query.reset() }
+    for place in 0..<count {
+      do { _ = try query.step() } catch { throw error.sqlError }
+      guard let row = query.value(0).integerValue, (0..<Int64(count)).contains(row) else {
+        throw SQLError(.internalError, "the order of an input lacks a row")
+      }
+      starts[place] = offsets.start!.assumingMemoryBound(to: Int.self)[Int(row)]
+    }
+    offsets = sorted
+    for index in indexes { index.forget() }
+  }
+
   func value(_ row: Int, _ column: Int) -> InputValue {
     var value = InputValue(start: bytes.start! + offsets.start!.assumingMemoryBound(to: Int.self)[row])
     for _ in 0..<column { value = value.next }
