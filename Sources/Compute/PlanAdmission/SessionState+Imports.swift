@@ -11,7 +11,7 @@ extension SessionState {
   }
 
   /// Makes an import's superuser act as the table's owner, once a plan is admitted. The source's users wrote the functions
-  /// that checks, domains, indexes and generated columns call.
+  /// that checks, indexes and generated columns call.
   ///
   /// - Returns: the settings to restore afterwards, which also undoes a function's SET; nil if nothing has changed.
   package func confineImport(to table: @autoclosure () -> ObjectID?) -> SessionSettings? {

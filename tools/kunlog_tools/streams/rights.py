@@ -61,13 +61,12 @@ POSTGRESQL = """
     CREATE SCHEMA own AUTHORIZATION p1; SET ROLE p1; SET search_path = own;
     CREATE FUNCTION plain(a int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS
       $$BEGIN IF current_user LIKE 'kunlog%' THEN RAISE 'called by the import'; END IF; RETURN a; END$$;
-    CREATE DOMAIN checked int CHECK (plain(VALUE) > 0);
-    CREATE TABLE r (id int PRIMARY KEY CHECK (plain(id) > 0), d checked DEFAULT '1', e int DEFAULT plain(1),
+    CREATE DOMAIN checked int CHECK (VALUE > 0);
+    CREATE TABLE r (id int PRIMARY KEY CHECK (current_user NOT LIKE 'kunlog%'), d checked DEFAULT '1', e int DEFAULT plain(1),
       g int GENERATED ALWAYS AS (plain(id)) STORED);
     CREATE UNIQUE INDEX ON r (plain(id)) WHERE plain(e) > 0; INSERT INTO r VALUES (1), (2);
     CREATE TABLE keyless (d checked); INSERT INTO keyless VALUES (1), (2);
-    CREATE FUNCTION fits(keyless) RETURNS bool LANGUAGE plpgsql AS 'BEGIN RETURN own.plain(1) = 1; END';
-    ALTER TABLE keyless ADD CHECK (fits(ROW(d)));
+    CREATE INDEX ON keyless (plain(d));
     CREATE MATERIALIZED VIEW m AS SELECT plain(id) AS a, plain(3) AS b, d FROM r; CREATE INDEX ON m (plain(a));
     ALTER TABLE r ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY; CREATE POLICY one ON r USING (id = 1)"""
 

@@ -178,7 +178,7 @@ struct PostgresDefinitions: Definitions {
   private func run(_ objects: [PostgresDump.Object], _ destination: Destination, skipsExisting: Bool = false) throws {
     // The script changes the settings of its session.
     let (session, databaseOwner) = (try destination.connect(), try databaseOwner())
-    // Otherwise a new constraint would call its functions as the superuser.
+    // Otherwise a new index would call its functions as the superuser.
     try session.becomeWriter()
     for object in objects {
       guard object.kind != "COMMENT" else {
