@@ -130,7 +130,8 @@ extension ExpressionAnalyzer {
         return others.count == 1
           ? value
           : try typing.converted(
-            value, to: MySQLValue.Kind(others[1].type).isTemporal ? others[1].type : others[1].type.wide)
+            typing.storesHiddenDigits ? value.unrounded : value,
+            to: MySQLValue.Kind(others[1].type).isTemporal ? others[1].type : others[1].type.wide)
       }
       guard ["fitted", "warning"].contains(call.name[1]), others.count == 3,
         let type = others[0].literal?.textValue.flatMap(MySQLType.init(encoded:))

@@ -58,7 +58,24 @@ extension TypeResolver {
     let rounds = symbol == "/" || shown.contains { $0.unrounded != $0 }
     if rounds, scales.contains(nil) { analyzer.dependencies.needsUnknownScale = true }
     guard let scale = scaled.numericPrecision?.scale, rounds else { return retyped(result, scaled) }
-    return call("_shown", [.text("_shown"), result, .integer(scale)], scaled, .mysqlCall)
+    let full = try storesHiddenDigits ? withExactDigits(result, symbol, pair, shown.map(\.unrounded.scale)) : result
+    return call("_shown", [.text("_shown"), full, .integer(scale)], scaled, .mysqlCall)
+  }
+
+  /// A generated column or a default gets the digits that a query does not show.
+  var storesHiddenDigits: Bool { analyzer.clause == .generation || analyzer.clause == .defaultValue }
+
+  /// MySQL divides in groups of nine digits, and cuts off the rest. The result's type has its true scale.
+  private func withExactDigits(_ result: TypedExpression, _ symbol: String, _ pair: [TypedExpression], _ scales: [Int?])
+    throws(SQLError) -> TypedExpression
+  {
+    guard let left = scales[0], let right = scales[1] else { return result }
+    guard symbol == "/" else { return retyped(result, .decimal([symbol == "*" ? left + right : max(left, right)])) }
+    func groups(_ digits: Int) -> Int { (digits + 8) / 9 }
+    let scale = min(36, 9 * max(groups(left) + groups(right), groups(left + right + 4)))
+    let digits = TypedExpression.constant(.integer(Int64(scale)), .int4)
+    let quotient = try apply("_divide", [builtIn("round", pair[0], digits), pair[1]], .numeric)
+    return retyped(try builtIn("trunc", quotient, digits), .decimal([scale]))
   }
 
   /// A division by zero gives NULL, or an error where a strict statement would store that.
