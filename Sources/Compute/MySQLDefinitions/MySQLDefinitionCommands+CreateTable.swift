@@ -184,11 +184,14 @@ extension MySQLDefinitionCommands {
     let fit = ColumnFit(
       column.type, column: column.name, isStrict: true, refusesZeroDates: backend.variables.mode.contains(.noZeroDate))
     guard let fitted = try? fit.fitted(value, session.conversionContext),
-      let text = TypeOutput.text(fitted, as: column.type.stored, context: .standard), !text.utf8.contains(0)
+      let text = TypeOutput.text(fitted, as: column.type.stored, context: .standard)
     else {
       throw SQLError(mysql: 1067, "Invalid default value for '\(column.name)'")
     }
-    // PostgreSQL's dialect has no literals for durations and large numbers in these types.
+    // PostgreSQL's dialect has no literals for zero bytes, durations and large numbers in these types.
+    if text.utf8.contains(0) {
+      return MySQLDefinition.Written(expression: .string(text), text: MySQLQuoting.text(text)).stored(as: stored(column))
+    }
     let isDuration = column.type.name == .time && !(0...MySQLMoment.dayLength).contains(fitted.integerValue ?? 0)
     let isLarge = column.type.name == .bigint && fitted.integerValue == nil
     return isDuration || isLarge ? written.stored(as: stored(column)) : .string(text)
@@ -205,7 +208,7 @@ extension MySQLDefinition.Written {
     .function(
       FunctionCall(
         name: ["mysql", "expression"],
-        arguments: [expression, .string(text), .cast(.null, TypeName(type), location: -1)]))
+        arguments: [expression, .string(text.replacing("\0", with: "\\0")), .cast(.null, TypeName(type), location: -1)]))
   }
 }
 

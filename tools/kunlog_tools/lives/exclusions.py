@@ -82,8 +82,6 @@ REFUSALS = [
     Exclusion("sql.md, Foreign keys: a swap of keys with ON UPDATE CASCADE", kunlog="^(0A000|1235): swapping keys"),
     Exclusion("sql.md, Foreign keys: ON CONFLICT that changes a referenced key", "ON CONFLICT", kunlog="^0A000: .*(refer|foreign)"),
     Exclusion(
-        "mysql.md, character sets: a definition cannot hold a zero byte", r"^(CREATE|ALTER) .*\\0", kunlog="^(1067|1105|1235): "),
-    Exclusion(
         "sql.md, Foreign keys: between types that are stored differently",
         kunlog="^(0A000|42804|1105): foreign key .* (be implemented|different types)"),
     Exclusion("mysql.md, refused: a change of a partition key", kunlog="^1105: cannot (alter|drop) column .* of the partition key"),

@@ -64,6 +64,8 @@ enum ExpressionText {
     case .boolean(let value): return value ? "true" : "false"
     case .integer(let value): return value < 0 ? "(\(value))" : String(value)
     case .decimal(let text): return text
+    // Only MySQL's dialect has such a literal, and PostgreSQL's grammar cannot read it.
+    case .string(let text) where text.utf8.contains(0): return "_text(X'\(ByteaText.hexadecimal(Array(text.utf8)))', 0)"
     case .string(let text): return literal(text)
     case .bitString(let text): return "\(text.prefix(1).uppercased())'\(text.dropFirst())'"
     }
