@@ -564,8 +564,8 @@ let package = Package(
         target(
           "Imports",
           [
-            "CLibPQ", "CMariaDB", "EventLoop", "Metadata", "MetadataClient", "Metrics", "MySQLParser", "MySQLValues",
-            "OperationsWire", "SQLParser", "SQLTree",
+            "CLibPQ", "CMariaDB", "CZlib", "CZstd", "EventLoop", "Metadata", "MetadataClient", "Metrics",
+            "MySQLParser", "MySQLValues", "OperationsWire", "SQLParser", "SQLTree",
             "ProtocolOperations", "RPC",
             "SQLTypes", "StreamFormats",
           ], optimizedForSize),

@@ -19,6 +19,7 @@ final class BinlogFeed: ChangeFeed {
   private let judge: StatementJudge
   /// Read when a write comes as a statement, and forgotten at each definition.
   private var indirectWriters: Set<String>?
+  private let inflater = BinlogInflater()
   private var decoder: BinlogDecoder
   private let characterSets = CharacterSets()
   private let server: UInt64?
@@ -95,7 +96,7 @@ final class BinlogFeed: ChangeFeed {
       if let item = items.popFirst() { return item }
       if begun == nil, position >= limit { return reached }
       let (event, next): (BinlogEvent, UInt64)
-      do { (event, next) = try decoder.decode(connection.nextEvent()) } catch let error as FormatError {
+      do { (event, next) = try decoder.decode(inflater.next(from: connection.nextEvent)) } catch let error as FormatError {
         throw ImportFailure("\(address.text): \(error)", .copyAgain)
       }
       let before = position

@@ -48,8 +48,7 @@ extension MySQLDatabase {
     let settings = Dictionary(try texts("SHOW GLOBAL VARIABLES").map { ($0[0], $0[1]) }) { first, _ in first }
     let wanted =
       [
-        ("log_bin", "ON"), ("binlog_format", "ROW"), ("binlog_row_image", "FULL"), ("log_bin_compress", "OFF"),
-        ("binlog_transaction_compression", "OFF"), ("binlog_row_value_options", ""),
+        ("log_bin", "ON"), ("binlog_format", "ROW"), ("binlog_row_image", "FULL"), ("binlog_row_value_options", ""),
       ] + (plan.standby.isEmpty ? [] : [("log_slave_updates", "ON")])
     var findings: [ImportFinding] = wanted.compactMap { name, value in
       guard let present = settings[name], present != value else { return nil }
