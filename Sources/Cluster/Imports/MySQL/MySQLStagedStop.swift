@@ -24,18 +24,28 @@ struct MySQLStagedStop: StagedStop {
     }
   }
 
+  // A rename also locks the other tables of its foreign keys, whose writers queue behind it. So each attempt gets a second.
+
   func beginLasting() throws {
-    try database.run("SET lock_wait_timeout = 600")
+    try database.run("SET innodb_lock_wait_timeout = 1")
     let pairs = tables.map { (database.quoted($0.name), database.quoted($0.name + MySQLDatabase.stoppedSuffix)) }
+    guard database.isMariaDB else {
+      return try database.connection.send(
+        "RENAME \(MySQLDatabase.mark) TABLE \(pairs.map { "\($0) TO \($1)" }.joined(separator: ", "))")
+    }
     // MariaDB refuses RENAME TABLE under LOCK TABLES.
+    let renames = pairs.map {
+      "REPEAT SET @late = 0; ALTER \(MySQLDatabase.mark) TABLE \($0) RENAME TO \($1); UNTIL NOT @late END REPEAT;"
+    }
     try database.connection.send(
-      database.isMariaDB
-        ? "BEGIN NOT ATOMIC \(pairs.map { "ALTER \(MySQLDatabase.mark) TABLE \($0) RENAME TO \($1);" }.joined()) END"
-        : "RENAME \(MySQLDatabase.mark) TABLE \(pairs.map { "\($0) TO \($1)" }.joined(separator: ", "))")
+      "BEGIN NOT ATOMIC DECLARE CONTINUE HANDLER FOR 1205 SET @late = 1 + sleep(1); \(renames.joined()) END")
   }
 
   func awaitLasting() throws {
-    try database.connection.awaitResult()
+    try database.sockets.retryingLocks(for: "locks at \(database.address.text), to rename the stopped tables") { attempt in
+      if attempt > 0 { try beginLasting() }
+      try database.connection.awaitResult()
+    }
     try database.run("UNLOCK TABLES")
   }
 }
