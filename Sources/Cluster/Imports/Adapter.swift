@@ -6,6 +6,16 @@ protocol Adapter: Sendable {
   func home(of plan: ImportPlan, _ login: ImportControl.Login) throws -> ImportHome
   /// A value of the cluster's change stream, as the source writes it.
   func value(fromStream value: [UInt8], of column: ImportedTable.Column) -> [UInt8]
+  func bookmarkLayout(_ plan: ImportPlan) -> BookmarkLayout
+}
+
+/// The table of a `Bookmark`.
+struct BookmarkLayout {
+  var name: String
+  var schema: String?
+  var textType: String
+  /// A query whose rows include the name if the table exists.
+  var listing: String
 }
 
 /// Where the cluster keeps an imported database.

@@ -6,10 +6,12 @@ import SQLTypes
 struct Bookmark {
   let database: any Database
   let name: String
+  private let layout: BookmarkLayout
 
   init(_ plan: ImportPlan, in database: any Database) {
     self.database = database
-    name = database.address.dialect == .mysql ? plan.ownName : plan.ownName + ".bookmark"
+    layout = database.address.adapter.bookmarkLayout(plan)
+    name = layout.name
   }
 
   /// The definitions of the tables, as a number.
@@ -21,17 +23,12 @@ struct Bookmark {
   }
 
   func create() throws {
-    if database.address.dialect == .postgresql {
-      try database.run("CREATE SCHEMA IF NOT EXISTS \(name.prefix { $0 != "." })")
-    }
-    let text = database.address.dialect == .mysql ? "longtext" : "text"
+    if let schema = layout.schema { try database.run("CREATE SCHEMA IF NOT EXISTS \(schema)") }
+    let text = layout.textType
     try database.run("CREATE TABLE IF NOT EXISTS \(name) (id int PRIMARY KEY, place \(text), digests \(text))")
   }
 
-  func exists() throws -> Bool {
-    try database.address.dialect == .mysql
-      ? database.texts("SHOW TABLES").contains { $0[0] == name } : database.text("SELECT to_regclass('\(name)')") != ""
-  }
+  func exists() throws -> Bool { try database.texts(layout.listing).contains { $0[0] == name } }
 
   func start(at position: LogPosition, _ tables: [ImportedTable]) throws {
     try create()

@@ -13,5 +13,9 @@ struct MySQLAdapter: Adapter {
       schema: plan.database)
   }
 
+  func bookmarkLayout(_ plan: ImportPlan) -> BookmarkLayout {
+    BookmarkLayout(name: plan.ownName, textType: "longtext", listing: "SHOW TABLES")
+  }
+
   func value(fromStream value: [UInt8], of column: ImportedTable.Column) -> [UInt8] { column.fromPostgres(value) }
 }

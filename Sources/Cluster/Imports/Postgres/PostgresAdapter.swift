@@ -11,5 +11,11 @@ struct PostgresAdapter: Adapter {
     return ImportHome(target: target, stream: target, server: login.postgres)
   }
 
+  func bookmarkLayout(_ plan: ImportPlan) -> BookmarkLayout {
+    let name = plan.ownName + ".bookmark"
+    let listing = "SELECT '\(name)' WHERE to_regclass('\(name)') IS NOT NULL"
+    return BookmarkLayout(name: name, schema: plan.ownName, textType: "text", listing: listing)
+  }
+
   func value(fromStream value: [UInt8], of column: ImportedTable.Column) -> [UInt8] { value }
 }
