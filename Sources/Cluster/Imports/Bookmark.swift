@@ -94,5 +94,22 @@ struct Bookmark {
     if hasStagedStop { try database.run("INSERT INTO \(name) VALUES (3, '', '')") }
   }
 
+  /// The digests of the tables that the import has to resync on its own.
+  func staleTables() throws -> [UInt64] {
+    try database.text("SELECT digests FROM \(name) WHERE id = 4").split(separator: " ").compactMap { UInt64($0) }
+  }
+
+  /// Ends the open transaction, and returns the failure after which the next run resyncs the tables.
+  func markStale(_ tables: [ImportedTable], because reason: String) throws -> ImportFailure {
+    try database.run("ROLLBACK")
+    let digests = try (staleTables() + tables.map(Self.digest)).map { "\($0)" }.joined(separator: " ")
+    if try database.run("UPDATE \(name) SET digests = '\(digests)' WHERE id = 4").count == 0 {
+      try database.run("INSERT INTO \(name) VALUES (4, '', '\(digests)')")
+    }
+    return ImportFailure("copying \(Proof.list(tables.map(\.text))) again, because \(reason)", .retry)
+  }
+
+  func clearStaleTables() throws { try database.run("DELETE FROM \(name) WHERE id = 4") }
+
   func drop() throws { try database.run("DROP TABLE IF EXISTS \(name)") }
 }

@@ -24,6 +24,8 @@ enum FeedItem {
   /// With the place of the table.
   case change(Int, SourceChange)
   case truncate(Int)
+  /// Of some hash partitions, which have other rows on the other side.
+  case partialTruncate(Int, ImportedTable)
   /// A change of the table that only a resync can follow.
   case gap(Int, ImportFailure)
   /// On the way back: later changes of the table have these columns.

@@ -80,7 +80,7 @@ final class ImportRun {
       case _ where state.request == .abort: try end(.aborted)
       case .planned: try check()
       case .copying: try FirstCopy(run: self).copy()
-      case _ where !state.tablesToResync.isEmpty:
+      case _ where try Resync.isDue(self, receiver: writer()):
         // A paused manager must not write rows of its older snapshot.
         try WayBack(self).endEarlierSessions()
         try SourceChanges(run: self).explaining { try Resync(replication: InboundReplication(self)).run() }

@@ -42,12 +42,14 @@ struct WayBack {
 
   /// Applies changes until an operator asks for the way back, a resync or the end.
   func follow() throws {
+    // An earlier manager must not apply changes from behind the snapshot of a resync.
+    try endEarlierSessions()
     let replication = try OutboundReplication(run)
     // The source would keep its log for the slot.
     try replication.receiver.unpublish(plan)
     try run.handOver()
     try publishNewTables(replication)
-    guard run.control.state.tablesToResync.isEmpty else { return try Resync(replication: replication).run() }
+    if try Resync.isDue(run, receiver: replication.receiver) { return try Resync(replication: replication).run() }
     try run.follow(replication.follower(), in: .cut) {
       run.control.state.request != nil || !run.control.state.tablesToResync.isEmpty
     }

@@ -128,9 +128,7 @@ final class PostgresFeed: ChangeFeed {
   private func items(truncating ids: [UInt32]) -> [FeedItem] {
     Dictionary(grouping: ids.compactMap { layouts[$0] ?? nil }, by: \.place).sorted { $0.key < $1.key }.map {
       place, parts in
-      guard case let table = parts[0].table, parts.count < table.leaves.count else { return .truncate(place) }
-      let text = "a hash partition of \(table.text) was truncated, and has other rows on the other side"
-      return .gap(place, ImportFailure(text, .resync([table.fullName])))
+      parts.count < parts[0].table.leaves.count ? .partialTruncate(place, parts[0].table) : .truncate(place)
     }
   }
 

@@ -1,19 +1,29 @@
 import Metadata
 
-/// Copies the tables of `Import.tablesToResync` again. The request stays until all is done, so a new run simply repeats it.
+/// Copies the tables of `Import.tablesToResync` and `Bookmark.staleTables` again. Both lists stay until all is done, so a new run
+/// simply repeats it.
 struct Resync {
   let replication: any Replication
+  private var bookmark: Bookmark { Bookmark(replication.plan, in: replication.receiver) }
+
+  static func isDue(_ run: ImportRun, receiver: any Database) throws -> Bool {
+    try !run.control.state.tablesToResync.isEmpty || !Bookmark(run.plan, in: receiver).staleTables().isEmpty
+  }
 
   func run() throws {
     let (control, tables) = (replication.run.control, replication.tables)
-    let names = control.state.tablesToResync
-    let chosen = Set(tables.indices.filter { tables[$0].withDescendants.contains { $0.isNamed(by: names) } })
-    if !chosen.isEmpty { try copy(chosen) }
+    let (names, stale) = (control.state.tablesToResync, try bookmark.staleTables())
+    let chosen = tables.indices.filter {
+      stale.contains(Bookmark.digest(tables[$0]))
+        || !names.isEmpty && tables[$0].withDescendants.contains { $0.isNamed(by: names) }
+    }
+    if !chosen.isEmpty { try copy(Set(chosen)) }
+    try bookmark.clearStaleTables()
     let unknown = names.filter { name in !tables.flatMap(\.withDescendants).contains { $0.isNamed(by: [name]) } }
     let problem = "the import has no table \(unknown.joined(separator: ", ")). Name another, or: kunlog import resume "
     try control.report(
       control.state.phase, problem: unknown.isEmpty ? "" : problem + control.plan.name, pauses: !unknown.isEmpty,
-      outcome: .resynced(names))
+      outcome: names.isEmpty ? nil : .resynced(names))
   }
 
   private func copy(_ chosen: Set<Int>) throws {
@@ -25,6 +35,10 @@ struct Resync {
       let follower = try replication.follower()
       follower.skippedTables = chosen
       try follower.finish(at: snapshot.position.value)
+    } catch let failure as ImportFailure {
+      // A skipped change may have reached another table through a foreign key, so that later changes do not fit there.
+      guard !replication.isBack, case .resync(let names) = failure.remedy else { throw failure }
+      throw try bookmark.markStale(tables.filter { names.contains($0.fullName) }, because: "its changes do not apply")
     }
     let workers = replication.workers(snapshot)
     var stale = chosen.sorted().map { tables[$0] }

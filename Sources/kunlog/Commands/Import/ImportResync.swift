@@ -23,6 +23,11 @@ struct ImportResync: AsyncParsableCommand {
     defer { client.stop() }
     try await client.catchUp()
     let (name, tables) = try choice(among: client.image.streams.sortedImports.filter { !$0.phase.hasEnded })
+    // The log would merge the request into a running one, whose snapshot is older. After a pause, both get a new snapshot.
+    func isFree(_ state: Import) -> Bool { !state.tablesToResync.contains(where: tables.contains) }
+    if client.image.streams.imports[name].map(isFree) == false {
+      _ = try? await ImportWatch.watch(name, client, until: isFree)
+    }
     do throws(MetadataError) {
       _ = try await client.append([.stream(.requestImport(name, .resync, tables: tables))])
     } catch {
