@@ -33,7 +33,7 @@ final class ChangeWriter {
     let table = tables[place]
     guard !change.cascades else {
       try flush()
-      return try ImportFailure.about(table.text) { try target.withForeignKeys { try write(change, to: place) } }
+      return try writing(place, row: change.old) { try target.withForeignKeys { try write(change, to: place) } }
     }
     let new =
       change.unchanged.isEmpty ? change.new : try ImportFailure.about(table.text) { try wholeRow(change, place) }
@@ -118,36 +118,67 @@ final class ChangeWriter {
     return Array("WHERE (\(names)) IN (".utf8) + keys.joined(separator: [44]) + [41]
   }
 
-  /// The log keeps a refused row even after it has been corrected, so resuming alone may not help.
-  private func load(_ lines: [UInt8], into table: ImportedTable) throws {
-    do { try target.load(lines, into: table) } catch var failure as ImportFailure {
-      if case .resume = failure.remedy {
-        failure.description += ". Adapt the table, or correct the row and run `kunlog import resync` for this table"
+  /// Runs a write of the table. The log keeps a refused row even after it has been corrected, so resuming alone may not help.
+  ///
+  /// - Parameter row: finds the refused one.
+  private func writing(_ place: Int, row: @autoclosure () -> [Field]?, _ body: () throws -> Void) throws {
+    let table = tables[place]
+    try ImportFailure.about(table.text) {
+      do { try body() } catch let failure as ImportFailure where failure.remedy == .resume {
+        let name = row().map { table.rowText(key: target.keyText($0, of: table)) } ?? "the row"
+        throw ImportFailure(
+          "\(failure). Adapt the table and run `kunlog import resume`, or correct \(name)", .resync([table.fullName]))
       }
-      throw failure
     }
+  }
+
+  /// Halves the pending rows until one remains that fails on its own. It rolls the transaction back.
+  private func refusedRow(_ place: Int) throws -> [Field]? {
+    func fails(_ part: ArraySlice<(key: [UInt8], row: [Field])>) throws -> Bool {
+      try target.run("ROLLBACK")
+      try target.beginChanges()
+      _ = try delete(part.map(\.key), from: place)
+      do { try insert(part.map(\.row), into: place) } catch let failure as ImportFailure where failure.remedy == .resume {
+        return failure.cause != .duplicateKey
+      }
+      return false
+    }
+    var rows = (pending[place]?.rows ?? [:]).compactMap { key, value in value.values.map { (key: key, row: $0) } }[...]
+    while case let half = rows.prefix(rows.count / 2), !half.isEmpty {
+      rows = try fails(half) ? half : rows.dropFirst(half.count)
+    }
+    return try fails(rows) ? rows.first?.row : nil
   }
 
   private func flush(only table: Int? = nil) throws {
     try begin()
     for place in table.map({ [$0] }) ?? pending.keys.sorted() {
       guard let changes = pending[place] else { continue }
-      try ImportFailure.about(tables[place].text) {
+      try writing(place, row: try? refusedRow(place)) {
         let keys = changes.rows.filter(\.value.existed).map(\.key)
-        for start in stride(from: 0, to: keys.count, by: Self.keysPerDelete) {
-          let part = keys[start...].prefix(Self.keysPerDelete)
-          try expect(part.count, in: place, Array("DELETE FROM \(only(place)) ".utf8) + condition(keys: part, place))
-        }
-        var lines = changes.lines
-        for case let row? in changes.rows.values.lazy.map(\.values) {
-          lines += target.line(row, of: tables[place])
-          if lines.count > target.loadBytes { try load(exchange(&lines, with: []), into: tables[place]) }
-        }
-        if !lines.isEmpty { try load(lines, into: tables[place]) }
+        guard try delete(keys, from: place) == keys.count else { throw missingRow(place) }
+        try insert(changes.rows.values.compactMap(\.values), after: changes.lines, into: place)
       }
       pending[place] = nil
       bytes -= changes.bytes
     }
+  }
+
+  /// - Returns: the number of rows.
+  private func delete(_ keys: [[UInt8]], from place: Int) throws -> Int {
+    try stride(from: 0, to: keys.count, by: Self.keysPerDelete).reduce(0) { count, start in
+      let filter = condition(keys: keys[start...].prefix(Self.keysPerDelete), place)
+      return try count + target.run(Array("DELETE FROM \(only(place)) ".utf8) + filter).count
+    }
+  }
+
+  private func insert(_ rows: [[Field]], after first: [UInt8] = [], into place: Int) throws {
+    var lines = first
+    for row in rows {
+      lines += target.line(row, of: tables[place])
+      if lines.count > target.loadBytes { try target.load(exchange(&lines, with: []), into: tables[place]) }
+    }
+    if !lines.isEmpty { try target.load(lines, into: tables[place]) }
   }
 
   /// Writes an update or delete as it is.
@@ -163,6 +194,7 @@ final class ChangeWriter {
       Array("\(target.quoted(columns[place][$0].name)) = ".utf8) + target.literal(new[$0], of: columns[place][$0])
     }
     try expect(1, in: place, Array("UPDATE \(only(place)) SET ".utf8) + values.joined(separator: [44]) + [32] + filter)
+    try target.checkValuesWereKept(in: tables[place])
   }
 
   private func expect(_ count: Int, in place: Int, _ sql: [UInt8]) throws {

@@ -22,6 +22,7 @@ package struct ImportFinding: Sendable, Equatable {
     let sources = try Sources(plan, Sockets())
     var (result, tables) = (try all(of: plan, sources), try sources.reader.tables(plan))
     result.findings += try sources.primary.missingPrivileges(plan, tables)
+    result.findings += ValueLimit.findings(in: tables, of: sources.reader)
     do { result.findings += try sources.reader.definitions(plan, tables).unsupportedSyntax() } catch {
       result.findings.append(failure("reading the definitions: \(error)"))
     }

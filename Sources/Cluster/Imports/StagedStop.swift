@@ -27,7 +27,7 @@ extension Cut {
     var (written, isAtEnd) = (Set<String>(), false)
     while !isAtEnd {
       switch try feed.next(before: end) {
-      case .change(let place, _)?, .truncate(let place)?: written.insert(tables[place].fullName)
+      case .change(let place, _)?, .truncate(let place)?, .gap(let place, _)?: written.insert(tables[place].fullName)
       case .position(let position)?: isAtEnd = position.value >= end
       default: break
       }

@@ -90,7 +90,7 @@ final class TableCopies {
       let copyTarget = try target.address == run.streamAddress ? target : run.writer(to: run.streamAddress)
       let copy = RangeCopy(
         source: source, target: target, copyTarget: copyTarget, batchLimitBytes: limit, didLoad: count)
-      try source.reading(table) { try body(copy) }
+      try source.namingRefusedRow(of: table) { try source.reading(table) { try body(copy) } }
     }
   }
 

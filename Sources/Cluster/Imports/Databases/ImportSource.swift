@@ -9,5 +9,6 @@ protocol ImportSource: SQLSession {
   func missingPrivileges(_ plan: ImportPlan, _ tables: [ImportedTable]) throws -> [ImportFinding]
   /// Sorted by name.
   func tables(_ plan: ImportPlan) throws -> [ImportedTable]
+  func valueLimits(of table: ImportedTable) -> [ValueLimit]
   func definitions(_ plan: ImportPlan, _ tables: [ImportedTable]) -> any Definitions
 }

@@ -12,6 +12,8 @@ protocol RowWriter: SQLSession {
   func withForeignKeys(_ body: () throws -> Void) throws
   /// Inserts lines, which follow each other without a separator.
   func load(_ lines: [UInt8], into table: ImportedTable) throws
+  /// Throws if the last statement has adjusted a value to its column.
+  func checkValuesWereKept(in table: ImportedTable) throws
   /// How many bytes `load` takes best.
   var loadBytes: Int { get }
   func dropDatabase(_ name: String) throws

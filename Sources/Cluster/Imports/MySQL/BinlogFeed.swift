@@ -12,6 +12,7 @@ final class BinlogFeed: ChangeFeed {
   }
 
   private let connection: MySQLConnection
+  private let source: any SQLSession
   private let address: ServerAddress
   private let tables: [ImportedTable]
   private let bookmarkName: String
@@ -58,7 +59,7 @@ final class BinlogFeed: ChangeFeed {
       throw ImportFailure(
         "\(address.text) is no longer the server with server_id \(former), and the import has no GTIDs", .copyAgain)
     }
-    bookmarkName = plan.ownName
+    (source, bookmarkName) = (database, plan.ownName)
     let checksum = try database.text("SELECT @@global.binlog_checksum")
     decoder = BinlogDecoder(
       database: naming[0],
@@ -91,7 +92,7 @@ final class BinlogFeed: ChangeFeed {
 
   func next(before limit: UInt64) throws -> FeedItem? {
     while true {
-      if let item = try committed?.next() { return item }
+      if case .change(let place, let change)? = try committed?.next() { return try converted(change, of: place) }
       committed = nil
       if let item = items.popFirst() { return item }
       if begun == nil, position >= limit { return reached }
@@ -153,18 +154,30 @@ final class BinlogFeed: ChangeFeed {
     }
   }
 
-  private func change(_ old: [Field]?, _ new: [Field]?, in table: ImportedTable, _ checksForeignKeys: Bool) throws
-    -> SourceChange
-  {
-    func stored(_ row: [Field]) throws -> [Field] {
-      try zip(row, table.columns).filter { !$1.isGenerated }.map { value, column in
-        try value.map { try characterSets.utf8($0, of: column) }
-      }
-    }
+  private func change(_ old: [Field]?, _ new: [Field]?, in table: ImportedTable, _ checksForeignKeys: Bool) -> SourceChange {
     let cascades =
       checksForeignKeys && old != nil
       && table.columns.indices.contains { table.columns[$0].cascades && (new == nil || old?[$0] != new?[$0]) }
-    return SourceChange(old: try old.map(stored), new: try new.map(stored), cascades: cascades)
+    return SourceChange(old: old, new: new, cascades: cascades)
+  }
+
+  /// Keeps the stored columns, in UTF-8. An invalid value matters only once it is committed, and a resync can skip it.
+  private func converted(_ change: SourceChange, of place: Int) throws -> FeedItem {
+    let table = tables[place]
+    var invalid: ImportedTable.Column?
+    func stored(_ row: [Field]) throws -> [Field] {
+      try zip(row, table.columns).filter { !$1.isGenerated }.map { value, column in
+        guard let value else { return nil }
+        let text = try characterSets.utf8(value, of: column)
+        if text == nil { invalid = column }
+        return text
+      }
+    }
+    let (old, new) = (try change.old.map(stored), try change.new.map(stored))
+    guard let invalid else { return .change(place, SourceChange(old: old, new: new, cascades: change.cascades)) }
+    let row = table.rowText(key: source.keyText(new ?? old ?? [], of: table))
+    let text = "\(table.text): column \(invalid.name) of \(row) has \(invalid.invalidValueText). \(ValueLimit.remedy)"
+    return .gap(place, ImportFailure(text, .resync([table.fullName])))
   }
 
   private func take(statement text: String, in database: String) throws {

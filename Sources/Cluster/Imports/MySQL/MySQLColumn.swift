@@ -35,7 +35,16 @@ extension ImportedTable.Column {
     if baseType == "binary" { column.fixedBytes = Int(type.filter(\.isNumber)) ?? 1 }
     if kind == .uuid { column.fixedBytes = 16 }
     if kind == .label { column.labels = labels }
+    if hasEmptyLabel { column.labels = labels.map { $0.isEmpty ? " " : $0 } }
     return column
+  }
+
+  /// Whether it is an ENUM whose invalid value looks like one of its labels. The binlog's decoder gets a blank for that label,
+  /// because no real label ends with one.
+  var hasEmptyLabel: Bool { type.hasPrefix("enum(") && labels.contains("") }
+
+  var invalidValueText: String {
+    kind == .label ? "the invalid ENUM value 0, which would become the label ''" : "bytes that are not \(characterSet)"
   }
 
   /// Of `enum('a','b''c')`.
@@ -87,7 +96,7 @@ extension ImportedTable.Column.Kind {
   }
 }
 
-/// Converts texts and UUIDs of the binlog to UTF-8.
+/// Converts texts, labels and UUIDs of the binlog to UTF-8.
 final class CharacterSets {
   /// MySQL's names, and those of iconv.
   private static let names = [
@@ -104,7 +113,9 @@ final class CharacterSets {
 
   deinit { for converter in converters.values { iconv_close(converter) } }
 
-  func utf8(_ value: [UInt8], of column: ImportedTable.Column) throws -> [UInt8] {
+  /// nil for an invalid value.
+  func utf8(_ value: [UInt8], of column: ImportedTable.Column) throws -> [UInt8]? {
+    if value.isEmpty || value.count == 1 && value[0] == 32, column.hasEmptyLabel { return value.isEmpty ? nil : [] }
     if column.type == "uuid", value.count == 16 {
       let groups = [0..<4, 4..<6, 6..<8, 8..<10, 10..<16].map { ByteaText.hexadecimal(Array(value[$0])) }
       return Array(groups.joined(separator: "-").utf8)
@@ -129,9 +140,7 @@ final class CharacterSets {
       }
       guard left > 0 else { return output.dropLast(room).map(UInt8.init(bitPattern:)) }
       // The five bytes that Windows leaves free are control characters in MySQL's latin1.
-      guard column.characterSet == "latin1" else {
-        throw ImportFailure("column \(column.name) has a text that is not \(column.characterSet)")
-      }
+      guard column.characterSet == "latin1" else { return nil }
       (output[output.count - room], output[output.count - room + 1]) = (
         CChar(bitPattern: 0xC2), input[input.count - left]
       )

@@ -43,7 +43,7 @@ extension MySQLDatabase {
 
   /// The catalog is in utf8mb3, so only a value shows a label with a character of four bytes.
   private func hiddenLabel(of column: ImportedTable.Column, in table: ImportedTable) throws -> String? {
-    let doubtful = column.binlogColumn.labels.enumerated().filter { $0.element.utf8.contains(UInt8(ascii: "?")) }
+    let doubtful = column.labels.enumerated().filter { $0.element.utf8.contains(UInt8(ascii: "?")) }
     guard !doubtful.isEmpty else { return nil }
     // A row binlog leaves out temporary tables.
     let (session, probe) = (try MySQLDatabase(address, sockets), ImportPlan.ownPrefix + "labels")

@@ -169,6 +169,10 @@ final class MySQLDatabase: Database {
 
   func load(_ lines: [UInt8], into table: ImportedTable) throws {
     try run(Array("INSERT INTO \(name(of: table)) (\(columnList(table))) VALUES ".utf8) + lines.dropLast())
+    try checkValuesWereKept(in: table)
+  }
+
+  func checkValuesWereKept(in table: ImportedTable) throws {
     guard connection.warningCount > 0 else { return }
     // The empty label of an ENUM comes with a warning too.
     let labelled = table.stored.filter { $0.baseType == "enum" }.map { "'\($0.name)'" }

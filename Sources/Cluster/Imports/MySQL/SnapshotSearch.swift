@@ -105,7 +105,7 @@ final class SnapshotSearch {
         } else {
           open.isOpaque = true
         }
-      case .truncate(let table)?:
+      case .truncate(let table)?, .gap(let table, _)?:
         open.tables.insert(table)
         open.isOpaque = true
       case .position(let position)?:

@@ -90,6 +90,14 @@ extension PostgresDatabase {
       + (plan.tables.isEmpty ? missingObjects() : tiesToOthers(plan, tables))
   }
 
+  func valueLimits(of table: ImportedTable) -> [ValueLimit] {
+    table.columns.filter(\.isFloat).map {
+      ValueLimit(
+        column: $0.name, condition: "\(quoted($0.name)) = 0 AND \(quoted($0.name))::text = '-0'",
+        text: "-0, which becomes 0", effect: .normalized)
+    }
+  }
+
   /// What the tables of `--table` share with those that stay behind.
   private func tiesToOthers(_ plan: ImportPlan, _ tables: [ImportedTable]) throws -> [ImportFinding] {
     let chosen = Set(tables.flatMap(\.withDescendants).map { "\($0.schema).\($0.name)" })

@@ -154,6 +154,9 @@ final class PostgresDatabase: Database {
     try connection.endCopy()
   }
 
+  /// The statement would have failed.
+  func checkValuesWereKept(in table: ImportedTable) {}
+
   // MARK: The log
 
   /// A standby has no slots, so it only gives the snapshots.

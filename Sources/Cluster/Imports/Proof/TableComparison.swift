@@ -19,7 +19,6 @@ final class TableComparison {
   /// The search for a row keeps about this many keys, and 2 to the power of `bucketBits` checksums.
   private static let maximumKeys: UInt64 = 20_000
   private static let bucketBits = 12
-  private static let maximumKeyBytes = 200
   private static let rowsPerReport: UInt64 = 8192
 
   private let control: ImportControl
@@ -48,6 +47,8 @@ final class TableComparison {
         }
         let text = sent.rows == received.rows ? row : "\(row) (\(counts))"
         result.withLock { $0.differences.append((table, text)) }
+      } else if let row = try sender.rowBeyondLimits(in: table, only: .disguised) {
+        result.withLock { $0.differences.append((table, "\(row.text). \(ValueLimit.remedy)")) }
       }
       try control.advance { $0.tablesToCompare -= 1 }
     }
@@ -69,7 +70,7 @@ final class TableComparison {
     return result
   }
 
-  /// Describes one row by its key, and by no other value: the metadata log keeps the text for ever.
+  /// Describes one row by its key.
   ///
   /// Each pass over the table sorts the rows into buckets by further bits of their keys' hashes, and keeps one bucket that differs.
   private func differingRow(of table: ImportedTable, _ databases: [any Database], among count: UInt64) throws -> String
@@ -80,8 +81,7 @@ final class TableComparison {
     func scan(_ each: (_ side: Int, _ key: [UInt8], _ keyHash: UInt64, _ rowHash: UInt64) -> Void) throws {
       for (side, database) in databases.enumerated() {
         try database.scanForComparison(table) { line, fields in
-          let row = fields()
-          let key = Array(table.key.map { database.keyText(row[$0], of: columns[$0]) }.joined(separator: [44, 32]))
+          let key = database.keyText(fields(), of: table, columns: columns)
           if case let hash = Self.hash(key), hash & (1 << bits - 1) == chosen { each(side, key, hash, Self.hash(line)) }
         }
       }
@@ -94,18 +94,15 @@ final class TableComparison {
       (count, chosen) = (max(buckets[place][0].rows, buckets[place][1].rows), chosen | UInt64(place) << bits)
       bits += Self.bucketBits
     }
-    var rows: [UInt64: (key: String, sums: [Checksum])] = [:]
+    var rows: [UInt64: (key: [UInt8], sums: [Checksum])] = [:]
     try scan { side, key, hash, row in
-      let text =
-        String(decoding: key.prefix(Self.maximumKeyBytes), as: UTF8.self)
-        + (key.count > Self.maximumKeyBytes ? "…" : "")
-      rows[hash, default: (text, empty)].sums[side].add(row)
+      rows[hash, default: (Array(key.prefix(ImportedTable.shownKeyBytes + 1)), empty)].sums[side].add(row)
     }
-    guard let (key, sums) = rows.values.filter({ $0.sums[0] != $0.sums[1] }).min(by: { $0.key < $1.key }) else {
+    guard let (key, sums) = rows.values.filter({ $0.sums[0] != $0.sums[1] }).min(by: { $0.key.lexicographicallyPrecedes($1.key) }) else {
       return unstable
     }
     let fault = sums.firstIndex { $0.rows == 0 }.map { "is missing in \(sides[$0])" } ?? "differs"
-    return "the row with key (\(table.key.map { columns[$0].name }.joined(separator: ", ")))=(\(key)) \(fault)"
+    return "\(table.rowText(key: key)) \(fault)"
   }
 }
 
@@ -120,14 +117,5 @@ extension ImportedTable {
     table.columns = stored + generated
     for place in table.columns.indices { table.columns[place].isGenerated = false }
     return table
-  }
-}
-
-extension Database {
-  fileprivate func keyText(_ value: Field, of column: ImportedTable.Column) -> [UInt8] {
-    guard let value, !value.isEmpty, column.kind != .binary, !value.hasByte(where: { !(48...57).contains($0) }) else {
-      return literal(value, of: column)
-    }
-    return value
   }
 }
