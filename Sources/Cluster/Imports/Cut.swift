@@ -26,6 +26,7 @@ struct Cut {
     // PostgreSQL's log does not tell of definitions.
     _ = try Bookmark(plan, in: target).position(of: sources.reader.tables(plan))
     let definitions = sources.primary.definitions(plan, tables)
+    let unlogged = try UnloggedWrites(replication)
     let (proof, follower) = try Proof.beginCutover(replication) {
       guard !definitions.copiesGrantsAgain else { return }
       do { try PrivilegeComparison(run, source: sources.primary, target: target).check(since: .copy) } catch {
@@ -56,6 +57,7 @@ struct Cut {
       try sources.awaitStandby(plan)
       try follower.finish(at: sources.reader.endOfLog())
       try proof.checkSchemaAgain()
+      try unlogged.check(staged?.holder ?? sources.primary, after: proof)
       try privileges.checkAgain(since: .copy)
       guard try definitions.accessVersion() == accessVersion else {
         throw ImportFailure("a role, grant or setting has just changed at the source; the next cut copies it", .retry)

@@ -131,6 +131,9 @@ extension MySQLDatabase: Provable {
   /// The marker shows whether the binlog has the database.
   func unpublished(_ plan: ImportPlan, among tables: [ImportedTable]) -> ImportedTable? { nil }
 
+  /// A session can set `sql_log_bin = 0`.
+  func logVersion(_ plan: ImportPlan) -> String? { nil }
+
   func send(marker: String, _ plan: ImportPlan, to reader: any Database) throws {
     try Bookmark(plan, in: self).write(marker: marker)
     while try reader !== self && !Bookmark(plan, in: reader).has(marker: marker) { try sockets.sleep(milliseconds: 20) }

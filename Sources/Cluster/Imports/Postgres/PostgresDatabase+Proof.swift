@@ -133,16 +133,27 @@ extension PostgresDatabase: Provable {
   }
 
   func unpublished(_ plan: ImportPlan, among tables: [ImportedTable]) throws -> ImportedTable? {
+    // PostgreSQL 14 has no row filters.
+    let isWhole = address.isSource ? "to_jsonb(r) ->> 'prqual' IS NULL" : "true"
     // A partition may be published through its parent.
     let published = Set(
       try texts(
         """
-        WITH own AS (SELECT prrelid FROM pg_publication_rel JOIN pg_publication p ON p.oid = prpubid
-          WHERE pubname = '\(plan.ownName)' AND pubinsert AND pubupdate AND pubdelete AND pubtruncate)
+        WITH own AS (SELECT prrelid FROM pg_publication_rel r JOIN pg_publication p ON p.oid = prpubid
+          WHERE pubname = '\(plan.ownName)' AND pubinsert AND pubupdate AND pubdelete AND pubtruncate AND \(isWhole))
         SELECT nspname, relname FROM \(Self.relations) WHERE c.oid IN (SELECT prrelid FROM own)
           OR relispartition AND c.oid IN (SELECT inhrelid FROM pg_inherits JOIN own ON inhparent = prrelid)
         """))
     return tables.flatMap(\.leaves).first { !published.contains([$0.schema, $0.name]) }
+  }
+
+  /// A table must leave the publication to become unlogged, and gets a new entry when it returns or its filter changes.
+  func logVersion(_ plan: ImportPlan) throws -> String? {
+    try text(
+      """
+      SELECT concat(p.xmin, (SELECT array_agg(r.oid ORDER BY r.oid) FROM pg_publication_rel r WHERE prpubid = p.oid))
+      FROM pg_publication p WHERE pubname = '\(plan.ownName)'
+      """)
   }
 
   /// A row of a new table would stop the subscribers of the source's own publications for all tables.

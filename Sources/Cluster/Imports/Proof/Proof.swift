@@ -10,6 +10,8 @@ struct Proof {
   private let replication: any Replication
   /// The sender's.
   private let schema: Schema
+  /// Of the compared rows; the smallest table first.
+  private(set) var sizes: [(table: ImportedTable, bytes: UInt64)] = []
   private var control: ImportControl { replication.run.control }
   private var sides: [String] { replication.sides }
 
@@ -47,7 +49,8 @@ struct Proof {
     Proof, Follower
   ) {
     let run = replication.run
-    let (proof, record): (Proof, Import.Proof)
+    var proof: Proof
+    let record: Import.Proof
     do {
       proof = try Proof(replication)
       try comparePrivileges()
@@ -61,7 +64,7 @@ struct Proof {
     return (proof, follower)
   }
 
-  private func compareRowsAfterMarker() throws -> Import.Proof {
+  private mutating func compareRowsAfterMarker() throws -> Import.Proof {
     var record = Import.Proof()
     record.marker = UInt64.random(in: 1...UInt64.max)
     let snapshot = try control.sockets.limited(toMilliseconds: Self.snapshotMilliseconds) {
@@ -71,16 +74,17 @@ struct Proof {
       throw ImportFailure(
         "\(sides[0]) gave no snapshot within 30 s; look for a long transaction or a lagging standby", .retry)
     }
-    let total = try compareRows(in: snapshot, marker: "\(record.marker)")
+    let result = try compareRows(in: snapshot, marker: "\(record.marker)")
+    sizes = result.sizes
     record.position = snapshot.position.gtids?.applied.text ?? "\(snapshot.position.value)"
-    (record.tables, record.rows) = (UInt32(replication.tables.count), total.rows)
-    (record.rowsChecksum, record.schemaChecksum) = (total.sum, schema.checksum)
+    (record.tables, record.rows) = (UInt32(replication.tables.count), result.total.rows)
+    (record.rowsChecksum, record.schemaChecksum) = (result.total.sum, schema.checksum)
     return record
   }
 
   /// - Parameter marker: the log must have it before the snapshot.
   @discardableResult
-  func compareRows(in snapshot: Snapshot, marker: String? = nil) throws -> TableComparison.Checksum {
+  func compareRows(in snapshot: Snapshot, marker: String? = nil) throws -> TableComparison.Result {
     do {
       let follower = try replication.follower()
       try follower.finish(at: snapshot.position.value)
@@ -96,7 +100,7 @@ struct Proof {
         Self.list(result.differences.map { "\($0.table.text): \($0.text)" }),
         .resync(result.differences.map(\.table.fullName)))
     }
-    return result.total
+    return result
   }
 
   /// Its result must hold while writes are stopped. Not all DDL shows in the log.

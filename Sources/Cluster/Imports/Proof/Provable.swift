@@ -10,6 +10,8 @@ protocol Provable {
   func scanForComparison(_ table: ImportedTable, each: (_ line: [UInt8], _ fields: () -> [Field]) throws -> Void) throws
   /// A table whose changes the server does not send to the import.
   func unpublished(_ plan: ImportPlan, among tables: [ImportedTable]) throws -> ImportedTable?
+  /// For a source: changes whenever the log may have left out a write; nil if writes can bypass the log without a trace.
+  func logVersion(_ plan: ImportPlan) throws -> String?
   /// For a source: returns once the reader's log has the marker, unless that log leaves the database out.
   func send(marker: String, _ plan: ImportPlan, to reader: any Database) throws
   /// For the cluster: a snapshot with readers in this dialect, and its position in the change stream.

@@ -6,12 +6,15 @@ final class TableComparison {
   struct Checksum: Equatable {
     var rows: UInt64 = 0
     var sum: UInt64 = 0
+    var bytes: UInt64 = 0
 
     mutating func add(_ hash: UInt64, rows count: UInt64 = 1) { (rows, sum) = (rows + count, sum &+ hash) }
   }
 
   struct Result {
     var total = Checksum()
+    /// The smallest table first.
+    var sizes: [(table: ImportedTable, bytes: UInt64)] = []
     /// Sorted by name.
     var differences: [(table: ImportedTable, text: String)] = []
   }
@@ -37,7 +40,10 @@ final class TableComparison {
     try workers.eachTable(tables) { [self] table, sender, receiver in
       let whole = table.withGeneratedValues
       let (sent, received) = (try checksum(whole, sender), try checksum(whole, receiver))
-      result.withLock { $0.total.add(sent.sum, rows: sent.rows) }
+      result.withLock {
+        $0.total.add(sent.sum, rows: sent.rows)
+        $0.sizes.append((table, sent.bytes))
+      }
       if sent != received {
         let counts = "\(sides[0]) has \(sent.rows) rows, \(sides[1]) \(received.rows)"
         var row = try differingRow(of: whole, [sender, receiver], among: max(sent.rows, received.rows))
@@ -53,7 +59,7 @@ final class TableComparison {
       try control.advance { $0.tablesToCompare -= 1 }
     }
     return result.withLock {
-      Result(total: $0.total, differences: $0.differences.sorted { $0.table.text < $1.table.text })
+      Result(total: $0.total, sizes: $0.sizes.sorted { ($0.bytes, $0.table.name) < ($1.bytes, $1.table.name) }, differences: $0.differences.sorted { $0.table.text < $1.table.text })
     }
   }
 
@@ -64,6 +70,7 @@ final class TableComparison {
     // Each side counts for half.
     try database.scanForComparison(table) { line, _ in
       result.add(Self.hash(line))
+      result.bytes += UInt64(line.count)
       if result.rows % Self.rowsPerReport == 0 { try control.advance { $0.comparedRows += Self.rowsPerReport / 2 } }
     }
     control.change { $0.comparedRows += result.rows % Self.rowsPerReport / 2 }
