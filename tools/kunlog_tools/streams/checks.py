@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 
-from . import definitions, mysql_imports, postgresql_imports, proofs, resumed_copies, rights, subscribers
+from . import definitions, mysql_imports, odd_rows, orders, postgresql_imports, proofs, resumed_copies, rights, subscribers
 from .site import Site
 
 CHECKS: dict[str, Callable[[Site], None]] = {
@@ -16,6 +16,7 @@ CHECKS: dict[str, Callable[[Site], None]] = {
     "postgresql-definitions": rights.postgresql_definitions, "mariadb-definitions": rights.mysql_definitions,
     "postgresql-proof": proofs.postgresql, "mariadb-proof": proofs.mariadb, "mariadb-many-tables": proofs.many_tables,
     "postgresql-resumed": resumed_copies.postgresql, "mariadb-resumed": resumed_copies.mysql,
+    "postgresql-odd-rows": odd_rows.postgresql, "mariadb-odd-rows": odd_rows.mysql, "orders": orders.statements,
     "mydumper": mysql_imports.dump, "mariadb-standby": mysql_imports.standby,
     "mariadb-failover": mysql_imports.failover, "postgresql-standby": postgresql_imports.standby}
 # These need more than the tests install.
