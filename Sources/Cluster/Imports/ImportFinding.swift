@@ -18,11 +18,11 @@ package struct ImportFinding: Sendable, Equatable {
   }
 
   /// Looks at the source, and changes nothing. Blocks.
-  package static func all(of plan: ImportPlan) throws -> (findings: [ImportFinding], tables: Int, sizeBytes: UInt64) {
+  package static func all(of plan: ImportPlan, readsRows: Bool) throws -> (findings: [ImportFinding], tables: Int, sizeBytes: UInt64) {
     let sources = try Sources(plan, Sockets())
     var (result, tables) = (try all(of: plan, sources), try sources.reader.tables(plan))
     result.findings += try sources.primary.missingPrivileges(plan, tables)
-    result.findings += ValueLimit.findings(in: tables, of: sources.reader)
+    if readsRows { result.findings += ValueLimit.findings(in: tables, of: sources.reader) }
     do { result.findings += try sources.reader.definitions(plan, tables).unsupportedSyntax() } catch {
       result.findings.append(failure("reading the definitions: \(error)"))
     }

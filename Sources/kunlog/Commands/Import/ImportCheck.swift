@@ -45,7 +45,7 @@ struct ImportCheck: AsyncParsableCommand {
 
   /// Prints the findings, and throws if one is an obstacle.
   ///
-  /// - Parameter maximumTables: the objects of a larger source are only parsed.
+  /// - Parameter maximumTables: the objects of a larger source are only parsed. With a limit, it reads no rows either.
   @LoopActor
   static func check(
     _ plan: ImportPlan, in cluster: (options: ClusterOptions, client: MetadataClient)?, maximumTables: Int = .max
@@ -54,7 +54,7 @@ struct ImportCheck: AsyncParsableCommand {
   {
     let thread = WorkerThread(name: "check")
     defer { thread.shutdown() }
-    var (findings, tables, bytes) = try await thread.run { try ImportFinding.all(of: plan) }
+    var (findings, tables, bytes) = try await thread.run { try ImportFinding.all(of: plan, readsRows: maximumTables == .max) }
     print("\(tables) table\(tables == 1 ? "" : "s"), about \(ByteText.size(bytes))")
     var omission: String? = "Name a running cluster with --data or --endpoints"
     if findings.contains(where: \.isObstacle) {
