@@ -138,7 +138,8 @@ final class ChangeWriter {
       try target.run("ROLLBACK")
       try target.beginChanges()
       _ = try delete(part.map(\.key), from: place)
-      do { try insert(part.map(\.row), into: place) } catch let failure as ImportFailure where failure.remedy == .resume {
+      do { try insert(part.map(\.row), into: place) } catch let failure as ImportFailure where failure.remedy == .resume
+      {
         return failure.cause != .duplicateKey
       }
       return false

@@ -70,7 +70,9 @@ final class Follower {
         try writer.truncate(table)
       case .partialTruncate(let place, let table)?:
         isBetweenTransactions = false
-        if !skippedTables.contains(place) { throw try bookmark.markStale([table], because: "a hash partition was truncated") }
+        if !skippedTables.contains(place) {
+          throw try bookmark.markStale([table], because: "a hash partition was truncated")
+        }
       case .gap(let table, let failure)?:
         isBetweenTransactions = false
         if !skippedTables.contains(table) { throw failure }

@@ -18,7 +18,9 @@ package struct ImportFinding: Sendable, Equatable {
   }
 
   /// Looks at the source, and changes nothing. Blocks.
-  package static func all(of plan: ImportPlan, readsRows: Bool) throws -> (findings: [ImportFinding], tables: Int, sizeBytes: UInt64) {
+  package static func all(of plan: ImportPlan, readsRows: Bool) throws -> (
+    findings: [ImportFinding], tables: Int, sizeBytes: UInt64
+  ) {
     let sources = try Sources(plan, Sockets())
     var (result, tables) = (try all(of: plan, sources), try sources.reader.tables(plan))
     result.findings += try sources.primary.missingPrivileges(plan, tables)

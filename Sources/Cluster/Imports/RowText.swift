@@ -5,7 +5,8 @@ extension ImportedTable {
 
   func rowText(key text: [UInt8]) -> String {
     guard !key.isEmpty else { return "a row" }
-    let shown = String(decoding: text.prefix(Self.shownKeyBytes), as: UTF8.self) + (text.count > Self.shownKeyBytes ? "…" : "")
+    let shown =
+      String(decoding: text.prefix(Self.shownKeyBytes), as: UTF8.self) + (text.count > Self.shownKeyBytes ? "…" : "")
     return "the row with key (\(key.map { stored[$0].name }.joined(separator: ", ")))=(\(shown))"
   }
 }

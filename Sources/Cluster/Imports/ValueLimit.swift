@@ -26,7 +26,8 @@ struct ValueLimit {
         guard bytes <= searchedBytes else { throw ImportFailure("too large") }
         guard let (text, effect) = try source.rowBeyondLimits(in: table) else { continue }
         findings.append(
-          effect == .normalized ? .note("In \(table.text), \(text).") : .obstacle("In \(table.text), \(text). \(remedy)."))
+          effect == .normalized
+            ? .note("In \(table.text), \(text).") : .obstacle("In \(table.text), \(text). \(remedy)."))
       } catch { skipped.append("\(table.text) (\(error))") }
     }
     guard !skipped.isEmpty else { return findings }
@@ -43,7 +44,8 @@ extension Database {
     guard address.isSource, !limits.isEmpty else { return nil }
     let choice = "CASE \(limits.enumerated().map { "WHEN \($1.condition) THEN \($0) " }.joined())END"
     let query = "SELECT \(columnList(table)), \(choice) FROM \(from(table.restricted(to: choice + " >= 0"))) LIMIT 1"
-    guard let row = try run(query).rows.first, let place = Int(String(decoding: row[row.count - 1] ?? [], as: UTF8.self))
+    guard let row = try run(query).rows.first,
+      let place = Int(String(decoding: row[row.count - 1] ?? [], as: UTF8.self))
     else { return nil }
     let limit = limits[place]
     return ("column \(limit.column) of \(table.rowText(key: keyText(row, of: table))) has \(limit.text)", limit.effect)

@@ -190,7 +190,8 @@ extension MySQLDefinitionCommands {
     }
     // PostgreSQL's dialect has no literals for zero bytes, durations and large numbers in these types.
     if text.utf8.contains(0) {
-      return MySQLDefinition.Written(expression: .string(text), text: MySQLQuoting.text(text)).stored(as: stored(column))
+      return MySQLDefinition.Written(expression: .string(text), text: MySQLQuoting.text(text)).stored(
+        as: stored(column))
     }
     let isDuration = column.type.name == .time && !(0...MySQLMoment.dayLength).contains(fitted.integerValue ?? 0)
     let isLarge = column.type.name == .bigint && fitted.integerValue == nil
@@ -208,7 +209,8 @@ extension MySQLDefinition.Written {
     .function(
       FunctionCall(
         name: ["mysql", "expression"],
-        arguments: [expression, .string(text.replacing("\0", with: "\\0")), .cast(.null, TypeName(type), location: -1)]))
+        arguments: [expression, .string(text.replacing("\0", with: "\\0")), .cast(.null, TypeName(type), location: -1)])
+    )
   }
 }
 

@@ -97,7 +97,9 @@ final class BinlogFeed: ChangeFeed {
       if let item = items.popFirst() { return item }
       if begun == nil, position >= limit { return reached }
       let (event, next): (BinlogEvent, UInt64)
-      do { (event, next) = try decoder.decode(inflater.next(from: connection.nextEvent)) } catch let error as FormatError {
+      do { (event, next) = try decoder.decode(inflater.next(from: connection.nextEvent)) } catch let error
+        as FormatError
+      {
         throw ImportFailure("\(address.text): \(error)", .copyAgain)
       }
       let before = position
@@ -154,7 +156,9 @@ final class BinlogFeed: ChangeFeed {
     }
   }
 
-  private func change(_ old: [Field]?, _ new: [Field]?, in table: ImportedTable, _ checksForeignKeys: Bool) -> SourceChange {
+  private func change(_ old: [Field]?, _ new: [Field]?, in table: ImportedTable, _ checksForeignKeys: Bool)
+    -> SourceChange
+  {
     let cascades =
       checksForeignKeys && old != nil
       && table.columns.indices.contains { table.columns[$0].cascades && (new == nil || old?[$0] != new?[$0]) }

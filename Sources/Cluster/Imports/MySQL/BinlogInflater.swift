@@ -26,7 +26,9 @@ final class BinlogInflater {
       if let event = try nextOfTransaction() { return event }
       let event = try receive()
       guard event.count > Self.headerBytes, event[4] >= 40 else { return event }
-      guard event[4] == 40 else { return try Self.plainTypes[event[4]].map { try Self.inflated(event, as: $0) } ?? event }
+      guard event[4] == 40 else {
+        return try Self.plainTypes[event[4]].map { try Self.inflated(event, as: $0) } ?? event
+      }
       try open(transaction: event)
     }
   }

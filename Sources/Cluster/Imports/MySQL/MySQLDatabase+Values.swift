@@ -1,7 +1,9 @@
 extension MySQLDatabase {
   func valueLimits(of table: ImportedTable) -> [ValueLimit] {
     table.stored.compactMap { column in
-      limit(of: column, quoted(column.name)).map { ValueLimit(column: column.name, condition: $0, text: $1, effect: $2) }
+      limit(of: column, quoted(column.name)).map {
+        ValueLimit(column: column.name, condition: $0, text: $1, effect: $2)
+      }
     }
   }
 

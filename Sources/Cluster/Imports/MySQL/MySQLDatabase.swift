@@ -290,5 +290,7 @@ final class MySQLDatabase: Database {
   }
 
   /// Triggers are created at the cut.
-  func becomeWriter() throws { try run("SET foreign_key_checks = 0, lock_wait_timeout = \(address.isSource ? 1 : 600)") }
+  func becomeWriter() throws {
+    try run("SET foreign_key_checks = 0, lock_wait_timeout = \(address.isSource ? 1 : 600)")
+  }
 }

@@ -42,7 +42,8 @@ struct MySQLStagedStop: StagedStop {
   }
 
   func awaitLasting() throws {
-    try database.sockets.retryingLocks(for: "locks at \(database.address.text), to rename the stopped tables") { attempt in
+    try database.sockets.retryingLocks(for: "locks at \(database.address.text), to rename the stopped tables") {
+      attempt in
       if attempt > 0 { try beginLasting() }
       try database.connection.awaitResult()
     }

@@ -128,7 +128,8 @@ final class PostgresFeed: ChangeFeed {
   private func items(truncating ids: [UInt32]) -> [FeedItem] {
     Dictionary(grouping: ids.compactMap { layouts[$0] ?? nil }, by: \.place).sorted { $0.key < $1.key }.map {
       place, parts in
-      parts.count < parts[0].table.leaves.count ? .partialTruncate(place, parts[0].table) : .truncate(place)
+      guard case let table = parts[0].table, parts.count < table.leaves.count else { return .truncate(place) }
+      return .partialTruncate(place, table)
     }
   }
 

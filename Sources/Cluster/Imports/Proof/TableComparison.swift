@@ -59,7 +59,9 @@ final class TableComparison {
       try control.advance { $0.tablesToCompare -= 1 }
     }
     return result.withLock {
-      Result(total: $0.total, sizes: $0.sizes.sorted { ($0.bytes, $0.table.name) < ($1.bytes, $1.table.name) }, differences: $0.differences.sorted { $0.table.text < $1.table.text })
+      Result(
+        total: $0.total, sizes: $0.sizes.sorted { ($0.bytes, $0.table.name) < ($1.bytes, $1.table.name) },
+        differences: $0.differences.sorted { $0.table.text < $1.table.text })
     }
   }
 
@@ -105,7 +107,11 @@ final class TableComparison {
     try scan { side, key, hash, row in
       rows[hash, default: (Array(key.prefix(ImportedTable.shownKeyBytes + 1)), empty)].sums[side].add(row)
     }
-    guard let (key, sums) = rows.values.filter({ $0.sums[0] != $0.sums[1] }).min(by: { $0.key.lexicographicallyPrecedes($1.key) }) else {
+    guard
+      let (key, sums) = rows.values.filter({ $0.sums[0] != $0.sums[1] }).min(by: {
+        $0.key.lexicographicallyPrecedes($1.key)
+      })
+    else {
       return unstable
     }
     let fault = sums.firstIndex { $0.rows == 0 }.map { "is missing in \(sides[$0])" } ?? "differs"

@@ -15,7 +15,9 @@ struct UnloggedWrites {
   ///
   /// - Parameter source: a connection that can read the stopped tables.
   func check(_ source: any Database, after proof: Proof) throws {
-    func failure(_ text: String) -> ImportFailure { ImportFailure("\(text); the next cut compares all rows again", .retry) }
+    func failure(_ text: String) -> ImportFailure {
+      ImportFailure("\(text); the next cut compares all rows again", .retry)
+    }
     guard logVersion == nil else {
       if try source.logVersion(replication.plan) == logVersion { return }
       throw failure("the publication \(replication.plan.ownName) has changed since the proof")
@@ -29,7 +31,9 @@ struct UnloggedWrites {
         try side.scanForComparison(table) { line, _ in sum &+= line.keyedHash }
         return sum
       }
-      guard sums[0] == sums[1] else { throw failure("\(table.text) has changed since the proof, outside of the binlog") }
+      guard sums[0] == sums[1] else {
+        throw failure("\(table.text) has changed since the proof, outside of the binlog")
+      }
     }
   }
 }

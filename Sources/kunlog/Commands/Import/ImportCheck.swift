@@ -54,7 +54,9 @@ struct ImportCheck: AsyncParsableCommand {
   {
     let thread = WorkerThread(name: "check")
     defer { thread.shutdown() }
-    var (findings, tables, bytes) = try await thread.run { try ImportFinding.all(of: plan, readsRows: maximumTables == .max) }
+    var (findings, tables, bytes) = try await thread.run {
+      try ImportFinding.all(of: plan, readsRows: maximumTables == .max)
+    }
     print("\(tables) table\(tables == 1 ? "" : "s"), about \(ByteText.size(bytes))")
     var omission: String? = "Name a running cluster with --data or --endpoints"
     if findings.contains(where: \.isObstacle) {
