@@ -71,6 +71,8 @@ struct ScanOrder {
     }
   }
 
+  var hasSecondaryIndex: Bool { estimates.indexes.count > 1 }
+
   var findsOneRow: Bool { estimates.hasUniqueKey(within: fixed) }
 
   /// Greater if an index finds fewer rows; 0 if all must be read.

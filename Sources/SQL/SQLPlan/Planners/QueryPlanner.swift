@@ -13,6 +13,7 @@ final class QueryPlanner {
   private let query: Query
   private let parts: QueryParts
   private let collector: PredicateCollector
+  private let isMySQL: Bool
   /// See `KeepScanOrder`.
   let keepsScanOrder: Bool
 
@@ -37,7 +38,7 @@ final class QueryPlanner {
       let rule = ReadIndexValues(rewriter: rewriter, planner: planner)
       query = rewriter.rewrite(query) { query, _ in rule.apply(to: query) }
     }
-    (self.query, rangeTable) = (query, rewriter.rangeTable)
+    (self.query, rangeTable, self.isMySQL) = (query, rewriter.rangeTable, isMySQL)
     parts = QueryParts(of: query, rangeTable)
     collector = PredicateCollector(rangeTable: rangeTable, query: query, rules: rules)
     keepsScanOrder =
@@ -60,6 +61,10 @@ final class QueryPlanner {
       let rewriter = Rewriter(rangeTable: rangeTable, image: image, rules: rules)
       let joined = joiningSubqueries(of: query, for: .aggregates, rewriter)
       var ordered = shards(rewriter.rangeTable).ordered(joined)
+      if isMySQL, parts.tables.count > 1 {
+        let rule = ScanJoinsByKey(rewriter: rewriter, usedColumns: parts.usedColumns)
+        ordered = rewriter.rewrite(ordered) { query, _ in rule.apply(to: query) }
+      }
       var writer = shards(rewriter.rangeTable).writer(for: &ordered, tables: parts.tables)
       let text = try writer.query(ordered)
       pushdown = writer.template(text, columnCount: query.columns.count)

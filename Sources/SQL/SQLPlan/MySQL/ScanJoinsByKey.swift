@@ -1,0 +1,34 @@
+import SQLTypes
+
+/// Makes a join on one shard scan its first table by the primary key, as MySQL and a join of pieces do.
+///
+/// SQLite would scan any index that has the columns of the first conditions, and look up each row. So the first condition, which is
+/// always true, names all columns that the query reads. An index that has them all can still be scanned.
+struct ScanJoinsByKey {
+  /// Within SQLite's limit for a function.
+  private static let maximumColumns = 100
+
+  let rewriter: Rewriter
+  let usedColumns: [Int: Set<Int>]
+
+  func apply(to query: Query) -> Query? {
+    guard case .select(var select) = query.body, query.ownRelations.count > 1, !select.isOrdered else { return nil }
+    let conditions = select.from.flatMap(\.conditions) + [select.condition].compactMap(\.self)
+    var columns: [TypedExpression] = []
+    for id in select.from.filterable.sorted() {
+      guard let scan = ScanOrder(id, conditions, unread: Set(query.ownRelations), rewriter.rangeTable, rewriter.image)
+      else { continue }
+      // The join begins with a search.
+      guard scan.selectivity == 0 else { return nil }
+      if scan.hasSecondaryIndex { columns += rewriter.columns(of: .relation(id), among: usedColumns) }
+    }
+    guard !columns.isEmpty else { return nil }
+    let arguments = [TypedExpression.constant(.boolean(true), .bool)] + columns.prefix(Self.maximumColumns)
+    let first = FunctionSignature(
+      kind: .function, name: "coalesce", argumentTypes: arguments.map(\.type), resultType: .bool, isStrict: false,
+      implementation: .sqlite("coalesce"))
+    let naming = TypedExpression.call(.init(signature: first, arguments: arguments, type: .bool))
+    select.condition = .all([naming] + (select.condition?.conjuncts ?? []))
+    return query.with(select)
+  }
+}
