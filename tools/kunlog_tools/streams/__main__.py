@@ -19,7 +19,7 @@ def main() -> int:
         "names", nargs="*", metavar="NAME", help=f"only these of: {', '.join(CHECKS)}; or debezium, which needs Java 17")
     parser.add_argument("--kunlog", help="the executable (.build/release/kunlog)")
     parser.add_argument("--seconds", type=float, default=2, help="how long each load runs between two disturbances (2)")
-    parser.add_argument("--mysqld", help="this MySQL server instead of MariaDB, for mariadb, mariadb-values, mariadb-failover")
+    parser.add_argument("--mysqld", help="this MySQL server instead of MariaDB, for mariadb and its -values, -odd-rows, -failover")
     arguments = parser.parse_args()
     if unknown := set(arguments.names) - set(CHECKS | NAMED_ONLY):
         parser.error(f"unknown checks: {', '.join(sorted(unknown))}")

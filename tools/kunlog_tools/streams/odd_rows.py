@@ -118,7 +118,8 @@ def postgresql(site: Site) -> None:
     source, target, url = postgresql_imports.pair(site, "odd_rows")
     names = ['"a.b".c', 'a."b.c"', '"T"', "t", '"q""\'*"', '"o\u0301"']
     factor = "CREATE OR REPLACE FUNCTION f(int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT $1 * {}';"
-    source.psql('CREATE SCHEMA "a.b"; CREATE SCHEMA a;' + "".join(f'CREATE TABLE {name} ("I.d" serial PRIMARY KEY);' for name in names))
+    source.psql('CREATE SCHEMA "a.b"; CREATE SCHEMA a')
+    source.psql("".join(f'CREATE TABLE {name} ("I.d" serial PRIMARY KEY);' for name in names))
     source.psql(factor.format(2) + """
         CREATE TABLE child () INHERITS (t); CREATE TABLE h (id serial PRIMARY KEY) PARTITION BY HASH (id);
         CREATE TABLE h0 PARTITION OF h FOR VALUES WITH (MODULUS 2, REMAINDER 0);

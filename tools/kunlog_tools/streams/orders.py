@@ -9,8 +9,8 @@ TABLES = """
     CREATE TABLE t (id int PRIMARY KEY, v int); CREATE TABLE u (id int PRIMARY KEY, v int); CREATE TABLE log (n serial, what text);
     CREATE TABLE parent (id int PRIMARY KEY, v int);
     CREATE TABLE child (id int PRIMARY KEY, p int REFERENCES parent ON UPDATE CASCADE ON DELETE CASCADE);
-    CREATE TABLE parts (id int PRIMARY KEY) PARTITION BY RANGE (id); CREATE TABLE low PARTITION OF parts FOR VALUES FROM (0) TO (100);
-    CREATE TABLE high PARTITION OF parts DEFAULT;
+    CREATE TABLE parts (id int PRIMARY KEY) PARTITION BY RANGE (id);
+    CREATE TABLE low PARTITION OF parts FOR VALUES FROM (0) TO (100); CREATE TABLE high PARTITION OF parts DEFAULT;
     CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql
       AS $$BEGIN INSERT INTO log (what) VALUES (tg_when || tg_op); RETURN coalesce(new, old); END$$;
     CREATE PUBLICATION everything FOR ALL TABLES WITH (publish_via_partition_root);"""
