@@ -148,7 +148,8 @@ def mysql(site: Site) -> None:
     site.mariadb.query(MYSQL)
     users = ["m1", "m2", "m3", "m4"]
     statements = [
-        "SELECT id FROM t", "SELECT s FROM t", "SELECT f()", "SELECT * FROM x", "CREATE DATABASE n", "CREATE TABLE public.n (a int)",
+        "SELECT id FROM t", "SELECT s FROM t", "SELECT f()", "SELECT * FROM x", "CREATE DATABASE n",
+        "CREATE TABLE public.n (a int)",
         "CREATE TEMPORARY TABLE n (a int)", "CREATE PROCEDURE n() SELECT 1; DROP PROCEDURE n",
         "CREATE VIEW n AS SELECT 1; DROP VIEW n", "CREATE DEFINER = abc VIEW n AS SELECT 1", "GRANT EVENT ON alike.* TO m1",
         "CREATE EVENT n ON SCHEDULE EVERY 1 DAY DISABLE DO SET @a = 1; DROP EVENT n"]
