@@ -41,9 +41,6 @@ final class PageSource: @unchecked Sendable {
     var overwrites = 0
   }
 
-  private static let logHeaderBytes = 32
-  private static let frameHeaderBytes = 24
-
   let store: PageStore
   /// Keeps the files and the log's index open.
   private let connection: TabletConnection
@@ -119,10 +116,7 @@ final class PageSource: @unchecked Sendable {
   private func read(_ page: UInt32, frame: UInt32, into bytes: UnsafeMutableRawPointer, offset: Int, count: Int)
     -> Int32
   {
-    let start =
-      frame == 0
-      ? Int(page - 1) * PageStore.pageBytes
-      : Self.logHeaderBytes + Int(frame) * (Self.frameHeaderBytes + PageStore.pageBytes) - PageStore.pageBytes
+    let start = frame == 0 ? Int(page - 1) * PageStore.pageBytes : WALFormat.offset(ofPageIn: Int(frame))
     let file = frame == 0 ? database : log
     let result = file.pointee.pMethods.pointee.xRead(file, bytes, Int32(count), sqlite3_int64(start + offset))
     // A page that was freed before it was written may lie beyond the end of the database file.

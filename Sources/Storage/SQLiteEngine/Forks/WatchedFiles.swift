@@ -4,14 +4,11 @@ import SQLite
 import Synchronization
 
 /// The VFS of all connections to tablets' files. It is SQLite's unix-excl, which first tells the file's `PageSource`s when
-/// a page or the write-ahead log is overwritten.
+/// a page or the write-ahead log is overwritten, and reads through the `PageCache`.
 enum WatchedFiles {
   typealias File = UnsafeMutablePointer<sqlite3_file>
 
-  private struct Identity: Hashable {
-    var device: UInt64 = 0
-    var inode: UInt64 = 0
-  }
+  private typealias Identity = PageCache.File
 
   /// Stored behind SQLite's own part of a file.
   private struct Addition {
@@ -20,6 +17,8 @@ enum WatchedFiles {
     /// Of the database file, also for its log.
     var identity: Identity
     var isLog: Bool
+
+    var cached: PageCache.File { PageCache.File(device: identity.device, inode: identity.inode, isLog: isLog) }
   }
 
   private struct Weak { weak var source: PageSource? }
@@ -87,26 +86,52 @@ enum WatchedFiles {
       identity = Identity(device: UInt64(status.st_dev), inode: UInt64(status.st_ino))
     }
     var methods = file.pointee.pMethods.pointee
-    methods.xWrite = { file, bytes, count, offset in
-      WatchedFiles.willChange(file!, at: offset).pointee.xWrite(file, bytes, count, offset)
-    }
-    if isLog {
-      methods.xTruncate = { file, size in WatchedFiles.willChange(file!, at: size).pointee.xTruncate(file, size) }
-    }
+    methods.xRead = { WatchedFiles.read($0!, into: $1!, at: Int($3), count: Int($2)) }
+    methods.xWrite = { WatchedFiles.write($1!, to: $0!, at: Int($3), count: Int($2)) }
+    methods.xTruncate = { WatchedFiles.truncate($0!, to: Int($1)) }
     let added = addition(of: file)
     added.initialize(to: Addition(methods: methods, original: file.pointee.pMethods, identity: identity, isLog: isLog))
     file.pointee.pMethods = UnsafePointer(added.pointer(to: \.methods))
+    PageCache.invalidate(added.pointee.cached)
     return SQLITE_OK
   }
 
-  /// Returns the methods that make the change.
-  private static func willChange(_ file: File, at offset: sqlite3_int64) -> UnsafePointer<sqlite3_io_methods> {
+  private static func read(_ file: File, into bytes: UnsafeMutableRawPointer, at offset: Int, count: Int) -> Int32 {
+    let added = addition(of: file)
+    var result = SQLITE_OK
+    PageCache.read(added.pointee.cached, into: bytes, at: offset, count: count) {
+      result = added.pointee.original.pointee.xRead(file, bytes, Int32(count), sqlite3_int64(offset))
+      return result == SQLITE_OK
+    }
+    return result
+  }
+
+  /// Returns SQLite's result code.
+  static func write(_ bytes: UnsafeRawPointer, to file: File, at offset: Int, count: Int) -> Int32 {
+    let added = addition(of: file)
+    willChange(file, at: offset)
+    let result = added.pointee.original.pointee.xWrite(file, bytes, Int32(count), sqlite3_int64(offset))
+    if result == SQLITE_OK {
+      PageCache.didWrite(bytes, to: added.pointee.cached, at: offset, count: count)
+    } else {
+      PageCache.invalidate(added.pointee.cached)
+    }
+    return result
+  }
+
+  private static func truncate(_ file: File, to size: Int) -> Int32 {
+    let added = addition(of: file)
+    if added.pointee.isLog { willChange(file, at: size) }
+    defer { PageCache.invalidate(added.pointee.cached) }
+    return added.pointee.original.pointee.xTruncate(file, sqlite3_int64(size))
+  }
+
+  private static func willChange(_ file: File, at offset: Int) {
     let added = addition(of: file)
     let (identity, isLog) = (added.pointee.identity, added.pointee.isLog)
-    guard !isLog || offset == 0 else { return added.pointee.original }
+    guard !isLog || offset == 0 else { return }
     for source in sources.withLock({ $0[identity]?.compactMap(\.source) ?? [] }) {
-      if isLog { source.willRestartLog() } else { source.willOverwrite(UInt32(Int(offset) / PageStore.pageBytes + 1)) }
+      if isLog { source.willRestartLog() } else { source.willOverwrite(UInt32(offset / PageStore.pageBytes + 1)) }
     }
-    return added.pointee.original
   }
 }
