@@ -36,7 +36,7 @@ final class ConnectionPool {
 
   /// An idle or new connection to a tablet's file.
   func take(_ purpose: TabletConnection.Purpose, _ tablet: TabletID) async throws(EngineFailure) -> TabletConnection {
-    if let connection = takeIdle(Key(purpose: purpose, tablet: tablet, schemas: [])) { return connection }
+    if let connection = takeIdle(purpose, tablet) { return connection }
     let life = lives[tablet] ?? 0
     let connection = try await workers.run { [path, spill] in
       Result { () throws(EngineFailure) in
@@ -46,6 +46,11 @@ final class ConnectionPool {
     }.get()
     connection.life = life
     return connection
+  }
+
+  /// The same if there is an idle one.
+  func takeIdle(_ purpose: TabletConnection.Purpose, _ tablet: TabletID) -> TabletConnection? {
+    takeIdle(Key(purpose: purpose, tablet: tablet, schemas: []))
   }
 
   /// An idle or new connection to the first fork, with the others attached.

@@ -44,23 +44,6 @@ extension SQLiteEngine {
   /// Whether no large write is under way. Beside one, the kernel makes even a small one wait.
   var isQuiet: Bool { lanes.isEmpty && snapshots.isEmpty && shadows.isEmpty }
 
-  /// Commits a logged changeset in the tablet's file. False: nothing was done.
-  func applyBriefly(_ changeset: TabletChangeset, at index: UInt64, _ applier: TabletConnection) -> Bool {
-    guard changeset.bytes.count <= Self.briefChangeBytes, changeset.bytes.inMemory != nil,
-      changeset.definitions.isEmpty,
-      applier.mayCommitBriefly()
-    else { return false }
-    let applied: Void? = briefly(on: applier) {
-      try? applier.inTransaction { () throws(EngineFailure) in
-        try ChangeApplier(applier).apply(changeset.bytes)
-        try applier.setAppliedIndex(index)
-      }
-    }
-    applier.rollBack()
-    if applied != nil { contains(applier.tablet, through: index) }
-    return applied != nil
-  }
-
   /// Tries work that runs a fragment, if that is small, prepared, and has not failed here lately.
   func briefly<Value>(_ fragment: ShardFragment, on connection: TabletConnection, _ work: () -> Value?) -> Value? {
     guard connection.looksBrief(fragment) else { return nil }
@@ -95,12 +78,6 @@ extension TabletConnection {
     guard statement.runsUntilBrief > 0 else { return true }
     statement.runsUntilBrief -= 1
     return false
-  }
-
-  /// A worker makes the first of every 64 commits, which reads the schema and may start a checkpoint.
-  func mayCommitBriefly() -> Bool {
-    defer { briefCommits = (briefCommits + 1) % 64 }
-    return briefCommits > 0
   }
 
   func wasNotBrief(_ fragment: ShardFragment) { preparedStatement(fragment.sql)?.runsUntilBrief = 32 }

@@ -49,8 +49,8 @@ package final class TabletConnection: @unchecked Sendable {
   /// The tablet's `life` in the pool when it was opened. After a drop or replacement the connection is not reused. Used
   /// on the loop only.
   var life: UInt64 = 0
-  /// Commits on the loop since the last one on a worker. Used on the loop only.
-  var briefCommits = 0
+  /// Set by its first commit to the tablet's file.
+  var log: WriteAheadLog?
 
   private let isInterrupted = Atomic(false)
   /// How often the progress handler may still be called.
@@ -159,7 +159,7 @@ package final class TabletConnection: @unchecked Sendable {
   deinit { close() }
 
   /// Closes it. Blocks: closing the last connection of a file checkpoints its write-ahead log.
-  package func close() { openDatabase = nil }
+  package func close() { (log, openDatabase) = (nil, nil) }
 
   /// Forgets the prepared statements.
   func forgetStatements() { openDatabase?.forgetStatements() }

@@ -17,6 +17,7 @@ enum WatchedFiles {
     /// Of the database file, also for its log.
     var identity: Identity
     var isLog: Bool
+    var batch: UnsafeMutablePointer<FrameBatch>?
 
     var cached: PageCache.File { PageCache.File(device: identity.device, inode: identity.inode, isLog: isLog) }
   }
@@ -63,6 +64,17 @@ enum WatchedFiles {
     withExtendedLifetime(living) {}
   }
 
+  /// Runs one COMMIT, whose frames are written together.
+  static func batchingFrames(of log: File, _ commit: () -> Void) {
+    FrameBatch.with(log) { batch in
+      withUnsafeMutablePointer(to: &batch) {
+        addition(of: log).pointee.batch = $0
+        commit()
+        addition(of: log).pointee.batch = nil
+      }
+    }
+  }
+
   private static func addition(of file: File) -> UnsafeMutablePointer<Addition> {
     (UnsafeMutableRawPointer(file) + Int(system.pointee.szOsFile)).assumingMemoryBound(to: Addition.self)
   }
@@ -87,7 +99,10 @@ enum WatchedFiles {
     }
     var methods = file.pointee.pMethods.pointee
     methods.xRead = { WatchedFiles.read($0!, into: $1!, at: Int($3), count: Int($2)) }
-    methods.xWrite = { WatchedFiles.write($1!, to: $0!, at: Int($3), count: Int($2)) }
+    methods.xWrite = { file, bytes, count, offset in
+      WatchedFiles.addition(of: file!).pointee.batch?.pointee.write(bytes!, at: Int(offset), count: Int(count))
+        ?? WatchedFiles.write(bytes!, to: file!, at: Int(offset), count: Int(count))
+    }
     methods.xTruncate = { WatchedFiles.truncate($0!, to: Int($1)) }
     let added = addition(of: file)
     added.initialize(to: Addition(methods: methods, original: file.pointee.pMethods, identity: identity, isLog: isLog))

@@ -49,12 +49,10 @@ enum ApplyStep: Sendable {
           effect: changes.effect, rows: parts.compactMap { if case .rows(let rows) = $0 { rows } else { nil } })
       case .commit(let writer, let index):
         defer { writer.rollBack() }
-        try writer.setAppliedIndex(index)
-        try writer.run("COMMIT")
+        try writer.commit(through: index)
       }
     }
-    for (applier, index) in open.values { try applier.setAppliedIndex(index) }
-    for (applier, _) in open.values { try applier.run("COMMIT") }
+    for (applier, index) in open.values { try applier.commit(through: index) }
     return outcome
   }
 }

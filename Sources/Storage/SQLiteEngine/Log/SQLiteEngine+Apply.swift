@@ -5,9 +5,6 @@ import StorageEngine
 import TabletSQL
 
 extension SQLiteEngine {
-  /// More changesets than these are cheaper on a worker, which commits each tablet once.
-  private static let briefTablets = 8
-
   /// Applies entries in order.
   ///
   /// - Parameter acceptance: the number of the call that brought them, see `SQLiteEngine.acceptance`.
@@ -16,6 +13,10 @@ extension SQLiteEngine {
     while place < entries.count {
       if commitBriefly(entries[place]) {
         place += 1
+        continue
+      }
+      if let end = BriefCommits(engine: self).apply(entries[place...]) {
+        place = end
         continue
       }
       if case .schema(let changes, let index) = entries[place] {
@@ -70,14 +71,14 @@ extension SQLiteEngine {
         notingChanges.remove(tablet)
       }
       await fixForSnapshots(indexes.keys, acceptance)
-      outcome = try await perform(leftAfterBriefTry(steps))
+      outcome = try await perform(steps)
     } catch {
       pool.close(Array(appliers.values))
       resumed.formUnion(ended.map(\.id))
       throw error
     }
     for (tablet, index) in indexes { contains(tablet, through: index) }
-    publish(entries, changed: indexes.keys, alterations: outcome.alterations)
+    publish(entries[...], alterations: outcome.alterations)
     for tablet in Set(entries.flatMap(\.redefined)) where indexes[tablet] != nil {
       try await readDefinition(of: tablet)
     }
@@ -132,21 +133,6 @@ extension SQLiteEngine {
       return applier
     } catch {
       throw await givingUp(after: error)
-    }
-  }
-
-  /// Applies small changes on the loop, so that their locks are free sooner. Returns the steps that are left for a worker.
-  private func leftAfterBriefTry(_ steps: [ApplyStep]) -> [ApplyStep] {
-    guard steps.count <= Self.briefTablets, isQuiet else { return steps }
-    var waiting: Set<TabletID> = []
-    return steps.filter { step in
-      switch step {
-      case .undo(let connection), .commit(let connection, _): waiting.insert(connection.tablet)
-      case .changes(let applier, let changeset, let index):
-        if !waiting.contains(applier.tablet), applyBriefly(changeset, at: index, applier) { return false }
-        waiting.insert(applier.tablet)
-      }
-      return true
     }
   }
 

@@ -60,16 +60,14 @@ extension SQLiteEngine {
     guard case .commit(let id, _, let index) = entry, isQuiet, let transaction = transactions[id], transaction.isBrief,
       let connection = transaction.writer, connection.mayCommitBriefly(), transaction.claimEnd()
     else { return false }
-    let committed: Void? = briefly(on: connection) {
-      (try? connection.setAppliedIndex(index)).flatMap { _ in try? connection.run("COMMIT") }
-    }
+    let committed: Void? = briefly(on: connection) { try? connection.commit(through: index) }
     connection.rollBack()
     guard committed != nil else {
       resumed.insert(id)
       return false
     }
     contains(connection.tablet, through: index)
-    publish([entry], changed: [connection.tablet])
+    publish([entry])
     highestIndex = max(highestIndex, index)
     transactions[id] = nil
     free(transaction)

@@ -47,26 +47,23 @@ extension SQLiteEngine {
 
   /// Makes the rows of applied entries visible, all at once.
   ///
-  /// - Parameters:
-  ///   - changed: the tablets that the entries have just changed.
-  ///   - alterations: by the index of their entry.
-  func publish(
-    _ entries: [EngineEntry], changed: some Sequence<TabletID>,
-    alterations: [UInt64: [TabletID: ShardHistory.Alteration]] = [:]
-  ) {
-    var all = Set(changed)
+  /// - Parameter alterations: by the index of their entry.
+  func publish(_ entries: ArraySlice<EngineEntry>, alterations: [UInt64: [TabletID: ShardHistory.Alteration]] = [:]) {
     for entry in entries {
       var (transaction, name): (EngineTransaction?, TransactionName?)
       if case .commit(let id, _, _) = entry { (transaction, name) = (transactions[id], id) }
       for changeset in entry.changesets where tablets[changeset.tabletID] != nil {
-        all.insert(changeset.tabletID)
         if let name, history[changeset.tabletID]?.catchUp(with: name) == true { continue }
         history.add(
           changeset, of: entry.index, movedRows: transaction.map { $0.views[changeset.tabletID]?.movedRows ?? [:] },
           alterations[entry.index]?[changeset.tabletID])
       }
     }
-    for tablet in all { if let summary = tablets[tablet] { history.publish(tablet, at: summary.appliedIndex) } }
+    for entry in entries {
+      for changeset in entry.changesets {
+        if let index = tablets[changeset.tabletID]?.appliedIndex { history.publish(changeset.tabletID, at: index) }
+      }
+    }
   }
 
   /// The histories of tablets, each with a newest version.

@@ -194,6 +194,7 @@ final class TabletHistory {
 
   /// The file contains the entries up to the index, and none is being applied.
   func reach(_ index: UInt64) {
+    guard index != self.index || newest == nil else { return }
     self.index = index
     newest = source?.version()
   }
