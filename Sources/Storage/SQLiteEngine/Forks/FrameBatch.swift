@@ -18,10 +18,17 @@ struct FrameBatch {
 
   /// Frames that are not written when the body returns are dropped.
   static func with<Value>(_ log: WatchedFiles.File, _ body: (inout FrameBatch) -> Value) -> Value {
+    withBuffer { buffer in
+      var batch = FrameBatch(log: log, buffer: buffer)
+      return body(&batch)
+    }
+  }
+
+  /// Lends a batch's memory. Calls must not be nested.
+  static func withBuffer<Value>(_ body: (UnsafeMutableRawPointer) -> Value) -> Value {
     let own = LoopActor.isCurrent ? nil : UnsafeMutableRawPointer.allocate(byteCount: capacityBytes, alignment: 8)
     defer { own?.deallocate() }
-    var batch = FrameBatch(log: log, buffer: own ?? loopsBuffer)
-    return body(&batch)
+    return body(own ?? loopsBuffer)
   }
 
   /// Takes a write that SQLite makes during a COMMIT. Anything but the next part of a frame ends the batching.

@@ -42,14 +42,14 @@ enum PageCache {
 
   /// Reads from the cache, or with `load`, which returns whether it has filled the bytes.
   static func read(_ file: File, into bytes: UnsafeMutableRawPointer, at offset: Int, count: Int, load: () -> Bool) {
-    guard count == PageStore.pageBytes, LoopActor.isCurrent,
-      !file.isLog || offset == WALFormat.offset(ofPageIn: WALFormat.frame(at: offset))
-    else { return _ = load() }
+    let size = PageStore.pageBytes
+    let start = file.isLog ? WALFormat.offset(ofPageIn: WALFormat.frame(at: offset)) : offset - offset % size
+    guard start <= offset, offset + count <= start + size, LoopActor.isCurrent else { return _ = load() }
     // The generation is read first, so a write during the load makes the page stale.
-    let key = key(file, offset)
+    let key = key(file, start)
     if memory.keys[key.slot] == key {
-      bytes.copyMemory(from: memory.pages + key.slot * count, byteCount: count)
-    } else if load() {
+      bytes.copyMemory(from: memory.pages + (key.slot * size + offset - start), byteCount: count)
+    } else if load(), count == size {
       store(bytes, as: key)
     }
   }

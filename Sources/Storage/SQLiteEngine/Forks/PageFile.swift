@@ -27,12 +27,12 @@ final class PageFile: @unchecked Sendable {
   static func newStamp() -> UInt64 { lastStamp.add(1, ordering: .relaxed).newValue }
 
   let store: PageStore
-  private let base: TabletVersion?
+  let base: TabletVersion?
   private var pages: [Number: PageStore.Page] = [:]
   /// The written pages of the file that it is a copy of. They are shared, so they are never written.
   private var inherited: [Number: PageStore.Page] = [:]
   private(set) var size: Int
-  /// Files with the same stamp have the same bytes.
+  /// Files with the same stamp have the same bytes, except for SQLite's change counter and `_kunlog_tablet`.
   private(set) var stamp: UInt64
   /// It may hold half a transaction, and must not be used again.
   var isDamaged = false
@@ -50,6 +50,11 @@ final class PageFile: @unchecked Sendable {
 
   /// At least the number of pages in which it differs from its version.
   var changedPageCount: Int { pages.count + inherited.count }
+
+  var isCopy: Bool { !inherited.isEmpty }
+
+  /// Passes the numbers, from 1, of the pages that were written to this file itself, in no order.
+  func forEachWrittenPage(_ body: (Int) -> Void) { for number in pages.keys { body(number.value + 1) } }
 
   /// An empty file.
   init(_ store: PageStore) {

@@ -12,13 +12,16 @@ import Synchronization
 final class TabletVersion: @unchecked Sendable {
   let source: PageSource
   let pageCount: Int
-  let stamp = PageFile.newStamp()
+  let stamp: UInt64
+  /// See `WALIndex.Position`.
+  let commitCount: UInt32
   fileprivate var position: WALIndex.Position
   fileprivate var saved: [UInt32: PageStore.Page] = [:]
   /// A page could not be saved.
   fileprivate var isLost = false
 
-  fileprivate init(_ source: PageSource, _ position: WALIndex.Position, pageCount: Int) {
+  fileprivate init(_ source: PageSource, _ position: WALIndex.Position, pageCount: Int, stamp: UInt64) {
+    (self.stamp, commitCount) = (stamp, position.commitCount)
     self.source = source
     self.position = position
     self.pageCount = pageCount
@@ -39,6 +42,7 @@ final class PageSource: @unchecked Sendable {
     var versions: [Weak] = []
     /// Rises before anything is overwritten that a read may have just chosen.
     var overwrites = 0
+    var committedFork: (stamp: UInt64, commitCount: UInt32)?
   }
 
   let store: PageStore
@@ -81,12 +85,19 @@ final class PageSource: @unchecked Sendable {
       let position = state.index.position
       var bytes = sqlite3_int64(position.pageCount) * sqlite3_int64(PageStore.pageBytes)
       if bytes == 0 { _ = database.pointee.pMethods.pointee.xFileSize(database, &bytes) }
-      let version = TabletVersion(self, position, pageCount: Int(bytes) / PageStore.pageBytes)
+      let stamp = state.committedFork.take().flatMap { $0.commitCount == position.commitCount ? $0.stamp : nil }
+      let version = TabletVersion(
+        self, position, pageCount: Int(bytes) / PageStore.pageBytes, stamp: stamp ?? PageFile.newStamp())
       state.versions.removeAll { $0.version == nil }
       state.versions.append(Weak(version: version))
       return version
     }
   }
+
+  func isOf(_ other: WatchedFiles.File) -> Bool { WatchedFiles.isSame(database, other) }
+
+  /// A commit has made the file equal to a fork. Its version gets that stamp, so the fork's connection keeps its cached pages.
+  func noteStamp(_ stamp: UInt64, atCommitCount count: UInt32) { state.withLock { $0.committedFork = (stamp, count) } }
 
   /// The last commit, with the last entry of the shard's log that it contains. nil: another commit came in between. Blocks.
   func indexedVersion() throws(EngineFailure) -> (version: TabletVersion, index: UInt64)? {

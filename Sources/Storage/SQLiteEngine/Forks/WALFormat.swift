@@ -1,5 +1,22 @@
 /// The layout of SQLite's write-ahead log: sqlite.org/fileformat2.html#walformat.
 enum WALFormat {
+  /// The running checksum of the frames, and that of the index's header, in the machine's byte order.
+  struct Checksum {
+    var first: UInt32 = 0
+    var second: UInt32 = 0
+
+    /// - Parameter count: a multiple of 8.
+    @inline(__always)
+    mutating func add(_ bytes: UnsafeRawPointer, count: Int) {
+      var (first, second) = (first, second)
+      for pair in 0..<(count / 8) {
+        first &+= bytes.load(fromByteOffset: pair &* 8, as: UInt32.self) &+ second
+        second &+= bytes.load(fromByteOffset: pair &* 8 &+ 4, as: UInt32.self) &+ first
+      }
+      (self.first, self.second) = (first, second)
+    }
+  }
+
   static let headerBytes = 32
   static let frameHeaderBytes = 24
   static var frameBytes: Int { frameHeaderBytes + PageStore.pageBytes }

@@ -1,7 +1,7 @@
 import CSQLite
 import Synchronization
 
-/// Reads SQLite's index of a write-ahead log, which says in which frames a page is: sqlite.org/walformat.html.
+/// Reads and extends SQLite's index of a write-ahead log, which says in which frames a page is: sqlite.org/walformat.html.
 ///
 /// Writers only add to it, until they start the log again. `PageSource` hears of that before frames are overwritten.
 struct WALIndex {
@@ -12,7 +12,15 @@ struct WALIndex {
     var last: UInt32
     /// The size of the database; 0: that of its file.
     var pageCount: UInt32
+    /// Rises by one with each commit, also over restarts of the log, and wraps around.
+    var commitCount: UInt32 = 0
   }
+
+  private static let formatVersion: UInt32 = 3_007_000
+  /// The header's bytes for: initialized, little-endian checksums, pages of 4 KiB.
+  private static let usualFlags: UInt32 = 0x1000_0001
+  /// Of each of the header's two copies.
+  private static let headerBytes = 48
 
   private static let regionBytes: Int32 = 32768
   private static let framesPerRegion: UInt32 = 4096
@@ -21,7 +29,7 @@ struct WALIndex {
   private static let hashSlots: UInt32 = 8192
 
   private let file: UnsafeMutablePointer<sqlite3_file>
-  private var regions: [UnsafeRawPointer] = []
+  private var regions: [UnsafeMutableRawPointer] = []
 
   /// - Parameter file: the database file of a connection that has read, and that stays open.
   init?(_ file: UnsafeMutablePointer<sqlite3_file>) {
@@ -35,9 +43,9 @@ struct WALIndex {
     let checkpointed = word(96)
     while true {
       // A writer changes the second copy of the header, then the first.
-      let (last, pageCount) = (word(16), word(20))
-      if last == word(64), pageCount == word(68), last == word(16) {
-        return Position(checkpointed: min(checkpointed, last), last: last, pageCount: pageCount)
+      let (last, pageCount, commits) = (word(16), word(20), word(8))
+      if last == word(64), pageCount == word(68), commits == word(56), last == word(16) {
+        return Position(checkpointed: min(checkpointed, last), last: last, pageCount: pageCount, commitCount: commits)
       }
     }
   }
@@ -66,6 +74,57 @@ struct WALIndex {
     return 0
   }
 
+  // MARK: For the holder of the write lock
+
+  /// What further frames continue; nil if the index has another format, or no memory for that many.
+  mutating func prepare(forFramesThrough last: UInt32) -> (salt: UInt64, checksum: WALFormat.Checksum)? {
+    guard word(0) == Self.formatVersion, word(12) == Self.usualFlags,
+      region(Int(Self.region(of: last)), creates: true) != nil
+    else { return nil }
+    return (regions[0].load(fromByteOffset: 32, as: UInt64.self), .init(first: word(24), second: word(28)))
+  }
+
+  /// Shows readers a commit whose frames follow the position in the log's file. Call `prepare` first.
+  func commit(_ pages: [UInt32], after position: Position, pageCount: UInt32, _ checksum: WALFormat.Checksum) {
+    var frame = position.last
+    for page in pages {
+      frame += 1
+      add(page, in: frame)
+    }
+    let (first, second) = (regions[0], regions[0] + Self.headerBytes)
+    func store(_ value: UInt32, at offset: Int) { second.storeBytes(of: value, toByteOffset: offset, as: UInt32.self) }
+    store(position.commitCount &+ 1, at: 8)
+    store(frame, at: 16)
+    store(pageCount, at: 20)
+    store(checksum.first, at: 24)
+    store(checksum.second, at: 28)
+    var own = WALFormat.Checksum()
+    own.add(second, count: 40)
+    store(own.first, at: 40)
+    store(own.second, at: 44)
+    atomicMemoryFence(ordering: .sequentiallyConsistent)
+    first.copyMemory(from: second, byteCount: Self.headerBytes)
+  }
+
+  private func add(_ page: UInt32, in frame: UInt32) {
+    let number = Self.region(of: frame)
+    let skipped = number == 0 ? Self.headerFrames : 0
+    let entry = frame - (number * Self.framesPerRegion + skipped - Self.headerFrames)
+    let (region, place) = (regions[Int(number)], Int(skipped + entry - 1))
+    let pages = region.assumingMemoryBound(to: UInt32.self)
+    let slots = (region + Int(Self.framesPerRegion) * 4).assumingMemoryBound(to: UInt16.self)
+    // Entries may be left from before the log's restart, or from a transaction that did not commit.
+    if entry == 1 || pages[place] != 0 {
+      for slot in 0..<Int(Self.hashSlots) where slots[slot] >= entry { slots[slot] = 0 }
+      (pages + place).update(repeating: 0, count: Int(Self.framesPerRegion) - place)
+    }
+    var slot = (page &* 383) % Self.hashSlots
+    while slots[Int(slot)] != 0 { slot = (slot + 1) % Self.hashSlots }
+    (pages[place], slots[Int(slot)]) = (page, UInt16(entry))
+  }
+
+  // MARK: Memory
+
   private static func region(of frame: UInt32) -> UInt32 { (frame + headerFrames - 1) / framesPerRegion }
 
   private func word(_ offset: Int) -> UInt32 {
@@ -73,10 +132,11 @@ struct WALIndex {
     return regions[0].load(fromByteOffset: offset, as: UInt32.self)
   }
 
-  private mutating func region(_ number: Int) -> UnsafeRawPointer? {
+  private mutating func region(_ number: Int, creates: Bool = false) -> UnsafeMutableRawPointer? {
     while regions.count <= number {
       var memory: UnsafeMutableRawPointer?
-      let result = file.pointee.pMethods.pointee.xShmMap(file, Int32(regions.count), Self.regionBytes, 0, &memory)
+      let result = file.pointee.pMethods.pointee.xShmMap(
+        file, Int32(regions.count), Self.regionBytes, creates ? 1 : 0, &memory)
       guard result == SQLITE_OK, let memory else { return nil }
       regions.append(memory)
     }

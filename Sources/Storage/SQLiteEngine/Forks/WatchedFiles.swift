@@ -64,6 +64,10 @@ enum WatchedFiles {
     withExtendedLifetime(living) {}
   }
 
+  static func isSame(_ file: File, _ other: File) -> Bool {
+    addition(of: file).pointee.identity == addition(of: other).pointee.identity
+  }
+
   /// Runs one COMMIT, whose frames are written together.
   static func batchingFrames(of log: File, _ commit: () -> Void) {
     FrameBatch.with(log) { batch in

@@ -8,8 +8,8 @@ enum ApplyStep: Sendable {
   case undo(TabletConnection)
   /// Commits the open SQLite transaction of single writes.
   case commit(TabletConnection, index: UInt64)
-  /// Applies logged changes.
-  case changes(TabletConnection, TabletChangeset, index: UInt64)
+  /// Applies logged changes, or commits the fork that has them. Only a tablet's first step has one.
+  case changes(TabletConnection, TabletChangeset, index: UInt64, ForkCommit?)
 
   struct Outcome: Sendable {
     /// The number of changes that each tablet could not take.
@@ -32,7 +32,8 @@ enum ApplyStep: Sendable {
     for step in steps {
       switch step {
       case .undo(let writer): writer.rollBack()
-      case .changes(let applier, let changeset, let index):
+      case .changes(let applier, let changeset, let index, let fork):
+        if fork?.write(through: index, applier) == true { continue }
         if open.updateValue((applier, index), forKey: applier.tablet) == nil { try applier.run("BEGIN IMMEDIATE") }
         // Many rows come back to the same pages of an index. A small cache would write and read those again each time.
         if changeset.bytes.count >= 32 << 10, widened.updateValue(applier, forKey: applier.tablet) == nil {

@@ -17,7 +17,8 @@ struct BriefCommits {
     guard engine.isQuiet, engine.resumed.isEmpty, let entries = leadingRows(of: waiting) else { return nil }
     for place in entries.indices {
       let index = entries[place].index
-      for changeset in entries[place].changesets where engine.tablets[changeset.tabletID]?.appliedIndex ?? .max < index {
+      for changeset in entries[place].changesets where engine.tablets[changeset.tabletID]?.appliedIndex ?? .max < index
+      {
         guard write(entries[place...], to: changeset.tabletID) else { return nil }
       }
     }
@@ -54,7 +55,10 @@ struct BriefCommits {
       }
     }
     guard applier.mayCommitBriefly() else { return false }
+    let first = entries[entries.startIndex]
+    let fork = first.index == last ? ForkCommit(first, tablet, engine) : nil
     let written: Void? = engine.briefly(on: applier) {
+      if fork?.writeBriefly(through: last, applier) == true { return () }
       return areSmall ? try? applyRows(entries, through: last, applier) : nil
     }
     guard written != nil else {

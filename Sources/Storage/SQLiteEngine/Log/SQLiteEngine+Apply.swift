@@ -45,24 +45,22 @@ extension SQLiteEngine {
     let outcome: ApplyStep.Outcome
     do throws(SQLError) {
       for entry in entries {
-        switch entry {
-        case .commit(let id, let changesets, let index):
-          if let transaction = transactions[id], transaction.claimEnd() || resumed.contains(id) {
-            ended.append(transaction)
-            if let writer = transaction.writer {
-              guard resumed.contains(id) else {
-                indexes[writer.tablet] = index
-                steps.append(.commit(writer, index: index))
-                continue
-              }
-              steps.append(.undo(writer))
+        if case .commit(let id, _, let index) = entry, let transaction = transactions[id],
+          transaction.claimEnd() || resumed.contains(id)
+        {
+          ended.append(transaction)
+          if let writer = transaction.writer {
+            guard resumed.contains(id) else {
+              indexes[writer.tablet] = index
+              steps.append(.commit(writer, index: index))
+              continue
             }
+            steps.append(.undo(writer))
           }
-          steps += try await self.steps(for: changesets, index, &appliers, &indexes)
-        case .changes(let changesets, let index):
-          steps += try await self.steps(for: changesets, index, &appliers, &indexes)
-        case .schema:
-          preconditionFailure("schema changes are applied apart")
+        }
+        steps += try await self.steps(for: entry, &appliers, &indexes)
+        if case .commit(let id, _, _) = entry, let views = transactions[id]?.views {
+          for view in views.values { view.dropFork() }
         }
       }
       // A copy was made for another definition.
@@ -91,21 +89,23 @@ extension SQLiteEngine {
   }
 
   private func steps(
-    for changesets: [TabletChangeset], _ index: UInt64, _ appliers: inout [TabletID: TabletConnection],
+    for entry: EngineEntry, _ appliers: inout [TabletID: TabletConnection],
     _ indexes: inout [TabletID: UInt64]
   ) async throws(SQLError) -> [ApplyStep] {
     var steps: [ApplyStep] = []
-    for changeset in changesets {
+    let index = entry.index
+    for changeset in entry.changesets {
       guard let summary = tablets[changeset.tabletID],
         max(summary.appliedIndex, indexes[changeset.tabletID] ?? 0) < index
       else { continue }
       let applier = try await applier(of: changeset.tabletID, &appliers)
-      indexes[changeset.tabletID] = index
+      let isFirst = indexes.updateValue(index, forKey: changeset.tabletID) == nil
       if !changeset.definitions.isEmpty {
         // Set this before the file changes, so that present readers plan again (see SQLiteEngine+Definitions).
         tablets[changeset.tabletID]!.definitionIndex = changeset.definitionIndex
       }
-      steps.append(.changes(applier, changeset, index: index))
+      steps.append(
+        .changes(applier, changeset, index: index, isFirst ? ForkCommit(entry, changeset.tabletID, self) : nil))
     }
     return steps
   }

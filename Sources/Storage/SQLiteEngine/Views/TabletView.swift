@@ -21,6 +21,8 @@ final class TabletView {
     fileprivate var mark = 0
     /// Changesets that it contains after those, and that are to be undone.
     fileprivate var surplus: [LargeBytes] = []
+    /// Whether other transactions' commits were applied to its version, or undone.
+    fileprivate var hasForeignChanges = false
   }
 
   /// Each kind has a fork of its own, so that statements of different kinds can take turns without undoing anything.
@@ -52,8 +54,8 @@ final class TabletView {
     fileprivate let kind: Kind
   }
 
-  /// A larger fork is not kept after the last statement.
-  private static let mostKeptPages = 32
+  /// A larger fork is not shown to others.
+  private static let mostShownPages = 32
 
   private(set) var own = OwnChanges()
   /// Shows the own changes only up to this mark.
@@ -74,7 +76,7 @@ final class TabletView {
   private var newest: Cache?
   private var past: Cache?
   private var earlier: (kind: Kind, cache: Cache)?
-  /// A small fork with exactly the changes that the log has got.
+  /// A fork with exactly the changes that the log has got.
   private var sealed: Cache?
   private var kindInUse = Kind.newest
 
@@ -131,7 +133,9 @@ final class TabletView {
       let dropsConstraints = !isWritten && !later.isEmpty && snapshot?.covers(history.alteredSince) == false
       let origin = (dropsConstraints ? PageFile.newStamp() : history.schema, definitionIndex)
       found = Update(
-        cache: Cache(fork: fork, moment: snapshot ?? history.applied, origin: origin),
+        cache: Cache(
+          fork: fork, moment: snapshot ?? history.applied, origin: origin,
+          hasForeignChanges: !later.isEmpty || !history.ahead.isEmpty || copy != nil),
         steps: (copy == nil ? history.ahead : []).map { Update.Step(changes: $0.changes) }
           + later.reversed().map { Update.Step(changes: $0.changes, isUndone: true, isForeign: true) }, isNew: true,
         dropsConstraints: dropsConstraints, kind: kindInUse)
@@ -153,6 +157,7 @@ final class TabletView {
     guard let commits = history.commits(after: cache.moment) else { return nil }
     update.steps += commits.map { Update.Step(changes: $0.changes) }
     update.cache.moment = history.applied
+    if !commits.isEmpty { update.cache.hasForeignChanges = true }
     let newForkBytes = history.ahead.reduce(own.sizeBytes(before: cache.mark)) { $0 + $1.changes.count }
     let isWorthIt = own.definition != nil || update.steps.reduce(0) { $0 + $1.changes.count } <= newForkBytes
     return isWorthIt ? update : nil
@@ -223,18 +228,26 @@ final class TabletView {
 
   /// Frees the changes, once the log has a copy. Their definitions are no longer needed either.
   func dropChanges() {
-    if let newest, own.mark > 0, newest.mark == own.mark, newest.surplus.isEmpty, !newest.fork.file.isDamaged,
-      newest.fork.file.changedPageCount <= Self.mostKeptPages
-    {
-      sealed = newest
+    func isComplete(_ cache: Cache?) -> Bool {
+      guard let cache, own.mark > 0, own.definition == nil else { return false }
+      return cache.mark == own.mark && cache.surplus.isEmpty && !cache.fork.file.isDamaged
+        && (!cache.hasForeignChanges || cache.fork.file.changedPageCount <= Self.mostShownPages)
     }
+    sealed = isComplete(newest) ? newest : isComplete(past) ? past : nil
     (own, newest, past, earlier) = (OwnChanges(), nil, nil, nil)
   }
 
   /// After `dropChanges`: the tablet as it is if the transaction commits next; nil if no fork has that.
   func forkAfterCommit(_ history: TabletHistory) -> Fork? {
-    sealed.flatMap { $0.moment == history.applied && $0.fork.schema == history.schema ? $0.fork : nil }
+    guard let sealed, sealed.moment == history.applied, sealed.fork.schema == history.schema else { return nil }
+    return sealed.fork.file.changedPageCount <= Self.mostShownPages ? sealed.fork : nil
   }
+
+  /// After `dropChanges`: a version of the file with the logged changes and no others; nil if no fork has that.
+  var forkWithOwnChangesOnly: Fork? { sealed?.hasForeignChanges == false ? sealed?.fork : nil }
+
+  /// Frees that fork, whose pages may take space that the commit needs.
+  func dropFork() { sealed = nil }
 }
 
 extension TabletHistory {
