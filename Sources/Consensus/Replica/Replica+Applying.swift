@@ -40,7 +40,7 @@ extension Replica {
           // Read the next batch while this one is applied.
           self.ahead = EntryRead(log, from: last + 1, through: through, limitBytes: limitBytes)
         }
-        LoopActor.start { await self.apply(entries) }
+        self.apply(entries)
       case .failure where read != nil: self.apply(from: from, through: through)
       case .failure(let error):
         // A snapshot that arrived during the read replaces the entries.
@@ -50,17 +50,26 @@ extension Replica {
     }
   }
 
-  private func apply(_ entries: [Entry]) async {
-    if snapshots.latest?.metadata.index != measuredSnapshot { await measureSnapshot() }
+  private func apply(_ entries: [Entry]) {
     var commands: [CommittedEntry] = []
     commands.reserveCapacity(entries.count)
-    var size = 0
-    for entry in entries {
-      size += entry.sizeBytes
-      guard entry.kind == .command else { continue }
+    for entry in entries where entry.kind == .command {
       commands.append(CommittedEntry(index: entry.index, term: entry.term, payload: entry.payload))
     }
-    let last = entries[entries.count - 1].index
+    let (last, size) = (entries[entries.count - 1].index, entries.reduce(0) { $0 + $1.sizeBytes })
+    guard !commands.isEmpty, snapshots.latest?.metadata.index == measuredSnapshot,
+      let outputs = machine.applyAtOnce(commands)
+    else {
+      LoopActor.start { [commands] in await self.apply(commands, through: last, sizeBytes: size) }
+      return
+    }
+    // The last batch's outputs have reached their proposers: those actions come before this one.
+    applied = AppliedBatch(commands, outputs)
+    rest(.applied(through: last, sizeBytes: size))
+  }
+
+  private func apply(_ commands: [CommittedEntry], through last: UInt64, sizeBytes size: Int) async {
+    if snapshots.latest?.metadata.index != measuredSnapshot { await measureSnapshot() }
     do {
       let outputs = commands.isEmpty ? [] : try await machine.apply(commands)
       if outputs.count == commands.count {
@@ -70,7 +79,7 @@ extension Replica {
         fail("the state machine returned \(outputs.count) outputs for \(commands.count) entries")
       }
     } catch {
-      fail("the state machine cannot apply entries \(entries[0].index) to \(last): \(error)")
+      fail("the state machine cannot apply entries \(commands[0].index) to \(last): \(error)")
     }
     rest(.applied(through: last, sizeBytes: size))
   }

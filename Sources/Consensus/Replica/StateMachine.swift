@@ -27,6 +27,8 @@ package protocol StateMachine: AnyObject {
   associatedtype Output: Sendable
   /// Applies entries in order. Returns one output for each; it completes the proposal on the replica that proposed it.
   func apply(_ entries: [CommittedEntry]) async throws -> [Output]
+  /// The same without a task. nil: it must wait, and the next call is `apply` with the same entries.
+  func applyAtOnce(_ entries: [CommittedEntry]) -> [Output]?
   /// Calls back once an applied entry has taken effect, which completes its proposal, or with an error if it never
   /// will. A slow entry may take effect after `apply` has returned, so that later ones need not wait.
   func whenEffective(_ index: UInt64, _ then: @escaping @LoopActor (ReplicaError?) -> Void)
@@ -45,6 +47,7 @@ package protocol StateMachine: AnyObject {
 }
 
 extension StateMachine {
+  package func applyAtOnce(_ entries: [CommittedEntry]) -> [Output]? { nil }
   package var heldIndex: UInt64? { nil }
   package func stateBytes(inSnapshot path: String) async -> Int? { nil }
   package func whenEffective(_ index: UInt64, _ then: @escaping @LoopActor (ReplicaError?) -> Void) { then(nil) }

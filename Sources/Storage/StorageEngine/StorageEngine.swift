@@ -161,6 +161,9 @@ package protocol StorageEngine: AnyObject {
   /// only if they change the same tablets.
   @discardableResult
   func accept(_ entries: [EngineEntry]) async throws(SQLError) -> [UInt64]
+  /// Applies the leading entries that need no wait, and returns their number. Files may already contain a part of the
+  /// others, so `accept` must get those before any snapshot begins.
+  func applyAtOnce(_ entries: ArraySlice<EngineEntry>) -> Int
   /// Returns once an accepted entry is applied. Throws if this replica can no longer follow the log.
   func settle(entry index: UInt64) async throws(SQLError)
   /// Returns once all entries accepted so far for these tablets are applied; nil: for all tablets.

@@ -5,20 +5,24 @@ import StorageEngine
 import TabletSQL
 
 extension SQLiteEngine {
+  package func applyAtOnce(_ entries: ArraySlice<EngineEntry>) -> Int {
+    var place = entries.startIndex
+    while place < entries.endIndex, lanes.failure == nil,
+      let end = commitBriefly(entries[place]) ? place + 1 : BriefCommits(engine: self).apply(entries[place...])
+    {
+      place = end
+    }
+    return place - entries.startIndex
+  }
+
   /// Applies entries in order.
   ///
   /// - Parameter acceptance: the number of the call that brought them, see `SQLiteEngine.acceptance`.
   func applyAll(_ entries: [EngineEntry], _ acceptance: UInt64) async throws(SQLError) {
     var place = 0
     while place < entries.count {
-      if commitBriefly(entries[place]) {
-        place += 1
-        continue
-      }
-      if let end = BriefCommits(engine: self).apply(entries[place...]) {
-        place = end
-        continue
-      }
+      place += applyAtOnce(entries[place...])
+      guard place < entries.count else { return }
       if case .schema(let changes, let index) = entries[place] {
         for change in changes {
           let effect = try await apply(change, at: index, acceptance)

@@ -92,7 +92,9 @@ package final class ShardStateMachine: StateMachine {
   var followersKeepHistory = false
   private var isClosed = false
   /// Held while entries are applied, and while a snapshot of the tablets begins.
-  let gate = SerialGate()
+  let gate = ApplyGate()
+  /// What `applyAtOnce` has left to `apply`. It holds the gate meanwhile.
+  private var unfinished: Batch?
   /// Rolls back the open transactions after the leadership was lost.
   private var demotion: Task<Void, Never>?
   /// Takes the locks of prepared transactions before this leader serves.
@@ -135,64 +137,94 @@ package final class ShardStateMachine: StateMachine {
 
   package var heldIndex: UInt64? { neededIndexes.compactMap { $0() }.min() }
 
-  package func apply(_ entries: [CommittedEntry]) async throws -> [UInt64] {
-    await demotion?.value
-    await gate.enter()
-    defer { gate.leave() }
-    var batch: [EngineEntry] = []
+  /// Entries whose effects are in the state, and what remains to be done for them.
+  private struct Batch {
     var outputs: [UInt64] = []
-    batch.reserveCapacity(entries.count)
-    outputs.reserveCapacity(entries.count)
+    var forEngine: [EngineEntry] = []
     var prepared: [PreparedTransaction] = []
     var finished: [(transaction: PreparedTransaction, index: UInt64)] = []
     var arrived: [(tablets: Set<TabletID>, index: UInt64)] = []
-    let fences = state.fences
+  }
+
+  /// Takes a leader's own transactions.
+  package func applyAtOnce(_ entries: [CommittedEntry]) -> [UInt64]? {
+    guard isLeader, state.parts.isEmpty, gate.tryEnter() else { return nil }
+    var batch = Batch()
     for entry in entries {
+      guard let effect = immediateEffect(of: entry) else { break }
+      add(effect, at: entry.index, to: &batch)
+    }
+    let done = engine.applyAtOnce(batch.forEngine[...])
+    guard batch.outputs.count == entries.count, done == batch.forEngine.count else {
+      batch.forEngine.removeFirst(done)
+      unfinished = batch
+      return nil
+    }
+    defer { gate.leave() }
+    conclude(batch, through: entries.last?.index ?? 0, changesFences: false)
+    return batch.outputs
+  }
+
+  package func apply(_ entries: [CommittedEntry]) async throws -> [UInt64] {
+    // A demotion may wait for the transactions of an unfinished batch.
+    if unfinished == nil {
+      await demotion?.value
+      await gate.enter()
+    }
+    defer { gate.leave() }
+    var batch = unfinished.take() ?? Batch()
+    let fences = state.fences
+    for entry in entries[batch.outputs.count...] {
       state.parts.enter(term: entry.term)
-      switch try await effect(of: entry) {
-      case .engine(let change):
-        batch.append(change)
-        outputs.append(entry.index)
-      case .kept: outputs.append(entry.index)
-      case .arrived(let changes):
-        if !changes.isEmpty { batch.append(.schema(changes, index: entry.index)) }
-        arrived.append((Set(changes.map(\.tabletID)), entry.index))
-        outputs.append(entry.index)
-      case .prepared(let transaction):
-        prepared.append(transaction)
-        outputs.append(entry.index)
-      case .finished(let transaction, let change):
-        finished.append((transaction, entry.index))
-        if let change { batch.append(change) }
-        outputs.append(entry.index)
-      case .mark(let mark):
-        try await accept(batch)
-        batch = []
+      let effect = try await effect(of: entry)
+      if case .mark(let mark) = effect {
+        try await accept(exchange(&batch.forEngine, with: []))
         await onMark?(mark, entry.index)
-        outputs.append(entry.index)
-      case .departing(let tablet, let epoch):
-        try await accept(batch)
-        batch = []
+      } else if case .departing(let tablet, let epoch) = effect {
+        try await accept(exchange(&batch.forEngine, with: []))
         await engine.keepDeparting(tablet, epoch: epoch, at: entry.index)
         onDeparting?()
-        outputs.append(entry.index)
-      case .void: outputs.append(0)
       }
-      if partsSince != nil || !state.parts.isEmpty { partsSince = state.hasOpenParts ? partsSince ?? entry.index : nil }
+      add(effect, at: entry.index, to: &batch)
     }
-    try await accept(batch)
-    appliedIndex = max(appliedIndex, entries.last?.index ?? 0)
-    if appliedIndex - checkpointedIndex >= Self.entriesPerCheckpoint { Task { await self.checkpoint() } }
-    for transaction in prepared { onPrepared?(transaction) }
-    for (transaction, index) in finished {
+    try await accept(batch.forEngine)
+    conclude(batch, through: entries.last?.index ?? 0, changesFences: state.fences != fences)
+    return batch.outputs
+  }
+
+  private func add(_ effect: Effect, at index: UInt64, to batch: inout Batch) {
+    var output = index
+    switch effect {
+    case .engine(let change): batch.forEngine.append(change)
+    case .arrived(let changes):
+      if !changes.isEmpty { batch.forEngine.append(.schema(changes, index: index)) }
+      batch.arrived.append((Set(changes.map(\.tabletID)), index))
+    case .prepared(let transaction): batch.prepared.append(transaction)
+    case .finished(let transaction, let change):
+      batch.finished.append((transaction, index))
+      if let change { batch.forEngine.append(change) }
+    case .kept, .mark, .departing: break
+    case .void: output = 0
+    }
+    batch.outputs.append(output)
+    if partsSince != nil || !state.parts.isEmpty { partsSince = state.hasOpenParts ? partsSince ?? index : nil }
+  }
+
+  /// The engine has accepted the batch.
+  private func conclude(_ batch: Batch, through last: UInt64, changesFences: Bool) {
+    appliedIndex = max(appliedIndex, last)
+    if appliedIndex - checkpointedIndex >= Self.entriesPerCheckpoint, !isCheckpointing {
+      Task { await self.checkpoint() }
+    }
+    for transaction in batch.prepared { onPrepared?(transaction) }
+    for (transaction, index) in batch.finished {
       whenEffective(index) { [weak self] error in if error == nil { self?.onFinished?(transaction) } }
     }
-    for (tablets, index) in arrived {
+    for (tablets, index) in batch.arrived {
       whenEffective(index) { [weak self] error in if error == nil { self?.onArrived?(tablets) } }
     }
-    if state.fences != fences { onFences?() }
+    if changesFences { onFences?() }
     applied.wake()
-    return outputs
   }
 
   private func accept(_ batch: [EngineEntry]) async throws {
@@ -252,23 +284,41 @@ package final class ShardStateMachine: StateMachine {
     case void
   }
 
+  /// nil: the entry does not commit or prepare a transaction that is open here.
+  private func effect(ofHeld origin: ShardEntry.Origin, _ index: UInt64) -> Effect? {
+    guard origin.nodeID == nodeID, origin.life == life, let held = held.removeValue(forKey: origin.sequence) else {
+      return nil
+    }
+    if let last = held.lastPart, state.parts.complete([], number: last.number, of: last.key) == nil { return .void }
+    if let preparation = held.body.preparation {
+      return prepare(held.transaction, preparation, held.body.changesets, index)
+    }
+    remember(held.body.members, index)
+    return .engine(.commit(held.transaction, held.body.changesets, index: index))
+  }
+
+  /// For a leader. nil: the entry may have to wait, and nothing was done.
+  private func immediateEffect(of entry: CommittedEntry) -> Effect? {
+    guard let origin = try? ShardEntry.origin(of: entry.payload) else { return nil }
+    if let effect = effect(ofHeld: origin, entry.index) { return effect }
+    // A finish is short, and other entries should not be decoded twice.
+    guard entry.payload.count < 256,
+      case .finish(let id, .commit, let decision)? = try? ShardEntry(encoded: entry.payload).kind
+    else { return nil }
+    return commit(id, decision, entry.index)
+  }
+
   private func effect(of entry: CommittedEntry) async throws -> Effect {
     let origin = try ShardEntry.origin(of: entry.payload)
-    if origin.nodeID == nodeID, origin.life == life, let held = held.removeValue(forKey: origin.sequence) {
-      if let last = held.lastPart, state.parts.complete([], number: last.number, of: last.key) == nil { return .void }
-      if let preparation = held.body.preparation {
-        return prepare(held.transaction, preparation, held.body.changesets, entry.index)
-      }
-      remember(held.body.members, entry.index)
-      return .engine(.commit(held.transaction, held.body.changesets, index: entry.index))
-    }
+    if let effect = effect(ofHeld: origin, entry.index) { return effect }
     let decoded = try ShardEntry(encoded: entry.payload)
     if !isLeader { follow(decoded, of: entry.term) }
     switch decoded.kind {
     case .transactions(let members, let changesets, let preparation):
       let body = ShardEntry.Body(members: members, changesets: changesets, preparation: preparation)
       return try effect(of: body, entry, at: decoded.timestamp)
-    case .finish(let id, let outcome, let decision): return await finish(id, outcome, decision, entry.index)
+    case .finish(let id, let outcome, let decision):
+      return outcome == .commit ? commit(id, decision, entry.index) : await abort(id)
     case .schema(let metadataIndex, let changes):
       state.metadataIndex = max(state.metadataIndex, metadataIndex)
       for case .drop(let tablet) in changes { state.dropped(tablet) }
@@ -344,14 +394,14 @@ package final class ShardStateMachine: StateMachine {
     return .prepared(transaction)
   }
 
-  private func finish(
-    _ id: GlobalTransactionID, _ outcome: TransactionOutcome, _ decisionIndex: UInt64, _ index: UInt64
-  ) async -> Effect {
+  private func abort(_ id: GlobalTransactionID) async -> Effect {
     guard let prepared = state.prepared.removeValue(forKey: id) else { return .kept }
-    guard outcome == .commit else {
-      await engine.rollback(prepared.transaction)
-      return .finished(prepared, nil)
-    }
+    await engine.rollback(prepared.transaction)
+    return .finished(prepared, nil)
+  }
+
+  private func commit(_ id: GlobalTransactionID, _ decisionIndex: UInt64, _ index: UInt64) -> Effect {
+    guard let prepared = state.prepared.removeValue(forKey: id) else { return .kept }
     committedTransactions &+= 1
     state.decisionIndex = max(state.decisionIndex, decisionIndex)
     return .finished(prepared, .commit(prepared.transaction, prepared.committed(by: decisionIndex), index: index))
