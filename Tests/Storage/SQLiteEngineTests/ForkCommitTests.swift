@@ -1,0 +1,63 @@
+import EventLoop
+import SQLTypes
+import SQLite
+import StorageEngine
+import Testing
+
+/// Commits that append a fork's pages to the write-ahead log.
+@LoopActor
+struct ForkCommitTests {
+  private func insert(_ ids: ClosedRange<Int>, bytes: Int, _ fixture: EngineFixture) async throws {
+    try await fixture.writeAlone(
+      "INSERT INTO t1 VALUES (?1, printf('%.\(bytes)c', 'x'), 0)", 1, rows: ids.map { [.integer(Int64($0))] })
+  }
+
+  /// Opens a copy of the files, so that SQLite checks the frames as it does after a crash.
+  private func expectRecovery(rows: Int64, sum: Int64, _ fixture: EngineFixture) throws {
+    let copy = "\(fixture.directory)/copy-\(fixture.index)"
+    for suffix in ["", "-wal"] {
+      try FileSystem.write(copy + suffix, FileSystem.read("\(fixture.directory)/tablets/t1.sqlite" + suffix))
+    }
+    let database = try SQLiteDatabase(.file(copy))
+    #expect(try database.query("PRAGMA integrity_check") == [[.text("ok")]])
+    #expect(try database.query("SELECT count(*), sum(amount) FROM t1") == [[.integer(rows), .integer(sum)]])
+    #expect(try database.query("SELECT applied_index FROM _kunlog_tablet") == [[.integer(Int64(fixture.index))]])
+  }
+
+  @Test("SQLite recovers the frames, also over checkpoints, restarts and several regions of the log's index")
+  func recovery() async throws {
+    let fixture = EngineFixture()
+    try await fixture.open()
+    try await fixture.createAccounts(1, uniqueName: false)
+    try await insert(1...100, bytes: 100, fixture)
+    try expectRecovery(rows: 100, sum: 0, fixture)
+    for step in 0..<700 {
+      try await fixture.writeAlone(
+        "UPDATE t1 SET amount = amount + 1 WHERE id = ?1", 1, rows: [[.integer(Int64(step % 100 + 1))]])
+    }
+    try expectRecovery(rows: 100, sum: 700, fixture)
+    try await insert(101...300, bytes: 90_000, fixture)
+    try await fixture.writeAlone("DELETE FROM t1 WHERE id > 110", 1)
+    try await insert(111...115, bytes: 9000, fixture)
+    try expectRecovery(rows: 115, sum: 700, fixture)
+    await fixture.finish()
+  }
+
+  @Test("The logged rows are applied only if another commit came first")
+  func current() async throws {
+    let fixture = EngineFixture()
+    try await fixture.open()
+    try await fixture.createAccounts(1, uniqueName: false)
+    try await insert(1...2, bytes: 1, fixture)
+    let (first, second) = (try fixture.begin(), try fixture.begin())
+    try await fixture.write("UPDATE t1 SET amount = 1 WHERE id = 1", 1, in: first, locksRows: true)
+    try await fixture.write("UPDATE t1 SET amount = 20 WHERE id = 2", 1, in: second, locksRows: true)
+    var changes = try await fixture.engine.changes(of: first)
+    changes[0].bytes.truncate(to: ChangeFormat.headerBytes)
+    fixture.index += 1
+    try await fixture.engine.apply([.commit(first, changes, index: fixture.index)])
+    try await fixture.commit(second)
+    try expectRecovery(rows: 2, sum: 21, fixture)
+    await fixture.finish()
+  }
+}
