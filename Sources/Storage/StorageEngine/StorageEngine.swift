@@ -37,14 +37,14 @@ package protocol StorageEngine: AnyObject {
     _ fragment: ShardFragment, in id: TransactionName, session: ShardSession,
     rows: @escaping @LoopActor (EncodedRows) async -> Bool
   ) async throws(EngineFailure) -> UInt64
-  /// Reads committed rows on the calling thread, if the engine knows that this takes microseconds. nil:
-  /// `execute` has to do it.
+  /// `execute` as a plain call, for a fragment that takes microseconds, waits for nothing and succeeds. nil: nothing was done. The
+  /// transaction's next `execute` must then be for this fragment, unless a new request begins (`setSavepoints`).
   ///
   /// - Parameters:
-  ///   - id: nil: outside of transactions. A transaction gets the rows only if it would see just these.
-  ///   - snapshot: must cover all commits of the tablets.
-  func lookUp(_ fragment: ShardFragment, session: ShardSession, in id: TransactionName?, at snapshot: Timestamp)
-    -> EncodedRows?
+  ///   - id: nil: a read outside of transactions.
+  ///   - snapshot: of such a read.
+  func executeAtOnce(_ fragment: ShardFragment, in id: TransactionName?, session: ShardSession, at snapshot: Timestamp)
+    -> EngineOutcome?
   /// Sets which commits the transaction's next fragments see. A REPEATABLE READ transaction keeps its first snapshot, and
   /// takes the present one at its first fragment if it was given none.
   ///

@@ -13,20 +13,12 @@ extension SQLiteEngine {
   /// Changesets up to this size are read and applied on the loop.
   static let briefChangeBytes = 2 << 10
 
-  package func lookUp(_ fragment: ShardFragment, session: ShardSession, in id: TransactionName?, at snapshot: Timestamp)
-    -> EncodedRows?
-  {
-    var forks: [Fork] = []
-    for tablet in fragment.tablets {
-      guard id.map({ transactions[$0]?.seesOnlyCommits(of: tablet.id) == true }) ?? true,
-        let summary = tablets[tablet.id], summary.isUsable, summary.definitionIndex == tablet.definitionIndex,
-        let fork = history[tablet.id]?.useReadOnlyFork(at: snapshot)
-      else { return nil }
-      forks.include(fork)
-    }
-    guard !fragment.isWrite, !forks.isEmpty, let connection = pool.takeIdle(.reader, forks) else { return nil }
-    defer { pool.give(connection) }
-    return readBriefly(fragment, on: connection, session)
+  package func executeAtOnce(
+    _ fragment: ShardFragment, in id: TransactionName?, session: ShardSession, at snapshot: Timestamp
+  ) -> EngineOutcome? {
+    let transaction = id.flatMap { transactions[$0] }
+    guard transaction != nil || id == nil else { return nil }
+    return ShortStatement(engine: self, transaction: transaction, snapshot: snapshot).run(fragment, session)
   }
 
   /// All rows of a query; nil: nothing was done.
@@ -56,14 +48,6 @@ extension SQLiteEngine {
   func briefly<Value>(on connection: TabletConnection, _ work: () -> Value?) -> Value? {
     guard !connection.isOnForks || !history.store.hasSpilled else { return nil }
     return connection.briefly(steps: Self.briefSteps, work)
-  }
-}
-
-extension [Fork] {
-  /// Keeps the order of `distinctTablets`, by which connections are pooled.
-  fileprivate mutating func include(_ fork: Fork) {
-    guard let place = firstIndex(where: { $0.tablet >= fork.tablet }) else { return append(fork) }
-    if self[place].tablet != fork.tablet { insert(fork, at: place) }
   }
 }
 

@@ -49,6 +49,8 @@ final class EngineTransaction {
   var isSealed = false
   /// Why it can only be rolled back.
   var doom: SQLError?
+  /// The first run of the fragment that comes next.
+  var unlockedWrite: UnlockedWrite?
   /// The running fragment has returned rows.
   var hasGivenRows = false
   /// The running request was cancelled.
@@ -73,10 +75,17 @@ final class EngineTransaction {
   /// How much of its changes in the tablet its next read sees.
   func visibleMark(of tablet: TabletID) -> Int { views[tablet]?.own.mark(before: hiddenSince) ?? 0 }
 
-  /// Whether its next statement would read the tablet's newest version as it is.
-  func seesOnlyCommits(of tablet: TabletID) -> Bool {
-    !options.isRepeatableRead && !options.isSerializable && snapshot == nil && doom == nil && !isSealed && !isEntered
-      && !hasWritten(tablet)
+  /// Whether a statement may begin.
+  var isIdle: Bool { doom == nil && !isInterrupted && !isSealed && !isEntered }
+
+  /// Whether it reads a snapshot, but may have written newer rows.
+  var mayOvertakeSnapshot: Bool { snapshot != nil && !options.isRepeatableRead && !readsNewest }
+
+  /// The size of its changes that are not on the disk.
+  var memoryBytes: Int { views.values.reduce(0) { $0 + $1.own.memoryBytes } }
+
+  func takeSnapshotIfNeeded(_ history: ShardHistory) {
+    if options.isRepeatableRead, snapshot == nil { snapshot = history.present }
   }
 
   /// The `definitionIndex` of the definition that it has given to the tablet; nil: none.
@@ -99,7 +108,7 @@ final class EngineTransaction {
 
   /// Ends a request.
   func leave() {
-    isEntered = false
+    (isEntered, unlockedWrite) = (false, nil)
     for waiter in leaveWaiters { waiter.resume() }
     leaveWaiters = []
   }

@@ -17,8 +17,7 @@ extension SQLiteEngine {
   func readLocking(
     _ fragment: ShardFragment, _ transaction: EngineTransaction, _ session: ShardSession, _ rows: RowSink
   ) async throws(EngineFailure) {
-    guard fragment.rowLocks.allSatisfy({ fragment.tablets.indices.contains($0.tablet) }),
-      fragment.rowLocks.allSatisfy({ $0.keyColumns.allSatisfy { $0 < fragment.resultColumns } })
+    guard fragment.hasValidRowLocks
     else { throw EngineFailure(error: SQLError(.protocolViolation, "a row lock names no tablet or column")) }
     let tablets = Set(fragment.rowLocks.map { fragment.tablets[$0.tablet].id }).sorted()
     defer { for tablet in tablets { unlockIfUnused(tablet, transaction) } }
@@ -126,7 +125,7 @@ extension SQLiteEngine {
 }
 
 /// What to lock for the rows of a query.
-private struct FoundRows {
+struct FoundRows {
   private(set) var locks: [TabletID: [TabletLocks.Row]] = [:]
 
   init(_ batches: [EncodedRows], _ fragment: ShardFragment) throws(EngineFailure) {

@@ -12,7 +12,7 @@ extension SQLiteEngine {
       transaction.lockMarks.set(savepoints, at: tabletLocks.mark(.transaction(id)))
       if savepoints.isEmpty { tabletLocks.forgetMarks(.transaction(id)) }
     }
-    transaction.isInterrupted = false
+    (transaction.isInterrupted, transaction.unlockedWrite) = (false, nil)
   }
 
   package func hideChanges(since savepoint: UInt32?, in id: TransactionName) {
@@ -50,6 +50,7 @@ struct SavepointMarks {
 
   /// Makes the open savepoints those given: sets missing ones at the mark, and releases the others.
   mutating func set(_ numbers: [UInt32], at mark: Int) {
+    guard !numbers.isEmpty || !marks.isEmpty else { return }
     let kept = zip(marks, numbers).prefix { $0.number == $1 }.count
     marks.removeLast(marks.count - kept)
     for number in numbers[kept...] { marks.append((number, mark)) }

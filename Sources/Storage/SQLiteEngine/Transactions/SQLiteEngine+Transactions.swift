@@ -21,7 +21,7 @@ extension SQLiteEngine {
     defer { transaction.leave() }
     for tablet in fragment.tablets where !tablet.isFormer { try checkUsable(tablet.id) }
     transaction.formerTablets = try formerTablets(of: fragment)
-    if transaction.options.isRepeatableRead, transaction.snapshot == nil { transaction.snapshot = history.present }
+    transaction.takeSnapshotIfNeeded(history)
     return try await runAsPlanned(fragment, transaction, session, rows)
   }
 
@@ -285,4 +285,14 @@ extension SQLiteEngine {
 extension ShardFragment {
   /// Ascending. A self-join names the same tablet twice.
   var distinctTablets: [TabletID] { tablets.count > 1 ? Set(tabletIDs).sorted() : tabletIDs }
+
+  /// The same for a write.
+  var writtenTabletFirst: [TabletID] {
+    let written = tablets[0].id
+    return tablets.count == 1 ? [written] : [written] + distinctTablets.filter { $0 != written }
+  }
+
+  var hasValidRowLocks: Bool {
+    rowLocks.allSatisfy { tablets.indices.contains($0.tablet) && $0.keyColumns.allSatisfy { $0 < resultColumns } }
+  }
 }

@@ -146,8 +146,8 @@ extension SQLiteEngine {
     _ fragment: ShardFragment, _ transaction: EngineTransaction, _ session: ShardSession
   ) async throws(EngineFailure) -> (Result<ForkWrite, ForkWrite.Failure>, Moment) {
     let tablet = fragment.tablets[0].id
-    let names = fragment.tablets.count == 1 ? [tablet] : [tablet] + fragment.distinctTablets.filter { $0 != tablet }
-    let (forks, seen) = try await forks(of: names, transaction, isWrite: true)
+    if let outcome = transaction.unlockedWrite.take()?.outcome(in: history[tablet]) { return outcome }
+    let (forks, seen) = try await forks(of: fragment.writtenTabletFirst, transaction, isWrite: true)
     let connection = try await pool.take(.writer, forks)
     defer { pool.give(connection) }
     let locksRows = !hasLockedWhole(tablet, transaction)
@@ -222,9 +222,4 @@ extension EngineFailure {
     case .notNull, .check, nil: false
     }
   }
-}
-
-extension EngineTransaction {
-  /// The size of its changes that are not on the disk.
-  fileprivate var memoryBytes: Int { views.values.reduce(0) { $0 + $1.own.memoryBytes } }
 }

@@ -40,6 +40,13 @@ final class TabletLocks {
     try await pass(answer, tablet, timeoutMilliseconds)
   }
 
+  /// The same if it need not wait. Returns whether it has the lock.
+  func tryTablet(_ tablet: TabletID, _ mode: Mode, for owner: Owner) -> Bool {
+    let answer = table.acquire(tablet, mode, for: owner, now: 0)
+    if case .waits(let ticket) = answer { grant(table.cancel(ticket) ?? []) }
+    return answer == .granted
+  }
+
   /// Locks a row of a tablet that the owner holds. Throws as `acquire`.
   func acquireRow(
     _ tablet: TabletID, _ row: Row, for owner: Owner, timeoutMilliseconds: Int
@@ -76,11 +83,15 @@ final class TabletLocks {
     grant(table.releaseRows(tablet, rows, by: owner))
   }
 
+  func mustSpillRows(of tablets: Set<TabletID>, _ owner: Owner, to store: SpillStore) -> Bool {
+    tablets.reduce(0) { $0 + table.freezableRows(of: $1, owner) } * 8 > store.thresholdBytes
+  }
+
   /// Moves the owner's row locks in these tablets to the disk, if it has many in memory.
   func spillRows(of tablets: Set<TabletID>, _ owner: Owner, to store: SpillStore, _ workers: WorkerPool)
     async throws(SQLError)
   {
-    guard tablets.reduce(0, { $0 + table.freezableRows(of: $1, owner) }) * 8 > store.thresholdBytes else { return }
+    guard mustSpillRows(of: tablets, owner, to: store) else { return }
     for tablet in tablets {
       guard let rows = table.freezeRows(of: tablet, owner) else { continue }
       let copy = await workers.run { Result { () throws(SQLError) in try SpilledRowLocks(rows, in: store) } }

@@ -94,7 +94,7 @@ extension SQLiteEngine {
       for name in names { forks.append(try await sharedFork(of: name, at: snapshot, point, transaction)) }
       return (forks, [])
     }
-    if transaction.snapshot != nil, !transaction.options.isRepeatableRead, !transaction.readsNewest {
+    if transaction.mayOvertakeSnapshot {
       for name in names { try await findOvertakenRows(of: name, transaction) }
     }
     attempt: while true {
@@ -144,7 +144,7 @@ extension SQLiteEngine {
   }
 
   /// nil: the transaction reads the tablet's newest version as it is.
-  private func update(
+  func update(
     of history: TabletHistory, _ transaction: EngineTransaction, isWritten: Bool
   ) throws(EngineFailure) -> (TabletView, TabletView.Update)? {
     let tablet = history.tablet
@@ -172,35 +172,12 @@ extension SQLiteEngine {
   func apply(
     _ update: TabletView.Update, of view: TabletView, _ transaction: EngineTransaction
   ) async throws(EngineFailure) {
-    let (steps, definitions, dropsConstraints) = (update.steps, view.own.definitions, update.dropsConstraints)
-    guard !steps.isEmpty else { return }
-    let overtaken = view.overtaken?.snapshot == transaction.snapshot ? view.overtaken?.rows ?? [] : []
+    guard !update.steps.isEmpty else { return }
+    let work = ForkUpdate(update, of: view, transaction)
     let connection = try await pool.take(.applier, [update.cache.fork])
     defer { pool.give(connection) }
-    let work: @Sendable () throws(EngineFailure) -> Void = { () throws(EngineFailure) in
-      try connection.inTransaction { () throws(EngineFailure) in
-        connection.definitions = definitions
-        if dropsConstraints { try connection.dropConstraints() }
-        let applier = try ChangeApplier(connection, allowsAddedColumns: true)
-        var kept = overtaken
-        for step in steps {
-          if !step.isUndone {
-            try applier.apply(step.changes)
-          } else if step.isForeign, !kept.isEmpty {
-            try applier.undo(step.changes, keeping: &kept, on: connection)
-          } else {
-            for piece in try step.changes.pieces().reversed() {
-              try applier.apply(piece.inverse(in: connection.tablet))
-            }
-          }
-        }
-      }
-    }
-    let isSmall =
-      definitions.isEmpty && !dropsConstraints && steps.reduce(0) { $0 + $1.changes.count } <= Self.briefChangeBytes
-      && steps.allSatisfy { $0.changes.inMemory != nil }
-    if isSmall, briefly(on: connection, { try? work() }) != nil { return }
-    try await job(transaction, connection, work)
+    if work.isSmall, briefly(on: connection, { try? work.run(on: connection) }) != nil { return }
+    try await job(transaction, connection) { () throws(EngineFailure) in try work.run(on: connection) }
   }
 }
 
@@ -229,21 +206,6 @@ extension ShardHistory {
         detail: "A table was changed and then rewritten or truncated since the transaction's first statement.")
       : .snapshotTooOld("A shard keeps \(maximumBytes >> 20) MiB of changes for older snapshots.")
     return EngineFailure(error: error, tabletID: tabletHistory.tablet)
-  }
-}
-
-extension ChangeApplier {
-  /// Undoes a commit, except for changes of the kept rows and unique values. What those changes touch is kept too, so that
-  /// earlier ones still fit.
-  fileprivate func undo(_ commit: LargeBytes, keeping kept: inout Set<Int>, on connection: TabletConnection)
-    throws(EngineFailure)
-  {
-    for piece in try commit.pieces().reversed() {
-      for change in try piece.inverse(in: connection.tablet).pieces(ofBytes: 1) {
-        let names = try connection.locks(of: change).rows.map(\.name)
-        if kept.isDisjoint(with: names) { try apply(change) } else { kept.formUnion(names) }
-      }
-    }
   }
 }
 

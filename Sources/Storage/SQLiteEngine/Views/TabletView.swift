@@ -26,7 +26,7 @@ final class TabletView {
   }
 
   /// Each kind has a fork of its own, so that statements of different kinds can take turns without undoing anything.
-  fileprivate enum Kind: Equatable {
+  enum Kind: Equatable {
     /// With all commits.
     case newest
     /// With the commits of a snapshot.
@@ -98,6 +98,12 @@ final class TabletView {
       case .earlier: earlier = newValue.map { (kindInUse, $0) }
       }
     }
+  }
+
+  /// For taking back an `update` whose steps were not applied.
+  var forks: (Cache?, Cache?, (kind: Kind, cache: Cache)?) {
+    get { (newest, past, earlier) }
+    set { (newest, past, earlier) = newValue }
   }
 
   /// Whether it has a fork of this snapshot, which can be read whatever has happened since.

@@ -247,6 +247,8 @@ package final class ShardStateMachine: StateMachine {
     await withUnsafeContinuation { continuation in whenEffective(index) { _ in continuation.resume() } }
   }
 
+  func isEffective(_ index: UInt64) -> Bool { underWay[index] == nil }
+
   /// Waits for an entry that the engine applies in the background, and then calls its waiters.
   private func follow(_ index: UInt64) {
     underWay[index] = []

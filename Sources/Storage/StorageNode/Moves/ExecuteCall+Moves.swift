@@ -31,22 +31,14 @@ extension ExecuteCall {
     }
   }
 
-  private var isFenced: Bool {
-    fragments.contains { fragment in
-      fragment.tablets.enumerated().contains { place, tablet in
-        !tablet.isFormer && service.moves.refuses(tablet.id, isWrite: fragment.isWrite && place == 0, in: id)
-      }
-    }
-  }
+  var isFenced: Bool { shape.uses.contains { service.moves.refuses($0.tablet.id, isWrite: $0.isWrite, in: id) } }
 
   /// Whether a tablet still has an older definition than the request was planned for. A moving tablet is altered after
   /// its arrival. A definition that the transaction itself has made is given to the tablet later (`define`).
-  private var isAhead: Bool {
-    fragments.contains { fragment in
-      fragment.tablets.contains { tablet in
-        !tablet.isFormer && !TableDefinition.isProvisional(tablet.definitionIndex)
-          && service.engine.tablets[tablet.id].map { $0.definitionIndex < tablet.definitionIndex } ?? false
-      }
+  var isAhead: Bool {
+    shape.uses.contains {
+      service.engine.tablets[$0.tablet.id]?.definitionIndex ?? .max < $0.tablet.definitionIndex
+        && !TableDefinition.isProvisional($0.tablet.definitionIndex)
     }
   }
 

@@ -56,7 +56,7 @@ final class FullsyncGate {
     return followers.count - late.count < fullsync.level ? late.map { NodeID(rawValue: $0.id) } : []
   }
 
-  private func isConfirmed(_ index: UInt64) -> Bool {
+  func isConfirmed(_ index: UInt64) -> Bool {
     // A node that has just started does not know the level yet.
     index == 0
       || feed.index > 0 && (fullsync.level == 0 || replica.followerCount(having: index) >= fullsync.level)

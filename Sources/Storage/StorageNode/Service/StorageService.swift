@@ -198,22 +198,20 @@ final class StorageService {
       ended(call)
       return then()
     }
-    prepared.hurry(if: !call.onlyWritesRows)
+    prepared.hurry(if: !call.shape.onlyWritesRows)
     requestsAtWork += 1
-    let task = LoopActor.start { [self] in
-      await call.run()
+    call.proceed { [self] in
       requestsAtWork -= 1
       ended(call)
       then()
     }
-    call.context.onCancel { task.cancel() }
   }
 
   private func ended(_ call: ExecuteCall) {
     // A commit by itself is no statement.
     if call.fragments.isEmpty, call.request.commit { return }
     statistics.ended(
-      isWrite: call.fragments.contains(where: \.isWrite), call.result, startedAt: call.startedAt)
+      isWrite: call.shape.writes, call.result, startedAt: call.startedAt)
     guard call.result == .ok else { return }
     if call.request.hasReplicaPoint { statistics.replicaReads &+= 1 }
     let open = call.id.bytes.isEmpty || call.request.commit ? nil : transactions[call.id]
@@ -271,6 +269,9 @@ final class StorageService {
     }
   }
 
+  /// See `ShardSession.logsWholeRows`.
+  var logsWholeRows: Bool { streams.logsWholeRows || moves.source.logsWholeRows }
+
   /// A name for a read outside of transactions. The names that compute nodes choose are longer.
   func readID() -> TransactionName {
     readCounter += 1
@@ -321,6 +322,9 @@ final class StorageService {
     await machine.waitUntilEffective(index)
     return await fullsync.pass(index)
   }
+
+  /// Whether `confirm` has nothing to wait for.
+  func isConfirmed(_ index: UInt64) -> Bool { machine.isEffective(index) && fullsync.isConfirmed(index) }
 
   /// The answer to a commit whose proposal has failed.
   func replicaFailure(_ error: any Error) -> Kunlog_Storage_V1_CommitResponse {

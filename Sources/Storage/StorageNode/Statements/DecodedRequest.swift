@@ -14,6 +14,7 @@ struct DecodedRequest {
   var transaction: TransactionName
   var session: ShardSession
   var fragments: [ShardFragment]
+  let shape: RequestShape
   var readAt: Timestamp?
   var clock: Timestamp
   var slot: UInt32
@@ -27,6 +28,7 @@ struct DecodedRequest {
     transaction = TransactionName(Array(message.transactionID))
     session = ShardSession(wire: message.session)
     fragments = message.fragments.map { ShardFragment(wire: $0) }
+    shape = RequestShape(message, fragments)
     readAt = message.hasReadAt ? Timestamp(wire: message.readAt) : nil
     clock = Timestamp(wire: message.clock)
     preparation = message.hasPrepare ? message.prepare : nil

@@ -70,22 +70,44 @@ extension ExecuteCall {
 
   /// Waits for the commits that the request must see, and tells the engine which they are.
   func setSnapshot(of id: TransactionName) async throws(Stop) {
-    var snapshot: EngineSnapshot?
+    var snapshot = leaderSnapshot
     if let readAt, request.hasReplicaPoint {
       snapshot = .replica(readAt, try await reachReplicaPoint())
     } else if let readAt {
       try await settle(at: readAt)
-      snapshot = request.isUnasked ? .unchangedSince(readAt) : .at(readAt)
     } else if request.hasSnapshot {
       return try await takeHeldSnapshot(id)
     } else if request.repeatableRead, !request.continues {
       // The snapshot holds for all tablets, also for those that later requests read.
       try await awaitCommits(on: nil)
-    } else {
-      if service.hasUnsettled(readTablets) { try await awaitCommits(on: readTablets) }
-      if fragments.count > 1, fragments.allSatisfy({ !$0.isWrite && $0.rowLocks.isEmpty }) { snapshot = .present }
+    } else if mayMissCommits {
+      try await awaitCommits(on: readTablets)
     }
     service.engine.setSnapshot(snapshot, readsNewest: request.readsNewest, of: id)
+  }
+
+  /// The commits that an ordinary request sees; nil: those at the time of each fragment.
+  var leaderSnapshot: EngineSnapshot? {
+    if let readAt { return request.isUnasked ? .unchangedSince(readAt) : .at(readAt) }
+    return fragments.count > 1 && shape.onlyReads ? .present : nil
+  }
+
+  /// Whether the newest rows may lack a commit that the request must see.
+  private var mayMissCommits: Bool { service.hasUnsettled(readTablets) }
+
+  /// Does for an ordinary request what `setSnapshot` waits for. False if that takes a wait, or fails.
+  func snapshotNeedsNoWait() -> Bool {
+    guard let readAt else {
+      guard request.repeatableRead, !request.continues else { return !mayMissCommits }
+      return !service.clock.hasUnsettled(nil) && !service.prepared.hasAnyUnsettled
+    }
+    guard serves(readAt) else { return false }
+    let (entry, tablets) = tabletsToSettle(at: readAt)
+    guard service.clock.settleAtOnce(tablets, at: readAt), !isGuessed || !service.clock.hasUnsettled(tablets),
+      !service.prepared.hasUnsettled(tablets)
+    else { return false }
+    entry?.settled.tablets.formUnion(tablets)
+    return true
   }
 
   /// A follower that is behind asks its leader, and so learns at once what is committed.
@@ -111,10 +133,15 @@ extension ExecuteCall {
     service.clock.serves(snapshot, askedIn: request.askedTerm == 0 ? nil : request.askedTerm)
   }
 
-  /// The clock's part of `settle(at:)`, for one fragment outside of transactions. False if it would wait or fail.
-  func settlesAtOnce(at snapshot: Timestamp) -> Bool {
-    id.bytes.isEmpty && !request.hasReplicaPoint && !fragments[0].namesFormerTablet && fragments[0].beganAt == nil
-      && serves(snapshot) && service.clock.settleAtOnce(fragments[0].tabletIDs, at: snapshot)
+  /// A guessed snapshot must not see less than a transaction that began before it.
+  private var isGuessed: Bool { request.isUnasked && id.bytes.isEmpty }
+
+  /// The request's transaction, and the tablets that its earlier requests have not settled for this snapshot.
+  private func tabletsToSettle(at snapshot: Timestamp) -> (OpenTransactions.Entry?, [TabletID]) {
+    let all = fragments.count == 1 ? fragments[0].tabletIDs : fragments.flatMap(\.tabletIDs)
+    guard let entry = service.transactions[id] else { return (nil, all) }
+    if entry.settled.snapshot != snapshot { entry.settled = (snapshot, []) }
+    return (entry, request.readsNewest ? all : all.filter { !entry.settled.tablets.contains($0) })
   }
 
   private func settle(at snapshot: Timestamp) async throws(Stop) {
@@ -126,14 +153,9 @@ extension ExecuteCall {
         hint: "Retry the transaction.")
       throw .failure(Failures.message(error))
     }
-    let entry = service.transactions[id]
-    if entry?.settled.snapshot != snapshot { entry?.settled = (snapshot, []) }
-    let tablets = fragments.flatMap(\.tabletIDs).filter {
-      request.readsNewest || entry?.settled.tablets.contains($0) != true
-    }
+    let (entry, tablets) = tabletsToSettle(at: snapshot)
     await service.clock.settle(tablets, at: snapshot)
-    // A guessed snapshot must not see less than a transaction that began before it.
-    if request.isUnasked, id.bytes.isEmpty { _ = await service.clock.settle(tablets) }
+    if isGuessed { _ = await service.clock.settle(tablets) }
     // Whatever is prepared later is decided after the snapshot.
     try await awaitDecisions(on: tablets)
     entry?.settled.tablets.formUnion(tablets)

@@ -15,8 +15,7 @@ extension ExecuteCall {
       do throws(SQLError) {
         // Requests that only read do not name the savepoints, unless they alter a tablet.
         let namesSavepoints =
-          request.rollbackToSavepoint > 0 || fragments.contains { $0.isWrite || !$0.rowLocks.isEmpty || $0.locksGaps }
-          || namesOwnDefinition
+          !shape.onlyReads || shape.locksGaps || shape.namesOwnDefinition || request.rollbackToSavepoint > 0
         try service.engine.setSavepoints(namesSavepoints ? request.savepoints : nil, in: id)
       } catch {
         throw EngineFailure(error: error)
@@ -24,17 +23,6 @@ extension ExecuteCall {
     } catch {
       throw .failure(Failures.message(error, fragment: 0))
     }
-  }
-
-  /// Whether it neither reads nor is likely to lock a whole tablet.
-  var onlyWritesRows: Bool {
-    !request.serializable
-      && fragments.allSatisfy { $0.isWrite && ($0.locking == .keyedRows || $0.locking == .rows && $0.kind != .change) }
-  }
-
-  /// Whether a fragment was planned for a definition that its transaction has made.
-  var namesOwnDefinition: Bool {
-    fragments.contains { $0.tablets.contains { TableDefinition.isProvisional($0.definitionIndex) } }
   }
 
   /// Gives tablets the definitions that the transaction has made of their tables.
@@ -57,11 +45,12 @@ extension ExecuteCall {
     }
   }
 
+  /// Finds or begins the transaction, and marks it busy.
   func openTransaction() async throws(Stop) -> OpenTransactions.Entry {
-    if epoch > 0, isAdvisory {
+    if epoch > 0, shape.isAdvisory {
       let entry = try await service.advisoryLocks.entry(for: id, epoch: epoch, sequence: sequence)
       service.engine.setLockTimeout(Int(request.lockTimeoutMilliseconds), of: id)
-      return entry
+      return occupy(entry)
     }
     // A cancelled request takes a moment to end.
     if let stopped = service.transactions[id], stopped.isStopped { await service.transactions.rested(stopped) }
@@ -70,21 +59,38 @@ extension ExecuteCall {
         throw .failure(
           Failures.message(SQLError(.objectInUse, "another request of this transaction has not ended")))
       }
-      if request.continues {
-        // A request that was given up must not arrive after a later one, such as ROLLBACK TO. A commit has a ticket instead.
-        if epoch > 0, !request.commit {
-          guard sequence >= entry.sequence else { throw .gone }
-          entry.sequence = sequence
-        }
-        entry.heard(on: context.connectionProbe)
-        service.engine.setLockTimeout(Int(request.lockTimeoutMilliseconds), of: id)
-        return entry
-      }
+      if request.continues { return try enter(entry) }
       // A delayed first try must not undo what the transaction has done since.
       guard sequence >= entry.sequence else { throw .gone }
       // The client repeats its first request because the answer was lost. It must not take effect twice.
       await service.transactions.rollback(entry)
     }
+    return try enter(nil)
+  }
+
+  /// The same when no other request is in the way. It has no effect if it throws.
+  ///
+  /// - Parameter open: the transaction that the request continues.
+  func enter(_ open: OpenTransactions.Entry?) throws(Stop) -> OpenTransactions.Entry {
+    guard let open else { return occupy(try beginTransaction()) }
+    // A request that was given up must not arrive after a later one, such as ROLLBACK TO. A commit has a ticket instead.
+    if epoch > 0, !request.commit {
+      guard sequence >= open.sequence else { throw .gone }
+      open.sequence = sequence
+    }
+    open.heard(on: context.connectionProbe)
+    service.engine.setLockTimeout(Int(request.lockTimeoutMilliseconds), of: id)
+    return occupy(open)
+  }
+
+  private func occupy(_ entry: OpenTransactions.Entry) -> OpenTransactions.Entry {
+    (entry.isBusy, entry.epoch, entry.isBrief) = (true, epoch, request.commit && !request.continues)
+    entry.outlivesLeader = shape.isAdvisory || onlyReadsSnapshot && (entry.outlivesLeader || !request.continues)
+    if entry.isBrief { service.briefTransactions.insert(id) }
+    return entry
+  }
+
+  private func beginTransaction() throws(Stop) -> OpenTransactions.Entry {
     guard !request.continues else {
       throw .failure(
         Failures.message(

@@ -23,20 +23,21 @@ final class ExecuteCall {
   }
 
   /// Rows are sent in messages of about this size.
-  private static let messageBytes = 32 << 10
+  static let messageBytes = 32 << 10
 
   let service: StorageService
   let request: Kunlog_Storage_V1_ExecuteRequest
-  private let writer: RPCWriter<Kunlog_Storage_V1_ExecuteResponse>
+  let writer: RPCWriter<Kunlog_Storage_V1_ExecuteResponse>
   let context: RPCContext
   let id: TransactionName
-  private var session: ShardSession
+  var session: ShardSession
   let fragments: [ShardFragment]
+  let shape: RequestShape
   let readAt: Timestamp?
   /// Set if the transaction is to be prepared after the fragments.
   let preparation: Kunlog_Storage_V1_PrepareRequest?
-  private var pending = Kunlog_Storage_V1_ExecuteResponse()
-  private var pendingBytes = 0
+  var pending = Kunlog_Storage_V1_ExecuteResponse()
+  var pendingBytes = 0
   /// Rows were sent, so the request cannot be repeated unnoticed.
   private var hasSentRows = false
   /// The result, for the metrics.
@@ -49,9 +50,13 @@ final class ExecuteCall {
   private let ticket: CommitTicket?
   /// Whether its commit may be in the log.
   private var mayHaveCommitted = false
-  private let metadataIndex: UInt64
-  private let isInSeries: Bool
+  let metadataIndex: UInt64
+  let isInSeries: Bool
   let startedAt = Loop.now
+  private let leadership: UInt64
+  var stage = Stage.new
+  /// For each fragment that has run: how many rows it has changed.
+  var affectedRows: [UInt64] = []
 
   init(
     service: StorageService, _ decoded: DecodedRequest,
@@ -66,6 +71,7 @@ final class ExecuteCall {
     id = decoded.transaction
     session = decoded.session
     fragments = decoded.fragments
+    (shape, leadership) = (decoded.shape, service.machine.leadership)
     readAt = decoded.readAt
     preparation = decoded.preparation
     (epoch, sequence) = (decoded.session.settings.epoch, decoded.sequence)
@@ -74,35 +80,20 @@ final class ExecuteCall {
     service.clock.observe(decoded.clock)
   }
 
-  /// Answers a read at once, without a task, if nothing is in its way. False: nothing was done, and `run` has to answer.
-  func answersAtOnce() -> Bool {
-    if fragments.isEmpty { return answersClockAtOnce() }
-    let open = request.continues && !request.commit && request.rollbackToSavepoint == 0 ? service.transactions[id] : nil
-    guard id.bytes.isEmpty || open?.isBusy == false, fragments.count == 1, !request.hasSnapshot,
-      !request.repeatableRead, !service.epochs.hasEnded(epoch), readAt.map(settlesAtOnce) ?? true,
-      let rows = service.readAtOnce(fragments[0], session, in: open?.id, at: readAt, metadataIndex: metadataIndex)
-    else { return false }
-    open?.heard(on: context.connectionProbe)
-    if isInSeries {
-      (pending.allRowCount, pending.allValues, pending.isLast) = (UInt32(rows.count), Data(rows.bytes), true)
-    } else {
-      if rows.count > 0 { add(rows, fragment: 0) }
-      add(done: 0, affected: 0)
-    }
-    pending.clock = service.clock.last.wire
-    if !writer.trySend(pending) { result = .gone }
-    return true
-  }
-
-  private func answersClockAtOnce() -> Bool {
+  func answersClockAtOnce() -> Bool {
     guard clockNeedsNoWait(metadataIndex: metadataIndex) else { return false }
     if !onlyTellsSnapshot {
       keepHistoryForSnapshot()
       (pending.term, pending.appliedIndex) = (service.clock.term, service.machine.appliedIndex)
     }
+    sendAnswer()
+    return true
+  }
+
+  /// Sends the last message without waiting.
+  func sendAnswer() {
     completeAnswer()
     if !writer.trySend(pending) { result = .gone }
-    return true
   }
 
   private func completeAnswer() {
@@ -113,30 +104,11 @@ final class ExecuteCall {
   func run() async {
     let hold = request.hasSnapshot ? Array(request.snapshot.hold) : []
     defer { if !hold.isEmpty { service.prepared.release(hold) } }
-    let leadership = service.machine.leadership
     do throws(Stop) {
-      if service.holds != .nothing, !request.continues {
-        await service.admit(opensTransaction: !id.bytes.isEmpty && !isAdvisory)
-        if context.isCancelled { throw .gone }
-      }
-      try validate()
-      if !isAtFollower { try await catchUp() }
-      try checkEpoch()
-      session.logsWholeRows = service.streams.logsWholeRows || service.moves.source.logsWholeRows
-      if request.hasClockQuestion, request.clockQuestion.hasCloses {
-        try await close(at: Timestamp(wire: request.clockQuestion.closes))
-        pending.appliedIndex = service.machine.appliedIndex
-      } else if request.hasClockQuestion, onlyTellsSnapshot {
-        // It only tells of a snapshot, and `init` has raised the clock.
-      } else if request.hasClockQuestion {
-        try await answerClockQuestion()
-        (pending.term, pending.appliedIndex) = (service.clock.term, service.machine.appliedIndex)
-      } else if id.bytes.isEmpty {
-        try await runReadsAlone()
-      } else if isSingleWrite {
-        try await runSingleWrite()
-      } else {
-        try await runInTransaction()
+      switch stage {
+      case .new, .admitted: try await runFromStart()
+      case .batched(let outcome): try await answerSingleWrite(outcome)
+      case .entered(let entry), .running(let entry): try await run(in: entry)
       }
     } catch {
       switch error {
@@ -150,7 +122,7 @@ final class ExecuteCall {
         pending.notLeader.isUnproposed = !mayHaveCommitted
       case .failure(let failure):
         // Errors of data and constraints tell of rows, and writes have not confirmed the leadership.
-        if failure.sqlState.hasPrefix("2"), fragments.contains(where: \.isWrite), await !service.leadsStill() {
+        if failure.sqlState.hasPrefix("2"), shape.writes, await !service.leadsStill() {
           (result, pending.notLeader) = (.notLeader, service.notLeader)
         } else {
           (result, pending.failure) = (.failed, failure)
@@ -175,29 +147,55 @@ final class ExecuteCall {
     do throws(RPCError) { try await writer.send(pending) } catch { result = .gone }
   }
 
+  private func runFromStart() async throws(Stop) {
+    try await admit()
+    session.logsWholeRows = service.logsWholeRows
+    if request.hasClockQuestion, request.clockQuestion.hasCloses {
+      try await close(at: Timestamp(wire: request.clockQuestion.closes))
+      pending.appliedIndex = service.machine.appliedIndex
+    } else if request.hasClockQuestion, onlyTellsSnapshot {
+      // It only tells of a snapshot, and `init` has raised the clock.
+    } else if request.hasClockQuestion {
+      try await answerClockQuestion()
+      (pending.term, pending.appliedIndex) = (service.clock.term, service.machine.appliedIndex)
+    } else if id.bytes.isEmpty {
+      try await runReadsAlone()
+    } else if isSingleWrite {
+      try await runSingleWrite()
+    } else {
+      try await runInTransaction()
+    }
+  }
+
   /// What ends the call if the request was dropped. A stream that just ends would count as a success.
   var missingAnswer: RPCError? { result == .gone ? RPCError(.aborted, "the request ended without an answer") : nil }
 
   // MARK: Before
 
   /// Whether it leaves nothing behind, and any leader gives the same answer.
-  private var onlyReadsSnapshot: Bool {
-    request.askedTerm > 0 && !request.readsNewest && (request.readOnly || !request.serializable)
-      && fragments.allSatisfy { !$0.isWrite && $0.rowLocks.isEmpty }
+  var onlyReadsSnapshot: Bool {
+    shape.onlyReads && request.askedTerm > 0 && !request.readsNewest && (request.readOnly || !request.serializable)
   }
 
-  var isAdvisory: Bool { fragments.first?.advisoryLock != nil }
+  private func admit() async throws(Stop) {
+    if service.holds != .nothing, !request.continues {
+      await service.admit(opensTransaction: !id.bytes.isEmpty && !shape.isAdvisory)
+      if context.isCancelled { throw .gone }
+    }
+    try validate()
+    if !isAtFollower { try await catchUp() }
+    try checkEpoch()
+  }
 
   /// Questions for the clock come from no session.
-  private func checkEpoch() throws(Stop) {
+  func checkEpoch() throws(Stop) {
     if service.epochs.hasEnded(epoch), !request.hasClockQuestion { throw .failure(ShardEpochs.refusal(of: epoch)) }
   }
 
-  private func validate() throws(Stop) {
+  func validate() throws(Stop) {
     guard id.bytes.count <= 64 else { throw protocolViolation("the transaction's name is longer than 64 bytes") }
-    let writes = fragments.contains(where: \.isWrite)
-    guard !writes || !id.bytes.isEmpty else { throw protocolViolation("a write needs a transaction's name") }
-    guard !fragments.contains(where: \.namesFormerTablet) || readAt != nil && !request.readsNewest else {
+    guard !shape.writes || !id.bytes.isEmpty else { throw protocolViolation("a write needs a transaction's name") }
+    guard !shape.namesFormerTablet || readAt != nil && !request.readsNewest else {
       throw protocolViolation("a tablet that has moved can only be read as of a snapshot")
     }
     guard ticket.map({ $0.sequence > 0 && $0.slot < CommitSlots.maximum }) ?? true else {
@@ -206,18 +204,11 @@ final class ExecuteCall {
     guard request.savepoints.count <= 1 << 12 else { throw protocolViolation("too many savepoints are open") }
     guard
       request.beforeSavepoint == 0
-        || request.beforeSavepoint <= request.savepoints.count
-          && fragments.allSatisfy({ !$0.isWrite && $0.rowLocks.isEmpty })
+        || request.beforeSavepoint <= request.savepoints.count && shape.onlyReads
     else { throw protocolViolation("before_savepoint needs that savepoint, and fragments that only read") }
-    for fragment in fragments {
-      guard !fragment.tablets.isEmpty || fragment.advisoryLock != nil else {
-        throw protocolViolation("a fragment must name its tablets")
-      }
-      guard fragment.parameterRows <= 1 << 20, fragment.parameterColumns <= 1 << 16, fragment.resultColumns <= 1 << 16
-      else { throw protocolViolation("a fragment has too many parameters or columns") }
-      guard !fragment.reportsChanges || !request.commit && preparation == nil else {
-        throw protocolViolation("a write cannot commit before its global indexes have its changes")
-      }
+    if let violation = shape.violation { throw protocolViolation(violation) }
+    guard !shape.reportsChanges || !request.commit && preparation == nil else {
+      throw protocolViolation("a write cannot commit before its global indexes have its changes")
     }
     guard
       !request.hasReplicaPoint
@@ -271,12 +262,8 @@ final class ExecuteCall {
   }
 
   func checkRoutes() throws(Stop) {
-    for place in fragments.indices {
-      for (slot, tablet) in fragments[place].tablets.enumerated() where !tablet.isFormer {
-        let stop = service.obstacle(
-          to: tablet, at: readAt, needsOnlyCopy: fragments[place].needsOnlyCopy(ofTablet: slot))
-        if let stop { throw stop }
-      }
+    for use in shape.uses {
+      if let stop = service.obstacle(to: use.tablet, at: readAt, needsOnlyCopy: use.needsOnlyCopy) { throw stop }
     }
     guard request.hasSnapshot else { return }
     let image = service.feed.image
@@ -303,7 +290,7 @@ final class ExecuteCall {
     let engine = service.engine
     context.onCancel { Task { await engine.rollback(id) } }
     do throws(Stop) {
-      _ = try await runFragments(id)
+      try await runFragments(id)
     } catch {
       await engine.rollback(id)
       throw error
@@ -315,18 +302,11 @@ final class ExecuteCall {
 
   /// Whether the request can use `WriteBatcher`: one statement on one tablet that commits at once. The batcher locks
   /// the whole tablet. So if other transactions hold rows there, the request locks only its own rows instead.
-  private var isSingleWrite: Bool {
-    guard request.commit, !request.continues, readAt == nil, fragments.count == 1, let fragment = fragments.first
-    else { return false }
-    guard fragment.isWrite, fragment.tablets.count == 1, !request.readOnly, service.transactions[id] == nil else {
-      return false
-    }
-    // A batch knows nothing of what SERIALIZABLE transactions have read.
-    guard !request.serializable else { return false }
+  var isSingleWrite: Bool {
+    guard shape.isBatchable, readAt == nil, service.transactions[id] == nil else { return false }
     // A retry must take the same path as the original request.
-    return fragment.locking == .tablet || service.writesAtWork.contains(id)
-      || !service.engine.hasLockedRows(
-        fragment.tablets[0].id, besides: service.briefTransactions)
+    return fragments[0].locking == .tablet || service.writesAtWork.contains(id)
+      || !service.engine.hasLockedRows(fragments[0].tablets[0].id, besides: service.briefTransactions)
   }
 
   private func runSingleWrite() async throws(Stop) {
@@ -336,13 +316,22 @@ final class ExecuteCall {
       if context.isCancelled { throw .gone }
     }
     if answerFromMemory() { return }
+    let outcome = await withUnsafeContinuation { continuation in submitSingleWrite { continuation.resume(returning: $0) } }
+    try await answerSingleWrite(outcome)
+  }
+
+  /// The write stays in `writesAtWork` until it is answered.
+  func submitSingleWrite(then: @escaping @LoopActor (WriteBatcher.Outcome) -> Void) {
     service.writesAtWork.insert(id)
-    defer { service.writesAtWork.remove(id) }
-    let fragment = fragments[0]
     mayHaveCommitted = true
-    let outcome = await service.batcher.submit(
-      EngineStatement(fragment: fragment, session: session), on: fragment.tablets[0].id, id: id, ticket: ticket,
-      lockTimeoutMilliseconds: Int(request.lockTimeoutMilliseconds), isCancelled: { [context] in context.isCancelled })
+    service.batcher.submit(
+      EngineStatement(fragment: fragments[0], session: session), on: fragments[0].tablets[0].id, id: id, ticket: ticket,
+      lockTimeoutMilliseconds: Int(request.lockTimeoutMilliseconds), isCancelled: { [context] in context.isCancelled },
+      then: then)
+  }
+
+  private func answerSingleWrite(_ outcome: WriteBatcher.Outcome) async throws(Stop) {
+    defer { service.writesAtWork.remove(id) }
     switch outcome {
     case .committed(let outcome, let index):
       for rows in outcome.rows { guard await send(rows, fragment: 0) else { throw .gone } }
@@ -382,11 +371,11 @@ final class ExecuteCall {
       await service.transactions.rested(first)
     }
     if answerFromMemory() { return }
-    let entry = try await openTransaction()
-    (entry.isBusy, entry.epoch, entry.isBrief) = (true, epoch, request.commit && !request.continues)
-    entry.outlivesLeader = isAdvisory || onlyReadsSnapshot && (entry.outlivesLeader || !request.continues)
-    if !onlyWritesRows { entry.onlyWritesRows = false }
-    if entry.isBrief { service.briefTransactions.insert(id) }
+    try await run(in: openTransaction())
+  }
+
+  private func run(in entry: OpenTransactions.Entry) async throws(Stop) {
+    if !shape.onlyWritesRows { entry.onlyWritesRows = false }
     defer { service.briefTransactions.remove(id) }
     let transactions = service.transactions
     let commits = request.commit
@@ -400,11 +389,11 @@ final class ExecuteCall {
       }
     }
     do throws(Stop) {
-      if fragments.contains(where: { !$0.isWrite || !commits && $0.resultColumns > 0 }) {
-        try await confirmLeadership()
+      if !hasBegunStatement {
+        if shape.returnsUnloggedRows { try await confirmLeadership() }
+        try applySavepoints()
       }
-      try applySavepoints()
-      let affected = try await runFragments(id)
+      try await runFragments(id)
       // A deposed leader may grant a lock that its former holder has already reported to the next one.
       if entry.outlivesSilence { try await confirmLeadership() }
       // The locks have gone to another shard, which may have freed this one.
@@ -414,7 +403,7 @@ final class ExecuteCall {
         return try await prepareIfAsked()
       }
       mayHaveCommitted = true
-      pending.committed = await service.commit(entry, ticket, affected: affected)
+      pending.committed = await service.commit(entry, ticket, affected: affectedRows)
       if case .notLeader = pending.committed.kind { throw .notLeader }
       if case .failure(let failure) = pending.committed.kind { throw .failure(failure) }
     } catch {
@@ -446,25 +435,38 @@ final class ExecuteCall {
 
   // MARK: Fragments
 
-  /// Runs the request's fragments in order. Returns the number of rows that each has changed.
-  private func runFragments(_ id: TransactionName) async throws(Stop) -> [UInt64] {
-    var all: [UInt64] = []
-    try await setSnapshot(of: id)
-    // A statement's snapshot must not keep the history while its transaction is idle.
-    defer { service.engine.setSnapshot(nil, readsNewest: false, of: id) }
-    let hidden = request.beforeSavepoint == 0 ? nil : request.savepoints[Int(request.beforeSavepoint) - 1]
-    if hidden != nil { service.engine.hideChanges(since: hidden, in: id) }
-    defer { if hidden != nil { service.engine.hideChanges(since: nil, in: id) } }
+  private var hasBegunStatement: Bool { if case .running = stage { true } else { false } }
+
+  func hideChanges(in id: TransactionName) {
+    guard request.beforeSavepoint > 0 else { return }
+    service.engine.hideChanges(since: request.savepoints[Int(request.beforeSavepoint) - 1], in: id)
+  }
+
+  /// A statement's snapshot must not keep the history while its transaction is idle.
+  func endStatement(in id: TransactionName) {
+    if request.beforeSavepoint > 0 { service.engine.hideChanges(since: nil, in: id) }
+    service.engine.setSnapshot(nil, readsNewest: false, of: id)
+  }
+
+  /// Runs the fragments that are left, in order.
+  private func runFragments(_ id: TransactionName) async throws(Stop) {
+    if !hasBegunStatement {
+      try await setSnapshot(of: id)
+      hideChanges(in: id)
+    }
+    defer { endStatement(in: id) }
     if epoch == 0, fragments.contains(where: { $0.advisoryLock?.reclaims == false }) { await service.awaitReclaims() }
     if context.isCancelled { throw .gone }
     if !request.hasReplicaPoint {
       guard service.machine.isLeader else { throw .notLeader }
       // A fence may have come in the meantime, or a tablet may have moved.
       try checkEpoch()
-      try checkRoutes()
+      // The client must not plan again once a fragment has had its effect.
+      if affectedRows.isEmpty { try checkRoutes() }
     }
-    if namesOwnDefinition { try await define() }
-    for (place, fragment) in fragments.enumerated() {
+    if shape.namesOwnDefinition { try await define() }
+    for place in affectedRows.count..<fragments.count {
+      let fragment = fragments[place]
       do throws(EngineFailure) {
         // The row may belong to a prepared transaction that is committed but not yet applied here. That can happen
         // while the fragment runs, so look before it.
@@ -479,7 +481,7 @@ final class ExecuteCall {
           let hasWaited = try await settle(written)
           if hasWaited || mayMiss { affected = try await execute(fragment, place, id) }
         }
-        all.append(affected)
+        affectedRows.append(affected)
         add(done: place, affected: affected)
       } catch {
         if context.isCancelled { throw .gone }
@@ -490,7 +492,6 @@ final class ExecuteCall {
         throw .failure(Failures.message(error.forClients, fragment: place))
       }
     }
-    return all
   }
 
   @discardableResult
@@ -516,11 +517,11 @@ final class ExecuteCall {
   }
 
   /// Whether it cannot miss some of its rows: it writes at most one, given by its key, or only adds new ones.
-  private static func isKeyed(_ fragment: ShardFragment) -> Bool {
+  static func isKeyed(_ fragment: ShardFragment) -> Bool {
     fragment.isWrite && fragment.locking == .keyedRows && (fragment.parameterRows <= 1 || fragment.kind == .insert)
   }
 
-  private static func written(_ fragment: ShardFragment) -> [TabletID] { fragment.tablets.first.map { [$0.id] } ?? [] }
+  static func written(_ fragment: ShardFragment) -> [TabletID] { fragment.tablets.first.map { [$0.id] } ?? [] }
 
   /// Reads must not miss what a newer leader has committed.
   func confirmLeadership() async throws(Stop) {
@@ -544,7 +545,7 @@ final class ExecuteCall {
 
   // MARK: Answers
 
-  private func add(done fragment: Int, affected: UInt64) {
+  func add(done fragment: Int, affected: UInt64) {
     pending.done.append(
       .with {
         $0.fragment = UInt32(fragment)
@@ -552,7 +553,7 @@ final class ExecuteCall {
       })
   }
 
-  private func add(_ rows: EncodedRows, fragment: Int) {
+  func add(_ rows: EncodedRows, fragment: Int) {
     pending.rows.append(
       .with {
         $0.fragment = UInt32(fragment)
@@ -562,6 +563,9 @@ final class ExecuteCall {
       })
     pendingBytes += rows.bytes.count
   }
+
+  /// The whole result of the only fragment, a query, in the fields that are quicker to encode.
+  func add(all rows: EncodedRows) { (pending.allRowCount, pending.allValues) = (UInt32(rows.count), Data(rows.bytes)) }
 
   /// Adds rows to the answer. Waits if the client is slow; false if it is gone.
   private func send(_ rows: EncodedRows, fragment: Int) async -> Bool {

@@ -7,29 +7,6 @@ import StorageModel
 
 /// What a read has to pass, at the leader, before it may see a tablet's rows. `ExecuteCall` waits where it has to.
 extension StorageService {
-  /// Reads rows if nothing is in the way: no metadata to catch up with, no move, no prepared transaction, no
-  /// question who leads, no long work. nil: `ExecuteCall.run` has to do it; nothing was done.
-  func readAtOnce(
-    _ fragment: ShardFragment, _ session: ShardSession, in id: TransactionName?, at snapshot: Timestamp?,
-    metadataIndex: UInt64
-  )
-    -> EncodedRows?
-  {
-    guard !fragment.isWrite, fragment.rowLocks.isEmpty, !fragment.locksGaps,
-      fragment.lockWait == .block, machine.isLeader
-    else { return nil }
-    guard reconciler.hasReached(max(metadataIndex, machine.state.metadataIndex)),
-      !hasUnsettled(fragment.tabletIDs)
-    else { return nil }
-    for (slot, tablet) in fragment.tablets.enumerated() {
-      guard !tablet.isFormer, !moves.refuses(tablet.id, isWrite: false),
-        obstacle(to: tablet, at: snapshot, needsOnlyCopy: fragment.needsOnlyCopy(ofTablet: slot)) == nil
-      else { return nil }
-    }
-    guard replica.mayRead() else { return nil }
-    return engine.lookUp(fragment, session: session, in: id, at: snapshot ?? .never)
-  }
-
   /// Whether the newest rows of the tablets may lack a commit that somebody has seen: one of a prepared transaction, or one that
   /// a snapshot contains although it is still being logged.
   func hasUnsettled(_ tablets: @autoclosure () -> [TabletID]) -> Bool {
@@ -48,13 +25,13 @@ extension StorageService {
   /// Why a request cannot use a tablet as it was planned; nil if it can, or if the tablet is about to get the definition
   /// that was planned for.
   func obstacle(
-    to reference: ShardFragment.Tablet, at snapshot: Timestamp?, needsOnlyCopy: @autoclosure () -> Bool = false
+    to reference: ShardFragment.Tablet, at snapshot: Timestamp?, needsOnlyCopy: Bool = false
   ) -> ExecuteCall.Stop? {
     let tablet = reference.id
     guard let route = feed.route(of: tablet), route.isHeld(by: configuration.shardID), route.epoch <= reference.epoch
     else { return .staleRoute(tablet, requiredIndex: feed.index) }
     if let mirror = route.automaticMirror, mirror.phase >= .closing,
-      needsOnlyCopy() || route.shardID != configuration.shardID && snapshot?.metadataIndex ?? .max < mirror.sinceIndex
+      needsOnlyCopy || route.shardID != configuration.shardID && snapshot?.metadataIndex ?? .max < mirror.sinceIndex
     {
       return .staleRoute(tablet, requiredIndex: feed.index)
     }

@@ -29,22 +29,19 @@ final class WriteBatcher {
     let lockTimeoutMilliseconds: Int
     let submittedAt = Loop.now
     let isCancelled: @LoopActor () -> Bool
-    private var continuation: UnsafeContinuation<Outcome, Never>?
+    private var then: (@LoopActor (Outcome) -> Void)?
     init(
       id: TransactionName, ticket: CommitTicket?, statement: EngineStatement, lockTimeoutMilliseconds: Int,
-      isCancelled: @escaping @LoopActor () -> Bool, continuation: UnsafeContinuation<Outcome, Never>
+      isCancelled: @escaping @LoopActor () -> Bool, then: @escaping @LoopActor (Outcome) -> Void
     ) {
       self.id = id
       self.ticket = ticket
       self.statement = statement
       self.lockTimeoutMilliseconds = lockTimeoutMilliseconds
       self.isCancelled = isCancelled
-      self.continuation = continuation
+      self.then = then
     }
-    @LoopActor func finish(_ outcome: Outcome) {
-      continuation?.resume(returning: outcome)
-      continuation = nil
-    }
+    @LoopActor func finish(_ outcome: Outcome) { then.take()?(outcome) }
     /// Remaining time for the lock; nil: no limit.
     @LoopActor var remainingMilliseconds: Int? {
       guard lockTimeoutMilliseconds > 0 else { return nil }
@@ -91,20 +88,17 @@ final class WriteBatcher {
   func submit(
     _ statement: EngineStatement, on tablet: TabletID, id: TransactionName, ticket: CommitTicket?,
     lockTimeoutMilliseconds: Int,
-    isCancelled: @escaping @LoopActor () -> Bool
-  ) async -> Outcome {
-    await withUnsafeContinuation { continuation in
-      let item = Item(
-        id: id, ticket: ticket, statement: statement, lockTimeoutMilliseconds: lockTimeoutMilliseconds,
-        isCancelled: isCancelled,
-        continuation: continuation)
-      atWork[id] = false
-      if queues[tablet] != nil {
-        queues[tablet]!.append(item)
-      } else {
-        queues[tablet] = [item]
-        LoopActor.start { await self.drain(tablet) }
-      }
+    isCancelled: @escaping @LoopActor () -> Bool, then: @escaping @LoopActor (Outcome) -> Void
+  ) {
+    let item = Item(
+      id: id, ticket: ticket, statement: statement, lockTimeoutMilliseconds: lockTimeoutMilliseconds,
+      isCancelled: isCancelled, then: then)
+    atWork[id] = false
+    if queues[tablet] != nil {
+      queues[tablet]!.append(item)
+    } else {
+      queues[tablet] = [item]
+      LoopActor.start { await self.drain(tablet) }
     }
   }
 

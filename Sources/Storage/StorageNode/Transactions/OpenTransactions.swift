@@ -35,7 +35,7 @@ final class OpenTransactions {
     var outlivesSilence = false
     /// It is one request, for which no signs of life are sent.
     var isBrief = false
-    /// `ExecuteCall.onlyWritesRows` of all its requests.
+    /// `RequestShape.onlyWritesRows` of all its requests that had to wait.
     var onlyWritesRows = true
     /// Tablets to which all commits up to its snapshot have been applied.
     var settled: (snapshot: Timestamp, tablets: Set<TabletID>) = (.zero, [])

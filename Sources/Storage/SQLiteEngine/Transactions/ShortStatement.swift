@@ -1,0 +1,191 @@
+import Coordination
+import EventLoop
+import Metadata
+import SQLTypes
+import StorageEngine
+import StorageModel
+
+/// Runs a fragment as a plain call. No commit or schema change can come between its steps, so nothing has to be checked twice.
+///
+/// It gives up wherever `SQLiteEngine.execute` would wait, use a worker or fail. The transaction's changes and locks are then as
+/// they were.
+@LoopActor
+struct ShortStatement {
+  let engine: SQLiteEngine
+  /// nil: a read outside of transactions.
+  let transaction: EngineTransaction?
+  /// Of such a read. It must cover all commits of the tablets.
+  let snapshot: Timestamp
+
+  func run(_ fragment: ShardFragment, _ session: ShardSession) -> EngineOutcome? {
+    guard !fragment.tablets.isEmpty, fragment.lockWait == .block, fragment.beganAt == nil else { return nil }
+    for tablet in fragment.tablets {
+      guard !tablet.isFormer, let summary = engine.tablets[tablet.id], summary.isUsable,
+        summary.definitionIndex == tablet.definitionIndex, transaction?.definitionIndex(of: tablet.id) == nil
+      else { return nil }
+    }
+    if let transaction {
+      guard transaction.isIdle, !transaction.options.isSerializable, transaction.replicaPoint == nil else { return nil }
+      (transaction.formerTablets, transaction.unlockedWrite) = ([:], nil)
+      transaction.takeSnapshotIfNeeded(engine.history)
+      guard !fragment.ignoresSnapshot || transaction.snapshot == nil else { return nil }
+      if fragment.isWrite { return write(fragment, session, transaction) }
+      if !fragment.rowLocks.isEmpty { return readLocking(fragment, session, transaction) }
+    }
+    return fragment.isWrite || !fragment.rowLocks.isEmpty ? nil : read(fragment, session)
+  }
+
+  // MARK: Reading
+
+  private func read(_ fragment: ShardFragment, _ session: ShardSession) -> EngineOutcome? {
+    guard !fragment.locksGaps, let connection = connection(for: fragment) else { return nil }
+    defer { engine.pool.give(connection) }
+    guard let rows = engine.readBriefly(fragment, on: connection, session) else { return nil }
+    return EngineOutcome(affected: 0, rows: rows.count > 0 ? [rows] : [])
+  }
+
+  private func readLocking(_ fragment: ShardFragment, _ session: ShardSession, _ transaction: EngineTransaction)
+    -> EngineOutcome?
+  {
+    guard fragment.rowLocks.count == 1, fragment.hasValidRowLocks else { return nil }
+    let tablet = fragment.tablets[fragment.rowLocks[0].tablet].id
+    guard lock(tablet, .locksRows, transaction) != nil else { return nil }
+    defer { engine.unlockIfUnused(tablet, transaction) }
+    guard let outcome = read(fragment, session), let found = try? FoundRows(outcome.rows, fragment) else { return nil }
+    guard let rows = found.locks[tablet] else { return outcome }
+    guard engine.tabletLocks.takeRows(tablet, rows, for: .transaction(transaction.id)) else { return nil }
+    transaction.view(of: tablet).holdsLocks = true
+    return outcome
+  }
+
+  // MARK: Writing
+
+  private func write(_ fragment: ShardFragment, _ session: ShardSession, _ transaction: EngineTransaction)
+    -> EngineOutcome?
+  {
+    let (tablet, kind) = (fragment.tablets[0].id, fragment.kind)
+    guard !transaction.options.isReadOnly, fragment.locking != .tablet, !kind.locksTablet, kind != .valueLocks,
+      !fragment.movesRows, !fragment.reportsChanges, !fragment.locksGaps || fragment.locking == .keyedRows,
+      transaction.memoryBytes <= engine.spill.thresholdBytes,
+      let history = lock(tablet, kind.changesNothing ? .locksRows : .shared, transaction)
+    else { return nil }
+    let view = transaction.view(of: tablet)
+    defer { if !view.holdsLocks { engine.unlockIfUnused(tablet, transaction) } }
+    view.setSavepoints(transaction.savepoints)
+    guard let written = change(fragment, session, view, history) else { return nil }
+    view.ran(written.changes)
+    guard keep(written, of: fragment, session, view, history, transaction) else {
+      if fragment.tablets.count == 1 { transaction.unlockedWrite = UnlockedWrite(written, history) }
+      return nil
+    }
+    return EngineOutcome(affected: written.affected, rows: written.rows)
+  }
+
+  /// Runs the write in the view's fork.
+  private func change(_ fragment: ShardFragment, _ session: ShardSession, _ view: TabletView, _ history: TabletHistory)
+    -> ForkWrite?
+  {
+    guard let connection = connection(for: fragment) else { return nil }
+    defer { engine.pool.give(connection) }
+    return engine.briefly(fragment, on: connection) {
+      try? ForkWrite.run(fragment, on: connection, session, locksRows: true, maximumRowBytes: SQLiteEngine.batchBytes).get()
+    }
+  }
+
+  /// Locks the written rows and makes the changes the transaction's. False: a row or a gap may belong to another one.
+  private func keep(
+    _ written: ForkWrite, of fragment: ShardFragment, _ session: ShardSession, _ view: TabletView,
+    _ history: TabletHistory, _ transaction: EngineTransaction
+  ) -> Bool {
+    let tablet = history.tablet
+    guard written.obstacles.isEmpty, written.pieces.isEmpty, !fragment.locksGaps || written.hasLocks,
+      !written.hasInserted || engine.gapLocks.locks(on: tablet, after: 0, against: transaction.id).isEmpty,
+      written.newHiddenKeys == nil || written.changes.count <= SQLiteEngine.briefChangeBytes
+    else { return false }
+    func claim(_ written: ForkWrite, areAsRun: Bool) -> Bool {
+      guard engine.tabletLocks.takeRows(tablet, written.locks, for: .transaction(transaction.id)) else { return false }
+      view.keep(written, label: session.logsWholeRows ? fragment.label : nil, areAsRun: areAsRun, seen: history.last)
+      if written.hasLocks { view.holdsLocks = true }
+      return true
+    }
+    let distance = written.reserveHiddenKeys(in: tablet, above: 0, engine)
+    guard distance > 0 else { return claim(written, areAsRun: true) }
+    guard let numbered = try? written.renumbered(by: distance, tablet, engine.spill) else { return false }
+    return claim(numbered, areAsRun: false)
+  }
+
+  /// Holds the tablet in order to lock rows, if no commit there can conflict with the transaction's snapshot.
+  private func lock(_ tablet: TabletID, _ mode: TabletLocks.Mode, _ transaction: EngineTransaction) -> TabletHistory? {
+    let (locks, owner) = (engine.tabletLocks, TabletLocks.Owner.transaction(transaction.id))
+    guard let history = engine.history[tablet], transaction.snapshot?.covers(history.last) != false,
+      !locks.mustSpillRows(of: transaction.locked, owner, to: engine.spill)
+    else { return nil }
+    if let held = locks.table.mode(of: owner, on: tablet), held >= mode { return held <= .shared ? history : nil }
+    guard locks.tryTablet(tablet, mode, for: owner) else { return nil }
+    transaction.locked.insert(tablet)
+    return history
+  }
+
+  // MARK: Forks
+
+  /// An idle connection that shows the fragment's tablets as it is to see them.
+  private func connection(for fragment: ShardFragment) -> TabletConnection? {
+    let purpose: TabletConnection.Purpose = fragment.isWrite ? .writer : .reader
+    guard fragment.tablets.count > 1 else {
+      return fork(of: fragment.tablets[0].id, isWritten: fragment.isWrite).flatMap { engine.pool.takeIdle(purpose, [$0]) }
+    }
+    var forks: [Fork] = []
+    for tablet in fragment.isWrite ? fragment.writtenTabletFirst : fragment.distinctTablets {
+      guard let fork = fork(of: tablet, isWritten: fragment.isWrite && forks.isEmpty) else { return nil }
+      forks.append(fork)
+    }
+    return engine.pool.takeIdle(purpose, forks)
+  }
+
+  private func fork(of tablet: TabletID, isWritten: Bool) -> Fork? {
+    guard let history = engine.history[tablet] else { return nil }
+    guard let transaction else { return history.useReadOnlyFork(at: snapshot) }
+    let known = transaction.views[tablet]
+    guard history.newest != nil,
+      !transaction.mayOvertakeSnapshot || transaction.snapshot?.covers(known?.writtenAfter ?? .zero) == true
+    else { return nil }
+    history.usedAt = Loop.now
+    // Making a large fork anew would take long, so the view keeps it for the worker.
+    let forks = known?.forks
+    do throws(EngineFailure) {
+      guard let (view, update) = try engine.update(of: history, transaction, isWritten: isWritten) else {
+        return history.readOnlyFork
+      }
+      if update.steps.isEmpty || apply(ForkUpdate(update, of: view, transaction), to: update.cache.fork) {
+        return view.finish(update)
+      }
+    } catch {}
+    if let forks { known?.forks = forks }
+    return nil
+  }
+
+  /// False: the fork is as it was.
+  private func apply(_ update: ForkUpdate, to fork: Fork) -> Bool {
+    guard update.isSmall, let connection = engine.pool.takeIdle(.applier, [fork]) else { return false }
+    defer { engine.pool.give(connection) }
+    return engine.briefly(on: connection) { try? update.run(on: connection) } != nil
+  }
+}
+
+/// A write that `ShortStatement` has run in its fork, but has to wait for its locks. It need not run again before the wait.
+@LoopActor
+final class UnlockedWrite {
+  private let written: ForkWrite
+  private let schema: UInt64
+  private let seen: Moment
+
+  fileprivate init(_ written: ForkWrite, _ history: TabletHistory) {
+    (self.written, schema, seen) = (written, history.schema, history.applied)
+  }
+
+  /// What `SQLiteEngine.run` would return; nil if the tablet has changed since.
+  func outcome(in history: TabletHistory?) -> (Result<ForkWrite, ForkWrite.Failure>, Moment)? {
+    guard let history, history.schema == schema, history.applied == seen else { return nil }
+    return (.success(written), seen)
+  }
+}
