@@ -36,11 +36,11 @@ extension SQLiteEngine {
   /// Whether no large write is under way. Beside one, the kernel makes even a small one wait.
   var isQuiet: Bool { lanes.isEmpty && snapshots.isEmpty && shadows.isEmpty }
 
-  /// Tries work that runs a fragment, if that is small, prepared, and has not failed here lately.
+  /// Tries work that runs a fragment, if that is small, prepared, and does not keep failing here.
   func briefly<Value>(_ fragment: ShardFragment, on connection: TabletConnection, _ work: () -> Value?) -> Value? {
     guard connection.looksBrief(fragment) else { return nil }
     let value = briefly(on: connection, work)
-    if value == nil { connection.wasNotBrief(fragment) }
+    if value == nil { connection.wasNotBrief(fragment) } else { connection.wasBrief(fragment) }
     return value
   }
 
@@ -54,6 +54,7 @@ extension SQLiteEngine {
 extension TabletConnection {
   /// More rows seldom fit into the steps of one try.
   private static let briefRows = 16
+  private static let longestPause = 63
 
   func looksBrief(_ fragment: ShardFragment) -> Bool {
     guard fragment.parameterRows <= Self.briefRows, fragment.parameters.count <= SQLiteDatabase.briefBytes,
@@ -64,5 +65,18 @@ extension TabletConnection {
     return false
   }
 
-  func wasNotBrief(_ fragment: ShardFragment) { preparedStatement(fragment.sql)?.runsUntilBrief = 32 }
+  /// After one failure, such as a page that was not in memory, only the same request's second try is left out. The pause doubles
+  /// with each further failure in a row, so a statement that is always long wastes little.
+  func wasNotBrief(_ fragment: ShardFragment) {
+    guard let statement = preparedStatement(fragment.sql) else { return }
+    // Statements leave the cache unnoticed.
+    if briefPauses.count > Self.longestPause { briefPauses = [:] }
+    statement.runsUntilBrief = min(2 * briefPauses[ObjectIdentifier(statement), default: 0] + 1, Self.longestPause)
+    briefPauses[ObjectIdentifier(statement)] = statement.runsUntilBrief
+  }
+
+  func wasBrief(_ fragment: ShardFragment) {
+    guard !briefPauses.isEmpty, let statement = preparedStatement(fragment.sql) else { return }
+    briefPauses[ObjectIdentifier(statement)] = nil
+  }
 }

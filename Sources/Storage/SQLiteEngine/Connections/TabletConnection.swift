@@ -51,6 +51,8 @@ package final class TabletConnection: @unchecked Sendable {
   var life: UInt64 = 0
   /// Set by its first commit to the tablet's file.
   var log: WriteAheadLog?
+  /// For statements whose last try on the loop has failed: how many tries were left out after it. Used on the loop only.
+  var briefPauses: [ObjectIdentifier: Int] = [:]
 
   private let isInterrupted = Atomic(false)
   /// How often the progress handler may still be called.

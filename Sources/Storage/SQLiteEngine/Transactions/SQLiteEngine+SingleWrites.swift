@@ -51,6 +51,8 @@ extension SQLiteEngine {
     if outcomes == nil {
       connection.rollBack()
       for statement in statements { connection.wasNotBrief(statement.fragment) }
+    } else if !connection.briefPauses.isEmpty {
+      for statement in statements { connection.wasBrief(statement.fragment) }
     }
     return outcomes
   }
