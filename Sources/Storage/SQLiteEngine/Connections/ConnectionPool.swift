@@ -16,12 +16,16 @@ final class ConnectionPool {
     func hash(into hasher: inout Hasher) { hasher.combine(schemas.reduce(tablet.rawValue) { $0 &* 1_000_003 &+ $1 }) }
   }
 
+  private static let maximumOpenForks = 32
+
   private let workers: WorkerPool
   private let path: @Sendable (TabletID) -> String
   private let maximumIdle: Int
   private let spill: SpillStore
   private var idle: [Key: [TabletConnection]] = [:]
   private var idleCount = 0
+  /// Their connections are only lent until another transaction needs one. The oldest comes first.
+  var openForks: [OpenFork] = []
   /// Incremented when a tablet is dropped, replaced or altered: older connections are not reused.
   private var lives: [TabletID: UInt64] = [:]
 
@@ -65,6 +69,10 @@ final class ConnectionPool {
 
   /// The same if there is an idle one.
   func takeIdle(_ purpose: TabletConnection.Purpose, _ forks: [Fork]) -> TabletConnection? {
+    if purpose == .writer {
+      openForks.first { $0.connection?.tablet == forks[0].tablet }?.commit()
+      if openForks.count >= Self.maximumOpenForks { openForks[0].commit() }
+    }
     guard let connection = takeIdle(Key(purpose: purpose, tablet: forks[0].tablet, schemas: forks.map(\.schema)))
     else { return nil }
     for (handle, fork) in zip(connection.handles, forks) { handle.file = fork.file }

@@ -261,13 +261,18 @@ package final class TabletConnection: @unchecked Sendable {
   var isInTransaction: Bool { sqlite3_get_autocommit(handle) == 0 }
 
   /// Runs the body in a transaction, which is committed unless it throws.
-  func inTransaction<Value>(_ body: () throws(EngineFailure) -> Value) throws(EngineFailure) -> Value {
+  ///
+  /// - Parameter commits: false: the transaction may be open already, and stays so unless the body throws.
+  func inTransaction<Value>(commits: Bool = true, _ body: () throws(EngineFailure) -> Value) throws(EngineFailure) -> Value {
     guard handles.first?.file?.isDamaged != true else {
       throw EngineFailure(error: SQLError(.diskFull, "there is no space for the transaction's pages"), tabletID: tablet)
     }
-    defer { rollBack() }
-    try run("BEGIN")
+    var staysOpen = false
+    defer { if staysOpen { recorder?.reset() } else { rollBack() } }
+    if commits || !isInTransaction { try run("BEGIN") }
     let value = try body()
+    staysOpen = !commits
+    if staysOpen { return value }
     do throws(EngineFailure) { try run("COMMIT") } catch {
       // The progress handler is also called after the last step.
       guard error.error.sqlState == .queryCanceled, !isInTransaction else { throw error }

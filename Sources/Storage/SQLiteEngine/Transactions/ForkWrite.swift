@@ -36,9 +36,11 @@ struct ForkWrite: Sendable {
   private init(_ outcome: EngineOutcome) { (affected, rows) = (outcome.affected, outcome.rows) }
 
   /// Blocks.
+  ///
+  /// - Parameter commits: false: see `OpenFork`.
   static func run(
     _ fragment: ShardFragment, on connection: TabletConnection, _ session: ShardSession, locksRows: Bool,
-    maximumRowBytes: Int
+    maximumRowBytes: Int, commits: Bool = true
   ) -> Result<ForkWrite, Failure> {
     connection.recorder?.notesUnchangedRows = locksRows
     if locksRows, fragment.kind == .upsert || fragment.kind == .insertOrSkip {
@@ -46,7 +48,7 @@ struct ForkWrite: Sendable {
     }
     do throws(EngineFailure) {
       return .success(
-        try connection.inTransaction { () throws(EngineFailure) in
+        try connection.inTransaction(commits: commits) { () throws(EngineFailure) in
           let statement = EngineStatement(fragment: fragment, session: session)
           var written = ForkWrite(try statement.run(on: connection, maximumRowBytes: maximumRowBytes))
           written.changes = connection.recorder?.takeChangeset() ?? []

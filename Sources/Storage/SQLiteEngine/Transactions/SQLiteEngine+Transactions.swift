@@ -247,6 +247,7 @@ extension SQLiteEngine {
     tabletLocks.forgetMarks(.transaction(transaction.id))
     gapLocks.removeAll(of: transaction.id)
     for (tablet, view) in transaction.views where view.hasInserted { history[tablet]?.endedInserts += 1 }
+    for view in transaction.views.values { view.openFork?.commit() }
     transaction.views = [:]
   }
 

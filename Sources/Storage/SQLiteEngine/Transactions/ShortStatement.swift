@@ -85,11 +85,27 @@ struct ShortStatement {
   private func change(_ fragment: ShardFragment, _ session: ShardSession, _ view: TabletView, _ history: TabletHistory)
     -> ForkWrite?
   {
-    guard let connection = connection(for: fragment) else { return nil }
-    defer { engine.pool.give(connection) }
-    return engine.briefly(fragment, on: connection) {
-      try? ForkWrite.run(fragment, on: connection, session, locksRows: true, maximumRowBytes: SQLiteEngine.batchBytes).get()
+    func run(on connection: TabletConnection, commits: Bool) -> ForkWrite? {
+      engine.briefly(fragment, on: connection) {
+        try? ForkWrite.run(
+          fragment, on: connection, session, locksRows: true, maximumRowBytes: SQLiteEngine.batchBytes, commits: commits
+        ).get()
+      }
     }
+    // Most transactions write a tablet only once.
+    guard view.own.mark > 0, fragment.tablets.count == 1, transaction?.snapshot == nil else {
+      guard let connection = connection(for: fragment) else { return nil }
+      defer { engine.pool.give(connection) }
+      return run(on: connection, commits: true)
+    }
+    if view.currentOpenFork(history) == nil {
+      guard let connection = connection(for: fragment) else { return nil }
+      view.openFork = OpenFork(connection, at: view.own.mark, engine.pool)
+    }
+    guard let open = view.openFork, let connection = open.connection else { return nil }
+    let written = run(on: connection, commits: false)
+    if connection.isInTransaction { open.countWrite() } else { view.noteRollback(of: open) }
+    return written
   }
 
   /// Locks the written rows and makes the changes the transaction's. False: a row or a gap may belong to another one.

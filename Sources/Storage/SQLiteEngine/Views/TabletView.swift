@@ -74,6 +74,8 @@ final class TabletView {
   /// What was changed after a snapshot, by the commits up to a sequence number.
   var later: (snapshot: Moment, sequence: UInt64, rows: ChangedRows)?
   private var newest: Cache?
+  /// On `newest`. It is committed before anything but a short write uses a fork.
+  var openFork: OpenFork?
   private var past: Cache?
   private var earlier: (kind: Kind, cache: Cache)?
   /// A fork with exactly the changes that the log has got.
@@ -122,6 +124,7 @@ final class TabletView {
     to snapshot: Moment?, _ history: TabletHistory, definitionIndex: UInt64, isWritten: Bool,
     hidingSince savepoint: UInt32? = nil
   ) -> Update? {
+    openFork.take()?.commit()
     let shown = limit ?? own.mark(before: savepoint)
     kindInUse =
       savepoint != nil && shown < own.mark ? .earlier(isPast: snapshot != nil) : snapshot == nil ? .newest : .past
@@ -176,6 +179,20 @@ final class TabletView {
     kindInUse = update.kind
     current = cache
     return cache.fork
+  }
+
+  /// The open fork, if it has exactly all commits and all own changes.
+  func currentOpenFork(_ history: TabletHistory) -> OpenFork? {
+    guard openFork?.connection != nil, let newest, newest.moment == history.applied,
+      newest.origin.schema == history.schema, newest.mark == own.mark, newest.surplus.isEmpty
+    else { return nil }
+    return openFork
+  }
+
+  /// SQLite has rolled back the writes in `currentOpenFork`. The next update applies them again.
+  func noteRollback(of open: OpenFork) {
+    newest?.mark = open.mark
+    openFork.take()?.commit()
   }
 
   // MARK: Changes
@@ -234,6 +251,7 @@ final class TabletView {
 
   /// Frees the changes, once the log has a copy. Their definitions are no longer needed either.
   func dropChanges() {
+    openFork.take()?.commit()
     func isComplete(_ cache: Cache?) -> Bool {
       guard let cache, own.mark > 0, own.definition == nil else { return false }
       return cache.mark == own.mark && cache.surplus.isEmpty && !cache.fork.file.isDamaged
