@@ -19,7 +19,11 @@ final class ChangeRecorder {
 
     var count: Int { spilled.count + tail.count }
 
+    /// Then it keeps its memory for the next statement.
+    private var isSmall: Bool { tail.capacity <= 4096 && spilled.isEmpty }
+
     mutating func reset(_ header: [UInt8]) {
+      if isSmall { return tail.removeLast(tail.count - header.count) }
       spilled = LargeBytes()
       tail.removeAll(keepingCapacity: tail.capacity <= 1 << 16)
       tail += header
@@ -28,6 +32,10 @@ final class ChangeRecorder {
     /// Empty if there are no changes.
     mutating func take(_ header: [UInt8]) -> LargeBytes {
       guard count > header.count else { return LargeBytes() }
+      if isSmall {
+        defer { tail.removeLast(tail.count - header.count) }
+        return LargeBytes(tail.withUnsafeBufferPointer { Array($0) })
+      }
       defer { self = Buffer(tail: header) }
       spilled.append(LargeBytes(tail))
       return spilled
@@ -80,6 +88,8 @@ final class ChangeRecorder {
   /// The values of the change that a trigger is passing: the old row, then the new one.
   private var values: [UInt8] = []
   private var places: [Range<Int>] = []
+  /// For each of an update's `places`: whether the value is recorded.
+  private var isRecorded: [Bool]
 
   init(columnCount: Int, keyColumns: [Int], columnGroups: [[Int]], plainColumns: [Int], spill: SpillStore?) {
     header = ChangeFormat.header(columnCount: columnCount)
@@ -88,6 +98,7 @@ final class ChangeRecorder {
     self.columnCount = columnCount
     (self.columnGroups, self.plainColumns) = (columnGroups, plainColumns)
     isKey = (0..<columnCount).map { keyColumns.contains($0) }
+    isRecorded = Array(repeating: false, count: 2 * columnCount)
   }
 
   /// The present length of the changes, for `truncate` when a statement is undone.
@@ -200,39 +211,42 @@ final class ChangeRecorder {
   }
 
   private func recordUpdate() {
-    let isChanged = values.withUnsafeBytes { [places, columnCount] values in
-      (0..<columnCount).map { column in
-        let (old, new) = (places[column], places[columnCount + column])
-        return old.count != new.count
-          || memcmp(values.baseAddress! + old.lowerBound, values.baseAddress! + new.lowerBound, old.count) != 0
-      }
+    var (isChanged, changesKey) = (false, false)
+    for column in 0..<columnCount {
+      let (old, new) = (places[column], places[columnCount + column])
+      let differs =
+        old.count != new.count
+        || values.withUnsafeBytes { memcmp($0.baseAddress! + old.lowerBound, $0.baseAddress! + new.lowerBound, old.count) != 0 }
+      isRecorded[column] = differs || isKey[column]
+      isRecorded[columnCount + column] = differs
+      if differs { (isChanged, changesKey) = (true, changesKey || isKey[column]) }
     }
-    guard isChanged.contains(true) else {
+    if isChanged {
+      counts.changed += 1
+      for group in columnGroups where group.contains(where: { isRecorded[columnCount + $0] }) {
+        for column in group { isRecorded[column] = true }
+      }
+      if !keepsIndexedColumns { for column in indexedColumns { isRecorded[column] = true } }
+    } else {
       counts.unchanged += 1
-      if logsUnchangedRows, let column = plainColumns.min(by: { places[$0].count < places[$1].count }) {
-        let isLogged = (0..<columnCount).map { $0 == column }
-        appendUpdate(old: zip(isKey, isLogged).map { $0 || $1 || logsWholeRows }, new: isLogged, to: &changes.tail)
-      } else if notesUnchangedRows {
-        appendUpdate(old: isKey, new: isChanged, to: &unchangedRows.tail)
+      guard logsUnchangedRows, let column = plainColumns.min(by: { places[$0].count < places[$1].count }) else {
+        if notesUnchangedRows { appendUpdate(withWholeRow: false, to: &unchangedRows.tail) }
+        return
       }
-      return
+      isRecorded[column] = true
+      isRecorded[columnCount + column] = true
     }
-    counts.changed += 1
     // With a new key, a split may have to put the whole row into another tablet.
-    let changesKey = zip(isKey, isChanged).contains { $0 && $1 }
-    var isNeeded = zip(isKey, isChanged).map { $0 || $1 || changesKey || logsWholeRows }
-    for group in columnGroups where group.contains(where: { isChanged[$0] }) {
-      for column in group { isNeeded[column] = true }
-    }
-    if !keepsIndexedColumns { for column in indexedColumns { isNeeded[column] = true } }
-    appendUpdate(old: isNeeded, new: isChanged, to: &changes.tail)
+    appendUpdate(withWholeRow: changesKey || logsWholeRows, to: &changes.tail)
   }
 
-  /// Appends the update in `values`, with the given columns of the old and of the new row.
-  private func appendUpdate(old: [Bool], new: [Bool], to changes: inout [UInt8]) {
+  /// Appends the update in `values`.
+  ///
+  /// - Parameter withWholeRow: with all old values.
+  private func appendUpdate(withWholeRow: Bool, to changes: inout [UInt8]) {
     changes.append(ChangeFormat.Kind.update.rawValue)
     for place in places.indices {
-      if place < columnCount ? old[place] : new[place - columnCount] {
+      if isRecorded[place] || withWholeRow && place < columnCount {
         changes += values[places[place]]
       } else {
         changes.append(ChangeFormat.unchangedTag)

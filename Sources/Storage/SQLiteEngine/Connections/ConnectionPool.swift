@@ -12,8 +12,10 @@ final class ConnectionPool {
     /// `Fork.schema` of each fork; empty: the tablet's file.
     var schemas: [UInt64]
 
-    /// One word, because each statement hashes a key twice.
-    func hash(into hasher: inout Hasher) { hasher.combine(schemas.reduce(tablet.rawValue) { $0 &* 1_000_003 &+ $1 }) }
+    /// Each statement hashes a key twice.
+    func _rawHashValue(seed: Int) -> Int {
+      QuickHash.of(schemas.reduce(tablet.rawValue) { $0 &* 1_000_003 &+ $1 }, seed: seed)
+    }
   }
 
   private static let maximumOpenForks = 32

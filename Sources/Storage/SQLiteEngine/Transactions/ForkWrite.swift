@@ -86,7 +86,8 @@ struct ForkWrite: Sendable {
         row.strength = fragment.unchangedStrength
         otherLocks.append(row)
       }
-      locks = try locking.rows(of: changed) + otherLocks
+      locks = try locking.rows(of: changed)
+      if !otherLocks.isEmpty { locks += otherLocks }
       newHiddenKeys = try locking.newHiddenKeys(in: changed)
     } catch {
       throw .damagedChanges(error, connection.tablet)

@@ -70,7 +70,10 @@ final class RowLocking: Sendable {
   }
 
   private func name(of row: [Range<Int>], _ bytes: UnsafeRawBufferPointer) -> RowKey {
-    key.count == 1 ? Array(bytes[row[key[0]]]) : key.flatMap { Array(bytes[row[$0]]) }
+    var name = RowKey()
+    name.reserveCapacity(key.reduce(0) { $0 + row[$1].count })
+    for column in key { name += UnsafeRawBufferPointer(rebasing: bytes[row[column]]) }
+    return name
   }
 
   /// nil also if the value must be computed, or if an older version has not logged it.
