@@ -1,0 +1,68 @@
+import Coordination
+import EventLoop
+import Metadata
+import SQLTypes
+import StorageEngine
+import StorageModel
+import Testing
+
+/// Statements that run as plain calls, and what `execute` finds when they give up.
+@LoopActor
+@Suite struct ShortStatementTests {
+  private static let update = "UPDATE t1 SET amount = amount + ?1 WHERE id = ?2"
+  private let fixture = EngineFixture()
+
+  /// Two rows with the amount 0, and a connection that has prepared the update.
+  private func prepare() async throws {
+    try await fixture.open()
+    try await fixture.createAccounts(1)
+    try await fixture.writeAlone("INSERT INTO t1 VALUES (1, 'a', 0), (2, 'b', 0)", 1)
+    try await fixture.writeAlone(Self.update, 1, rows: [[.integer(0), .integer(1)]])
+  }
+
+  private func addsAtOnce(_ amount: Int64, to row: Int64, in id: TransactionName) -> Bool {
+    let fragment = ShardFragment(
+      .change, tablets: [.init(id: TabletID(rawValue: 1), epoch: 1)], sql: Self.update,
+      parameters: RowCodec.encode([.integer(amount), .integer(row)]), parameterColumns: 2, locking: .rows)
+    return fixture.engine.executeAtOnce(fragment, in: id, session: EngineFixture.session, at: .never) != nil
+  }
+
+  private func add(_ amount: Int64, to row: Int64, in id: TransactionName) async throws {
+    if addsAtOnce(amount, to: row, in: id) { return }
+    try await fixture.write(Self.update, 1, in: id, rows: [[.integer(amount), .integer(row)]], locksRows: true)
+  }
+
+  private func amounts() async throws -> [Int64?] {
+    try await fixture.readAlone("SELECT amount FROM t1 ORDER BY id", [1]).map { $0[0].integerValue }
+  }
+
+  @Test func aFailedWriteLeavesTheEarlierOnes() async throws {
+    try await prepare()
+    let id = try fixture.begin()
+    for _ in 0..<70 { #expect(addsAtOnce(1, to: 1, in: id)) }
+    await #expect(throws: EngineFailure.self) { try await add(-71, to: 1, in: id) }
+    for _ in 0..<3 { try await add(100, to: 1, in: id) }
+    #expect(addsAtOnce(5, to: 2, in: id))
+    #expect(try await fixture.read("SELECT sum(amount) FROM t1", [1], in: id) == [[.integer(375)]])
+    try await add(1, to: 2, in: id)
+    try await fixture.commit(id)
+    #expect(try await amounts() == [370, 6])
+    await fixture.finish()
+  }
+
+  @Test(arguments: [false, true]) func aWriteThatMeetsALockTakesEffectOnce(holderCommits: Bool) async throws {
+    try await prepare()
+    let (holder, id) = (try fixture.begin(), try fixture.begin())
+    for _ in 0..<3 {
+      #expect(addsAtOnce(10, to: 1, in: holder))
+      #expect(addsAtOnce(1, to: 2, in: id))
+    }
+    #expect(!addsAtOnce(1, to: 1, in: id))
+    if holderCommits { try await fixture.commit(holder) } else { await fixture.engine.rollback(holder) }
+    try await fixture.write(Self.update, 1, in: id, rows: [[.integer(1), .integer(1)]], locksRows: true)
+    try await add(1, to: 1, in: id)
+    try await fixture.commit(id)
+    #expect(try await amounts() == [holderCommits ? 32 : 2, 3])
+    await fixture.finish()
+  }
+}
