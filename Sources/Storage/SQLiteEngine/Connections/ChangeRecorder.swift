@@ -216,7 +216,9 @@ final class ChangeRecorder {
       let (old, new) = (places[column], places[columnCount + column])
       let differs =
         old.count != new.count
-        || values.withUnsafeBytes { memcmp($0.baseAddress! + old.lowerBound, $0.baseAddress! + new.lowerBound, old.count) != 0 }
+        || values.withUnsafeBytes {
+          memcmp($0.baseAddress! + old.lowerBound, $0.baseAddress! + new.lowerBound, old.count) != 0
+        }
       isRecorded[column] = differs || isKey[column]
       isRecorded[columnCount + column] = differs
       if differs { (isChanged, changesKey) = (true, changesKey || isKey[column]) }

@@ -263,7 +263,9 @@ package final class TabletConnection: @unchecked Sendable {
   /// Runs the body in a transaction, which is committed unless it throws.
   ///
   /// - Parameter commits: false: the transaction may be open already, and stays so unless the body throws.
-  func inTransaction<Value>(commits: Bool = true, _ body: () throws(EngineFailure) -> Value) throws(EngineFailure) -> Value {
+  func inTransaction<Value>(commits: Bool = true, _ body: () throws(EngineFailure) -> Value) throws(EngineFailure)
+    -> Value
+  {
     guard handles.first?.file?.isDamaged != true else {
       throw EngineFailure(error: SQLError(.diskFull, "there is no space for the transaction's pages"), tabletID: tablet)
     }

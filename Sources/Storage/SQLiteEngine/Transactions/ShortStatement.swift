@@ -148,7 +148,9 @@ struct ShortStatement {
   private func connection(for fragment: ShardFragment) -> TabletConnection? {
     let purpose: TabletConnection.Purpose = fragment.isWrite ? .writer : .reader
     guard fragment.tablets.count > 1 else {
-      return fork(of: fragment.tablets[0].id, isWritten: fragment.isWrite).flatMap { engine.pool.takeIdle(purpose, [$0]) }
+      return fork(of: fragment.tablets[0].id, isWritten: fragment.isWrite).flatMap {
+        engine.pool.takeIdle(purpose, [$0])
+      }
     }
     var forks: [Fork] = []
     for tablet in fragment.isWrite ? fragment.writtenTabletFirst : fragment.distinctTablets {

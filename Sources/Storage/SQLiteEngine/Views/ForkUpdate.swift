@@ -23,24 +23,24 @@ struct ForkUpdate: Sendable {
 
   /// Applies all steps or none.
   func run(on connection: TabletConnection) throws(EngineFailure) {
-      try connection.inTransaction { () throws(EngineFailure) in
-        connection.definitions = definitions
-        if dropsConstraints { try connection.dropConstraints() }
-        let applier = try ChangeApplier(connection, allowsAddedColumns: true)
-        var kept = overtaken
-        for step in steps {
-          if !step.isUndone {
-            try applier.apply(step.changes)
-          } else if step.isForeign, !kept.isEmpty {
-            try applier.undo(step.changes, keeping: &kept, on: connection)
-          } else {
-            for piece in try step.changes.pieces().reversed() {
-              try applier.apply(piece.inverse(in: connection.tablet))
-            }
+    try connection.inTransaction { () throws(EngineFailure) in
+      connection.definitions = definitions
+      if dropsConstraints { try connection.dropConstraints() }
+      let applier = try ChangeApplier(connection, allowsAddedColumns: true)
+      var kept = overtaken
+      for step in steps {
+        if !step.isUndone {
+          try applier.apply(step.changes)
+        } else if step.isForeign, !kept.isEmpty {
+          try applier.undo(step.changes, keeping: &kept, on: connection)
+        } else {
+          for piece in try step.changes.pieces().reversed() {
+            try applier.apply(piece.inverse(in: connection.tablet))
           }
         }
       }
     }
+  }
 }
 
 extension ChangeApplier {
@@ -57,4 +57,3 @@ extension ChangeApplier {
     }
   }
 }
-

@@ -94,7 +94,8 @@ extension ExecuteCall {
     }
     guard let entry = try? enter(open) else { return false }
     stage = .entered(entry)
-    guard !shape.returnsUnloggedRows || service.replica.mayRead(), (try? applySavepoints()) != nil, snapshotNeedsNoWait()
+    guard !shape.returnsUnloggedRows || service.replica.mayRead(), (try? applySavepoints()) != nil,
+      snapshotNeedsNoWait()
     else { return false }
     service.engine.setSnapshot(leaderSnapshot, readsNewest: request.readsNewest, of: id)
     hideChanges(in: id)

@@ -316,7 +316,9 @@ final class ExecuteCall {
       if context.isCancelled { throw .gone }
     }
     if answerFromMemory() { return }
-    let outcome = await withUnsafeContinuation { continuation in submitSingleWrite { continuation.resume(returning: $0) } }
+    let outcome = await withUnsafeContinuation { continuation in
+      submitSingleWrite { continuation.resume(returning: $0) }
+    }
     try await answerSingleWrite(outcome)
   }
 

@@ -38,7 +38,9 @@ final class RequestShape: Sendable {
     for fragment in fragments {
       for (place, tablet) in fragment.tablets.enumerated() where !tablet.isFormer {
         uses.append(
-          Use(tablet: tablet, isWrite: fragment.isWrite && place == 0, needsOnlyCopy: fragment.needsOnlyCopy(ofTablet: place)))
+          Use(
+            tablet: tablet, isWrite: fragment.isWrite && place == 0,
+            needsOnlyCopy: fragment.needsOnlyCopy(ofTablet: place)))
       }
       if fragment.tablets.isEmpty, fragment.advisoryLock == nil { violation = "a fragment must name its tablets" }
       if fragment.parameterRows > 1 << 20 || max(fragment.parameterColumns, fragment.resultColumns) > 1 << 16 {
@@ -55,7 +57,9 @@ final class RequestShape: Sendable {
     returnsUnloggedRows = fragments.contains { !$0.isWrite || !request.commit && $0.resultColumns > 0 }
     reportsChanges = fragments.contains(where: \.reportsChanges)
     namesFormerTablet = fragments.contains(where: \.namesFormerTablet)
-    namesOwnDefinition = fragments.contains { $0.tablets.contains { TableDefinition.isProvisional($0.definitionIndex) } }
+    namesOwnDefinition = fragments.contains {
+      $0.tablets.contains { TableDefinition.isProvisional($0.definitionIndex) }
+    }
     isAdvisory = fragments.first?.advisoryLock != nil
     isOrdinary =
       !namesFormerTablet && !namesOwnDefinition && !request.hasClockQuestion && !request.hasSnapshot
