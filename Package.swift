@@ -122,8 +122,10 @@ let package = Package(
       "Platform",
       [
         target("BinaryCoding"),
+        target("WireFormat"),
         target("EventLoop", ["CLibUV", "COpenSSL", logging]),
-        target("RPC", ["BinaryCoding", "EventLoop", "CNGHTTP2", "Metrics", "ProtocolGRPC", protobuf, logging]),
+        target(
+          "RPC", ["BinaryCoding", "EventLoop", "CNGHTTP2", "Metrics", "ProtocolGRPC", "WireFormat", protobuf, logging]),
         target("ProtocolGRPC", [protobuf], unoptimized),
         target("Metrics"),
         target("Monitoring", ["EventLoop", "Metrics", logging], unoptimized),
@@ -136,7 +138,8 @@ let package = Package(
         tests("EventLoopTests", ["EventLoop"]),
         tests("MetricsTests", ["Metrics"]),
         tests("MonitoringTests", ["EventLoop", "Metrics", "Monitoring", logging]),
-        tests("RPCTests", ["RPC", "EventLoop", "TestAddresses", protobuf], exclude: ["Protos", "Python"]),
+        tests(
+          "RPCTests", ["RPC", "EventLoop", "TestAddresses", "WireFormat", protobuf], exclude: ["Protos", "Python"]),
       ]),
     area(
       "Consensus",
@@ -148,7 +151,8 @@ let package = Package(
         target(
           "Replica",
           [
-            "Raft", "ReplicaCore", "SegmentedLog", "LogStore", "EventLoop", "Metrics", "RPC", "ProtocolRaft", protobuf,
+            "Raft", "ReplicaCore", "SegmentedLog", "LogStore", "EventLoop", "Metrics", "RPC", "ProtocolRaft",
+            "WireFormat", protobuf,
             logging,
           ]),
         target("ProtocolRaft", [protobuf]),
@@ -157,7 +161,10 @@ let package = Package(
         tests("ReplicaCoreTests", ["Raft", "ReplicaCore"]),
         tests(
           "ReplicaTests",
-          ["EventLoop", "LogStore", "ReplicaCore", "SegmentedLog", "Raft", "Replica", "RPC", "ProtocolRaft"]),
+          [
+            "EventLoop", "LogStore", "ReplicaCore", "SegmentedLog", "Raft", "Replica", "RPC", "ProtocolRaft",
+            "WireFormat", "TestChance",
+          ]),
         tests("SegmentedLogTests", ["Raft", "SegmentedLog"]),
       ]),
     area(
@@ -180,7 +187,7 @@ let package = Package(
           "MetadataClient",
           [
             "MetadataRPC", "Metadata", "MetadataAudit", "MetadataWire", "Metrics", "ProtocolMetadata", "EventLoop",
-            "RPC", logging,
+            "RPC", "WireFormat", logging,
           ],
           optimizedForSize),
         target("MetadataDecisions", ["Metadata", "SQLTypes"], unoptimized),
@@ -193,11 +200,14 @@ let package = Package(
             "ProtocolMetadata",
             "Raft",
             "Replica",
-            "ReplicationGroup", "SegmentedLog", "LogStore", "EventLoop", "RPC", "SQLTypes", logging,
+            "ReplicationGroup", "SegmentedLog", "LogStore", "EventLoop", "RPC", "SQLTypes", "WireFormat", logging,
           ], optimizedForSize),
         target(
           "MetadataWire",
-          ["BinaryCoding", "Metadata", "MetadataAudit", "ProtocolMetadata", "SQLTypes", hashTrees, protobuf],
+          [
+            "BinaryCoding", "Metadata", "MetadataAudit", "ProtocolMetadata", "SQLTypes", "WireFormat", hashTrees,
+            protobuf,
+          ],
           optimizedForSize),
         target("AccessControl", ["EventLoop", "Metadata", "RPC", logging]),
         target(
@@ -228,7 +238,10 @@ let package = Package(
           exclude: ["Network"]),
         tests(
           "MetadataTests",
-          ["Metadata", "MetadataAudit", "MetadataDecisions", "MetadataWire", "ProtocolMetadata", protobuf],
+          [
+            "Metadata", "MetadataAudit", "MetadataDecisions", "MetadataWire", "ProtocolMetadata", "WireFormat",
+            "TestChance", protobuf,
+          ],
           exclude: ["Golden"]),
         tests(
           "MetadataAuditTests",
@@ -286,18 +299,22 @@ let package = Package(
             "MetadataClient", "Metrics",
             "ProtocolStorage", "RPC", "StorageModel", "StorageWire",
             "MetadataWire", "Raft", "Replica", "ReplicaCore", "ReplicationGroup", "SegmentedLog", "SQLTypes",
+            "WireFormat",
             logging, protobuf,
           ]),
         target(
           "StorageWire",
-          ["Coordination", "EventLoop", "Metadata", "ProtocolStorage", "RPC", "SQLTypes", "StorageModel", protobuf]),
+          [
+            "Coordination", "EventLoop", "Metadata", "ProtocolStorage", "RPC", "SQLTypes", "StorageModel", "WireFormat",
+            "MetadataWire", protobuf,
+          ]),
         target("ProtocolStorage", [protobuf]),
         tests("SQLiteEngineTests", ["Coordination", "SQLiteEngine", "SQLite", "CSQLite", "StorageWire"]),
         tests(
           "StorageNodeTests",
           [
             "Execution", "RPC", "ReplicationGroup", "SQLite", "SQLiteEngine", "ShardClient", "StorageNode",
-            "TestAddresses",
+            "TestAddresses", "TestChance",
           ]),
       ]),
     area(
@@ -492,7 +509,7 @@ let package = Package(
           "ShardClient",
           [
             "Cancellation", "Coordination", "EventLoop", "Metadata", "Metrics", "ProtocolStorage", "RPC", "SQLPlan",
-            "SQLTypes", "SessionModel", "StorageModel", "StorageWire",
+            "SQLTypes", "SessionModel", "StorageModel", "StorageWire", "WireFormat", "MetadataWire",
           ]),
         target(
           "ClusterTransactions",
@@ -541,6 +558,7 @@ let package = Package(
             "MetadataClient", "Passwords", "PostgresSessions", "PostgresWire", "PreparedStatements", "ProtocolStorage",
             "Running", "SQLPlan", "SQLTypes", "SessionCore", "SessionModel", "ShardClient", "StorageModel",
             "StorageWire", "SystemViews", "TestChance", "TestCluster", "TransactionModel", "UtilityCommands",
+            "WireFormat",
           ]),
         tests(
           "MySQLTests",

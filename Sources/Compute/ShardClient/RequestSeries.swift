@@ -5,6 +5,7 @@ import ProtocolStorage
 import RPC
 import StorageModel
 import StorageWire
+import WireFormat
 
 /// An open call of `ExecuteSeries`. It carries one request at a time, so that cancelling and flow control work as for a
 /// call of its own.
@@ -41,7 +42,10 @@ final class RequestSeries {
 
   /// Sends the serialized request of another method; false if the call has ended.
   func send(_ request: [UInt8], of method: Kunlog_Storage_V1_SeriesMethod) -> Bool {
-    writer.trySend(.with { ($0.method, $0.definition) = (method, .init(request)) })
+    writer.trySend { fields in
+      fields.array(2, request)
+      fields.integer(15, UInt64(method.rawValue))
+    }
   }
 
   /// Sends a request that `suits`; false if the call has ended.
@@ -63,12 +67,9 @@ final class RequestSeries {
         plans.append(plan)
         marks.append(mark)
       }
-      let fields = try request.use(ofPlan: number ?? 0, definition: definition, withSavepoints: varies)
-      guard request.hasLabels else { return writer.trySend(RPCSerialized(fields)) }
-      // `FieldWriter` writes only the fields below 16.
-      var message = try Kunlog_Storage_V1_SeriesRequest(serializedBytes: Array(fields.message))
-      message.labels = request.fragments.map { $0.label?.wire ?? .init() }
-      return writer.trySend(message)
+      return writer.trySend {
+        request.writeUse(ofPlan: number ?? 0, definition: definition, withSavepoints: varies, to: &$0)
+      }
     } catch { return false }
   }
 }

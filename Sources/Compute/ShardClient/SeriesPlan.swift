@@ -1,8 +1,10 @@
 import Coordination
 import EventLoop
 import Metadata
-import RPC
+import MetadataWire
 import StorageModel
+import StorageWire
+import WireFormat
 
 /// What stays the same from one use of a request to the next. A `RequestSeries` sends it once, and then only its number.
 @LoopActor
@@ -62,23 +64,31 @@ final class SeriesPlan {
 }
 
 extension ShardRequest {
-  /// The `SeriesRequest` with all that is not in its `SeriesPlan`, except for labels.
-  package func use(ofPlan number: Int, definition: [UInt8], withSavepoints: Bool) throws -> FieldWriter {
-    var fields = FieldWriter(expectedBytes: 128 + (fragments.isEmpty ? 0 : fragments[0].parameters.count))
-    fields.write(1, UInt64(number))
-    if !definition.isEmpty { fields.write(2, definition) }
-    fields.write(3, metadataIndex)
-    if !transactionID.isEmpty { fields.write(4, transactionID) }
-    if !fragments.isEmpty, !fragments[0].parameters.isEmpty { fields.write(5, fragments[0].parameters) }
-    fields.write(6, UInt64(bitPattern: session.transactionTimeMicroseconds))
-    fields.write(7, UInt64(bitPattern: session.statementTimeMicroseconds))
-    if let readAt { fields.write(8, pair: readAt.metadataIndex, readAt.microseconds) }
-    if let clock { fields.write(9, pair: clock.metadataIndex, clock.microseconds) }
-    if withSavepoints { fields.write(10, packed: savepoints) }
-    for place in fragments.indices.dropFirst() { fields.write(11, fragments[place].parameters) }
-    if let preparation { fields.write(12, try preparation.wire.serializedBytes() as [UInt8]) }
-    fields.write(13, UInt64(slot))
-    fields.write(14, sequence)
-    return fields
+  /// Writes the `SeriesRequest` with all that is not in its `SeriesPlan`.
+  package func writeUse(ofPlan number: Int, definition: [UInt8], withSavepoints: Bool, to fields: inout FieldWriter) {
+    fields.integer(1, UInt64(number))
+    fields.array(2, definition)
+    fields.integer(3, metadataIndex)
+    fields.array(4, transactionID)
+    if !fragments.isEmpty { fields.array(5, fragments[0].parameters) }
+    fields.integer(6, UInt64(bitPattern: session.transactionTimeMicroseconds))
+    fields.integer(7, UInt64(bitPattern: session.statementTimeMicroseconds))
+    fields.timestamp(8, readAt)
+    fields.timestamp(9, clock)
+    if withSavepoints, !savepoints.isEmpty {
+      fields.nested(10) { for number in savepoints { $0.varint(UInt64(number)) } }
+    }
+    for place in fragments.indices.dropFirst() { fields.message(11, fragments[place].parameters) }
+    if let preparation {
+      fields.nested(12) {
+        $0.transactionID(4, preparation.id)
+        $0.shards(5, preparation.participants)
+        $0.integer(6, UInt64(bitPattern: preparation.timeMicroseconds))
+      }
+    }
+    fields.integer(13, UInt64(slot))
+    fields.integer(14, sequence)
+    guard hasLabels else { return }
+    for place in fragments.indices { fields.label(30, fragments[place].label ?? ChangeLabel(sequence: 0)) }
   }
 }

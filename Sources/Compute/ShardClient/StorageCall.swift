@@ -29,7 +29,7 @@ final class StorageCall: ShardCall {
   private var onAnswers: (@LoopActor (Result<[ShardAnswer], ShardFailure>?) -> Void)?
   private var gatheredBytes = 0
   /// A message that `whenAnswered` has left for `next`.
-  private var unread: (response: Kunlog_Storage_V1_ExecuteResponse, node: NodeID)?
+  private var unread: (response: ShardResponse, node: NodeID)?
   /// The result of the call, reported after `pending` is empty.
   private var outcome: Result<Void, ShardFailure>?
   private var isCancelled = false
@@ -87,19 +87,17 @@ final class StorageCall: ShardCall {
 
   private func gather(_ response: ShardResponse) {
     guard case .open(let answers, let node) = state else { return }
-    guard let response = message(of: response, answers, from: node) else {
-      return tellAnswers(at: answers.reader.receivedAt)
-    }
     for rows in response.rows { gatheredBytes += rows.values.count }
-    let goesOn = !response.isLast && !response.hasNotLeader && !response.hasFailure && !response.hasStaleRoute
-    if goesOn, gatheredBytes <= Self.maximumGatheredBytes { return accept(response, refusal: nil, from: node) }
-    (answers.reader.onEnd, answers.reader.onMessage) = (nil, nil)
-    let (refusal, now) = (StorageMessages.refusal(response), answers.reader.receivedAt)
+    if !response.isLast {
+      if !response.isRefused, gatheredBytes <= Self.maximumGatheredBytes { return accept(response, from: node) }
+      (answers.reader.onEnd, answers.reader.onMessage) = (nil, nil)
+    }
+    let now = answers.reader.receivedAt
     endSeries(at: response, answers)
-    if response.hasNotLeader || refusal == .transactionLost {
+    if response.isRefused, response.hasNotLeader || StorageMessages.refusal(response) == .transactionLost {
       unread = (response, node)
     } else {
-      accept(response, refusal: refusal, from: node)
+      accept(response, from: node)
     }
     tellAnswers(at: now)
   }
@@ -233,7 +231,6 @@ final class StorageCall: ShardCall {
     case .open(let answers, let node):
       do throws(RPCError) {
         guard let response = try await answers.reader.next() else { return finish(.success(())) }
-        guard let response = message(of: response, answers, from: node) else { return }
         endSeries(at: response, answers)
         await take(response, from: node)
       } catch {
@@ -245,33 +242,14 @@ final class StorageCall: ShardCall {
     }
   }
 
-  /// nil: the response has all rows, and the call has ended.
-  private func message(of response: ShardResponse, _ answers: StorageLink.Answers, from node: NodeID)
-    -> Kunlog_Storage_V1_ExecuteResponse?
-  {
-    switch response {
-    case .message(let message): return message
-    case .allRows(let count, let values, let clock):
-      answers.finish()
-      heard(clock, from: node)
-      pending = StorageMessages.answers(allRows: count, values)
-      finish(.success(()))
-      return nil
-    }
-  }
-
-  private func heard(_ clock: Timestamp, from node: NodeID) {
-    if request.replicaPoint == nil { client.isLeading(node, request.shardID) }
-    client.observe(clock)
-  }
-
-  private func endSeries(at response: Kunlog_Storage_V1_ExecuteResponse, _ answers: StorageLink.Answers) {
+  private func endSeries(at response: ShardResponse, _ answers: StorageLink.Answers) {
     guard response.isLast else { return }
     state = .ended
     answers.finish()
   }
 
-  private func take(_ response: Kunlog_Storage_V1_ExecuteResponse, from node: NodeID) async {
+  private func take(_ response: ShardResponse, from node: NodeID) async {
+    guard response.isRefused else { return accept(response, from: node) }
     let refusal = StorageMessages.refusal(response)
     let isForOthers = request.replicaPoint != nil && (response.hasNotLeader || refusal?.concernsReplica == true)
     if response.hasNotLeader || isForOthers {
@@ -280,41 +258,31 @@ final class StorageCall: ShardCall {
           if refusal == nil { client.replicaChoice.avoid(node, now: Loop.now) }
           return try await tryNextReplica(after: refusal)
         }
-        try await redirected(response.notLeader, node)
+        if case .notLeader(let redirect) = response.refusal { try await redirected(redirect, node) }
       } catch {
         finish(.failure(error))
       }
       return
     }
-    accept(response, refusal: refusal, from: node)
+    accept(response, from: node)
   }
 
   /// Takes a message of the node that answers for the shard.
-  private func accept(_ response: Kunlog_Storage_V1_ExecuteResponse, refusal: ShardFailure?, from node: NodeID) {
-    heard(Timestamp(wire: response.clock), from: node)
+  private func accept(_ response: ShardResponse, from node: NodeID) {
+    if request.replicaPoint == nil { client.isLeading(node, request.shardID) }
+    client.observe(response.clock ?? .zero)
     appliedIndex = response.appliedIndex
-    if request.clockQuestion != nil, !response.hasClock {
+    if response.clock == nil, request.clockQuestion != nil {
       return finish(.failure(.statement(.olderStorageNode(node), nil)))
     }
     if response.term > 0 {
       client.askedTerms[request.shardID] = response.term
-      if request.clockQuestion?.tablets == [] { client.askedClocks[request.shardID] = Timestamp(wire: response.clock) }
+      if request.clockQuestion?.tablets == [] { client.askedClocks[request.shardID] = response.clock }
     }
-    if refusal != nil { client.noteFence(in: response.failure) }
-    let isCommitted = request.commits && response.hasCommitted
-    if refusal != nil || isCommitted { sentCommit?.answered(refusal: refusal) }
-    // The node may lead again, after a time in which it did not.
-    if refusal == .transactionLost, request.isContinuation, prepareSecondTry() { return state = .created }
-    if pending.isEmpty {
-      pending = StorageMessages.answers(response)
-    } else {
-      pending += StorageMessages.answers(response)
-    }
-    if let refusal {
-      if voidsAnswers(refusal) { pending.removeSubrange(first...) }
-      return finish(.failure(refusal))
-    }
-    if isCommitted {
+    if response.isRefused { return acceptRefusal(response) }
+    StorageMessages.add(response, to: &pending)
+    if response.committedIndex != nil, request.commits {
+      sentCommit?.answered(refusal: nil)
       pending.append(.committed)
       if request.isContinuation { client.forget(request.transactionID, on: request.shardID) }
     }
@@ -323,6 +291,17 @@ final class StorageCall: ShardCall {
       client.forget(request.transactionID, on: request.shardID)
     }
     if response.isLast { finish(.success(())) }
+  }
+
+  @inline(never) private func acceptRefusal(_ response: ShardResponse) {
+    guard let refusal = StorageMessages.refusal(response) else { preconditionFailure("`take` handles redirects") }
+    if case .failure(let failure) = response.refusal { client.noteFence(in: failure) }
+    sentCommit?.answered(refusal: refusal)
+    // The node may lead again, after a time in which it did not.
+    if refusal == .transactionLost, request.isContinuation, prepareSecondTry() { return state = .created }
+    StorageMessages.add(response, to: &pending)
+    if voidsAnswers(refusal) { pending.removeSubrange(first...) }
+    finish(.failure(refusal))
   }
 
   /// Whether a query can start again after the refusal, provided that it has used no answer of earlier fragments.

@@ -79,7 +79,7 @@ package final class StorageLink {
         }
         let timer = LoopTimer(afterMilliseconds: timeoutMilliseconds) { series.reader.cancel() }
         defer { timer.cancel() }
-        guard case .message(let answer)? = try await series.reader.next(), answer.isLast,
+        guard let answer = try await series.reader.next(), answer.isLast,
           let response = try? Response(serializedBytes: answer.allValues)
         else {
           series.reader.cancel()
@@ -110,8 +110,7 @@ package final class StorageLink {
     guard Loop.now >= nextOpening, channel.isConnected else { return }
     nextOpening = .max
     let series = RequestSeries(channel)
-    series.reader.onMessage = { [self] response in
-      guard case .message(let greeting) = response else { return series.reader.cancel() }
+    series.reader.onMessage = { [self] greeting in
       (nextOpening, maximumFragments) = (0, greeting.takesFragments ? StorageMethods.seriesFragments : 1)
       rest(series)
     }

@@ -49,28 +49,29 @@ enum StorageMessages {
     }
   }
 
-  /// The rows and counts of a response.
-  static func answers(_ response: Kunlog_Storage_V1_ExecuteResponse) -> [ShardAnswer] {
-    if response.hasAllRowCount { return answers(allRows: Int(response.allRowCount), Array(response.allValues)) }
-    let batches: [ShardAnswer] = response.rows.map {
-      let (fragment, count, values) = (Int($0.fragment), Int($0.rowCount), Array($0.values))
-      return $0.isReport
-        ? .changes(fragment: fragment, rowCount: count, values: values)
-        : .rows(fragment: fragment, rowCount: count, values: values)
+  /// Adds the rows and counts of a response, and leaves room for the transaction's end.
+  static func add(_ response: ShardResponse, to answers: inout [ShardAnswer]) {
+    if answers.isEmpty { answers.reserveCapacity(response.rows.count + response.done.count + 2) }
+    if let count = response.allRowCount {
+      if count > 0 { answers.append(.rows(fragment: 0, rowCount: Int(count), values: response.allValues)) }
+      return answers.append(.done(fragment: 0, affected: 0))
     }
-    return batches + response.done.map { .done(fragment: Int($0.fragment), affected: Int($0.affected)) }
-  }
-
-  static func answers(allRows count: Int, _ values: [UInt8]) -> [ShardAnswer] {
-    let done = ShardAnswer.done(fragment: 0, affected: 0)
-    return count == 0 ? [done] : [.rows(fragment: 0, rowCount: count, values: values), done]
+    for rows in response.rows {
+      answers.append(
+        rows.isReport
+          ? .changes(fragment: rows.fragment, rowCount: rows.count, values: rows.values)
+          : .rows(fragment: rows.fragment, rowCount: rows.count, values: rows.values))
+    }
+    for done in response.done { answers.append(.done(fragment: done.fragment, affected: Int(clamping: done.affected))) }
   }
 
   /// Why the shard has not run the request; nil if it has, or does not lead.
-  static func refusal(_ response: Kunlog_Storage_V1_ExecuteResponse) -> ShardFailure? {
-    if response.hasFailure { return failure(response.failure) }
-    guard response.hasStaleRoute else { return nil }
-    return .staleRoute(requiredIndex: response.staleRoute.requiredMetadataIndex)
+  static func refusal(_ response: ShardResponse) -> ShardFailure? {
+    switch response.refusal {
+    case .failure(let message): failure(message)
+    case .staleRoute(_, let index): .staleRoute(requiredIndex: index)
+    case .notLeader, nil: nil
+    }
   }
 
   /// The shard's error with its own wording.

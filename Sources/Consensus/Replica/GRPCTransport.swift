@@ -23,10 +23,9 @@ package final class GRPCTransport: RaftTransport {
   private var callers: [NodeID: [String]] = [:]
   // The latest stream from each member: the end of an earlier one says nothing about the member.
   private var inbound: [NodeID: Int] = [:]
-  private var streams: [Int: RPCReader<Kunlog_Raft_V1_ExchangeRequest>] = [:]
+  private var streams: [Int: RPCReader<MessageBatch>] = [:]
   private var lastStream = 0
   private var isStopped = false
-  private var encodedEntries = EncodedEntries()
   private var isRefused: (@LoopActor (NodeID) -> Bool)?
 
   /// Makes a transport; it registers its service at the server when it starts. `tls` is for outgoing calls.
@@ -50,7 +49,7 @@ package final class GRPCTransport: RaftTransport {
   package func start(_ receiver: any RaftReceiver) {
     self.receiver = receiver
     server.addDescriptors(ProtocolRaftDescriptors.fileDescriptorSet)
-    server.handleBidirectional(RaftService.exchange) { [weak self] reader, writer, context in
+    server.handleBidirectional(RaftService.exchange, decode: MessageBatch.init) { [weak self] reader, writer, context in
       guard let self else { throw RPCError(.unavailable, "the replica is stopped") }
       try await self.serveExchange(reader, writer, context)
     }
@@ -122,7 +121,7 @@ package final class GRPCTransport: RaftTransport {
 
   package func refuse(_ isRefused: @escaping @LoopActor (UInt64) -> Bool) { self.isRefused = isRefused }
 
-  package func send(_ message: Message) { links[message.to]?.send(message, &encodedEntries) }
+  package func send(_ message: Message) { links[message.to]?.send(message) }
 
   package func isConnected(to member: NodeID) -> Bool { links[member]?.isOpen == true }
 
@@ -174,19 +173,19 @@ package final class GRPCTransport: RaftTransport {
   }
 
   private func serveExchange(
-    _ reader: RPCReader<Kunlog_Raft_V1_ExchangeRequest>, _ writer: RPCWriter<Kunlog_Raft_V1_ExchangeResponse>,
+    _ reader: RPCReader<MessageBatch>, _ writer: RPCWriter<Kunlog_Raft_V1_ExchangeResponse>,
     _ context: RPCContext
   ) async throws {
-    guard let first = try await reader.next(), first.hasHello else {
+    guard let first = try await reader.next(), let hello = first.hello else {
       throw RPCError(.invalidArgument, "the first message of a stream must be the hello")
     }
-    _ = try check(first.hello, context)
-    let (peer, disk) = (first.hello.from, first.hello.fromDisk)
+    _ = try check(hello, context)
+    let (peer, disk) = (hello.from, hello.fromDisk)
     lastStream += 1
     let stream = lastStream
     inbound[peer] = stream
     streams[stream] = reader
-    noteCaller(first.hello)
+    noteCaller(hello)
     // The end of either stream counts as a disconnection. Without this, a follower would go on doubting its leader.
     if isConnected(to: peer) { receiver?.connected(to: peer) }
     defer {
@@ -215,13 +214,12 @@ package final class GRPCTransport: RaftTransport {
   }
 
   private func deliver(
-    _ request: Kunlog_Raft_V1_ExchangeRequest, from peer: NodeID, disk: UInt64
+    _ request: MessageBatch, from peer: NodeID, disk: UInt64
   ) throws(RPCError) {
     guard let receiver else { throw RPCError(.unavailable, "the replica is stopped") }
-    for wire in request.messages {
-      do throws(MalformedMessage) {
-        receiver.receive(try Message(wire: wire, from: peer, to: nodeID, fromDisk: disk))
-      } catch { throw RPCError(.invalidArgument, error.description) }
+    for var message in request.messages {
+      (message.from, message.to, message.fromDisk) = (peer, nodeID, disk)
+      receiver.receive(message)
     }
   }
 }

@@ -1,5 +1,6 @@
 import ProtocolRaft
 import Raft
+import WireFormat
 
 /// A malformed message from a peer.
 package struct MalformedMessage: Error, Sendable, Equatable, CustomStringConvertible {
@@ -12,8 +13,8 @@ package struct MalformedMessage: Error, Sendable, Equatable, CustomStringConvert
 
 /// Converts the core's messages to and from `kunlog.raft.v1`. The stream identifies both members and the sender's disk.
 extension Message {
-  /// The protobuf message. Reuses the last encoded entries if they are the same.
-  package func wire(_ encoded: inout EncodedEntries) -> Kunlog_Raft_V1_Message {
+  /// The protobuf message.
+  package var wire: Kunlog_Raft_V1_Message {
     var wire = Kunlog_Raft_V1_Message()
     wire.term = term
     switch body {
@@ -23,7 +24,7 @@ extension Message {
     case .voteRequest(let index, let term, let isTransfer):
       wire.voteRequest = .with { ($0.lastIndex, $0.lastTerm, $0.isTransfer) = (index, term, isTransfer) }
     case .voteResponse(let isGranted): wire.voteResponse = .with { $0.isGranted = isGranted }
-    case .appendRequest(let request): wire.appendRequest = request.wire(&encoded)
+    case .appendRequest(let request): wire.appendRequest = request.wire
     case .promiseRecalled(let position):
       wire.promiseRecalled = .with { ($0.lastIndex, $0.lastTerm) = (position.index, position.term) }
     case .promiseKept: wire.promiseKept = .init()
@@ -132,21 +133,32 @@ extension Message.Body {
 }
 
 extension Message.AppendRequest {
-  fileprivate func wire(_ encoded: inout EncodedEntries) -> Kunlog_Raft_V1_AppendRequest {
+  fileprivate var wire: Kunlog_Raft_V1_AppendRequest {
     var wire = Kunlog_Raft_V1_AppendRequest()
     wire.previousIndex = previousIndex
     wire.previousTerm = previousTerm
     wire.commitIndex = commitIndex
     wire.round = round
-    wire.entries = encoded.data(of: entries)
+    var batch = FieldWriter()
+    writeEntries(to: &batch)
+    wire.entries = .init(batch.bytes)
     return wire
   }
 
   fileprivate init(wire: Kunlog_Raft_V1_AppendRequest) throws(MalformedMessage) {
-    guard wire.previousIndex <= UInt64.max / 2 else { throw MalformedMessage(description: "an index out of range") }
+    guard wire.previousIndex <= Self.maximumIndex else { throw MalformedMessage(description: "an index out of range") }
     self.init(
       previousIndex: wire.previousIndex, previousTerm: wire.previousTerm, commitIndex: wire.commitIndex,
-      round: wire.round, entries: try EntryBatch.decode(wire.entries, after: wire.previousIndex))
+      round: wire.round, entries: [])
+    guard let batch = try? Kunlog_Raft_V1_EntryBatch(serializedBytes: wire.entries) else {
+      throw MalformedMessage(description: "damaged entries")
+    }
+    for (index, entry) in zip((previousIndex + 1)..., batch.entries) {
+      guard let kind = UInt8(exactly: entry.kind.rawValue).flatMap(Entry.Kind.init) else {
+        throw MalformedMessage(description: "an entry of kind \(entry.kind.rawValue), which this version does not know")
+      }
+      entries.append(Entry(index: index, term: entry.term, kind: kind, payload: [UInt8](entry.payload)))
+    }
   }
 }
 

@@ -3,6 +3,7 @@ import Logging
 import ProtocolRaft
 import RPC
 import Raft
+import WireFormat
 
 /// This member's stream of messages to another one: connects, identifies itself, and reconnects when the stream breaks.
 ///
@@ -23,8 +24,8 @@ final class PeerLink: TurnParticipant {
   private var reader: RPCReader<Kunlog_Raft_V1_ExchangeResponse>?
   private var isWelcome = false
   private var isClosed = false
-  private var queued = Kunlog_Raft_V1_ExchangeRequest()
-  private var queuedBytes = 0
+  /// The next `ExchangeRequest`.
+  private var queued = FieldWriter()
   private var isRegistered = false
   private var retryMilliseconds = PeerLink.firstRetryMilliseconds
   private var retryTimer: LoopTimer?
@@ -96,16 +97,11 @@ final class PeerLink: TurnParticipant {
     channel.close()
   }
 
-  /// - Parameter encoded: the entries encoded last, possibly for another member.
-  func send(_ message: Message, _ encoded: inout EncodedEntries) {
+  func send(_ message: Message) {
     guard isWelcome else { return }
-    if queuedBytes >= Self.maximumRequestBytes { sendQueued() }
-    guard queuedBytes < Self.maximumQueuedBytes else { return }
-    queued.messages.append(message.wire(&encoded))
-    queuedBytes += 64
-    if case .appendRequest(let request) = message.body {
-      for entry in request.entries { queuedBytes += entry.sizeBytes }
-    }
+    if queued.count >= Self.maximumRequestBytes { sendQueued() }
+    guard queued.count < Self.maximumQueuedBytes else { return }
+    message.write(to: &queued)
     guard !isRegistered else { return }
     isRegistered = true
     Loop.callAtEndOfTurn(self)
@@ -117,14 +113,9 @@ final class PeerLink: TurnParticipant {
   }
 
   private func sendQueued() {
-    guard isWelcome, !queued.messages.isEmpty, let writer, writer.isReady else { return }
-    if !writer.trySend(queued) { logger.error("messages to member \(member.id) are too long to be sent") }
-    dropQueued()
-  }
-
-  private func dropQueued() {
-    queued.messages.removeAll(keepingCapacity: queued.messages.count <= 256)
-    queuedBytes = 0
+    guard isWelcome, queued.count > 0, let writer, writer.isReady else { return }
+    if !writer.trySend(written: queued) { logger.error("messages to member \(member.id) are too long to be sent") }
+    queued.removeAll()
   }
 
   private func welcomed() {
@@ -150,7 +141,7 @@ final class PeerLink: TurnParticipant {
     isWelcome = false
     reader = nil
     writer = nil
-    dropQueued()
+    queued.removeAll()
     let complaint = error?.description ?? "it closed the stream"
     if complaint != lastComplaint {
       logger.info("no stream to member \(member.id) at \(member.address): \(complaint)")

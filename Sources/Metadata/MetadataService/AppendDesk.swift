@@ -3,7 +3,6 @@ import EventLoop
 import Metadata
 import MetadataLog
 import MetadataWire
-import ProtocolMetadata
 import RPC
 import Replica
 import SQLTypes
@@ -12,8 +11,8 @@ import SQLTypes
 /// since all changes of a cluster pass through here.
 @LoopActor
 final class AppendDesk {
-  typealias Request = Kunlog_Metadata_V1_AppendRequest
-  typealias Response = Kunlog_Metadata_V1_AppendResponse
+  typealias Request = Result<AppendMessage, WireError>
+  typealias Response = AppendResponse
   typealias Completion = @LoopActor (Result<Response, RPCError>) -> Void
 
   /// The requester.
@@ -37,11 +36,12 @@ final class AppendDesk {
 
   /// Decides a request; calls back with the answer or an error.
   /// - Parameter asker: nil for this node itself, and if callers cannot be identified.
-  func append(_ wire: Request, from asker: Asker?, then: @escaping Completion) {
-    let request: AppendRequest
-    do throws(RPCError) { request = try read(wire, from: asker) } catch { return then(.failure(error)) }
+  func append(_ received: Request, from asker: Asker?, then: @escaping Completion) {
+    let message: AppendMessage
+    do throws(RPCError) { message = try admit(received, from: asker) } catch { return then(.failure(error)) }
+    let request = message.request
     // The valid decisions are returned even if the client wants no events, unless they equal the requested ones.
-    let omission = EventOmission(request, isWanted: wire.omitEvents)
+    let omission = EventOmission(request, isWanted: message.omitsEvents)
     switch machine.decide(request) {
     case .notLeader: then(refusal)
     case .propose(let proposal):
@@ -68,24 +68,22 @@ final class AppendDesk {
     }
   }
 
-  private func read(_ wire: Request, from asker: Asker?) throws(RPCError) -> AppendRequest {
-    guard wire.clusterID.isEmpty || clusterID.rawValue.elementsEqual(wire.clusterID) else {
+  private func admit(_ received: Request, from asker: Asker?) throws(RPCError) -> AppendMessage {
+    var message: AppendMessage
+    do throws(WireError) { message = try received.get() } catch { throw RPCError(.invalidArgument, error.description) }
+    guard message.clusterID.isEmpty || clusterID.rawValue == message.clusterID else {
       throw RPCError(.failedPrecondition, "this meta node belongs to another cluster")
     }
-    var request: AppendRequest
-    do throws(WireError) { request = try AppendRequest(wire: wire) } catch {
-      throw RPCError(.invalidArgument, error.description)
-    }
     if let asker {
-      try gate?.admit(request.commands, of: asker.caller, peerAddress: asker.address)
-      request.principal = asker.caller.identity.principal(claimed: request.principal)
-    } else if request.principal.isEmpty {
-      request.principal = "unknown"
+      try gate?.admit(message.request.commands, of: asker.caller, peerAddress: asker.address)
+      message.request.principal = asker.caller.identity.principal(claimed: message.request.principal)
+    } else if message.request.principal.isEmpty {
+      message.request.principal = "unknown"
     }
-    guard request.principal.utf8.count <= 256 else {
+    guard message.request.principal.utf8.count <= 256 else {
       throw RPCError(.invalidArgument, "the principal's name is longer than 256 bytes")
     }
-    return request
+    return message
   }
 
   /// The leader, or a full disk if that is why there is none.
@@ -97,12 +95,8 @@ final class AppendDesk {
 
   private var notLeader: Response {
     let status = replica.status
-    return .with {
-      $0.notLeader = .with {
-        $0.leaderNodeID = status.role == .leader ? 0 : status.leaderID ?? 0
-        $0.leaderAddress = status.role == .leader ? "" : status.leaderAddress ?? ""
-      }
-    }
+    guard status.role != .leader else { return .notLeader(leaderID: 0, address: "") }
+    return .notLeader(leaderID: status.leaderID ?? 0, address: status.leaderAddress ?? "")
   }
 
   /// Calls back once the decision's basis is committed, and this replica is known to have led until after the decision.
@@ -181,18 +175,13 @@ struct EventOmission: Sendable {
   func omits(_ events: [Event]) -> Bool { isWanted && (decisions?.agrees(with: events) ?? true) }
 }
 
-extension Kunlog_Metadata_V1_AppendResponse {
-  /// Encodes an answer.
+extension AppendResponse {
   init(_ answer: AppendAnswer, _ omission: EventOmission) {
-    self.init()
     switch answer {
     case .appended(let index, let events, let areEventsCompacted):
-      appended = .with {
-        $0.index = index
-        if !omission.omits(events) { $0.events = events.map(\.wire) }
-        $0.eventsCompacted = areEventsCompacted
-      }
-    case .rejected(let rejection): rejected = rejection.wire
+      self = .appended(
+        index: index, events: omission.omits(events) ? [] : events, areEventsCompacted: areEventsCompacted)
+    case .rejected(let rejection): self = .rejected(rejection)
     }
   }
 }

@@ -1,4 +1,5 @@
 import EventLoop
+import MetadataWire
 import ProtocolMetadata
 import RPC
 
@@ -12,7 +13,7 @@ final class AppendStream {
   static let maximumUnanswered = 4096
 
   private let desk: AppendDesk
-  private let writer: RPCWriter<Response>
+  private let writer: RPCWriter<Kunlog_Metadata_V1_AppendResponse>
   private let asker: AppendDesk.Asker?
   private let statistics: MetadataStatistics
   private var reader: RPCReader<AppendDesk.Request>?
@@ -24,7 +25,8 @@ final class AppendStream {
   private var continuation: UnsafeContinuation<RPCError?, Never>?
 
   init(
-    _ desk: AppendDesk, _ writer: RPCWriter<Response>, from asker: AppendDesk.Asker?, _ statistics: MetadataStatistics
+    _ desk: AppendDesk, _ writer: RPCWriter<Kunlog_Metadata_V1_AppendResponse>, from asker: AppendDesk.Asker?,
+    _ statistics: MetadataStatistics
   ) {
     self.statistics = statistics
     self.desk = desk
@@ -68,7 +70,7 @@ final class AppendStream {
     while sent < answers.count, let answer = answers[sent] {
       switch answer {
       case .success(let response):
-        guard writer.isReady, writer.trySend(response) else { return }
+        guard writer.trySend(fields: { response.write(to: &$0) }) else { return }
         sent += 1
       case .failure(let error): return finish(error)
       }

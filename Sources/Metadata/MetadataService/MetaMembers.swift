@@ -48,9 +48,9 @@ enum MetaMembers {
 extension MetadataService {
   /// Appends a request of the group itself.
   func append(_ request: AppendRequest) async -> Result<AppendDesk.Response, RPCError> {
-    let request = request.wire(clusterID: clusterID)
+    let request = AppendMessage(request, clusterID: clusterID)
     return await withCheckedContinuation { continuation in
-      desk.append(request, from: nil) { continuation.resume(returning: $0) }
+      desk.append(.success(request), from: nil) { continuation.resume(returning: $0) }
     }
   }
 
@@ -58,10 +58,10 @@ extension MetadataService {
   func record(_ commands: [Command], principal: String) async -> RecordingOutcome {
     switch await append(AppendRequest(principal: principal, commands: commands)) {
     case .success(let response):
-      switch response.kind {
+      switch response {
       case .appended: .recorded
       case .rejected(let rejection): .rejected(rejection.message)
-      case .notLeader, nil: .failed("this node no longer leads")
+      case .notLeader: .failed("this node no longer leads")
       }
     case .failure(let error): .failed("\(error)")
     }
@@ -91,7 +91,7 @@ extension MetadataService {
     while replica.isLeader {
       switch await append(request) {
       case .success(let response):
-        switch response.kind {
+        switch response {
         case .appended: return true
         case .rejected(let rejection):
           logger.error("the recovery of the quorum cannot be recorded in the metadata log: \(rejection.message)")

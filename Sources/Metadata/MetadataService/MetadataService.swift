@@ -32,17 +32,18 @@ final class MetadataService {
 
   func register(at server: RPCServer) {
     server.addDescriptors(ProtocolMetadataDescriptors.fileDescriptorSet)
-    server.handleUnary(MetadataMethods.append) { [desk, statistics] request, context, reply in
+    server.handleUnaryBytes(MetadataMethods.append) { [desk, statistics] bytes, context, reply in
       let startedAt = context.startedAt
-      desk.append(request, from: .init(context)) { result in
+      desk.append(AppendMessage.decode(bytes), from: .init(context)) { result in
         statistics.answered(result, startedAt: startedAt)
         switch result {
-        case .success(let response): reply.send(response)
+        case .success(let response): reply.send { response.write(to: &$0) }
         case .failure(let error): reply.fail(error)
         }
       }
     }
-    server.handleBidirectional(MetadataMethods.appendStream) { [desk, statistics] reader, writer, context in
+    server.handleBidirectional(MetadataMethods.appendStream, decode: AppendMessage.decode) {
+      [desk, statistics] reader, writer, context in
       try await AppendStream(desk, writer, from: .init(context), statistics).run(reader)
     }
     server.handle(MetadataMethods.readIndex) { [self] request, _ in

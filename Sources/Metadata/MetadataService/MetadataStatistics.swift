@@ -1,7 +1,7 @@
 import EventLoop
 import Metadata
+import MetadataWire
 import Metrics
-import ProtocolMetadata
 import RPC
 
 /// Counters of a meta node since its process started.
@@ -34,13 +34,12 @@ final class MetadataStatistics {
   nonisolated init() {}
 
   /// Counts an answered request. On the path of each append.
-  func answered(_ result: Result<Kunlog_Metadata_V1_AppendResponse, RPCError>, startedAt: UInt64) {
+  func answered(_ result: Result<AppendResponse, RPCError>, startedAt: UInt64) {
     guard case .success(let response) = result else { return count(.failed) }
-    switch response.kind {
+    switch response {
     case .appended: count(.appended)
     case .rejected: count(.rejected)
     case .notLeader: return count(.notLeader)
-    case nil: return count(.failed)
     }
     let now = Loop.now
     appendLatency.record(now > startedAt ? now - startedAt : 0)

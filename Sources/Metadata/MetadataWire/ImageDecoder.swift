@@ -3,6 +3,7 @@ import HashTreeCollections
 import Metadata
 import ProtocolMetadata
 import SwiftProtobuf
+import WireFormat
 
 /// Builds an image from its parts, in order, and checks that none is missing or altered.
 package struct ImageDecoder: Sendable {
@@ -58,38 +59,21 @@ package struct ImageDecoder: Sendable {
   }
 
   private mutating func read(_ bytes: UnsafeRawBufferPointer) throws(WireError) -> Bool {
-    var part = WireReader(bytes, "part of an image")
-    guard let (member, kind) = try part.field(), kind == .bytes,
-      member == ImageField.events || member == ImageField.versions
-    else { return false }
-    var list = WireReader(try part.slice(), "part of an image")
-    guard part.isAtEnd else { return false }
-    while let (number, kind) = try list.field() {
-      guard number == ImageField.elements, kind == .bytes else {
-        try list.skip(kind)
-        continue
-      }
-      if member == ImageField.events {
-        image.apply(try Event(reading: try list.slice()), at: 0)
-      } else {
-        try addVersion(try list.slice())
-      }
+    var part = FieldReader(bytes)
+    let versions = part.nested(ImageField.versions) { list in
+      list.repeated(ImageField.elements) { (ObjectID(rawValue: $0.uint32(1)), $0.integer(2)) }
     }
+    if let versions {
+      guard part.isComplete else { return false }
+      for (object, index) in versions { image.versions[object] = index }
+      return true
+    }
+    guard var list = part.slice(ImageField.events).map(FieldReader.init), part.isComplete else { return false }
+    let events = try Event.list(ImageField.elements, &list)
+    guard list.isComplete else { return false }
+    for event in events { image.apply(event, at: 0) }
     guard image.featureLevel <= FeatureLevel.current else { throw .featureLevel(image.featureLevel) }
     return true
-  }
-
-  private mutating func addVersion(_ bytes: UnsafeRawBufferPointer) throws(WireError) {
-    var (object, index): (UInt32, UInt64) = (0, 0)
-    var reader = WireReader(bytes, "version")
-    while let (number, kind) = try reader.field() {
-      switch (number, kind) {
-      case (1, .varint): object = try reader.uint32()
-      case (2, .varint): index = try reader.varint()
-      default: try reader.skip(kind)
-      }
-    }
-    image.versions[ObjectID(rawValue: object)] = index
   }
 
   private mutating func add(_ wire: Kunlog_Metadata_V1_ImageRequests.Client) {

@@ -2,6 +2,7 @@ import BinaryCoding
 import Metadata
 import ProtocolMetadata
 import SwiftProtobuf
+import WireFormat
 
 /// Encodes an image as a stream of parts (image.proto), for subscribers that are too far behind, and for snapshots.
 /// Equal images give equal bytes. Each part is encoded on demand.
@@ -66,13 +67,13 @@ package struct ImageEncoder: Sendable {
   /// The next part of the stages with many parts, with the same bytes as from the generated code. nil in other stages,
   /// and at the end of one.
   private mutating func nextByHand() throws(WireError) -> [UInt8]? {
-    var writer = WireWriter(capacity: Self.likelyPartBytes)
+    var writer = FieldWriter(capacity: Self.likelyPartBytes)
     switch stage {
     case .events:
       guard let list = events.take(Self.eventsPerPart) else { return nil }
-      try writer.nested(ImageField.events) { (part) throws(WireError) in
-        for event in list { try event.write(ImageField.elements, to: &part) }
-      }
+      let part = writer.begin(ImageField.events)
+      for event in list { try event.write(ImageField.elements, to: &writer) }
+      writer.end(part)
     case .versions:
       let list = take(objects, Self.versionsPerPart)
       guard !list.isEmpty else { return nil }

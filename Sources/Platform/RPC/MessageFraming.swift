@@ -40,10 +40,14 @@ struct FramedBytes: SwiftProtobufContiguousBytes {
     } catch {
       throw RPCError(.internalError, "cannot serialize the message: \(error)")
     }
-    guard framed.count <= maximumBytes else {
-      throw RPCError(.resourceExhausted, "message of \(framed.count) bytes exceeds the limit of \(maximumBytes)")
-    }
+    try check(framed.count, maximumBytes: maximumBytes)
     return framed.frame
+  }
+
+  static func check(_ count: Int, maximumBytes: Int) throws(RPCError) {
+    guard count <= maximumBytes else {
+      throw RPCError(.resourceExhausted, "message of \(count) bytes exceeds the limit of \(maximumBytes)")
+    }
   }
 }
 
@@ -73,6 +77,11 @@ package func decodeMessage<M: Message>(_ type: M.Type, _ bytes: UnsafeRawBufferP
   } catch {
     throw RPCError(.internalError, "the message is not a \(M.protoMessageName): \(error)")
   }
+}
+
+/// Serializes a message far below 2 GB, the only size at which proto3 fails.
+package func encodeSmall(_ message: some Message) -> [UInt8] {
+  do { return try message.serializedBytes() } catch { preconditionFailure("cannot serialize a message: \(error)") }
 }
 
 /// Splits a stream's bytes into messages.
@@ -152,9 +161,7 @@ package struct MessageDeframer {
         bytes[0] == 1 ? .unimplemented : .internalError, "the message is compressed, which was not agreed on")
     }
     let length = Int(UInt32(bigEndian: bytes.loadUnaligned(fromByteOffset: 1, as: UInt32.self)))
-    guard length <= maximumBytes else {
-      throw RPCError(.resourceExhausted, "message of \(length) bytes exceeds the limit of \(maximumBytes)")
-    }
+    try FramedBytes.check(length, maximumBytes: maximumBytes)
     return length
   }
 }

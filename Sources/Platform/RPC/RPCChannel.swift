@@ -1,5 +1,6 @@
 import EventLoop
 import SwiftProtobuf
+import WireFormat
 
 /// A call under way, in callback form.
 @LoopActor
@@ -218,12 +219,33 @@ extension RPCChannel {
   ) -> RPCCall {
     let call = ClientCall(
       path: method.path, metadata: metadata, timeoutMilliseconds: timeoutMilliseconds, options: options)
+    expectAnswer(of: call, decode: { bytes throws(RPCError) in try decodeMessage(Response.self, bytes) }, then: then)
+    send(request, call)
+    return RPCCall(call: call)
+  }
+
+  /// The same for a caller that codes both messages itself. `write` must not send anything.
+  @discardableResult
+  package func unary<Request, Response, Decoded>(
+    _ method: RPCMethod<Request, Response>, fields write: (inout FieldWriter) -> Void, timeoutMilliseconds: Int?,
+    decode: @escaping Decode<Decoded>, then: @escaping @LoopActor (Result<Decoded, RPCError>) -> Void
+  ) -> RPCCall {
+    let call = ClientCall(path: method.path, metadata: [], timeoutMilliseconds: timeoutMilliseconds, options: options)
+    expectAnswer(of: call, decode: decode, then: then)
+    send(on: call) { () throws(RPCError) in try call.frame(writing: write) }
+    return RPCCall(call: call)
+  }
+
+  private func expectAnswer<Response>(
+    of call: ClientCall, decode: @escaping Decode<Response>,
+    then: @escaping @LoopActor (Result<Response, RPCError>) -> Void
+  ) {
     let answer = UnaryAnswer<Response>()
     call.onMessage = { bytes throws(RPCError) in
       guard answer.message == nil else {
         throw RPCError(.unimplemented, "more than one response message of a unary method")
       }
-      answer.message = try decodeMessage(Response.self, bytes)
+      answer.message = try decode(bytes)
     }
     call.onComplete = { error in
       if let error {
@@ -234,8 +256,6 @@ extension RPCChannel {
         then(.failure(RPCError(.unimplemented, "no response message of a unary method")))
       }
     }
-    send(request, call)
-    return RPCCall(call: call)
   }
 
   /// Calls a server-streaming method.
@@ -306,8 +326,12 @@ extension RPCChannel {
   }
 
   private func send(_ request: some Message, _ call: ClientCall) {
+    send(on: call) { () throws(RPCError) in try FramedBytes.encode(request, maximumBytes: options.maximumMessageBytes) }
+  }
+
+  private func send(on call: ClientCall, _ makeFrame: () throws(RPCError) -> [UInt8]) {
     do throws(RPCError) {
-      call.enqueue(try FramedBytes.encode(request, maximumBytes: options.maximumMessageBytes))
+      call.enqueue(try makeFrame())
       call.finishOutbound()
       start(call)
     } catch {

@@ -1,5 +1,6 @@
 import EventLoop
 import SwiftProtobuf
+import WireFormat
 
 /// What a handler knows about its call.
 package struct RPCContext: Sendable {
@@ -84,7 +85,14 @@ package struct RPCReply<Response: Message & Sendable>: Sendable {
   /// Answers with a message.
   @LoopActor
   package func send(_ response: Response) {
-    call.reply(response)
+    call.reply { () throws(RPCError) in try FramedBytes.encode(response, maximumBytes: call.options.maximumMessageBytes)
+    }
+  }
+
+  /// Answers with a message that the closure writes. The closure must not send anything.
+  @LoopActor
+  package func send(fields write: (inout FieldWriter) -> Void) {
+    call.reply { () throws(RPCError) in try call.frame(writing: write) }
   }
 
   /// Answers with an error; other types than `RPCError` become UNKNOWN with their description.

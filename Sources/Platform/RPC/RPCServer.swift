@@ -151,6 +151,16 @@ extension RPCServer {
     _ method: RPCMethod<Request, Response>,
     _ body: @escaping @LoopActor (Request, RPCContext, RPCReply<Response>) -> Void
   ) {
+    handleUnaryBytes(method) { bytes, context, reply throws(RPCError) in
+      body(try decodeMessage(Request.self, bytes), context, reply)
+    }
+  }
+
+  /// The same for a handler that decodes the request itself. The bytes are valid only during the call.
+  package func handleUnaryBytes<Request, Response>(
+    _ method: RPCMethod<Request, Response>,
+    _ body: @escaping @LoopActor (UnsafeRawBufferPointer, RPCContext, RPCReply<Response>) throws(RPCError) -> Void
+  ) {
     handlers[method.path] = ServerHandler(
       statistics: MethodStatistics(path: method.path, isUnary: true),
       open: nil,
@@ -158,7 +168,7 @@ extension RPCServer {
         guard call.messageCount == 1 else {
           throw RPCError(.unimplemented, "more than one request message for a unary method")
         }
-        body(try decodeMessage(Request.self, bytes), RPCContext(call), RPCReply(call: call))
+        try body(bytes, RPCContext(call), RPCReply(call: call))
       },
       ended: { call in
         if call.messageCount == 0 { call.finish(RPCError(.unimplemented, "no request message")) }
@@ -213,37 +223,44 @@ extension RPCServer {
     _ method: RPCMethod<Request, Response>,
     _ body: @escaping @LoopActor (RPCReader<Request>, RPCWriter<Response>, RPCContext) async throws -> Void
   ) {
+    handleBidirectional(method, decode: { bytes throws(RPCError) in try decodeMessage(Request.self, bytes) }, body)
+  }
+
+  /// The same for a handler that decodes the requests itself.
+  package func handleBidirectional<Request, Response, Decoded>(
+    _ method: RPCMethod<Request, Response>, decode: @escaping RPCChannel.Decode<Decoded>,
+    _ body: @escaping @LoopActor (RPCReader<Decoded>, RPCWriter<Response>, RPCContext) async throws -> Void
+  ) {
     handlers[method.path] = ServerHandler(
       statistics: MethodStatistics(path: method.path, isUnary: false),
       open: { call in
         let writer = RPCWriter<Response>(call)
-        let reader = RPCReader<Request>(call) { [unowned call] in
+        let reader = RPCReader<Decoded>(call) { [unowned call] in
           call.finish(RPCError(.cancelled, "the server stopped reading"))
         }
-        call.state = reader
+        call.receive = { bytes throws(RPCError) in reader.receive(try decode(bytes)) }
         call.readerFinish = { reader.finish($0) }
         Self.run(call) { try await body(reader, writer, RPCContext(call)) }
       },
-      message: { call, bytes throws(RPCError) in
-        let request = try decodeMessage(Request.self, bytes)
-        (call.state as? RPCReader<Request>)?.receive(request)
-      },
-      ended: { call in (call.state as? RPCReader<Request>)?.finish(nil) })
+      message: { call, bytes throws(RPCError) in try call.receive?(bytes) },
+      ended: { call in call.readerFinish?(nil) })
   }
+
+  /// Takes a message, whose bytes are valid only during the call.
+  package typealias Receive = @LoopActor (UnsafeRawBufferPointer) throws(RPCError) -> Void
 
   /// Registers a bidirectional streaming method in callback form, without a task. The closure is called when a call opens,
   /// and returns what receives its messages. The call ends with the client's last message, or by `RPCStreamEnd`.
   package func handleMessages<Request, Response>(
     _ method: RPCMethod<Request, Response>,
-    _ open: @escaping @LoopActor (RPCWriter<Response>, RPCContext, RPCStreamEnd) -> @LoopActor (Request) -> Void
+    _ open: @escaping @LoopActor (RPCWriter<Response>, RPCContext, RPCStreamEnd) -> Receive
   ) {
     handlers[method.path] = ServerHandler(
       statistics: MethodStatistics(path: method.path, isUnary: false),
       open: { call in
-        let receive = open(RPCWriter<Response>(call), RPCContext(call), RPCStreamEnd(call: call))
-        call.state = MessageReceiver { bytes throws(RPCError) in receive(try decodeMessage(Request.self, bytes)) }
+        call.receive = open(RPCWriter<Response>(call), RPCContext(call), RPCStreamEnd(call: call))
       },
-      message: { call, bytes throws(RPCError) in try (call.state as? MessageReceiver)?.receive(bytes) },
+      message: { call, bytes throws(RPCError) in try call.receive?(bytes) },
       ended: { call in call.finish(nil) })
   }
 
@@ -258,13 +275,6 @@ extension RPCServer {
       call.task = nil
     }
   }
-}
-
-/// Where the messages of one call go.
-private final class MessageReceiver {
-  let receive: @LoopActor (UnsafeRawBufferPointer) throws(RPCError) -> Void
-
-  init(_ receive: @escaping @LoopActor (UnsafeRawBufferPointer) throws(RPCError) -> Void) { self.receive = receive }
 }
 
 extension RPCWriter {

@@ -1,5 +1,6 @@
 import CNGHTTP2
 import EventLoop
+import WireFormat
 
 /// One call as an HTTP/2 stream, either side: outbound messages with back-pressure, inbound messages with credit.
 /// `ServerCall` and `ClientCall` handle the headers.
@@ -14,6 +15,8 @@ package class RPCStream {
   /// Largest header list that a peer may send.
   nonisolated static let maximumHeaderBytes = 64 << 10
 
+  private static var scratch = FieldWriter()
+
   let options: RPCOptions
   private(set) var session: HTTP2Session?
   private(set) var id: Int32 = 0
@@ -22,6 +25,8 @@ package class RPCStream {
   private var frames: [[UInt8]] = []
   private var firstFrame = 0
   private var offset = 0
+  /// A small frame that was sent, whose memory the next one reuses.
+  private var spareFrame: [UInt8] = []
   private(set) var queuedBytes = 0 {
     didSet { session?.bufferedBytes += queuedBytes - oldValue }
   }
@@ -92,6 +97,26 @@ package class RPCStream {
     resumeIfDeferred()
   }
 
+  /// Frames a message that is coded by hand.
+  final func frame(_ fields: borrowing FieldWriter) throws(RPCError) -> [UInt8] {
+    try FramedBytes.check(fields.count, maximumBytes: options.maximumMessageBytes)
+    var frame = exchange(&spareFrame, with: [])
+    if !frame.isEmpty { frame.removeAll(keepingCapacity: true) }
+    frame.reserveCapacity(FramedBytes.prefixBytes + fields.count)
+    withUnsafeBytes(of: UInt64(fields.count).bigEndian) {
+      frame.append(contentsOf: UnsafeRawBufferPointer(rebasing: $0.suffix(FramedBytes.prefixBytes)))
+    }
+    fields.copy(to: &frame)
+    return frame
+  }
+
+  /// The same in a buffer that all streams share, so the closure must not send anything.
+  final func frame(writing write: (inout FieldWriter) -> Void) throws(RPCError) -> [UInt8] {
+    defer { Self.scratch.removeAll() }
+    write(&Self.scratch)
+    return try frame(Self.scratch)
+  }
+
   /// Marks the end of this side's messages.
   func finishOutbound() {
     guard !isOver, !isOutboundFinished else { return }
@@ -120,7 +145,8 @@ package class RPCStream {
       offset += count
       guard offset == frames[firstFrame].count else { break }
       if firstFrame == frames.count - 1 {
-        frames.removeLast()
+        let sent = frames.removeLast()
+        if sent.count <= 1024 { spareFrame = sent }
       } else {
         frames[firstFrame] = []
         firstFrame += 1

@@ -1,5 +1,6 @@
 import EventLoop
 import SwiftProtobuf
+import WireFormat
 
 /// Sends this side's messages of a call. The queue is bounded: `send` waits for room, `trySend` returns false.
 @LoopActor
@@ -46,6 +47,15 @@ package final class RPCWriter<Element: Message & Sendable> {
     stream.enqueue(message.frame)
   }
 
+  /// The same for a message that the closure writes. The closure must not send anything.
+  package func send(fields write: (inout FieldWriter) -> Void) async throws(RPCError) {
+    while failure() == nil, !stream.isWritable { try await awaitRoom() }
+    if let error = failure() { throw error }
+    let frame = try stream.frame(writing: write)
+    beforeFirst()
+    stream.enqueue(frame)
+  }
+
   /// Queues the message. Returns false without queueing it if there is no room or the call is over.
   package func trySend(_ element: Element) -> Bool {
     guard isReady else { return false }
@@ -62,6 +72,22 @@ package final class RPCWriter<Element: Message & Sendable> {
     guard isReady else { return false }
     beforeFirst()
     stream.enqueue(messages.frame)
+    return true
+  }
+
+  /// The same for a message that is coded by hand.
+  package func trySend(written fields: borrowing FieldWriter) -> Bool {
+    guard isReady, let frame = try? stream.frame(fields) else { return false }
+    beforeFirst()
+    stream.enqueue(frame)
+    return true
+  }
+
+  /// The same for a message that the closure writes. The closure must not send anything.
+  package func trySend(fields write: (inout FieldWriter) -> Void) -> Bool {
+    guard isReady, let frame = try? stream.frame(writing: write) else { return false }
+    beforeFirst()
+    stream.enqueue(frame)
     return true
   }
 
@@ -111,9 +137,6 @@ package struct RPCSerialized<Element: Message & Sendable>: Sendable {
     frame = []
     for message in messages { frame += message.frame }
   }
-
-  /// A frequent message whose fields the caller writes itself.
-  package init(_ fields: consuming FieldWriter) { frame = fields.framed() }
 
   /// Size in bytes.
   package var sizeBytes: Int { frame.count }

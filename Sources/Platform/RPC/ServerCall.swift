@@ -1,7 +1,6 @@
 import CNGHTTP2
 import EventLoop
 import Logging
-import SwiftProtobuf
 
 /// How a server processes a call: chosen by method when the call's headers have arrived.
 struct ServerHandler {
@@ -45,8 +44,8 @@ final class ServerCall: RPCStream {
   private var deadlineTimer: LoopTimer?
   /// The task of an asynchronous handler, cancelled with the call.
   var task: Task<Void, Never>?
-  /// State that the handler keeps with the call: the reader of a streaming one.
-  var state: AnyObject?
+  /// Receives the messages of a streaming call.
+  var receive: RPCServer.Receive?
   /// Ends the reader of a streaming call.
   var readerFinish: (@LoopActor (RPCError?) -> Void)?
   private var cancelHandlers: [@LoopActor () -> Void] = []
@@ -176,10 +175,10 @@ final class ServerCall: RPCStream {
   }
 
   /// Sends the only message of a unary call and ends it.
-  func reply(_ message: some Message) {
+  func reply(_ makeFrame: () throws(RPCError) -> [UInt8]) {
     guard !isFinished else { return }
     do throws(RPCError) {
-      let frame = try FramedBytes.encode(message, maximumBytes: options.maximumMessageBytes)
+      let frame = try makeFrame()
       sendHeaders()
       enqueue(frame)
       finish(nil)
@@ -316,7 +315,7 @@ final class ServerCall: RPCStream {
     }
     end()
     task = nil
-    state = nil
+    receive = nil
     handler = nil
   }
 }

@@ -7,18 +7,19 @@ import StorageModel
 import StorageWire
 import TestChance
 import Testing
+import WireFormat
 
 /// The messages that are coded by hand, against protobuf's own coder.
 @LoopActor
 struct FrequentMessageTests {
   private var chance = Chance(seed: 63)
 
-  private mutating func number() -> UInt64 { chance.next() >> UInt64.random(in: 0...72, using: &chance) }
-  private mutating func bytes() -> [UInt8] { (0..<number() % 200).map { _ in UInt8(truncatingIfNeeded: number()) } }
+  private mutating func number() -> UInt64 { chance.number() }
+  private mutating func bytes() -> [UInt8] { chance.bytes() }
   private mutating func time() -> Timestamp { Timestamp(metadataIndex: number(), microseconds: number()) }
 
   @Test mutating func `The use of a plan has the bytes of its protobuf message`() throws {
-    for _ in 0..<500 {
+    for _ in 0..<200 * Chance.factor {
       let (plan, definition, parameters) = (Int(number() % 64), bytes(), (0..<number() % 4).map { _ in bytes() })
       var session = ShardSession(wire: .init())
       session.transactionTimeMicroseconds = Int64(bitPattern: number())
@@ -29,6 +30,14 @@ struct FrequentMessageTests {
       (request.readAt, request.clock) = (number() % 2 == 0 ? nil : time(), number() % 2 == 0 ? nil : time())
       (request.slot, request.sequence) = (UInt32(truncatingIfNeeded: number()), number())
       request.savepoints = (0..<number() % 40).map { _ in UInt32(truncatingIfNeeded: number()) }
+      let id = GlobalTransactionID(coordinator: NodeID(rawValue: number()), incarnation: number(), sequence: number())
+      let shards = chance.list { $0.uint32() }
+      if chance.flag() { request.preparation = .init(id, participants: shards.map(ShardID.init), atMicroseconds: 9) }
+      if !parameters.isEmpty, chance.flag() {
+        request.hasLabels = true
+        request.fragments[0].label = ChangeLabel(
+          sequence: number(), metadataIndex: number(), role: .moves, rowNumbers: chance.list { $0.number() })
+      }
       let expected = Kunlog_Storage_V1_SeriesRequest.with {
         ($0.plan, $0.definition, $0.metadataIndex) = (UInt32(plan), .init(definition), request.metadataIndex)
         ($0.transactionID, $0.parameters) = (.init(request.transactionID), .init(parameters.first ?? []))
@@ -38,31 +47,52 @@ struct FrequentMessageTests {
         ($0.savepoints, $0.slot, $0.sequence) = (request.savepoints, request.slot, request.sequence)
         if let time = request.readAt { $0.readAt = time.wire }
         if let time = request.clock { $0.clock = time.wire }
+        if request.hasLabels { $0.labels = request.fragments.map { $0.label?.wire ?? .init() } }
+        guard request.preparation != nil else { return }
+        $0.prepare = .with {
+          ($0.globalTransaction, $0.participants, $0.timeMicroseconds) = (id.storageWire, shards, 9)
+        }
       }
-      let written = try request.use(ofPlan: plan, definition: definition, withSavepoints: true).message
-      #expect(Array(written) == (try expected.serializedBytes() as [UInt8]))
+      var fields = FieldWriter(capacity: 0)
+      request.writeUse(ofPlan: plan, definition: definition, withSavepoints: true, to: &fields)
+      let written = fields.bytes
+      #expect(written == (try expected.serializedBytes() as [UInt8]))
+      for bytes in chance.variants(of: written) {
+        let generated = try? SeriesUse(wire: .init(serializedBytes: bytes))
+        #expect(bytes.withUnsafeBytes { try? SeriesUse($0) } == generated)
+      }
     }
   }
 
-  private func message(rows count: Int, _ values: [UInt8], _ clock: Timestamp) -> Kunlog_Storage_V1_ExecuteResponse {
-    .with { ($0.isLast, $0.allRowCount, $0.allValues, $0.clock) = (true, UInt32(count), .init(values), clock.wire) }
-  }
-
-  @Test mutating func `A response is read as protobuf reads it, also when it is damaged`() throws {
-    for _ in 0..<3000 {
-      let (count, values, clock) = (Int(number() >> 32), Array(bytes().prefix(Int(number() % 140))), time())
-      var sent: [UInt8] = try message(rows: count, values, clock).serializedBytes()
-      let whole = try sent.withUnsafeBytes { try ShardResponse($0) }
-      #expect(whole == .allRows(count: count, values: values, clock: clock))
-      sent[Int(chance.next() % UInt64(sent.count))] = UInt8(truncatingIfNeeded: chance.next())
-      sent.removeLast(Int(number() % 2))
-      let read: Kunlog_Storage_V1_ExecuteResponse? =
-        switch sent.withUnsafeBytes({ try? ShardResponse($0) }) {
-        case .allRows(let count, let values, let clock): message(rows: count, values, clock)
-        case .message(let message): message
-        case nil: nil
+  @Test mutating func `A response is coded as protobuf codes it, also when it is damaged`() throws {
+    for _ in 0..<200 * Chance.factor {
+      var wire = Kunlog_Storage_V1_ExecuteResponse()
+      wire.rows = chance.list { chance in
+        .with {
+          ($0.fragment, $0.rowCount, $0.values, $0.isReport) = (
+            chance.uint32(), chance.uint32(), .init(chance.bytes()), chance.flag()
+          )
         }
-      #expect(read == (try? Kunlog_Storage_V1_ExecuteResponse(serializedBytes: sent)))
+      }
+      wire.done = chance.list { chance in .with { ($0.fragment, $0.affected) = (chance.uint32(), chance.number()) } }
+      switch chance.pick(0..<10) {
+      case 0: wire.failure.message = "é"
+      case 1: wire.notLeader.leaderNodeID = number()
+      case 2: (wire.staleRoute.tabletID, wire.staleRoute.requiredMetadataIndex) = (number(), number())
+      case 3...5: wire.committed.committedIndex = number()
+      case 6...8: (wire.allRowCount, wire.allValues) = (chance.uint32(), .init(bytes()))
+      default: (wire.term, wire.appliedIndex) = (number(), number())
+      }
+      (wire.isLast, wire.takesFragments, wire.isPrepared) = (chance.flag(), chance.flag(), chance.flag())
+      if chance.flag() { wire.clock = time().wire }
+      var fields = FieldWriter(capacity: 0)
+      ShardResponse(wire: wire).write(to: &fields)
+      let written = fields.bytes
+      #expect(written == (try wire.serializedBytes() as [UInt8]))
+      for bytes in chance.variants(of: written) {
+        let generated = try? ShardResponse(wire: .init(serializedBytes: bytes))
+        #expect(bytes.withUnsafeBytes { try? ShardResponse($0) } == generated)
+      }
     }
   }
 

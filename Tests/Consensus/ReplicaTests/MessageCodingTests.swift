@@ -1,13 +1,14 @@
 import ProtocolRaft
 import Raft
 import Replica
+import TestChance
 import Testing
+import WireFormat
 
 @Suite("Messages on the wire")
 struct MessageCodingTests {
   private func wire(_ body: Message.Body) -> Kunlog_Raft_V1_Message {
-    var encoded = EncodedEntries()
-    return Message(from: 1, to: 2, term: 7, body: body).wire(&encoded)
+    Message(from: 1, to: 2, term: 7, body: body).wire
   }
 
   private func body(_ wire: Kunlog_Raft_V1_Message) throws -> Message.Body {
@@ -32,11 +33,56 @@ struct MessageCodingTests {
     request.network.asksForReach = true
     var response = Message(from: 1, to: 2, term: 7, body: .leaseGranted(round: 4, end: 990))
     response.network.reach = 2
-    var encoded = EncodedEntries()
     for message in [request, response] {
-      let wire = message.wire(&encoded)
+      let wire = message.wire
       #expect(try Message(wire: wire, from: 1, to: 2) == message)
     }
+  }
+
+  @Test("A batch is coded as protobuf codes it, also when it is damaged")
+  func batches() throws {
+    var chance = Chance(seed: 1)
+    for _ in 0..<200 * Chance.factor {
+      let messages = chance.list { Message(from: 0, to: 0, term: $0.number(), body: Self.anyBody(&$0)) }
+      var fields = FieldWriter(capacity: 0)
+      for message in messages { message.write(to: &fields) }
+      let written = fields.bytes
+      let request = Kunlog_Raft_V1_ExchangeRequest.with { $0.messages = messages.map(\.wire) }
+      #expect(written == (try request.serializedBytes() as [UInt8]))
+      #expect(written.withUnsafeBytes { try? MessageBatch($0).messages } == messages)
+      for bytes in chance.variants(of: written) {
+        let generated = try? Kunlog_Raft_V1_ExchangeRequest(serializedBytes: bytes).messages.map {
+          try Message(wire: $0, from: 0, to: 0)
+        }
+        #expect(bytes.withUnsafeBytes { try? MessageBatch($0).messages } == generated)
+      }
+    }
+  }
+
+  private static func anyBody(_ chance: inout Chance) -> Message.Body {
+    let (index, round) = (chance.number() / 2, chance.number())
+    let entries = (0..<chance.next() % 4).map {
+      Entry(
+        index: index + 1 + $0, term: chance.number(), kind: chance.pick([.command, .noOp, .configuration]),
+        payload: chance.bytes())
+    }
+    let request = Message.AppendRequest(
+      previousIndex: index, previousTerm: chance.number(), commitIndex: chance.number(), round: round, entries: entries)
+    return chance.pick([
+      .appendRequest(request), .appendAccepted(matchIndex: index, round: round), .commitAdvanced(commitIndex: index),
+      .heartbeatResponse(round: round),
+    ])
+  }
+
+  @Test("Entries have the protocol's bytes, and an unknown kind is refused")
+  func entries() {
+    let entries = [Entry(index: 1, term: 3, kind: .noOp), Entry(index: 2, term: 3, payload: [1, 2, 3])]
+    var message = wire(
+      .appendRequest(.init(previousIndex: 0, previousTerm: 0, commitIndex: 0, round: 0, entries: entries)))
+    let expected: [UInt8] = [0x0a, 4, 0x08, 3, 0x10, 1, 0x0a, 7, 0x08, 3, 0x1a, 3, 1, 2, 3]
+    #expect([UInt8](message.appendRequest.entries) == expected)
+    message.appendRequest.entries[5] = 9
+    #expect(throws: MalformedMessage.self) { try body(message) }
   }
 
   @Test("A program that does not know the question takes it for the answer to an old round")

@@ -3,7 +3,9 @@ import Metadata
 import ProtocolStorage
 import SQLTypes
 import StorageEngine
+import StorageModel
 import StorageNode
+import TestChance
 import Testing
 
 struct ShardLogTests {
@@ -64,11 +66,49 @@ struct ShardLogTests {
       let bytes = try entry.encoded()
       #expect(try ShardEntry.origin(of: bytes) == entry.origin)
       #expect(try ShardEntry(encoded: bytes) == entry)
-      guard case .transactions = kind else { continue }
-      // These are written by hand, behind the three numbers of the origin.
-      let message = Array(bytes.dropFirst(24))
-      #expect(try Kunlog_Storage_V1_ShardEntry(serializedBytes: message).serializedBytes() == message)
     }
+  }
+
+  @Test("The entries of transactions are coded as protobuf codes them, also when they are damaged")
+  func frequentEntries() throws {
+    var chance = Chance(seed: 2)
+    for _ in 0..<200 * Chance.factor {
+      var entry = ShardEntry(origin: .init(nodeID: 5, life: chance.number(), sequence: 6), kind: Self.anyKind(&chance))
+      (entry.timeMicroseconds, entry.metadataIndex) = (Int64(bitPattern: chance.number()), chance.number())
+      if chance.flag() { entry.timestamp = Timestamp(metadataIndex: chance.number(), microseconds: chance.number()) }
+      if chance.flag() { entry.oldestSnapshot = Timestamp(metadataIndex: chance.number()) }
+      let written = try entry.encoded()
+      let (origin, message) = (Array(written[..<24]), Array(written[24...]))
+      #expect(try ShardEntry(unusual: written) == entry)
+      #expect(try Kunlog_Storage_V1_ShardEntry(serializedBytes: message).serializedBytes() == message)
+      for bytes in chance.variants(of: message).map({ origin + $0 }) {
+        #expect((try? ShardEntry(encoded: bytes)) == (try? ShardEntry(unusual: bytes)))
+      }
+    }
+  }
+
+  private static func anyKind(_ chance: inout Chance) -> ShardEntry.Kind {
+    let id = GlobalTransactionID(
+      coordinator: NodeID(rawValue: chance.number()), incarnation: chance.number(), sequence: chance.number())
+    let members = chance.list { chance in
+      let ticket = CommitTicket(epoch: chance.number(), slot: chance.uint32(), sequence: chance.number() | 1)
+      return ShardEntry.Member(
+        id: TransactionName(chance.bytes()), affected: chance.list { $0.number() }, epoch: 3,
+        ticket: chance.flag() ? ticket : nil)
+    }
+    let changesets = chance.list { chance in
+      TabletChangeset(
+        tabletID: TabletID(rawValue: chance.number()), bytes: LargeBytes(chance.bytes()),
+        marks: chance.list { ChangeMark(offset: Int($0.uint32()), ChangeLabel(sequence: $0.number())) })
+    }
+    let preparation = ShardEntry.Preparation(
+      id: id, participants: chance.list { ShardID(rawValue: $0.uint32()) },
+      timeMicroseconds: Int64(bitPattern: chance.number()))
+    return chance.pick([
+      .transactions(members, changesets), .transactions(members, changesets, preparation),
+      .finish(id, chance.flag() ? .commit : .abort, decisionIndex: chance.number()),
+      .part(transaction: chance.number(), number: chance.uint32(), piece: chance.bytes(), isLast: chance.flag()),
+    ])
   }
 
   @Test("Bytes that are no entry are refused")

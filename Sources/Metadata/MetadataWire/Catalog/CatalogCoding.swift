@@ -1,5 +1,6 @@
 import Metadata
 import SQLTypes
+import WireFormat
 
 // Tables, indexes and tablets, coded by hand, because an image can contain hundreds of thousands. The bytes equal those
 // of the generated code (catalog.proto, topology.proto), which still handles the rare cases: partitions and partitioned
@@ -12,7 +13,7 @@ extension Event {
   private static let tabletField: UInt64 = 80
 
   /// Writes the event as a field of a message; false, without output, if the generated code must do it.
-  func writeCatalog(_ field: UInt64, to writer: inout WireWriter) -> Bool {
+  func writeCatalog(_ field: UInt64, to writer: inout FieldWriter) -> Bool {
     switch self {
     case .tableCreated(let table):
       guard table.partitioning == nil, table.partition == nil, table.definitionIndex == 0, table.foreignKeys.isEmpty,
@@ -30,19 +31,16 @@ extension Event {
     return true
   }
 
-  /// The event in a field of `Event`'s union; nil if the generated code must decode it.
-  static func catalog(_ field: UInt64, _ bytes: UnsafeRawBufferPointer) throws(WireError) -> Event? {
-    switch field {
-    case tableField: try TableDefinition(reading: bytes).map { .tableCreated($0) }
-    case indexField: try IndexDefinition(reading: bytes).map { .indexCreated($0) }
-    case tabletField: try TabletDefinition(reading: bytes).map { .tabletCreated($0) }
-    default: nil
-    }
+  /// Reads the member of `Event`'s union; nil if it is another one.
+  static func catalog(_ fields: inout FieldReader) -> Event? {
+    fields.nested(tableField) { Event.tableCreated(TableDefinition(&$0)) }
+      ?? fields.nested(indexField) { Event.indexCreated(IndexDefinition(&$0)) }
+      ?? fields.nested(tabletField) { Event.tabletCreated(TabletDefinition(&$0)) }
   }
 }
 
 extension TableDefinition {
-  fileprivate func write(to writer: inout WireWriter) {
+  fileprivate func write(to writer: inout FieldWriter) {
     writer.integer(1, UInt64(id.rawValue))
     writer.integer(2, UInt64(schemaID.rawValue))
     writer.string(3, name)
@@ -64,63 +62,20 @@ extension TableDefinition {
     writer.integer(10, version)
   }
 
-  fileprivate init?(reading bytes: UnsafeRawBufferPointer) throws(WireError) {
+  fileprivate init(_ fields: inout FieldReader) {
     self.init(
-      id: ObjectID(rawValue: 0), schemaID: ObjectID(rawValue: 0), name: "", ownerID: ObjectID(rawValue: 0), columns: [],
-      version: 0)
-    var reader = WireReader(bytes, "table")
-    while let (number, kind) = try reader.field() {
-      switch (number, kind) {
-      case (1, .varint): id = ObjectID(rawValue: try reader.uint32())
-      case (2, .varint): schemaID = ObjectID(rawValue: try reader.uint32())
-      case (3, .bytes): name = try reader.string()
-      case (4, .varint): ownerID = ObjectID(rawValue: try reader.uint32())
-      case (5, .bytes):
-        guard let column = try ColumnDefinition(reading: try reader.slice()) else { return nil }
-        columns.append(column)
-      case (6, .bytes):
-        guard let check = try CheckDefinition(reading: try reader.slice()) else { return nil }
-        checks.append(check)
-      case (9, .bytes):
-        guard let (name, value) = try TableDefinition.option(try reader.slice()) else { return nil }
-        options[name] = value
-      case (10, .varint): version = try reader.varint()
-      default: return nil
-      }
+      id: ObjectID(rawValue: fields.uint32(1)), schemaID: ObjectID(rawValue: fields.uint32(2)), name: fields.string(3),
+      ownerID: ObjectID(rawValue: fields.uint32(4)), columns: fields.repeated(5) { ColumnDefinition(&$0) })
+    checks = fields.repeated(6) {
+      CheckDefinition(name: $0.string(1), expression: $0.string(2), storageExpression: $0.string(3))
     }
-  }
-
-  private static func option(_ bytes: UnsafeRawBufferPointer) throws(WireError) -> (String, String)? {
-    var (name, value) = ("", "")
-    var reader = WireReader(bytes, "option")
-    while let (number, kind) = try reader.field() {
-      switch (number, kind) {
-      case (1, .bytes): name = try reader.string()
-      case (2, .bytes): value = try reader.string()
-      default: return nil
-      }
-    }
-    return (name, value)
-  }
-}
-
-extension CheckDefinition {
-  fileprivate init?(reading bytes: UnsafeRawBufferPointer) throws(WireError) {
-    self.init(name: "", expression: "", storageExpression: "")
-    var reader = WireReader(bytes, "check")
-    while let (number, kind) = try reader.field() {
-      switch (number, kind) {
-      case (1, .bytes): name = try reader.string()
-      case (2, .bytes): expression = try reader.string()
-      case (3, .bytes): storageExpression = try reader.string()
-      default: return nil
-      }
-    }
+    while let (name, value) = fields.nested(9, { ($0.string(1), $0.string(2)) }) { options[name] = value }
+    version = fields.integer(10)
   }
 }
 
 extension ColumnDefinition {
-  fileprivate func write(to writer: inout WireWriter) {
+  fileprivate func write(to writer: inout FieldWriter) {
     writer.string(1, name)
     writer.nested(2) {
       $0.integer(1, UInt64(type.oid))
@@ -134,51 +89,31 @@ extension ColumnDefinition {
     writer.integer(8, isGenerated ? 1 : 0)
   }
 
-  fileprivate init?(reading bytes: UnsafeRawBufferPointer) throws(WireError) {
-    self.init(name: "", type: SQLType(oid: 0, modifier: 0))
-    var reader = WireReader(bytes, "column")
-    while let (number, kind) = try reader.field() {
-      switch (number, kind) {
-      case (1, .bytes): name = try reader.string()
-      case (2, .bytes):
-        guard let type = try SQLType(reading: try reader.slice()) else { return nil }
-        self.type = type
-      case (3, .varint): isNotNull = try reader.varint() != 0
-      case (4, .bytes): defaultExpression = try reader.string()
-      case (5, .varint):
-        switch try reader.varint() {
-        case 0: identity = nil
-        case 1: identity = .always
-        case 2: identity = .byDefault
-        default: return nil
-        }
-      case (6, .varint): sequenceID = objectID(try reader.uint32())
-      case (8, .varint): isGenerated = try reader.varint() != 0
-      default: return nil
-      }
+  fileprivate init(_ fields: inout FieldReader) {
+    self.init(name: fields.string(1), type: fields.nested(2) { SQLType(&$0) } ?? SQLType(oid: 0, modifier: 0))
+    isNotNull = fields.flag(3)
+    defaultExpression = fields.optionalString(4)
+    switch fields.integer(5) {
+    case 0: identity = nil
+    case 1: identity = .always
+    case 2: identity = .byDefault
+    default: fields.reject()
     }
+    sequenceID = objectID(fields.uint32(6))
+    isGenerated = fields.flag(8)
   }
 }
 
 extension SQLType {
-  fileprivate init?(reading bytes: UnsafeRawBufferPointer) throws(WireError) {
-    self.init(oid: 0, modifier: 0)
-    var reader = WireReader(bytes, "data type")
-    while let (number, kind) = try reader.field() {
-      switch (number, kind) {
-      case (1, .varint): oid = try reader.uint32()
-      case (2, .varint):
-        let zigzag = try reader.uint32()
-        modifier = Int32(bitPattern: zigzag >> 1) ^ -Int32(zigzag & 1)
-      case (3, .varint): collation = TextCollation(oid: UInt16(clamping: try reader.uint32()))
-      default: return nil
-      }
-    }
+  fileprivate init(_ fields: inout FieldReader) {
+    let (oid, zigzag) = (fields.uint32(1), fields.uint32(2))
+    self.init(oid: oid, modifier: Int32(bitPattern: zigzag >> 1) ^ -Int32(zigzag & 1))
+    if let oid = fields.optional(3) { collation = TextCollation(oid: UInt16(clamping: oid)) }
   }
 }
 
 extension IndexDefinition {
-  fileprivate func write(to writer: inout WireWriter) {
+  fileprivate func write(to writer: inout FieldWriter) {
     writer.integer(1, UInt64(id.rawValue))
     writer.integer(2, UInt64(schemaID.rawValue))
     writer.string(3, name)
@@ -195,52 +130,24 @@ extension IndexDefinition {
     writer.integer(8, UInt64(parentID?.rawValue ?? 0))
   }
 
-  fileprivate init?(reading bytes: UnsafeRawBufferPointer) throws(WireError) {
+  fileprivate init(_ fields: inout FieldReader) {
     self.init(
-      id: ObjectID(rawValue: 0), schemaID: ObjectID(rawValue: 0), name: "", tableID: ObjectID(rawValue: 0), parts: [],
-      isUnique: false)
-    var reader = WireReader(bytes, "index")
-    while let (number, kind) = try reader.field() {
-      switch (number, kind) {
-      case (1, .varint): id = ObjectID(rawValue: try reader.uint32())
-      case (2, .varint): schemaID = ObjectID(rawValue: try reader.uint32())
-      case (3, .bytes): name = try reader.string()
-      case (4, .varint): tableID = ObjectID(rawValue: try reader.uint32())
-      case (5, .bytes):
-        guard let part = try Part(reading: try reader.slice()) else { return nil }
-        parts.append(part)
-      case (6, .varint): isUnique = try reader.varint() != 0
-      case (7, .varint):
-        switch try reader.varint() {
-        case 0: constraint = nil
-        case 1: constraint = .primaryKey
-        case 2: constraint = .unique
-        default: return nil
-        }
-      case (8, .varint): parentID = objectID(try reader.uint32())
-      default: return nil
-      }
+      id: ObjectID(rawValue: fields.uint32(1)), schemaID: ObjectID(rawValue: fields.uint32(2)), name: fields.string(3),
+      tableID: ObjectID(rawValue: fields.uint32(4)),
+      parts: fields.repeated(5) { Part(column: Int($0.uint32(1)), isDescending: $0.flag(2), nullsFirst: $0.flag(3)) },
+      isUnique: fields.flag(6))
+    switch fields.integer(7) {
+    case 0: constraint = nil
+    case 1: constraint = .primaryKey
+    case 2: constraint = .unique
+    default: fields.reject()
     }
-  }
-}
-
-extension IndexDefinition.Part {
-  fileprivate init?(reading bytes: UnsafeRawBufferPointer) throws(WireError) {
-    self.init(column: 0)
-    var reader = WireReader(bytes, "part of an index")
-    while let (number, kind) = try reader.field() {
-      switch (number, kind) {
-      case (1, .varint): column = Int(try reader.uint32())
-      case (2, .varint): isDescending = try reader.varint() != 0
-      case (3, .varint): nullsFirst = try reader.varint() != 0
-      default: return nil
-      }
-    }
+    parentID = objectID(fields.uint32(8))
   }
 }
 
 extension TabletDefinition {
-  fileprivate func write(to writer: inout WireWriter) {
+  fileprivate func write(to writer: inout FieldWriter) {
     writer.integer(1, id.rawValue)
     writer.integer(2, UInt64(tableID.rawValue))
     writer.integer(3, UInt64(shardID.rawValue))
@@ -250,20 +157,9 @@ extension TabletDefinition {
     writer.nested(6) { for shard in copies { $0.varint(UInt64(shard.rawValue)) } }
   }
 
-  fileprivate init?(reading bytes: UnsafeRawBufferPointer) throws(WireError) {
+  fileprivate init(_ fields: inout FieldReader) {
     self.init(
-      id: TabletID(rawValue: 0), tableID: ObjectID(rawValue: 0), shardID: ShardID(rawValue: 0), epoch: 0, generation: 0)
-    var reader = WireReader(bytes, "tablet")
-    while let (number, kind) = try reader.field() {
-      switch (number, kind) {
-      case (1, .varint): id = TabletID(rawValue: try reader.varint())
-      case (2, .varint): tableID = ObjectID(rawValue: try reader.uint32())
-      case (3, .varint): shardID = ShardID(rawValue: try reader.uint32())
-      case (4, .varint): epoch = try reader.varint()
-      case (5, .varint): generation = try reader.varint()
-      // Including copies of mirror tables.
-      default: return nil
-      }
-    }
+      id: TabletID(rawValue: fields.integer(1)), tableID: ObjectID(rawValue: fields.uint32(2)),
+      shardID: ShardID(rawValue: fields.uint32(3)), epoch: fields.integer(4), generation: fields.integer(5))
   }
 }

@@ -1,7 +1,7 @@
-import MetadataWire
 import ProtocolStorage
 import StorageEngine
 import SwiftProtobuf
+import WireFormat
 
 // The parts of a transaction make up one `TransactionEntry`. It may be larger than the memory, and than protobuf's library
 // allows. So the fields that hold the changes are framed here.
@@ -12,7 +12,7 @@ extension ShardEntry {
 
   /// Encodes transactions, to be cut into pieces.
   package static func encoded(_ body: Body) throws -> LargeBytes {
-    var writer = WireWriter(capacity: 128)
+    var writer = FieldWriter()
     try writer.transactions(body.members, [], body.preparation)
     var all = LargeBytes(writer.bytes)
     for var changeset in body.changesets {
@@ -38,12 +38,10 @@ extension ShardEntry {
   }
 
   private static func field(_ value: LargeBytes) -> LargeBytes {
-    var (prefix, length) = ([UInt8(largeField << 3 | lengthDelimited)], value.count)
-    while length >= 0x80 {
-      prefix.append(UInt8(length & 0x7F) | 0x80)
-      length >>= 7
-    }
-    var field = LargeBytes(prefix + [UInt8(length)])
+    var prefix = FieldWriter()
+    prefix.varint(largeField << 3 | lengthDelimited)
+    prefix.varint(UInt64(value.count))
+    var field = LargeBytes(prefix.bytes)
     field.append(value)
     return field
   }

@@ -1,7 +1,6 @@
 import Coordination
 import FoundationEssentials
 import Metadata
-import MetadataWire
 import ProtocolStorage
 import SQLTypes
 import StorageEngine
@@ -98,48 +97,11 @@ package struct DamagedEntry: Error, CustomStringConvertible {
 }
 
 extension ShardEntry {
-  /// Encodes the entry, see proto/kunlog/storage/v1/shard_log.proto.
-  package func encoded() throws -> [UInt8] {
-    var writer = WireWriter(capacity: 96 + payloadBytes)
-    withUnsafeBytes(of: (origin.nodeID.littleEndian, origin.life.littleEndian, origin.sequence.littleEndian)) {
-      writer.append($0)
-    }
-    if case .transactions(let members, let changesets, let preparation) = kind {
-      try writer.nested(1) { try $0.transactions(members, changesets, preparation) }
-    } else {
-      try (otherKind().serializedBytes() as [UInt8]).withUnsafeBytes { writer.append($0) }
-    }
-    writer.integer(8, UInt64(bitPattern: timeMicroseconds))
-    writer.integer(9, metadataIndex)
-    writer.timestamp(10, timestamp)
-    writer.timestamp(11, oldestSnapshot)
-    return writer.bytes
-  }
-
-  /// Reserved at once: an array that grows doubles its memory, and the log's cache keeps the entry.
-  private var payloadBytes: Int {
-    switch kind {
-    case .transactions(let members, let changesets, _):
-      changesets.reduce(64 * members.count) { $0 + 24 + $1.bytes.count }
-    case .part(_, _, let piece, _): piece.count
-    default: 0
-    }
-  }
-
   /// A message with only the entry's kind.
-  private func otherKind() -> Kunlog_Storage_V1_ShardEntry {
-    .with {
+  @inline(never) func encodedRareKind() throws -> [UInt8] {
+    try Kunlog_Storage_V1_ShardEntry.with {
       switch kind {
-      case .transactions: preconditionFailure("transactions are written by hand")
-      case .finish(let id, let outcome, let decisionIndex):
-        $0.finish.globalTransaction = id.storageWire
-        $0.finish.commit = outcome == .commit
-        $0.finish.decisionIndex = decisionIndex
-      case .part(let transaction, let number, let piece, let isLast):
-        $0.part.transaction = transaction
-        $0.part.number = number
-        $0.part.piece = Data(piece)
-        $0.part.isLast = isLast
+      case .transactions, .finish, .part: preconditionFailure("frequent kinds are written by hand")
       case .abandoned(let transaction):
         $0.abandoned = transaction
       case .fence(let tablet, let fence): $0.fence = fence.message(tablet)
@@ -151,7 +113,7 @@ extension ShardEntry {
         $0.schema.metadataIndex = metadataIndex
         $0.schema.changes = changes.map(TabletChangeCoding.message)
       }
-    }
+    }.serializedBytes()
   }
 
   /// Decodes the origin only.
@@ -165,7 +127,8 @@ extension ShardEntry {
     }
   }
 
-  package init(encoded bytes: [UInt8]) throws {
+  /// Decodes any entry, with the generated code.
+  @inline(never) package init(unusual bytes: [UInt8]) throws {
     origin = try Self.origin(of: bytes)
     let message = try Kunlog_Storage_V1_ShardEntry(serializedBytes: Array(bytes[Origin.lengthBytes...]))
     (timeMicroseconds, metadataIndex) = (message.timeMicroseconds, message.metadataIndex)
@@ -262,45 +225,6 @@ extension ShardEntry {
     Preparation(
       id: GlobalTransactionID(wire: message.globalTransaction),
       participants: message.participants.map { ShardID(rawValue: $0) }, timeMicroseconds: message.timeMicroseconds)
-  }
-}
-
-// Every commit writes these fields, and the generated code is slow.
-extension WireWriter {
-  /// The fields of a `TransactionEntry`.
-  mutating func transactions(
-    _ members: [ShardEntry.Member], _ changesets: [TabletChangeset], _ preparation: ShardEntry.Preparation?
-  ) throws {
-    for member in members {
-      nested(1) { writer in
-        writer.array(1, member.id.bytes)
-        if !member.affected.isEmpty { writer.nested(2) { for count in member.affected { $0.varint(count) } } }
-        writer.integer(3, member.epoch)
-        writer.integer(4, UInt64(member.ticket?.slot ?? 0))
-        writer.integer(5, member.ticket?.sequence ?? 0)
-      }
-    }
-    for changeset in changesets {
-      guard changeset.definitions.isEmpty, let changes = changeset.bytes.inMemory else {
-        message(2, try ShardEntry.message(changeset).serializedBytes())
-        continue
-      }
-      let marks: [[UInt8]] = try changeset.marks.map { try $0.wire.serializedBytes() }
-      nested(2) { writer in
-        writer.integer(1, changeset.tabletID.rawValue)
-        writer.array(2, changes)
-        for mark in marks { writer.message(4, mark) }
-      }
-    }
-    if let preparation { message(3, try ShardEntry.message(preparation).serializedBytes()) }
-  }
-
-  fileprivate mutating func timestamp(_ field: UInt64, _ timestamp: Timestamp?) {
-    guard let timestamp else { return }
-    nested(field) { writer in
-      writer.integer(1, timestamp.metadataIndex)
-      writer.integer(2, timestamp.microseconds)
-    }
   }
 }
 

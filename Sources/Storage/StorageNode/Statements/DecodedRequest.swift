@@ -35,25 +35,20 @@ struct DecodedRequest {
   }
 
   /// Fills a plan with the values of one use.
-  mutating func fill(with use: Kunlog_Storage_V1_SeriesRequest) {
+  mutating func fill(with use: SeriesUse) {
     metadataIndex = use.metadataIndex
     (slot, sequence) = (use.slot, use.sequence)
-    transaction = TransactionName(use.transactionID.array)
+    transaction = TransactionName(use.transactionID)
     session.transactionTimeMicroseconds = use.transactionTimeMicroseconds
     session.statementTimeMicroseconds = use.statementTimeMicroseconds
-    if !fragments.isEmpty { fragments[0].parameters = use.parameters.array }
-    for place in fragments.indices.dropFirst() { fragments[place].parameters = use.furtherParameters[place - 1].array }
+    if !fragments.isEmpty { fragments[0].parameters = use.parameters }
+    for place in fragments.indices.dropFirst() { fragments[place].parameters = use.furtherParameters[place - 1] }
     for (place, label) in zip(fragments.indices, use.labels) where label.sequence > 0 {
-      fragments[place].label = ChangeLabel(wire: label)
+      fragments[place].label = label
     }
     if !use.savepoints.isEmpty { options.savepoints = use.savepoints }
-    if use.hasReadAt { readAt = Timestamp(wire: use.readAt) }
-    if use.hasPrepare { preparation = use.prepare }
-    if use.hasClock { clock = Timestamp(wire: use.clock) }
+    if let time = use.readAt { readAt = time }
+    if !use.preparations.isEmpty { preparation = use.preparations[0] }
+    if let time = use.clock { clock = time }
   }
-}
-
-extension Data {
-  /// Quicker than `Array.init`, which treats it as any collection.
-  fileprivate var array: [UInt8] { withUnsafeBytes { [UInt8]($0) } }
 }

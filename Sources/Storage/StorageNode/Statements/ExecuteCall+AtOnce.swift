@@ -45,7 +45,7 @@ extension ExecuteCall {
       }
       service.writesAtWork.remove(id)
       add(written, fragment: 0)
-      pending.committed.committedIndex = index
+      pending.committedIndex = index
       sendAnswer()
       end()
     }

@@ -36,7 +36,7 @@ final class ExecuteCall {
   let readAt: Timestamp?
   /// Set if the transaction is to be prepared after the fragments.
   let preparation: Kunlog_Storage_V1_PrepareRequest?
-  var pending = Kunlog_Storage_V1_ExecuteResponse()
+  var pending = ShardResponse()
   var pendingBytes = 0
   /// Rows were sent, so the request cannot be repeated unnoticed.
   private var hasSentRows = false
@@ -97,7 +97,7 @@ final class ExecuteCall {
   }
 
   private func completeAnswer() {
-    (pending.isLast, pending.clock) = (isInSeries, service.clock.last.wire)
+    (pending.isLast, pending.clock) = (isInSeries, service.clock.last)
     if request.hasClockQuestion, request.clockQuestion.tabletIds.isEmpty { service.clock.noteSnapshot() }
   }
 
@@ -118,30 +118,30 @@ final class ExecuteCall {
       where !service.isLeading(leadership) && !request.hasReplicaPoint
         && (!request.continues && !hasSentRows || onlyReadsSnapshot):
         result = .notLeader
-        pending.notLeader = service.notLeader
-        pending.notLeader.isUnproposed = !mayHaveCommitted
+        var redirect = service.notLeader
+        redirect.isUnproposed = !mayHaveCommitted
+        pending.refusal = .notLeader(redirect)
       case .failure(let failure):
         // Errors of data and constraints tell of rows, and writes have not confirmed the leadership.
         if failure.sqlState.hasPrefix("2"), shape.writes, await !service.leadsStill() {
-          (result, pending.notLeader) = (.notLeader, service.notLeader)
+          (result, pending.refusal) = (.notLeader, .notLeader(service.notLeader))
         } else {
-          (result, pending.failure) = (.failed, failure)
+          (result, pending.refusal) = (.failed, .failure(failure))
         }
       case .staleRoute where answerFromMemory():
         // A retry of a request that was committed before the tablet moved.
         break
       case .staleRoute(let tablet, let index):
         result = .staleRoute
-        pending.staleRoute.tabletID = tablet.rawValue
-        pending.staleRoute.requiredMetadataIndex = index
+        pending.refusal = .staleRoute(tablet, requiredIndex: index)
       case .gone:
         result = .gone
         return
       }
     }
-    if pending.hasCommitted, let error = await service.confirm(pending.committed.committedIndex) {
-      pending.clearCommitted()
-      (result, pending.failure) = (.failed, Failures.message(error))
+    if let index = pending.committedIndex, let error = await service.confirm(index) {
+      pending.committedIndex = nil
+      (result, pending.refusal) = (.failed, .failure(Failures.message(error)))
     }
     completeAnswer()
     do throws(RPCError) { try await writer.send(pending) } catch { result = .gone }
@@ -338,7 +338,7 @@ final class ExecuteCall {
     case .committed(let outcome, let index):
       for rows in outcome.rows { guard await send(rows, fragment: 0) else { throw .gone } }
       add(done: 0, affected: outcome.affected)
-      pending.committed.committedIndex = index
+      pending.committedIndex = index
     case .failed(let failure):
       try await replanWhereMoved(failure)
       throw .failure(Failures.message(failure, fragment: 0))
@@ -355,13 +355,13 @@ final class ExecuteCall {
       return false
     }
     guard fragments.allSatisfy({ $0.resultColumns == 0 }) else {
-      pending.failure = Failures.message(
-        SQLError(
-          .statementCompletionUnknown, "the statement is committed, but its rows were lost with the shard's leader"))
+      let error = SQLError(
+        .statementCompletionUnknown, "the statement is committed, but its rows were lost with the shard's leader")
+      pending.refusal = .failure(Failures.message(error))
       return true
     }
     for (place, affected) in done.affected.enumerated() { add(done: place, affected: affected) }
-    pending.committed.committedIndex = done.index
+    pending.committedIndex = done.index
     return true
   }
 
@@ -405,11 +405,11 @@ final class ExecuteCall {
         return try await prepareIfAsked()
       }
       mayHaveCommitted = true
-      pending.committed = await service.commit(entry, ticket, affected: affectedRows)
-      if case .notLeader = pending.committed.kind { throw .notLeader }
-      if case .failure(let failure) = pending.committed.kind { throw .failure(failure) }
+      let outcome = await service.commit(entry, ticket, affected: affectedRows)
+      if case .notLeader = outcome.kind { throw .notLeader }
+      if case .failure(let failure) = outcome.kind { throw .failure(failure) }
+      pending.committedIndex = outcome.committedIndex
     } catch {
-      pending.clearCommitted()
       var isUnbegun = false
       if case .staleRoute = error { isUnbegun = !request.continues }
       if request.commit || isUnbegun {
@@ -548,26 +548,16 @@ final class ExecuteCall {
   // MARK: Answers
 
   func add(done fragment: Int, affected: UInt64) {
-    pending.done.append(
-      .with {
-        $0.fragment = UInt32(fragment)
-        $0.affected = affected
-      })
+    pending.done.append(.init(fragment: fragment, affected: affected))
   }
 
   func add(_ rows: EncodedRows, fragment: Int) {
-    pending.rows.append(
-      .with {
-        $0.fragment = UInt32(fragment)
-        $0.rowCount = UInt32(rows.count)
-        $0.values = Data(rows.bytes)
-        $0.isReport = rows.isReport
-      })
+    pending.rows.append(.init(fragment: fragment, count: rows.count, values: rows.bytes, isReport: rows.isReport))
     pendingBytes += rows.bytes.count
   }
 
   /// The whole result of the only fragment, a query, in the fields that are quicker to encode.
-  func add(all rows: EncodedRows) { (pending.allRowCount, pending.allValues) = (UInt32(rows.count), Data(rows.bytes)) }
+  func add(all rows: EncodedRows) { (pending.allRowCount, pending.allValues) = (UInt32(rows.count), rows.bytes) }
 
   /// Adds rows to the answer. Waits if the client is slow; false if it is gone.
   private func send(_ rows: EncodedRows, fragment: Int) async -> Bool {
@@ -575,7 +565,7 @@ final class ExecuteCall {
     guard pendingBytes >= Self.messageBytes else { return true }
     let message = pending
     hasSentRows = true
-    pending = Kunlog_Storage_V1_ExecuteResponse()
+    pending = ShardResponse()
     pendingBytes = 0
     do throws(RPCError) {
       try await writer.send(message)

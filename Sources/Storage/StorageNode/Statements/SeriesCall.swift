@@ -24,8 +24,9 @@ final class SeriesCall {
     _ = writer.trySend(.with { $0.takesFragments = true })
   }
 
-  func receive(_ use: Kunlog_Storage_V1_SeriesRequest) {
+  func receive(_ bytes: UnsafeRawBufferPointer) {
     do throws(RPCError) {
+      let use = try SeriesUse(bytes)
       guard !isBusy else { throw RPCError(.failedPrecondition, "the previous request has not been answered") }
       guard use.method == .execute else { return startPhase(use) }
       if !use.definition.isEmpty { try define(use) }
@@ -46,10 +47,10 @@ final class SeriesCall {
     }
   }
 
-  private func startPhase(_ use: Kunlog_Storage_V1_SeriesRequest) {
+  private func startPhase(_ use: SeriesUse) {
     isBusy = true
     LoopActor.start { [self] in
-      var answer = Kunlog_Storage_V1_ExecuteResponse()
+      var answer = ShardResponse()
       do {
         if use.method == .prepare, let request = try? Kunlog_Storage_V1_PrepareRequest(serializedBytes: use.definition)
         {
@@ -71,7 +72,7 @@ final class SeriesCall {
     }
   }
 
-  private func define(_ use: Kunlog_Storage_V1_SeriesRequest) throws(RPCError) {
+  private func define(_ use: SeriesUse) throws(RPCError) {
     guard use.plan < StorageMethods.seriesPlans,
       let message = try? Kunlog_Storage_V1_ExecuteRequest(serializedBytes: use.definition),
       ((message.commit || message.hasClockQuestion ? 0 : 1)...StorageMethods.seriesFragments).contains(

@@ -6,6 +6,8 @@ import MetadataWire
 import ProtocolMetadata
 import RPC
 
+private typealias Answer = Result<AppendResponse, WireError>
+
 /// A client of one meta node.
 @LoopActor
 final class KunlogMember: BenchMember {
@@ -21,44 +23,42 @@ final class KunlogMember: BenchMember {
   init(_ channel: RPCChannel) { self.channel = channel }
 
   func append(_ append: BenchAppend, then: @escaping @LoopActor (BenchOutcome) -> Void) {
-    let request = request(append)
+    guard let request = try? request(append).encoded() else { return then(.refused("the request is too large")) }
     guard append.isStreamed else {
-      channel.unary(MetadataMethods.append, request, timeoutMilliseconds: append.timeoutMilliseconds) {
+      channel.unary(
+        MetadataMethods.append, fields: { $0.append(request) }, timeoutMilliseconds: append.timeoutMilliseconds,
+        decode: AppendResponse.decode
+      ) {
         then(Self.outcome($0))
       }
       return
     }
     if stream == nil {
-      stream = AppendStreamClient(channel.bidirectional(MetadataMethods.appendStream)) { [weak self] in
+      stream = AppendStreamClient(channel.bidirectional(MetadataMethods.appendStream, decode: AppendResponse.decode)) {
+        [weak self] in
         self?.stream = nil
       }
     }
     stream?.send(request) { then(Self.outcome($0)) }
   }
 
-  private func request(_ append: BenchAppend) -> Kunlog_Metadata_V1_AppendRequest {
+  private func request(_ append: BenchAppend) -> AppendMessage {
     lastSequence += 1
     let position = append.writer / Self.writersPerClient
     while clients.count <= position { clients.append("\(run)-\(clients.count)") }
-    var note = Kunlog_Metadata_V1_RecordNote()
-    (note.topic, note.content) = ("bench", BenchValue.data(append.valueBytes, lastSequence))
-    var command = Kunlog_Metadata_V1_Command()
-    command.recordNote = note
-    var request = Kunlog_Metadata_V1_AppendRequest()
-    (request.principal, request.omitEvents) = ("bench", true)
-    request.requestID = RequestID(client: clients[position], sequence: lastSequence).wire
-    request.commands = Array(repeating: command, count: append.events)
-    return request
+    let content = BenchValue.data(append.valueBytes, lastSequence).withUnsafeBytes { [UInt8]($0) }
+    let request = AppendRequest(
+      principal: "bench", requestID: RequestID(client: clients[position], sequence: lastSequence),
+      commands: Array(repeating: .recordNote(topic: "bench", content: content), count: append.events))
+    return AppendMessage(request, clusterID: nil, omitsEvents: true)
   }
 
-  static func outcome(_ result: Result<Kunlog_Metadata_V1_AppendResponse, RPCError>) -> BenchOutcome {
+  private static func outcome(_ result: Result<Answer, RPCError>) -> BenchOutcome {
     switch result {
-    case .success(let response):
-      switch response.kind {
-      case .appended: return .done
-      case .rejected(let rejected): return .refused(rejected.message)
-      case .notLeader, nil: return .refused("not the leader")
-      }
+    case .success(.success(.appended)): return .done
+    case .success(.success(.rejected(let rejection))): return .refused(rejection.message)
+    case .success(.success(.notLeader)): return .refused("not the leader")
+    case .success(.failure(let error)): return .refused("\(error)")
     case .failure(let error): return .refused("\(error)")
     }
   }
@@ -105,20 +105,20 @@ final class KunlogMember: BenchMember {
 /// A stream of appends, answered in order.
 @LoopActor
 private final class AppendStreamClient {
-  typealias Completion = @LoopActor (Result<Kunlog_Metadata_V1_AppendResponse, RPCError>) -> Void
+  typealias Completion = @LoopActor (Result<Answer, RPCError>) -> Void
 
   private let writer: RPCWriter<Kunlog_Metadata_V1_AppendRequest>
-  private let reader: RPCReader<Kunlog_Metadata_V1_AppendResponse>
+  private let reader: RPCReader<Answer>
   /// Completions of unanswered appends, the oldest at `first`.
   private var waiting: [Completion] = []
   private var first = 0
   private var end: RPCError?
   private var onEnd: @LoopActor () -> Void
   /// Appends waiting for room in the stream.
-  private var unsent: [Kunlog_Metadata_V1_AppendRequest] = []
+  private var unsent: [[UInt8]] = []
 
   init(
-    _ stream: (RPCWriter<Kunlog_Metadata_V1_AppendRequest>, RPCReader<Kunlog_Metadata_V1_AppendResponse>),
+    _ stream: (RPCWriter<Kunlog_Metadata_V1_AppendRequest>, RPCReader<Answer>),
     onEnd: @escaping @LoopActor () -> Void
   ) {
     (writer, reader) = stream
@@ -128,19 +128,19 @@ private final class AppendStreamClient {
     writer.onReady = { [self] in sendUnsent() }
   }
 
-  func send(_ request: Kunlog_Metadata_V1_AppendRequest, then: @escaping Completion) {
+  func send(_ request: [UInt8], then: @escaping Completion) {
     if let end { return then(.failure(end)) }
     waiting.append(then)
-    if !unsent.isEmpty || !writer.trySend(request) { unsent.append(request) }
+    if !unsent.isEmpty || !writer.trySend(fields: { $0.append(request) }) { unsent.append(request) }
   }
 
   private func sendUnsent() {
     var sent = 0
-    while sent < unsent.count, writer.trySend(unsent[sent]) { sent += 1 }
+    while sent < unsent.count, writer.trySend(fields: { $0.append(unsent[sent]) }) { sent += 1 }
     unsent.removeFirst(sent)
   }
 
-  private func answered(_ response: Kunlog_Metadata_V1_AppendResponse) {
+  private func answered(_ response: Answer) {
     guard first < waiting.count else { return reader.cancel() }
     let then = waiting[first]
     first += 1
