@@ -45,8 +45,10 @@ extension Replica {
     case .restoreSnapshot(let metadata): restore(metadata)
     case .takeSnapshot: Task { @LoopActor in _ = try? await self.finishTakingSnapshot() }
     case .sendSnapshot(let member, let term): sendSnapshot(to: member, term: term)
-    case .proposalApplied(let token, let index): complete(token, at: index)
-    case .proposalFailed(let token, let failure): refuse(token, error(of: failure))
+    case .proposalApplied(let token, let index):
+      let (complete, output) = (proposals.take(token), applied.output(of: index))
+      machine.whenEffective(index) { error in complete(error.map { .failure($0) } ?? .success(output)) }
+    case .proposalFailed(let token, let failure): proposals.take(token)(.failure(error(of: failure)))
     case .readReady(let token), .changeDone(let token): waiters.take(token)(nil)
     case .readFailed(let token, let failure), .changeFailed(let token, let failure):
       waiters.take(token)(error(of: failure))
@@ -69,16 +71,6 @@ extension Replica {
           + "remove member \(configuration.nodeID)")
     case .peerFault(let peer, let what): logger.error("member \(peer): \(what)")
     }
-  }
-
-  // These two are not inlined, or every action would look their generic types up.
-  @inline(never) private func complete(_ token: ReplicaCore.Token, at index: UInt64) {
-    let (complete, output) = (proposals.take(token), applied.output(of: index))
-    machine.whenEffective(index) { error in complete(error.map { .failure($0) } ?? .success(output)) }
-  }
-
-  @inline(never) private func refuse(_ token: ReplicaCore.Token, _ error: ReplicaError) {
-    proposals.take(token)(.failure(error))
   }
 
   private func read(for follower: NodeID, term: UInt64, from: UInt64, through: UInt64, limitBytes: Int) {

@@ -3,20 +3,20 @@ import Raft
 import ReplicaCore
 
 /// Outputs of the entries just applied, until they reach the proposers.
-struct AppliedBatch<Output> {
+struct AppliedBatch {
   var commands: [CommittedEntry] = []
-  var outputs: [Output] = []
+  var outputs: [UInt64] = []
   private var position = 0
 
   init() {}
 
-  init(_ commands: [CommittedEntry], _ outputs: [Output]) {
+  init(_ commands: [CommittedEntry], _ outputs: [UInt64]) {
     self.commands = commands
     self.outputs = outputs
   }
 
   /// The output of the command at an index. Call in order of indexes.
-  mutating func output(of index: UInt64) -> Output {
+  mutating func output(of index: UInt64) -> UInt64 {
     while commands[position].index < index { position += 1 }
     precondition(commands[position].index == index, "a proposal that was applied is a command of the batch")
     return outputs[position]
@@ -32,6 +32,9 @@ extension Replica {
     // What was read ahead was already committed, so the log still holds the same.
     let read = ahead.flatMap { $0.from == from ? $0 : nil }
     ahead = nil
+    if read == nil, let entries = log.recentEntries(from: from, through: through, limitBytes: limitBytes) {
+      return apply(entries)
+    }
     (read ?? EntryRead(log, from: from, through: through, limitBytes: limitBytes)).whenDone { [weak self] result in
       guard let self else { return }
       switch result {

@@ -8,8 +8,8 @@ extension Replica {
   /// Proposes an entry. `onAppended` receives its index at once, in the order of all proposals; `then` receives its
   /// output once it is committed and applied here, or the error. Only the leader accepts proposals.
   package func propose(
-    _ payload: [UInt8], onAppended: (@LoopActor (UInt64) -> Void)? = nil,
-    then: @escaping @LoopActor (Result<Machine.Output, ReplicaError>) -> Void
+    _ payload: [UInt8], onAppended: @LoopActor (UInt64) -> Void = { _ in },
+    then: @escaping @LoopActor (Result<UInt64, ReplicaError>) -> Void
   ) {
     guard log != nil else { return then(.failure(endedError)) }
     guard payload.count <= configuration.maximumEntryBytes else {
@@ -20,18 +20,16 @@ extension Replica {
       let index = try core.propose(payload, token: token, atMilliseconds: now)
       registerForEndOfTurn()
       statistics.proposals &+= 1
-      onAppended?(index)
+      onAppended(index)
     } catch {
       proposals.take(token)(.failure(self.error(of: error)))
     }
   }
 
   /// Proposes an entry; returns its output once it is committed and applied here.
-  package func propose(
-    _ payload: [UInt8], onAppended: (@LoopActor (UInt64) -> Void)? = nil
-  ) async throws(ReplicaError) -> Machine.Output {
-    let result: Result<Machine.Output, ReplicaError> = await withUnsafeContinuation { continuation in
-      propose(payload, onAppended: onAppended) { continuation.resume(returning: $0) }
+  package func propose(_ payload: [UInt8]) async throws(ReplicaError) -> UInt64 {
+    let result: Result<UInt64, ReplicaError> = await withUnsafeContinuation { continuation in
+      propose(payload) { continuation.resume(returning: $0) }
     }
     return try result.get()
   }

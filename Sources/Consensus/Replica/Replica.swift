@@ -59,14 +59,14 @@ package final class Replica<Machine: StateMachine>: TurnParticipant {
   var snapshotsBeingSent = 0
 
   // Applying.
-  var applied = AppliedBatch<Machine.Output>()
+  var applied = AppliedBatch()
   var isApplying = false
   /// The next batch, read while the current one is applied.
   var ahead: EntryRead?
   var whenApplierRests: [@LoopActor () -> Void] = []
 
   // Completions of proposals, which get an output; and of reads and changes, which get nil or an error.
-  var proposals = Completions<@LoopActor (Result<Machine.Output, ReplicaError>) -> Void>()
+  var proposals = Completions<@LoopActor (Result<UInt64, ReplicaError>) -> Void>()
   var waiters = Completions<@LoopActor (ReplicaError?) -> Void>()
 
   /// Makes a replica that uses the given transport.

@@ -23,12 +23,10 @@ package struct CommittedEntry: Sendable, Equatable {
 /// An error thrown by `apply` or `restoreSnapshot` ends the replica: a state that lacks an entry must not continue.
 @LoopActor
 package protocol StateMachine: AnyObject {
-  /// The result of an applied entry, returned to its proposer.
-  associatedtype Output: Sendable
-  /// Applies entries in order. Returns one output for each; it completes the proposal on the replica that proposed it.
-  func apply(_ entries: [CommittedEntry]) async throws -> [Output]
+  /// Applies entries in order. Returns one number for each; it completes the proposal on the replica that proposed it.
+  func apply(_ entries: [CommittedEntry]) async throws -> [UInt64]
   /// The same without a task. nil: it must wait, and the next call is `apply` with the same entries.
-  func applyAtOnce(_ entries: [CommittedEntry]) -> [Output]?
+  func applyAtOnce(_ entries: [CommittedEntry]) -> [UInt64]?
   /// Calls back once an applied entry has taken effect, which completes its proposal, or with an error if it never
   /// will. A slow entry may take effect after `apply` has returned, so that later ones need not wait.
   func whenEffective(_ index: UInt64, _ then: @escaping @LoopActor (ReplicaError?) -> Void)
@@ -47,7 +45,7 @@ package protocol StateMachine: AnyObject {
 }
 
 extension StateMachine {
-  package func applyAtOnce(_ entries: [CommittedEntry]) -> [Output]? { nil }
+  package func applyAtOnce(_ entries: [CommittedEntry]) -> [UInt64]? { nil }
   package var heldIndex: UInt64? { nil }
   package func stateBytes(inSnapshot path: String) async -> Int? { nil }
   package func whenEffective(_ index: UInt64, _ then: @escaping @LoopActor (ReplicaError?) -> Void) { then(nil) }

@@ -47,13 +47,13 @@ final class AppendDesk {
     case .propose(let proposal):
       replica.propose(
         proposal.body,
-        onAppended: { [machine, replica] index in
+        onAppended: { index in
           machine.appended(proposal, at: index)
           if !proposal.events.allSatisfy(\.isOutcome) { replica.hurry(through: index) }
         },
         then: { [self] result in
           switch result {
-          case .success(let applied): then(.success(Response(proposal.answer(index: applied.index), omission)))
+          case .success(let index): then(.success(Response(proposal.answer(index: index), omission)))
           case .failure(.notLeader): then(.success(notLeader))
           case .failure(let error): then(.failure(RPCError(error)))
           }

@@ -9,11 +9,6 @@ import ReplicationGroup
 /// It is in memory; a restart loads the replica's snapshot and replays the log after it.
 @LoopActor
 final class MetadataMachine: StateMachine {
-  /// The result of applying a record.
-  struct Applied: Sendable {
-    let index: UInt64
-  }
-
   private(set) var state: MetadataState
   let labels: LabelClock
   /// Called when the image or the leadership has changed. See `MetadataState.urgentIndex`.
@@ -40,7 +35,7 @@ final class MetadataMachine: StateMachine {
     labels = LabelClock(node: node.rawValue, isMeta: true)
   }
 
-  func apply(_ entries: [CommittedEntry]) async throws -> [Applied] {
+  func apply(_ entries: [CommittedEntry]) async throws -> [UInt64] {
     var position = 0
     let urgent = state.urgentIndex
     if entries.count >= Self.sharedBatch, !state.isLeading {
@@ -57,7 +52,7 @@ final class MetadataMachine: StateMachine {
     try fold(entries[position...])
     images?.applied(state.image, sizeBytes: entries.reduce(0) { $0 + $1.payload.count })
     onChange?(state.urgentIndex != urgent)
-    return entries.map { Applied(index: $0.index) }
+    return entries.map { $0.index }
   }
 
   private func fold(_ entries: ArraySlice<CommittedEntry>) throws {

@@ -11,13 +11,13 @@ final class ListMachine: StateMachine {
   private(set) var restores = 0
   var heldIndex: UInt64?
 
-  func apply(_ entries: [CommittedEntry]) async throws -> [Int] {
-    var outputs: [Int] = []
+  func apply(_ entries: [CommittedEntry]) async throws -> [UInt64] {
+    var outputs: [UInt64] = []
     for entry in entries {
       precondition(entry.index > appliedIndex, "an entry is applied once")
       items.append(String(decoding: entry.payload, as: UTF8.self))
       appliedIndex = entry.index
-      outputs.append(items.count)
+      outputs.append(UInt64(items.count))
     }
     return outputs
   }

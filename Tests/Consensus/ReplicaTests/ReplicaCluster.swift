@@ -76,5 +76,5 @@ final class ReplicaCluster {
 struct NeverHappened: Error { var what: String }
 
 extension Replica {
-  func propose(_ text: String) async throws(ReplicaError) -> Machine.Output { try await propose(Array(text.utf8)) }
+  func propose(_ text: String) async throws(ReplicaError) -> UInt64 { try await propose(Array(text.utf8)) }
 }

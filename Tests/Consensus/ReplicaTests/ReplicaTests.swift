@@ -15,7 +15,7 @@ struct ReplicaTests {
     #expect(try await leader.propose("a") == 1)
     #expect(try await leader.propose("b") == 2)
     var appended: [UInt64] = []
-    var outputs: [Int] = []
+    var outputs: [UInt64] = []
     for number in 0..<50 {
       leader.propose(Array("item \(number)".utf8), onAppended: { appended.append($0) }) { result in
         if case .success(let output) = result { outputs.append(output) }
@@ -54,7 +54,7 @@ struct ReplicaTests {
     await cluster.stop(id)
     let second = try await cluster.leader()
     #expect(second.machine.items.count == 20)
-    for number in 1...20 { #expect(try await second.propose("after \(number)") == 20 + number) }
+    for number in 1...20 { #expect(try await second.propose("after \(number)") == UInt64(20 + number)) }
     try await cluster.start(id)
     try await cluster.everyoneHas((1...20).map { "before \($0)" } + (1...20).map { "after \($0)" })
     await cluster.stopAll()

@@ -23,10 +23,6 @@ import StorageEngine
 /// replayed.
 @LoopActor
 package final class ShardStateMachine: StateMachine {
-  /// The entry's index; 0 if the entry had no effect, for instance because earlier parts of its transaction are
-  /// missing.
-  package typealias Output = UInt64
-
   /// A proposal of this replica whose transaction is still open in the engine.
   struct Held {
     var transaction: TransactionName
@@ -165,6 +161,8 @@ package final class ShardStateMachine: StateMachine {
     return batch.outputs
   }
 
+  /// Returns each entry's index; 0 if it had no effect, for instance because earlier parts of its transaction are
+  /// missing.
   package func apply(_ entries: [CommittedEntry]) async throws -> [UInt64] {
     // A demotion may wait for the transactions of an unfinished batch.
     if unfinished == nil {
