@@ -41,6 +41,19 @@ final class Decision {
     }
   }
 
+  /// A plain loop, for the reason given at `RequestDecider`.
+  var hasOnlyNotesAndOutcomes: Bool {
+    var place = 0
+    while place < events.count {
+      switch events[place] {
+      case .noteRecorded: break
+      case let event: if !event.isOutcome { return false }
+      }
+      place += 1
+    }
+    return true
+  }
+
   /// The next free id. It is used up when an event contains it.
   var nextID: ObjectID { image.nextObjectID }
 

@@ -15,9 +15,7 @@ package func decide(
     try decider.check(request)
     try decider.decide(all: request.commands)
     // The most frequent records change nothing that the rest looks at.
-    if decision.events.allSatisfy({ if case .noteRecorded = $0 { true } else { $0.isOutcome } }) {
-      return .success(decision.events)
-    }
+    if decision.hasOnlyNotesAndOutcomes { return .success(decision.events) }
     for event in decision.events.flatMap(\.parts) where event.featureLevel > decision.image.featureLevel {
       try decision.require(event.featureLevel, "events such as this \(event.kind)")
     }
@@ -44,16 +42,19 @@ package func decide(
 }
 
 /// Checks a request, and passes each of its commands to the decider for its kind.
+///
+/// Every append passes here, and this target is not optimized. So it avoids generic algorithms, which cost more than the decision.
 struct RequestDecider {
   let decision: Decision
 
   init(_ decision: Decision) { self.decision = decision }
 
   func decide(all commands: [Command]) throws(Rejection) {
-    var rest = commands[...]
-    while !rest.isEmpty {
-      let count = rest.count > 1 ? try ObjectDecider(decision).renameTables(leading: rest) : 0
-      if count > 0 { rest.removeFirst(count) } else { try decide(rest.removeFirst()) }
+    var place = 0
+    while place < commands.count {
+      let count = place + 1 < commands.count ? try ObjectDecider(decision).renameTables(leading: commands[place...]) : 0
+      if count == 0 { try decide(commands[place]) }
+      place += count == 0 ? 1 : count
     }
   }
 
@@ -65,7 +66,7 @@ struct RequestDecider {
           "a request id needs a client of 1 to \(RequestTable.maximumClientLength) bytes and a sequence above 0")
       }
     }
-    guard !request.commands.isEmpty else {
+    guard request.commands.count > 0 else {
       throw Rejection(.invalidParameterValue, "the request holds no command")
     }
     guard decision.image.featureLevel <= decision.understood else {
@@ -77,6 +78,7 @@ struct RequestDecider {
     try TransactionDecider(decision).checkTransactions(request)
     if let epoch = request.managerEpoch { try ClusterDecider(decision).checkManagerEpoch(epoch) }
     try EpochDecider(decision).check(request.loopEpoch)
+    guard request.preconditions.count > 0 else { return }
     for precondition in request.preconditions {
       let version = decision.image.versions[precondition.objectID] ?? 0
       guard version == precondition.version else {

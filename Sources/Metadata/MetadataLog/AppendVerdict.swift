@@ -1,4 +1,5 @@
 import Metadata
+import MetadataWire
 
 /// The decision on an append request: what the driver of the state must do.
 package enum AppendVerdict: Sendable {
@@ -22,20 +23,20 @@ package enum AppendAnswer: Sendable, Equatable {
   case rejected(Rejection)
 }
 
-/// A record to be proposed: everything but its index.
-package struct AppendProposal: Sendable {
+/// A record to be proposed: everything but its index. A class, because it is large and waits in a closure.
+package final class AppendProposal: Sendable {
   /// The bytes to log.
   package let body: [UInt8]
-  package let events: [Event]
+  let content: RecordBody
   let term: UInt64
-  let timeMicroseconds: Int64
-  let principal: String
-  let requestID: RequestID?
-  let cause: UInt64?
-  let previousIndex: UInt64
-  let previousHash: RecordHash
   /// Set if the request decides transactions: the valid decisions.
-  let decisions: [Event]?
+  private let decisions: [Event]?
+
+  init(_ content: RecordBody, body: [UInt8], term: UInt64, decisions: [Event]?) {
+    (self.content, self.body, self.term, self.decisions) = (content, body, term, decisions)
+  }
+
+  package var events: [Event] { content.events }
 
   /// The answer once the entry at the index is applied.
   package func answer(index: UInt64) -> AppendAnswer {
@@ -43,10 +44,7 @@ package struct AppendProposal: Sendable {
   }
 
   func record(at index: UInt64) -> Record {
-    Record(
-      index: index, term: term, previousIndex: previousIndex, timeMicroseconds: timeMicroseconds, principal: principal,
-      requestID: requestID, cause: cause, events: events, previousHash: previousHash,
-      hash: RecordHash.of(index: index, term: term, body: body))
+    Record(content, index: index, term: term, hash: RecordHash.of(index: index, term: term, body: body))
   }
 }
 

@@ -43,17 +43,16 @@ extension Leadership {
 
   private func record(_ events: [Event], _ request: AppendRequest, _ timeMicroseconds: Int64) -> AppendVerdict {
     let (previousIndex, previousHash) = (speculation.index, speculation.hash)
-    let body = try? RecordBody(
+    let content = RecordBody(
       after: previousIndex, previousHash, timeMicroseconds: timeMicroseconds, principal: request.principal,
       requestID: request.requestID, cause: request.cause, events: events
-    ).encoded()
-    guard let body, body.count <= Leadership.maximumRecordBytes else {
+    )
+    guard let body = try? content.encoded(), body.count <= Leadership.maximumRecordBytes else {
       return .settle(.rejected(Leadership.tooLarge), settlement)
     }
     return .propose(
       AppendProposal(
-        body: body, events: events, term: term, timeMicroseconds: timeMicroseconds, principal: request.principal,
-        requestID: request.requestID, cause: request.cause, previousIndex: previousIndex, previousHash: previousHash,
+        content, body: body, term: term,
         decisions: request.decidesTransactions ? request.standingDecisions(events, speculation)?.events : nil))
   }
 

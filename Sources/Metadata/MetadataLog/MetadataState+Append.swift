@@ -19,7 +19,7 @@ extension MetadataState {
   /// Records the index of a proposal's entry: later decisions are based on the image that includes it.
   package mutating func appended(_ proposal: AppendProposal, at index: UInt64) {
     // Bound to a variable, the leadership would be shared, and everything in flight copied at each append.
-    guard leadership?.term == proposal.term, leadership?.speculation.index == proposal.previousIndex else {
+    guard leadership?.term == proposal.term, leadership?.speculation.index == proposal.content.previousIndex else {
       assertionFailure("entry \(index) was decided against another state")
       return
     }
