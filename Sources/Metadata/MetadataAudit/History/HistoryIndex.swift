@@ -19,6 +19,9 @@ package struct HistoryIndex: Sendable {
   private struct Run {
     var keys: [Key]
     var isRoutine: Bool
+    /// Of its first record.
+    var principal: String
+    var event: Event?
     var indexes: ClosedRange<UInt64>
   }
 
@@ -51,10 +54,28 @@ package struct HistoryIndex: Sendable {
   /// Adds the next record. Earlier ones are ignored.
   package mutating func add(_ logged: Record) {
     guard logged.index > lastIndex else { return }
+    if repeatsRun(logged) {
+      names.pass(logged.index)
+      run!.indexes = run!.indexes.lowerBound...logged.index
+    } else {
+      learn(logged)
+    }
+    addToBlock(logged.index, logged.timeMicroseconds)
+  }
+
+  /// Whether the record teaches nothing new, and has the keys of the run. Under load, most records are such.
+  private func repeatsRun(_ record: Record) -> Bool {
+    guard record.events.count == 1, record.cause == nil, !register.hasOpenDefinitions, let event = run?.event else {
+      return false
+    }
+    return run!.principal == record.principal && record.events[0].repeats(event)
+  }
+
+  private mutating func learn(_ logged: Record) {
     let record = drops.typed(logged)
     drops.learn(logged)
     if blocks.isEmpty { isComplete = record.previousIndex == 0 }
-    let (index, time, isRoutine) = (record.index, record.timeMicroseconds, record.isRoutine)
+    let (index, isRoutine) = (record.index, record.isRoutine)
     register.learn(record)
     names.learn(record)
     let keys = keys(of: record)
@@ -62,11 +83,16 @@ package struct HistoryIndex: Sendable {
       self.run?.indexes = run.indexes.lowerBound...index
     } else {
       endRun()
-      run = Run(keys: keys, isRoutine: isRoutine, indexes: index...index)
+      run = Run(
+        keys: keys, isRoutine: isRoutine, principal: record.principal,
+        event: record.events.count == 1 ? record.events[0] : nil, indexes: index...index)
     }
     if let cause = record.cause, record.events.contains(where: { $0.family == .notes }) {
       notes[cause, default: []].append(index)
     }
+  }
+
+  private mutating func addToBlock(_ index: UInt64, _ time: Int64) {
     guard let last = blocks.last, last.count < Self.blockRecords else {
       return blocks.append(Block(indexes: index...index, times: time...time, count: 1))
     }
@@ -81,6 +107,7 @@ package struct HistoryIndex: Sendable {
     keys.reserveCapacity(8)
     keys.append(.principal(record.shownPrincipal))
     for (ordinal, event) in record.events.enumerated() {
+      if ordinal > 0, case .transaction(.resolved) = event, event.repeats(record.events[ordinal - 1]) { continue }
       for kind in event.searchedKinds { keys.append(.kind(kind)) }
       keys.append(.family(event.family))
       for subject in register.subjects(ofEvent: ordinal, in: record) { keys.append(.object(subject)) }
@@ -153,6 +180,19 @@ package struct HistoryIndex: Sendable {
       found.events.append(FoundEvent(ordinal: ordinal, lives: touched, object: object, text: text))
     }
     return found.events.isEmpty ? nil : found
+  }
+}
+
+extension Event {
+  /// Whether both are notes or outcomes, with the same kind and subjects.
+  fileprivate func repeats(_ other: Event) -> Bool {
+    switch (self, other) {
+    case (.noteRecorded(let topic, _), .noteRecorded(let same, _)): topic == same
+    case (.transaction(.decided(let id, _, let shards)), .transaction(.decided(let otherID, _, let same))):
+      id.coordinator == otherID.coordinator && shards == same
+    case (.transaction(.resolved(let id)), .transaction(.resolved(let otherID))): id.coordinator == otherID.coordinator
+    default: false
+    }
   }
 }
 

@@ -51,6 +51,9 @@ package struct ObjectRegister: Sendable {
     for topic in image.notes.keys { learn(DefinedObject(.topic, .topic(topic), topic), at: 0) }
   }
 
+  /// Whether the outcome of a transaction may concern objects that it has defined.
+  var hasOpenDefinitions: Bool { !pending.isEmpty }
+
   package mutating func learn(_ record: Record) {
     for (ordinal, event) in record.events.enumerated() {
       // A topic is the same with each further note.

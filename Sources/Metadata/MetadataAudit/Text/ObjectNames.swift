@@ -16,10 +16,15 @@ package struct ObjectNames: Sendable, EventNames {
 
   package init(_ image: Image) { self.image = image }
 
-  package mutating func learn(_ record: Record) {
+  /// Instead of `learn`, for a record that defines nothing.
+  mutating func pass(_ index: UInt64) {
     // A reader has gone back, so the definitions are newer than this record.
-    if record.index <= lastIndex { definitions = [:] }
-    (lastIndex, isImageExact) = (record.index, false)
+    if index <= lastIndex { definitions = [:] }
+    (lastIndex, isImageExact) = (index, false)
+  }
+
+  package mutating func learn(_ record: Record) {
+    pass(record.index)
     guard !record.isRoutine else { return }
     var formers: [ObjectID: CatalogObject] = [:]
     for event in record.events {
