@@ -64,6 +64,8 @@ package protocol StorageEngine: AnyObject {
   func run(
     _ statements: [EngineStatement], on tablet: TabletID, in id: TransactionName, lockTimeoutMilliseconds: Int
   ) async throws(SQLError) -> [Result<EngineOutcome, EngineFailure>]
+  /// The same as a plain call, if all statements take microseconds, wait for nothing and succeed. nil: nothing was done.
+  func runAtOnce(_ statements: [EngineStatement], on tablet: TabletID, in id: TransactionName) -> [EngineOutcome]?
   /// Ends the transaction's running or waiting request with 57014. Earlier changes stay. The next request must call
   /// `setSavepoints` first.
   func interrupt(_ id: TransactionName)
@@ -88,6 +90,8 @@ package protocol StorageEngine: AnyObject {
   ///
   /// - Parameter isAlone: whether the transaction has used no other shard.
   func changes(of id: TransactionName, isAlone: Bool) async throws(SQLError) -> [TabletChangeset]
+  /// The same as a plain call, for a transaction on this shard alone that has changes and needs no check. nil: nothing was done.
+  func changesAtOnce(of id: TransactionName) -> [TabletChangeset]?
   /// Whether others must respect what the transaction has read or locked until it ends, even if it has changed nothing.
   func protectsReads(_ id: TransactionName) -> Bool
   /// Protects the transaction's locks. False if it was prepared under another leader, and has lost some.

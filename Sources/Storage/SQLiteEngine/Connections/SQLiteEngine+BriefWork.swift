@@ -68,7 +68,7 @@ extension TabletConnection {
   /// After one failure, such as a page that was not in memory, only the same request's second try is left out. The pause doubles
   /// with each further failure in a row, so a statement that is always long wastes little.
   func wasNotBrief(_ fragment: ShardFragment) {
-    guard let statement = preparedStatement(fragment.sql) else { return }
+    guard let statement = preparedStatement(fragment.sql), statement.runsUntilBrief == 0 else { return }
     // Statements leave the cache unnoticed.
     if briefPauses.count > Self.longestPause { briefPauses = [:] }
     statement.runsUntilBrief = min(2 * briefPauses[ObjectIdentifier(statement), default: 0] + 1, Self.longestPause)

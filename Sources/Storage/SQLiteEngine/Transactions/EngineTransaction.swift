@@ -41,7 +41,7 @@ final class EngineTransaction {
   var formerTablets: [TabletID: ShardHistory.Departure] = [:]
   /// Empty unless it is SERIALIZABLE.
   var reads = TransactionReads()
-  /// The tablets whose changes are being logged.
+  /// The tablets whose changes are being logged. Only those of a SERIALIZABLE one are needed.
   var sealed: Set<TabletID> = []
   /// It is sealed, and ends without waiting for another shard.
   var commitsAlone = false
@@ -94,6 +94,30 @@ final class EngineTransaction {
   init(id: TransactionName, options: TransactionOptions) {
     self.id = id
     self.options = options
+  }
+
+  /// Its changes for the log, by ascending tablet. Those of single writes can be taken only once.
+  func takeChanges() -> [TabletChangeset] {
+    var changed: [TabletChangeset] = []
+    for (tablet, view) in views where view.own.mark > 0 {
+      changed.append(
+        TabletChangeset(
+          tabletID: tablet, bytes: view.own.all, definitions: view.own.definition == nil ? [] : view.own.definitions,
+          marks: view.own.labels))
+    }
+    if let writer, let bytes = writer.recorder?.takeChangeset(), !bytes.isEmpty {
+      changed.append(TabletChangeset(tabletID: writer.tablet, bytes: bytes))
+    }
+    if changed.count > 1 { changed.sort { $0.tabletID < $1.tabletID } }
+    return changed
+  }
+
+  /// See `StorageEngine.changesAtOnce`.
+  func sealAtOnce() -> [TabletChangeset]? {
+    guard isIdle, !options.isSerializable, case let changed = takeChanges(), !changed.isEmpty else { return nil }
+    for view in views.values { view.dropChanges() }
+    (isSealed, commitsAlone) = (true, true)
+    return changed
   }
 
   /// Begins a request. Throws if another one is running or the transaction can only be rolled back.

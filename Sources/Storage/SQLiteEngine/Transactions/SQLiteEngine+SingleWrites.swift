@@ -41,6 +41,21 @@ extension SQLiteEngine {
     }
   }
 
+  package func runAtOnce(_ statements: [EngineStatement], on tablet: TabletID, in id: TransactionName)
+    -> [EngineOutcome]?
+  {
+    let transaction = EngineTransaction(id: id, options: TransactionOptions())
+    guard transactions[id] == nil, tablets[tablet]?.isUsable == true,
+      statements.allSatisfy({ redefinition(of: $0.fragment, transaction) == nil }),
+      tabletLocks.tryTablet(tablet, .exclusive, for: .transaction(id))
+    else { return nil }
+    transaction.locked.insert(tablet)
+    (transaction.writer, transaction.isBrief) = (pool.takeIdle(.writer, tablet), true)
+    let outcomes = transaction.writer.flatMap { writeBriefly(statements, on: $0) }
+    if outcomes == nil { free(transaction) } else { transactions[id] = transaction }
+    return outcomes
+  }
+
   /// Runs writes in a new SQLite transaction, which stays open. nil: nothing was done.
   private func writeBriefly(_ statements: [EngineStatement], on connection: TabletConnection) -> [EngineOutcome]? {
     guard statements.count <= 32, statements.allSatisfy({ connection.looksBrief($0.fragment) }) else { return nil }

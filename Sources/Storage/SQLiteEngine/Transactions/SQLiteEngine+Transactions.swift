@@ -45,16 +45,7 @@ extension SQLiteEngine {
     let transaction = try known(id)
     try transaction.enter()
     defer { transaction.leave() }
-    var changed: [TabletChangeset] = []
-    for (tablet, view) in transaction.views where view.own.mark > 0 {
-      changed.append(
-        TabletChangeset(
-          tabletID: tablet, bytes: view.own.all, definitions: view.own.definition == nil ? [] : view.own.definitions,
-          marks: view.own.labels))
-    }
-    if let writer = transaction.writer, let bytes = writer.recorder?.takeChangeset(), !bytes.isEmpty {
-      changed.append(TabletChangeset(tabletID: writer.tablet, bytes: bytes))
-    }
+    let changed = transaction.takeChanges()
     let written = Set(changed.map(\.tabletID))
     let isChecked = transaction.options.isSerializable && (!isAlone || !changed.isEmpty)
     if isChecked { await serializing.enter() }
@@ -69,8 +60,10 @@ extension SQLiteEngine {
     for view in transaction.views.values { view.dropChanges() }
     transaction.isSealed = !changed.isEmpty || transaction.keepsLocks || isChecked && protectsReads(id)
     (transaction.sealed, transaction.commitsAlone) = (written, isAlone)
-    return changed.sorted { $0.tabletID < $1.tabletID }
+    return changed
   }
+
+  package func changesAtOnce(of id: TransactionName) -> [TabletChangeset]? { transactions[id]?.sealAtOnce() }
 
   package func keepLocks(of id: TransactionName) -> Bool {
     guard let transaction = transactions[id], !transaction.isAdopted else { return false }

@@ -20,28 +20,45 @@ extension StorageService {
 
   /// Proposes the changes of an open transaction. Returns the entry's index once it is applied here.
   func propose(_ id: TransactionName, _ body: ShardEntry.Body) async throws(ReplicaError) -> UInt64 {
-    do { try prepared.proposeShown() } catch {
-      await engine.rollback(id)
-      throw error
+    try await withUnsafeContinuation { continuation in propose(id, body) { continuation.resume(returning: $0) } }.get()
+  }
+
+  /// The same without a task, unless it fails or is large. It calls back later, perhaps from within the replica.
+  func propose(
+    _ id: TransactionName, _ body: ShardEntry.Body, then: @escaping @LoopActor (Result<UInt64, ReplicaError>) -> Void
+  ) {
+    func refuse(_ error: ReplicaError) {
+      LoopActor.start { [self] in
+        await engine.rollback(id)
+        then(.failure(error))
+      }
     }
+    do { try prepared.proposeShown() } catch { return refuse(error) }
     guard !body.changesets.needsParts else {
-      return try await proposeInParts(id, body)
+      LoopActor.start { [self, body, leadership = machine.leadership] in
+        do throws(ReplicaError) { then(.success(try await proposeInParts(id, body, in: leadership))) } catch {
+          then(.failure(error))
+        }
+      }
+      return
     }
-    let payload: [UInt8]
-    let sequence: UInt64
-    let (body, timestamp) = clock.begin(body)
-    defer { clock.end(timestamp) }
+    let (stamped, timestamp) = clock.begin(body)
     do {
-      (payload, sequence) = try machine.hold(id, body)
+      let (payload, sequence) = try machine.hold(id, stamped)
+      epochs.propose(payload, of: stamped.members) { [self] result in
+        guard case .failure(let error) = result else {
+          clock.end(timestamp)
+          return then(result)
+        }
+        LoopActor.start { [self] in
+          await failed(error, sequence, id)
+          clock.end(timestamp)
+          then(result)
+        }
+      }
     } catch {
-      await engine.rollback(id)
-      throw .failed("\(error)")
-    }
-    do throws(ReplicaError) {
-      return try await epochs.propose(payload, of: body.members)
-    } catch {
-      await failed(error, sequence, id)
-      throw error
+      clock.end(timestamp)
+      refuse(.failed("\(error)"))
     }
   }
 
@@ -59,8 +76,9 @@ extension StorageService {
 
   // MARK: In parts
 
-  private func proposeInParts(_ id: TransactionName, _ body: ShardEntry.Body) async throws(ReplicaError) -> UInt64 {
-    let leadership = machine.leadership
+  private func proposeInParts(_ id: TransactionName, _ body: ShardEntry.Body, in leadership: UInt64)
+    async throws(ReplicaError) -> UInt64
+  {
     let number = machine.newPartsNumber()
     let last: (payload: [UInt8], sequence: UInt64)
     var timestamp: Timestamp?

@@ -73,9 +73,7 @@ final class StorageService {
     prepared = PreparedTransactions(machine: machine, feed: feed, replica: replica, open: transactions)
     batcher = WriteBatcher(
       engine: machine.engine,
-      commit: { [self] (id, members, changes) async throws(ReplicaError) in
-        try await propose(id, ShardEntry.Body(members: members, changesets: changes))
-      },
+      commit: { [self] in propose($0, $1, then: $2) },
       confirm: { () async throws(ReplicaError) in try await replica.readIndex() },
       areRowsLocked: { [self] in engine.hasLockedRows($0, besides: briefTransactions) })
     prepared.mayNeedTablets = { [self] in

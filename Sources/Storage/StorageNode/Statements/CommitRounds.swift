@@ -10,14 +10,14 @@ final class CommitRounds {
   private var round = 0
   /// Batches of this round that are being logged.
   private var members = 0
-  private var waiters: [UnsafeContinuation<Void, Never>] = []
+  private var waiters: [@LoopActor () -> Void] = []
   private var timer: LoopTimer?
 
-  /// Returns when the present round is over, or at once if there is none.
-  func awaitNext() async {
-    guard members > 0 else { return }
+  /// Calls back when the present round is over. If there is none, it does so once the requests of this turn have been read.
+  func whenOver(_ then: @escaping @LoopActor () -> Void) {
+    guard members > 0 else { return LoopActor.post(then) }
     if timer == nil { timer = LoopTimer(afterMilliseconds: Self.patienceMilliseconds) { [self] in endRound() } }
-    await withUnsafeContinuation { waiters.append($0) }
+    waiters.append(then)
   }
 
   /// A batch is being logged. Returns the round, for `leave`.
@@ -37,7 +37,7 @@ final class CommitRounds {
     members = 0
     timer?.cancel()
     timer = nil
-    for waiter in waiters { waiter.resume() }
+    for waiter in waiters { LoopActor.post(waiter) }
     waiters.removeAll(keepingCapacity: true)
   }
 }

@@ -8,7 +8,8 @@ import StorageEngine
 import StorageModel
 import StorageWire
 
-// A request begins as a plain call. Only if it has to wait or fails, a task takes over at the stage that it has reached.
+// A request begins as a plain call. If it fails, or has to wait for more than its log entry, a task takes over at
+// the stage that it has reached.
 extension ExecuteCall {
   /// How far the plain call has come.
   enum Stage {
@@ -22,6 +23,8 @@ extension ExecuteCall {
     case entered(OpenTransactions.Entry)
     /// The engine also has its savepoints and snapshot, and the fragments in `affectedRows` have run.
     case running(OpenTransactions.Entry)
+    /// Its transaction was proposed, and is closed.
+    case logged(Result<UInt64, ReplicaError>)
   }
 
   /// False: `proceed` has to follow in the same turn of the loop.
@@ -35,7 +38,31 @@ extension ExecuteCall {
 
   /// Goes on with a request that has to wait, and calls `end` when it is answered.
   func proceed(then end: @escaping @LoopActor () -> Void) {
-    guard case .admitted = stage else { return startTask(then: end) }
+    switch stage {
+    case .admitted: writeInBatch(then: end)
+    case .running(let entry) where request.commit && affectedRows.count == fragments.count: commit(entry, then: end)
+    default: startTask(then: end)
+    }
+  }
+
+  private func commit(_ entry: OpenTransactions.Entry, then end: @escaping @LoopActor () -> Void) {
+    guard let changes = service.engine.changesAtOnce(of: id) else { return startTask(then: end) }
+    (entry.isCommitting, mayHaveCommitted) = (true, true)
+    let member = ShardEntry.Member(id: id, affected: affectedRows, ticket: ticket)
+    service.propose(id, ShardEntry.Body(members: [member], changesets: changes)) { [self] result in
+      service.transactions.close(entry)
+      if entry.isBrief { service.briefTransactions.remove(id) }
+      guard case .success(let index) = result, writer.isReady, service.isConfirmed(index) else {
+        stage = .logged(result)
+        return startTask(then: end)
+      }
+      pending.committedIndex = index
+      sendAnswer()
+      end()
+    }
+  }
+
+  private func writeInBatch(then end: @escaping @LoopActor () -> Void) {
     submitSingleWrite { [self] outcome in
       guard case .committed(let written, let index) = outcome, written.rows.count <= 1, writer.isReady,
         service.isConfirmed(index)

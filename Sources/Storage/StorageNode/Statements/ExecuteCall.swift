@@ -47,9 +47,9 @@ final class ExecuteCall {
   let epoch: UInt64
   /// See `ExecuteRequest.sequence`.
   let sequence: UInt64
-  private let ticket: CommitTicket?
+  let ticket: CommitTicket?
   /// Whether its commit may be in the log.
-  private var mayHaveCommitted = false
+  var mayHaveCommitted = false
   let metadataIndex: UInt64
   let isInSeries: Bool
   let startedAt = Loop.now
@@ -109,6 +109,8 @@ final class ExecuteCall {
       case .new, .admitted: try await runFromStart()
       case .batched(let outcome): try await answerSingleWrite(outcome)
       case .entered(let entry), .running(let entry): try await run(in: entry)
+      case .logged(.success(let index)): pending.committedIndex = index
+      case .logged(.failure(let error)): try take(service.replicaFailure(error))
       }
     } catch {
       switch error {
@@ -405,10 +407,7 @@ final class ExecuteCall {
         return try await prepareIfAsked()
       }
       mayHaveCommitted = true
-      let outcome = await service.commit(entry, ticket, affected: affectedRows)
-      if case .notLeader = outcome.kind { throw .notLeader }
-      if case .failure(let failure) = outcome.kind { throw .failure(failure) }
-      pending.committedIndex = outcome.committedIndex
+      try take(await service.commit(entry, ticket, affected: affectedRows))
     } catch {
       var isUnbegun = false
       if case .staleRoute = error { isUnbegun = !request.continues }
@@ -421,6 +420,12 @@ final class ExecuteCall {
       }
       throw error
     }
+  }
+
+  private func take(_ outcome: Kunlog_Storage_V1_CommitResponse) throws(Stop) {
+    if case .notLeader = outcome.kind { throw .notLeader }
+    if case .failure(let failure) = outcome.kind { throw .failure(failure) }
+    pending.committedIndex = outcome.committedIndex
   }
 
   private func prepareIfAsked() async throws(Stop) {

@@ -22,6 +22,7 @@ final class WriteBatcher {
     case abandoned
   }
 
+  @LoopActor
   private final class Item {
     let id: TransactionName
     let ticket: CommitTicket?
@@ -41,23 +42,27 @@ final class WriteBatcher {
       self.isCancelled = isCancelled
       self.then = then
     }
-    @LoopActor func finish(_ outcome: Outcome) { then.take()?(outcome) }
+    func finish(_ outcome: Outcome) { then.take()?(outcome) }
     /// Remaining time for the lock; nil: no limit.
-    @LoopActor var remainingMilliseconds: Int? {
+    var remainingMilliseconds: Int? {
       guard lockTimeoutMilliseconds > 0 else { return nil }
       return max(0, lockTimeoutMilliseconds - Int((Loop.now - submittedAt) / 1_000_000))
     }
   }
+
+  /// Logs an open transaction's changes, and calls back once they are applied.
+  typealias Commit =
+    @LoopActor (TransactionName, ShardEntry.Body, @escaping @LoopActor (Result<UInt64, ReplicaError>) -> Void) -> Void
 
   /// Limits of one batch.
   private static let maximumItems = 256
   private static let maximumParameterBytes = 1 << 20
 
   private let engine: any StorageEngine
-  private let commit:
-    @LoopActor (TransactionName, [ShardEntry.Member], [TabletChangeset]) async throws(ReplicaError) -> UInt64
+  private let commit: Commit
   private let confirm: @LoopActor () async throws(ReplicaError) -> Void
   private let areRowsLocked: @LoopActor (TabletID) -> Bool
+  /// A tablet has a queue, perhaps an empty one, exactly while one of its batches is due or under way.
   private var queues: [TabletID: [Item]] = [:]
   /// Running writes, and whether each is already being logged.
   private var atWork: [TransactionName: Bool] = [:]
@@ -67,14 +72,11 @@ final class WriteBatcher {
   private let rounds = CommitRounds()
 
   /// - Parameters:
-  ///   - commit: logs an open transaction's changes and returns once they are applied.
   ///   - confirm: returns once it is certain that this replica still leads.
   ///   - areRowsLocked: whether a transaction that may last has locked rows of the tablet.
   init(
     engine: any StorageEngine,
-    commit:
-      @escaping @LoopActor (TransactionName, [ShardEntry.Member], [TabletChangeset]) async throws(ReplicaError) ->
-      UInt64,
+    commit: @escaping Commit,
     confirm: @escaping @LoopActor () async throws(ReplicaError) -> Void,
     areRowsLocked: @escaping @LoopActor (TabletID) -> Bool
   ) {
@@ -98,7 +100,7 @@ final class WriteBatcher {
       queues[tablet]!.append(item)
     } else {
       queues[tablet] = [item]
-      LoopActor.start { await self.drain(tablet) }
+      scheduleBatch(tablet)
     }
   }
 
@@ -118,95 +120,121 @@ final class WriteBatcher {
     item.finish(outcome)
   }
 
-  private func drain(_ tablet: TabletID) async {
-    while true {
-      await rounds.awaitNext()
-      guard let batch = takeBatch(tablet) else { return }
-      if !batch.isEmpty { await run(batch, tablet) }
-    }
+  /// Call it once when the tablet's last batch has ended.
+  private func scheduleBatch(_ tablet: TabletID) {
+    guard queues[tablet]?.isEmpty == false else { return queues[tablet] = nil }
+    rounds.whenOver { [self] in startBatch(tablet) }
   }
 
-  /// The next batch; nil if the queue is empty, which is then removed.
-  private func takeBatch(_ tablet: TabletID) -> [Item]? {
-    guard let queue = queues[tablet], !queue.isEmpty else {
-      queues[tablet] = nil
-      return nil
-    }
-    var bytes = 0
-    var count = 0
-    for item in queue {
+  private func takeBatch(_ tablet: TabletID) -> [Item] {
+    var batch = queues.updateValue([], forKey: tablet) ?? []
+    var (bytes, count) = (0, 0)
+    for item in batch {
       bytes += item.statement.fragment.parameters.count
       if count > 0, count == Self.maximumItems || bytes > Self.maximumParameterBytes { break }
       count += 1
     }
-    queues[tablet]!.removeFirst(count)
-    return queue[..<count].filter { item in
+    if count < batch.count { (batch, queues[tablet]) = (Array(batch[..<count]), Array(batch[count...])) }
+    guard batch.contains(where: isUnwanted) else { return batch }
+    return batch.filter { item in
       guard isUnwanted(item) else { return true }
       finish(item, .abandoned)
       return false
     }
   }
 
-  private func run(_ batch: [Item], _ tablet: TabletID) async {
+  private func startBatch(_ tablet: TabletID) {
+    let batch = takeBatch(tablet)
     // A batch locks the whole tablet. It would wait for these transactions, and all others behind it.
-    guard !areRowsLocked(tablet) || batch.allSatisfy({ $0.statement.fragment.locking == .tablet }) else {
+    guard !batch.isEmpty, !areRowsLocked(tablet) || batch.allSatisfy({ $0.statement.fragment.locking == .tablet })
+    else {
       for item in batch { finish(item, .tooLarge) }
-      return
+      return scheduleBatch(tablet)
     }
     counter += 1
     let id = TransactionName(Array("batch \(counter)".utf8))
-    let timeout = batch.compactMap(\.remainingMilliseconds).min().map { max(1, $0) } ?? 0
+    guard let outcomes = engine.runAtOnce(batch.map(\.statement), on: tablet, in: id) else {
+      LoopActor.start { await self.run(batch, tablet, id) }
+      return
+    }
+    log(batch, outcomes, tablet, id)
+  }
+
+  /// For a batch that has to wait, takes long, or has a write that fails.
+  private func run(_ batch: [Item], _ tablet: TabletID, _ id: TransactionName) async {
+    let timeout = batch.compactMap { $0.remainingMilliseconds }.min().map { max(1, $0) } ?? 0
     let results: [Result<EngineOutcome, EngineFailure>]
     do throws(SQLError) {
       results = try await engine.run(
         batch.map(\.statement), on: tablet, in: id, lockTimeoutMilliseconds: timeout)
     } catch {
       retryOrFail(batch, tablet, error)
-      return
+      return scheduleBatch(tablet)
     }
-    var succeeded: [(item: Item, outcome: EngineOutcome)] = []
+    var (succeeded, outcomes): ([Item], [EngineOutcome]) = ([], [])
     for (item, result) in zip(batch, results) {
       switch result {
-      case .success(let outcome): succeeded.append((item, outcome))
+      case .success(let outcome):
+        succeeded.append(item)
+        outcomes.append(outcome)
       case .failure(let failure) where failure.error.sqlState == .programLimitExceeded: finish(item, .tooLarge)
       case .failure(let failure): finish(item, .failed(failure))
       }
     }
-    guard !succeeded.contains(where: { isUnwanted($0.item) }) else {
-      // A write was cancelled while the batch waited for the lock. Its client was told that it has no effect.
-      await engine.rollback(id)
-      for (item, _) in succeeded where isUnwanted(item) { finish(item, .abandoned) }
-      let others = succeeded.map(\.item).filter { atWork[$0.id] != nil }
-      queues[tablet, default: []].insert(contentsOf: others, at: 0)
+    guard succeeded.contains(where: isUnwanted) else { return log(succeeded, outcomes, tablet, id) }
+    // A write was cancelled while the batch waited for the lock. Its client was told that it has no effect.
+    await engine.rollback(id)
+    for item in succeeded where isUnwanted(item) { finish(item, .abandoned) }
+    queues[tablet, default: []].insert(contentsOf: succeeded.filter { atWork[$0.id] != nil }, at: 0)
+    scheduleBatch(tablet)
+  }
+
+  /// Commits the writes that have succeeded.
+  private func log(_ items: [Item], _ outcomes: [EngineOutcome], _ tablet: TabletID, _ id: TransactionName) {
+    for item in items { atWork[item.id] = true }
+    guard let changes = engine.changesAtOnce(of: id) else {
+      LoopActor.start { await self.endUnlogged(items, outcomes, tablet, id) }
       return
     }
-    for (item, _) in succeeded { atWork[item.id] = true }
-    do {
-      let changes = try await engine.changes(of: id)
-      let index: UInt64
-      if changes.isEmpty {
-        await engine.rollback(id)
-        // "No rows changed" is a read result, so the leadership must be confirmed.
-        if !succeeded.isEmpty { try await confirm() }
-        index = 0
-      } else {
-        let members = succeeded.map {
-          ShardEntry.Member(id: $0.item.id, affected: [$0.outcome.affected], ticket: $0.item.ticket)
-        }
-        let round = rounds.join()
-        defer { rounds.leave(round) }
-        index = try await commit(id, members, changes)
-      }
-      for (item, outcome) in succeeded { finish(item, .committed(outcome, index: index)) }
-    } catch let error as ReplicaError {
-      for (item, _) in succeeded { finish(item, .replica(error)) }
-    } catch let error as SQLError {
-      await engine.rollback(id)
-      for (item, _) in succeeded { finish(item, .failed(EngineFailure(error: error, tabletID: tablet))) }
-    } catch {
-      let failure = EngineFailure(error: SQLError(.internalError, "\(error)"), tabletID: tablet)
-      for (item, _) in succeeded { finish(item, .failed(failure)) }
+    let members = items.indices.map {
+      ShardEntry.Member(id: items[$0].id, affected: [outcomes[$0].affected], ticket: items[$0].ticket)
     }
+    let round = rounds.join()
+    commit(id, ShardEntry.Body(members: members, changesets: changes)) { [self] in
+      rounds.leave(round)
+      end(items, outcomes, tablet, $0)
+    }
+  }
+
+  /// For a batch that has changed nothing, or whose transaction the engine has ended.
+  private func endUnlogged(_ items: [Item], _ outcomes: [EngineOutcome], _ tablet: TabletID, _ id: TransactionName)
+    async
+  {
+    do throws(SQLError) {
+      guard try await engine.changes(of: id).isEmpty else {
+        throw SQLError(.internalError, "a batch of writes cannot be logged")
+      }
+    } catch {
+      await engine.rollback(id)
+      for item in items { finish(item, .failed(EngineFailure(error: error, tabletID: tablet))) }
+      return scheduleBatch(tablet)
+    }
+    await engine.rollback(id)
+    // "No rows changed" is a read result, so the leadership must be confirmed.
+    do { if !items.isEmpty { try await confirm() } } catch { return end(items, outcomes, tablet, .failure(error)) }
+    end(items, outcomes, tablet, .success(0))
+  }
+
+  private func end(
+    _ items: [Item], _ outcomes: [EngineOutcome], _ tablet: TabletID, _ result: Result<UInt64, ReplicaError>
+  ) {
+    for (item, outcome) in zip(items, outcomes) {
+      switch result {
+      case .success(let index): finish(item, .committed(outcome, index: index))
+      case .failure(let error): finish(item, .replica(error))
+      }
+    }
+    scheduleBatch(tablet)
   }
 
   /// The batch waits for the lock as long as its least patient write. The others try again.

@@ -57,15 +57,19 @@ final class ShardEpochs {
 
   /// Proposes the entry that commits or prepares these transactions. If one of them is refused, all are told to look for the
   /// leader, and the others come again.
+  func propose(
+    _ payload: [UInt8], of members: [ShardEntry.Member],
+    then: @escaping @LoopActor (Result<UInt64, ReplicaError>) -> Void
+  ) {
+    guard machine.isLeader, members.allSatisfy({ gate.admits(epoch: $0.epoch, $0.ticket, machine.state.outcomes) })
+    else { return then(.failure(.notLeader(leaderID: nil, leaderAddress: nil))) }
+    replica.propose(payload, then: then)
+  }
+
   func propose(_ payload: [UInt8], of members: [ShardEntry.Member]) async throws(ReplicaError) -> UInt64 {
-    let result: Result<UInt64, ReplicaError> = await withUnsafeContinuation { continuation in
-      guard machine.isLeader, members.allSatisfy({ gate.admits(epoch: $0.epoch, $0.ticket, machine.state.outcomes) })
-      else {
-        return continuation.resume(returning: .failure(.notLeader(leaderID: nil, leaderAddress: nil)))
-      }
-      replica.propose(payload) { continuation.resume(returning: $0) }
-    }
-    return try result.get()
+    try await withUnsafeContinuation { continuation in
+      propose(payload, of: members) { continuation.resume(returning: $0) }
+    }.get()
   }
 
   /// The final outcome of a ticket; `.open` if this replica could not log its cancellation.
