@@ -149,6 +149,9 @@ package struct CommitParticipant: Sendable, Equatable {
     !byTablet.isEmpty && tablets.contains { byTablet[$0] != nil }
   }
 
+  /// The transactions for which a reader of the tablet has to wait.
+  package func unsettled(on tablet: TabletID) -> Set<GlobalTransactionID> { byTablet[tablet] ?? [] }
+
   /// Whether `isUnsettled` holds for any tablet.
   package var hasUnsettled: Bool { !byTablet.isEmpty }
 

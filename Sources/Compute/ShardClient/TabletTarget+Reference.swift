@@ -13,6 +13,6 @@ extension ShardFragment {
   package init(query fragment: Fragment) {
     self.init(
       .query, tablets: fragment.tablets.map(\.reference), sql: fragment.sql, resultColumns: fragment.columnCount)
-    (rowLocks, lockWait) = (fragment.rowLocks, fragment.lockWait)
+    (rowLocks, lockWait, keyParameters) = (fragment.rowLocks, fragment.lockWait, fragment.keyParameters)
   }
 }

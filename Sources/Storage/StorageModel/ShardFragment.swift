@@ -87,6 +87,8 @@ package struct ShardFragment: Sendable, Equatable {
   package var reportsChanges = false
   /// It writes as under READ COMMITTED, whatever its transaction's level.
   package var ignoresSnapshot = false
+  /// For each of the tablet's first columns: the parameter, from 1, that this key column equals in all rows that a query reads; 0: none.
+  package var keyParameters: [Int] = []
   /// Set if its changes may be published.
   package var label: ChangeLabel?
   package private(set) var advisoryLock: AdvisoryLock?
@@ -141,6 +143,7 @@ extension UnsafePointer<ShardFragment> {
       && pointee.indexedColumns == other.pointee.indexedColumns
       && pointee.reportsChanges == other.pointee.reportsChanges
       && pointee.ignoresSnapshot == other.pointee.ignoresSnapshot
+      && pointee.keyParameters == other.pointee.keyParameters
       && pointee.locksGaps == other.pointee.locksGaps && pointee.counting == other.pointee.counting
       && pointee.resultColumns == other.pointee.resultColumns
   }

@@ -22,6 +22,7 @@ extension ShardFragment {
     locksGaps = wire.locksGaps
     indexedColumns = wire.indexedColumns.map(Int.init)
     (reportsChanges, ignoresSnapshot) = (wire.reportsChanges, wire.ignoresSnapshot)
+    keyParameters = wire.keyParameters.map(Int.init)
     if wire.hasLabel { label = ChangeLabel(wire: wire.label) }
     if wire.hasBeganAt { beganAt = Timestamp(wire: wire.beganAt) }
     if wire.hasCounting {
@@ -50,6 +51,7 @@ extension ShardFragment {
       $0.locksGaps = locksGaps
       $0.indexedColumns = indexedColumns.map(UInt32.init)
       ($0.reportsChanges, $0.ignoresSnapshot) = (reportsChanges, ignoresSnapshot)
+      $0.keyParameters = keyParameters.map(UInt32.init)
       if let label { $0.label = label.wire }
       if let beganAt { $0.beganAt = beganAt.wire }
       $0.locking = locking.wire

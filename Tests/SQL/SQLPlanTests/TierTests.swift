@@ -272,6 +272,21 @@ import Testing
     #expect(!fragments.isEmpty && fragments.allSatisfy { $0.isKeyed == isKeyed })
   }
 
+  @Test(arguments: [
+    ("SELECT qty FROM items WHERE id = 7", [7]), ("SELECT qty + 1 FROM items WHERE qty = 2 AND 7 = id", [7]),
+    ("SELECT qty FROM items WHERE id = 7 OR qty = 1", []), ("SELECT qty FROM items WHERE id > 7", []),
+    ("SELECT (SELECT max(qty) FROM items) FROM items WHERE id = 7", []),
+  ])
+  func `A query names its key only if it reads no other row`(sql: String, key: [Int]) throws {
+    guard case .query(let plan) = try SampleCatalog.standard.analyze(sql).plan,
+      case .pushdown(let fragment) = plan.bind([])
+    else {
+      Issue.record("not at the tablets")
+      return
+    }
+    #expect(fragment.keyParameters.map { fragment.parameters[$0 - 1] } == key.map { .constant(.integer(Int64($0))) })
+  }
+
   @Test func aPlanHoldsUntilSomethingThatItUsesChanges() throws {
     var catalog = SampleCatalog.standard
     let analyzed = try catalog.analyze("SELECT * FROM orders WHERE id = 1")

@@ -75,6 +75,29 @@ struct PreparedTransactionTests {
     await shard.finish()
   }
 
+  @Test("A read by key waits only if a prepared transaction has written that key, as a row's old or new one")
+  func readsByKey() async throws {
+    let shard = ShardFixture()
+    try await shard.start()
+    shard.metadata.createTable(1)
+    for key in 1...2 { try await shard.insert(key, "name \(key)") }
+    func exists(_ key: Int64) async throws -> Bool {
+      let request = shard.request(
+        "SELECT id FROM t1 WHERE id = ?1", in: [], rows: [[.integer(key)]], write: false, columns: 1)
+      request.fragments[0].keyParameters = [1]
+      return try await shard.answers(request).contains { if case .rows(_, 1, _) = $0 { true } else { false } }
+    }
+    let transaction = shard.newID()
+    _ = try await shard.answers(shard.request("UPDATE t1 SET id = 3 WHERE id = 1", in: transaction, locking: .rows))
+    shard.metadata.isSilent = true
+    try await prepare(shard, transaction)
+    let (old, new) = (Task { try await exists(1) }, Task { try await exists(3) })
+    #expect(try await [exists(2), exists(4)] == [true, false])
+    try await shard.client.finish(transaction, as: id(1), .commit, decisionIndex: 9, on: ShardFixture.shard)
+    #expect(try await [old.value, new.value] == [false, true])
+    await shard.finish()
+  }
+
   @Test("A read that comes while the decision is carried out sees what it did, however close the two are")
   func readsAmidTheEnd() async throws {
     let (shard, first) = try await shardWithTransaction()

@@ -18,7 +18,7 @@ extension SQLTemplate {
       shardID: tablets.first?.shardID ?? ShardID(rawValue: 0), tablets: tablets, sql: sql(tablets, values),
       parameters: parameters.map { $0.bound(values) }, columnCount: columnCount, isWrite: isWrite,
       isKeyed: isKeyed)
-    (fragment.counting, fragment.entryEffect) = (counting, entryEffect)
+    (fragment.counting, fragment.entryEffect, fragment.keyParameters) = (counting, entryEffect, keyParameters)
     return fragment
   }
 }

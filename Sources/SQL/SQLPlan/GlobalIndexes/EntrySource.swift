@@ -58,6 +58,8 @@ package final class EntrySource: Sendable {
       "\(TabletSchema.quoted($0.name)) AS \(TabletSchema.quoted(table.columns[$1 - 1].name))"
     }
     var result = template
+    // Entries have other columns.
+    result.keyParameters = []
     result.parts = template.parts.flatMap { part -> [SQLTemplate.Part] in
       part == .table(0) ? [.text("(SELECT \(names.joined(separator: ", ")) FROM "), part, .text(")")] : [part]
     }

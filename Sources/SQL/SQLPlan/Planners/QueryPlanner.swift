@@ -68,6 +68,7 @@ final class QueryPlanner {
       var writer = shards(rewriter.rangeTable).writer(for: &ordered, tables: parts.tables)
       let text = try writer.query(ordered)
       pushdown = writer.template(text, columnCount: query.columns.count)
+      if relations.count == 1 { pushdown?.findKeyParameters(of: query, on: relations[0].tablets, rangeTable, image) }
     }
     // Such a table is on one shard, whatever happens to it.
     let isCertain =

@@ -183,6 +183,7 @@ package struct SQLTemplate: Sendable, Hashable {
   /// See `ShardFragment.counting`.
   package var counting: RowCounting?
   var entryEffect = EntryEffect.unknown
+  var keyParameters: [Int] = []
 
   package init(parts: [Part], parameters: [PlanParameter], columnCount: Int) {
     self.parts = parts
@@ -230,6 +231,8 @@ package struct Fragment: Sendable, Hashable {
   package var isWrite: Bool
   /// Each run writes at most one row, by its key.
   package var isKeyed: Bool
+  /// See `ShardFragment.keyParameters`.
+  package var keyParameters: [Int] = []
   /// The rows that a query locks.
   package var rowLocks: [RowLock] = []
   package var lockWait = LockWait.block

@@ -469,6 +469,13 @@ package nonisolated struct Kunlog_Storage_V1_Fragment: @unchecked Sendable {
     set {_uniqueStorage()._ignoresSnapshot = newValue}
   }
 
+  /// For a query of one tablet. For each of its first columns: the parameter, from 1, that this column of the primary key equals in
+  /// all rows that the query reads; 0: none. Equal values have equal bytes. Older nodes ignore it.
+  package var keyParameters: [UInt32] {
+    get {_storage._keyParameters}
+    set {_uniqueStorage()._keyParameters = newValue}
+  }
+
   /// Logged with its changes while there are replication slots.
   package var label: Kunlog_Storage_V1_ChangeLabel {
     get {_storage._label ?? Kunlog_Storage_V1_ChangeLabel()}
@@ -2281,7 +2288,7 @@ nonisolated extension Kunlog_Storage_V1_TabletReference: SwiftProtobuf.Message, 
 
 nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Fragment"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}tablets\0\u{1}sql\0\u{1}parameters\0\u{3}parameter_columns\0\u{3}parameter_rows\0\u{3}is_write\0\u{3}result_columns\0\u{1}locking\0\u{3}lock_only\0\u{3}unchanged_strength\0\u{3}row_locks\0\u{3}lock_wait\0\u{3}advisory_lock\0\u{1}counting\0\u{3}moves_rows\0\u{3}locks_gaps\0\u{3}began_at\0\u{3}changes_nothing\0\u{3}locks_values\0\u{1}kind\0\u{3}indexed_columns\0\u{3}reports_changes\0\u{3}ignores_snapshot\0\u{2}\u{7}label\0\u{4}\u{5}leaves_partition\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}tablets\0\u{1}sql\0\u{1}parameters\0\u{3}parameter_columns\0\u{3}parameter_rows\0\u{3}is_write\0\u{3}result_columns\0\u{1}locking\0\u{3}lock_only\0\u{3}unchanged_strength\0\u{3}row_locks\0\u{3}lock_wait\0\u{3}advisory_lock\0\u{1}counting\0\u{3}moves_rows\0\u{3}locks_gaps\0\u{3}began_at\0\u{3}changes_nothing\0\u{3}locks_values\0\u{1}kind\0\u{3}indexed_columns\0\u{3}reports_changes\0\u{3}ignores_snapshot\0\u{3}key_parameters\0\u{2}\u{6}label\0\u{4}\u{5}leaves_partition\0")
 
   fileprivate class _StorageClass {
     var _tablets: [Kunlog_Storage_V1_TabletReference] = []
@@ -2308,6 +2315,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
     var _indexedColumns: [UInt32] = []
     var _reportsChanges: Bool = false
     var _ignoresSnapshot: Bool = false
+    var _keyParameters: [UInt32] = []
     var _label: Kunlog_Storage_V1_ChangeLabel? = nil
 
       // This property is used as the initial default value for new instances of the type.
@@ -2343,6 +2351,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
       _indexedColumns = source._indexedColumns
       _reportsChanges = source._reportsChanges
       _ignoresSnapshot = source._ignoresSnapshot
+      _keyParameters = source._keyParameters
       _label = source._label
     }
   }
@@ -2385,6 +2394,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
         case 21: try { try decoder.decodeRepeatedUInt32Field(value: &_storage._indexedColumns) }()
         case 22: try { try decoder.decodeSingularBoolField(value: &_storage._reportsChanges) }()
         case 23: try { try decoder.decodeSingularBoolField(value: &_storage._ignoresSnapshot) }()
+        case 24: try { try decoder.decodeRepeatedUInt32Field(value: &_storage._keyParameters) }()
         case 30: try { try decoder.decodeSingularMessageField(value: &_storage._label) }()
         case 35: try { try decoder.decodeSingularBoolField(value: &_storage._leavesPartition) }()
         default: break
@@ -2468,6 +2478,9 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
       if _storage._ignoresSnapshot != false {
         try visitor.visitSingularBoolField(value: _storage._ignoresSnapshot, fieldNumber: 23)
       }
+      if !_storage._keyParameters.isEmpty {
+        try visitor.visitPackedUInt32Field(value: _storage._keyParameters, fieldNumber: 24)
+      }
       try { if let v = _storage._label {
         try visitor.visitSingularMessageField(value: v, fieldNumber: 30)
       } }()
@@ -2507,6 +2520,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
         if _storage._indexedColumns != rhs_storage._indexedColumns {return false}
         if _storage._reportsChanges != rhs_storage._reportsChanges {return false}
         if _storage._ignoresSnapshot != rhs_storage._ignoresSnapshot {return false}
+        if _storage._keyParameters != rhs_storage._keyParameters {return false}
         if _storage._label != rhs_storage._label {return false}
         return true
       }

@@ -93,7 +93,9 @@ extension ExecuteCall {
   }
 
   /// Whether the newest rows may lack a commit that the request must see.
-  private var mayMissCommits: Bool { service.hasUnsettled(readTablets) }
+  private var mayMissCommits: Bool { service.hasUnsettled(readTablets) && !isSettledByKeys }
+
+  private var isSettledByKeys: Bool { fragments.allSatisfy { service.isSettledByKey($0) } }
 
   /// Does for an ordinary request what `setSnapshot` waits for. False if that takes a wait, or fails.
   func snapshotNeedsNoWait() -> Bool {
@@ -104,7 +106,7 @@ extension ExecuteCall {
     guard serves(readAt) else { return false }
     let (entry, tablets) = tabletsToSettle(at: readAt)
     guard service.clock.settleAtOnce(tablets, at: readAt), !isGuessed || !service.clock.hasUnsettled(tablets),
-      !service.prepared.hasUnsettled(tablets)
+      !service.prepared.hasUnsettled(tablets) || id.bytes.isEmpty && isSettledByKeys
     else { return false }
     entry?.settled.tablets.formUnion(tablets)
     return true

@@ -13,6 +13,11 @@ extension StorageService {
     clock.hasUnsettled(tablets()) || prepared.hasUnsettled(tablets())
   }
 
+  /// Whether a query need not wait for those commits, because they write other keys.
+  func isSettledByKey(_ fragment: ShardFragment) -> Bool {
+    !clock.hasUnsettled(fragment.tabletIDs) && prepared.cannotAffect(fragment)
+  }
+
   /// Waits for those commits. False if there were none.
   ///
   /// - Parameter tablets: nil: all.

@@ -6,6 +6,7 @@ import RPC
 import Replica
 import SQLTypes
 import StorageEngine
+import StorageModel
 
 /// The prepared transactions of this shard, at its leader. Runs the effects of `CommitParticipant` and lets requests
 /// wait for decisions.
@@ -127,6 +128,18 @@ final class PreparedTransactions {
   /// Whether a transaction is prepared on one of the tablets.
   func hasUnsettled(_ tablets: @autoclosure () -> [TabletID]) -> Bool {
     participant.hasUnsettled && participant.isUnsettled(tablets())
+  }
+
+  /// Whether the fragment is a query by key whose result is the same however the prepared transactions end.
+  func cannotAffect(_ fragment: ShardFragment) -> Bool {
+    guard !fragment.keyParameters.isEmpty, !fragment.isWrite, !fragment.locksGaps, fragment.tablets.count == 1,
+      case let tablet = fragment.tablets[0],
+      machine.engine.tablets[tablet.id]?.definitionIndex == tablet.definitionIndex
+    else { return false }
+    return participant.unsettled(on: tablet.id).allSatisfy { id in
+      // The changes are unknown while the engine applies them.
+      self[id]?.changesets.contains { $0.tabletID == tablet.id && $0.mayAffect(fragment) } == false
+    }
   }
 
   /// Waits for the transactions that are prepared on the tablets right now. Their commit may already be acknowledged,
