@@ -12,7 +12,7 @@ final class LeaderWatch {
   private struct Question {
     let endpoint: MetadataEndpoint
     let since: UInt64
-    let call: RPCCall
+    let cancel: @LoopActor () -> Void
   }
 
   private let channels: MetadataChannels
@@ -28,9 +28,9 @@ final class LeaderWatch {
   init(_ channels: MetadataChannels) { self.channels = channels }
 
   /// Watches a request; pass the number to `end`.
-  func begin(_ call: RPCCall, to endpoint: MetadataEndpoint) -> UInt64 {
+  func begin(to endpoint: MetadataEndpoint, cancel: @escaping @LoopActor () -> Void) -> UInt64 {
     lastNumber += 1
-    questions[lastNumber] = Question(endpoint: endpoint, since: Loop.now, call: call)
+    questions[lastNumber] = Question(endpoint: endpoint, since: Loop.now, cancel: cancel)
     if timer == nil {
       timer = LoopTimer(afterMilliseconds: Self.tickMilliseconds, repeatMilliseconds: Self.tickMilliseconds) {
         [weak self] in self?.tick()
@@ -72,7 +72,7 @@ final class LeaderWatch {
       channels.leader = leader
       for (number, question) in questions.sorted(by: { $0.key < $1.key }) where question.endpoint == suspect {
         questions[number] = nil
-        question.call.cancel()
+        question.cancel()
       }
       return
     }

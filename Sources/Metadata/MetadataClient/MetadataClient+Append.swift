@@ -58,7 +58,7 @@ extension MetadataClient {
       commands: [.transaction(.decide(id, outcome, participants: participants))])
     let deadline = Deadline(milliseconds: timeoutMilliseconds ?? configuration.appendTimeoutMilliseconds)
     do throws(MetadataError) {
-      let result = try await appendUnfollowed(request, deadline)
+      let result = try await appendUnfollowed(request, deadline, isFrequent: outcome == .commit)
       for case .transaction(.decided(id, let outcome, _)) in result.events { return (outcome, result.index) }
       throw MetadataError.malformed("a response without the requested decision")
     } catch {
@@ -69,7 +69,7 @@ extension MetadataClient {
 
   /// Appends; the local image may not contain the record yet.
   private func appendUnfollowed(
-    _ request: AppendRequest, _ deadline: Deadline
+    _ request: AppendRequest, _ deadline: Deadline, isFrequent: Bool = false
   ) async throws(MetadataError) -> AppendResult {
     try await appends.enter(featureLevel: image.featureLevel)
     defer { appends.leave() }
@@ -85,7 +85,10 @@ extension MetadataClient {
       let response = try await askLeader(deadline) {
         (endpoint, milliseconds) async throws(RPCError) -> LeaderAnswer<Kunlog_Metadata_V1_AppendResponse> in
         do throws(RPCError) {
-          let response = try await unary(MetadataMethods.append, wire, at: endpoint, milliseconds)
+          let response =
+            isFrequent
+            ? try await openAppends.send(wire, to: endpoint, timeoutMilliseconds: milliseconds)
+            : try await unary(MetadataMethods.append, wire, at: endpoint, milliseconds)
           if case .notLeader(let other) = response.kind { return .elsewhere(other.leaderAddress) }
           return .answer(response)
         } catch {
@@ -183,7 +186,7 @@ extension MetadataClient {
       let call = channels.channel(endpoint).unary(method, request, timeoutMilliseconds: milliseconds) {
         continuation.resume(returning: $0)
       }
-      number = watch.begin(call, to: endpoint)
+      number = watch.begin(to: endpoint) { call.cancel() }
     }
     watch.end(number)
     return try result.get()

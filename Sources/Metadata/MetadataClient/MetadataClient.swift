@@ -76,6 +76,7 @@ package final class MetadataClient {
 
   let channels: MetadataChannels
   let watch: LeaderWatch
+  let openAppends: OpenAppends
   let logger: Logger
   /// Unique per client and start, so that its requests differ from all others.
   let requestClient: String
@@ -97,6 +98,7 @@ package final class MetadataClient {
     self.configuration = configuration
     channels = MetadataChannels(configuration)
     watch = LeaderWatch(channels)
+    openAppends = OpenAppends(channels, watch)
     logger = Logger(label: "metadata")
     var random = SystemRandomNumberGenerator()
     requestClient =
