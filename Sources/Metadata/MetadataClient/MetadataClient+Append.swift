@@ -4,6 +4,7 @@ import Metadata
 import MetadataWire
 import ProtocolMetadata
 import RPC
+import WireFormat
 
 /// The result of an append.
 package struct AppendResult: Sendable, Hashable {
@@ -79,27 +80,36 @@ extension MetadataClient {
       request.requestID = RequestID(client: requestClient, sequence: lastSequence)
       if !request.decidesTransactions { request.knownIndex = image.index }
     }
-    let wire = request.wire(clusterID: configuration.clusterID)
+    guard let bytes = try? AppendMessage(request, clusterID: configuration.clusterID).encoded() else {
+      throw .refused("the request is too large to be encoded")
+    }
     var attempts = AppendAttempts()
     do throws(MetadataError) {
       let response = try await askLeader(deadline) {
-        (endpoint, milliseconds) async throws(RPCError) -> LeaderAnswer<Kunlog_Metadata_V1_AppendResponse> in
+        (endpoint, milliseconds) async throws(RPCError) -> LeaderAnswer<OpenAppends.Response> in
         do throws(RPCError) {
-          let response =
+          let response: OpenAppends.Response =
             isFrequent
-            ? try await openAppends.send(wire, to: endpoint, timeoutMilliseconds: milliseconds)
-            : try await unary(MetadataMethods.append, wire, at: endpoint, milliseconds)
-          if case .notLeader(let other) = response.kind { return .elsewhere(other.leaderAddress) }
+            ? try await openAppends.send(bytes, to: endpoint, timeoutMilliseconds: milliseconds)
+            : try await unary(at: endpoint) { channel, then in
+              channel.unary(
+                MetadataMethods.append, fields: { $0.append(bytes) }, timeoutMilliseconds: milliseconds,
+                decode: AppendResponse.decode, then: then)
+            }
+          if case .success(.notLeader(_, let address)) = response { return .elsewhere(address) }
           return .answer(response)
         } catch {
           attempts.failed(error)
           throw error
         }
       }
-      switch response.kind {
-      case .appended(let appended): return try result(appended)
-      case .rejected(let rejected): throw .rejected(Rejection(wire: rejected))
-      case .notLeader, nil: throw .malformed("an answer of an unknown kind")
+      switch response {
+      case .success(.appended(let index, let events, let areCompacted)):
+        return AppendResult(index: index, events: events, areEventsCompacted: areCompacted)
+      case .success(.rejected(let rejection)): throw .rejected(rejection)
+      case .success(.notLeader): preconditionFailure("a redirect is followed")
+      case .failure(let error):
+        throw error.isOutdated ? .outdated("a meta node sent \(error)") : .malformed(error.description)
       }
     } catch {
       // The sender of a decision learns the outcome by asking again, and needs to know why this request has failed.
@@ -119,18 +129,13 @@ extension MetadataClient {
     }
     let response = try await askLeader(deadline) {
       (endpoint, milliseconds) async throws(RPCError) -> LeaderAnswer<Kunlog_Metadata_V1_ReadIndexResponse> in
-      .answer(try await unary(MetadataMethods.readIndex, request, at: endpoint, milliseconds))
+      .answer(
+        try await unary(at: endpoint) {
+          $0.unary(MetadataMethods.readIndex, request, timeoutMilliseconds: milliseconds, then: $1)
+        })
     }
     try await follow(to: response.index, timeoutMilliseconds: max(deadline.remainingMilliseconds, 1))
     return response.index
-  }
-
-  private func result(_ wire: Kunlog_Metadata_V1_Appended) throws(MetadataError) -> AppendResult {
-    do throws(WireError) {
-      var events: [Event] = []
-      for event in wire.events { events.append(try Event(wire: event)) }
-      return AppendResult(index: wire.index, events: events, areEventsCompacted: wire.eventsCompacted)
-    } catch { throw error.isOutdated ? .outdated("a meta node sent \(error)") : .malformed(error.description) }
   }
 
   private enum LeaderAnswer<Response> {
@@ -178,14 +183,13 @@ extension MetadataClient {
   }
 
   /// One request, watched in case the node stops answering.
-  private func unary<Request, Response>(
-    _ method: RPCMethod<Request, Response>, _ request: Request, at endpoint: MetadataEndpoint, _ milliseconds: Int
+  private func unary<Response: Sendable>(
+    at endpoint: MetadataEndpoint,
+    _ start: (RPCChannel, @escaping @LoopActor (Result<Response, RPCError>) -> Void) -> RPCCall
   ) async throws(RPCError) -> Response {
     var number: UInt64 = 0
     let result: Result<Response, RPCError> = await withUnsafeContinuation { continuation in
-      let call = channels.channel(endpoint).unary(method, request, timeoutMilliseconds: milliseconds) {
-        continuation.resume(returning: $0)
-      }
+      let call = start(channels.channel(endpoint)) { continuation.resume(returning: $0) }
       number = watch.begin(to: endpoint) { call.cancel() }
     }
     watch.end(number)
