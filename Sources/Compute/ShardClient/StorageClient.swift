@@ -105,14 +105,15 @@ package final class StorageClient: ShardAccess {
     _ transactionID: [UInt8], as preparation: ShardRequest.Preparation, keepsLocks: Bool, on shardID: ShardID
   ) async throws(ShardFailure) -> Bool {
     defer { forget(transactionID, on: shardID) }
-    var request = preparation.wire
-    (request.clusterID, request.shardID) = (Data(clusterID.rawValue), shardID.rawValue)
-    request.keepsLocks = keepsLocks
+    var request = PrepareMessage(
+      preparation.id, participants: preparation.participants, timeMicroseconds: preparation.timeMicroseconds)
+    (request.clusterID, request.shardID, request.keepsLocks) = (clusterID.rawValue, shardID.rawValue, keepsLocks)
     // Another node can only know the name from a delayed first try, which lacks the later statements.
     let (keeper, hasEpochs) = (node(of: transactionID, on: shardID), image().featureLevel >= FeatureLevel.epochs)
-    return try await askLeader(of: shardID, StorageMethods.prepare, inSeries: .prepare) { node in
-      request.transactionID = node == keeper || !hasEpochs ? Data(transactionID) : Data()
-      return request
+    return try await askLeader(of: shardID) { (link, node) async throws(RPCError) in
+      request.transactionID = node == keeper || !hasEpochs ? transactionID : []
+      let answer = try await link.call(StorageMethods.prepare, request.encoded, inSeries: .prepare)
+      return try Kunlog_Storage_V1_PrepareResponse(decoding: answer)
     } read: { response in
       switch response.kind {
       case .preparedIndex: .answer(.success(true))
@@ -145,16 +146,11 @@ package final class StorageClient: ShardAccess {
     on shardID: ShardID
   ) async throws(ShardFailure) {
     defer { forget(transactionID, on: shardID) }
-    let request = Kunlog_Storage_V1_FinishRequest.with {
-      $0.clusterID = Data(clusterID.rawValue)
-      $0.shardID = shardID.rawValue
-      $0.globalTransaction = id.storageWire
-      $0.transactionID = Data(transactionID)
-      $0.commit = outcome == .commit
-      $0.decisionIndex = decisionIndex
-    }
-    try await askLeader(of: shardID, StorageMethods.finish, inSeries: .finish) { _ in
-      request
+    var request = FinishMessage(id, outcome, decisionIndex: decisionIndex)
+    (request.clusterID, request.shardID, request.transactionID) = (clusterID.rawValue, shardID.rawValue, transactionID)
+    try await askLeader(of: shardID) { (link, _) async throws(RPCError) in
+      let answer = try await link.call(StorageMethods.finish, request.encoded, inSeries: .finish)
+      return try Kunlog_Storage_V1_FinishResponse(decoding: answer)
     } read: { response in
       switch response.kind {
       case .finished: .answer(.success(()))
@@ -218,15 +214,16 @@ package final class StorageClient: ShardAccess {
     read: (Response) -> LeaderAnswer<Value>?
   ) async throws(ShardFailure) -> Value {
     try await askLeader(
-      of: shardID, method, patienceMilliseconds: patienceMilliseconds, searchMilliseconds: searchMilliseconds,
-      request: { _ in request }, read: read)
+      of: shardID, searchMilliseconds: searchMilliseconds,
+      call: { (link, _) async throws(RPCError) in
+        try await link.channel.unary(method, request, timeoutMilliseconds: patienceMilliseconds)
+      }, read: read)
   }
 
-  /// The same with a request that depends on the node.
-  private func askLeader<Request, Response, Value>(
-    of shardID: ShardID, _ method: RPCMethod<Request, Response>, inSeries: Kunlog_Storage_V1_SeriesMethod? = nil,
-    patienceMilliseconds: Int = commitPatienceMilliseconds,
-    searchMilliseconds: Int = electionPatienceMilliseconds, request: (NodeID) -> Request,
+  /// The same for any call.
+  private func askLeader<Response, Value>(
+    of shardID: ShardID, searchMilliseconds: Int = electionPatienceMilliseconds,
+    call: @LoopActor (StorageLink, NodeID) async throws(RPCError) -> Response,
     read: (Response) -> LeaderAnswer<Value>?
   ) async throws(ShardFailure) -> Value {
     let search = LeaderSearch(deadlineMilliseconds: searchMilliseconds, reach)
@@ -238,8 +235,7 @@ package final class StorageClient: ShardAccess {
       let response: Response
       let askedAt = Loop.now
       do throws(RPCError) {
-        response = try await link.call(
-          method, request(node), inSeries: inSeries, timeoutMilliseconds: patienceMilliseconds)
+        response = try await call(link, node)
       } catch {
         search.extend(byNanoseconds: Loop.now - askedAt)
         wasAsked = wasAsked || !error.isUnsent

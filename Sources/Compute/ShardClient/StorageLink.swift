@@ -66,12 +66,13 @@ package final class StorageLink {
     return Answers(reader: reader, series: nil, link: self)
   }
 
-  /// Calls a unary method. With `inSeries` it takes an idle series if there is one, which saves both nodes a call's headers and state.
+  /// Calls a unary method with encoded messages. It takes an idle series if there is one, which saves both nodes a call's headers and
+  /// state.
   func call<Request, Response>(
-    _ method: RPCMethod<Request, Response>, _ request: Request, inSeries: Kunlog_Storage_V1_SeriesMethod?,
-    timeoutMilliseconds: Int
-  ) async throws(RPCError) -> Response {
-    if let inSeries, image().featureLevel >= FeatureLevel.scaling, let bytes: [UInt8] = try? request.serializedBytes() {
+    _ method: RPCMethod<Request, Response>, _ bytes: [UInt8], inSeries: Kunlog_Storage_V1_SeriesMethod
+  ) async throws(RPCError) -> [UInt8] {
+    let timeoutMilliseconds = StorageClient.commitPatienceMilliseconds
+    if image().featureLevel >= FeatureLevel.scaling {
       while let series = takeIdle(withPlans: false) {
         guard series.send(bytes, of: inSeries) else {
           series.reader.cancel()
@@ -79,18 +80,21 @@ package final class StorageLink {
         }
         let timer = LoopTimer(afterMilliseconds: timeoutMilliseconds) { series.reader.cancel() }
         defer { timer.cancel() }
-        guard let answer = try await series.reader.next(), answer.isLast,
-          let response = try? Response(serializedBytes: answer.allValues)
-        else {
+        guard let answer = try await series.reader.next(), answer.isLast else {
           series.reader.cancel()
           throw RPCError(.aborted, "the request ended without an answer")
         }
         rest(series)
-        return response
+        return answer.allValues
       }
       openSeries()
     }
-    return try await channel.unary(method, request, timeoutMilliseconds: timeoutMilliseconds)
+    let answer: Result<[UInt8], RPCError> = await withUnsafeContinuation { waiter in
+      channel.unary(
+        method, fields: { $0.append(bytes) }, timeoutMilliseconds: timeoutMilliseconds, decode: { [UInt8]($0) },
+        then: { waiter.resume(returning: $0) })
+    }
+    return try answer.get()
   }
 
   /// A second phase keeps its series for long. If it took those with plans, each plan would have to be defined in many series.

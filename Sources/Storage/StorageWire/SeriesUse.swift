@@ -19,8 +19,7 @@ package struct SeriesUse: Equatable {
   package let clock: Timestamp?
   package let savepoints: [UInt32]
   package private(set) var furtherParameters: [[UInt8]] = []
-  /// At most one element. An optional of a generated type would make every request slow to copy.
-  package private(set) var preparations: [Kunlog_Storage_V1_PrepareRequest] = []
+  package let preparation: PrepareMessage?
   package let slot: UInt32
   package let sequence: UInt64
   package let method: Kunlog_Storage_V1_SeriesMethod
@@ -40,19 +39,11 @@ package struct SeriesUse: Equatable {
     (readAt, clock) = (fields.timestamp(8), fields.timestamp(9))
     savepoints = fields.packed(10) { UInt32(truncatingIfNeeded: $0) }
     while let further = fields.slice(11) { furtherParameters.append([UInt8](further)) }
-    preparations = fields.nested(12, Self.preparations) ?? []
+    preparation = fields.nested(12) { PrepareMessage(&$0) }
     (slot, sequence) = (fields.uint32(13), fields.integer(14))
     let number = Int(Int32(truncatingIfNeeded: fields.integer(15)))
     method = Kunlog_Storage_V1_SeriesMethod(rawValue: number) ?? .UNRECOGNIZED(number)
     while let label = fields.label(30) { labels.append(label) }
-  }
-
-  @inline(never) private static func preparations(_ fields: inout FieldReader) -> [Kunlog_Storage_V1_PrepareRequest] {
-    var request = Kunlog_Storage_V1_PrepareRequest()
-    request.globalTransaction = fields.transactionID(4).storageWire
-    request.participants = fields.packed(5) { UInt32(truncatingIfNeeded: $0) }
-    request.timeMicroseconds = Int64(bitPattern: fields.integer(6))
-    return [request]
   }
 
   @inline(never) private init(unusual bytes: UnsafeRawBufferPointer) throws(RPCError) {
@@ -68,7 +59,7 @@ package struct SeriesUse: Equatable {
     clock = wire.hasClock ? Timestamp(wire: wire.clock) : nil
     (savepoints, slot, sequence, method) = (wire.savepoints, wire.slot, wire.sequence, wire.method)
     furtherParameters = wire.furtherParameters.map { Array($0) }
-    preparations = wire.hasPrepare ? [wire.prepare] : []
+    preparation = wire.hasPrepare ? PrepareMessage(wire: wire.prepare) : nil
     labels = wire.labels.map { ChangeLabel(wire: $0) }
   }
 }

@@ -103,4 +103,22 @@ struct FrequentMessageTests {
     #expect(Mirror(reflecting: fragment).children.count == 24, "compare the new field in isLike")
     #expect(Mirror(reflecting: request).children.count == 27, "send the new field in SeriesPlan.swift")
   }
+
+  @Test(arguments: [false, true]) func `The messages of both phases have protobuf's bytes`(flag: Bool) throws {
+    let id = GlobalTransactionID(coordinator: NodeID(rawValue: 7), incarnation: .max, sequence: 300)
+    var first = PrepareMessage(id, participants: [ShardID(rawValue: 1), ShardID(rawValue: 200)], timeMicroseconds: -1)
+    (first.clusterID, first.shardID, first.transactionID, first.keepsLocks) = ([1, 2], 200, flag ? [3] : [], flag)
+    var second = FinishMessage(id, flag ? .commit : .abort, decisionIndex: 9)
+    (second.clusterID, second.shardID, second.transactionID) = ([1, 2], 200, [3])
+    // An unknown field leaves the message to the generated code.
+    for more: [UInt8] in [[], [15 << 3, 1]] {
+      #expect(try PrepareMessage(decoding: first.encoded + more) == first)
+      #expect(try FinishMessage(decoding: second.encoded + more) == second)
+      let prepared = Kunlog_Storage_V1_PrepareResponse.with {
+        $0.kind = flag ? .preparedIndex(300) : .nothingWritten(true)
+      }
+      #expect(try Kunlog_Storage_V1_PrepareResponse(decoding: prepared.encoded() + more).kind == prepared.kind)
+      #expect(try Kunlog_Storage_V1_FinishResponse(decoding: Kunlog_Storage_V1_FinishResponse.success + more).finished)
+    }
+  }
 }

@@ -134,11 +134,11 @@ final class StorageService {
     }
     server.handle(StorageMethods.prepare) { [self] request, _ in
       try check(request.clusterID, request.shardID)
-      return await prepare(request)
+      return await prepare(PrepareMessage(wire: request))
     }
     server.handle(StorageMethods.finish) { [self] request, _ in
       try check(request.clusterID, request.shardID)
-      return await finish(request)
+      return await finish(FinishMessage(wire: request))
     }
     server.handle(StorageMethods.hold) { [self] request, _ in
       try check(request.clusterID, request.shardID)
@@ -257,8 +257,10 @@ final class StorageService {
     return (try? await replica.readIndex()) != nil && isLeading(leadership)
   }
 
-  func check(_ clusterID: Data, _ shardID: UInt32) throws(RPCError) {
-    guard Array(clusterID) == configuration.clusterID.rawValue else {
+  func check(_ clusterID: Data, _ shardID: UInt32) throws(RPCError) { try check(Array(clusterID), shardID) }
+
+  func check(_ clusterID: [UInt8], _ shardID: UInt32) throws(RPCError) {
+    guard clusterID == configuration.clusterID.rawValue else {
       throw RPCError(.failedPrecondition, "this node belongs to another cluster")
     }
     guard shardID == configuration.shardID.rawValue else {

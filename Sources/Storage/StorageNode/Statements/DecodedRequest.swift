@@ -19,7 +19,7 @@ struct DecodedRequest {
   var clock: Timestamp
   var slot: UInt32
   var sequence: UInt64
-  var preparation: Kunlog_Storage_V1_PrepareRequest?
+  var preparation: PrepareMessage?
 
   init(_ message: Kunlog_Storage_V1_ExecuteRequest) {
     options = message
@@ -31,7 +31,7 @@ struct DecodedRequest {
     shape = RequestShape(message, fragments)
     readAt = message.hasReadAt ? Timestamp(wire: message.readAt) : nil
     clock = Timestamp(wire: message.clock)
-    preparation = message.hasPrepare ? message.prepare : nil
+    preparation = message.hasPrepare ? PrepareMessage(wire: message.prepare) : nil
   }
 
   /// Fills a plan with the values of one use.
@@ -48,7 +48,7 @@ struct DecodedRequest {
     }
     if !use.savepoints.isEmpty { options.savepoints = use.savepoints }
     if let time = use.readAt { readAt = time }
-    if !use.preparations.isEmpty { preparation = use.preparations[0] }
+    if let given = use.preparation { preparation = given }
     if let time = use.clock { clock = time }
   }
 }

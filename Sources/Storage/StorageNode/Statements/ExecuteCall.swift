@@ -35,7 +35,7 @@ final class ExecuteCall {
   let shape: RequestShape
   let readAt: Timestamp?
   /// Set if the transaction is to be prepared after the fragments.
-  let preparation: Kunlog_Storage_V1_PrepareRequest?
+  let preparation: PrepareMessage?
   var pending = ShardResponse()
   var pendingBytes = 0
   /// Rows were sent, so the request cannot be repeated unnoticed.
@@ -430,7 +430,7 @@ final class ExecuteCall {
 
   private func prepareIfAsked() async throws(Stop) {
     guard var preparation else { return }
-    preparation.transactionID = Data(id.bytes)
+    preparation.transactionID = id.bytes
     switch await service.prepare(preparation).kind {
     case .preparedIndex: pending.isPrepared = true
     case .notLeader: throw .notLeader

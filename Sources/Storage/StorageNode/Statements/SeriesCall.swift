@@ -28,7 +28,7 @@ final class SeriesCall {
     do throws(RPCError) {
       let use = try SeriesUse(bytes)
       guard !isBusy else { throw RPCError(.failedPrecondition, "the previous request has not been answered") }
-      guard use.method == .execute else { return startPhase(use) }
+      guard use.method == .execute else { return try startPhase(use) }
       if !use.definition.isEmpty { try define(use) }
       guard var request = plans[use.plan] else { throw RPCError(.invalidArgument, "plan \(use.plan) is not defined") }
       guard use.furtherParameters.count == max(0, request.fragments.count - 1) else {
@@ -47,29 +47,35 @@ final class SeriesCall {
     }
   }
 
-  private func startPhase(_ use: SeriesUse) {
+  private func startPhase(_ use: SeriesUse) throws(RPCError) {
     isBusy = true
-    LoopActor.start { [self] in
-      var answer = ShardResponse()
-      do {
-        if use.method == .prepare, let request = try? Kunlog_Storage_V1_PrepareRequest(serializedBytes: use.definition)
-        {
-          try service.check(request.clusterID, request.shardID)
-          answer.allValues = try await service.prepare(request).serializedBytes()
-        } else if use.method == .finish,
-          let request = try? Kunlog_Storage_V1_FinishRequest(serializedBytes: use.definition)
-        {
-          try service.check(request.clusterID, request.shardID)
-          answer.allValues = try await service.finish(request).serializedBytes()
-        } else {
-          throw RPCError(.invalidArgument, "the method is unknown, or its request is malformed")
-        }
-        (answer.isLast, isBusy) = (true, false)
-        try await writer.send(answer)
-      } catch {
-        end(error)
+    switch use.method {
+    case .prepare:
+      let request = try PrepareMessage(decoding: use.definition)
+      try service.check(request.clusterID, request.shardID)
+      answerLater { try await $0.prepare(request).encoded() }
+    case .finish:
+      let request = try FinishMessage(decoding: use.definition)
+      try service.check(request.clusterID, request.shardID)
+      service.finishAtOnce(request) { [self] isFinished in
+        if isFinished { return answer(Kunlog_Storage_V1_FinishResponse.success) }
+        answerLater { try await $0.finish(request).serializedBytes() }
       }
+    default: throw RPCError(.invalidArgument, "the method is unknown")
     }
+  }
+
+  private func answerLater(_ phase: @escaping @LoopActor (StorageService) async throws -> [UInt8]) {
+    LoopActor.start { [self] in
+      do { answer(try await phase(service)) } catch { end(error) }
+    }
+  }
+
+  /// There is room, because the caller has read all earlier answers.
+  private func answer(_ response: [UInt8]) {
+    var answer = ShardResponse()
+    (answer.allValues, answer.isLast, isBusy) = (response, true, false)
+    if !writer.trySend(answer) { end(RPCError(.aborted, "the request ended without an answer")) }
   }
 
   private func define(_ use: SeriesUse) throws(RPCError) {

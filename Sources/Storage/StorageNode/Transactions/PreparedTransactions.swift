@@ -27,7 +27,7 @@ final class PreparedTransactions {
   private var participant = CommitParticipant(patienceMilliseconds: patienceMilliseconds, decisionIndex: 0)
   /// When this leader first saw each transaction prepared, on the loop's clock.
   private var since: [GlobalTransactionID: UInt64] = [:]
-  private var waiters: [CommitParticipant.Waiter: UnsafeContinuation<CommitParticipant.Effect?, Never>] = [:]
+  private var waiters: [CommitParticipant.Waiter: @LoopActor (CommitParticipant.Effect?) -> Void] = [:]
   /// The readers among them.
   private var readers: [CommitParticipant.Waiter: (tablets: [TabletID], since: UInt64)] = [:]
   /// Transactions about which the metadata log has not answered. Statements wait for them only until it is asked again.
@@ -80,14 +80,21 @@ final class PreparedTransactions {
     timer = nil
     let waiting = waiters.values
     waiters = [:]
-    for waiter in waiting { waiter.resume(returning: nil) }
+    for waiter in waiting { waiter(nil) }
     guard isLeader else { return }
     for transaction in machine.state.prepared.values { prepared(transaction) }
     readDecisions()
   }
 
   /// The coordinator reports the decision of the metadata log.
-  func decided(_ id: GlobalTransactionID, _ outcome: TransactionOutcome, index: UInt64) {
+  ///
+  /// - Parameter then: called when it is carried out here; with false if this replica no longer leads.
+  func finish(
+    _ id: GlobalTransactionID, _ outcome: TransactionOutcome, index: UInt64, then: @escaping @LoopActor (Bool) -> Void
+  ) {
+    lastWaiter += 1
+    waiters[lastWaiter] = { then($0 != nil) }
+    step(.wait(id, lastWaiter))
     step(.decided(id, outcome, index: index))
   }
 
@@ -95,12 +102,6 @@ final class PreparedTransactions {
   func stillPreparing(_ id: GlobalTransactionID) {
     guard machine.isLeader, self[id] != nil else { return }
     step(.stillPreparing(id))
-  }
-
-  /// Waits until the decision is carried out here, or this replica no longer leads.
-  func waitUntilFinished(_ id: GlobalTransactionID) async {
-    guard machine.isLeader else { return }
-    _ = await wait { .wait(id, $0) }
   }
 
   /// Call it just before a transaction is proposed: that may build on commits which are shown. Throws if the log does not take them.
@@ -186,8 +187,8 @@ final class PreparedTransactions {
   ) async -> CommitParticipant.Effect? {
     lastWaiter += 1
     let waiter = lastWaiter
-    return await withUnsafeContinuation {
-      waiters[waiter] = $0
+    return await withUnsafeContinuation { continuation in
+      waiters[waiter] = { continuation.resume(returning: $0) }
       step(input(waiter))
     }
   }
@@ -226,7 +227,7 @@ final class PreparedTransactions {
   private func failWaiters() {
     let before = Loop.now - min(Loop.now, 2 * Self.patienceMilliseconds * 1_000_000)
     for (waiter, reader) in readers where reader.since < before && strandedTransaction(on: reader.tablets) != nil {
-      waiters.removeValue(forKey: waiter)?.resume(returning: nil)
+      waiters.removeValue(forKey: waiter)?(nil)
     }
     for (name, locks) in machine.engine.locks {
       guard let wait = locks.wait, wait.since < before,
@@ -268,9 +269,9 @@ final class PreparedTransactions {
       machine.engine.show(prepared.transaction, prepared.committed(by: index), preparedAt: prepared.index)
       shownAt = shownAt ?? Loop.now
       if open.mayNeedTablets || mayNeedTablets() { hurry() }
-    case .finish(let id, let outcome, let index): finish(id, outcome, index)
+    case .finish(let id, let outcome, let index): propose(id, outcome, index)
     case .ready(let waiter), .held(let waiter, _), .reached(let waiter, _):
-      waiters.removeValue(forKey: waiter)?.resume(returning: effect)
+      waiters.removeValue(forKey: waiter)?(effect)
     case .askToAbort(let id, let participants):
       inDoubtCount &+= 1
       logger.notice("transaction \(id) waits for its decision since \(age(of: id)) ms: asks the log to abort it")
@@ -279,7 +280,7 @@ final class PreparedTransactions {
   }
 
   /// The replica refuses an entry at once or never, as long as it leads.
-  private func finish(_ id: GlobalTransactionID, _ outcome: TransactionOutcome, _ index: UInt64) {
+  private func propose(_ id: GlobalTransactionID, _ outcome: TransactionOutcome, _ index: UInt64) {
     let failed: @LoopActor (ReplicaError) -> Void = { [self, leadership = machine.leadership] error in
       guard machine.isLeader, machine.leadership == leadership else { return }
       logger.warning("the decision on transaction \(id) is not in the shard's log yet: \(error)")

@@ -11,11 +11,11 @@ import StorageWire
 // Transactions over several shards: the requests of their coordinators, of operators and of deadlock detection.
 extension StorageService {
   /// First phase. A retry gets the same answer.
-  func prepare(_ request: Kunlog_Storage_V1_PrepareRequest) async -> Kunlog_Storage_V1_PrepareResponse {
-    let id = TransactionName(Array(request.transactionID))
+  func prepare(_ request: PrepareMessage) async -> Kunlog_Storage_V1_PrepareResponse {
+    let id = TransactionName(request.transactionID)
     let preparation = ShardEntry.Preparation(
-      id: GlobalTransactionID(wire: request.globalTransaction),
-      participants: request.participants.map { ShardID(rawValue: $0) }.sorted(),
+      id: request.id,
+      participants: request.participants.sorted(),
       timeMicroseconds: request.timeMicroseconds > 0 ? request.timeMicroseconds : Loop.wallClockMicroseconds())
     guard preparation.participants.contains(configuration.shardID) else {
       return failure(SQLError(.protocolViolation, "shard \(configuration.shardID) is no participant"))
@@ -95,24 +95,31 @@ extension StorageService {
     return .with { $0.unknownTransaction = true }
   }
 
+  /// The usual second phase, as a plain call: the rows are free before the coordinator's next request is read.
+  ///
+  /// - Parameter then: false: `finish` has to answer.
+  func finishAtOnce(_ request: FinishMessage, then: @escaping @LoopActor (Bool) -> Void) {
+    guard machine.isLeader, prepared[request.id] != nil, transactions[TransactionName(request.transactionID)] == nil
+    else { return then(false) }
+    prepared.finish(request.id, request.outcome, index: request.decisionIndex, then: then)
+  }
+
   /// Second phase. Returns once nothing is left to do for the transaction here.
-  func finish(_ request: Kunlog_Storage_V1_FinishRequest) async -> Kunlog_Storage_V1_FinishResponse {
-    let id = GlobalTransactionID(wire: request.globalTransaction)
+  func finish(_ request: FinishMessage) async -> Kunlog_Storage_V1_FinishResponse {
+    let id = request.id
     // Wait for a first phase that is still running.
-    if let entry = transactions[TransactionName(Array(request.transactionID))] {
+    if let entry = transactions[TransactionName(request.transactionID)] {
       if entry.isBusy { await transactions.rested(entry) }
-      if !request.commit { await transactions.rollback(entry) }
+      if request.outcome == .abort { await transactions.rollback(entry) }
     }
     guard machine.isLeader else { return .with { $0.notLeader = notLeader } }
-    let leadership = machine.leadership
-    if prepared[id] != nil {
-      prepared.decided(id, request.commit ? .commit : .abort, index: request.decisionIndex)
-      await prepared.waitUntilFinished(id)
-      guard machine.isLeader, machine.leadership == leadership else { return .with { $0.notLeader = notLeader } }
-      return .with { $0.finished = true }
-    }
-    guard await leadsStill() else { return .with { $0.notLeader = notLeader } }
-    return .with { $0.finished = true }
+    let isFinished =
+      prepared[id] == nil
+      ? await leadsStill()
+      : await withUnsafeContinuation { waiter in
+        prepared.finish(id, request.outcome, index: request.decisionIndex) { waiter.resume(returning: $0) }
+      }
+    return .with { if isFinished { $0.finished = true } else { $0.notLeader = notLeader } }
   }
 
   /// Prepares a snapshot over several shards.
