@@ -379,7 +379,7 @@ final class ExecuteCall {
   }
 
   private func run(in entry: OpenTransactions.Entry) async throws(Stop) {
-    if !shape.onlyWritesRows { entry.onlyWritesRows = false }
+    if shape.mayNeedTablets { entry.mayNeedTablets = true }
     defer { service.briefTransactions.remove(id) }
     let transactions = service.transactions
     let commits = request.commit

@@ -19,6 +19,8 @@ final class RequestShape: Sendable {
   let locksGaps: Bool
   /// It neither reads nor is likely to lock a whole tablet.
   let onlyWritesRows: Bool
+  /// It is likely to wait for a whole tablet.
+  let mayNeedTablets: Bool
   /// It returns rows that no commit vouches for, so the leadership must be confirmed.
   let returnsUnloggedRows: Bool
   let reportsChanges: Bool
@@ -51,9 +53,13 @@ final class RequestShape: Sendable {
     writes = fragments.contains(where: \.isWrite)
     onlyReads = fragments.allSatisfy { !$0.isWrite && $0.rowLocks.isEmpty }
     locksGaps = fragments.contains(where: \.locksGaps)
-    onlyWritesRows =
-      !request.serializable
-      && fragments.allSatisfy { $0.isWrite && ($0.locking == .keyedRows || $0.locking == .rows && $0.kind != .change) }
+    mayNeedTablets =
+      request.serializable
+      || fragments.contains {
+        $0.isWrite
+          ? $0.locking == .tablet || $0.locking == .rows && $0.kind == .change : $0.locksGaps || !$0.rowLocks.isEmpty
+      }
+    onlyWritesRows = !mayNeedTablets && fragments.allSatisfy(\.isWrite)
     returnsUnloggedRows = fragments.contains { !$0.isWrite || !request.commit && $0.resultColumns > 0 }
     reportsChanges = fragments.contains(where: \.reportsChanges)
     namesFormerTablet = fragments.contains(where: \.namesFormerTablet)

@@ -35,8 +35,8 @@ final class OpenTransactions {
     var outlivesSilence = false
     /// It is one request, for which no signs of life are sent.
     var isBrief = false
-    /// `RequestShape.onlyWritesRows` of all its requests that had to wait.
-    var onlyWritesRows = true
+    /// `RequestShape.mayNeedTablets` of any of its requests.
+    var mayNeedTablets = false
     /// Tablets to which all commits up to its snapshot have been applied.
     var settled: (snapshot: Timestamp, tablets: Set<TabletID>) = (.zero, [])
     /// The one that its last request has used.
@@ -82,7 +82,7 @@ final class OpenTransactions {
   var count: Int { entries.count }
 
   /// Whether one of them may wait for more than rows.
-  var mayNeedTablets: Bool { entries.values.contains { !$0.onlyWritesRows } }
+  var mayNeedTablets: Bool { entries.values.contains { $0.mayNeedTablets } }
 
   subscript(id: TransactionName) -> Entry? { entries[id] }
 
