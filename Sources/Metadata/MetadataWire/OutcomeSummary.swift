@@ -7,7 +7,7 @@ import SwiftProtobuf
 ///
 /// An image that has applied summaries lacks the open decisions of other shards, and the results of the replaced requests. All else
 /// is exact.
-package struct OutcomeSummary: Sendable, Equatable {
+package struct OutcomeSummary: Sendable {
   /// Whose summary it is.
   package enum Reader: Sendable, Equatable {
     /// Learns its own decisions from the answers to its requests.
@@ -30,7 +30,9 @@ package struct OutcomeSummary: Sendable, Equatable {
   /// All coordinators; the reader's new open decisions; and every open decision that is past.
   private let transactions: TransactionTable
   /// The replaced records, or none. Storage nodes store them without decoding them, for `kunlog meta rebuild`.
-  private var recordBytes: [UInt8] = []
+  private var recordBytes: [UInt8] = [] { didSet { received = nil } }
+  /// The bytes that it was decoded from, which every storage node stores.
+  private var received: [UInt8]?
 
   package init(after previous: Position, through last: Position, tree: RecordTree, transactions: TransactionTable) {
     (previousIndex, previousHash) = previous
@@ -74,6 +76,7 @@ package struct OutcomeSummary: Sendable, Equatable {
   // MARK: Protobuf
 
   package func encoded() throws -> [UInt8] {
+    if let received { return received }
     var wire = Kunlog_Metadata_V1_OutcomeSummary()
     (wire.previousIndex, wire.index, wire.tree) = (previousIndex, index, tree.wire)
     wire.previousHash = previousHash.withBytes { .init($0) }
@@ -92,5 +95,6 @@ package struct OutcomeSummary: Sendable, Equatable {
     let tree = try RecordTree(wire: wire.tree)
     self.init(after: (wire.previousIndex, previous), through: (wire.index, last), tree: tree, transactions: table)
     recordBytes = [UInt8](wire.records)
+    received = bytes
   }
 }

@@ -5,6 +5,7 @@ import MetadataClient
 import ProtocolStorage
 import RPC
 import StorageWire
+import Synchronization
 
 /// Keeps the metadata that a storage node has received on its disk. A backup lacks the tables, routes and definitions under which the
 /// newest rows were written; if all meta nodes are lost, `kunlog meta rebuild` takes them from here. The node itself never uses it.
@@ -21,7 +22,8 @@ package final class MetadataCopy {
   /// nil: the image has jumped, so the file must be written anew.
   private var pending: [MetadataCopyFile.Step]?
   private var isStarted = false
-  private var isWriting = false
+  /// The worker wakes the loop after a write only if more has arrived meanwhile, or after a failure.
+  private nonisolated let progress = Mutex((isWriting: false, isAwaited: false))
   private var hasFailed = false
   private var timer: LoopTimer?
   private var syncTimer: LoopTimer?
@@ -43,7 +45,10 @@ package final class MetadataCopy {
   private func changed(_ change: MetadataClient.Change) {
     let step: MetadataCopyFile.Step? = change.record.map { .record($0) } ?? change.summary.map { .summary($0) }
     if let step { pending?.append(step) } else { pending = nil }
-    guard change.record?.isOnlyOutcomes == true || hasFailed else { return write() }
+    guard change.record?.isOnlyOutcomes == true || hasFailed else {
+      write()
+      return
+    }
     guard timer?.isActive != true else { return }
     timer = LoopTimer(afterMilliseconds: hasFailed ? Self.syncMilliseconds : Self.outcomeMilliseconds) { [weak self] in
       self?.write()
@@ -58,29 +63,38 @@ package final class MetadataCopy {
 
   /// Returns once all that has arrived is on the disk.
   package func flush() async {
-    write()
-    while isWriting { try? await loopSleep(milliseconds: 1) }
+    while !write() { try? await loopSleep(milliseconds: 1) }
     try? await worker.run { [file] in file.sync() }
   }
 
-  private func write() {
-    guard isStarted, !isWriting, client.image.index > 0, pending?.isEmpty != true else { return }
-    let (steps, image) = (exchange(&pending, with: []), client.image)
-    isWriting = true
-    LoopActor.start { [self] in
-      do {
-        try await worker.run { [file] in try file.add(steps, leadingTo: image) }
-        hasFailed = false
-      } catch {
-        if !hasFailed { logger.warning("cannot keep a copy of the metadata: \(error)") }
-        (hasFailed, pending) = (true, nil)
-      }
-      isWriting = false
-      if syncTimer?.isActive != true {
-        syncTimer = LoopTimer(afterMilliseconds: Self.syncMilliseconds) { [worker, file] in worker.post { file.sync() }
-        }
-      }
-      if !hasFailed { write() }
+  /// False: the worker is busy, and gets the rest afterwards.
+  @discardableResult
+  private func write() -> Bool {
+    guard isStarted, client.image.index > 0, pending?.isEmpty != true else { return true }
+    let isBusy = progress.withLock {
+      $0 = (isWriting: true, isAwaited: $0.isWriting)
+      return $0.isAwaited
     }
+    guard !isBusy else { return false }
+    let (steps, image) = (exchange(&pending, with: []), client.image)
+    worker.post { [self, file, hasFailed] in
+      do { try file.add(steps, leadingTo: image) } catch { return LoopActor.post { self.written(failure: error) } }
+      let tells = progress.withLock {
+        $0.isWriting = $0.isAwaited || hasFailed
+        return $0.isWriting
+      }
+      if tells { LoopActor.post { self.written(failure: nil) } }
+    }
+    if syncTimer?.isActive != true {
+      syncTimer = LoopTimer(afterMilliseconds: Self.syncMilliseconds) { [worker, file] in worker.post { file.sync() } }
+    }
+    return true
+  }
+
+  private func written(failure: (any Error)?) {
+    progress.withLock { $0.isWriting = false }
+    if let failure, !hasFailed { logger.warning("cannot keep a copy of the metadata: \(failure)") }
+    hasFailed = failure != nil
+    if hasFailed { pending = nil } else { write() }
   }
 }

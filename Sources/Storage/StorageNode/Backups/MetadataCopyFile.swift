@@ -4,6 +4,7 @@ import Metadata
 import MetadataWire
 import ProtocolStorage
 import SegmentedLog
+import WireFormat
 
 /// The file of a `MetadataCopy`: an image, then records and summaries. Each frame has its CRC-32C (4 bytes), its length (4), the metadata index that it
 /// leads to (8), and a `MetadataPart`. The first frame that is not whole ends the file. Blocks.
@@ -67,13 +68,19 @@ final class MetadataCopyFile: @unchecked Sendable {
 
   private static func frame(of step: Step) throws -> [UInt8] {
     switch step {
-    case .record(let record): try frame(.with { $0.records = [try entry(record)] }, record.index)
-    case .summary(let summary): try frame(.with { $0.summary = Data(try summary.encoded()) }, summary.index)
+    case .record(let record): return try frame(.with { $0.records = [try entry(record)] }, record.index)
+    case .summary(let summary):
+      var part = FieldWriter()
+      part.array(3, try summary.encoded())
+      return frame(encoded: part.bytes, summary.index)
     }
   }
 
   private static func frame(_ part: Kunlog_Storage_V1_MetadataPart, _ index: UInt64) throws -> [UInt8] {
-    let content: [UInt8] = try part.serializedBytes()
+    frame(encoded: try part.serializedBytes(), index)
+  }
+
+  private static func frame(encoded content: [UInt8], _ index: UInt64) -> [UInt8] {
     let body =
       withUnsafeBytes(of: UInt32(content.count).littleEndian, Array.init)
       + withUnsafeBytes(of: index.littleEndian, Array.init) + content
