@@ -35,7 +35,7 @@ final class OpenTransactions {
     var outlivesSilence = false
     /// It is one request, for which no signs of life are sent.
     var isBrief = false
-    /// `RequestShape.mayNeedTablets` of any of its requests.
+    /// `RequestShape.mayNeedTablets` of any of its requests that had to wait.
     var mayNeedTablets = false
     /// Tablets to which all commits up to its snapshot have been applied.
     var settled: (snapshot: Timestamp, tablets: Set<TabletID>) = (.zero, [])
