@@ -128,7 +128,7 @@ extension LockTable {
 
   private mutating func release(_ names: [Int], of tablet: TabletID, by owner: Owner) -> [Ticket] {
     var next: [Ticket] = []
-    for name in names {
+    for name in names where rows[tablet]?.removeIfAlone(name, owner) != true {
       rows[tablet]?.weaken(name, to: nil, of: owner)
       next += admit(name, of: tablet)
     }

@@ -146,6 +146,10 @@ package struct LockTable: Sendable {
   /// Releases the tablet and its rows, if `owner` holds it; returns the waits whose locks are now granted.
   package mutating func release(_ tablet: TabletID, by owner: Owner) -> [Ticket] {
     guard locks[tablet]?.modes.removeValue(forKey: owner) != nil else { return [] }
+    if waits.isEmpty, locks[tablet]!.modes.isEmpty {
+      (locks[tablet], rows[tablet]) = (nil, nil)
+      return []
+    }
     if locks[tablet]!.strongest == owner { locks[tablet]!.strongest = nil }
     return releaseAllRows(tablet, by: owner) + admit(tablet)
   }

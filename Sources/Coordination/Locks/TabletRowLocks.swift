@@ -13,6 +13,8 @@ struct TabletRowLocks: Sendable {
 
     func strength(of owner: Owner) -> RowLockStrength? { holders.first { $0.owner == owner }?.strength }
 
+    func isOnlyOf(_ owner: Owner) -> Bool { queue.isEmpty && holders.count == 1 && holders[0].owner == owner }
+
     func admits(_ strength: RowLockStrength, _ owner: Owner) -> Bool {
       holders.allSatisfy { !$0.strength.conflicts(with: strength) || $0.owner == owner }
     }
@@ -71,6 +73,15 @@ struct TabletRowLocks: Sendable {
       _ = single[row.name, default: Lock(key: row.key)].hold(strength, holder)
       names[holder, default: []].append(row.name)
     }
+  }
+
+  /// Removes a row's lock if nobody else holds it or waits for it. The caller updates `names`.
+  mutating func removeIfAlone(_ name: Int, _ owner: Owner) -> Bool {
+    guard many.isEmpty, let place = single.index(forKey: name), single.values[place].isOnlyOf(owner) else {
+      return false
+    }
+    single.remove(at: place)
+    return true
   }
 
   /// Gives the owner's lock on a row a lower strength; nil releases it. The caller updates `names`.
