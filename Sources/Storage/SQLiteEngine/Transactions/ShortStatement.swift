@@ -167,7 +167,7 @@ struct ShortStatement {
     guard history.newest != nil,
       !transaction.mayOvertakeSnapshot || transaction.snapshot?.covers(known?.writtenAfter ?? .zero) == true
     else { return nil }
-    history.usedAt = Loop.now
+    history.usedAt = Loop.roughlyNow
     // Making a large fork anew would take long, so the view keeps it for the worker.
     let forks = known?.forks
     do throws(EngineFailure) {

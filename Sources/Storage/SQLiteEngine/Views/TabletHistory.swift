@@ -129,7 +129,7 @@ final class TabletHistory {
 
   /// `readOnlyFork`, if the snapshot covers all commits. It keeps the file open.
   func useReadOnlyFork(at snapshot: Timestamp) -> Fork? {
-    usedAt = Loop.now
+    usedAt = Loop.roughlyNow
     return last.timestamp <= snapshot ? readOnlyFork : nil
   }
 

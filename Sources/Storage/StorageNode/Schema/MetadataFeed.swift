@@ -49,15 +49,17 @@ package final class FollowedMetadata: MetadataFeed {
   private var catalog = ShardCatalog()
   /// Whether `catalog` keeps an image. Every request asks for the image, and using `catalog` costs it several large copies.
   private var usesCatalog = false
-  /// The last answer of `route`. A request asks more than once, and the next one often has the same tablet.
-  private var lastRoute: (index: UInt64, tablet: TabletID, route: TabletDefinition?)?
+  /// The answers of `route` since the last record. Reading the image costs several large copies.
+  private var routes: [TabletID: TabletDefinition] = [:]
+  private var routesIndex: UInt64 = 0
 
   package var index: UInt64 { client.image.index }
 
   package func route(of tablet: TabletID) -> TabletDefinition? {
-    if let lastRoute, lastRoute.tablet == tablet, lastRoute.index == index { return lastRoute.route }
+    if exchange(&routesIndex, with: index) != index { routes.removeAll(keepingCapacity: routes.capacity <= 64) }
+    if let route = routes[tablet] { return route }
     let route = client.image.transactions.definitions.isEmpty ? client.image.tablets[tablet] : image.tablets[tablet]
-    lastRoute = (index, tablet, route)
+    routes[tablet] = route
     return route
   }
 

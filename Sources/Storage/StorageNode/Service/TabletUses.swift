@@ -28,7 +28,7 @@ package struct TabletUses {
   ///   - last: the tablet that its transaction has used last here.
   ///   - isInTransaction: other requests may belong to it.
   package mutating func add(_ fragments: [ShardFragment], after last: inout TabletID?, isInTransaction: Bool) {
-    let isTied = isInTransaction || fragments.count > 1 || fragments.first?.tablets.count != 1
+    let isTied = isInTransaction || fragments.count != 1 || fragments[0].tablets.count != 1
     for fragment in fragments {
       for place in fragment.tablets.indices {
         let tablet = fragment.tablets[place].id

@@ -9,20 +9,21 @@ import StorageWire
 /// A request to run fragments, in the engine's terms.
 struct DecodedRequest {
   /// The message, for the fields that have no property here.
-  private(set) var options: Kunlog_Storage_V1_ExecuteRequest
+  let options: Kunlog_Storage_V1_ExecuteRequest
   var metadataIndex: UInt64
   var transaction: TransactionName
   var session: ShardSession
   var fragments: [ShardFragment]
   let shape: RequestShape
   var readAt: Timestamp?
+  var savepoints: [UInt32]
   var clock: Timestamp
   var slot: UInt32
   var sequence: UInt64
   var preparation: PrepareMessage?
 
   init(_ message: Kunlog_Storage_V1_ExecuteRequest) {
-    options = message
+    (options, savepoints) = (message, message.savepoints)
     (slot, sequence) = (message.slot, message.sequence)
     metadataIndex = message.metadataIndex
     transaction = TransactionName(Array(message.transactionID))
@@ -46,7 +47,7 @@ struct DecodedRequest {
     for (place, label) in zip(fragments.indices, use.labels) where label.sequence > 0 {
       fragments[place].label = label
     }
-    if !use.savepoints.isEmpty { options.savepoints = use.savepoints }
+    if !use.savepoints.isEmpty { savepoints = use.savepoints }
     if let time = use.readAt { readAt = time }
     if let given = use.preparation { preparation = given }
     if let time = use.clock { clock = time }

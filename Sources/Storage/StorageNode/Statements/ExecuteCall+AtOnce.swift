@@ -137,7 +137,8 @@ extension ExecuteCall {
 
   /// False if some are left.
   private func runsFragmentsAtOnce(in id: TransactionName?) -> Bool {
-    for (place, fragment) in fragments.enumerated() {
+    for place in fragments.indices {
+      let fragment = fragments[place]
       // See `runFragments` for the rows that a write by key may miss.
       let mayMiss = fragment.locking == .keyedRows && readAt == nil && service.hasUnsettled(Self.written(fragment))
       guard pendingBytes < Self.messageBytes, !mayMiss || Self.isKeyed(fragment),

@@ -16,7 +16,7 @@ extension ExecuteCall {
         // Requests that only read do not name the savepoints, unless they alter a tablet.
         let namesSavepoints =
           !shape.onlyReads || shape.locksGaps || shape.namesOwnDefinition || request.rollbackToSavepoint > 0
-        try service.engine.setSavepoints(namesSavepoints ? request.savepoints : nil, in: id)
+        try service.engine.setSavepoints(namesSavepoints ? savepoints : nil, in: id)
       } catch {
         throw EngineFailure(error: error)
       }

@@ -34,6 +34,7 @@ final class ExecuteCall {
   let fragments: [ShardFragment]
   let shape: RequestShape
   let readAt: Timestamp?
+  let savepoints: [UInt32]
   /// Set if the transaction is to be prepared after the fragments.
   let preparation: PrepareMessage?
   var pending = ShardResponse()
@@ -52,7 +53,7 @@ final class ExecuteCall {
   var mayHaveCommitted = false
   let metadataIndex: UInt64
   let isInSeries: Bool
-  let startedAt = Loop.now
+  let startedAt = Loop.roughlyNow
   private let leadership: UInt64
   var stage = Stage.new
   /// For each fragment that has run: how many rows it has changed.
@@ -72,7 +73,7 @@ final class ExecuteCall {
     session = decoded.session
     fragments = decoded.fragments
     (shape, leadership) = (decoded.shape, service.machine.leadership)
-    readAt = decoded.readAt
+    (readAt, savepoints) = (decoded.readAt, decoded.savepoints)
     preparation = decoded.preparation
     (epoch, sequence) = (decoded.session.settings.epoch, decoded.sequence)
     ticket =
@@ -203,10 +204,10 @@ final class ExecuteCall {
     guard ticket.map({ $0.sequence > 0 && $0.slot < CommitSlots.maximum }) ?? true else {
       throw protocolViolation("a commit needs a valid ticket")
     }
-    guard request.savepoints.count <= 1 << 12 else { throw protocolViolation("too many savepoints are open") }
+    guard savepoints.count <= 1 << 12 else { throw protocolViolation("too many savepoints are open") }
     guard
       request.beforeSavepoint == 0
-        || request.beforeSavepoint <= request.savepoints.count && shape.onlyReads
+        || request.beforeSavepoint <= savepoints.count && shape.onlyReads
     else { throw protocolViolation("before_savepoint needs that savepoint, and fragments that only read") }
     if let violation = shape.violation { throw protocolViolation(violation) }
     guard !shape.reportsChanges || !request.commit && preparation == nil else {
@@ -446,7 +447,7 @@ final class ExecuteCall {
 
   func hideChanges(in id: TransactionName) {
     guard request.beforeSavepoint > 0 else { return }
-    service.engine.hideChanges(since: request.savepoints[Int(request.beforeSavepoint) - 1], in: id)
+    service.engine.hideChanges(since: savepoints[Int(request.beforeSavepoint) - 1], in: id)
   }
 
   /// A statement's snapshot must not keep the history while its transaction is idle.
