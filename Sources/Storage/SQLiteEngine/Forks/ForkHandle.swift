@@ -1,7 +1,7 @@
 import CSQLite
 import Glibc
 
-/// Shows a `PageFile` to one SQLite connection, as a database with a rollback journal, or as that journal. Between two
+/// Shows a `PageFile` to one SQLite connection, as a database with a rollback journal. Between two
 /// transactions it can be given another file with the same schema, so connections are pooled.
 ///
 /// Confined like its connection.
@@ -11,27 +11,24 @@ final class ForkHandle {
 
   /// nil while the connection is idle.
   var file: PageFile?
-  private let isJournal: Bool
+  private var journal: ForkJournal?
   /// The file whose pages the connection has cached, and the bytes at `versionOffset` that it remembers.
   private var cached: (stamp: UInt64, version: (UInt64, UInt64)) = (0, (0, 0))
 
-  init(_ file: PageFile, isJournal: Bool = false) {
-    self.file = file
-    self.isJournal = isJournal
-  }
+  init(_ file: PageFile) { self.file = file }
 
   /// The file name under which `fileSystem` opens it.
   var name: String { "\(UInt(bitPattern: Unmanaged.passUnretained(self).toOpaque()))" }
 
   private func read(into bytes: UnsafeMutableRawPointer, at offset: Int, count: Int) -> Int32 {
     guard let file else { return SQLITE_IOERR }
-    if !isJournal, offset == Self.versionOffset {
+    if offset == Self.versionOffset {
       let (first, second) = cached.version
       bytes.storeBytes(of: (cached.stamp == file.stamp ? first : ~first, second), as: (UInt64, UInt64).self)
       return SQLITE_OK
     }
     let result = file.read(into: bytes, at: offset, count: count)
-    guard !isJournal, offset == 0, result == SQLITE_OK else { return result }
+    guard offset == 0, result == SQLITE_OK else { return result }
     // The header says that the database has no write-ahead log.
     bytes.storeBytes(of: 0x0101, toByteOffset: 18, as: UInt16.self)
     if count == PageStore.pageBytes { cached = (file.stamp, Self.version(in: bytes)) }
@@ -41,7 +38,7 @@ final class ForkHandle {
   private func write(_ bytes: UnsafeRawPointer, at offset: Int, count: Int) -> Int32 {
     guard let file else { return SQLITE_IOERR }
     let result = file.write(bytes, at: offset, count: count)
-    if !isJournal { cached = (file.stamp, offset == 0 ? Self.version(in: bytes) : cached.version) }
+    cached = (file.stamp, offset == 0 ? Self.version(in: bytes) : cached.version)
     return result
   }
 
@@ -100,10 +97,35 @@ extension ForkHandle {
     methods.xFileControl = { _, _, _ in SQLITE_NOTFOUND }
     methods.xSectorSize = { _ in 512 }
     methods.xDeviceCharacteristics = { _ in 0 }
+    return permanent(methods)
+  }()
+
+  // Unchecked: it does not change. A journal's file refers to the handle of its database.
+  private nonisolated(unsafe) static let journalMethods: UnsafePointer<sqlite3_io_methods> = {
+    var methods = ForkHandle.methods.pointee
+    methods.xClose = { file in
+      ForkHandle.of(file).journal!.truncate(to: 0)
+      ForkHandle.slot(file!).pointee.release()
+      return SQLITE_OK
+    }
+    methods.xRead = { ForkHandle.of($0).journal!.read(into: $1!, at: Int($3), count: Int($2)) }
+    methods.xWrite = { ForkHandle.of($0).journal!.write($1!, at: Int($3), count: Int($2)) }
+    methods.xTruncate = { file, size in
+      ForkHandle.of(file).journal!.truncate(to: Int(size))
+      return SQLITE_OK
+    }
+    methods.xFileSize = { file, size in
+      size?.pointee = sqlite3_int64(ForkHandle.of(file).journal!.size)
+      return SQLITE_OK
+    }
+    return permanent(methods)
+  }()
+
+  private static func permanent(_ methods: sqlite3_io_methods) -> UnsafePointer<sqlite3_io_methods> {
     let pointer = UnsafeMutablePointer<sqlite3_io_methods>.allocate(capacity: 1)
     pointer.initialize(to: methods)
     return UnsafePointer(pointer)
-  }()
+  }
 
   private static func slot(_ file: File) -> UnsafeMutablePointer<Unmanaged<ForkHandle>> {
     UnsafeMutableRawPointer(file + 1).assumingMemoryBound(to: Unmanaged<ForkHandle>.self)
@@ -117,12 +139,13 @@ extension ForkHandle {
     guard let name, flags & (SQLITE_OPEN_MAIN_DB | SQLITE_OPEN_MAIN_JOURNAL) != 0 else {
       return WatchedFiles.system.pointee.xOpen(WatchedFiles.system, name, file, flags, resultFlags)
     }
-    let handle: ForkHandle? =
-      flags & SQLITE_OPEN_MAIN_DB != 0
-      ? offered.handles.first { $0.name == String(cString: name) }
-      : of(sqlite3_database_file_object(name)).file.map { ForkHandle(PageFile($0.store), isJournal: true) }
-    file.pointee.pMethods = handle == nil ? nil : methods
-    guard let handle else { return SQLITE_CANTOPEN }
+    let isJournal = flags & SQLITE_OPEN_MAIN_DB == 0
+    let handle =
+      isJournal ? of(sqlite3_database_file_object(name)) : offered.handles.first { $0.name == String(cString: name) }
+    file.pointee.pMethods = nil
+    guard let handle, let store = handle.file?.store else { return SQLITE_CANTOPEN }
+    if isJournal, handle.journal == nil { handle.journal = ForkJournal(store) }
+    file.pointee.pMethods = isJournal ? journalMethods : methods
     slot(file).initialize(to: .passRetained(handle))
     resultFlags?.pointee = flags
     return SQLITE_OK
