@@ -57,6 +57,12 @@ struct WALIndex {
       guard let region = region(Int(number)) else { return nil }
       let skipped = number == 0 ? Self.headerFrames : 0
       let before = number * Self.framesPerRegion + skipped - Self.headerFrames
+      // A page that every commit writes has a long chain in the hash table, but is among the last frames.
+      let last = min(position.last, before + Self.framesPerRegion - skipped)
+      for frame in stride(from: last, to: max(before, position.checkpointed, last - min(last, 4)), by: -1)
+      where region.load(fromByteOffset: Int(skipped + frame - before - 1) * 4, as: UInt32.self) == page {
+        return frame
+      }
       var (slot, found) = ((page &* 383) % Self.hashSlots, UInt32(0))
       while true {
         let entry = UInt32(region.load(fromByteOffset: Int(Self.framesPerRegion * 4 + slot * 2), as: UInt16.self))

@@ -22,6 +22,7 @@ enum ApplyStep: Sendable {
   static func run(_ steps: [ApplyStep]) throws(EngineFailure) -> Outcome {
     var outcome = Outcome()
     var open: [TabletID: (applier: TabletConnection, index: UInt64)] = [:]
+    var changeAppliers: [TabletID: ChangeApplier] = [:]
     var widened: [TabletID: TabletConnection] = [:]
     defer {
       for (applier, _) in open.values { applier.rollBack() }
@@ -40,10 +41,18 @@ enum ApplyStep: Sendable {
           try applier.execute(["PRAGMA cache_size = -32768"])
         }
         applier.definitions = changeset.definitions
-        let changes = try ChangeApplier(applier)
+        let changes: ChangeApplier
+        if let known = changeAppliers[applier.tablet] {
+          changes = known
+        } else {
+          changes = try ChangeApplier(applier)
+          changeAppliers[applier.tablet] = changes
+        }
         let count = try changes.apply(changeset.bytes, at: index)
         if count > 0 { outcome.conflicts[applier.tablet, default: 0] += count }
         guard !changeset.definitions.isEmpty else { continue }
+        // Its `effect` is that of this changeset alone.
+        changeAppliers[applier.tablet] = nil
         try applier.setDefinitionIndex(changeset.definitionIndex)
         guard let parts = try? changeset.steps() else { continue }
         outcome.alterations[index, default: [:]][applier.tablet] = ShardHistory.Alteration(

@@ -19,6 +19,8 @@ struct ChangeApplier {
   private final class Table {
     var columns: TabletColumns
     var effect = SchemaEffect.keepsRows
+    /// Memory for the places of a change's values.
+    var rows: (old: [Range<Int>], new: [Range<Int>]) = ([], [])
     init(_ columns: TabletColumns) { self.columns = columns }
   }
 
@@ -75,8 +77,8 @@ struct ChangeApplier {
   ) throws(EngineFailure) -> EngineFailure? {
     do {
       var reader = try ChangeReader(bytes)
-      var old: [Range<Int>] = []
-      var new: [Range<Int>] = []
+      var (old, new) = exchange(&present.rows, with: ([], []))
+      defer { present.rows = (old, new) }
       var inserts = 0
       while let kind = try reader.nextKind() {
         inserts = kind == .insert ? inserts + 1 : 0

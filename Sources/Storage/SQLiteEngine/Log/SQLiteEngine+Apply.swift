@@ -47,6 +47,10 @@ extension SQLiteEngine {
     var appliers: [TabletID: TabletConnection] = [:]
     var indexes: [TabletID: UInt64] = [:]
     let outcome: ApplyStep.Outcome
+    var redefined: Set<TabletID> = []
+    for entry in entries {
+      for changeset in entry.changesets where !changeset.definitions.isEmpty { redefined.insert(changeset.tabletID) }
+    }
     do throws(SQLError) {
       for entry in entries {
         if case .commit(let id, _, let index) = entry, let transaction = transactions[id],
@@ -68,7 +72,7 @@ extension SQLiteEngine {
         }
       }
       // A copy was made for another definition.
-      for tablet in Set(entries.flatMap(\.redefined)) where indexes[tablet] != nil {
+      for tablet in redefined where indexes[tablet] != nil {
         await abandonShadow(of: tablet)
         notingChanges.remove(tablet)
       }
@@ -81,7 +85,7 @@ extension SQLiteEngine {
     }
     for (tablet, index) in indexes { contains(tablet, through: index) }
     publish(entries[...], alterations: outcome.alterations)
-    for tablet in Set(entries.flatMap(\.redefined)) where indexes[tablet] != nil {
+    for tablet in redefined where indexes[tablet] != nil {
       try await readDefinition(of: tablet)
     }
     highestIndex = max(highestIndex, indexes.values.max() ?? 0)
@@ -102,7 +106,12 @@ extension SQLiteEngine {
       guard let summary = tablets[changeset.tabletID],
         max(summary.appliedIndex, indexes[changeset.tabletID] ?? 0) < index
       else { continue }
-      let applier = try await applier(of: changeset.tabletID, &appliers)
+      let applier: TabletConnection
+      if let known = appliers[changeset.tabletID] {
+        applier = known
+      } else {
+        applier = try await self.applier(of: changeset.tabletID, &appliers)
+      }
       let isFirst = indexes.updateValue(index, forKey: changeset.tabletID) == nil
       if !changeset.definitions.isEmpty {
         // Set this before the file changes, so that present readers plan again (see SQLiteEngine+Definitions).
@@ -124,7 +133,6 @@ extension SQLiteEngine {
   func applier(
     of tablet: TabletID, _ appliers: inout [TabletID: TabletConnection]
   ) async throws(SQLError) -> TabletConnection {
-    if let applier = appliers[tablet] { return applier }
     // An open transaction from this node's time as leader may still lock the tablet. The new leader's log wins.
     if case .transaction(let id) = tabletLocks.table.exclusiveHolder(of: tablet),
       transactions[id]?.writer != nil, !resumed.contains(id)
@@ -324,9 +332,6 @@ extension TabletFile {
 }
 
 extension EngineEntry {
-  /// The tablets to which it gives other definitions.
-  fileprivate var redefined: [TabletID] { changesets.filter { !$0.definitions.isEmpty }.map(\.tabletID) }
-
   /// The rows that it changes.
   var changesets: [TabletChangeset] {
     switch self {
