@@ -34,7 +34,7 @@ extension SQLiteEngine {
   }
 
   /// Whether no large write is under way. Beside one, the kernel makes even a small one wait.
-  var isQuiet: Bool { lanes.isEmpty && snapshots.isEmpty && shadows.isEmpty }
+  var isQuiet: Bool { lanes.isEmpty && snapshots.isEmpty && shadows.isEmpty && !spill.isBeingFilled }
 
   /// Tries work that runs a fragment, if that is small, prepared, and does not keep failing here.
   func briefly<Value>(_ fragment: ShardFragment, on connection: TabletConnection, _ work: () -> Value?) -> Value? {

@@ -34,6 +34,9 @@ package final class SpillStore: Sendable {
     file = SlotFile(path: "\(directory)/CHANGES", slotBytes: Self.blockBytes, closer: closer)
   }
 
+  /// Whether a large transaction is running or being logged.
+  package var isBeingFilled: Bool { file.isBeingFilled }
+
   /// Blocks.
   func block(of bytes: ArraySlice<UInt8>) throws(SQLError) -> Block {
     guard let block = file.take().map({ Block($0, of: file) }),
