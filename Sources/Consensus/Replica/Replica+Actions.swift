@@ -16,14 +16,16 @@ extension Replica {
   func perform() {
     guard !isPerforming else { return }
     isPerforming = true
-    while core.hasActions {
+    // Each getter of the core copies it, so this asks as few as possible.
+    while true {
       core.takeActions(into: &actions)
+      if actions.isEmpty { break }
       for action in actions { perform(action) }
       actions.removeAll(keepingCapacity: actions.count <= 1024)
     }
     if !applied.commands.isEmpty { applied = AppliedBatch() }
     isPerforming = false
-    if core.needsEndOfTurn { registerForEndOfTurn() }
+    if !isRegistered, core.needsEndOfTurn { registerForEndOfTurn() }
     armTimer()
   }
 
