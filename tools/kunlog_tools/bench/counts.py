@@ -1,147 +1,235 @@
-"""tools/bench counts: the instructions and allocations of single statements, which a noisy machine does not change."""
+"""tools/bench counts: the instructions, allocations and system calls of single statements, which a noisy machine hardly changes."""
 
 import argparse
 import glob
 import json
 import os
+import platform
 import re
 import shutil
+import statistics
 import subprocess
 import tempfile
+import time
+import tomllib
+from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
+from functools import partial
 from pathlib import Path
 
 from kunlog_tools.streams.site import wait_until
 
-from . import usage
+from . import callgrind, usage
 from .clusters import find_kunlog
 from .common import Failure, progress, run
+from .counts_loads import LOADS, REPEATS, TABLES, Client
 from .postgresql import Database
 from .sharded import quick_start
 from .watch import ROOT
 
-TABLES = """
-    CREATE TABLE account (id int PRIMARY KEY, balance int, filler text) WITH (shard = 1);
-    CREATE TABLE entry (id int PRIMARY KEY, amount int, made timestamp) WITH (shard = 1);
-    CREATE TABLE line (id int PRIMARY KEY, account int REFERENCES account) WITH (shard = 1);
-    INSERT INTO account SELECT g, 0, repeat('x', 84) FROM generate_series(1, 20000) g"""
-READ = "SELECT balance FROM account WHERE id = :id;"
-UPDATE = "UPDATE account SET balance = balance + 1 WHERE id = :id;"
-INSERT = "INSERT INTO entry VALUES (:new, 1, now());"
-# The alias changes with each run, so no plan is reused.
-NEW_JOIN = """SELECT a.balance, count(*) AS n:new FROM account a JOIN line l ON l.account = a.id LEFT JOIN entry e ON e.id = l.id
-    WHERE a.id = :id GROUP BY a.balance ORDER BY 2;"""
-# The statements, and how they are sent. A block has its own cost, so others in it count as the difference.
-LOADS = {
-    "SELECT": ([READ], "prepared"), "SELECT, unprepared": ([READ], "simple"), "UPDATE": ([UPDATE], "prepared"),
-    "BEGIN, UPDATE, COMMIT": (["BEGIN;", UPDATE, "COMMIT;"], "prepared"),
-    "a new join of three tables, with its planning": ([NEW_JOIN], "simple")}
-IN_BLOCK = {
-    "SELECT": (READ, "prepared"), "UPDATE": (UPDATE, "prepared"), "unprepared UPDATE": (UPDATE, "simple"),
-    "INSERT": (INSERT, "prepared"), "INSERT with a foreign key check": ("INSERT INTO line VALUES (:new, :id);", "prepared")}
-REPEATS = 4
-ALLOCATORS = {"malloc", "calloc", "realloc", "posix_memalign", "aligned_alloc"}
-Counts = list[float]
+BUDGETS = Path(ROOT, "tools/budgets.toml")
+FAKETIME = "/usr/lib/*/faketime/libfaketime.so.1"
+# Background work spoils single samples, so the median of this many counts.
+SAMPLES = 5
+# These loads also get their system calls counted, and their instructions sorted by kind.
+DETAILED = ["read", "update", "block", "pgbench", "two-shards"]
+TITLES = {name: load.title for name, load in LOADS.items()} | {"describe": "psql's `\\d account`"}
+ROLES = {"compute": "Compute node", "leader": "Leader", "followers": "Both followers", "meta": "All meta nodes"}
+# For one transaction. The keys are those of the budgets, and a role followed by a kind.
+Counts = dict[str, float]
 
 
 def add_arguments(commands) -> None:
-    parser = commands.add_parser("counts", help="instructions and allocations of single statements")
-    parser.add_argument("--transactions", type=int, default=128, help="of each load (128)")
-    parser.add_argument("--keep", metavar="FOLDER", help="keeps the profiles there, for callgrind_annotate")
+    parser = commands.add_parser("counts", help="instructions, allocations and system calls of single statements")
+    parser.add_argument("loads", nargs="*", metavar="LOAD", help=f"only these: {', '.join(TITLES)}")
+    parser.add_argument("--check", action="store_true", help="fails if a count is more than a tenth above tools/budgets.toml")
+    parser.add_argument("--keep", metavar="FOLDER", type=Path, help="keeps Callgrind's profiles and the system calls by name there")
+    parser.add_argument("--callers", type=int, default=0, help="profiles tell a function's calls apart by this many callers (0)")
     parser.add_argument("--kunlog", help="the executable (.build/release/kunlog)")
     parser.set_defaults(run=benchmark)
 
 
 def check_arguments(parser: argparse.ArgumentParser, arguments: argparse.Namespace) -> None:
-    if arguments.transactions < 1:
-        parser.error("--transactions must be positive")
+    if unknown := set(arguments.loads) - set(TITLES):
+        parser.error(f"there is no load {', '.join(sorted(unknown))}; the loads are {', '.join(TITLES)}")
+    if arguments.callers < 0:
+        parser.error("--callers must not be negative")
 
 
-def totals(profile: str) -> Counts:
-    """Instructions and allocations in a file of Callgrind."""
-    names = dict(re.findall(r"^c?fn=\((\d+)\) (\S+)", profile, re.MULTILINE))
-    calls = re.findall(r"^cfn=\((\d+)\).*\ncalls=(\d+)", profile, re.MULTILINE)
-    instructions = re.findall(r"^(?:summary|totals): (\d+)", profile, re.MULTILINE)[-1]
-    return [int(instructions), sum(int(count) for callee, count in calls if names.get(callee) in ALLOCATORS)]
+class Site:
+    """A quick start with the tables of the loads."""
+
+    def __init__(self, program: str, data: str, port: int, folder: Path, kept: Path) -> None:
+        self.program, self.data, self.folder, self.kept = program, data, folder, kept
+        self.database = Database("kunlog", "127.0.0.1", port, "abc", "abc", "postgres")
+        self.database.psql(TABLES)
+        # Otherwise the cluster would do this during the first samples.
+        self.database.psql("ANALYZE")
+        run([program, "quickstart", "stop", "--data", data])
+
+    @contextmanager
+    def under(self, tool: list[str]) -> Iterator[Client]:
+        """Runs the cluster under the tool. All clocks go ten times slower, so that leaders stay and timers count for little."""
+        progress(f"starting it again under {tool[0]} …")
+        command = [
+            *tool, "env", f"LD_PRELOAD={glob.glob(FAKETIME)[0]}", "FAKETIME=+0 x0.1",
+            self.program, "quickstart", "start", "--data", self.data, "--console-port", "0"]
+        with open(self.folder / "log", "wb") as log, subprocess.Popen(command, stdout=log, stderr=log) as process:
+            try:
+                writes = "".join(f"UPDATE {table} SET balance = 1 WHERE id = 1;" for table in ("account", "far_account"))
+                wait_until("the cluster serves", lambda: self.database.psql(f"{writes} SELECT 1"), 300)
+                client = Client(self.database.port)
+                yield client
+                client.connection.close()
+            finally:
+                process.terminate()
+
+    def shard_leader(self) -> str:
+        return json.loads(run([self.program, "cluster", "status", "--json", "--data", self.data]))["shards"][0]["leader"]
 
 
-@contextmanager
-def simulated(program: str, data: str, folder: Path) -> Iterator[None]:
-    """Starts the cluster again, with Callgrind for a compute node and shard 1. All clocks go slower, so leaders stay."""
-    run([program, "quickstart", "stop", "--data", data])
-    command = [
-        "valgrind", "--tool=callgrind", "--instr-atstart=no", "--trace-children=yes", f"--callgrind-out-file={folder}/%p",
-        "--trace-children-skip-by-arg=meta-?,manager-?,storage-2-?,compute-2,compute-3",
-        program, "quickstart", "start", "--data", data, "--console-port", "0"]
-    clocks = {"LD_PRELOAD": glob.glob("/usr/lib/*/faketime/libfaketime.so.1")[0], "FAKETIME": "+0 x0.1"}
-    with open(folder / "log", "wb") as log, subprocess.Popen(command, env=os.environ | clocks, stdout=log, stderr=log) as process:
-        try:
-            yield
-        finally:
-            process.terminate()
+class Profiler:
+    """Takes samples from the nodes that run under Callgrind."""
 
+    def __init__(self, site: Site) -> None:
+        self.site, self.leader = site, site.shard_leader()
+        self.pids = {node: folder.name for node, folder in usage.processes(site.data).items()}
+        self.nodes = {
+            "compute": ["compute-1"], "leader": [self.leader], "meta": [node for node in self.pids if node.startswith("meta")],
+            "followers": [node for node in self.pids if node.startswith("storage-1") and node != self.leader]}
 
-class Counter:
-    def __init__(self, arguments: argparse.Namespace, cluster: Database, pids: dict[str, str], folder: Path) -> None:
-        self.arguments, self.cluster, self.pids, self.folder = arguments, cluster, pids, folder
+    def tell(self, roles: list[str], *words: str) -> None:
+        commands = [["vgdb", "--max-invoke-ms=10", f"--pid={self.pids[node]}", *words] for role in roles for node in self.nodes[role]]
+        with ThreadPoolExecutor(len(commands)) as pool:
+            list(pool.map(partial(run, timeout=120), commands))
 
-    def tell(self, *words: str) -> None:
-        for pid in self.pids.values():
-            run(["vgdb", f"--pid={pid}", *words])
+    def take(self, node: str, sample: int) -> Path:
+        (file,) = self.site.folder.glob(f"{self.pids[node]}.*")
+        return file.rename(self.site.folder / f"{node}.{sample}")
 
-    def count(self, name: str, statements: list[str], protocol: str) -> Counts:
-        """For one transaction."""
-        script = self.folder / "script"
-        script.write_text("".join(f"\\set id random(1, 20000)\n\\set new random(1, 2000000000)\n{one}\n" for one in statements))
-        command = ["pgbench", "-n", f"-M{protocol}", "-f", str(script)]
-        return self.measure(name, lambda times: [*command, f"-t{times}"], 8, self.arguments.transactions)
-
-    def measure(self, name: str, command: Callable[[int], list[str]], least: int, number: int) -> Counts:
-        """For one repetition. Two runs of different length take the cost of connecting out."""
+    def count(self, name: str, work: Callable[[], object], times: int) -> Counts:
         progress(f"{name} …")
-        runs = []
-        for times in (least, least, least + number):
-            self.tell("zero")
-            run(command(times), env=self.cluster.environment())
-            self.tell("dump")
-            runs.append([value for role, pid in self.pids.items() for value in self.take(pid, f"{name}.{role}")])
-        return [(long - short) / number for short, long in zip(*runs[1:], strict=True)]
+        roles = {"two-shards": list(ROLES), "describe": ["compute"], "connect": ["compute"]}.get(name, list(ROLES)[:3])
+        self.tell(roles, "instrumentation", "on")
+        work()
+        self.tell(roles, "zero")
+        samples = defaultdict(list)
+        for sample in range(SAMPLES):
+            work()
+            self.tell(roles, "dump")
+            for role in roles:
+                samples[role].append([self.take(node, sample) for node in self.nodes[role]])
+        sums: Counter[str] = Counter()
+        for role in roles:
+            median = sorted(samples[role], key=lambda files: sum(map(callgrind.instructions, files)))[SAMPLES // 2]
+            for number, file in enumerate(sorted(median, key=callgrind.instructions, reverse=True), 1):
+                profile = callgrind.Profile(file)
+                sums.update({role: profile.own.total(), f"{role}-allocations": profile.allocations})
+                if name in DETAILED:
+                    sums.update({f"{role} {kind}": cost for kind, cost in profile.by_kind().items()})
+                shutil.move(file, self.site.kept / f"{name}.{role}{number if len(median) > 1 else ''}.x{times}")
+        return {key: value / times for key, value in sums.items()}
 
-    def take(self, pid: str, name: str) -> Counts:
-        (file,) = self.folder.glob(f"{pid}.*")
-        counts = totals(file.read_text())
-        shutil.move(file, Path(self.arguments.keep or self.folder, name.replace(" ", "-")))
-        return counts
+
+def difference(longer: Counts, base: Counts, times: int) -> Counts:
+    return {key: (value - base[key]) / times for key, value in longer.items()}
 
 
-def report(counter: Counter) -> None:
-    def row(name: str, counts: Counts) -> None:
-        print(f"| {name} | {' | '.join(f'{value:,.0f}' for value in counts)} |", flush=True)
-    print("| Statement | Compute node: instructions | allocations | Shard's leader: instructions | allocations |")
-    print("|---|--:|--:|--:|--:|")
-    for name, (statements, protocol) in LOADS.items():
-        row(name, counter.count(name, statements, protocol))
-    blocks = {way: counter.count(f"block {way}", ["BEGIN;", UPDATE, "COMMIT;"], way) for way in ("prepared", "simple")}
-    for name, (statement, protocol) in IN_BLOCK.items():
-        longer = counter.count(f"further {name}", ["BEGIN;", UPDATE, *[statement] * REPEATS, "COMMIT;"], protocol)
-        extra = [(long - short) / REPEATS for short, long in zip(blocks[protocol], longer, strict=True)]
-        row(f"each extra {name} in a transaction", extra)
-    row("psql's `\\d account`", counter.measure("describe", lambda times: ["psql", "-X", *["-c", "\\d account"] * times], 1, 4))
+def count_instructions(site: Site, names: list[str], callers: int) -> dict[str, Counts]:
+    tool = [
+        "valgrind", "--tool=callgrind", "--instr-atstart=no", "--trace-children=yes", f"--callgrind-out-file={site.folder}/%p",
+        "--trace-children-skip-by-arg=manager-?,storage-2-?,compute-2,compute-3",
+        *([f"--separate-callers={callers}", "--compress-mangled=yes"] if callers else [])]
+    counts: dict[str, Counts] = {}
+    with site.under(tool) as client:
+        profiler = Profiler(site)
+        for name in names:
+            if load := LOADS.get(name):
+                whole = profiler.count(name, partial(client.run, load), load.times)
+                counts[name] = difference(whole, counts[load.base], REPEATS) if load.base else whole
+            else:
+                # The second command of a session costs less than the first.
+                psql, describe = partial(run, env=site.database.environment()), ["-c", "\\d account"]
+                base = profiler.count("connect", partial(psql, ["psql", "-X", *describe]), 1)
+                counts[name] = difference(profiler.count(name, partial(psql, ["psql", "-X", *describe * 2]), 1), base, 1)
+        if site.shard_leader() != profiler.leader:
+            raise Failure("the shard changed its leader during the run; repeat it with less other load on the machine")
+    return counts
+
+
+def count_system_calls(site: Site, names: list[str]) -> dict[str, Counts]:
+    """Those of all nodes together."""
+    trace, periods = site.folder / "trace", defaultdict(list)
+    # With -D, the process that `under` ends is the quick start itself.
+    with site.under(["strace", "-D", "-f", "-qq", "-ttt", "-e", "raw=all", "-o", str(trace)]) as client:
+        for name in names:
+            client.run(LOADS[name])
+            for _ in range(SAMPLES):
+                start = time.time()
+                client.run(LOADS[name])
+                periods[name].append((start, time.time()))
+        nodes = {thread: node for node, folder in usage.processes(site.data).items() for thread in os.listdir(folder / "task")}
+    calls = [
+        (float(moment), nodes.get(thread, "other"), call)
+        for thread, moment, call in re.findall(r"^(\d+) +([\d.]+) (\w+)\(", trace.read_text(), re.MULTILINE)]
+    counts = {}
+    for name in names:
+        samples = [Counter((node, call) for moment, node, call in calls if start <= moment < end) for start, end in periods[name]]
+        median, times = sorted(samples, key=Counter.total)[SAMPLES // 2], LOADS[name].times
+        syncs = [sum(number for (_, call), number in sample.items() if call in ("fsync", "fdatasync")) for sample in samples]
+        counts[name] = {"system-calls": median.total() / times, "syncs": statistics.median(syncs) / times}
+        lines = [f"{node:12} {call:16} {number / times:6.2f}\n" for (node, call), number in sorted(median.items())]
+        (site.kept / f"{name}.system-calls").write_text("".join(lines))
+    return counts
+
+
+def table(heads: list[str], rows: list[list[str]]) -> None:
+    if rows:
+        lines = [f"| {' | '.join(row)} |" for row in [heads, *rows]]
+        print(lines[0], "|---|" + "--:|" * (len(heads) - 1), *lines[1:], "", sep="\n", flush=True)
+
+
+def report_instructions(counts: dict[str, Counts]) -> None:
+    keys = [key for role in ROLES for key in (role, f"{role}-allocations")]
+    table(
+        ["Instructions", *(ROLES.get(key, "allocations") for key in keys)],
+        [[TITLES[name], *(f"{round(one[key]):,}" if key in one else "" for key in keys)] for name, one in counts.items()])
+    table(["Thousands of instructions", *callgrind.KINDS], [
+        [f"{TITLES[name]}: {title.lower()}", *(f"{one.get(f'{role} {kind}', 0) / 1000:.0f}" for kind in callgrind.KINDS)]
+        for name, one in counts.items() if name in DETAILED for role, title in ROLES.items() if role in one])
+
+
+def check(counts: dict[str, Counts]) -> None:
+    excesses = [
+        f"{name}.{key} is {counts[name][key]:,.1f}; its budget is {budget:,}"
+        for name, budgets in tomllib.loads(BUDGETS.read_text()).items() if name in counts
+        for key, budget in budgets.items()
+        if counts[name][key] > budget * 1.1 and (key not in ROLES or platform.machine() == "x86_64")]
+    if excesses:
+        raise Failure("\n  ".join(["these counts are more than a tenth above tools/budgets.toml:", *excesses]))
 
 
 def benchmark(arguments: argparse.Namespace) -> None:
-    if not shutil.which("vgdb") or not glob.glob("/usr/lib/*/faketime"):
-        raise Failure("programs are missing: apt-get install valgrind libfaketime")
-    program = find_kunlog(arguments.kunlog, ROOT)
-    with tempfile.TemporaryDirectory(prefix="kunlog-counts-", dir="/var/tmp") as name, quick_start(program, name) as (data, port):
-        cluster, folder = Database("kunlog", "127.0.0.1", port, "abc", "abc", "postgres"), Path(name)
-        cluster.psql(TABLES)
-        with simulated(program, data, folder):
-            progress("starting it again under Valgrind …")
-            wait_until("the cluster serves", lambda: cluster.psql("UPDATE account SET balance = 1 WHERE id = 1; SELECT 1"), 300)
-            leader = json.loads(run([program, "cluster", "status", "--json", "--data", data]))["shards"][0]["leader"]
-            pids = {role: usage.processes(data)[node].name for role, node in (("compute", "compute-1"), ("storage", leader))}
-            counter = Counter(arguments, cluster, pids, folder)
-            counter.tell("instrumentation", "on")
-            report(counter)
+    if not all(map(shutil.which, ("vgdb", "strace", "objcopy"))) or not glob.glob(FAKETIME):
+        raise Failure("programs are missing: run tools/dependencies counts")
+    wanted = {*(arguments.loads or TITLES), *(LOADS[name].base for name in arguments.loads if name in LOADS)}
+    names = [name for name in TITLES if name in wanted]
+    with tempfile.TemporaryDirectory(prefix="kunlog-counts-", dir="/var/tmp") as directory:
+        folder, program = Path(directory), f"{directory}/program"
+        kept = arguments.keep or folder
+        kept.mkdir(parents=True, exist_ok=True)
+        # Valgrind would read the debug information again for each node.
+        run(["objcopy", "--strip-debug", find_kunlog(arguments.kunlog, ROOT), program])
+        with quick_start(program, directory, loops=1) as (data, port):
+            site = Site(program, data, port, folder, kept)
+            counts = count_instructions(site, names, arguments.callers)
+            report_instructions(counts)
+            detailed = [name for name in names if name in DETAILED]
+            calls = count_system_calls(site, detailed) if detailed else {}
+    table(
+        ["In the whole cluster", "System calls", "Syncs"],
+        [[TITLES[name], f"{one['system-calls']:.0f}", f"{one['syncs']:.1f}"] for name, one in calls.items()])
+    if arguments.check:
+        check({name: one | calls.get(name, {}) for name, one in counts.items()})

@@ -12,6 +12,8 @@ def _load():
             ("PQconnectdb", ctypes.c_void_p, [ctypes.c_char_p]), ("PQstatus", ctypes.c_int, [ctypes.c_void_p]),
             ("PQerrorMessage", ctypes.c_char_p, [ctypes.c_void_p]), ("PQsocket", ctypes.c_int, [ctypes.c_void_p]),
             ("PQexec", ctypes.c_void_p, [ctypes.c_void_p, ctypes.c_char_p]),
+            ("PQprepare", ctypes.c_void_p, [ctypes.c_void_p, ctypes.c_char_p, ctypes.c_char_p, ctypes.c_int, ctypes.c_void_p]),
+            ("PQexecPrepared", ctypes.c_void_p, [ctypes.c_void_p, ctypes.c_char_p, ctypes.c_int, *[ctypes.c_void_p] * 3, ctypes.c_int]),
             ("PQresultStatus", ctypes.c_int, [ctypes.c_void_p]), ("PQntuples", ctypes.c_int, [ctypes.c_void_p]),
             ("PQnfields", ctypes.c_int, [ctypes.c_void_p]),
             ("PQgetvalue", ctypes.c_char_p, [ctypes.c_void_p, ctypes.c_int, ctypes.c_int]),
@@ -28,6 +30,7 @@ class Connection:
         Connection.library = Connection.library or _load()
         text = f"host=127.0.0.1 port={port} user={user} password={password} dbname={database} sslmode=disable"
         self.handle = self.library.PQconnectdb(text.encode())
+        self.prepared = {}
         if self.library.PQstatus(self.handle) != 0:
             raise Failure(f"no connection to port {port}: {self.message()}")
 
@@ -39,7 +42,18 @@ class Connection:
 
     def execute(self, sql):
         """The rows of a statement."""
-        result = self.library.PQexec(self.handle, sql.encode())
+        return self.rows(sql, self.library.PQexec(self.handle, sql.encode()))
+
+    def execute_prepared(self, sql, values):
+        """The same with parameters as text. The first call prepares the statement."""
+        if sql not in self.prepared:
+            name = f"P_{len(self.prepared)}".encode()
+            self.rows(sql, self.library.PQprepare(self.handle, name, sql.encode(), 0, None))
+            self.prepared[sql] = name
+        texts = (ctypes.c_char_p * len(values))(*(value.encode() for value in values))
+        return self.rows(sql, self.library.PQexecPrepared(self.handle, self.prepared[sql], len(values), texts, None, None, 0))
+
+    def rows(self, sql, result):
         try:
             # Commands and rows are what is expected of a statement; all else is an error.
             if self.library.PQresultStatus(result) not in (1, 2):

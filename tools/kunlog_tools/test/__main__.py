@@ -4,7 +4,7 @@ mutants. The commit chooses the share. Nothing gets a second try.
   tools/test RaftTests check-sessions    only these
   tools/test --share 7 long mutants      only share 7
   tools/test --all                       everything
-  tools/test --all long                  one part of what --all adds: long, mutants or assertions
+  tools/test --all long                  one part of what --all adds: long, mutants, counts or assertions
 
 The whole output of each check is in .build/test-output afterwards.
 """
@@ -36,7 +36,7 @@ BACKGROUND = [
 # The usual run has time for one check of each pair. The share chooses it.
 ALTERNATING = [("check-lives", "check-lives-mysql"), ("check-sessions", "partitions")]
 # These need both cores, so they run when all others have ended.
-ALONE = {"ClusterTests", "long"}
+ALONE = {"ClusterTests", "long", "counts"}
 # The part `assertions` leaves these out, because they take too long with unoptimized nodes. check-sessions runs such nodes.
 WITH_PROCESSES = {"ClusterTests", "MetaFaultTests"}
 # Without the optimizer, the large tests of these keep the shared event loop busy until others miss their deadlines.
@@ -83,6 +83,9 @@ def commands(arguments: argparse.Namespace, tests: Path, program: str) -> Checks
     """The checks that the arguments ask for, except the lint and the part `assertions`."""
     checks = targets(tests) | scripts(program)
     names = set(arguments.names or [*checks, *([] if arguments.debug else ["long", "mutants"])])
+    if arguments.all and not arguments.names:
+        names.add("counts")
+    checks["counts"] = ["sh", "-c", 'tools/dependencies counts && exec tools/bench counts --check --kunlog "$0"', program]
     whole = shares.everything(program)
     checks["mutants"] = [program, "simulate", "--mutants"]
     os.environ["KUNLOG_SQL_WRAPPERS"] = "all" if arguments.all else os.environ.get("KUNLOG_SQL_WRAPPERS", "")
@@ -181,11 +184,11 @@ def summary(outcomes: list[Outcome]) -> str:
 
 
 def parse() -> argparse.Namespace:
-    others = [*scripts(""), "lint", "long", "mutants", "assertions"]
+    others = [*scripts(""), "lint", "long", "mutants", "counts", "assertions"]
     parser = argparse.ArgumentParser("tools/test", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("names", nargs="*", metavar="NAME", help="test targets, or " + ", ".join(others))
     amount = parser.add_mutually_exclusive_group()
-    amount.add_argument("--all", action="store_true", help="all long tests, all mutants and the part assertions; keeps going")
+    amount.add_argument("--all", action="store_true", help="all long tests and mutants, counts and assertions; keeps going")
     amount.add_argument("--share", type=int, metavar="NUMBER", help=f"this share (1 to {shares.count()}) instead of the commit's")
     parser.add_argument("--long", action="store_true", help="all long tests: moves, installation, console, imports")
     parser.add_argument("--debug", action="store_true", help="on a debug build, which also checks assertions and exclusive access")
@@ -195,8 +198,8 @@ def parse() -> argparse.Namespace:
         parser.error(f"there is no {', '.join(sorted(unknown))}; the targets are {', '.join(test_targets())}")
     if arguments.share is not None and not 1 <= arguments.share <= shares.count():
         parser.error(f"--share must be between 1 and {shares.count()}")
-    if arguments.debug and (arguments.all or "assertions" in arguments.names):
-        parser.error("--all and assertions choose their builds themselves: leave out --debug")
+    if arguments.debug and (arguments.all or {"assertions", "counts"} & set(arguments.names)):
+        parser.error("--all, counts and assertions choose their builds themselves: leave out --debug")
     arguments.long |= arguments.all
     return arguments
 
