@@ -32,10 +32,13 @@ extension PostgresSession {
         if isBetweenTransactions, listener.isDraining { endIfDrained() }
         if isGone { break }
         do {
-          guard let message = try decoder.nextMessage() else { return .waiting }
+          guard let message = try decoder.nextCommand() else { return .waiting }
           isBetweenTransactions = false
-          if case .bind = message, let backend { backend.update(&machine.conversionContext, &conversionVersion) }
-          if case .describe(.portal(let name)) = message { machine.cursorColumns = backend?.cursorColumns(name) }
+          switch message {
+          case .bind, .run: backend?.update(&machine.conversionContext, &conversionVersion)
+          case .describe(.portal(let name)): machine.cursorColumns = backend?.cursorColumns(name)
+          default: break
+          }
           step = machine.receive(message)
         } catch {
           for reply in machine.fatal(error).replies { output.append(reply) }
@@ -66,7 +69,7 @@ extension PostgresSession {
       case .execute(let request) where request.rowLimit == 0:
         let (statement, isLast) = (statements[request.statement], decoder.nextIsSync)
         if let backend, let statement {
-          if let answer = pipeline.answers.popFirst() {
+          if !pipeline.answers.isEmpty, let answer = pipeline.answers.popFirst() {
             _ = take(answer, of: statement, request.resultFormats, since: Loop.now, backend)
             continue
           }
@@ -135,10 +138,8 @@ extension PostgresSession {
       case .failed(let error): throw error
       case .done(let outcome, nil): nextStep = machine.completed(outcome, status: backend.transactionStatus)
       case .done(let outcome, let (columns, rows)?):
-        output.append(all: try machine.rowsBegin(columns))
         backend.update(&machine.conversionContext, &conversionVersion)
-        let encoder = DataRowEncoder(columns: columns, formats: formats, context: machine.conversionContext)
-        for row in 0..<rows.rowCount { try encoder.append(rows[row], to: &output) }
+        try machine.write(rows, columns, formats, to: &output)
         nextStep = machine.rowsEnded(outcome, status: backend.transactionStatus)
       }
       listener.statistics.ended(statement.kind, nil, startedAt: startedAt, now: Loop.roughlyNow)

@@ -18,6 +18,13 @@ package struct DataRowEncoder: Sendable {
   ///
   /// - Throws: an error if a value has no form in this format. The output then contains no part of the row.
   package func append(_ row: ArraySlice<StoredValue>, to output: inout MessageWriter) throws(SQLError) {
+    try Self.append(row, columns, formats, context, to: &output)
+  }
+
+  fileprivate static func append(
+    _ row: ArraySlice<StoredValue>, _ columns: [ResultColumn], _ formats: [FormatCode], _ context: ConversionContext,
+    to output: inout MessageWriter
+  ) throws(SQLError) {
     let start = output.count
     do {
       let place = output.beginMessage(UInt8(ascii: "D"))
@@ -31,6 +38,18 @@ package struct DataRowEncoder: Sendable {
     } catch {
       output.truncate(to: start)
       throw error
+    }
+  }
+}
+
+extension SessionMachine {
+  /// Writes a whole result with `conversionContext`. Mutating, so that neither the machine nor the context is copied.
+  package mutating func write(
+    _ rows: RowBatch, _ columns: [ResultColumn], _ formats: [FormatCode], to output: inout MessageWriter
+  ) throws(SQLError) {
+    output.append(all: try rowsBegin(columns))
+    for row in 0..<rows.rowCount {
+      try DataRowEncoder.append(rows[row], columns, formats, conversionContext, to: &output)
     }
   }
 }

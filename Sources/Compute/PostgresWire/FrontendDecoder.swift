@@ -124,6 +124,27 @@ package struct FrontendDecoder: Sendable {
     }
   }
 
+  /// Like `nextMessage`, but takes the messages of a `run` together if all of them have arrived.
+  package mutating func nextCommand() throws(SQLError) -> FrontendMessage? {
+    guard bufferedBytes > 0 else { return nil }
+    let message = try nextMessage()
+    guard case .bind(let bind)? = message, bind.portal.isEmpty else { return message }
+    let describes =
+      begins(FrontendMessage.Tag.describe, length: 6, at: offset) && buffer[offset + 5] == UInt8(ascii: "P")
+      && buffer[offset + 6] == 0
+    let execute = describes ? offset + 7 : offset
+    guard begins(FrontendMessage.Tag.execute, length: 9, at: execute), buffer[execute + 5] == 0,
+      loadUInt32(at: execute + 6) == 0
+    else { return message }
+    offset = execute + 10
+    return .run(bind, describes: describes)
+  }
+
+  /// Whether a complete message with this tag and length begins there.
+  private func begins(_ tag: UInt8, length: Int, at position: Int) -> Bool {
+    buffer.count > position + length && buffer[position] == tag && loadUInt32(at: position + 1) == UInt32(length)
+  }
+
   /// Whether the next message is complete and is Sync. If so, the current command is the last of its pipeline.
   /// Mutating, so that a class which holds the decoder need not copy it for the call.
   package var nextIsSync: Bool {

@@ -12,6 +12,8 @@ package enum FrontendMessage: Sendable, Equatable {
   case describe(PreparedObject)
   /// `E`: runs a portal up to a number of rows (0 for all).
   case execute(portal: String, rowLimit: Int)
+  /// `B`, perhaps `D`, and `E` for all rows, each of the unnamed portal. Drivers run most statements in this way.
+  case run(BindMessage, describes: Bool)
   /// `C`: closes a statement or portal.
   case close(PreparedObject)
   /// `H`: asks the server to send pending output.

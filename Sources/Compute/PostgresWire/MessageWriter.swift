@@ -29,7 +29,7 @@ package struct MessageWriter: Sendable {
   /// Starts a message. `endMessage` needs the returned place to fill in the length.
   package mutating func beginMessage(_ tag: UInt8) -> Int {
     bytes.append(tag)
-    append(Int32(0))
+    for _ in 0..<4 { bytes.append(0) }
     return bytes.count - 4
   }
 

@@ -36,7 +36,7 @@ extension SessionMachine {
   /// The statement was parsed.
   package mutating func parsed(parameterTypes: [SQLType], columns: [ResultColumn]?) -> Step {
     guard case .parsing(let name, let id, _) = state else { preconditionFailure("Parse is not under way") }
-    statements[name] = Statement(id: id, parameterTypes: parameterTypes, columns: columns)
+    statements[name] = Statement(id: id, name: name, parameterTypes: parameterTypes, columns: columns)
     state = .ready
     return Step(replies: [.parseComplete], effect: .awaitMessage)
   }
@@ -69,6 +69,16 @@ extension SessionMachine {
     } catch {
       return failPipeline(error)
     }
+  }
+
+  mutating func receiveRun(_ message: BindMessage, describes: Bool) -> Step {
+    var step = receiveBind(message)
+    // After an error, Describe and Execute would be skipped.
+    guard case .ready = state, let portal = portals[message.portal] else { return step }
+    if describes { step.replies = portal.statement.description(portal.resultFormats, clientEncoding, withBind: true) }
+    state = .executing(portal: message.portal)
+    step.effect = .execute(portal.request(rowLimit: 0))
+    return step
   }
 
   mutating func receiveDescribe(_ object: PreparedObject) -> Step {

@@ -5,23 +5,31 @@ import SessionModel
 extension SessionMachine {
   final class Statement {
     let id: Int
+    let name: ExactText
     let parameterTypes: [SQLType]
     let columns: [ResultColumn]?
-    /// The last answer to a Describe of one of its portals. Drivers ask before each run.
-    private var described: (formats: [FormatCode], encoding: ClientEncoding, replies: [BackendMessage])?
+    /// The last answers to a Describe of one of its portals. Drivers ask before each run.
+    private var described: [BackendMessage] = []
+    private var boundAndDescribed: [BackendMessage] = []
+    private var describedFormats: [FormatCode] = []
+    private var describedEncoding = ClientEncoding.utf8
 
-    init(id: Int, parameterTypes: [SQLType], columns: [ResultColumn]?) {
-      (self.id, self.parameterTypes, self.columns) = (id, parameterTypes, columns)
+    init(id: Int, name: String, parameterTypes: [SQLType], columns: [ResultColumn]?) {
+      (self.id, self.name, self.parameterTypes, self.columns) = (id, ExactText(name), parameterTypes, columns)
     }
 
-    func description(_ formats: [FormatCode], _ encoding: ClientEncoding) -> [BackendMessage] {
-      if let described, described.formats == formats, described.encoding == encoding { return described.replies }
-      var writer = MessageWriter()
-      writer.encoding = encoding
-      writer.append(columns.map { .rowDescription($0, formats: formats) } ?? BackendMessage.noData)
-      let replies = [BackendMessage.encoded(writer.bytes)]
-      described = (formats, encoding, replies)
-      return replies
+    /// - Parameter withBind: BindComplete comes first.
+    func description(_ formats: [FormatCode], _ encoding: ClientEncoding, withBind: Bool = false) -> [BackendMessage] {
+      if described.isEmpty || describedFormats != formats || describedEncoding != encoding {
+        var writer = MessageWriter()
+        writer.encoding = encoding
+        writer.append(.bindComplete)
+        let start = writer.count
+        writer.append(columns.map { .rowDescription($0, formats: formats) } ?? BackendMessage.noData)
+        (boundAndDescribed, described) = ([.encoded(writer.bytes)], [.encoded(Array(writer.bytes[start...]))])
+        (describedFormats, describedEncoding) = (formats, encoding)
+      }
+      return withBind ? boundAndDescribed : described
     }
   }
 

@@ -194,6 +194,7 @@ package struct SessionMachine {
     case .query(let sql): return receiveQuery(sql)
     case .parse(let parse): return receiveParse(parse)
     case .bind(let bind): return receiveBind(bind)
+    case .run(let bind, let describes): return receiveRun(bind, describes: describes)
     case .describe(let object): return receiveDescribe(object)
     case .execute(let portal, let rowLimit): return receiveExecute(portal, rowLimit)
     case .close(let object): return receiveClose(object)
@@ -236,6 +237,7 @@ package struct SessionMachine {
   /// Sends ReadyForQuery. Outside of a block, this closes all portals.
   mutating func becomeReady() -> Step {
     state = .ready
+    if status == .inTransaction { return Step(replies: Self.readyInBlock, effect: .flush) }
     guard status == .idle else { return Step(replies: [.readyForQuery(status)], effect: .flush) }
     var dropped = releasePortal("")
     if !portals.named.isEmpty { dropped += portals.named.keys.sorted().flatMap { releasePortal($0.text) } }
@@ -244,6 +246,7 @@ package struct SessionMachine {
 
   /// The most frequent replies need no array of their own.
   private static let readyAndIdle = [BackendMessage.readyForQuery(.idle)]
+  private static let readyInBlock = [BackendMessage.readyForQuery(.inTransaction)]
   static let bindComplete = [BackendMessage.bindComplete]
 
   /// An error of the extended protocol: ignores messages until Sync.
@@ -256,7 +259,7 @@ package struct SessionMachine {
   mutating func releasePortal(_ name: String) -> [Int] {
     guard let portal = portals.remove(name) else { return [] }
     let (statement, own) = (portal.statement, portal.progress == .suspended ? [portal.id] : [])
-    return portals.use(statement) || statements.values.contains { $0 === statement } ? own : own + [statement.id]
+    return statements[statement.name] === statement || portals.use(statement) ? own : own + [statement.id]
   }
 
   /// Closes a statement by name. Portals made from it keep it alive.

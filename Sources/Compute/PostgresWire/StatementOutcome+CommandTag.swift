@@ -19,10 +19,12 @@ extension StatementOutcome {
     switch self {
     case .selected(1): Self.selectedOne
     case .updated(1): Self.updatedOne
+    case .inserted(1, _): Self.insertedOne
     default: [.commandComplete(tag: commandTag)]
     }
   }
 
   private static let selectedOne = [BackendMessage.commandComplete(tag: "SELECT 1")]
+  private static let insertedOne = [BackendMessage.commandComplete(tag: "INSERT 0 1")]
   private static let updatedOne = [BackendMessage.commandComplete(tag: "UPDATE 1")]
 }

@@ -20,6 +20,30 @@ private func bind(_ portal: String = "", values: [[UInt8]?] = [[0x78]]) -> Front
   .bind(BindMessage(portal: portal, parameters: ParameterBytes(values)))
 }
 
+@Test("Bind, Describe and Execute have the same answers wherever their bytes are cut", arguments: [true, false])
+func takesRuns(describes: Bool) throws {
+  let bound: [UInt8] = [66, 0, 0, 0, 17, 0, 0, 0, 0, 0, 1, 0, 0, 0, 1, 0x78, 0, 0]
+  let describe: [UInt8] = describes ? [68, 0, 0, 0, 6, 80, 0] : []
+  let bytes: [UInt8] = bound + describe + [69, 0, 0, 0, 9, 0, 0, 0, 0, 0]
+  var expected = MessageWriter()
+  expected.append(all: describes ? [.bindComplete, .rowDescription(columns, formats: [])] : [.bindComplete])
+  for cut in bytes.indices {
+    var (machine, decoder, output) = (preparedMachine(), FrontendDecoder(), MessageWriter())
+    var steps: [Step] = []
+    decoder.phase = .session
+    for part in [bytes[..<cut], bytes[cut...]] {
+      decoder.append(Array(part))
+      while let message = try decoder.nextCommand() { steps.append(machine.receive(message)) }
+    }
+    output.append(all: steps.flatMap(\.replies))
+    #expect(output.bytes == expected.bytes)
+    #expect((steps.count == 1) == (cut < bound.count))
+    #expect(
+      steps.last?.effect
+        == .execute(.init(portal: 2, statement: 1, parameters: [.text("x")], resultFormats: [], rowLimit: 0)))
+  }
+}
+
 @Suite("Simple query")
 struct SimpleQueryTests {
   @Test("One statement is told that it ends the transaction, and one ReadyForQuery follows")
