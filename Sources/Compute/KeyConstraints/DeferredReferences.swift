@@ -2,7 +2,7 @@ import Metadata
 import SQLTypes
 
 /// The foreign keys and unique constraints that a transaction still has to check, and what SET CONSTRAINTS has said.
-package struct DeferredReferences {
+package struct DeferredReferences: Sendable {
   /// SET CONSTRAINTS ALL: whether checks wait for the end of the transaction.
   private var isAllDeferred: Bool?
   private var isDeferred: [ObjectID: Bool] = [:]
@@ -10,6 +10,9 @@ package struct DeferredReferences {
   private(set) var needed: [ObjectID: Set<[StoredValue]>] = [:]
   /// Keys that were deleted or changed, to which no row may refer any more.
   private(set) var gone: [ObjectID: Set<[StoredValue]>] = [:]
+
+  /// A copy of it costs less than `init`.
+  package static let empty = DeferredReferences()
 
   package init() {}
 

@@ -73,7 +73,7 @@ package final class Admission {
     if permit.hidesRows { scope.hidesRows = true }
     // A single request outside of a transaction holds nothing.
     guard let transaction = session.transaction else { return }
-    if permit.analyzed.isCompound { transaction.machine.expectSeveralSteps() }
+    if !transaction.isBlock, permit.analyzed.isCompound { transaction.machine.expectSeveralSteps() }
     hold(permit.analyzed, scope)
   }
 
@@ -89,7 +89,7 @@ package final class Admission {
   private func checkWrites(of analyzed: AnalyzedStatement) throws(SQLError) {
     for write in analyzed.writes {
       try transactions.checkWritable(analyzed.commandName, on: write.table)
-      try checkIsNoMaterializedView(write.table)
+      if session.catalogFacts.hasMaterializedViews { try checkIsNoMaterializedView(write.table) }
       if write.events.contains(.update) { try checkReplicaIdentity(of: write.table, deletes: false) }
       if write.events.contains(.delete) { try checkReplicaIdentity(of: write.table, deletes: true) }
     }

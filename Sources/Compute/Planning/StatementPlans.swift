@@ -315,7 +315,7 @@ package final class StatementPlans {
   package func valid(_ command: PreparedCommand) -> AnalyzedStatement? {
     guard let analyzed = command.replanned?.analyzed ?? command.analyzed,
       lockCommands.admits(analyzed.dependencies),
-      session.transaction == nil || transactions.imageBeforeSplits(for: analyzed) == nil
+      session.transaction?.hasAnySnapshot != true || transactions.imageBeforeSplits(for: analyzed) == nil
     else { return nil }
     let index = session.sharedCatalogIndex
     if let known = command.validAt, known.catalogIndex == index, known.contextVersion == session.contextVersion {

@@ -341,7 +341,7 @@ package struct QueryExecution {
         request.beforeSavepoint = UInt32(place + 1)
       }
       // A shard alters tablets for the transaction, which a rollback undoes like a write.
-      transaction.machine.send(
+      transaction.send(
         transaction.redefines(fragments) ? .writes : locks ? .holds : .reads, to: shard, locksRows: locks)
     }
     return request

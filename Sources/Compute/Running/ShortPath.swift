@@ -174,8 +174,9 @@ extension StatementRunner {
       }
     }
     // Older shards take no commit in a series of requests.
-    guard case .onePhase(let shard) = commit, !block.isSerializable, session.image.featureLevel >= FeatureLevel.loops,
-      session.image.shards[shard]?.fullsync.level == 0, (try? session.admitStatement()) != nil
+    guard case .onePhase(let shard) = commit, !block.isSerializable,
+      session.catalogFacts.image.featureLevel >= FeatureLevel.loops,
+      session.catalogFacts.image.shards[shard]?.fullsync.level == 0, (try? session.admitStatement()) != nil
     else { return .unfinished }
     let scope = session.begin(command, [])
     return ShortCommit(statement, of: block, on: shard, scope, self).wait(forLocks: false, then: then)

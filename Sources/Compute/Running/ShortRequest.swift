@@ -131,8 +131,7 @@ final class ShortWrite: ShortRequest {
       commits ? answers.last == .committed : scope.cancellation.failure == nil,
       (try? answers.forEach { try outcome.add($0, to: write.chunk) }) != nil, outcome.uncheckedKeys == nil
     else { return nil }
-    transaction.used(write.chunk.fragments)
-    if commits { session.commitProgress = .confirmed }
+    if commits { session.commitProgress = .confirmed } else { transaction.used(write.chunk.fragments) }
     runner.writes.skippedRows = write.offered - outcome.affected
     return .done(
       analyzed.outcome(rows: outcome.affected, firstID: session.sequences.firstOfStatement),
@@ -175,7 +174,7 @@ final class ShortCommit: ShortRequest {
     request.sender = session.epoch
     reader = ShardReader(
       request, shards: session.services.shards, scope: scope.cancellation,
-      errors: ConstraintErrors(image: session.image))
+      errors: session.catalogFacts.errors)
   }
 
   func usual(_ answers: Result<[ShardAnswer], ShardFailure>?) -> ShortAnswer? {

@@ -51,6 +51,7 @@ package final class SessionState: CatalogUser {
     }
   }
   var seenCatalog = SeenCatalog()
+  var knownFacts: CatalogFacts?
   package weak var client: (any SessionClient)?
   package var settings = SessionSettings() {
     didSet {

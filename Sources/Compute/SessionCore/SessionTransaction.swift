@@ -42,7 +42,7 @@ package final class SessionTransaction {
   /// The result of txid_current().
   package let number: Int64
   /// What foreign keys have to check before its end.
-  package var references = DeferredReferences()
+  package var references = DeferredReferences.empty
   package var pending = PendingWork()
   package internal(set) var watches = WatchedWrites.Watches()
   /// Whether its commit would make nothing take effect.
@@ -66,7 +66,13 @@ package final class SessionTransaction {
   /// The statement that took that snapshot, by its number.
   package var replicaStatement = 0
   /// With `writesNewest`: what its plain queries see.
-  package private(set) lazy var querySnapshot = SharedSnapshot()
+  package var querySnapshot: SharedSnapshot {
+    let shared = usedQuerySnapshot ?? SharedSnapshot()
+    usedQuerySnapshot = shared
+    return shared
+  }
+  private var usedQuerySnapshot: SharedSnapshot?
+  package var hasAnySnapshot: Bool { snapshot != nil || usedQuerySnapshot?.snapshot != nil }
   package var mayLockGaps: Bool { writesNewest && !readsNewest }
   /// For a plain UPDATE or DELETE. If that is the whole transaction, nothing later relies on the rows that it did not find.
   package var locksGaps: Bool { mayLockGaps && machine.state != .single }
@@ -103,7 +109,7 @@ package final class SessionTransaction {
     (self.startMicroseconds, self.number) = (startMicroseconds, number)
   }
 
-  package var isBlock: Bool { machine.isBlock }
+  package var isBlock: Bool { machine.state.isBlock }
   package var hasFailed: Bool { machine.state == .failed }
   package var isReadOnly: Bool { machine.modes.isReadOnly }
   /// PostgreSQL's REPEATABLE READ, or SERIALIZABLE.
@@ -112,6 +118,17 @@ package final class SessionTransaction {
   package var writesNewest: Bool { machine.modes.isolation == .innoDBRepeatableRead }
   package var shards: TransactionShards { machine.shards }
   package var savepoints: [Savepoint] { machine.savepoints }
+
+  /// See `TransactionMachine`. Another target would copy the machine to change it, and every statement does this.
+  package func beginStatement(isLast: Bool) -> Bool {
+    statements += 1
+    return machine.beginStatement(isLast: isLast)
+  }
+
+  /// See `TransactionMachine`, and the note at `beginStatement`.
+  package func send(_ use: TransactionShards.Use, to shard: ShardID, locksRows: Bool) {
+    machine.send(use, to: shard, locksRows: locksRows)
+  }
 
   /// Runs the body with this value of `readsNewest`.
   package func reading<Value, Failure>(newest: Bool, _ body: () async throws(Failure) -> Value) async throws(Failure)
@@ -228,7 +245,8 @@ package final class SessionTransaction {
   /// writes nor its snapshot.
   package func checkNotMoved(_ fragments: [ShardFragment]) throws(AttemptFailure) {
     guard !epochs.isEmpty else { return }
-    for fragment in fragments where fragment.tablets.contains(where: { epochs[$0.id] ?? $0.epoch != $0.epoch }) {
+    for place in fragments.indices
+    where fragments[place].tablets.contains(where: { epochs[$0.id] ?? $0.epoch != $0.epoch }) {
       throw .failed(.movedSinceSnapshot)
     }
   }
@@ -248,12 +266,13 @@ package final class SessionTransaction {
   /// Records the route epochs of used tablets.
   package func used(_ fragments: [ShardFragment]) {
     guard replicaReading == nil else { return }
-    for fragment in fragments {
+    let keepsSnapshot = isRepeatableRead && machine.keepsSnapshot
+    for place in fragments.indices where keepsSnapshot || fragments[place].isWrite {
       // A fragment that writes names the written tablet first.
-      let lasting =
-        machine.keepsSnapshot
-        ? fragment.tablets[...] : fragment.tablets.prefix(fragment.isWrite ? 1 : 0)
-      for tablet in lasting { epochs[tablet.id] = tablet.epoch }
+      for tablet in fragments[place].tablets {
+        epochs[tablet.id] = tablet.epoch
+        if !keepsSnapshot { break }
+      }
     }
   }
 }

@@ -14,6 +14,8 @@ package struct TransactionMachine: Sendable {
     /// A statement of the block has failed. Only the end of the block and ROLLBACK TO are accepted.
     case failed
     case ended
+
+    package var isBlock: Bool { self == .block || self == .failed }
   }
 
   package struct Savepoint: Sendable {
@@ -73,7 +75,7 @@ package struct TransactionMachine: Sendable {
     (self.modes, self.mutants) = (modes, mutants)
   }
 
-  package var isBlock: Bool { state == .block || state == .failed }
+  package var isBlock: Bool { state.isBlock }
 
   /// Whether several steps read one snapshot.
   package var keepsSnapshot: Bool { modes.isolation.hasOneSnapshot && (state != .single || hasSnapshot) }
@@ -262,6 +264,9 @@ package struct TransactionMachine: Sendable {
   /// Returns the shards to roll back: all that take no part in the commit.
   package mutating func end(with commit: TransactionShards.Commit = .nothing) -> [ShardID] {
     state = .ended
+    if case .onePhase(let shard) = commit, shards.joined.count == 1, shards.knows(shard) {
+      shards = TransactionShards()
+    }
     return abort().filter { !commit.shards.contains($0) }
   }
 }

@@ -52,8 +52,9 @@ package struct TransactionShards: Sendable, Equatable {
 
   /// Notes a request before it is sent, as it may take effect without an answer.
   package mutating func use(_ shard: ShardID, _ use: Use, locksRows: Bool = false) {
-    joined.insert(shard)
     if locksRows { locked.insert(shard) }
+    guard !hasChanges(on: shard) else { return }
+    joined.insert(shard)
     guard use != .reads else { return }
     let isNew = written.insert(shard).inserted
     if use == .writes { onlyLocked.remove(shard) } else if isNew { onlyLocked.insert(shard) }

@@ -67,7 +67,8 @@ extension TransactionControl {
   package var needsNoSnapshot: Bool {
     guard session.statementSettings.replicaReading == nil else { return false }
     guard let transaction = session.transaction else { return true }
-    return transaction.replicaReading == nil && !transaction.machine.lacksSnapshot() && !transaction.hasTablesToKeep
+    return transaction.replicaReading == nil
+      && !(transaction.isRepeatableRead && (transaction.machine.lacksSnapshot() || transaction.hasTablesToKeep))
   }
 
   /// The snapshot that a plain query shares with others although the transaction has none for all statements: under InnoDB's

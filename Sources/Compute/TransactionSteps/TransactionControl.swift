@@ -35,9 +35,7 @@ package final class TransactionControl {
   @discardableResult
   package func beginStatement(isLast: Bool) -> Bool {
     beginImplicitly()
-    guard let transaction = session.transaction else { return false }
-    transaction.statements += 1
-    return transaction.machine.beginStatement(isLast: isLast)
+    return session.transaction?.beginStatement(isLast: isLast) ?? false
   }
 
   /// Those of the running transaction, or else of the next one.

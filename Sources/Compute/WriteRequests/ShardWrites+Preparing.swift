@@ -90,7 +90,7 @@ extension ShardWrites {
       (request.transactionID, request.preparation) = (name, preparation)
       let reader = ShardReader(
         request, shards: session.services.shards, scope: scope.cancellation,
-        errors: ConstraintErrors(image: session.image))
+        errors: session.catalogFacts.errors)
       readers[shard] = reader
       guard let failure = await reader.readAhead() else { return .success(reader.isPrepared) }
       if case .unavailable = failure { unavailable = shard }

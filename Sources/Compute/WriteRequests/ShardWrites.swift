@@ -203,15 +203,17 @@ package struct ShardWrites {
     if request.commits {
       session.commitProgress = .sent
     } else {
-      let holds =
-        !transaction.redefines(chunk.fragments)
-        && chunk.fragments.allSatisfy { !$0.isWrite || $0.kind.changesNothing && !$0.kind.locksTablet }
-      transaction.machine.send(
-        holds ? .holds : .writes, to: chunk.shardID, locksRows: chunk.fragments.contains(where: \.kind.changesNothing))
+      var (writes, locksRows) = (transaction.redefines(chunk.fragments), false)
+      for place in chunk.fragments.indices where chunk.fragments[place].isWrite {
+        let kind = chunk.fragments[place].kind
+        if kind.changesNothing { locksRows = true }
+        if !kind.changesNothing || kind.locksTablet { writes = true }
+      }
+      transaction.send(writes ? .writes : .holds, to: chunk.shardID, locksRows: locksRows)
     }
     return ShardReader(
       request, shards: session.services.shards, scope: scope.cancellation,
-      errors: ConstraintErrors(image: session.image))
+      errors: session.catalogFacts.errors)
   }
 
   /// Adds a request's result to the outcome.
