@@ -20,7 +20,10 @@ package final class CancellationScope {
   package private(set) var failure: SQLError?
   private var handlers: [Int: @LoopActor () -> Void] = [:]
   private var nextHandler = 0
-  private var held: [(kind: Holdings.Kind?, resource: any StatementResource)] = []
+  private typealias Held = (kind: Holdings.Kind?, resource: any StatementResource)
+  /// Most statements hold one resource, which needs no array.
+  private var newest: Held?
+  private var older: [Held] = []
   private var timer: LoopTimer?
   private let timeoutMilliseconds: Int
   package let counter: HoldingCounter
@@ -30,7 +33,7 @@ package final class CancellationScope {
   /// Whether its effect is committed.
   private var isSettled = false
 
-  package var resources: [any StatementResource] { held.map(\.resource) }
+  package var resources: [any StatementResource] { older.map(\.resource) + (newest.map { [$0.resource] } ?? []) }
 
   /// Its requests to shards and its commits in two phases, with those of its routines.
   package private(set) var requestCount = 0
@@ -97,7 +100,7 @@ package final class CancellationScope {
   package func stop(_ reason: SQLError) {
     guard failure == nil, !isOver, !isSettled else { return }
     failure = reason
-    for (_, resource) in held { resource.interrupt() }
+    for resource in resources { resource.interrupt() }
     let stopped = handlers.sorted { $0.key < $1.key }.map(\.value)
     handlers = [:]
     for handler in stopped { handler() }
@@ -137,7 +140,8 @@ package final class CancellationScope {
   package func take(_ resource: any StatementResource, _ kind: Holdings.Kind?) {
     guard !isOver else { return resource.release() }
     if let kind { counter.took(kind) }
-    held.append((kind, resource))
+    if let newest { older.append(newest) }
+    newest = (kind, resource)
     if failure != nil { resource.interrupt() }
   }
 
@@ -149,8 +153,10 @@ package final class CancellationScope {
 
   /// Removes a resource. Does nothing if the statement no longer holds it.
   package func giveBack(_ resource: any StatementResource) {
-    guard let place = held.lastIndex(where: { $0.resource === resource }) else { return }
-    if let kind = held.remove(at: place).kind { counter.gaveBack(kind) }
+    let held =
+      newest?.resource === resource
+      ? newest.take() : older.lastIndex { $0.resource === resource }.map { older.remove(at: $0) }
+    if let kind = held?.kind { counter.gaveBack(kind) }
   }
 
   /// Counts something that may be held longer than the statement runs.
@@ -199,7 +205,7 @@ package final class CancellationScope {
     if let parent { parent.scope.forget(parent.handler) }
     stopTimer()
     if !handlers.isEmpty { handlers = [:] }
-    while let (kind, resource) = held.popLast() {
+    while let (kind, resource) = newest.take() ?? older.popLast() {
       if let kind { counter.gaveBack(kind) }
       resource.release()
     }

@@ -23,8 +23,14 @@ package final class DeadlockDetector {
     var since: UInt64
   }
 
+  private struct Key: Hashable {
+    let number: Int
+
+    func _rawHashValue(seed: Int) -> Int { QuickHash.of(UInt64(number), seed: seed) }
+  }
+
   private let shards: any ShardAccess
-  private var requests: [Int: Waiting] = [:]
+  private var requests: [Key: Waiting] = [:]
   private var nextNumber = 0
   private var timer: LoopTimer?
   private var isAsking = false
@@ -46,9 +52,9 @@ package final class DeadlockDetector {
   package func begin(_ transaction: [UInt8], _ scope: CancellationScope, afterNanoseconds delay: UInt64) -> Int {
     nextNumber += 1
     counter.took(.lockWatch)
-    requests[nextNumber] = Waiting(
+    requests[Key(number: nextNumber)] = Waiting(
       transaction: TransactionName(transaction).session, scope: scope,
-      since: Loop.now + delay)
+      since: Loop.roughlyNow + delay)
     if timer == nil {
       timer = LoopTimer(
         afterMilliseconds: Self.intervalMilliseconds, repeatMilliseconds: Self.intervalMilliseconds
@@ -57,7 +63,9 @@ package final class DeadlockDetector {
     return nextNumber
   }
 
-  package func end(_ number: Int) { if requests.removeValue(forKey: number) != nil { counter.gaveBack(.lockWatch) } }
+  package func end(_ number: Int) {
+    if requests.removeValue(forKey: Key(number: number)) != nil { counter.gaveBack(.lockWatch) }
+  }
 
   private func tick() {
     guard !requests.isEmpty else {

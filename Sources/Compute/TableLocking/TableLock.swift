@@ -56,26 +56,38 @@ package struct TableLock: Hashable, Sendable {
 
 /// Several locks, searchable by relation.
 package struct TableLockSet: Sendable {
-  private var modes: [ObjectID: UInt8] = [:]
+  /// Most sets have one relation, which needs no dictionary.
+  private var first: (relation: ObjectID, modes: UInt8)?
+  private var others: [ObjectID: UInt8] = [:]
   package private(set) var isStrong = false
 
   package init(_ locks: [TableLock] = []) { for lock in locks { insert(lock) } }
 
-  package var isEmpty: Bool { modes.isEmpty }
+  package var isEmpty: Bool { first == nil }
 
-  package func contains(_ lock: TableLock) -> Bool { modes[lock.relation, default: 0] & lock.mode.bit != 0 }
+  package func contains(_ lock: TableLock) -> Bool { modes(of: lock.relation) & lock.mode.bit != 0 }
+
+  private func modes(of relation: ObjectID) -> UInt8 {
+    if let first, first.relation == relation { first.modes } else { others[relation] ?? 0 }
+  }
 
   package mutating func insert(_ lock: TableLock) {
-    modes[lock.relation, default: 0] |= lock.mode.bit
+    if let first, first.relation != lock.relation {
+      others[lock.relation, default: 0] |= lock.mode.bit
+    } else {
+      first = (lock.relation, (first?.modes ?? 0) | lock.mode.bit)
+    }
     if lock.mode.isStrong { isStrong = true }
   }
 
   /// Whether two sessions cannot have these and the others at the same time.
   func conflicts(with other: TableLockSet) -> Bool {
-    guard modes.count <= other.modes.count else { return other.conflicts(with: self) }
-    return modes.contains { relation, mine in
-      guard let theirs = other.modes[relation] else { return false }
-      return TableLock.Mode.allCases.contains { mine & $0.bit != 0 && theirs & $0.conflicts != 0 }
+    guard others.count <= other.others.count else { return other.conflicts(with: self) }
+    func conflict(on relation: ObjectID, _ mine: UInt8) -> Bool {
+      let theirs = other.modes(of: relation)
+      return theirs != 0 && TableLock.Mode.allCases.contains { mine & $0.bit != 0 && theirs & $0.conflicts != 0 }
     }
+    guard let first else { return false }
+    return conflict(on: first.relation, first.modes) || others.contains { conflict(on: $0.key, $0.value) }
   }
 }

@@ -55,7 +55,9 @@ package final class SessionTableLocks {
   /// The present state, for `release` and `kept`.
   package var mark: Int { held.count }
 
-  package func holds(_ lock: TableLock) -> Bool { node.queue.holds(lock, owner) }
+  package func holds(_ lock: TableLock) -> Bool {
+    held.count <= 16 ? held.contains(lock) : node.queue.holds(lock, owner)
+  }
 
   /// Adds a weak lock that the node admits.
   package func hold(_ lock: TableLock) {
