@@ -1,10 +1,11 @@
 import EventLoop
+import Metadata
 import SQLPlan
 import SQLTypes
 import ShardClient
 import StorageModel
 
-/// The fragments of a query, UPDATE or DELETE that has run as one request, by the tablet that its parameters have chosen. The next
+/// The fragments of a query or write that has run as one request, by the tablet that its parameters have chosen. The next
 /// run there only brings other values.
 @LoopActor
 package final class PreparedRoutes {
@@ -12,9 +13,12 @@ package final class PreparedRoutes {
   @LoopActor
   package final class Route {
     package let fragment: Fragment
-    package let query: ShardFragment
+    /// What the last run of a query has sent, without parameters.
+    package var sentQuery: [ShardFragment] = []
+    /// The same for a write. Its type belongs to the target `Writes`.
+    package var sentWrite: AnyObject?
 
-    package init(_ fragment: Fragment) { (self.fragment, query) = (fragment, ShardFragment(query: fragment)) }
+    package init(_ fragment: Fragment) { self.fragment = fragment }
   }
 
   /// What each run asks of a query's plan, which is too large to be copied for that.
@@ -23,6 +27,10 @@ package final class PreparedRoutes {
   package let fitsOneRequest: Bool
   /// nil for a write.
   package let query: Query?
+  /// The table of an UPDATE or DELETE that assigns no AUTO_INCREMENT column.
+  package private(set) var plainlyChangedTable: ObjectID?
+  /// For an INSERT, by the leaf that its row goes to; nil if more than the leaf can change the fragment.
+  package var insertions: [Route?]?
   let analyzed: AnalyzedStatement
   var workload: WorkloadTallies.Tally?
   /// Of each fragment, before their values are known.
@@ -57,6 +65,12 @@ package final class PreparedRoutes {
       }
     let varying = relations.filter { $0.pruning != nil || $0.tablets.count != 1 }
     (self.analyzed, parameters, pruning) = (analyzed, template?.parameters ?? [], varying.first?.pruning)
+    if case .write(.modify(let plan)) = routed, plan.counter == nil { plainlyChangedTable = plan.relation.tableID }
+    if case .write(.insert(let plan)) = routed, plan.template.parameters.isEmpty, !plan.template.dependsOnValues,
+      plan.checks == nil
+    {
+      insertions = Array(repeating: nil, count: plan.router.tree.leaves.count)
+    }
     guard template?.dependsOnValues == false, varying.count == (pruning == nil ? 0 : 1),
       relations.allSatisfy({ $0.tablets.allSatisfy(\.copies.isEmpty) }),
       relations.count == 1 || !relations.contains(where: { $0.tablets.first?.hasAutomaticCopies == true })

@@ -79,6 +79,10 @@ package final class ExpressionEvaluation {
   package func evaluateAtOnce(
     _ parameters: [PlanParameter], with given: [StoredValue] = [], nextValue: (ObjectID) -> Int64? = { _ in nil }
   ) -> [StoredValue]? {
+    let areGiven =
+      parameters.count == given.count
+      && parameters.indices.allSatisfy { if case .parameter($0 + 1) = parameters[$0] { true } else { false } }
+    if areGiven { return given }
     var values: [StoredValue] = []
     values.reserveCapacity(parameters.count)
     for parameter in parameters {

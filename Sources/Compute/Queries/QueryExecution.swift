@@ -298,12 +298,14 @@ package struct QueryExecution {
 
   /// Sends one request.
   package func start(
-    _ fragments: [ShardFragment], on shard: ShardID, at snapshot: ClusterSnapshot?, _ scope: StatementScope
+    _ fragments: [ShardFragment], parameters: [UInt8]? = nil, on shard: ShardID, at snapshot: ClusterSnapshot?,
+    _ scope: StatementScope
   )
     throws(AttemptFailure) -> ShardReader
   {
     try session.transaction?.checkNotMoved(fragments)
     let request = request(shard, fragments)
+    request.parameters = parameters
     if let transaction = session.transaction {
       try transaction.setSnapshot(of: request, snapshot, isShared: shared != nil)
     } else {

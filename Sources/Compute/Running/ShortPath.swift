@@ -48,14 +48,19 @@ private struct ShortPath {
       !locks || session.transaction != nil && (try? queryPlan?.locks.map(runner.admission.check)) != nil
     else { return .unfinished }
     guard query.readsTables else { return compute(columns) }
-    guard let queries = queries(locking: locks), let route = route(routes, queries, locks: locks),
+    guard let queries = queries(locking: locks), let route = route(routes, queries.execution, locks: locks),
       let bound = runner.expressions.evaluateAtOnce(routes.parameters, with: values)
     else { return .unfinished }
     let scope = begin()
-    var fragments = [route.query]
-    queries.bind(bound, to: &fragments[0])
+    if route.sentQuery.isEmpty || route.sentQuery[0].locksGaps != queries.execution.locksGaps {
+      route.sentQuery = [.init(query: route.fragment)]
+      queries.execution.bind(bound, to: &route.sentQuery[0])
+      route.sentQuery[0].parameters = []
+    }
     do {
-      let reader = try queries.start(fragments, on: route.fragment.shardID, at: queries.shared, scope)
+      let reader = try queries.execution.start(
+        route.sentQuery, parameters: RowCodec.encode(bound), on: route.fragment.shardID, at: queries.execution.shared,
+        scope)
       return ShortRead(reader, of: analyzed, columns, columnCount: query.columnCount, queries, scope, runner)
         .wait(forLocks: locks, then: then)
     } catch {
@@ -83,12 +88,16 @@ private struct ShortPath {
   }
 
   /// nil: under InnoDB's REPEATABLE READ, the first plain query has to take the snapshot.
-  private func queries(locking: Bool) -> QueryExecution? {
-    var queries = runner.queries
-    queries.isReadAtOnce = session.dialect.sendsWholeResults
-    guard let block = session.transaction, let shared = block.snapshotOfQueries else { return queries }
+  private func queries(locking: Bool) -> ShortQueries? {
+    if runner.shortQueries.execution.isReadAtOnce != session.dialect.sendsWholeResults {
+      var queries = runner.queries
+      queries.isReadAtOnce = session.dialect.sendsWholeResults
+      runner.shortQueries = ShortQueries(queries)
+    }
+    guard let block = session.transaction, let shared = block.snapshotOfQueries else { return runner.shortQueries }
+    var queries = runner.shortQueries.execution
     (queries.locksGaps, queries.shared) = locking ? (block.mayLockGaps, nil) : (false, shared.snapshot)
-    return locking || queries.shared != nil ? queries : nil
+    return locking || queries.shared != nil ? ShortQueries(queries) : nil
   }
 
   /// A query without tables, such as those by which pools test their connections.

@@ -51,10 +51,18 @@ extension ShortRequest {
   }
 }
 
+/// A `QueryExecution` that many reads share, because it is large.
+@LoopActor
+final class ShortQueries {
+  let execution: QueryExecution
+
+  init(_ execution: QueryExecution) { self.execution = execution }
+}
+
 @LoopActor
 final class ShortRead: ShortRequest {
   let runner: StatementRunner
-  let queries: QueryExecution
+  let queries: ShortQueries
   let reader: ShardReader
   let scope: StatementScope
   private let analyzed: AnalyzedStatement
@@ -64,7 +72,7 @@ final class ShortRead: ShortRequest {
 
   init(
     _ reader: ShardReader, of analyzed: AnalyzedStatement, _ columns: [ResultColumn], columnCount: Int,
-    _ queries: QueryExecution, _ scope: StatementScope, _ runner: StatementRunner
+    _ queries: ShortQueries, _ scope: StatementScope, _ runner: StatementRunner
   ) {
     (self.reader, self.analyzed, self.columns) = (reader, analyzed, columns)
     (self.columnCount, self.queries, self.scope, self.runner) = (columnCount, queries, scope, runner)
@@ -86,7 +94,8 @@ final class ShortRead: ShortRequest {
   func rest() async throws(AttemptFailure) -> StatementResult {
     // By itself it has had no transaction to keep its table locks.
     if runner.lockCommands.admits(analyzed.dependencies) { runner.lockCommands.hold(analyzed.dependencies) }
-    let source = try await queries.resume(reader, columnCount: columnCount, visibleColumns: columns.count, scope)
+    let source = try await queries.execution.resume(
+      reader, columnCount: columnCount, visibleColumns: columns.count, scope)
     return .rows(runner.rows(columns, source, scope) { .selected(rows: $0) })
   }
 
@@ -125,17 +134,30 @@ final class ShortWrite: ShortRequest {
 
   func usual(_ answers: Result<[ShardAnswer], ShardFailure>?) -> ShortAnswer? {
     let commits = reader.request.commits
-    var outcome = WriteOutcome(columnCount: analyzed.columns.count, checks: write.checks)
-    outcome.lookups = write.lookups
     guard case .success(let answers)? = answers,
       commits ? answers.last == .committed : scope.cancellation.failure == nil,
-      (try? answers.forEach { try outcome.add($0, to: write.chunk) }) != nil, outcome.uncheckedKeys == nil
+      let outcome = outcome(of: answers)
     else { return nil }
     if commits { session.commitProgress = .confirmed } else { transaction.used(write.chunk.fragments) }
     runner.writes.skippedRows = write.offered - outcome.affected
     return .done(
       analyzed.outcome(rows: outcome.affected, firstID: session.sequences.firstOfStatement),
       outcome.rows.map { (columns, $0) })
+  }
+
+  private func outcome(of answers: [ShardAnswer]) -> (affected: Int, rows: RowBatch?)? {
+    // A shared chunk has one fragment, and no keys to check.
+    if write.chunk.parameters != nil, analyzed.columns.isEmpty {
+      var affected = 0
+      for case .done(_, let count) in answers { affected += count }
+      return (affected, nil)
+    }
+    var outcome = WriteOutcome(columnCount: analyzed.columns.count, checks: write.checks)
+    outcome.lookups = write.lookups
+    guard (try? answers.forEach { try outcome.add($0, to: write.chunk) }) != nil, outcome.uncheckedKeys == nil else {
+      return nil
+    }
+    return (outcome.affected, outcome.rows)
   }
 
   func rest() async throws(AttemptFailure) -> StatementResult {

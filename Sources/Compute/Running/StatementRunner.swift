@@ -52,6 +52,7 @@ package final class StatementRunner {
   package let plans: StatementPlans
   package let expressions: ExpressionEvaluation
   let queries: QueryExecution
+  var shortQueries: ShortQueries
   let writer: ShardWriter
   let writes: WriteExecution
   package let transactionCommands: TransactionCommands
@@ -70,7 +71,7 @@ package final class StatementRunner {
     self.admission = admission
     self.plans = plans
     self.expressions = expressions
-    self.queries = queries
+    (self.queries, shortQueries) = (queries, ShortQueries(queries))
     self.writer = writer
     self.writes = writes
     self.transactionCommands = transactionCommands

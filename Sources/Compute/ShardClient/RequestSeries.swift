@@ -35,6 +35,7 @@ final class RequestSeries {
     return ((request.commits ? 0 : 1)...maximumFragments).contains(request.fragments.count)
       // The read of a past moment carries the time at which it is sent.
       && request.replicaPoint?.timeMicroseconds == nil
+      && request.parameters?.count ?? 0 <= 64 << 10
       && request.fragments.allSatisfy {
         $0.beganAt == nil && $0.sql.utf8.count <= 4 << 10 && $0.parameters.count <= 64 << 10
       }
@@ -56,7 +57,7 @@ final class RequestSeries {
     let mark =
       request.fragments.isEmpty
       ? 0 : UInt64(request.fragments[0].sql.utf8.count) &+ (request.fragments[0].tablets.first?.id.rawValue ?? 0) << 16
-    var number = marks.indices.first { marks[$0] == mark && plans[$0].matches(options, request.fragments) }
+    var number = marks.indices.first { marks[$0] == mark && plans[$0].matches(options, request) }
     do {
       var definition: [UInt8] = []
       if number == nil {

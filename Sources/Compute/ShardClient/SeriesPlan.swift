@@ -43,8 +43,16 @@ final class SeriesPlan {
     for place in fragments.indices { (self.fragments[place].parameters, self.fragments[place].label) = ([], nil) }
   }
 
-  func matches(_ options: Options, _ others: [ShardFragment]) -> Bool {
-    options == self.options && fragments.areLike(others)
+  func matches(_ options: Options, _ request: ShardRequest) -> Bool {
+    guard options == self.options else { return false }
+    let isSameArray = fragments.withUnsafeBufferPointer { own in
+      request.fragments.withUnsafeBufferPointer { $0.baseAddress == own.baseAddress }
+    }
+    if isSameArray { return true }
+    guard fragments.areLike(request.fragments) else { return false }
+    // The next run of this statement then needs no comparison.
+    if request.parameters != nil, !request.hasLabels { fragments = request.fragments }
+    return true
   }
 
   /// The plan as the storage node gets it.
@@ -70,7 +78,7 @@ extension ShardRequest {
     fields.array(2, definition)
     fields.integer(3, metadataIndex)
     fields.array(4, transactionID)
-    if !fragments.isEmpty { fields.array(5, fragments[0].parameters) }
+    if !fragments.isEmpty { fields.array(5, parameters ?? fragments[0].parameters) }
     fields.integer(6, UInt64(bitPattern: session.transactionTimeMicroseconds))
     fields.integer(7, UInt64(bitPattern: session.statementTimeMicroseconds))
     fields.timestamp(8, readAt)

@@ -26,6 +26,8 @@ package final class ShardRequest {
   /// the request can be repeated with any leader.
   package var isContinuation: Bool
   package var fragments: [ShardFragment]
+  /// Those of the only fragment, if all runs of a prepared statement share `fragments`.
+  package var parameters: [UInt8]?
   /// Whether any fragment has a `label`.
   package var hasLabels = false
   /// Whether to commit after the last fragment.

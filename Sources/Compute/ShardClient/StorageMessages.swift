@@ -16,6 +16,7 @@ enum StorageMessages {
       $0.transactionID = Data(request.transactionID)
       $0.continues = request.isContinuation
       $0.fragments = request.fragments.map(\.wire)
+      if let parameters = request.parameters { $0.fragments[0].parameters = Data(parameters) }
       $0.commit = request.commits
       ($0.slot, $0.sequence) = (request.slot, request.sequence)
       if let preparation = request.preparation { $0.prepare = preparation.wire }

@@ -192,6 +192,7 @@ package struct ShardWrites {
       fragments: chunk.fragments, commits: commits,
       session: session.shardSession,
       lockTimeoutMilliseconds: lockTimeoutMilliseconds ?? session.statementSettings.lockTimeoutMilliseconds)
+    request.parameters = chunk.parameters
     if !commits || chunk.fragments.count > 1 { label(request, chunk, transaction) }
     transaction.address(request, transaction.machine.header(for: chunk.shardID))
     if commits { (request.transactionID, request.sender) = (session.transactionName(), session.epoch) }
@@ -300,6 +301,7 @@ package struct ShardWrites {
       let (source, firstRow) = chunk.sources[violation.fragment]
       let index = firstRow + violation.parameterRow
       if source.isInsert, source.rows.indices.contains(index) { row = source.rows[index] }
+      if source.isInsert, let parameters = chunk.parameters { row = (try? RowCodec.decode(parameters)) ?? [] }
     }
     if violation.kind == .unique, chunk.sources.indices.contains(violation.fragment),
       let batch = chunk.sources[violation.fragment].fragment.entryBatch

@@ -95,6 +95,15 @@ package struct WriteChunk {
   package var shardID: ShardID
   package var fragments: [ShardFragment] = []
   var sources: [(fragment: WriteFragment, firstRow: Int)] = []
+  /// The row of a `shared` chunk: see `ShardRequest.parameters`.
+  package var parameters: [UInt8]?
+
+  /// A chunk of one fragment and one row, without that row.
+  package var shared: WriteChunk {
+    var chunk = self
+    (chunk.fragments[0].parameters, chunk.sources[0].fragment.rows) = ([], [])
+    return chunk
+  }
 }
 
 /// Splits fragments into requests of about a megabyte, which are encoded one at a time.
@@ -124,6 +133,7 @@ package struct WriteChunks {
       let source = fragments[place]
       let first = row
       var parameters: [UInt8] = []
+      parameters.reserveCapacity(source.rows[first].count * 12)
       while row < source.rows.count, row == first || bytes + parameters.count < Self.requestBytes {
         RowCodec.append(source.rows[row], to: &parameters)
         row += 1

@@ -13,6 +13,19 @@ package struct SingleRequest {
   package var lookups: Int?
 }
 
+/// The request that all runs of a prepared statement send to one tablet.
+private final class SharedChunk {
+  let chunk: WriteChunk
+
+  init(_ first: WriteChunk) { chunk = first.shared }
+
+  func with(_ row: [StoredValue]) -> WriteChunk {
+    var chunk = chunk
+    chunk.parameters = RowCodec.encode(row)
+    return chunk
+  }
+}
+
 extension WriteExecution {
   private static let maximumRows = 16
 
@@ -24,6 +37,14 @@ extension WriteExecution {
   )
     -> SingleRequest?
   {
+    if let table = routes.plainlyChangedTable, commits ? !returnsRows : keptCounter(of: table) == nil,
+      let shared = sharedChunk(of: routes.route(for: parameters)),
+      shared.chunk.fragments[0].locksGaps == (session.transaction?.locksGaps == true)
+    {
+      return expressions.evaluateAtOnce(routes.parameters, with: parameters).map {
+        SingleRequest(chunk: shared.with($0))
+      }
+    }
     switch plan {
     case .modify(let modify):
       guard commits || keptCounter(of: modify.relation.tableID) == nil else { return nil }
@@ -38,15 +59,20 @@ extension WriteExecution {
       guard !(commits && returnsRows),
         let route = routes.route(for: parameters)
           ?? modify.bind(parameters).only.map({ routes.keep($0, for: parameters) }),
-        let values = expressions.evaluateAtOnce(routes.parameters, with: parameters)
+        let values = expressions.evaluateAtOnce(routes.parameters, with: parameters),
+        let chunk = chunk([change(route.fragment, values)])
       else { return nil }
-      return chunk([change(route.fragment, values)]).map { SingleRequest(chunk: $0) }
-    case .insert(let insert): return commits && insert.checks != nil ? nil : singleRequest(of: insert, parameters)
+      if modify.counter == nil { route.sentWrite = SharedChunk(chunk) }
+      return SingleRequest(chunk: chunk)
+    case .insert(let insert):
+      return commits && insert.checks != nil ? nil : singleRequest(of: insert, parameters, routes)
     case .rowwise: return nil
     }
   }
 
-  private func singleRequest(of plan: InsertPlan, _ parameters: [StoredValue]) -> SingleRequest? {
+  private func singleRequest(of plan: InsertPlan, _ parameters: [StoredValue], _ routes: PreparedRoutes)
+    -> SingleRequest?
+  {
     guard case .values(let given) = plan.source, given.count <= Self.maximumRows, plan.isPlain, !plan.numbersRows,
       plan.autoIncrement == nil || given.count == 1, plan.arbiter == nil
     else { return nil }
@@ -69,6 +95,21 @@ extension WriteExecution {
       guard sequence == nil, let row = numberedAtOnce(rows[0], automatic) else { return nil }
       (rows[0], sequence) = (row, isGenerated ? automatic.sequence : nil)
     }
+    guard let request = request(inserting: rows, plan, parameters, routes) else { return nil }
+    if let sequence, let value = session.services.sequences.take(sequence) { session.took(value, ofSequence: sequence) }
+    if let automatic = plan.autoIncrement, case let value = rows[0][automatic.column].integerValue {
+      if isGenerated { session.sequences.firstOfStatement = value } else { session.sequences.givenInStatement = value }
+    }
+    return request
+  }
+
+  private func request(
+    inserting rows: [[StoredValue]], _ plan: InsertPlan, _ parameters: [StoredValue], _ routes: PreparedRoutes
+  ) -> SingleRequest? {
+    let leaf = rows.count == 1 && routes.insertions != nil ? try? plan.router.leaf(for: rows[0]) : nil
+    if let leaf, let shared = sharedChunk(of: routes.insertions?[leaf]) {
+      return SingleRequest(chunk: shared.with(rows[0]), offered: 1, lookups: 0)
+    }
     guard let groups = try? plan.route(rows, parameters: parameters), groups.count == 1,
       let common = expressions.evaluateAtOnce(groups[0].fragment.parameters)
     else { return nil }
@@ -79,11 +120,17 @@ extension WriteExecution {
     ]
     let lookups = plan.checks == nil ? [] : referenceLocks(inserts, rows, plan)
     guard let lookups, let chunk = chunk(inserts + lookups) else { return nil }
-    if let sequence, let value = session.services.sequences.take(sequence) { session.took(value, ofSequence: sequence) }
-    if let automatic = plan.autoIncrement, case let value = rows[0][automatic.column].integerValue {
-      if isGenerated { session.sequences.firstOfStatement = value } else { session.sequences.givenInStatement = value }
+    if let leaf {
+      let route = PreparedRoutes.Route(groups[0].fragment)
+      route.sentWrite = SharedChunk(chunk)
+      routes.insertions?[leaf] = route
     }
     return SingleRequest(chunk: chunk, checks: plan.checks, offered: rows.count, lookups: lookups.rowCount)
+  }
+
+  private func sharedChunk(of route: PreparedRoutes.Route?) -> SharedChunk? {
+    guard session.transaction?.watches.isEmpty != false, let sent = route?.sentWrite else { return nil }
+    return sent as? SharedChunk
   }
 
   private func chunk(_ fragments: [WriteFragment]) -> WriteChunk? {
