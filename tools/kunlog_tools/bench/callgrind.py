@@ -11,6 +11,7 @@ ALLOCATORS = {"malloc", "calloc", "realloc", "posix_memalign", "aligned_alloc"}
 KINDS = {
     "SQLite": r"^libsqlite",
     "TLS, HTTP/2, libuv": r"^lib(ssl|crypto|nghttp2|uv)",
+    "Slowed clock": r"^libfaketime",
     "Copies": r"outlined |value witness for| _*swift_(cvw_|generic_|\w*Enum|arrayInit|arrayAssign|mem)| _*mem(cpy|move)",
     "Allocation": r" (malloc|calloc|realloc|free|_int_|unlink_chunk)| _?swift_(alloc|slowAlloc|slowDealloc|dealloc)",
     "Reference counts": r" _*swift_(nonatomic_)?(retain|release|bridgeObject|weak|unowned|isUniquely|arrayDestroy)|RefCounts<",

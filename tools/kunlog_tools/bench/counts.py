@@ -73,13 +73,16 @@ class Site:
     def under(self, tool: list[str]) -> Iterator[Client]:
         """Runs the cluster under the tool. All clocks go ten times slower, so that leaders stay and timers count for little."""
         progress(f"starting it again under {tool[0]} …")
+        # libfaketime changes the environment of its first program, after which Swift finds no arguments. Hence the second env.
         command = [
-            *tool, "env", f"LD_PRELOAD={glob.glob(FAKETIME)[0]}", "FAKETIME=+0 x0.1",
+            *tool, "env", f"LD_PRELOAD={glob.glob(FAKETIME)[0]}", "FAKETIME=+0 x0.1", "env",
             self.program, "quickstart", "start", "--data", self.data, "--console-port", "0"]
         with open(self.folder / "log", "wb") as log, subprocess.Popen(command, stdout=log, stderr=log) as process:
             try:
                 writes = "".join(f"UPDATE {table} SET balance = 1 WHERE id = 1;" for table in ("account", "far_account"))
-                wait_until("the cluster serves", lambda: self.database.psql(f"{writes} SELECT 1"), 300)
+                wait_until("the cluster serves", lambda: process.poll() is not None or self.database.psql(f"{writes} SELECT 1"), 300)
+                if process.returncode is not None:
+                    raise Failure(f"the cluster has ended under {tool[0]}:\n{(self.folder / 'log').read_text()}")
                 client = Client(self.database.port)
                 yield client
                 client.connection.close()
@@ -87,7 +90,15 @@ class Site:
                 process.terminate()
 
     def shard_leader(self) -> str:
-        return json.loads(run([self.program, "cluster", "status", "--json", "--data", self.data]))["shards"][0]["leader"]
+        answers = []
+
+        def ask() -> str | None:
+            # A node under Valgrind often answers too late.
+            status = json.loads(run([self.program, "cluster", "status", "--json", "--data", self.data]))
+            answers.append(status["shards"][0].get("leader"))
+            return answers[-1]
+        wait_until("shard 1 has a leader", ask, 120)
+        return answers[-1]
 
 
 class Profiler:
@@ -224,10 +235,10 @@ def benchmark(arguments: argparse.Namespace) -> None:
         run(["objcopy", "--strip-debug", find_kunlog(arguments.kunlog, ROOT), program])
         with quick_start(program, directory, loops=1) as (data, port):
             site = Site(program, data, port, folder, kept)
-            counts = count_instructions(site, names, arguments.callers)
-            report_instructions(counts)
             detailed = [name for name in names if name in DETAILED]
             calls = count_system_calls(site, detailed) if detailed else {}
+            counts = count_instructions(site, names, arguments.callers)
+    report_instructions(counts)
     table(
         ["In the whole cluster", "System calls", "Syncs"],
         [[TITLES[name], f"{one['system-calls']:.0f}", f"{one['syncs']:.1f}"] for name, one in calls.items()])
