@@ -35,6 +35,10 @@ FAKETIME = "/usr/lib/*/faketime/libfaketime.so.1"
 SAMPLES = 5
 # These loads also get their system calls counted, and their instructions sorted by kind.
 DETAILED = ["read", "update", "block", "pgbench", "two-shards"]
+# These nodes work in batches, which a median would miss. All samples count for them, with their background work.
+BATCHING = {"update": ["followers"], "pgbench": ["followers"], "two-shards": ["followers", "meta"]}
+# Followers apply entries after 400 ms of the slowed clock.
+APPLY_SECONDS = 5
 TITLES = {name: load.title for name, load in LOADS.items()} | {"describe": "psql's `\\d account`"}
 ROLES = {"compute": "Compute node", "leader": "Leader", "followers": "Both followers", "meta": "All meta nodes"}
 # For one transaction. The keys are those of the budgets, and a role followed by a kind.
@@ -113,35 +117,46 @@ class Profiler:
 
     def tell(self, roles: list[str], *words: str) -> None:
         commands = [["vgdb", "--max-invoke-ms=10", f"--pid={self.pids[node]}", *words] for role in roles for node in self.nodes[role]]
-        with ThreadPoolExecutor(len(commands)) as pool:
+        with ThreadPoolExecutor() as pool:
             list(pool.map(partial(run, timeout=120), commands))
 
-    def take(self, node: str, sample: int) -> Path:
-        (file,) = self.site.folder.glob(f"{self.pids[node]}.*")
-        return file.rename(self.site.folder / f"{node}.{sample}")
+    def dump(self, roles: list[str]) -> dict[str, list[Path]]:
+        """The profiles of each role's nodes since they were zeroed."""
+        self.tell(roles, "dump")
+        folder = self.site.folder
+        return {
+            role: [file.rename(folder / f"taken-{file.name}") for node in self.nodes[role] for file in folder.glob(f"{self.pids[node]}.*")]
+            for role in roles}
+
+    def read(self, name: str, role: str, files: list[Path], times: int) -> Counts:
+        sums: Counter[str] = Counter()
+        for number, file in enumerate(sorted(files, key=callgrind.instructions, reverse=True), 1):
+            profile = callgrind.Profile(file)
+            sums.update({role: profile.own.total(), f"{role}-allocations": profile.allocations})
+            if name in DETAILED:
+                sums.update({f"{role} {kind}": cost for kind, cost in profile.by_kind().items()})
+            shutil.move(file, self.site.kept / f"{name}.{role}{number if len(files) > 1 else ''}.x{times}")
+        return {key: value / times for key, value in sums.items()}
 
     def count(self, name: str, work: Callable[[], object], times: int) -> Counts:
         progress(f"{name} …")
-        roles = {"two-shards": list(ROLES), "describe": ["compute"], "connect": ["compute"]}.get(name, list(ROLES)[:3])
-        self.tell(roles, "instrumentation", "on")
+        sampled, batching = ["compute", "leader"] if name in LOADS else ["compute"], BATCHING.get(name, [])
+        self.tell(sampled + batching, "instrumentation", "on")
         work()
-        self.tell(roles, "zero")
-        samples = defaultdict(list)
-        for sample in range(SAMPLES):
+        time.sleep(APPLY_SECONDS if batching else 0)
+        self.tell(batching, "zero")
+        samples, counts = [], {}
+        for _ in range(SAMPLES):
+            self.tell(sampled, "zero")
             work()
-            self.tell(roles, "dump")
-            for role in roles:
-                samples[role].append([self.take(node, sample) for node in self.nodes[role]])
-        sums: Counter[str] = Counter()
-        for role in roles:
-            median = sorted(samples[role], key=lambda files: sum(map(callgrind.instructions, files)))[SAMPLES // 2]
-            for number, file in enumerate(sorted(median, key=callgrind.instructions, reverse=True), 1):
-                profile = callgrind.Profile(file)
-                sums.update({role: profile.own.total(), f"{role}-allocations": profile.allocations})
-                if name in DETAILED:
-                    sums.update({f"{role} {kind}": cost for kind, cost in profile.by_kind().items()})
-                shutil.move(file, self.site.kept / f"{name}.{role}{number if len(median) > 1 else ''}.x{times}")
-        return {key: value / times for key, value in sums.items()}
+            samples.append(self.dump(sampled))
+        time.sleep(APPLY_SECONDS if batching else 0)
+        for role, files in self.dump(batching).items():
+            counts |= self.read(name, role, files, times * SAMPLES)
+        for role in sampled:
+            median = sorted((sample[role][0] for sample in samples), key=callgrind.instructions)[SAMPLES // 2]
+            counts |= self.read(name, role, [median], times)
+        return counts
 
 
 def difference(longer: Counts, base: Counts, times: int) -> Counts:
