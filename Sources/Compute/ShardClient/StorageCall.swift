@@ -192,7 +192,7 @@ final class StorageCall: ShardCall {
         return true
       }
       (request.slot, request.sequence) = (ticket.slot, ticket.sequence)
-    } else if !request.transactionID.isEmpty, request.fragments.first?.advisoryLock == nil {
+    } else if !request.transactionID.isEmpty, request.fragments.isEmpty || request.fragments[0].advisoryLock == nil {
       client.lastSequence += 1
       request.sequence = client.lastSequence
     }
