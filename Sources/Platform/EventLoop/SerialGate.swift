@@ -6,13 +6,10 @@ package final class SerialGate {
 
   package init() {}
 
-  package func enter() async {
-    guard isTaken else {
-      isTaken = true
-      return
-    }
-    await withUnsafeContinuation { waiters.append($0) }
-  }
+  /// Enters only if that takes no wait.
+  package func tryEnter() -> Bool { !exchange(&isTaken, with: true) }
+
+  package func enter() async { if !tryEnter() { await withUnsafeContinuation { waiters.append($0) } } }
 
   package func leave() {
     guard !waiters.isEmpty else {

@@ -88,7 +88,7 @@ package final class ShardStateMachine: StateMachine {
   var followersKeepHistory = false
   private var isClosed = false
   /// Held while entries are applied, and while a snapshot of the tablets begins.
-  let gate = ApplyGate()
+  let gate = SerialGate()
   /// What `applyAtOnce` has left to `apply`. It holds the gate meanwhile.
   private var unfinished: Batch?
   /// Rolls back the open transactions after the leadership was lost.
