@@ -80,7 +80,7 @@ def mysql_log(site: Site) -> None:
     source, target, url = mysql_imports.pair(site, "packed")
     source(r"""
         CREATE TABLE t (id int PRIMARY KEY, v longtext, z varchar(5) DEFAULT 'a\0b' CHECK (z <> '\0'), a int DEFAULT 2,
-          f float AS (a / 3000) STORED, d double AS (a / 3 * 100 / 7.5) STORED);
+          f float AS (a / 3000) STORED, d double AS (a / 3 * 100 / 7.5) STORED, b binary(4) DEFAULT x'FF275C');
         CREATE TABLE `c.é` (id int PRIMARY KEY, FOREIGN KEY (id) REFERENCES t (id) ON UPDATE CASCADE); CREATE TABLE small (a int);
         INSERT INTO t (id) VALUES (1), (2); INSERT INTO `c.é` VALUES (1), (2); INSERT INTO small VALUES (1)""")
     settings = {"sql_select_limit": 1, "completion_type": 1}
@@ -105,6 +105,7 @@ def mysql_log(site: Site) -> None:
     site.kunlog("import", "resync", "packed", "small")
     site.hand_over("cut", "packed")
     mysql_imports.expect_same(source, target, {"t": "id, md5(v), hex(z), f + 0e0, d", "small": "*"})
+    expect("defaults", target("INSERT INTO t (id) VALUES (9); SELECT hex(z), hex(b) FROM t WHERE id = 9"), "610062\tFF275C00")
     expect("the child", target("SELECT * FROM `c.é`"), "2")
 
 

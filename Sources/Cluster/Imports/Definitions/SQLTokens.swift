@@ -5,10 +5,13 @@ struct SQLTokens {
   private var tokens: [String] = []
 
   /// - Parameter mode: MySQL's `sql_mode`; nil for PostgreSQL's dialect.
-  init(_ text: String, mode: String? = nil) {
+  init(_ text: String, mode: String? = nil) { self.init(bytes: Array(text.utf8), mode: mode) }
+
+  /// A string that is not UTF-8 becomes a hexadecimal literal. MariaDB shows the default of a binary column as such a string.
+  init(bytes: [UInt8], mode: String?) {
     let escaping: [UInt8] =
       mode?.contains("NO_BACKSLASH_ESCAPES") != false ? [] : mode?.contains("ANSI_QUOTES") == true ? [39] : [39, 34]
-    var rest = ArraySlice(text.utf8)
+    var rest = bytes[...]
     while case let start = rest, let first = rest.popFirst() {
       if first == 39 || first == 34 || first == 96 {
         while let byte = rest.popFirst(), byte != first || rest.first == first {
@@ -21,7 +24,12 @@ struct SQLTokens {
       } else if first == 35 && mode != nil || start.starts(with: "--".utf8) && rest.dropFirst().first ?? 0 <= 32 {
         rest = rest.drop { $0 != 10 }
       }
-      tokens.append(String(decoding: start[..<rest.startIndex], as: UTF8.self))
+      if case let token = start[..<rest.startIndex], first != 39 || String(validating: token, as: UTF8.self) != nil {
+        tokens.append(String(decoding: token, as: UTF8.self))
+      } else {
+        var string = start.dropFirst()
+        tokens += [" ", "x", "'\(ByteaText.hexadecimal(string.popMySQLString()))'"]
+      }
     }
   }
 

@@ -51,12 +51,7 @@ extension ImportedTable.Column {
   var labels: [String] {
     var (labels, rest) = ([String](), ArraySlice(type.utf8).drop { $0 != 39 })
     while rest.popFirst() == 39 {
-      var label: [UInt8] = []
-      while let byte = rest.popFirst(), byte != 39 || rest.first == 39 {
-        let escaped = byte == 39 || byte == 92 ? rest.popFirst() : nil
-        label.append(escaped.map { [110: 10, 114: 13, 48: 0][$0] ?? $0 } ?? byte)
-      }
-      labels.append(String(decoding: label, as: UTF8.self))
+      labels.append(String(decoding: rest.popMySQLString(), as: UTF8.self))
       rest = rest.dropFirst()
     }
     return labels
@@ -76,6 +71,18 @@ extension ImportedTable.Column {
     case .float where baseType == "float": return Float(text).map { Array("\(Double($0))".utf8) } ?? value
     default: return value
     }
+  }
+}
+
+extension ArraySlice<UInt8> {
+  /// Reads a string of a server's definition, from behind its opening quote.
+  mutating func popMySQLString() -> [UInt8] {
+    var value: [UInt8] = []
+    while let byte = popFirst(), byte != 39 || first == 39 {
+      let escaped = byte == 39 || byte == 92 ? popFirst() : nil
+      value.append(escaped.map { [110: 10, 114: 13, 48: 0, 90: 26][$0] ?? $0 } ?? byte)
+    }
+    return value
   }
 }
 

@@ -143,7 +143,9 @@ struct MySQLDefinitions: Definitions {
 
   private func creation(of object: Object, definer: String?) throws -> (sql: String, mode: String) {
     let kind = object.kind
-    let row = try source.texts("SHOW CREATE \(kind) \(source.quoted(object.name))").first ?? []
+    let row = try (source.run("SHOW CREATE \(kind) \(source.quoted(object.name))").rows.first ?? []).map {
+      kind == "TABLE" ? SQLTokens(bytes: $0 ?? [], mode: "").text : String(decoding: $0 ?? [], as: UTF8.self)
+    }
     guard var sql = row.dropFirst().first(where: { $0.uppercased().hasPrefix("CREATE") }) else {
       throw ImportFailure("the user may not read its definition")
     }
