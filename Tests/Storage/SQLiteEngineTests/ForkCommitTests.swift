@@ -60,4 +60,26 @@ struct ForkCommitTests {
     try expectRecovery(rows: 2, sum: 21, fixture)
     await fixture.finish()
   }
+
+  @Test("A short commit shows no part of a long one that follows it")
+  func shortBeforeLong() async throws {
+    let fixture = EngineFixture()
+    try await fixture.open()
+    for tablet: UInt64 in 1...2 { try await fixture.createAccounts(tablet, uniqueName: false) }
+    try await insert(1...2, bytes: 1, fixture)
+    let (short, long) = (try fixture.begin(), try fixture.begin())
+    try await fixture.write("UPDATE t1 SET amount = 1 WHERE id = 1", 1, in: short, locksRows: true)
+    try await fixture.write("UPDATE t1 SET amount = 20 WHERE id = 2", 1, in: long, locksRows: true)
+    try await fixture.write("INSERT INTO t2 VALUES (1, printf('%.200000c', 'x'), 0)", 2, in: long)
+    var entries: [EngineEntry] = []
+    for id in [short, long] {
+      fixture.index += 1
+      entries.append(.commit(id, try await fixture.engine.changes(of: id), index: fixture.index))
+    }
+    if fixture.engine.applyAtOnce(entries[...]) == 0 { try await fixture.engine.apply([entries[0]]) }
+    #expect(try await fixture.readAlone("SELECT sum(amount) FROM t1", [1]) == [[.integer(1)]])
+    try await fixture.engine.apply([entries[1]])
+    try expectRecovery(rows: 2, sum: 21, fixture)
+    await fixture.finish()
+  }
 }

@@ -35,9 +35,11 @@ struct BriefCommits {
     var (end, count) = (waiting.startIndex, 0)
     for entry in waiting {
       if case .schema = entry { break }
+      // `accept` publishes the earlier entries before a long one, so their files must not get a part of it.
+      if entry.isLong { break }
       if case .commit(let id, _, _) = entry, engine.transactions[id]?.writer != nil { break }
       count += entry.changesets.count
-      guard count <= Self.maximumChangesets, entry.changesets.allSatisfy({ $0.definitions.isEmpty }) else { return nil }
+      guard count <= Self.maximumChangesets else { return nil }
       end += 1
     }
     return end > waiting.startIndex ? waiting[..<end] : nil
