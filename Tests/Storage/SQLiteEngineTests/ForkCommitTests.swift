@@ -43,7 +43,7 @@ struct ForkCommitTests {
     await fixture.finish()
   }
 
-  @Test("The logged rows are applied only if another commit came first")
+  @Test("The logged rows are applied if another commit came first")
   func current() async throws {
     let fixture = EngineFixture()
     try await fixture.open()
@@ -58,6 +58,24 @@ struct ForkCommitTests {
     try await fixture.engine.apply([.commit(first, changes, index: fixture.index)])
     try await fixture.commit(second)
     try expectRecovery(rows: 2, sum: 21, fixture)
+    await fixture.finish()
+  }
+
+  @Test("A fork in which changes were undone is not committed")
+  func undone() async throws {
+    let fixture = EngineFixture()
+    try await fixture.open()
+    try await fixture.createAccounts(1, uniqueName: false)
+    let id = try fixture.begin()
+    try await fixture.write("INSERT INTO t1 VALUES (1, printf('%.500c', 'x'), 0)", 1, in: id)
+    try fixture.engine.setSavepoints([1], in: id)
+    try await fixture.write("UPDATE t1 SET amount = 1", 1, in: id)
+    try fixture.engine.rollback(id, toSavepoint: 1)
+    try await fixture.write("UPDATE t1 SET amount = 2", 1, in: id)
+    var changes = try await fixture.engine.changes(of: id)
+    changes[0].bytes.truncate(to: ChangeFormat.headerBytes)
+    try await fixture.engine.apply([.commit(id, changes, index: fixture.index + 1)])
+    #expect(try await fixture.readAlone("SELECT count(*) FROM t1", [1]) == [[.integer(0)]])
     await fixture.finish()
   }
 

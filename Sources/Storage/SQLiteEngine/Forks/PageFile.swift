@@ -9,6 +9,8 @@ struct Fork: Sendable {
   /// Names its tables and indexes. Forks with the same number can use the same connections.
   var schema: UInt64
   let file: PageFile
+  /// Undoing restores the rows, but a key table may then hold another form of an equal key, such as 1.00 for 1.0.
+  var hasUndoneChanges = false
 }
 
 /// A file whose written pages are in a `PageStore`. The others are those of a version of a tablet.

@@ -26,7 +26,7 @@ struct ForkCommit: Sendable {
     let isShown = history.ahead.count == 1 && history.ahead[0].transaction == id
     guard let fork = isShown ? history.shownFork : engine.transactions[id]?.views[tablet]?.forkWithOwnChangesOnly,
       fork.schema == history.schema, !fork.file.isCopy, let base = fork.file.base, base === history.newest,
-      !engine.notingChanges.contains(tablet)
+      !fork.hasUndoneChanges, !engine.notingChanges.contains(tablet)
     else { return nil }
     (file, self.base) = (fork.file, base)
   }

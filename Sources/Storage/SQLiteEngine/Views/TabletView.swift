@@ -176,6 +176,7 @@ final class TabletView {
   func finish(_ update: Update) -> Fork {
     var cache = update.cache
     if update.redefines || update.dropsConstraints { cache.fork.schema = PageFile.newStamp() }
+    if update.steps.contains(where: \.isUndone) { cache.fork.hasUndoneChanges = true }
     kindInUse = update.kind
     current = cache
     return cache.fork
