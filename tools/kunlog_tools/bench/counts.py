@@ -50,7 +50,7 @@ def add_arguments(commands) -> None:
     parser.add_argument("loads", nargs="*", metavar="LOAD", help=f"only these: {', '.join(TITLES)}")
     parser.add_argument("--check", action="store_true", help="fails if a count is more than a tenth above tools/budgets.toml")
     parser.add_argument("--keep", metavar="FOLDER", type=Path, help="keeps Callgrind's profiles and the system calls by name there")
-    parser.add_argument("--callers", type=int, default=0, help="profiles tell a function's calls apart by this many callers (0)")
+    parser.add_argument("--callers", type=int, default=0, help="profiles tell a function's calls apart by this many callers; needs a quiet machine")
     parser.add_argument("--kunlog", help="the executable (.build/release/kunlog)")
     parser.set_defaults(run=benchmark)
 
@@ -92,6 +92,9 @@ class Site:
                 client.connection.close()
             finally:
                 process.terminate()
+
+    def describe(self, times: int) -> None:
+        run(["psql", "-X", *["-c", "\\d account"] * times], env=self.database.environment())
 
     def shard_leader(self) -> str:
         answers = []
@@ -138,21 +141,23 @@ class Profiler:
             shutil.move(file, self.site.kept / f"{name}.{role}{number if len(files) > 1 else ''}.x{times}")
         return {key: value / times for key, value in sums.items()}
 
-    def count(self, name: str, work: Callable[[], object], times: int) -> Counts:
+    def count(self, name: str, work: Callable[[int], object], times: int) -> Counts:
         progress(f"{name} …")
         sampled, batching = ["compute", "leader"] if name in LOADS else ["compute"], BATCHING.get(name, [])
         self.tell(sampled + batching, "instrumentation", "on")
-        work()
+        work(times)
         time.sleep(APPLY_SECONDS if batching else 0)
         self.tell(batching, "zero")
         samples, counts = [], {}
         for _ in range(SAMPLES):
+            # This one renews the leases that have run out during a dump.
+            work(1)
             self.tell(sampled, "zero")
-            work()
+            work(times)
             samples.append(self.dump(sampled))
         time.sleep(APPLY_SECONDS if batching else 0)
         for role, files in self.dump(batching).items():
-            counts |= self.read(name, role, files, times * SAMPLES)
+            counts |= self.read(name, role, files, (times + 1) * SAMPLES)
         for role in sampled:
             median = sorted((sample[role][0] for sample in samples), key=callgrind.instructions)[SAMPLES // 2]
             counts |= self.read(name, role, [median], times)
@@ -173,13 +178,13 @@ def count_instructions(site: Site, names: list[str], callers: int) -> dict[str, 
         profiler = Profiler(site)
         for name in names:
             if load := LOADS.get(name):
+                client.warm_up()
                 whole = profiler.count(name, partial(client.run, load), load.times)
                 counts[name] = difference(whole, counts[load.base], REPEATS) if load.base else whole
             else:
                 # The second command of a session costs less than the first.
-                psql, describe = partial(run, env=site.database.environment()), ["-c", "\\d account"]
-                base = profiler.count("connect", partial(psql, ["psql", "-X", *describe]), 1)
-                counts[name] = difference(profiler.count(name, partial(psql, ["psql", "-X", *describe * 2]), 1), base, 1)
+                base = profiler.count("connect", site.describe, 1)
+                counts[name] = difference(profiler.count(name, lambda times: site.describe(times + 1), 1), base, 1)
         if site.shard_leader() != profiler.leader:
             raise Failure("the shard changed its leader during the run; repeat it with less other load on the machine")
     return counts
@@ -191,6 +196,7 @@ def count_system_calls(site: Site, names: list[str]) -> dict[str, Counts]:
     # With -D, the process that `under` ends is the quick start itself.
     with site.under(["strace", "-D", "-f", "-qq", "-ttt", "-e", "raw=all", "-o", str(trace)]) as client:
         for name in names:
+            client.warm_up()
             client.run(LOADS[name])
             for _ in range(SAMPLES):
                 start = time.time()

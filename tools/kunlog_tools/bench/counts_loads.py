@@ -76,8 +76,13 @@ class Client:
     def __init__(self, port: int) -> None:
         self.connection, self.random = Connection(port), random.Random(1)
 
-    def run(self, load: Load) -> None:
-        for statement in load.statements * load.times:
+    def warm_up(self) -> None:
+        """A statement that misses the kernel's page cache goes to a worker thread, at several times the cost."""
+        for table in ("account", "far_account"):
+            self.connection.execute(f"SELECT sum(balance) FROM {table}")
+
+    def run(self, load: Load, times: int | None = None) -> None:
+        for statement in load.statements * (times or load.times):
             limits = {":id": ROWS, ":amount": 5000, ":teller": 10, ":branch": 10}
             values = {name: self.random.randint(1, limit) for name, limit in limits.items()} | {":new": next(NEW_KEYS)}
             used = {name: str(value) for name, value in values.items() if name in statement}
