@@ -185,6 +185,7 @@ def count_instructions(site: Site, names: list[str], callers: int) -> dict[str, 
                 # The second command of a session costs less than the first.
                 base = profiler.count("connect", site.describe, 1)
                 counts[name] = difference(profiler.count(name, lambda times: site.describe(times + 1), 1), base, 1)
+        profiler.tell(list(ROLES), "instrumentation", "off")
         if site.shard_leader() != profiler.leader:
             raise Failure("the shard changed its leader during the run; repeat it with less other load on the machine")
     return counts
