@@ -50,7 +50,7 @@ def add_arguments(commands) -> None:
     parser.add_argument("loads", nargs="*", metavar="LOAD", help=f"only these: {', '.join(TITLES)}")
     parser.add_argument("--check", action="store_true", help="fails if a count is more than a tenth above tools/budgets.toml")
     parser.add_argument("--keep", metavar="FOLDER", type=Path, help="keeps Callgrind's profiles and the system calls by name there")
-    parser.add_argument("--callers", type=int, default=0, help="profiles tell a function's calls apart by this many callers; needs a quiet machine")
+    parser.add_argument("--callers", type=int, default=0, help="the depth of the stacks in profiles (0); needs a quiet machine")
     parser.add_argument("--kunlog", help="the executable (.build/release/kunlog)")
     parser.set_defaults(run=benchmark)
 
@@ -84,7 +84,8 @@ class Site:
         with open(self.folder / "log", "wb") as log, subprocess.Popen(command, stdout=log, stderr=log) as process:
             try:
                 writes = "".join(f"UPDATE {table} SET balance = 1 WHERE id = 1;" for table in ("account", "far_account"))
-                wait_until("the cluster serves", lambda: process.poll() is not None or self.database.psql(f"{writes} SELECT 1"), 300)
+                wait_until(
+                    "the cluster serves", lambda: process.poll() is not None or self.database.psql(f"{writes} SELECT 1"), 300)
                 if process.returncode is not None:
                     raise Failure(f"the cluster has ended under {tool[0]}:\n{(self.folder / 'log').read_text()}")
                 client = Client(self.database.port)
@@ -119,7 +120,8 @@ class Profiler:
             "followers": [node for node in self.pids if node.startswith("storage-1") and node != self.leader]}
 
     def tell(self, roles: list[str], *words: str) -> None:
-        commands = [["vgdb", "--max-invoke-ms=10", f"--pid={self.pids[node]}", *words] for role in roles for node in self.nodes[role]]
+        commands = [
+            ["vgdb", "--max-invoke-ms=10", f"--pid={self.pids[node]}", *words] for role in roles for node in self.nodes[role]]
         with ThreadPoolExecutor() as pool:
             list(pool.map(partial(run, timeout=120), commands))
 
@@ -128,7 +130,8 @@ class Profiler:
         self.tell(roles, "dump")
         folder = self.site.folder
         return {
-            role: [file.rename(folder / f"taken-{file.name}") for node in self.nodes[role] for file in folder.glob(f"{self.pids[node]}.*")]
+            role: [file.rename(folder / f"taken-{file.name}") for node in self.nodes[role]
+                   for file in folder.glob(f"{self.pids[node]}.*")]
             for role in roles}
 
     def read(self, name: str, role: str, files: list[Path], times: int) -> Counts:
@@ -148,7 +151,8 @@ class Profiler:
         work(times)
         time.sleep(APPLY_SECONDS if batching else 0)
         self.tell(batching, "zero")
-        samples, counts = [], {}
+        samples = []
+        counts: Counts = {}
         for _ in range(SAMPLES):
             # This one renews the leases that have run out during a dump.
             work(1)

@@ -46,7 +46,8 @@ def extra(title: str, statement: str, is_prepared: bool = True) -> Load:
 
 def pgbench(accounts: str) -> list[str]:
     return [
-        "BEGIN", f"UPDATE {accounts} SET balance = balance + :amount WHERE id = :id", f"SELECT balance FROM {accounts} WHERE id = :id",
+        "BEGIN", f"UPDATE {accounts} SET balance = balance + :amount WHERE id = :id",
+        f"SELECT balance FROM {accounts} WHERE id = :id",
         "UPDATE teller SET balance = balance + :amount WHERE id = :teller",
         "UPDATE branch SET balance = balance + :amount WHERE id = :branch",
         "INSERT INTO history VALUES (:teller, :branch, :id, :amount, CURRENT_TIMESTAMP)", "END"]
