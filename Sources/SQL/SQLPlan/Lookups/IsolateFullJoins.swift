@@ -1,5 +1,6 @@
 /// SQLite reads the sides of a FULL JOIN a second time, without the rows that give a lookup its arguments. So the join and its sides
 /// become subqueries that SQLite computes by themselves. The tables around the join and within its sides can then be lookups.
+/// The same holds for a RIGHT JOIN that `TurnRightJoins` has left.
 final class IsolateFullJoins {
   private let rewriter: Rewriter
   private let root: Query
@@ -35,17 +36,19 @@ final class IsolateFullJoins {
   /// The outermost one that names no other entry of FROM.
   private func fullJoin(in node: FromNode, of query: Query) -> FromNode? {
     guard case .join(let kind, let left, let right, _) = node else { return nil }
-    guard kind == .full else { return fullJoin(in: left, of: query) ?? fullJoin(in: right, of: query) }
+    guard kind == .full || kind == .right else {
+      return fullJoin(in: left, of: query) ?? fullJoin(in: right, of: query)
+    }
     let named = QueryWalker.outerRelations(of: Query(Select(targets: [], from: [node])), rewriter.rangeTable)
     return named.isDisjoint(with: query.ownRelations) ? node : nil
   }
 }
 
 extension Query {
-  /// nil unless its FROM is one FULL JOIN, and SQLite cannot merge it with another query.
+  /// nil unless its FROM is one FULL or RIGHT JOIN, and SQLite cannot merge it with another query.
   var sidesOfIsolatedJoin: [FromNode]? {
     guard offset != nil, case .select(let select) = body, select.from.count == 1,
-      case .join(.full, let left, let right, _) = select.from[0]
+      case .join(let kind, let left, let right, _) = select.from[0], kind == .full || kind == .right
     else { return nil }
     return [left, right]
   }

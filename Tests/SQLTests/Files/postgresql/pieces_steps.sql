@@ -40,6 +40,7 @@ WITH w AS (SELECT few.id, g FROM few JOIN big ON big.id = n + 1) SELECT * FROM f
 --> 4 | 2 | NULL | NULL
 --> NULL | NULL | 1 | 0
 --> NULL | NULL | 4 | 0
+SELECT few.id, i, g FROM few RIGHT JOIN generate_series(1, 3) i ON i = n LEFT JOIN big ON big.id = i + 1;
 SELECT a.n, g, count(*) FROM few a FULL JOIN few b ON a.n = b.id LEFT JOIN big ON big.id = b.id + 1 GROUP BY ROLLUP (a.n, g);
 --> [n int4 | g int4 | count int8]
 --> 2 | 0 | 2
