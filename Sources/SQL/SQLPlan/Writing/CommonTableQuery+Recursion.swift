@@ -9,6 +9,27 @@ extension CommonTableQuery {
       "(\(OptionalSQL.start)CASE WHEN pg_recursion_row() THEN \(OptionalSQL.end)$1"
         + "\(OptionalSQL.start) END\(OptionalSQL.end))"))
 
+  /// SQLite runs the term for one row at a time, and finds that row only in the term's own FROM. Call this after all rewrites,
+  /// because they add and remove subqueries.
+  func checkRecursiveTerm(_ rangeTable: RangeTable) throws(SQLError) {
+    guard isRecursive, case .setOperation(_, _, _, let term) = query.body else { return }
+    var (walker, references) = (QueryWalker(rangeTable: rangeTable), Set<Int>())
+    walker.onRelation = { if case .commonTable(id) = rangeTable[$0].source { references.insert($0) } }
+    walker.walk(term)
+    guard !references.isEmpty else { return }
+    func refusal(_ part: String, hint: String? = nil) -> SQLError {
+      SQLError(.featureNotSupported, "\(part) is not supported in the recursive term of \"\(name)\"", hint: hint)
+    }
+    guard case .select(let select) = term.body, references.isSubset(of: term.ownRelations) else {
+      throw refusal(
+        "a self-reference in a subquery", hint: "Name the query directly in FROM, and remove any DISTINCT or GROUP BY.")
+    }
+    if case .on = select.distinct { throw refusal("DISTINCT ON, or DISTINCT over this type,") }
+    if select.isGrouped || select.hasWindows { throw refusal("GROUP BY or a window function") }
+    if term.hasTail { throw refusal("WITH, ORDER BY, LIMIT or OFFSET") }
+    if select.from.contains(where: \.hasRightOrFullJoin) { throw refusal("this RIGHT or FULL JOIN") }
+  }
+
   /// `UNION ALL SELECT DISTINCT` removes the duplicates within each step, but SQLite runs the term for one row at a time. So a last
   /// column gets the number of the step, and UNION removes them. The first rows get different negative numbers, and all stay.
   func withDistinctSteps(_ rangeTable: inout RangeTable) -> CommonTableQuery {

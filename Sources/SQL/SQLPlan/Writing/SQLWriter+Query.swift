@@ -21,6 +21,7 @@ extension SQLWriter {
     let outerTables = exchange(&hoisted, with: [])
     defer { hoisted = outerTables }
     for given in query.commonTables {
+      try given.checkRecursiveTerm(rangeTable)
       let table = given.withDistinctSteps(&rangeTable)
       let columns: SQLText = (0..<max(1, table.query.columns.count)).map { "c\($0 + 1)" }.joined(separator: ", ")
       let definition = try definition(of: table, in: query)
@@ -452,7 +453,7 @@ extension FromNode {
 }
 
 extension Query {
-  fileprivate var hasTail: Bool { !orderBy.isEmpty || limit != nil || offset != nil || !commonTables.isEmpty }
+  var hasTail: Bool { !orderBy.isEmpty || limit != nil || offset != nil || !commonTables.isEmpty }
 
   fileprivate func countsByOuterRow(_ rangeTable: RangeTable) -> Bool {
     [limit, offset].contains { $0.map { !QueryWalker.outerRelations(of: $0, rangeTable).isEmpty } == true }
