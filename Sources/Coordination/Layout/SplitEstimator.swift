@@ -60,6 +60,7 @@ package struct SplitEstimator {
   /// Fewer searches of a table say too little to overrule its schema. Inserts do not count, since a load has only those.
   package static let leastCalls = 1000.0
   private static let mostStatements = 500
+  private static let fewRows = 8
 
   private let image: Image
   private let origins: KeyOrigins
@@ -106,7 +107,7 @@ package struct SplitEstimator {
     where calls(using: member.table, { !$0.inserts && !$0.read.isEmpty }) >= Self.leastCalls {
       for index in image.indexes(of: member.table.id)
       where catalog.obstacle(to: index, splitBy: member.key?.column) == nil {
-        guard catalog.option(of: index) != false, index.parts[0].column > 0 else { continue }
+        guard catalog.option(of: index) != false else { continue }
         if catalog.state(of: index) == nil { split = choosing(index, ofMember: place, in: split) }
         cover(index, of: &split.layout.members[place])
       }
@@ -142,23 +143,35 @@ package struct SplitEstimator {
       return changed
     }
     func work(_ split: PlannedSplit) -> Double { estimate([split], for: member.table).after.totalWork }
-    let reads = calls(using: member.table) {
-      !$0.inserts && $0.searched.contains(image.tables[$0.tableID]?.attributeNumber(ofColumn: first) ?? 0)
+    let places = TablePlaces(image, origins, after: [])
+    let reads = statements(using: member.table) { use in
+      !use.inserts
+        && use.searched.contains(image.tables[use.tableID].map { places.firstAttribute(of: index, in: $0) } ?? 0)
     }
-    let plain = GlobalIndex.Options(hashesRuns: member.table.columns[first - 1].sequenceID != nil)
+    let plain = GlobalIndex.Options(hashesRuns: first > 0 && member.table.columns[first - 1].sequenceID != nil)
     guard let chosen = member.globalIndexes.first(where: { $0.id == index.id }) else {
-      let isCandidate = reads > 0 && index.options.condition == nil && hasFewRowsPerValue(first, member.table)
+      let isCandidate =
+        !reads.isEmpty && index.options.condition == nil && findsFewRows(index.parts[0], member.table, reads)
       return isCandidate && work(with(plain)) * SplitEstimate.leastGain < work(split) ? with(plain) : split
     }
-    if reads == 0, !index.isUnique, GlobalIndexes(image).option(of: index) == nil { return with(nil) }
+    if reads.isEmpty, !index.isUnique, GlobalIndexes(image).option(of: index) == nil { return with(nil) }
     return chosen.options.includesAllColumns && work(with(plain)) < work(split) ? with(plain) : split
   }
 
-  /// `StatementCost` assumes that.
+  /// `StatementCost` assumes that. An expression has no statistics, so its columns and the rows of its searches must show it.
+  private func findsFewRows(_ part: IndexDefinition.Part, _ table: TableDefinition, _ reads: [MeasuredStatement])
+    -> Bool
+  {
+    guard part.expression != nil else { return hasFewRowsPerValue(part.column, table) }
+    let (rows, calls) = (reads.map(\.rows).reduce(0, +), reads.map(\.calls).reduce(0, +))
+    return rows <= Double(Self.fewRows) * calls
+      && table.inputs(of: [part.expression]).contains { hasFewRowsPerValue($0, table) }
+  }
+
   private func hasFewRowsPerValue(_ column: Int, _ table: TableDefinition) -> Bool {
     guard let statistics = image.statistics(of: table.id) else { return false }
     return statistics.columns.contains {
-      $0.name == table.columns[column - 1].name && 8 * $0.distinctCount >= statistics.rowCount
+      $0.name == table.columns[column - 1].name && Self.fewRows * $0.distinctCount >= statistics.rowCount
     }
   }
 

@@ -65,10 +65,7 @@ struct TablePlaces {
         let columns =
           options.includesAllColumns ? Array(1...table.columns.count) : index.columns + rowKey + included
         let isComputed = GlobalIndexes(image).needsComputedKey(index, splitBy: key.column)
-        let texts = (index.parts.map(\.expression) + [index.options.condition]).compactMap { $0?.storageExpression }
-        let inputs = (1...table.columns.count).filter { column in
-          texts.contains { $0.contains("\"\(table.columns[column - 1].name)\"") }
-        }
+        let inputs = table.inputs(of: index.parts.map(\.expression) + [index.options.condition])
         place.indexes.append(
           Index(
             id: index.id, first: firstAttribute(of: index, in: named),
@@ -81,11 +78,20 @@ struct TablePlaces {
   }
 
   /// Statements name an expression by the least id of the indexes that begin with it. Ids lie above all attribute numbers.
-  private func firstAttribute(of index: IndexDefinition, in named: TableDefinition) -> Int {
+  func firstAttribute(of index: IndexDefinition, in named: TableDefinition) -> Int {
     guard let text = index.parts[0].expression?.storageExpression else {
       return named.attributeNumber(ofColumn: index.parts[0].column)
     }
     let alike = image.indexes(of: named.id).filter { $0.parts[0].expression?.storageExpression == text }
     return Int((alike.map(\.id).min() ?? index.id).rawValue)
+  }
+}
+
+extension TableDefinition {
+  /// The columns, from 1, that the expressions seem to read.
+  func inputs(of expressions: [IndexExpression?]) -> [Int] {
+    (1...columns.count).filter { column in
+      expressions.contains { $0?.storageExpression.contains("\"\(columns[column - 1].name)\"") == true }
+    }
   }
 }
