@@ -95,6 +95,8 @@ struct RangeTable {
   /// Changes the source of an entry.
   mutating func replace(_ id: Int, _ source: Source) { entries[id].source = source }
 
+  mutating func makeLateral(_ id: Int) { entries[id].isLateral = true }
+
   mutating func setScanOrder(_ keys: [SortKey], of id: Int) { entries[id].scanOrder = keys }
 
   /// Appends hidden columns, which names do not find.

@@ -38,15 +38,16 @@ struct LookupPlanner {
 
   /// - Parameter finish: plans the rest of the query.
   func plan(_ given: Query, finish: (Query, Rewriter) throws(SQLError) -> LocalPlan) throws(SQLError) -> LookupPlan? {
-    guard let (guarded, readsSettings) = withGuardedEffects(given) else { return nil }
+    guard let (guarded, readsSettings) = withGuardedEffects(given) ?? withGuardedClauses(given) else { return nil }
     let keys = SubqueryKeys(rewriter: rewriter, shared: shared)
+    let unions = UnionKeys(rewriter: rewriter, shared: shared, predicates: shards.predicates)
     var hasFullJoin = false
     var root = rewriter.rewrite(guarded) { query, _ in
       if query.hasRightOrFullJoin {
         hasFullJoin = true
         fenceSubqueries(of: query)
       }
-      return keys.apply(to: query)
+      return unions.apply(to: keys.apply(to: query) ?? query)
     }
     if hasFullJoin {
       let isolation = IsolateFullJoins(rewriter, root: root)
@@ -84,12 +85,11 @@ struct LookupPlanner {
       var others = select
       // Such values are computed in FROM, beyond any guard. Those that a shard could compute have no effects.
       let hasShared = SharedValues(select, query) != nil
-      let isFinal = TypedExpression.call(.init(signature: Self.isFinal, arguments: [], type: .bool))
       for (place, target) in select.targets.enumerated()
       where (target.isVolatile || target.mustStayLocal) && !target.hasSubquery {
         if !hasShared || !target.mustStayLocal { others.targets[place] = .constant(.null, target.type) }
         guard !hasShared else { continue }
-        select.targets[place] = .caseWhen([.init(condition: isFinal, result: target)], otherwise: nil, target.type)
+        select.targets[place] = Self.inFinalRun(target, otherwise: .null)
       }
       (guarded, rest) = (query.with(select), query.with(others))
     }
@@ -102,6 +102,20 @@ struct LookupPlanner {
       }
     }
     return readsSettings && mayChangeThem ? nil : (guarded, readsSettings)
+  }
+
+  /// The same for a query that filters or sorts by volatile values.
+  private func withGuardedClauses(_ query: Query) -> (Query, readsSettings: Bool)? {
+    guard let rest = query.replacingVolatileClauses({ .constant($1, $0.type) }),
+      case let parts = QueryParts(of: rest, rewriter.rangeTable), !parts.isVolatile, !parts.mustStayLocal
+    else { return nil }
+    return query.replacingVolatileClauses(Self.inFinalRun).map { ($0, mayReadSettings(rest)) }
+  }
+
+  private static func inFinalRun(_ value: TypedExpression, otherwise dry: StoredValue) -> TypedExpression {
+    let test = TypedExpression.call(.init(signature: isFinal, arguments: [], type: .bool))
+    return .caseWhen(
+      [.init(condition: test, result: value)], otherwise: dry.isNull ? nil : .constant(dry, value.type), value.type)
   }
 
   /// Whether the compute node calls a STABLE function. Shards have applied the tables' own conditions before it begins.

@@ -92,6 +92,20 @@ struct NestedLoops {
     return query.with(select)
   }
 
+  /// Reads a relation after these others. False if it is outer-joined, or a relation in between may need its values.
+  mutating func move(_ id: Int, after others: Set<Int>) -> Bool {
+    guard !followsEarlierEntries(id), let old = order.firstIndex(of: id),
+      let new = order.lastIndex(where: others.contains)
+    else { return false }
+    guard old < new else { return true }
+    let passed = order[old...new]
+    let conditions = searches.filter { passed.contains($0.relation) }.flatMap(\.conditions)
+    guard !passed.contains(where: followsEarlierEntries), !conditions.contains(where: { named(by: $0).contains(id) })
+    else { return false }
+    order.insert(order.remove(at: old), at: new)
+    return true
+  }
+
   private mutating func flatten(_ node: FromNode) -> Bool {
     switch node {
     case .relation: return true
@@ -155,7 +169,7 @@ struct NestedLoops {
     QueryWalker.outerRelations(of: value, rewriter.rangeTable)
   }
 
-  private func conjuncts(on id: Int) -> [TypedExpression] {
+  func conjuncts(on id: Int) -> [TypedExpression] {
     (left[id] ?? inner).filter { named(by: $0).contains(id) && !own(id).contains($0) }
   }
 

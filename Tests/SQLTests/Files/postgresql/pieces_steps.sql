@@ -101,3 +101,5 @@ SELECT n, array_agg(id ORDER BY id), array_agg(id ORDER BY id DESC), rank() OVER
 --> 2 | {1,4} | {4,1} | 3
 --> 9 | {2} | {2} | 1
 --> NULL | {3} | {3} | 1
+SELECT few.id, x.g FROM (SELECT id, g FROM big UNION ALL SELECT id, -g FROM big) x JOIN few ON x.id = n + 1;
+SELECT few.id, g FROM few JOIN big ON big.id = n + 1 WHERE few.id > 1 + random() ORDER BY few.id + random() LIMIT 1;
