@@ -71,43 +71,50 @@ package final class WorkerThread: Sendable {
 
 /// The work queue of one thread.
 ///
-/// Unchecked: `works` and `isClosed` are used only under `mutex`.
+/// Unchecked: `works`, `isClosed` and `isAsleep` are used only under `mutex`.
 private final class WorkQueue: @unchecked Sendable {
   private let mutex: UnsafeMutablePointer<pthread_mutex_t> = .allocate(capacity: 1)
-  private let condition: UnsafeMutablePointer<pthread_cond_t> = .allocate(capacity: 1)
+  /// A condition variable would cost up to three more system calls for each wake-up, because it hands over the mutex.
+  private let alarm: UnsafeMutablePointer<sem_t> = .allocate(capacity: 1)
   private let name: String
   private let isBackground: Bool
   private var works: [@Sendable () -> Void] = []
   private var isClosed = false
+  /// The thread waits for `alarm`, or is about to. Whoever clears this posts it once.
+  private var isAsleep = false
 
   init(name: String, isBackground: Bool) {
     self.name = name
     self.isBackground = isBackground
     pthread_mutex_init(mutex, nil)
-    pthread_cond_init(condition, nil)
+    sem_init(alarm, 0, 0)
   }
 
   deinit {
-    pthread_cond_destroy(condition)
+    sem_destroy(alarm)
     pthread_mutex_destroy(mutex)
-    condition.deallocate()
+    alarm.deallocate()
     mutex.deallocate()
   }
 
   func append(_ work: @escaping @Sendable () -> Void) -> Bool {
     pthread_mutex_lock(mutex)
-    defer { pthread_mutex_unlock(mutex) }
+    defer { unlockAndWake() }
     guard !isClosed else { return false }
     works.append(work)
-    pthread_cond_signal(condition)
     return true
   }
 
   func close() {
     pthread_mutex_lock(mutex)
     isClosed = true
-    pthread_cond_signal(condition)
+    unlockAndWake()
+  }
+
+  private func unlockAndWake() {
+    let wakes = exchange(&isAsleep, with: false)
     pthread_mutex_unlock(mutex)
+    if wakes { sem_post(alarm) }
   }
 
   func drain() {
@@ -116,7 +123,13 @@ private final class WorkQueue: @unchecked Sendable {
     var taken: [@Sendable () -> Void] = []
     while true {
       pthread_mutex_lock(mutex)
-      while works.isEmpty, !isClosed { pthread_cond_wait(condition, mutex) }
+      while works.isEmpty, !isClosed {
+        isAsleep = true
+        pthread_mutex_unlock(mutex)
+        // Only a signal makes it fail.
+        while sem_wait(alarm) != 0 {}
+        pthread_mutex_lock(mutex)
+      }
       swap(&works, &taken)
       pthread_mutex_unlock(mutex)
       if taken.isEmpty { return }
