@@ -44,7 +44,8 @@ package struct RPCContext: Sendable {
 
   /// Returns a closure that tells, even after the call, whether its connection is still open.
   @LoopActor package var connectionProbe: @LoopActor () -> Bool {
-    { [weak session = call.session] in session?.connection.isOpen ?? false }
+    // A closed connection holds no buffers. A weak reference would slow down all other references to its object.
+    { [connection = call.session?.connection] in connection?.isOpen ?? false }
   }
 
   /// Calls the closure once if the call is cancelled before it is finished.
