@@ -114,6 +114,10 @@ final class ClientCall: RPCStream {
 
   // MARK: Messages and end
 
+  override var sendFailure: RPCError? {
+    isComplete || isOutboundFinished ? failure ?? RPCError(.cancelled, "the call is over") : nil
+  }
+
   override func receivedMessage(_ bytes: UnsafeRawBufferPointer) throws(RPCError) {
     try onMessage?(bytes)
   }

@@ -297,10 +297,7 @@ extension RPCChannel {
     let call = ClientCall(
       path: method.path, metadata: metadata, timeoutMilliseconds: timeoutMilliseconds, options: options)
     let reader = makeReader(call, decode)
-    let writer = RPCWriter<Request>(call) { [unowned call] in
-      if let failure = call.failure { return failure }
-      return call.isComplete || call.isOutboundFinished ? RPCError(.cancelled, "the call is over") : nil
-    }
+    let writer = RPCWriter<Request>(call)
     start(call)
     return (writer, reader)
   }

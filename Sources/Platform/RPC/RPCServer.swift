@@ -276,13 +276,3 @@ extension RPCServer {
     }
   }
 }
-
-extension RPCWriter {
-  /// Makes the writer of a server's call.
-  fileprivate convenience init(_ call: ServerCall) {
-    self.init(call, beforeFirst: { [unowned call] in call.sendHeaders() }) { [unowned call] in
-      if call.isCancelled { return RPCError(.cancelled, "the call is cancelled") }
-      return call.isFinished ? RPCError(.cancelled, "the call is over") : nil
-    }
-  }
-}

@@ -80,6 +80,10 @@ package class RPCStream {
   func streamClosed(_ code: UInt32) {}
   /// Called when the connection has ended.
   func streamLost(_ reason: NetworkError?) {}
+  /// Called before each message is queued, to send the headers unless that is done.
+  func sendHeaders() {}
+  /// Why nothing more can be sent, or nil.
+  var sendFailure: RPCError? { nil }
   /// The headers after the messages; requested while the last data is read.
   func trailers() -> HeaderBlock? { nil }
 

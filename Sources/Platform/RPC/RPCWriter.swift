@@ -6,53 +6,43 @@ import WireFormat
 @LoopActor
 package final class RPCWriter<Element: Message & Sendable> {
   private let stream: RPCStream
-  private let beforeFirst: @LoopActor () -> Void
-  private let failure: @LoopActor () -> RPCError?
   private var waiters: [UnsafeContinuation<Void, Never>] = []
 
   /// Called when there is room again, and when the call is over.
   package var onReady: (@LoopActor () -> Void)?
 
-  /// - Parameters:
-  ///   - beforeFirst: called before each message is queued; a server sends its headers there.
-  ///   - failure: returns why nothing more can be sent, or nil.
-  init(
-    _ stream: RPCStream, beforeFirst: @escaping @LoopActor () -> Void = {},
-    failure: @escaping @LoopActor () -> RPCError?
-  ) {
+  init(_ stream: RPCStream) {
     self.stream = stream
-    self.beforeFirst = beforeFirst
-    self.failure = failure
     stream.onWritable = { [self] in becameReady() }
   }
 
   /// Whether a message can be queued now without waiting.
-  package var isReady: Bool { failure() == nil && stream.isWritable }
+  package var isReady: Bool { stream.sendFailure == nil && stream.isWritable }
 
   /// Bytes waiting to be sent.
   package var queuedBytes: Int { stream.queuedBytes }
 
   /// Waits for room, then queues the message. Throws the call's error, or CANCELLED if the task is cancelled.
   package func send(_ element: Element) async throws(RPCError) {
-    while failure() == nil, !stream.isWritable { try await awaitRoom() }
-    if let error = failure() { throw error }
+    while stream.sendFailure == nil, !stream.isWritable { try await awaitRoom() }
+    if let error = stream.sendFailure { throw error }
     try queue(element)
   }
 
   /// The same for a message serialized in advance, to send it to many.
   package func send(_ message: RPCSerialized<Element>) async throws(RPCError) {
-    while failure() == nil, !stream.isWritable { try await awaitRoom() }
-    if let error = failure() { throw error }
-    beforeFirst()
+    while stream.sendFailure == nil, !stream.isWritable { try await awaitRoom() }
+    if let error = stream.sendFailure { throw error }
+    stream.sendHeaders()
     stream.enqueue(message.frame)
   }
 
   /// The same for a message that the closure writes. The closure must not send anything.
   package func send(fields write: (inout FieldWriter) -> Void) async throws(RPCError) {
-    while failure() == nil, !stream.isWritable { try await awaitRoom() }
-    if let error = failure() { throw error }
+    while stream.sendFailure == nil, !stream.isWritable { try await awaitRoom() }
+    if let error = stream.sendFailure { throw error }
     let frame = try stream.frame(writing: write)
-    beforeFirst()
+    stream.sendHeaders()
     stream.enqueue(frame)
   }
 
@@ -70,7 +60,7 @@ package final class RPCWriter<Element: Message & Sendable> {
   /// The same for one or more messages serialized in advance.
   package func trySend(_ messages: RPCSerialized<Element>) -> Bool {
     guard isReady else { return false }
-    beforeFirst()
+    stream.sendHeaders()
     stream.enqueue(messages.frame)
     return true
   }
@@ -78,7 +68,7 @@ package final class RPCWriter<Element: Message & Sendable> {
   /// The same for a message that is coded by hand.
   package func trySend(written fields: borrowing FieldWriter) -> Bool {
     guard isReady, let frame = try? stream.frame(fields) else { return false }
-    beforeFirst()
+    stream.sendHeaders()
     stream.enqueue(frame)
     return true
   }
@@ -86,7 +76,7 @@ package final class RPCWriter<Element: Message & Sendable> {
   /// The same for a message that the closure writes. The closure must not send anything.
   package func trySend(fields write: (inout FieldWriter) -> Void) -> Bool {
     guard isReady, let frame = try? stream.frame(writing: write) else { return false }
-    beforeFirst()
+    stream.sendHeaders()
     stream.enqueue(frame)
     return true
   }
@@ -107,7 +97,7 @@ package final class RPCWriter<Element: Message & Sendable> {
 
   private func queue(_ element: Element) throws(RPCError) {
     let frame = try FramedBytes.encode(element, maximumBytes: stream.options.maximumMessageBytes)
-    beforeFirst()
+    stream.sendHeaders()
     stream.enqueue(frame)
   }
 

@@ -166,7 +166,12 @@ final class ServerCall: RPCStream {
     for (name, value) in metadata { trailingMetadata.addReceived(name, value) }
   }
 
-  func sendHeaders() {
+  override var sendFailure: RPCError? {
+    if isCancelled { return RPCError(.cancelled, "the call is cancelled") }
+    return isFinished ? RPCError(.cancelled, "the call is over") : nil
+  }
+
+  override func sendHeaders() {
     guard !headersSent, !isFinished, let session else { return }
     headersSent = true
     var headers = Self.responseHeaders
