@@ -184,6 +184,7 @@ package final class HTTP2Session: TurnParticipant {
       connection.abort(.broken("not HTTP/2: \(HTTP2Session.text(Int32(taken)))"))
       return
     }
+    guard !isScheduled else { return }
     // Most frames need no answer, and do not end the session.
     if nghttp2_session_want_write(raw) != 0 || isGoingAway || nghttp2_session_want_read(raw) == 0 { schedule() }
   }
@@ -290,7 +291,8 @@ package final class HTTP2Session: TurnParticipant {
     guard let raw, count > 0 else { return }
     if isOpen { nghttp2_session_consume_stream(raw, id, count) }
     nghttp2_session_consume_connection(raw, count)
-    if nghttp2_session_want_write(raw) != 0 { schedule() }
+    // A window update is due only after half a window.
+    if nghttp2_session_get_outbound_queue_size(raw) > 0 { schedule() }
   }
 
   static func text(_ status: Int32) -> String { String(cString: nghttp2_strerror(status)) }

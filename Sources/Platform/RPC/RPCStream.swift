@@ -108,7 +108,7 @@ package class RPCStream {
     if !frame.isEmpty { frame.removeAll(keepingCapacity: true) }
     frame.reserveCapacity(FramedBytes.prefixBytes + fields.count)
     withUnsafeBytes(of: UInt64(fields.count).bigEndian) {
-      frame.append(contentsOf: UnsafeRawBufferPointer(rebasing: $0.suffix(FramedBytes.prefixBytes)))
+      frame.append(contentsOf: UnsafeRawBufferPointer(rebasing: $0[$0.count - FramedBytes.prefixBytes..<$0.count]))
     }
     fields.copy(to: &frame)
     return frame

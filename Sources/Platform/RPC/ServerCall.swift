@@ -140,8 +140,8 @@ final class ServerCall: RPCStream {
   // MARK: Messages in
 
   override func receivedMessage(_ bytes: UnsafeRawBufferPointer) throws(RPCError) {
-    guard !isFinished, let handler else { return }
-    try handler.message(self, bytes)
+    guard !isFinished, let handle = handler?.message else { return }
+    try handle(self, bytes)
   }
 
   override func endedInbound() {
