@@ -97,6 +97,8 @@ package struct FieldReader {
   }
 
   @inline(__always) private mutating func number(after tag: UInt64) -> UInt64? {
+    // Most fields are absent, which the first byte shows.
+    guard offset < bytes.count, UInt64(bytes[offset] & 0x7F) == tag & 0x7F else { return nil }
     let start = offset
     if varint() == tag, let value = varint() { return value }
     offset = start
