@@ -101,13 +101,11 @@ extension Replica {
     if core.needsEndOfTurn { handle(.endOfTurn) }
   }
 
-  private static var nearMilliseconds: UInt64 { 10 }
-
-  /// One timer for all deadlines of the core. If a deadline moves later, a distant timer stays: it fires early and is rearmed. One
-  /// that is near, or that a rest would outlast, is replaced, which costs less than waking the process.
+  /// One timer for all deadlines of the core. If a deadline moves later, as it does with each commit, the timer stays: it fires early
+  /// and is rearmed. Only a rest replaces it, so that an idle process sleeps.
   private func armTimer() {
     let deadline = core.nextDeadline
-    let isNeedless = deadline > timerDeadline && (timerDeadline <= now + Self.nearMilliseconds || core.raft.isResting)
+    let isNeedless = deadline > timerDeadline && core.raft.isResting
     guard deadline < timerDeadline || timer == nil || isNeedless, deadline != .max else { return }
     timer?.cancel()
     timerDeadline = deadline
