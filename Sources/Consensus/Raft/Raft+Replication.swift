@@ -28,7 +28,7 @@ extension Raft {
   }
 
   /// Until when new entries are kept from a member, because others that are further make a quorum; nil if they are due.
-  func spareTime(of slot: Int) -> UInt64? {
+  mutating func spareTime(of slot: Int) -> UInt64? {
     let supplied = progress[slot].suppliedMilliseconds
     var time = supplied + options.spareIntervalMilliseconds
     if supplied >= roundMilliseconds {

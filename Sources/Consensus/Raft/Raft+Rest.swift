@@ -18,7 +18,7 @@ struct Rest: Sendable {
 
 extension Raft {
   /// Whether this node expects no message for a while.
-  package var isResting: Bool { rest.isResting }
+  package var isResting: Bool { mutating get { rest.isResting } }
 
   /// As leader: whether the member answers in time.
   package func isAlive(_ member: Progress, atMilliseconds time: UInt64) -> Bool {

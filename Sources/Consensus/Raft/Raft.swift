@@ -3,7 +3,8 @@
 ///
 /// A value: no clock, no thread, no file. Each input carries the time, and the random generator is seeded, so the same
 /// inputs give the same effects, byte for byte. Not copyable, because reading a property from another module could
-/// otherwise copy the whole value.
+/// otherwise copy the whole value. Its bytes are still copied for a call that is not `mutating`, so frequent queries are
+/// `mutating` although they change nothing.
 ///
 /// Invariants:
 /// - `commitIndex` ≤ `log.lastIndex`, never falls, and nothing at or below it is ever replaced.
@@ -230,13 +231,18 @@ package struct Raft: Sendable, ~Copyable {
 
   /// When the next tick is due, in milliseconds; `.max` if none is.
   package var nextDeadline: UInt64 {
-    guard role == .leader else { return mayCampaign || leaderID != nil ? electionDeadline : .max }
-    return min(heartbeatDeadline, quorumCheckDeadline, spareDeadline, transfer?.deadline ?? .max)
+    mutating get {
+      guard role == .leader else { return leaderID != nil || mayCampaign ? electionDeadline : .max }
+      // With more than three arguments, `min` allocates.
+      return min(min(heartbeatDeadline, quorumCheckDeadline), min(spareDeadline, transfer?.deadline ?? .max))
+    }
   }
 
   /// Whether a flush would send or write something.
   package var needsFlush: Bool {
-    role == .leader && (flushedIndex < terms.lastIndex || isReplicationDue || reads.wantsRound || lease.isRoundDue)
+    mutating get {
+      role == .leader && (flushedIndex < terms.lastIndex || isReplicationDue || reads.wantsRound || lease.isRoundDue)
+    }
   }
 
   /// The configuration in force.

@@ -16,7 +16,6 @@ extension Replica {
   func perform() {
     guard !isPerforming else { return }
     isPerforming = true
-    // Each getter of the core copies it, so this asks as few as possible.
     while true {
       core.takeActions(into: &actions)
       if actions.isEmpty { break }
@@ -105,7 +104,7 @@ extension Replica {
   /// and is rearmed. Only a rest replaces it, so that an idle process sleeps.
   private func armTimer() {
     let deadline = core.nextDeadline
-    let isNeedless = deadline > timerDeadline && core.raft.isResting
+    let isNeedless = deadline > timerDeadline && core.isResting
     guard deadline < timerDeadline || timer == nil || isNeedless, deadline != .max else { return }
     timer?.cancel()
     timerDeadline = deadline

@@ -115,11 +115,16 @@ package struct ReplicaCore: Sendable, ~Copyable {
   package var hasActions: Bool { !actions.isEmpty }
 
   /// When the next tick is due, in milliseconds; `.max` if none is.
-  package var nextDeadline: UInt64 { isEnded ? .max : min(raft.nextDeadline, readSweepDeadline, applyDeadline) }
+  package var nextDeadline: UInt64 {
+    mutating get { isEnded ? .max : min(raft.nextDeadline, min(readSweepDeadline, applyDeadline)) }
+  }
+
+  /// See `Raft.isResting`. `Raft` also explains why such getters are `mutating`.
+  package var isResting: Bool { mutating get { raft.isResting } }
 
   /// Whether the end of the turn would write or send something.
   package var needsEndOfTurn: Bool {
-    !isEnded && (raft.needsFlush || (reads.hasUnstarted && raft.leaderID != nil))
+    mutating get { !isEnded && (raft.needsFlush || (reads.hasUnstarted && raft.leaderID != nil)) }
   }
 
   /// Whether a received snapshot is being restored or waits for it.

@@ -69,9 +69,9 @@ struct CoreCluster {
   /// Ends turns and delivers messages until nothing is under way.
   mutating func settle() {
     for _ in 0..<10_000 {
-      for id in ids where self[id].needsEndOfTurn { handle(id, .endOfTurn) }
+      for id in ids where nodes[id]!.core.needsEndOfTurn { handle(id, .endOfTurn) }
       guard !network.isEmpty else {
-        if ids.contains(where: { self[$0].needsEndOfTurn }) { continue }
+        if ids.contains(where: { nodes[$0]!.core.needsEndOfTurn }) { continue }
         return
       }
       let message = network.removeFirst()
@@ -86,7 +86,7 @@ struct CoreCluster {
     let end = now + milliseconds
     while now < end {
       now = min(end, max(now + 1, nodes.values.map { $0.core.nextDeadline }.min() ?? end))
-      for id in ids where self[id].nextDeadline <= now { handle(id, .tick) }
+      for id in ids where nodes[id]!.core.nextDeadline <= now { handle(id, .tick) }
       settle()
     }
   }
