@@ -24,7 +24,7 @@ struct LeadersLease: Sendable {
 
 extension Raft {
   /// The end of this leader's lease, on its own clock; 0: it has none.
-  private var leaseEnd: UInt64 {
+  @inline(__always) private var leaseEnd: UInt64 {
     guard role == .leader, options.leaseMilliseconds > 0 else { return 0 }
     if lease.isGivenUp, !options.mutants.contains(.keepsLeaseInTransfer) { return 0 }
     return configuration.quorumValue { member in
@@ -44,8 +44,10 @@ extension Raft {
   }
 
   /// Whether this node leads and has a lease at the given time.
-  package func holdsLease(atMilliseconds time: UInt64) -> Bool {
-    (options.mutants.contains(.checksLeaseLate) ? now : max(now, time)) < leaseEnd
+  package func holdsLease(atMilliseconds time: UInt64) -> Bool { leaseClock(time) < leaseEnd }
+
+  private func leaseClock(_ time: UInt64) -> UInt64 {
+    options.mutants.contains(.checksLeaseLate) ? now : max(now, time)
   }
 
   /// Whether this node may answer a read at the given time from what it knows to be committed. If not, the next round
@@ -53,8 +55,9 @@ extension Raft {
   package mutating func usesLease(atMilliseconds time: UInt64) -> Bool {
     guard role == .leader, options.leaseMilliseconds > 0, commitIndex >= firstIndexOfTerm else { return false }
     lease.isWanted = true
-    guard holdsLease(atMilliseconds: time) else { return false }
-    if max(now, time) + usableMilliseconds / 3 > leaseEnd, reads.round == reads.confirmedRound {
+    let end = leaseEnd
+    guard leaseClock(time) < end else { return false }
+    if max(now, time) + usableMilliseconds / 3 > end, reads.round == reads.confirmedRound {
       lease.isRoundDue = true
     }
     return true
