@@ -47,9 +47,9 @@ extension Replica {
     case .takeSnapshot: Task { @LoopActor in _ = try? await self.finishTakingSnapshot() }
     case .sendSnapshot(let member, let term): sendSnapshot(to: member, term: term)
     case .proposalApplied(let token, let index):
-      let (complete, output) = (proposals.take(token), applied.output(of: index))
+      let (complete, output) = (proposals.take(token).complete, applied.output(of: index))
       machine.whenEffective(index) { error in complete(error.map { .failure($0) } ?? .success(output)) }
-    case .proposalFailed(let token, let failure): proposals.take(token)(.failure(error(of: failure)))
+    case .proposalFailed(let token, let failure): proposals.take(token).complete(.failure(error(of: failure)))
     case .readReady(let token), .changeDone(let token): waiters.take(token)(nil)
     case .readFailed(let token, let failure), .changeFailed(let token, let failure):
       waiters.take(token)(error(of: failure))

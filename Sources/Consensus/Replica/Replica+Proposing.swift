@@ -3,6 +3,11 @@ import Raft
 import ReplicaCore
 import SegmentedLog
 
+/// Waits for a proposal's output. A bare closure would be boxed on its way into a generic container, and again on its way out.
+struct Proposer {
+  let complete: @LoopActor (Result<UInt64, ReplicaError>) -> Void
+}
+
 /// Proposals, reads, and access to the log.
 extension Replica {
   /// Proposes an entry. `onAppended` receives its index at once, in the order of all proposals; `then` receives its
@@ -15,14 +20,14 @@ extension Replica {
     guard payload.count <= configuration.maximumEntryBytes else {
       return then(.failure(.tooLarge(sizeBytes: payload.count, limitBytes: configuration.maximumEntryBytes)))
     }
-    let token = proposals.add(then)
+    let token = proposals.add(Proposer(complete: then))
     do throws(Refusal) {
       let index = try core.propose(payload, token: token, atMilliseconds: now)
       registerForEndOfTurn()
       statistics.proposals &+= 1
       onAppended(index)
     } catch {
-      proposals.take(token)(.failure(self.error(of: error)))
+      proposals.take(token).complete(.failure(self.error(of: error)))
     }
   }
 

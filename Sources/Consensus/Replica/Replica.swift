@@ -66,7 +66,7 @@ package final class Replica<Machine: StateMachine>: TurnParticipant {
   var whenApplierRests: [@LoopActor () -> Void] = []
 
   // Completions of proposals, which get an output; and of reads and changes, which get nil or an error.
-  var proposals = Completions<@LoopActor (Result<UInt64, ReplicaError>) -> Void>()
+  var proposals = Completions<Proposer>()
   var waiters = Completions<@LoopActor (ReplicaError?) -> Void>()
 
   /// Makes a replica that uses the given transport.
