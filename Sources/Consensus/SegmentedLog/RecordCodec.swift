@@ -41,19 +41,18 @@ package struct RecordCodec: Sendable {
     let start = buffer.count
     let (type, kind, index, term, body) = Self.parts(of: record)
     buffer.reserveCapacity(start + Self.encodedLength(bodyLength: body.count))
-    Self.append(UInt32(0), to: &buffer)
-    Self.append(UInt32(body.count), to: &buffer)
-    Self.append(UInt32(batchOffset), to: &buffer)
-    buffer.append(type.rawValue)
-    buffer.append(kind)
-    Self.append(UInt16(0), to: &buffer)
-    Self.append(index, to: &buffer)
-    Self.append(term, to: &buffer)
+    buffer.append(contentsOf: repeatElement(0, count: Self.headLength))
     buffer.append(contentsOf: body)
     while buffer.count % Self.alignment != 0 { buffer.append(0) }
     let end = start + Self.headLength + body.count
     let seed = seed
     buffer.withUnsafeMutableBytes { bytes in
+      bytes.storeBytes(of: UInt32(body.count).littleEndian, toByteOffset: start + 4, as: UInt32.self)
+      bytes.storeBytes(of: UInt32(batchOffset).littleEndian, toByteOffset: start + 8, as: UInt32.self)
+      bytes[start + 12] = type.rawValue
+      bytes[start + 13] = kind
+      bytes.storeBytes(of: index.littleEndian, toByteOffset: start + 16, as: UInt64.self)
+      bytes.storeBytes(of: term.littleEndian, toByteOffset: start + 24, as: UInt64.self)
       var sum = CRC32C(continuing: seed)
       sum.update(UnsafeRawBufferPointer(rebasing: bytes[(start + 4)..<end]))
       bytes.storeBytes(of: sum.value.littleEndian, toByteOffset: start, as: UInt32.self)
@@ -77,10 +76,6 @@ package struct RecordCodec: Sendable {
       writer.integer(keeping.term)
       return (.promise, 0, position.index, position.term, writer.result)
     }
-  }
-
-  private static func append<T: FixedWidthInteger>(_ value: T, to buffer: inout [UInt8]) {
-    withUnsafeBytes(of: value.littleEndian) { buffer.append(contentsOf: $0) }
   }
 
   /// A record found in a segment.
