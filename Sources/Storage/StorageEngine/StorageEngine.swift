@@ -463,13 +463,15 @@ package enum EngineEntry: Sendable {
 }
 
 /// A single write, for `StorageEngine.run`.
-package struct EngineStatement: Sendable {
+///
+/// A class, because a fragment is slow to copy.
+package final class EngineStatement: Sendable {
   /// Most bytes of rows that a statement may return here. With more it must run in `execute`, which streams them.
   package static let maximumRowBytes = 4 << 20
-  package var fragment: ShardFragment
-  package var session: ShardSession
-  package init(fragment: ShardFragment, session: ShardSession) {
-    self.fragment = fragment
+  package let fragment: ShardFragment
+  package let session: ShardSession
+  package init(fragment: borrowing ShardFragment, session: ShardSession) {
+    self.fragment = copy fragment
     self.session = session
   }
 }

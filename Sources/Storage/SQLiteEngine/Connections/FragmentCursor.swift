@@ -24,8 +24,8 @@ final class FragmentCursor: @unchecked Sendable {
   private(set) var affected: UInt64 = 0
   private(set) var isDone = false
 
-  init(_ fragment: ShardFragment, on connection: TabletConnection) {
-    self.fragment = fragment
+  init(_ fragment: borrowing ShardFragment, on connection: TabletConnection) {
+    self.fragment = copy fragment
     self.connection = connection
     runsLeft = max(1, fragment.parameterRows)
     mark = connection.recorder?.mark ?? 0

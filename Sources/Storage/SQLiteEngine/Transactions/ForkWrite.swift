@@ -49,8 +49,7 @@ struct ForkWrite: Sendable {
     do throws(EngineFailure) {
       return .success(
         try connection.inTransaction(commits: commits) { () throws(EngineFailure) in
-          let statement = EngineStatement(fragment: fragment, session: session)
-          var written = ForkWrite(try statement.run(on: connection, maximumRowBytes: maximumRowBytes))
+          var written = ForkWrite(try connection.write(fragment, session, maximumRowBytes: maximumRowBytes))
           written.changes = connection.recorder?.takeChangeset() ?? []
           written.hasInserted = connection.recorder?.hasInserted == true
           written.columnCount = connection.recorder?.columnCount ?? 0
@@ -135,23 +134,25 @@ struct ForkWrite: Sendable {
   }
 }
 
-extension EngineStatement {
-  /// Runs it in the connection's open transaction. Throws 54000 if it returns too many rows.
-  func run(on connection: TabletConnection, maximumRowBytes: Int) throws(EngineFailure) -> EngineOutcome {
-    guard connection.isInTransaction else {
+extension TabletConnection {
+  /// Runs a write in the open transaction. Throws 54000 if it returns too many rows.
+  func write(_ fragment: ShardFragment, _ session: ShardSession, maximumRowBytes: Int) throws(EngineFailure)
+    -> EngineOutcome
+  {
+    guard isInTransaction else {
       throw EngineFailure(error: SQLError(.internalError, "the tablet lost its transaction"))
     }
-    connection.setSession(session)
-    connection.recorder?.logsWholeRows = session.logsWholeRows
-    guard fragment.indexedColumns.allSatisfy({ $0 < connection.recorder?.columnCount ?? 0 }) else {
+    setSession(session)
+    recorder?.logsWholeRows = session.logsWholeRows
+    guard fragment.indexedColumns.allSatisfy({ $0 < recorder?.columnCount ?? 0 }) else {
       throw EngineFailure(error: SQLError(.protocolViolation, "the tablet lacks an indexed column"))
     }
-    connection.recorder?.indexedColumns = fragment.indexedColumns
-    connection.recorder?.reportsChanges = fragment.reportsChanges
+    recorder?.indexedColumns = fragment.indexedColumns
+    recorder?.reportsChanges = fragment.reportsChanges
     // InnoDB does not write such rows either. Older compute nodes mark the locks of foreign keys only by their strength.
-    connection.recorder?.logsUnchangedRows =
+    recorder?.logsUnchangedRows =
       !fragment.kind.changesNothing && fragment.counting == nil && fragment.unchangedStrength == .noKeyUpdate
-    let cursor = FragmentCursor(fragment, on: connection)
+    let cursor = FragmentCursor(fragment, on: self)
     var batches: [EncodedRows] = []
     var size = 0
     while !cursor.isDone {

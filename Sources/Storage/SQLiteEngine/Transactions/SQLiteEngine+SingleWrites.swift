@@ -61,7 +61,7 @@ extension SQLiteEngine {
     guard statements.count <= 32, statements.allSatisfy({ connection.looksBrief($0.fragment) }) else { return nil }
     let outcomes: [EngineOutcome]? = briefly(on: connection) {
       guard (try? connection.run("BEGIN IMMEDIATE")) != nil else { return nil }
-      return try? statements.map { try $0.run(on: connection, maximumRowBytes: EngineStatement.maximumRowBytes) }
+      return try? statements.map { try connection.write($0) }
     }
     if outcomes == nil {
       connection.rollBack()
@@ -93,6 +93,10 @@ extension SQLiteEngine {
 }
 
 extension TabletConnection {
+  fileprivate func write(_ statement: EngineStatement) throws(EngineFailure) -> EngineOutcome {
+    try write(statement.fragment, statement.session, maximumRowBytes: EngineStatement.maximumRowBytes)
+  }
+
   /// On a worker. A statement that fails is undone alone.
   ///
   /// - Parameter refusals: for each statement, why it must not run; nil: it runs.
@@ -105,7 +109,7 @@ extension TabletConnection {
       let outcome = within(steps: maximumSteps) {
         Result { () throws(EngineFailure) in
           if let refusal { throw refusal }
-          return try statement.run(on: self, maximumRowBytes: EngineStatement.maximumRowBytes)
+          return try write(statement)
         }
       }
       guard let outcome else {
