@@ -211,10 +211,10 @@ final class StorageService {
     statistics.ended(
       isWrite: call.shape.writes, call.result, startedAt: call.startedAt)
     guard call.result == .ok else { return }
-    if call.request.hasReplicaPoint { statistics.replicaReads &+= 1 }
+    if call.shape.hasReplicaPoint { statistics.replicaReads &+= 1 }
     let open = call.id.bytes.isEmpty || call.request.commit ? nil : transactions[call.id]
     var last = open?.lastTablet
-    statistics.uses.add(call.fragments, after: &last, isInTransaction: open != nil)
+    statistics.uses.add(call.shape.uses, after: &last, isInTransaction: open != nil)
     open?.lastTablet = last
   }
 

@@ -27,15 +27,13 @@ package struct TabletUses {
   /// - Parameters:
   ///   - last: the tablet that its transaction has used last here.
   ///   - isInTransaction: other requests may belong to it.
-  package mutating func add(_ fragments: [ShardFragment], after last: inout TabletID?, isInTransaction: Bool) {
-    let isTied = isInTransaction || fragments.count != 1 || fragments[0].tablets.count != 1
-    for fragment in fragments {
-      for place in fragment.tablets.indices {
-        let tablet = fragment.tablets[place].id
-        counts[tablet, default: Counts()].add(
-          isWrite: fragment.needsOnlyCopy(ofTablet: place), isTied: isTied, after: last == tablet ? nil : last)
-        last = tablet
-      }
+  mutating func add(_ uses: [RequestShape.Use], after last: inout TabletID?, isInTransaction: Bool) {
+    let isTied = isInTransaction || uses.count != 1
+    for use in uses {
+      let tablet = use.tablet.id
+      counts[tablet, default: Counts()].add(
+        isWrite: use.needsOnlyCopy, isTied: isTied, after: last == tablet ? nil : last)
+      last = tablet
     }
   }
 }

@@ -28,7 +28,7 @@ extension ExecuteCall {
 
   /// Whether the request is a question for the clock, and nothing delays its answer.
   func clockNeedsNoWait(metadataIndex: UInt64) -> Bool {
-    guard request.hasClockQuestion, !request.clockQuestion.hasCloses, !request.clockQuestion.hasOldestSnapshot,
+    guard shape.hasClockQuestion, !request.clockQuestion.hasCloses, !request.clockQuestion.hasOldestSnapshot,
       service.machine.isLeader, service.holds == .nothing,
       service.reconciler.hasReached(max(metadataIndex, service.machine.state.metadataIndex))
     else { return false }
@@ -71,11 +71,11 @@ extension ExecuteCall {
   /// Waits for the commits that the request must see, and tells the engine which they are.
   func setSnapshot(of id: TransactionName) async throws(Stop) {
     var snapshot = leaderSnapshot
-    if let readAt, request.hasReplicaPoint {
+    if let readAt, shape.hasReplicaPoint {
       snapshot = .replica(readAt, try await reachReplicaPoint())
     } else if let readAt {
       try await settle(at: readAt)
-    } else if request.hasSnapshot {
+    } else if shape.hasSnapshot {
       return try await takeHeldSnapshot(id)
     } else if request.repeatableRead, !request.continues {
       // The snapshot holds for all tablets, also for those that later requests read.

@@ -99,11 +99,11 @@ final class ExecuteCall {
 
   private func completeAnswer() {
     (pending.isLast, pending.clock) = (isInSeries, service.clock.last)
-    if request.hasClockQuestion, request.clockQuestion.tabletIds.isEmpty { service.clock.noteSnapshot() }
+    if shape.hasClockQuestion, request.clockQuestion.tabletIds.isEmpty { service.clock.noteSnapshot() }
   }
 
   func run() async {
-    let hold = request.hasSnapshot ? Array(request.snapshot.hold) : []
+    let hold = shape.hasSnapshot ? Array(request.snapshot.hold) : []
     defer { if !hold.isEmpty { service.prepared.release(hold) } }
     do throws(Stop) {
       switch stage {
@@ -118,7 +118,7 @@ final class ExecuteCall {
       // Once the leadership is lost, any failure is treated as its consequence: the client asks the next leader.
       case .notLeader,
         .failure
-      where !service.isLeading(leadership) && !request.hasReplicaPoint
+      where !service.isLeading(leadership) && !shape.hasReplicaPoint
         && (!request.continues && !hasSentRows || onlyReadsSnapshot):
         result = .notLeader
         var redirect = service.notLeader
@@ -153,12 +153,12 @@ final class ExecuteCall {
   private func runFromStart() async throws(Stop) {
     try await admit()
     session.logsWholeRows = service.logsWholeRows
-    if request.hasClockQuestion, request.clockQuestion.hasCloses {
+    if shape.hasClockQuestion, request.clockQuestion.hasCloses {
       try await close(at: Timestamp(wire: request.clockQuestion.closes))
       pending.appliedIndex = service.machine.appliedIndex
-    } else if request.hasClockQuestion, onlyTellsSnapshot {
+    } else if shape.hasClockQuestion, onlyTellsSnapshot {
       // It only tells of a snapshot, and `init` has raised the clock.
-    } else if request.hasClockQuestion {
+    } else if shape.hasClockQuestion {
       try await answerClockQuestion()
       (pending.term, pending.appliedIndex) = (service.clock.term, service.machine.appliedIndex)
     } else if id.bytes.isEmpty {
@@ -192,7 +192,7 @@ final class ExecuteCall {
 
   /// Questions for the clock come from no session.
   func checkEpoch() throws(Stop) {
-    if service.epochs.hasEnded(epoch), !request.hasClockQuestion { throw .failure(ShardEpochs.refusal(of: epoch)) }
+    if service.epochs.hasEnded(epoch), !shape.hasClockQuestion { throw .failure(ShardEpochs.refusal(of: epoch)) }
   }
 
   func validate() throws(Stop) {
@@ -214,15 +214,15 @@ final class ExecuteCall {
       throw protocolViolation("a write cannot commit before its global indexes have its changes")
     }
     guard
-      !request.hasReplicaPoint
-        || readAt != nil && id.bytes.isEmpty && !request.hasClockQuestion && !request.readsNewest
+      !shape.hasReplicaPoint
+        || readAt != nil && id.bytes.isEmpty && !shape.hasClockQuestion && !request.readsNewest
           && fragments.allSatisfy({ $0.rowLocks.isEmpty && !$0.locksGaps && $0.advisoryLock == nil })
     else { throw protocolViolation("any replica may only read a snapshot, outside of transactions") }
     guard service.machine.isLeader || isAtFollower else { throw .notLeader }
   }
 
   /// Whether a replica that does not lead may answer. It needs no metadata for that: the request's point says what to read.
-  private var isAtFollower: Bool { request.hasReplicaPoint && !service.machine.isLeader }
+  private var isAtFollower: Bool { shape.hasReplicaPoint && !service.machine.isLeader }
 
   private func protocolViolation(_ text: String) -> Stop {
     .failure(Failures.message(SQLError(.protocolViolation, text)))
@@ -268,7 +268,7 @@ final class ExecuteCall {
     for use in shape.uses {
       if let stop = service.obstacle(to: use.tablet, at: readAt, needsOnlyCopy: use.needsOnlyCopy) { throw stop }
     }
-    guard request.hasSnapshot else { return }
+    guard shape.hasSnapshot else { return }
     let image = service.feed.image
     for reference in request.snapshot.tablets {
       let tablet = TabletID(rawValue: reference.tabletID)
@@ -281,12 +281,12 @@ final class ExecuteCall {
   // MARK: A read alone
 
   private func runReadsAlone() async throws(Stop) {
-    if !request.hasReplicaPoint { try await confirmLeadership() }
+    if !shape.hasReplicaPoint { try await confirmLeadership() }
     let id = service.readID()
     do throws(SQLError) {
       try service.engine.begin(
         id,
-        options: TransactionOptions(isReadOnly: true, isRepeatableRead: request.repeatableRead || request.hasSnapshot))
+        options: TransactionOptions(isReadOnly: true, isRepeatableRead: request.repeatableRead || shape.hasSnapshot))
     } catch {
       throw .failure(Failures.message(error))
     }
@@ -465,7 +465,7 @@ final class ExecuteCall {
     defer { endStatement(in: id) }
     if epoch == 0, fragments.contains(where: { $0.advisoryLock?.reclaims == false }) { await service.awaitReclaims() }
     if context.isCancelled { throw .gone }
-    if !request.hasReplicaPoint {
+    if !shape.hasReplicaPoint {
       guard service.machine.isLeader else { throw .notLeader }
       // A fence may have come in the meantime, or a tablet may have moved.
       try checkEpoch()

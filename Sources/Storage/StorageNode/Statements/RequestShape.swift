@@ -28,6 +28,10 @@ final class RequestShape: Sendable {
   /// A fragment was planned for a definition that its transaction has made.
   let namesOwnDefinition: Bool
   let isAdvisory: Bool
+  // The message copies a nested field to tell whether it is set.
+  let hasClockQuestion: Bool
+  let hasSnapshot: Bool
+  let hasReplicaPoint: Bool
   /// It asks for nothing but its fragments on present tablets, and perhaps the transaction's end.
   let isOrdinary: Bool
   /// One write on one tablet that is a transaction by itself. A batch knows nothing of what SERIALIZABLE ones have read.
@@ -67,6 +71,8 @@ final class RequestShape: Sendable {
       $0.tablets.contains { TableDefinition.isProvisional($0.definitionIndex) }
     }
     isAdvisory = fragments.first?.advisoryLock != nil
+    hasClockQuestion = request.hasClockQuestion
+    (hasSnapshot, hasReplicaPoint) = (request.hasSnapshot, request.hasReplicaPoint)
     isOrdinary =
       !namesFormerTablet && !namesOwnDefinition && !request.hasClockQuestion && !request.hasSnapshot
       && !request.hasReplicaPoint && request.rollbackToSavepoint == 0 && fragments.allSatisfy { $0.advisoryLock == nil }
