@@ -32,8 +32,8 @@ final class FullsyncGate {
 
   init(_ shardID: ShardID, feed: any MetadataFeed, replica: Replica<ShardStateMachine>) {
     (self.shardID, self.feed, self.replica) = (shardID, feed, replica)
-    feed.observe { [weak self] in self?.readSettings() }
-    replica.onMessage = { [weak self] in self?.look() }
+    feed.observe { [self] in readSettings() }
+    replica.onMessage = { [self] in look() }
     readSettings()
   }
 
@@ -42,7 +42,7 @@ final class FullsyncGate {
     guard !isConfirmed(index) else { return nil }
     if timer == nil {
       timer = LoopTimer(afterMilliseconds: Self.lookMilliseconds, repeatMilliseconds: Self.lookMilliseconds) {
-        [weak self] in self?.look()
+        [self] in look()
       }
     }
     return await withUnsafeContinuation { waiters.append(Waiter(index: index, since: Loop.now, continuation: $0)) }

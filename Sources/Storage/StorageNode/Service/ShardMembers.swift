@@ -50,8 +50,8 @@ final class ShardMembers {
   }
 
   func register(at server: RPCServer, _ service: StorageService) {
-    admin.drain = { [weak service] in await service?.drain(seconds: 1) ?? true }
-    admin.resume = { [weak service] in service?.holds = .nothing }
+    admin.drain = { [service] in await service.drain(seconds: 1) }
+    admin.resume = { [service] in service.holds = .nothing }
     admin.register(at: server)
   }
 

@@ -13,6 +13,8 @@ import StorageModel
 import StorageWire
 
 /// The service `kunlog.storage.v1.Storage` of one replica.
+///
+/// It lives as long as the process. A weak reference to it would slow down every retain and release.
 @LoopActor
 final class StorageService {
   /// How long a request without a deadline may wait for the metadata.
@@ -86,8 +88,7 @@ final class StorageService {
       advisoryLocks.releaseRetired()
     }
     clockWatch = ClockWatch(self)
-    let noteDepartures: @LoopActor () -> Void = { [weak self] in
-      guard let self else { return }
+    let noteDepartures: @LoopActor () -> Void = { [self] in
       // A follower's metadata may be older than its log.
       let image = feed.image
       engine.retention = Retention(image)
@@ -95,9 +96,7 @@ final class StorageService {
     }
     feed.observe(noteDepartures)
     machine.onDeparting = noteDepartures
-    tidier = LoopTimer(everyMilliseconds: Self.tidyMilliseconds) {
-      [weak self] in self?.tidyFollowers()
-    }
+    tidier = LoopTimer(everyMilliseconds: Self.tidyMilliseconds) { [self] in tidyFollowers() }
   }
 
   func register(on server: RPCServer) {

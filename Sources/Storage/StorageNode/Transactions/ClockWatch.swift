@@ -20,8 +20,9 @@ final class ClockWatch {
     self.service = service
     service.machine.labels.start { [feed = service.feed] in
       await feed.record([$0])
-    } onJump: { [weak service] in
-      guard let service, case let machine = service.machine, machine.isLeader else { return }
+    } onJump: {
+      let machine = service.machine
+      guard machine.isLeader else { return }
       service.abandon(machine.newPartsNumber(), machine.leadership)
     }
     timer = LoopTimer(everyMilliseconds: 1000) { [weak self] in self?.check() }

@@ -20,9 +20,9 @@ final class ShardEpochs {
   init(feed: any MetadataFeed, machine: ShardStateMachine, replica: Replica<ShardStateMachine>) {
     (self.machine, self.replica) = (machine, replica)
     var table = EpochTable()
-    let follow: @LoopActor () -> Void = { [weak self] in
+    let follow: @LoopActor () -> Void = { [self] in
       let image = feed.image
-      if exchange(&table, with: image.epochs) != table { self?.learn(EpochRoster(table, at: image.index)) }
+      if exchange(&table, with: image.epochs) != table { learn(EpochRoster(table, at: image.index)) }
     }
     feed.observe(follow)
     follow()
