@@ -110,13 +110,13 @@ package final class SQLiteEngine: StorageEngine {
       workers: workers, maximumIdle: configuration.maximumIdleConnections,
       spill: spill, path: { directory.tabletPath($0) })
     history = ShardHistory(configuration, directory, workers, closer: closer)
-    history.oldestSnapshot = { [weak self] in
-      self?.transactions.values.reduce(Moment.never) { $0.common($1.isSealed ? .never : $1.snapshot ?? .never) }
-        ?? .never
-    }
   }
 
   package func open() async throws(SQLError) -> EngineState {
+    // `close` breaks the cycles. A weak reference would slow down every retain and release.
+    history.oldestSnapshot = { [self] in
+      transactions.values.reduce(Moment.never) { $0.common($1.isSealed ? .never : $1.snapshot ?? .never) }
+    }
     let directory = directory
     if directory.isFull { await useReserve() }
     let (state, found) = try await withSpace { await workers.run { directory.open() } }
@@ -125,12 +125,12 @@ package final class SQLiteEngine: StorageEngine {
     highestIndex = found.values.map(\.appliedIndex).max() ?? 0
     history.beginning = .init(at: highestIndex)
     let interval = min(Self.idleMilliseconds / 3, maximumSnapshotMilliseconds)
-    sweeper = LoopTimer(afterMilliseconds: interval, repeatMilliseconds: interval) { [weak self] in
-      self?.endOldSnapshots()
-      self?.pool.closeIdle(forMilliseconds: Self.idleMilliseconds)
-      self?.history.close(unusedSince: Self.time(agoMilliseconds: Self.idleMilliseconds))
-      self?.history.dropForks(unusedSince: Self.time(agoMilliseconds: interval))
-      Task { await self?.renewReserve() }
+    sweeper = LoopTimer(afterMilliseconds: interval, repeatMilliseconds: interval) { [self] in
+      endOldSnapshots()
+      pool.closeIdle(forMilliseconds: Self.idleMilliseconds)
+      history.close(unusedSince: Self.time(agoMilliseconds: Self.idleMilliseconds))
+      history.dropForks(unusedSince: Self.time(agoMilliseconds: interval))
+      Task { await renewReserve() }
     }
     await renewReserve()
     return state
@@ -189,6 +189,7 @@ package final class SQLiteEngine: StorageEngine {
     await abandonShadows()
     await rollbackAll()
     await history.removeAll()
+    history.oldestSnapshot = { .never }
     await pool.closeAll()
     let (directory, maker) = (directory, maker)
     // If this fails, the CLEAN file is missing, and the next start checks whether the files can be trusted.

@@ -102,8 +102,7 @@ extension SQLiteEngine {
   package func lockExclusive(_ tablets: [TabletID], graceMilliseconds: Int) async {
     for tablet in tablets.sorted() {
       let timer = LoopTimer(afterMilliseconds: graceMilliseconds, repeatMilliseconds: max(1, graceMilliseconds)) {
-        [weak self] in
-        guard let self else { return }
+        [self] in
         let error = SQLError(
           .serializationFailure, "the transaction held a table that a concurrent statement defines anew",
           hint: "Retry the transaction.")
