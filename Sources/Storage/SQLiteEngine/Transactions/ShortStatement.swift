@@ -73,8 +73,8 @@ struct ShortStatement {
     defer { if !view.holdsLocks { engine.unlockIfUnused(tablet, transaction) } }
     view.setSavepoints(transaction.savepoints)
     guard let written = change(fragment, session, view, history) else { return nil }
-    view.ran(written.changes)
     guard keep(written, of: fragment, session, view, history, transaction) else {
+      view.ran(written.changes)
       if fragment.tablets.count == 1 { transaction.unlockedWrite = UnlockedWrite(written, history) }
       return nil
     }
@@ -126,8 +126,10 @@ struct ShortStatement {
     }
     let distance = written.reserveHiddenKeys(in: tablet, above: 0, engine)
     guard distance > 0 else { return claim(written, areAsRun: true) }
-    guard let numbered = try? written.renumbered(by: distance, tablet, engine.spill) else { return false }
-    return claim(numbered, areAsRun: false)
+    guard let numbered = try? written.renumbered(by: distance, tablet, engine.spill), claim(numbered, areAsRun: false)
+    else { return false }
+    view.ran(written.changes)
+    return true
   }
 
   /// Holds the tablet in order to lock rows, if no commit there can conflict with the transaction's snapshot.

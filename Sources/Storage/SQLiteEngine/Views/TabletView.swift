@@ -84,21 +84,15 @@ final class TabletView {
 
   init(_ own: OwnChanges = OwnChanges()) { self.own = own }
 
-  /// The fork of the last update.
-  private var current: Cache? {
-    get {
-      switch kindInUse {
-      case .newest: newest
-      case .past: past
-      case .earlier: earlier?.kind == kindInUse ? earlier?.cache : nil
-      }
-    }
-    set {
-      switch kindInUse {
-      case .newest: newest = newValue
-      case .past: past = newValue
-      case .earlier: earlier = newValue.map { (kindInUse, $0) }
-      }
+  /// Changes the fork of the last update in place.
+  private func withCurrent<Value>(_ body: (inout Cache?) -> Value) -> Value {
+    switch kindInUse {
+    case .newest: return body(&newest)
+    case .past: return body(&past)
+    case .earlier:
+      var cache = earlier?.kind == kindInUse ? earlier?.cache : nil
+      defer { earlier = cache.map { (kindInUse, $0) } }
+      return body(&cache)
     }
   }
 
@@ -128,8 +122,7 @@ final class TabletView {
     let shown = limit ?? own.mark(before: savepoint)
     kindInUse =
       savepoint != nil && shown < own.mark ? .earlier(isPast: snapshot != nil) : snapshot == nil ? .newest : .past
-    let former = current
-    current = nil
+    let former = withCurrent { $0.take() }
     var found = former.flatMap { cache -> Update? in
       let fits =
         snapshot == nil || isWritten
@@ -178,7 +171,7 @@ final class TabletView {
     if update.redefines || update.dropsConstraints { cache.fork.schema = PageFile.newStamp() }
     if update.steps.contains(where: \.isUndone) { cache.fork.hasUndoneChanges = true }
     kindInUse = update.kind
-    current = cache
+    withCurrent { $0 = cache }
     return cache.fork
   }
 
@@ -199,12 +192,12 @@ final class TabletView {
   // MARK: Changes
 
   /// A statement has made these changes in the fork of the last update. Unless they are kept, the next one undoes them.
-  func ran(_ changes: LargeBytes) { if !changes.isEmpty { current?.surplus.append(changes) } }
+  func ran(_ changes: LargeBytes) { if !changes.isEmpty { withCurrent { $0?.surplus.append(changes) } } }
 
   /// Makes a statement's changes the transaction's.
   ///
   /// - Parameters:
-  ///   - areAsRun: whether they are those passed to `ran`.
+  ///   - areAsRun: whether the fork has exactly these. Then `ran` need not have been called.
   ///   - seen: covers the commits that the statement has seen.
   func keep(_ written: ForkWrite, label: ChangeLabel?, areAsRun: Bool, seen: Moment) {
     guard !written.changes.isEmpty else { return }
@@ -212,8 +205,10 @@ final class TabletView {
     writtenAfter = seen
     if written.hasInserted { hasInserted = true }
     guard areAsRun else { return }
-    current?.surplus = []
-    current?.mark = own.mark
+    withCurrent { [mark = own.mark] in
+      $0?.surplus = []
+      $0?.mark = mark
+    }
   }
 
   /// - Parameter changes: all own changes, on disk.
