@@ -93,7 +93,7 @@ final class ConnectionPool {
     guard connection.isOnForks || connection.life == lives[connection.tablet] ?? 0, !connection.isInTransaction,
       !connection.isRedefined
     else { return close([connection]) }
-    connection.idleSince = Loop.now
+    connection.idleSince = Loop.roughlyNow
     idle[Key(purpose: connection.purpose, tablet: connection.tablet, schemas: connection.schemas), default: []]
       .append(connection)
     idleCount += 1
@@ -127,9 +127,8 @@ final class ConnectionPool {
   }
 
   private func closeLongestIdle() {
-    let oldest = idle.values.compactMap { $0.first?.idleSince }.min()
-    guard let oldest else { return }
-    closeIdle { $0.idleSince == oldest }
+    let oldest = idle.values.compactMap(\.first).min { $0.idleSince < $1.idleSince }
+    closeIdle { $0 === oldest }
   }
 
   private func closeIdle(where isOver: (TabletConnection) -> Bool) {

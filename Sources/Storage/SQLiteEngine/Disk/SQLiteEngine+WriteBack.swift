@@ -13,7 +13,7 @@ extension SQLiteEngine {
   /// Notes that the tablet contains the shard's entries up to the index.
   func contains(_ tablet: TabletID, through index: UInt64) {
     tablets[tablet]?.appliedIndex = index
-    changedAt[tablet] = Loop.now
+    changedAt[tablet] = Loop.roughlyNow
   }
 
   /// Throws XX001 if the kernel has lost changes of tablets. Their files are deleted, and the node must restart.

@@ -17,7 +17,7 @@ final class TabletSizes {
   func measure(_ ids: [TabletID], changedAt: [TabletID: UInt64], in directory: EngineDirectory, _ workers: WorkerPool)
     async -> (sizes: [TabletID: UInt64], total: UInt64)
   {
-    let now = Loop.now
+    let now = Loop.roughlyNow
     let isWhole = ids.count <= Self.fewTablets || now - wholeAt > Self.wholeNanoseconds
     let due = isWhole ? ids : ids.filter { known[$0] == nil || changedAt[$0] ?? 0 >= measuredAt }
     let found = await workers.run {

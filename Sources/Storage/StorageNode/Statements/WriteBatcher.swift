@@ -28,7 +28,7 @@ final class WriteBatcher {
     let ticket: CommitTicket?
     let statement: EngineStatement
     let lockTimeoutMilliseconds: Int
-    let submittedAt = Loop.now
+    let submittedAt = Loop.roughlyNow
     let isCancelled: @LoopActor () -> Bool
     private var then: (@LoopActor (Outcome) -> Void)?
     init(
