@@ -108,7 +108,7 @@ package final class StorageNode {
     BackupSource(service).register(on: server)
     TabletService(service, logger: logger).register(on: server)
     server.handle(StorageMethods.touched) { [service] request, _ in try await service.touched(request) }
-    machine.knownMetadataIndex = { [feed] in feed.image.index }
+    machine.knownMetadataIndex = { [feed] in feed.index }
     machine.featureLevel = { [feed] in feed.image.featureLevel }
     server.handle(BackupMethods.readOutcomes) { [service] request, _ in try await service.outcomes(request) }
     server.addDescriptors(ProtocolStorageDescriptors.fileDescriptorSet)

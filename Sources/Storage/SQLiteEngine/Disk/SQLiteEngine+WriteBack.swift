@@ -12,7 +12,7 @@ extension SQLiteEngine {
 
   /// Notes that the tablet contains the shard's entries up to the index.
   func contains(_ tablet: TabletID, through index: UInt64) {
-    tablets[tablet]?.appliedIndex = index
+    if let place = tablets.index(forKey: tablet) { tablets.values[place].appliedIndex = index }
     changedAt[tablet] = Loop.roughlyNow
   }
 

@@ -87,7 +87,7 @@ final class PageFile: @unchecked Sendable {
   /// A version's pages must be written whole, as SQLite does. Returns SQLite's result code.
   func write(_ bytes: UnsafeRawPointer, at start: Int, count: Int) -> Int32 {
     if base != nil { stamp = Self.newStamp() }
-    if pages.isEmpty { pages.reserveCapacity(4) }
+    if pages.isEmpty { pages = Dictionary(minimumCapacity: 4) }
     size = max(size, start + count)
     let result = forEachPage(start, count) { number, offset, count, done in
       let known = pages[Number(number)]

@@ -60,8 +60,8 @@ extension SQLiteEngine {
       }
     }
     for entry in entries {
-      for changeset in entry.changesets {
-        if let index = tablets[changeset.tabletID]?.appliedIndex { history.publish(changeset.tabletID, at: index) }
+      for tablet in entry.changesets.lazy.map(\.tabletID) {
+        if let index = tablets[tablet]?.appliedIndex { history.publish(tablet, at: index) }
       }
     }
   }

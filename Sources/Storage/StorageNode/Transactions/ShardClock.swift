@@ -55,6 +55,7 @@ final class ShardClock {
     guard let timestamp else { return }
     clock.endCommit(timestamp)
     if !hasUnsettled(nil) { openSnapshot = nil }
+    guard !waiters.isEmpty else { return }
     for waiter in waiters.removeValue(forKey: timestamp) ?? [] { waiter.resume() }
   }
 
