@@ -28,5 +28,17 @@ package struct TransactionName: Hashable, Comparable, Sendable, CustomStringConv
 
   package func _rawHashValue(seed: Int) -> Int { bytes.withUnsafeBytes { QuickHash.of($0, seed: seed) } }
 
+  /// Arrays compare byte by byte, and each request looks its transaction up about ten times.
+  package static func == (left: Self, right: Self) -> Bool {
+    let count = left.bytes.count
+    guard count == right.bytes.count, count.isMultiple(of: 8) else { return left.bytes == right.bytes }
+    for place in 0..<count / 8 where left.word(place) != right.word(place) { return false }
+    return true
+  }
+
+  private func word(_ place: Int) -> UInt64 {
+    bytes.withUnsafeBytes { $0.loadUnaligned(fromByteOffset: place &* 8, as: UInt64.self) }
+  }
+
   package static func < (left: Self, right: Self) -> Bool { left.bytes.lexicographicallyPrecedes(right.bytes) }
 }
