@@ -145,11 +145,13 @@ package struct LockTable: Sendable {
 
   /// Releases the tablet and its rows, if `owner` holds it; returns the waits whose locks are now granted.
   package mutating func release(_ tablet: TabletID, by owner: Owner) -> [Ticket] {
-    guard locks[tablet]?.modes.removeValue(forKey: owner) != nil else { return [] }
-    if waits.isEmpty, locks[tablet]!.modes.isEmpty {
-      (locks[tablet], rows[tablet]) = (nil, nil)
+    guard let place = locks.index(forKey: tablet), locks.values[place].modes[owner] != nil else { return [] }
+    if waits.isEmpty, locks.values[place].modes.count == 1 {
+      locks.remove(at: place)
+      rows[tablet] = nil
       return []
     }
+    locks.values[place].modes[owner] = nil
     if locks[tablet]!.strongest == owner { locks[tablet]!.strongest = nil }
     return releaseAllRows(tablet, by: owner) + admit(tablet)
   }
