@@ -112,7 +112,8 @@ package struct CommitParticipant: Sendable, Equatable {
   package var patienceMilliseconds: UInt64
   private let mutants: CoordinationMutants
   private var entries: [GlobalTransactionID: Entry] = [:]
-  private var byTablet: [TabletID: Set<GlobalTransactionID>] = [:]
+  /// The transactions because of which `isUnsettled` holds, without empty sets.
+  package private(set) var byTablet: [TabletID: Set<GlobalTransactionID>] = [:]
   /// Shown commits that are not on their way into the shard's log. No transaction may be proposed while there is one.
   package private(set) var unlogged: [GlobalTransactionID] = []
   private var waits: [Waiter: Wait] = [:]
@@ -151,9 +152,6 @@ package struct CommitParticipant: Sendable, Equatable {
 
   /// The transactions for which a reader of the tablet has to wait.
   package func unsettled(on tablet: TabletID) -> Set<GlobalTransactionID> { byTablet[tablet] ?? [] }
-
-  /// Whether `isUnsettled` holds for any tablet.
-  package var hasUnsettled: Bool { !byTablet.isEmpty }
 
   package mutating func step(_ input: Input, now: UInt64) -> [Effect] {
     switch input {

@@ -124,11 +124,11 @@ final class PreparedTransactions {
     if machine.isLeader, !participant.isIdle { _ = await wait { .logShown($0) } }
   }
 
-  var hasAnyUnsettled: Bool { participant.hasUnsettled }
+  var hasAnyUnsettled: Bool { !participant.byTablet.isEmpty }
 
   /// Whether a transaction is prepared on one of the tablets.
   func hasUnsettled(_ tablets: @autoclosure () -> [TabletID]) -> Bool {
-    participant.hasUnsettled && participant.isUnsettled(tablets())
+    hasAnyUnsettled && participant.isUnsettled(tablets())
   }
 
   /// Whether the fragment is a query by key whose result is the same however the prepared transactions end.
