@@ -36,7 +36,7 @@ extension SessionMachine {
   /// The statement was parsed.
   package mutating func parsed(parameterTypes: [SQLType], columns: [ResultColumn]?) -> Step {
     guard case .parsing(let name, let id, _) = state else { preconditionFailure("Parse is not under way") }
-    statements[name] = Statement(id: id, name: name, parameterTypes: parameterTypes, columns: columns)
+    statements[name] = Statement(id: id, parameterTypes: parameterTypes, columns: columns)
     state = .ready
     return Step(replies: [.parseComplete], effect: .awaitMessage)
   }

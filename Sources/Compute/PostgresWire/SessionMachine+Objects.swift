@@ -5,7 +5,6 @@ import SessionModel
 extension SessionMachine {
   final class Statement {
     let id: Int
-    let name: ExactText
     let parameterTypes: [SQLType]
     let columns: [ResultColumn]?
     /// The last answers to a Describe of one of its portals. Drivers ask before each run.
@@ -14,8 +13,8 @@ extension SessionMachine {
     private var describedFormats: [FormatCode] = []
     private var describedEncoding = ClientEncoding.utf8
 
-    init(id: Int, name: String, parameterTypes: [SQLType], columns: [ResultColumn]?) {
-      (self.id, self.name, self.parameterTypes, self.columns) = (id, ExactText(name), parameterTypes, columns)
+    init(id: Int, parameterTypes: [SQLType], columns: [ResultColumn]?) {
+      (self.id, self.parameterTypes, self.columns) = (id, parameterTypes, columns)
     }
 
     /// - Parameter withBind: BindComplete comes first.

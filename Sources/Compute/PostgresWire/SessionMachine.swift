@@ -128,6 +128,8 @@ package struct SessionMachine {
 
   var state = State.ready
   var statements: [ExactText: Statement] = [:]
+  /// The numbers of closed statements that portals still use.
+  private var closedStatements: Set<Int> = []
   var portals = Portals()
   var nextID = 1
   let limits: Limits
@@ -259,13 +261,17 @@ package struct SessionMachine {
   mutating func releasePortal(_ name: String) -> [Int] {
     guard let portal = portals.remove(name) else { return [] }
     let (statement, own) = (portal.statement, portal.progress == .suspended ? [portal.id] : [])
-    return statements[statement.name] === statement || portals.use(statement) ? own : own + [statement.id]
+    guard closedStatements.contains(statement.id), !portals.use(statement) else { return own }
+    closedStatements.remove(statement.id)
+    return own + [statement.id]
   }
 
   /// Closes a statement by name. Portals made from it keep it alive.
   mutating func releaseStatement(_ name: String) -> [Int] {
     guard let statement = statements.removeValue(forKey: name) else { return [] }
-    return portals.use(statement) ? [] : [statement.id]
+    guard portals.use(statement) else { return [statement.id] }
+    closedStatements.insert(statement.id)
+    return []
   }
 
   /// A new number for a statement or portal, unique within the session.
