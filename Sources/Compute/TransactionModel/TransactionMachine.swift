@@ -94,7 +94,7 @@ package struct TransactionMachine: Sendable {
   @discardableResult
   package mutating func beginStatement(isLast: Bool) -> Bool {
     if !isLast { expectSeveralSteps() }
-    return !exchange(&hasRun, with: true) && !isBlock && shards.joined.isEmpty
+    return !exchange(&hasRun, with: true) && !isBlock && shards.joinedCount == 0
   }
 
   /// Must come before the first read on which a later step relies.
@@ -158,7 +158,7 @@ package struct TransactionMachine: Sendable {
   /// For the next request to the shard. Ask before `send`.
   package func header(for shard: ShardID) -> Header {
     Header(
-      isContinuation: shards.knows(shard), isResumable: !shards.written.contains(shard),
+      isContinuation: shards.knows(shard), isResumable: !shards.isWritten(shard),
       savepoints: savepoints.map(\.number))
   }
 
@@ -242,7 +242,7 @@ package struct TransactionMachine: Sendable {
 
   /// How the last write of an implicit transaction can commit; nil if the commit needs requests of its own.
   package func earlyCommit(shardCount: Int) -> EarlyCommit? {
-    guard !isBlock, shards.joined.isEmpty, unfinishedRollback == nil else { return nil }
+    guard !isBlock, shards.joinedCount == 0, unfinishedRollback == nil else { return nil }
     return shardCount == 1 ? .onePhase : modes.isolation.hasOneSnapshot ? nil : .twoPhases
   }
 
@@ -258,13 +258,13 @@ package struct TransactionMachine: Sendable {
 
   /// Returns the shards to roll back. To go on afterwards, the transaction needs a new name.
   package mutating func abort() -> [ShardID] {
-    shards.joined.isEmpty ? [] : exchange(&shards, with: TransactionShards()).joined.sorted()
+    shards.joinedCount == 0 ? [] : exchange(&shards, with: TransactionShards()).joined.sorted()
   }
 
   /// Returns the shards to roll back: all that take no part in the commit.
   package mutating func end(with commit: TransactionShards.Commit = .nothing) -> [ShardID] {
     state = .ended
-    if case .onePhase(let shard) = commit, shards.joined.count == 1, shards.knows(shard) {
+    if case .onePhase(let shard) = commit, shards.joinedCount == 1, shards.knows(shard) {
       shards = TransactionShards()
     }
     return abort().filter { !commit.shards.contains($0) }

@@ -3,8 +3,8 @@ import Metadata
 /// What a session's transaction has on the shards. That decides which requests continue it, what ROLLBACK TO must undo, and how it
 /// commits. A savepoint keeps a copy.
 package struct TransactionShards: Sendable, Equatable {
-  /// What a request leaves on its shard.
-  package enum Use: Sendable {
+  /// What a request leaves on its shard, from the weakest to the strongest.
+  package enum Use: Sendable, Comparable {
     /// At most a snapshot.
     case reads
     /// Locks on rows or values, or reads that SERIALIZABLE checks at the end.
@@ -33,38 +33,44 @@ package struct TransactionShards: Sendable, Equatable {
     }
   }
 
-  /// Shards that know the transaction and must be told its end.
-  package private(set) var joined: Set<ShardID> = []
-  /// The joined shards where it holds or writes.
-  package private(set) var written: Set<ShardID> = []
-  /// The written shards where it only holds.
-  package private(set) var onlyLocked: Set<ShardID> = []
+  /// The strongest use of each shard that knows the transaction.
+  private var uses: [ShardID: Use] = [:]
   /// The shards where it has locked rows or values without changing them.
   package private(set) var locked: Set<ShardID> = []
 
   package init() {}
 
+  /// Shards that know the transaction and must be told its end.
+  package var joined: Set<ShardID> { shards { _ in true } }
+  /// The joined shards where it holds or writes.
+  package var written: Set<ShardID> { shards { $0 != .reads } }
+  /// The written shards where it only holds.
+  package var onlyLocked: Set<ShardID> { shards { $0 == .holds } }
+  package var joinedCount: Int { uses.count }
+
+  private func shards(where isIncluded: (Use) -> Bool) -> Set<ShardID> {
+    var shards: Set<ShardID> = []
+    for (shard, use) in uses where isIncluded(use) { shards.insert(shard) }
+    return shards
+  }
+
+  func isWritten(_ shard: ShardID) -> Bool { uses[shard, default: .reads] != .reads }
+
   /// Whether the next request to the shard continues the transaction there.
-  package func knows(_ shard: ShardID) -> Bool { joined.contains(shard) }
+  package func knows(_ shard: ShardID) -> Bool { uses[shard] != nil }
 
   /// Whether a read of the shard must see changes of the transaction.
-  package func hasChanges(on shard: ShardID) -> Bool { written.contains(shard) && !onlyLocked.contains(shard) }
+  package func hasChanges(on shard: ShardID) -> Bool { uses[shard] == .writes }
 
   /// Notes a request before it is sent, as it may take effect without an answer.
   package mutating func use(_ shard: ShardID, _ use: Use, locksRows: Bool = false) {
     if locksRows { locked.insert(shard) }
-    guard !hasChanges(on: shard) else { return }
-    joined.insert(shard)
-    guard use != .reads else { return }
-    let isNew = written.insert(shard).inserted
-    if use == .writes { onlyLocked.remove(shard) } else if isNew { onlyLocked.insert(shard) }
+    if let known = uses[shard], known >= use { return }
+    uses[shard] = use
   }
 
   /// The first request to the shard was refused, so the shard does not know the transaction.
-  package mutating func leave(_ shard: ShardID) {
-    joined.remove(shard)
-    forgetWrites(on: shard)
-  }
+  package mutating func leave(_ shard: ShardID) { uses[shard] = nil }
 
   // MARK: Savepoints
 
@@ -80,16 +86,7 @@ package struct TransactionShards: Sendable, Equatable {
 
   /// The shard has returned to the savepoint. It still knows the transaction.
   package mutating func undone(on shard: ShardID, to savepoint: Self) {
-    if !savepoint.written.contains(shard) {
-      forgetWrites(on: shard)
-    } else if savepoint.onlyLocked.contains(shard) {
-      onlyLocked.insert(shard)
-    }
-  }
-
-  private mutating func forgetWrites(on shard: ShardID) {
-    written.remove(shard)
-    onlyLocked.remove(shard)
+    uses[shard] = uses[shard].map { min($0, savepoint.uses[shard] ?? .reads) }
   }
 
   // MARK: The end
@@ -100,7 +97,8 @@ package struct TransactionShards: Sendable, Equatable {
   package func commit(isSerializable: Bool = false, hasDefinitions: Bool = false) -> Commit {
     guard !hasDefinitions else { return .twoPhases(written) }
     // What only reads has its place among the others at its snapshot, and needs no check.
-    guard let first = written.first, !isSerializable || written != onlyLocked else { return .nothing }
-    return written.count == 1 ? .onePhase(first) : .twoPhases(written)
+    guard let first = uses.first(where: { $0.value != .reads })?.key, !isSerializable || uses.values.contains(.writes)
+    else { return .nothing }
+    return uses.values.count { $0 != .reads } == 1 ? .onePhase(first) : .twoPhases(written)
   }
 }

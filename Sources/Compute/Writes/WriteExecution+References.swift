@@ -18,7 +18,7 @@ extension WriteExecution {
     _ fragments: [WriteFragment], _ rows: [[StoredValue]], _ plan: InsertPlan, _ outcome: inout WriteOutcome,
     _ scope: StatementScope
   ) async throws(AttemptFailure) -> Bool {
-    guard plan.checks != nil, checksForeignKeys, session.transaction?.shards.joined.isEmpty == true,
+    guard plan.checks != nil, checksForeignKeys, session.transaction?.shards.joinedCount == 0,
       fragments.allSatisfy({ $0.affectedEntries == nil }),
       let lookups = lookups(fragments, rows, plan, for: [.lock, .require])
     else { return false }
