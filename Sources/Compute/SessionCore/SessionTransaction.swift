@@ -130,6 +130,9 @@ package final class SessionTransaction {
     machine.send(use, to: shard, locksRows: locksRows)
   }
 
+  /// See `TransactionMachine`, and the note at `beginStatement`.
+  package func end(with commit: TransactionShards.Commit) -> [ShardID] { machine.end(with: commit) }
+
   /// Runs the body with this value of `readsNewest`.
   package func reading<Value, Failure>(newest: Bool, _ body: () async throws(Failure) -> Value) async throws(Failure)
     -> Value

@@ -109,7 +109,7 @@ extension TransactionCommands {
   /// - Parameter commit: what the shards have committed; nil after a rollback.
   package func release(_ transaction: SessionTransaction, after commit: TransactionShards.Commit?) {
     if commit == nil { transactions.rollback(transaction) }
-    transactions.rollback(transaction, on: transaction.machine.end(with: commit ?? .nothing))
+    transactions.rollback(transaction, on: transaction.end(with: commit ?? .nothing))
     session.transaction = nil
     cursors.transactionEnded(isCommitted: commit != nil)
     if !has(.tableLocks, transaction) { session.tableLocks.releaseSoon() }

@@ -152,7 +152,7 @@ package final class TransactionCommands {
   private func commit(_ transaction: SessionTransaction) async throws(SQLError) {
     let (definitions, shards) = (lastingDefinitions(of: transaction), transaction.shards)
     guard let commit = transaction.machine.commit(hasDefinitions: definitions != nil) else { throw Self.cannotCommit }
-    transactions.rollback(transaction, on: transaction.machine.end(with: commit))
+    transactions.rollback(transaction, on: transaction.end(with: commit))
     guard commit != .nothing else { return }
     let (id, epoch) = (transaction.id, session.epoch.number)
     session.commitProgress = .sent
