@@ -149,11 +149,11 @@ extension StatementRunner {
   ) -> ShortAnswer? {
     guard let command = statement as? PreparedCommand, session.statementsLeft == 0, session.isReady
     else { return .unfinished }
-    if case .transaction(let begin)? = command.tree, begin.kind == .begin, session.transaction == nil {
-      return runAtOnce(command) { () throws(SQLError) in try transactions.begin(begin) }
-    }
-    if case .transaction(let end)? = command.tree, let transaction = session.transaction {
-      return commitShortly(transaction, by: end, command, then: then)
+    if case .transaction(let control)? = command.tree {
+      if let block = session.transaction { return commitShortly(block, by: control, command, then: then) }
+      if case .begin = control.kind {
+        return runAtOnce(command) { () throws(SQLError) in try transactions.begin(control) }
+      }
     }
     // By itself, a query runs without a transaction, whose end would reset the settings.
     guard
@@ -173,7 +173,7 @@ extension StatementRunner {
     _ block: SessionTransaction, by statement: TransactionStatement, _ command: PreparedCommand,
     then: @escaping ShortRequest.Then
   ) -> ShortAnswer? {
-    guard statement.kind == .commit, !statement.isChained, block.isBlock,
+    guard case .commit = statement.kind, !statement.isChained, block.isBlock,
       let commit = transactionCommands.directCommit(of: block)
     else { return .unfinished }
     guard commit != .nothing else {
@@ -182,10 +182,8 @@ extension StatementRunner {
         return "COMMIT"
       }
     }
-    // Older shards take no commit in a series of requests.
     guard case .onePhase(let shard) = commit, !block.isSerializable,
-      session.catalogFacts.image.featureLevel >= FeatureLevel.loops,
-      session.catalogFacts.image.shards[shard]?.fullsync.level == 0, (try? session.admitStatement()) != nil
+      session.catalogFacts.shardsWithShortCommits.contains(shard), (try? session.admitStatement()) != nil
     else { return .unfinished }
     let scope = session.begin(command, [])
     return ShortCommit(statement, of: block, on: shard, scope, self).wait(forLocks: false, then: then)

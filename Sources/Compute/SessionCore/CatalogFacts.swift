@@ -10,6 +10,9 @@ package final class CatalogFacts {
   package let errors: ConstraintErrors
   package let hasPublications: Bool
   package let hasMaterializedViews: Bool
+  /// The shards that take a commit in a series of requests. Older nodes do not.
+  package private(set) lazy var shardsWithShortCommits: Set<ShardID> =
+    image.featureLevel < FeatureLevel.loops ? [] : Set(image.shards.values.filter { $0.fullsync.level == 0 }.map(\.id))
   fileprivate let catalogIndex: UInt64?
   fileprivate let contextVersion: UInt64
 
