@@ -67,7 +67,11 @@ package struct TableLockQueue<Owner: Hashable & Sendable>: Sendable {
     held[owner] = nil
     if !strongHolders.isEmpty { strongHolders.remove(owner) }
     for lock in locks { hold(lock, owner) }
-    guard request != nil || !entries.isEmpty else { return [] }
+    return request == nil && entries.isEmpty ? [] : replaceRequest(of: owner, with: request)
+  }
+
+  /// Not inlined, because it begins by looking its generic types up.
+  @inline(never) private mutating func replaceRequest(of owner: Owner, with request: Request?) -> [Owner] {
     entries.removeAll { $0.owner == owner && $0.number != request?.number }
     if let request, !entries.contains(where: { $0.owner == owner }) {
       let locks = TableLockSet(request.locks)
