@@ -4,7 +4,8 @@ import Metadata
 /// Generates transaction IDs (`TransactionName`) of 24 bytes: node, start of the process, counter.
 @LoopActor
 package final class TransactionNames {
-  private let prefix: [UInt8]
+  /// The name whose counter is 0.
+  private let template: [UInt8]
   private var counter: UInt64 = 0
   private let nodeID: NodeID
   private var lastNumber: Int64 = 0
@@ -14,7 +15,7 @@ package final class TransactionNames {
     var bytes: [UInt8] = []
     withUnsafeBytes(of: nodeID.rawValue.bigEndian) { bytes.append(contentsOf: $0) }
     withUnsafeBytes(of: startMicroseconds.bigEndian) { bytes.append(contentsOf: $0) }
-    prefix = bytes
+    template = bytes + repeatElement(0, count: 8)
   }
 
   /// A number for txid_current(). It increases on each node, and across nodes as far as their clocks agree. It is
@@ -26,6 +27,8 @@ package final class TransactionNames {
 
   package func next() -> [UInt8] {
     counter += 1
-    return withUnsafeBytes(of: counter.bigEndian) { prefix + $0 }
+    var name = template
+    name.withUnsafeMutableBytes { $0.storeBytes(of: counter.bigEndian, toByteOffset: 16, as: UInt64.self) }
+    return name
   }
 }
