@@ -455,7 +455,7 @@ package final class StorageClient: ShardAccess {
 
   /// Records that the transaction has ended.
   package func forget(_ transactionID: [UInt8], on shardID: ShardID) {
-    openTransactions[shardID]?[TransactionName(transactionID)] = nil
+    openTransactions[shardID, default: [:]].removeValue(forKey: TransactionName(transactionID))
   }
 
   private func sendKeepAlive() {
