@@ -63,8 +63,8 @@ package final class StorageClient: ShardAccess {
     self.clusterID = clusterID
     self.tls = tls
     self.image = image
-    keepAliveTimer = LoopTimer(everyMilliseconds: Self.keepAliveMilliseconds) { [weak self] in
-      guard let self else { return }
+    // The client lives until `close`. A weak reference would slow down all its retains and releases.
+    keepAliveTimer = LoopTimer(everyMilliseconds: Self.keepAliveMilliseconds) { [self] in
       sendKeepAlive()
       for link in links.values { link.closeIdle() }
     }
