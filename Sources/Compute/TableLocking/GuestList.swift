@@ -18,7 +18,7 @@ package struct GuestList<Owner: Hashable & Sendable>: Sendable {
   package init(mutants: FencingMutants = []) { self.mutants = mutants }
 
   /// The epochs that have guests here.
-  package var epochs: Set<UInt64> { Set(guests.values.map(\.epoch)) }
+  package var epochs: Set<UInt64> { Set(guests.values.map { $0.epoch }) }
 
   /// Whether the message is the newest about its session. Sequences rise over all sessions of a loop.
   package mutating func accept(_ owner: Owner, epoch: UInt64, sequence: UInt64) -> Bool {
