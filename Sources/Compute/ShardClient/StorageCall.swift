@@ -76,7 +76,7 @@ final class StorageCall: ShardCall {
   func whenAnswered(_ then: @escaping @LoopActor (Result<[ShardAnswer], ShardFailure>?) -> Void) -> Bool {
     guard case .open(let answers, _) = state, request.replicaPoint == nil else { return false }
     onAnswers = then
-    answers.reader.onMessage = gather
+    answers.reader.onMessage = { [self] in gather($0) }
     answers.reader.onEnd = { [self] error in
       if error == nil { finish(.success(())) }
       // A call can end while it is being made.
