@@ -127,7 +127,8 @@ final class StorageCall: ShardCall {
 
   private func nextAnswer() async throws(ShardFailure) -> ShardAnswer? {
     while true {
-      if isCancelled { throw .cancelled }
+      // Once the commit is confirmed, a cancellation would only lose its result.
+      if isCancelled, pending.last != .committed { throw .cancelled }
       if first < pending.count {
         let answer = pending[first]
         first += 1
