@@ -35,7 +35,10 @@ def ask_mysql(port: int, database: str, user: str, sql: str) -> object:
             for statement in sql.split(";"):
                 cursor.execute(statement)
             return list(cursor)
-    except pymysql.Error:
+    except pymysql.Error as error:
+        # These codes are the client's own, such as for a lost connection.
+        if error.args[0] in range(2000, 3000):
+            raise
         return REFUSED
 
 
