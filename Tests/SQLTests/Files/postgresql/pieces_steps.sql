@@ -41,6 +41,11 @@ WITH w AS (SELECT few.id, g FROM few JOIN big ON big.id = n + 1) SELECT * FROM f
 --> NULL | NULL | 1 | 0
 --> NULL | NULL | 4 | 0
 SELECT few.id, i, g FROM few RIGHT JOIN generate_series(1, 3) i ON i = n LEFT JOIN big ON big.id = i + 1;
+--> [id int4 | i int4 | g int4]
+--> 1 | 2 | 0
+--> 4 | 2 | 0
+--> NULL | 1 | 2
+--> NULL | 3 | 1
 SELECT a.n, g, count(*) FROM few a FULL JOIN few b ON a.n = b.id LEFT JOIN big ON big.id = b.id + 1 GROUP BY ROLLUP (a.n, g);
 --> [n int4 | g int4 | count int8]
 --> 2 | 0 | 2
@@ -102,4 +107,13 @@ SELECT n, array_agg(id ORDER BY id), array_agg(id ORDER BY id DESC), rank() OVER
 --> 9 | {2} | {2} | 1
 --> NULL | {3} | {3} | 1
 SELECT few.id, x.g FROM (SELECT id, g FROM big UNION ALL SELECT id, -g FROM big) x JOIN few ON x.id = n + 1;
+--> [id int4 | g int4]
+--> 1 | 0
+--> 1 | 0
+--> 2 | -1
+--> 2 | 1
+--> 4 | 0
+--> 4 | 0
 SELECT few.id, g FROM few JOIN big ON big.id = n + 1 WHERE few.id > 1 + random() ORDER BY few.id + random() LIMIT 1;
+--> [id int4 | g int4]
+--> 2 | 1
