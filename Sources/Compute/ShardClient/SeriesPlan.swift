@@ -88,11 +88,9 @@ extension ShardRequest {
     }
     for place in fragments.indices.dropFirst() { fields.message(11, fragments[place].parameters) }
     if let preparation {
-      fields.nested(12) {
-        $0.transactionID(4, preparation.id)
-        $0.shards(5, preparation.participants)
-        $0.integer(6, UInt64(bitPattern: preparation.timeMicroseconds))
-      }
+      let message = PrepareMessage(
+        preparation.id, participants: preparation.participants, timeMicroseconds: preparation.timeMicroseconds)
+      fields.nested(12) { message.write(to: &$0) }
     }
     fields.integer(13, UInt64(slot))
     fields.integer(14, sequence)

@@ -33,8 +33,7 @@ package final class RPCWriter<Element: Message & Sendable> {
   package func send(_ message: RPCSerialized<Element>) async throws(RPCError) {
     while stream.sendFailure == nil, !stream.isWritable { try await awaitRoom() }
     if let error = stream.sendFailure { throw error }
-    stream.sendHeaders()
-    stream.enqueue(message.frame)
+    enqueue(message.frame)
   }
 
   /// The same for a message that the closure writes. The closure must not send anything.
@@ -42,8 +41,7 @@ package final class RPCWriter<Element: Message & Sendable> {
     while stream.sendFailure == nil, !stream.isWritable { try await awaitRoom() }
     if let error = stream.sendFailure { throw error }
     let frame = try stream.frame(writing: write)
-    stream.sendHeaders()
-    stream.enqueue(frame)
+    enqueue(frame)
   }
 
   /// Queues the message. Returns false without queueing it if there is no room or the call is over.
@@ -60,24 +58,21 @@ package final class RPCWriter<Element: Message & Sendable> {
   /// The same for one or more messages serialized in advance.
   package func trySend(_ messages: RPCSerialized<Element>) -> Bool {
     guard isReady else { return false }
-    stream.sendHeaders()
-    stream.enqueue(messages.frame)
+    enqueue(messages.frame)
     return true
   }
 
   /// The same for a message that is coded by hand.
   package func trySend(written fields: borrowing FieldWriter) -> Bool {
     guard isReady, let frame = try? stream.frame(fields) else { return false }
-    stream.sendHeaders()
-    stream.enqueue(frame)
+    enqueue(frame)
     return true
   }
 
   /// The same for a message that the closure writes. The closure must not send anything.
   package func trySend(fields write: (inout FieldWriter) -> Void) -> Bool {
     guard isReady, let frame = try? stream.frame(writing: write) else { return false }
-    stream.sendHeaders()
-    stream.enqueue(frame)
+    enqueue(frame)
     return true
   }
 
@@ -95,10 +90,14 @@ package final class RPCWriter<Element: Message & Sendable> {
     }
   }
 
-  private func queue(_ element: Element) throws(RPCError) {
-    let frame = try FramedBytes.encode(element, maximumBytes: stream.options.maximumMessageBytes)
+  private func enqueue(_ frame: [UInt8]) {
     stream.sendHeaders()
     stream.enqueue(frame)
+  }
+
+  private func queue(_ element: Element) throws(RPCError) {
+    let frame = try FramedBytes.encode(element, maximumBytes: stream.options.maximumMessageBytes)
+    enqueue(frame)
   }
 
   private func becameReady() {

@@ -26,7 +26,7 @@ package struct PrepareMessage: Sendable, Equatable {
   init(_ fields: inout FieldReader) {
     (clusterID, shardID, transactionID) = (fields.array(1), fields.uint32(2), fields.array(3))
     id = fields.transactionID(4)
-    participants = fields.packed(5) { ShardID(rawValue: UInt32(truncatingIfNeeded: $0)) }
+    participants = fields.shards(5)
     (timeMicroseconds, keepsLocks) = (Int64(bitPattern: fields.integer(6)), fields.flag(7))
   }
 
@@ -39,6 +39,11 @@ package struct PrepareMessage: Sendable, Equatable {
 
   package var encoded: [UInt8] {
     var fields = FieldWriter()
+    write(to: &fields)
+    return fields.bytes
+  }
+
+  package func write(to fields: inout FieldWriter) {
     fields.array(1, clusterID)
     fields.integer(2, UInt64(shardID))
     fields.array(3, transactionID)
@@ -46,7 +51,6 @@ package struct PrepareMessage: Sendable, Equatable {
     fields.shards(5, participants)
     fields.integer(6, UInt64(bitPattern: timeMicroseconds))
     fields.flag(7, keepsLocks)
-    return fields.bytes
   }
 }
 
