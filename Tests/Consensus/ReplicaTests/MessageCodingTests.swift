@@ -1,4 +1,5 @@
 import ProtocolRaft
+import RPC
 import Raft
 import Replica
 import TestChance
@@ -83,6 +84,44 @@ struct MessageCodingTests {
     #expect([UInt8](message.appendRequest.entries) == expected)
     message.appendRequest.entries[5] = 9
     #expect(throws: MalformedMessage.self) { try body(message) }
+  }
+
+  /// Reads an `EntryBatch` as a follower does.
+  private func received(_ batch: [UInt8]) throws -> [Entry]? {
+    let request = Kunlog_Raft_V1_ExchangeRequest.with {
+      $0.messages = [.with { $0.appendRequest.entries = .init(batch) }]
+    }
+    let messages = try (request.serializedBytes() as [UInt8]).withUnsafeBytes { try MessageBatch($0).messages }
+    guard case .appendRequest(let append) = messages[0].body else { return nil }
+    return append.entries
+  }
+
+  @Test("Fields of a later version are skipped in entries")
+  func laterFields() throws {
+    let bytes: [UInt8] = [0x12, 2, 9, 9, 0x0a, 6, 0x08, 5, 0x20, 1, 0x1a, 0, 0x19, 1, 2, 3, 4, 5, 6, 7, 8]
+    #expect(try received(bytes) == [Entry(index: 1, term: 5)])
+    #expect(try received([]) == [])
+  }
+
+  @Test("Truncated and malformed entries are refused")
+  func malformedEntries() throws {
+    let entries = [
+      Entry(index: 1, term: 3, kind: .noOp), Entry(index: 2, term: 3, payload: [1, 2, 3]),
+      Entry(index: 3, term: 300, payload: [UInt8](repeating: 7, count: 200)),
+      Entry(index: 4, term: 0, kind: .configuration, payload: [0]),
+    ]
+    let request = Message.AppendRequest(previousIndex: 0, previousTerm: 0, commitIndex: 0, round: 0, entries: entries)
+    let whole = [UInt8](wire(.appendRequest(request)).appendRequest.entries)
+    #expect(try received(whole) == entries)
+    for count in [1, 2, 5, 7, 9, 100, whole.count - 1] {
+      #expect(throws: RPCError.self) { try received(Array(whole[..<count])) }
+    }
+    // A length beyond the end, a number without end, an unknown kind, an unknown wire type.
+    let broken: [[UInt8]] = [
+      [0x0a, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f], [UInt8](repeating: 0xff, count: 20),
+      [0x0a, 2, 0x10, 9], [0x0a, 1, 0x0b],
+    ]
+    for bytes in broken { #expect(throws: RPCError.self) { try received(bytes) } }
   }
 
   @Test("A program that does not know the question takes it for the answer to an old round")

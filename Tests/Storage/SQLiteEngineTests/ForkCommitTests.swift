@@ -53,6 +53,7 @@ struct ForkCommitTests {
     try await fixture.write("UPDATE t1 SET amount = 1 WHERE id = 1", 1, in: first, locksRows: true)
     try await fixture.write("UPDATE t1 SET amount = 20 WHERE id = 2", 1, in: second, locksRows: true)
     var changes = try await fixture.engine.changes(of: first)
+    // The entry has no rows, so only the fork can bring this update.
     changes[0].bytes.truncate(to: ChangeFormat.headerBytes)
     fixture.index += 1
     try await fixture.engine.apply([.commit(first, changes, index: fixture.index)])
@@ -73,6 +74,7 @@ struct ForkCommitTests {
     try fixture.engine.rollback(id, toSavepoint: 1)
     try await fixture.write("UPDATE t1 SET amount = 2", 1, in: id)
     var changes = try await fixture.engine.changes(of: id)
+    // The entry has no rows, so any row would come from the fork.
     changes[0].bytes.truncate(to: ChangeFormat.headerBytes)
     try await fixture.engine.apply([.commit(id, changes, index: fixture.index + 1)])
     #expect(try await fixture.readAlone("SELECT count(*) FROM t1", [1]) == [[.integer(0)]])
