@@ -9,19 +9,18 @@ import psycopg
 import pymysql
 
 from . import mysql_imports, postgresql_imports
-from .site import Site, expect, expect_failure, wait_until
+from .site import Site, expect, expect_failure, expect_words, wait_until
 
 
 def expect_finding(site: Site, url: str, *texts: str) -> None:
     command = [site.program, "import", "check", url, "--password-file", str(site.password_file), "--data", site.data]
     output = subprocess.run(command, capture_output=True, text=True, check=False).stdout
-    expect(f"what is missing in: {output}", [text for text in texts if text not in output], [])
+    expect_words(output, *texts)
 
 
 def expect_pause(site: Site, name: str, *texts: str) -> None:
     wait_until(f"the import pauses for {texts}", lambda: site.state(name)["is_paused"])
-    problem = str(site.state(name)["problem"])
-    expect(f"what is missing in: {problem}", [text for text in texts if text not in problem], [])
+    expect_words(str(site.state(name)["problem"]), *texts)
 
 
 def expect_late_failure(site: Site, name: str, is_waiting: Callable[[], object], commit: Callable[[], object], words: str) -> None:

@@ -10,11 +10,13 @@ import pymysql
 from kunlog_tools.bench.postgresql import Database
 
 from . import mysql_imports, postgresql_imports
-from .site import Site, expect, expect_failure, other_database
+from .site import Site, expect, expect_failure, expect_words, other_database
 
 # Takes a user and statements.
 Asker = Callable[[str, str], object]
 REFUSED = "refused"
+# Access is denied to a database, a table, a column, an operation, the tables of a view, or a routine.
+MYSQL_DENIALS = {1044, 1142, 1143, 1227, 1356, 1370}
 
 
 def ask_postgresql(side: Database, user: str, sql: str) -> object:
@@ -36,8 +38,7 @@ def ask_mysql(port: int, database: str, user: str, sql: str) -> object:
                 cursor.execute(statement)
             return list(cursor)
     except pymysql.Error as error:
-        # These codes are the client's own, such as for a lost connection.
-        if error.args[0] in range(2000, 3000):
+        if error.args[0] not in MYSQL_DENIALS:
             raise
         return REFUSED
 
@@ -50,7 +51,7 @@ def expect_pause(site: Site, request: str, name: str, *named: str) -> str:
     """Resumes the import, and returns its problem."""
     expect_failure(named[0], lambda: site.kunlog("import", request, name))
     problem = str(site.state(name)["problem"])
-    expect(f"missing in {problem}", [words for words in named if words not in problem], [])
+    expect_words(problem, *named)
     site.kunlog("import", "resume", name)
     return problem
 

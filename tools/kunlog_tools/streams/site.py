@@ -22,6 +22,10 @@ def expect(what: str, found: object, wanted: object) -> None:
         raise Failure(f"{what}: found\n{found}\ninstead of\n{wanted}")
 
 
+def expect_words(text: str, *wanted: str) -> None:
+    expect(f"what is missing in: {text}", [words for words in wanted if words not in text], [])
+
+
 def expect_failure(words: str, action: Callable[[], object]) -> None:
     try:
         action()
