@@ -187,7 +187,7 @@ final class Cluster {
   func loseDisk(of name: String) throws -> Int32 {
     if try process(named: name).role == "storage" { try allowEnd("\(name) ended (exited with 1)") }
     // Stopped first, so that neither this process nor its successor sees the files go.
-    Foundation.kill(try pid(of: name), SIGSTOP)
+    try suspend(pid(of: name))
     try FileManager.default.moveItem(atPath: "\(data)/\(name)", toPath: "\(data)/lost-\(name)")
     return try kill(name)
   }

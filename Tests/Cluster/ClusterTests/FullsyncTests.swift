@@ -41,7 +41,7 @@ extension FirstLane {
 
       try cluster.kunlog(set + ["2", "--fullsync-timeout", "200ms"])
       let pid = try cluster.pid(of: follower)
-      kill(pid, SIGSTOP)
+      try suspend(pid)
       defer { kill(pid, SIGCONT) }
       for sql in commits(20) {
         let errors = try cluster.psql("\\set VERBOSITY verbose\n" + sql).errors

@@ -70,7 +70,7 @@ extension FirstLane {
       #expect(table.contains("3 of 3 voters answer"))
 
       let stopped = try ["meta-2", "meta-3"].map { try cluster.pid(of: $0) }
-      for pid in stopped { kill(pid, SIGSTOP) }
+      for pid in stopped { try suspend(pid) }
       defer { for pid in stopped { kill(pid, SIGCONT) } }
       try waitUntil("nobody leads") { try self.status(cluster).leader == nil }
       let rest = try status(cluster)

@@ -87,7 +87,7 @@ extension FirstLane {
         let leader = try JSONDecoder().decode(Status.self, from: Data(status.utf8)).shards[target - 1].leader
         let followers = try (1...3).map { "storage-\(target)-\($0)" }.filter { $0 != leader }.map(cluster.pid)
         let manager = try cluster.pid(of: "manager-1")
-        kill(manager, SIGSTOP)
+        try suspend(manager)
         try cluster.kunlog(["table", "move", "moving", "--to", "\(target)", "--no-wait"] + data)
         // Without its followers the target commits the first step late, but for less long than an election takes.
         for follower in followers { kill(follower, SIGSTOP) }

@@ -94,7 +94,7 @@ extension FirstLane {
           + "INSERT INTO t SELECT g, repeat(g::text, 10) FROM generate_series(1, 5000) g")
       try cluster.kunlog(["cluster", "failures", "--mark-after", "2"] + data)
       let pid = try cluster.pid(of: "compute-3")
-      Foundation.kill(pid, SIGSTOP)
+      try suspend(pid)
       defer { Foundation.kill(pid, SIGCONT) }
       try waitUntil("compute-3 is marked") {
         try Program.run(Program.kunlog, ["cluster", "status"] + data).output.contains(

@@ -68,7 +68,7 @@ extension SecondLane {
       // One of them leads when it falls silent. The statement that waits for it goes to the next leader, and counts once.
       for replica in 1...3 {
         let pid = try cluster.pid(of: "storage-1-\(replica)")
-        kill(pid, SIGSTOP)
+        try suspend(pid)
         defer { kill(pid, SIGCONT) }
         #expect(try cluster.psql("INSERT INTO t VALUES (-\(replica), 'silent')").status == 0)
       }

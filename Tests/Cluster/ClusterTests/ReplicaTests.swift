@@ -107,7 +107,7 @@ extension FirstLane {
       // One that does not answer: of two that would be left, one could be reached.
       let silent = try #require(try members(cluster).first { !$0.isLeader }).name
       let pid = try cluster.pid(of: silent)
-      Foundation.kill(pid, SIGSTOP)
+      try suspend(pid)
       defer { Foundation.kill(pid, SIGCONT) }
       let other = try #require(try members(cluster).first { !$0.isLeader && $0.name != silent }).name
       try waitUntil("the leader misses \(silent)") {
@@ -119,7 +119,7 @@ extension FirstLane {
         "\(refusal)")
       #expect(refusal.contains("Bring them back first"))
       let second = try cluster.pid(of: other)
-      Foundation.kill(second, SIGSTOP)
+      try suspend(second)
       defer { Foundation.kill(second, SIGCONT) }
       try waitUntil("shard 1 has no quorum") {
         try cluster.refused("storage", "rebuild", silent, "--timeout", "2").contains(

@@ -10,7 +10,7 @@ import urllib.request
 
 import psycopg
 import pymysql
-from operating import TOTAL, Writers, connect, eventually, kill, processes, refused, run, wait_for_status
+from operating import TOTAL, Writers, connect, eventually, kill, processes, refused, run, suspend, wait_for_status
 
 kunlog, data, port = sys.argv[1], sys.argv[2], int(sys.argv[3])
 db, reader = connect(port), connect(port + 1)
@@ -44,8 +44,7 @@ def replicas(shard, leading):
 def frozen(names):
     pids = [process["pid"] for process in processes(kunlog, data) if process["name"] in names]
     try:
-        for pid in pids:
-            os.kill(pid, signal.SIGSTOP)
+        suspend(*pids)
         yield
     finally:
         for pid in pids:

@@ -9,7 +9,7 @@ import signal
 import sys
 import time
 
-from operating import Writers, connect, eventually, processes, refused, run, wait_for_status
+from operating import Writers, connect, eventually, processes, refused, run, suspend, wait_for_status
 
 kunlog, data, port = sys.argv[1], sys.argv[2], int(sys.argv[3])
 backup = f"{data}/meta.backup"
@@ -40,7 +40,7 @@ writers.go_on()
 running = processes(kunlog, data)
 for process in running:
     if process["role"] == "meta":
-        os.kill(process["pid"], signal.SIGSTOP)
+        suspend(process["pid"])
 db.execute("update item set name = 'during' where id = 1")
 with concurrent.futures.ThreadPoolExecutor() as pool:
     definition = pool.submit(refused, connect(port + 2), "create table never (id int)")

@@ -88,13 +88,20 @@ def kill(kunlog: str, data: str, name: str) -> None:
     eventually(f"{name} is gone", lambda: current() != pid)
 
 
+def suspend(*pids: int | str) -> None:
+    """Sends SIGSTOP and waits for its effect. One thread receives the signal, and the others run on until that thread is scheduled."""
+    run("kill", "-STOP", *pids)
+    states = ("ps", "-L", "-o", "state=", "--pid", ",".join(map(str, pids)))
+    eventually("all threads stop", lambda: set(run(*states).split()) <= {"T", "Z"})
+
+
 @contextlib.contextmanager
 def paused(kunlog: str, data: str, name: str):
     """Stops a node of a quick start with all its loops, until the end of the block."""
     first = next(process["pid"] for process in processes(kunlog, data) if process["name"] == name)
     pids = run("ps", "-o", "pid=", "--pid", first, "--ppid", first).split()
-    run("kill", "-STOP", *pids)
     try:
+        suspend(*pids)
         yield
     finally:
         run("kill", "-CONT", *pids)
