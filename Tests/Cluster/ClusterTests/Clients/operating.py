@@ -89,7 +89,7 @@ def kill(kunlog: str, data: str, name: str) -> None:
 
 
 def suspend(*pids: int | str) -> None:
-    """Sends SIGSTOP and waits for its effect. One thread receives the signal, and the others run on until that thread is scheduled."""
+    """Sends SIGSTOP and waits for its effect. Until the receiving thread is scheduled, the other threads run on."""
     run("kill", "-STOP", *pids)
     states = ("ps", "-L", "-o", "state=", "--pid", ",".join(map(str, pids)))
     eventually("all threads stop", lambda: set(run(*states).split()) <= {"T", "Z"})
