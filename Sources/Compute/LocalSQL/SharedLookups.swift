@@ -32,6 +32,12 @@ package final class SharedLookups: Sendable {
         arguments[0].integerValue.map { rounds.value(at: Int($0)) } ?? .null
       },
       function("pg_lookups_done") { _, rounds in .boolean(rounds.isDone) },
+      // The ordinary plan calls this too, and may run without any dry run.
+      ScalarFunction("pg_replay", -1, isStrict: false, isDeterministic: false) { (arguments, _) throws(SQLError) in
+        let all = arguments.all
+        guard let lookups = current() else { return all[0] }
+        return try lookups.use { (rounds) throws(SQLError) in try rounds.replay(Array(all.dropFirst()), fresh: all[0]) }
+      },
     ]
   }
 }

@@ -18,12 +18,12 @@ struct DryRuns {
   private let snapshot: ClusterSnapshot?
 
   init(
-    _ query: LocalQuery, _ lookups: BoundLookups, in run: any LocalRun, columnCount: Int, at snapshot: ClusterSnapshot?
+    _ query: LocalQuery, _ lookups: BoundLookups, _ rounds: SharedLookups, in run: any LocalRun, columnCount: Int,
+    at snapshot: ClusterSnapshot?
   ) {
     (self.query, self.lookups, self.run, self.columnCount, self.snapshot) = (query, lookups, run, columnCount, snapshot)
-    rounds = SharedLookups(lookups)
+    self.rounds = rounds
     self.query.reading.isTrial = true
-    run.attach(rounds)
   }
 
   /// False if the lookups cost too much, or if the query fails. The ordinary plan decides about an error, because a lookup
@@ -34,7 +34,7 @@ struct DryRuns {
       let hasEnded = await runDry(values)
       try failing { () throws(SQLError) in try query.scope.check() }
       guard let missed = rounds.use({ $0.missedLookup }) else {
-        rounds.use { $0.isDone = true }
+        rounds.use { $0.beginLastRun() }
         return hasEnded
       }
       guard let fragments = rounds.use({ $0.beginRound() }) else { return false }

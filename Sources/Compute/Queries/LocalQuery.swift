@@ -27,15 +27,17 @@ struct LocalQuery {
     let hasRounds = schedule.hasRounds || lookups != nil || !entries.isEmpty
     let requests = hasRounds ? fragments.map { [$0] } : reading.grouped(fragments)
     func attempt(at snapshot: ClusterSnapshot?) async throws(AttemptFailure) -> any BatchSource {
+      let rounds = lookups.map(SharedLookups.init)
       // A cursor or a stepwise write computes later rows with later settings.
       if let lookups, !(lookups.readsSettings && (scope.isComputedByFetch || reading.isStepwise)) {
         let query = LocalQuery(reading: reading, inputs: lookups.inputs, scope: scope)
         let source = try await query.run(
-          lookups.sql, lookups.parameters, columnCount, query.schedule, lookups, at: snapshot)
+          lookups.sql, lookups.parameters, columnCount, query.schedule, lookups, rounds, at: snapshot)
         if let source { return source }
         scope.abandonedLookups.insert(lookups.sql)
       }
-      guard let source = try await run(sql, parameters, columnCount, schedule, nil, at: snapshot) else {
+      rounds?.use { $0.abandon() }
+      guard let source = try await run(sql, parameters, columnCount, schedule, nil, rounds, at: snapshot) else {
         preconditionFailure("only lookups are abandoned")
       }
       return source
@@ -53,11 +55,15 @@ struct LocalQuery {
   /// nil if the lookups are abandoned.
   private func run(
     _ sql: String, _ parameters: [PlanParameter], _ columnCount: Int, _ schedule: FetchSchedule,
-    _ lookups: BoundLookups?, at snapshot: ClusterSnapshot?
+    _ lookups: BoundLookups?, _ rounds: SharedLookups?, at snapshot: ClusterSnapshot?
   ) async throws(AttemptFailure) -> (any BatchSource)? {
     var schedule = schedule
     let run = session.services.local.open(context: session.localContext, scope: scope.cancellation)
-    let dryRuns = lookups.map { DryRuns(self, $0, in: run, columnCount: columnCount, at: snapshot) }
+    var dryRuns: DryRuns?
+    if let rounds {
+      run.attach(rounds)
+      dryRuns = lookups.map { DryRuns(self, $0, rounds, in: run, columnCount: columnCount, at: snapshot) }
+    }
     do throws(AttemptFailure) {
       for input in inputs { run.create(input.table, sql: input.createSQL, columnCount: input.columnCount) }
       try await failingAsync { () throws(SQLError) in try await loadGivenRows(&schedule, into: run) }

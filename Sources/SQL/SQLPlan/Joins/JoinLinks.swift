@@ -40,12 +40,15 @@ struct JoinLinks {
     }
   }
 
-  /// The relations whose keys narrow a table by this condition.
+  /// The relations whose keys narrow a table, or the tables of a subquery, by this condition.
   func sources(of condition: TypedExpression, for relation: Int) -> Set<Int> {
     var single = self
     single.links = []
     single.collect(condition, [relation])
-    return Set(single.links.filter { $0.column.relation == relation }.map(\.source.relation))
+    var (walker, tables) = (QueryWalker(rangeTable: rangeTable), Set<Int>())
+    walker.onRelation = { tables.insert($0) }
+    walker.walk(relation: relation)
+    return Set(single.links.filter { tables.contains($0.column.relation) }.map(\.source.relation))
   }
 
   /// - Parameter relations: those whose rows are lost if the condition is not true for them.

@@ -8,11 +8,14 @@ final class LookupPlan: Sendable {
   let lookups: [TableLookup]
   /// The cost of fetching those tables whole.
   let budgetRows: Int
-  /// Whether a changed setting could lead to lookups that the dry runs have not made.
+  /// Whether a changed setting or a later time could lead to lookups that the dry runs have not made.
   let readsSettings: Bool
+  /// See `RepeatableQuery`.
+  let replayedSites: [ObjectIdentifier: Int]
 
-  init(local: LocalPlan, lookups: [TableLookup], budgetRows: Int, readsSettings: Bool) {
-    (self.local, self.lookups, self.budgetRows, self.readsSettings) = (local, lookups, budgetRows, readsSettings)
+  init(local: LocalPlan, lookups: [TableLookup], budgetRows: Int, _ query: RepeatableQuery) {
+    (self.local, self.lookups, self.budgetRows) = (local, lookups, budgetRows)
+    (readsSettings, replayedSites) = (query.readsSettings, query.replayedSites)
   }
 }
 

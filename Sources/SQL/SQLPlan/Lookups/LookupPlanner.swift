@@ -36,18 +36,22 @@ struct LookupPlanner {
     }
   }
 
-  /// - Parameter finish: plans the rest of the query.
-  func plan(_ given: Query, finish: (Query, Rewriter) throws(SQLError) -> LocalPlan) throws(SQLError) -> LookupPlan? {
-    guard let (guarded, readsSettings) = withGuardedEffects(given) ?? withGuardedClauses(given) else { return nil }
+  /// - Parameter finish: plans the rest of the query, given `RepeatableQuery.replayedSites`.
+  func plan(_ given: Query, finish: (Query, Rewriter, [ObjectIdentifier: Int]) throws(SQLError) -> LocalPlan)
+    throws(SQLError) -> LookupPlan?
+  {
+    guard let repeatable = RepeatableQuery(given, rewriter.rangeTable, pushed: Set(shards.predicates.values.joined()))
+    else { return nil }
+    var root = CommonTableMoves(rewriter: rewriter).apply(to: repeatable.query)
     let keys = SubqueryKeys(rewriter: rewriter, shared: shared)
-    let unions = UnionKeys(rewriter: rewriter, shared: shared, predicates: shards.predicates)
+    let lateral = LateralKeys(rewriter: rewriter, root: root, shared: shared, predicates: shards.predicates)
     var hasFullJoin = false
-    var root = rewriter.rewrite(guarded) { query, _ in
+    root = rewriter.rewrite(root) { query, _ in
       if query.hasRightOrFullJoin {
         hasFullJoin = true
         fenceSubqueries(of: query)
       }
-      return unions.apply(to: keys.apply(to: query) ?? query)
+      return lateral.apply(to: keys.apply(to: query) ?? query)
     }
     if hasFullJoin {
       let isolation = IsolateFullJoins(rewriter, root: root)
@@ -71,73 +75,26 @@ struct LookupPlanner {
     for (search, source) in zip(searches, sources) { rewriter.rangeTable.replace(search.relation, source) }
     let changed = loops.filter { loop in searches.contains { loop.order.contains($0.relation) } }
     guard let query = ordering(changed, in: root) else { return nil }
-    let (local, budget) = (try finish(query, rewriter), sizes.reduce(0, +))
-    // Next to a scan of that size, lookups would save little.
+    let (local, budget) = (try finish(query, rewriter, repeatable.replayedSites), sizes.reduce(0, +))
+    // Next to a scan of that size, lookups would save little. Another branch of a union may be larger, as it causes no lookups.
+    let largest = searches.allSatisfy { isInUnion($0.relation, root) } ? budget * 2 : budget / 2
     let scans = local.inputs.map(\.narrowing).filter { !$0.isIsland && $0.filter == nil && $0.prefix == nil }
-    guard !scans.contains(where: { $0.links.isEmpty && $0.estimate?.rows ?? 0 > budget / 2 }) else { return nil }
-    return LookupPlan(local: local, lookups: lookups, budgetRows: Int(min(budget, 1e15)), readsSettings: readsSettings)
+    guard !scans.contains(where: { $0.links.isEmpty && $0.estimate?.rows ?? 0 > largest }) else { return nil }
+    return LookupPlan(local: local, lookups: lookups, budgetRows: Int(min(budget, 1e15)), repeatable)
   }
 
-  /// The query, in which dry runs skip the columns that have effects. nil if other parts have effects.
-  private func withGuardedEffects(_ query: Query) -> (Query, readsSettings: Bool)? {
-    var (guarded, rest) = (query, query)
-    if case .select(var select) = query.body, select.distinct == .no, !select.isGrouped, !select.hasWindows {
-      var others = select
-      // Such values are computed in FROM, beyond any guard. Those that a shard could compute have no effects.
-      let hasShared = SharedValues(select, query) != nil
-      for (place, target) in select.targets.enumerated()
-      where (target.isVolatile || target.mustStayLocal) && !target.hasSubquery {
-        if !hasShared || !target.mustStayLocal { others.targets[place] = .constant(.null, target.type) }
-        guard !hasShared else { continue }
-        select.targets[place] = Self.inFinalRun(target, otherwise: .null)
-      }
-      (guarded, rest) = (query.with(select), query.with(others))
-    }
-    let parts = QueryParts(of: rest, rewriter.rangeTable)
-    guard !parts.isVolatile, !parts.mustStayLocal else { return nil }
-    let readsSettings = mayReadSettings(rest)
-    let mayChangeThem = query.ownExpressions.contains { value in
-      value.contains {
-        if case .call(let call) = $0 { $0.isVolatileRoutine || call.signature.name == "set_config" } else { false }
-      }
-    }
-    return readsSettings && mayChangeThem ? nil : (guarded, readsSettings)
-  }
-
-  /// The same for a query that filters or sorts by volatile values.
-  private func withGuardedClauses(_ query: Query) -> (Query, readsSettings: Bool)? {
-    guard let rest = query.replacingVolatileClauses({ .constant($1, $0.type) }),
-      case let parts = QueryParts(of: rest, rewriter.rangeTable), !parts.isVolatile, !parts.mustStayLocal
-    else { return nil }
-    return query.replacingVolatileClauses(Self.inFinalRun).map { ($0, mayReadSettings(rest)) }
-  }
-
-  private static func inFinalRun(_ value: TypedExpression, otherwise dry: StoredValue) -> TypedExpression {
-    let test = TypedExpression.call(.init(signature: isFinal, arguments: [], type: .bool))
-    return .caseWhen(
-      [.init(condition: test, result: value)], otherwise: dry.isNull ? nil : .constant(dry, value.type), value.type)
-  }
-
-  /// Whether the compute node calls a STABLE function. Shards have applied the tables' own conditions before it begins.
-  private func mayReadSettings(_ query: Query) -> Bool {
-    let pushed = Set(shards.predicates.values.joined())
+  private func isInUnion(_ relation: Int, _ root: Query) -> Bool {
     var (walker, isFound) = (QueryWalker(rangeTable: rewriter.rangeTable), false)
-    walker.onExpression = {
-      for part in $0.conjuncts where !pushed.contains(part) {
-        part.visit(intoQueries: false) {
-          if case .call(let call) = $0, call.signature.volatility == .stable, call.signature.name != "now" {
-            isFound = true
-          }
-        }
+    walker.onQuery = {
+      if case .setOperation(_, _, let left, let right) = $0.body,
+        (left.ownRelations + right.ownRelations).contains(relation)
+      {
+        isFound = true
       }
     }
-    walker.walk(query)
+    walker.walk(root)
     return isFound
   }
-
-  private static let isFinal = FunctionSignature(
-    kind: .function, name: "pg_lookups_done", argumentTypes: [], resultType: .bool, isStrict: false,
-    implementation: .sqlite("pg_lookups_done"))
 
   /// See `IsolateFullJoins`.
   private func fenceSubqueries(of query: Query) {

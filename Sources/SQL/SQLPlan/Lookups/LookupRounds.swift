@@ -12,6 +12,7 @@ package struct LookupRounds: Sendable {
   private static let maximumBytes = 64 << 20
   /// A round takes no further lookup once its requests have this size.
   private static let roundBytes = 2 << 20
+  private static let tooCostly = SQLError(.programLimitExceeded, "lookups cost more than their tables")
 
   /// The arguments are encoded, because texts must be compared by their bytes.
   private struct Key: Hashable {
@@ -31,12 +32,13 @@ package struct LookupRounds: Sendable {
   private var round: [(key: Key, columnCount: Int, rows: [Int])] = []
   /// A fragment with this many rows may have more that matter.
   private var cutRows: Int?
+  private var calls = RecordedCalls()
   /// Whether the run is not dry.
-  package var isDone = false
+  package private(set) var isDone = false
 
   package init(_ lookups: BoundLookups) { (self.lookups, budget) = (lookups, Double(lookups.plan.budgetRows)) }
 
-  package var isExhausted: Bool { budget < 0 || sizeBytes > Self.maximumBytes }
+  package var isExhausted: Bool { budget < 0 || sizeBytes + calls.sizeBytes > Self.maximumBytes }
   package var missedLookup: Int? { missed.first?.key.lookup }
 
   // MARK: Runs
@@ -45,6 +47,24 @@ package struct LookupRounds: Sendable {
     (missed, missedKeys, isDone) = ([], [], false)
     budget -= Self.runCost
     charge(rows: inputRows)
+    calls.rewind()
+  }
+
+  package mutating func beginLastRun() {
+    isDone = true
+    calls.rewind()
+  }
+
+  /// Keeps only the recorded calls, for the run of the ordinary plan.
+  package mutating func abandon() {
+    (values, found, missed, missedKeys, round) = ([], [:], [], [], [])
+    beginLastRun()
+  }
+
+  /// See `RecordedCalls`.
+  package mutating func replay(_ call: [StoredValue], fresh: StoredValue) throws(SQLError) -> StoredValue {
+    guard isDone || !isExhausted else { throw Self.tooCostly }
+    return calls.replay(call, fresh: fresh, isLastRun: isDone)
   }
 
   package mutating func charge(rows: Int) { budget -= Double(rows) * Self.visitCost }
@@ -70,7 +90,7 @@ package struct LookupRounds: Sendable {
       let isUnfit = arguments.contains { $0.textValue?.utf8.contains(0) == true }
       if isUnfit || Double(missed.count) * Self.fragmentCost > budget { budget = -1 }
     }
-    guard !isExhausted else { throw SQLError(.programLimitExceeded, "lookups cost more than their tables") }
+    guard !isExhausted else { throw Self.tooCostly }
     return Self.json(rows ?? [])
   }
 

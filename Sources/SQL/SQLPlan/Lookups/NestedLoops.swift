@@ -92,15 +92,14 @@ struct NestedLoops {
     return query.with(select)
   }
 
-  /// Reads a relation after these others. False if it is outer-joined, or a relation in between may need its values.
+  /// Reads a relation after these others. False if it cannot move, or a relation in between may need its values.
   mutating func move(_ id: Int, after others: Set<Int>) -> Bool {
-    guard !followsEarlierEntries(id), let old = order.firstIndex(of: id),
-      let new = order.lastIndex(where: others.contains)
-    else { return false }
+    guard let old = order.firstIndex(of: id), let new = order.lastIndex(where: others.contains) else { return false }
     guard old < new else { return true }
-    let passed = order[old...new]
+    let (passed, earlier) = (order[old...new], query.ownRelations.prefix { $0 != id })
     let conditions = searches.filter { passed.contains($0.relation) }.flatMap(\.conditions)
-    guard !passed.contains(where: followsEarlierEntries), !conditions.contains(where: { named(by: $0).contains(id) })
+    guard passed.allSatisfy({ earlier.contains($0) || !followsEarlierEntries($0) }),
+      !conditions.contains(where: { named(by: $0).contains(id) })
     else { return false }
     order.insert(order.remove(at: old), at: new)
     return true
@@ -204,15 +203,17 @@ struct NestedLoops {
       equality, isAll: false, test, array: .subquery(TypedSubquery(kind: .array(array), query: values)))
   }
 
-  private func isPushable(_ value: TypedExpression, _ id: Int) -> Bool {
+  /// Whether shards can compute it from the relation's row and the arguments of a lookup.
+  func isPushable(_ value: TypedExpression, _ id: Int) -> Bool {
     var arguments = LookupArguments(relation: id, rangeTable: rewriter.rangeTable)
-    return !value.hasAggregate && arguments.extract(from: value).isPushable
+    return !value.hasAggregate && !value.isVolatile(rewriter.rangeTable) && arguments.extract(from: value).isPushable
   }
 
   /// nil unless the query reads one table, and shards can apply all conditions on it.
   private func firstRows(isExistence: Bool) -> FirstRows? {
     guard select.from.count == 1, case .relation(let id) = select.from[0], let ties = ties[id], !select.hasWindows,
-      ties.filter(\.isExact).map(\.conjunct) == conjuncts(on: id)
+      ties.filter(\.isExact).map(\.conjunct) == conjuncts(on: id),
+      !(inner + query.orderBy.map(\.expression)).contains(where: { $0.isVolatile(rewriter.rangeTable) })
     else { return nil }
     if select.isGrouped { return extremes(id) }
     let keys = query.orderBy.filter { named(by: $0.expression).contains(id) }

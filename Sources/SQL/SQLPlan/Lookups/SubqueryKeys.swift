@@ -18,11 +18,14 @@ struct SubqueryKeys {
   }
 
   private func move(_ conjunct: TypedExpression, into from: [FromNode]) -> Bool {
-    guard case .call(let call) = conjunct, call.signature.isNativeEquality, !conjunct.hasAggregate else { return false }
+    guard case .call(let call) = conjunct, call.signature.isNativeEquality, !conjunct.hasAggregate,
+      !conjunct.isVolatile(rewriter.rangeTable)
+    else { return false }
     for (own, value) in zip(call.arguments, call.arguments.reversed()) {
       guard case .column(let id, let index, let type) = own.unwrapped, from.filterable.contains(id),
         case .subquery(let inner) = rewriter.rangeTable[id].source, case .select(var select) = inner.body,
         type.comparesLike(own.type), type.comparesLike(value.type), admitsKey(index, inner, select),
+        !inner.isVolatile(rewriter.rangeTable),
         QueryWalker.outerRelations(of: value, rewriter.rangeTable).isDisjoint(with: from.flatMap(\.relations))
       else { continue }
       select.condition = .all((select.condition?.conjuncts ?? []) + [conjunct.substituting(id, select.targets)])

@@ -43,7 +43,8 @@ struct LocalPlanner {
   }
 
   /// - Parameter isRepeatable: the query may run again, with more rows.
-  func plan(isRepeatable: Bool) throws(SQLError) -> LocalPlan {
+  /// - Parameter replayedSites: see `RepeatableQuery`.
+  func plan(isRepeatable: Bool, replayedSites: [ObjectIdentifier: Int]) throws(SQLError) -> LocalPlan {
     let fetched = parts.tables + parts.islands
     var inputs: [LocalInput] = []
     var narrowing = NarrowingPlanner(shards: shards, query: query, links: links)
@@ -77,6 +78,7 @@ struct LocalPlanner {
     let tables = Dictionary(uniqueKeysWithValues: zip(order, inputs.map { SQLWriter.TableName.local($0.table) }))
     var written = query
     var writer = shards.writer(for: &written, at: .compute, tables: tables, usedColumns: parts.usedColumns)
+    writer.replayedSites = replayedSites
     let text = try writer.query(written)
     var plan = LocalPlan(inputs: inputs, sql: text.plain, parameters: writer.parameters(of: text))
     if !shards.planned.isEmpty { plan.steps = LocalSteps(query, QueryEstimates(shards: shards)) }

@@ -183,16 +183,18 @@ final class QueryPlanner {
     let joined = joiningSubqueries(of: query, for: .existence, rewriter)
     var isPlain = joined == query
     let cut = cutting(joined, rewriter, isPlain: &isPlain)
-    var local = try localPlan(cut, rewriter)
+    var lookups: LookupPlan?
     if rules.contains(.lookUpRows) {
       let planner = LookupPlanner(
         shards: merged, rules: rules, shared: collector.shared, ordinary: cut, rewriter.rangeTable)
       // The ordinary plan serves where this one cannot be written.
-      local.lookups = try? planner.plan(query) { (query, rewriter) throws(SQLError) in
+      lookups = try? planner.plan(query) { (query, rewriter, sites) throws(SQLError) in
         var isPlain = true
-        return try localPlan(cutting(query, rewriter, isPlain: &isPlain), rewriter)
+        return try localPlan(cutting(query, rewriter, isPlain: &isPlain), rewriter, replaying: sites)
       }
     }
+    var local = try localPlan(cut, rewriter, replaying: lookups?.replayedSites ?? [:])
+    local.lookups = lookups
     let hasJoins = local.inputs.contains {
       if case .tablets(let placement, _) = $0.source { placement.relations.count > 1 } else { false }
     }
@@ -221,9 +223,17 @@ final class QueryPlanner {
     }
   }
 
-  private func localPlan(_ cut: Query, _ rewriter: Rewriter) throws(SQLError) -> LocalPlan {
+  private func localPlan(_ cut: Query, _ rewriter: Rewriter, replaying sites: [ObjectIdentifier: Int]) throws(SQLError)
+    -> LocalPlan
+  {
     try LocalPlanner(cut, rewriter, shards: shards(rewriter.rangeTable), catalogLinks: collector.links)
-      .plan(isRepeatable: !parts.isVolatile && !parts.mustStayLocal)
+      .plan(isRepeatable: isRepeatable, replayedSites: sites)
+  }
+
+  /// Whether the query has no effects, and no volatile value decides which rows it returns.
+  private var isRepeatable: Bool {
+    guard !parts.mustStayLocal else { return false }
+    return !parts.isVolatile || RepeatableQuery(query, rangeTable, pushed: [])?.replayedSites.isEmpty == true
   }
 }
 

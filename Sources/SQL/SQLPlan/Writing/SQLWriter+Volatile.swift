@@ -12,7 +12,12 @@ extension SQLWriter {
     case .aggregate, .window: keptPlaces = nil
     default: break
     }
-    let text = try operation(expression)
+    var text = try operation(expression)
+    if !replayedSites.isEmpty, case .call(let call) = expression,
+      let number = replayedSites[ObjectIdentifier(call.site)]
+    {
+      text = SQLText.call("pg_replay", [text, "\(number)"] + (try list(call.arguments)))
+    }
     guard !places.isEmpty, let site = expression.volatileSite, let place = places[site] else { return text }
     return "(CASE WHEN pg_is_kept(\(place)) THEN pg_kept(\(place)) ELSE pg_keep(\(place), \(text)) END)"
   }

@@ -53,6 +53,8 @@ struct SQLWriter {
   /// The places of the volatile values that the current expression repeats; nil outside of expressions.
   var keptPlaces: [ObjectIdentifier: Int]?
   var keptCount = 0
+  /// See `RepeatableQuery`.
+  var replayedSites: [ObjectIdentifier: Int] = [:]
   /// Inside a query that may run once for each row of another. The rows of its recursions must not add up.
   var isRepeated = false
   /// The number of expression parts and queries that became common tables.

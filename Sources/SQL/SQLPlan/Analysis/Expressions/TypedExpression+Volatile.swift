@@ -35,6 +35,11 @@ extension TypedExpression {
     }
   }
 
+  /// Unlike the property, this also looks into the FROM of all its subqueries.
+  func isVolatile(_ rangeTable: RangeTable) -> Bool {
+    isVolatile || hasSubquery && Query(Select(targets: [self])).isVolatile(rangeTable)
+  }
+
   /// The volatile sites in it, from left to right.
   var volatileSites: [ObjectIdentifier] { (volatileSite.map { [$0] } ?? []) + ownOperands.flatMap(\.volatileSites) }
 
