@@ -26,7 +26,7 @@ package final class ByteQueue {
   /// Appends a copy of the bytes.
   package func append(_ bytes: UnsafeRawBufferPointer) {
     guard let source = bytes.baseAddress, !bytes.isEmpty else { return }
-    reserve(bytes.count)
+    if memory.count - tail < bytes.count { makeRoom(for: bytes.count) }
     memory.baseAddress!.advanced(by: tail).copyMemory(from: source, byteCount: bytes.count)
     tail += bytes.count
   }
@@ -56,8 +56,14 @@ package final class ByteQueue {
     }
   }
 
-  private func reserve(_ additional: Int) {
-    guard memory.count - tail < additional else { return }
+  /// Exchanges the bytes of two queues without copying them.
+  func swapContents(with other: ByteQueue) {
+    swap(&memory, &other.memory)
+    swap(&head, &other.head)
+    swap(&tail, &other.tail)
+  }
+
+  private func makeRoom(for additional: Int) {
     let needed = count + additional
     if needed <= memory.count, head >= memory.count / 2 {
       memory.baseAddress!.copyMemory(from: memory.baseAddress!.advanced(by: head), byteCount: count)

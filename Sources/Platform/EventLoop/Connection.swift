@@ -48,11 +48,11 @@ package final class Connection: TurnParticipant {
   private var isWriting = false
   private var isAboveHighWaterMark = false
   /// Plaintext bytes that wait for the end of the turn.
-  private var pending = ByteQueue()
+  private let pending = ByteQueue()
   /// Bytes for the socket, encrypted if TLS is on.
-  private var sending = ByteQueue()
+  private let sending = ByteQueue()
   /// Bytes that libuv is writing; must not change while `isWriting`.
-  private var inFlight = ByteQueue()
+  private let inFlight = ByteQueue()
   private var saidGoodbye = false
   private var tls: TLSSession?
   private var handshakeTimer: LoopTimer?
@@ -194,7 +194,7 @@ package final class Connection: TurnParticipant {
   func startTLS(_ configuration: TLSConfiguration, _ role: TLSContext.Role, host: String?) {
     guard state == .open, tls == nil else { return }
     do throws(NetworkError) {
-      let session = try TLSSession(configuration, role, host: host)
+      let session = try TLSSession(configuration, role, host: host, outgoing: sending)
       moveToSending()
       tls = session
     } catch {
@@ -311,7 +311,7 @@ package final class Connection: TurnParticipant {
         onBytes?(UnsafeRawBufferPointer(rebasing: UnsafeRawBufferPointer(readBuffer.memory)[0..<count]))
       case .wantsMore:
         // TLS may have a response of its own to send at the end of the turn.
-        if tls.hasOutput { schedule() }
+        if !sending.isEmpty { schedule() }
         return
       case .ended:
         finish(nil)
@@ -365,7 +365,7 @@ package final class Connection: TurnParticipant {
       pending.removeAll()
       if let failure { finish(.tls(failure)) }
     } else if sending.isEmpty {
-      swap(&pending, &sending)
+      sending.swapContents(with: pending)
     } else {
       sending.append(pending.bytes)
       pending.removeAll()
@@ -376,12 +376,9 @@ package final class Connection: TurnParticipant {
     guard state == .open || state == .closing, !isWriting else { return }
     moveToSending()
     guard state != .closed else { return }
-    if let tls {
-      if state == .closing, !saidGoodbye {
-        saidGoodbye = true
-        tls.shutdown()
-      }
-      tls.moveOutput(to: sending)
+    if state == .closing, !saidGoodbye {
+      saidGoodbye = true
+      tls?.shutdown()
     }
     if !sending.isEmpty {
       var buffer = uvBuffer(sending.bytes)
@@ -403,7 +400,7 @@ package final class Connection: TurnParticipant {
 
   /// Leaves the rest to libuv, which writes it when the socket is ready.
   private func waitForSocket() {
-    swap(&sending, &inFlight)
+    inFlight.swapContents(with: sending)
     var buffer = uvBuffer(inFlight.bytes)
     isWriting = true
     let status = uv_write(writeRequest, stream, &buffer, 1) { request, status in

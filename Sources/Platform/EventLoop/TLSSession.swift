@@ -18,18 +18,25 @@ final class TLSSession {
   private let context: TLSContext
   private let ssl: OpaquePointer
   private let incoming = ByteQueue()
-  private let outgoing = ByteQueue()
+  private let outgoing: ByteQueue
   private(set) var isEstablished = false
   private var isReleased = false
 
-  /// - Parameter host: the host a client connects to; the server's certificate must contain it (or `serverName`).
-  init(_ configuration: TLSConfiguration, _ role: TLSContext.Role, host: String?) throws(NetworkError) {
+  /// - Parameters:
+  ///   - host: the host a client connects to; the server's certificate must contain it (or `serverName`).
+  ///   - outgoing: receives the bytes for the socket.
+  init(_ configuration: TLSConfiguration, _ role: TLSContext.Role, host: String?, outgoing: ByteQueue)
+    throws(NetworkError)
+  {
+    self.outgoing = outgoing
     let context = try TLSContext.load(configuration, role)
     guard let ssl = SSL_new(context.context), let input = incoming.makeBIO(), let output = outgoing.makeBIO()
     else { throw .tls(openSSLError("out of memory")) }
     self.context = context
     self.ssl = ssl
     SSL_set_bio(ssl, input, output)
+    // OpenSSL then takes a record's header and body in one call.
+    SSL_set_read_ahead(ssl, 1)
     if role == .server {
       SSL_set_accept_state(ssl)
       return
@@ -108,17 +115,8 @@ final class TLSSession {
     ERR_clear_error()
   }
 
-  /// Moves outgoing bytes to the queue.
-  func moveOutput(to queue: ByteQueue) {
-    queue.append(outgoing.bytes)
-    outgoing.consume(outgoing.count)
-  }
-
-  /// Whether bytes wait for `moveOutput`.
-  var hasOutput: Bool { !outgoing.isEmpty }
-
   /// Whether received bytes wait to be read, decrypted or not.
-  var hasInput: Bool { !incoming.isEmpty || SSL_pending(ssl) > 0 }
+  var hasInput: Bool { !incoming.isEmpty || SSL_has_pending(ssl) != 0 }
 
   /// The subject of the peer's certificate; nil if there is none or it was not verified.
   var peerCertificate: PeerCertificate? {

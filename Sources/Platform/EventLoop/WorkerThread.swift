@@ -73,12 +73,15 @@ package final class WorkerThread: Sendable {
 ///
 /// Unchecked: `works`, `isClosed` and `isAsleep` are used only under `mutex`.
 private final class WorkQueue: @unchecked Sendable {
+  /// A bare closure would be boxed on its way into an array.
+  private struct Work { var run: (@Sendable () -> Void)? }
+
   private let mutex: UnsafeMutablePointer<pthread_mutex_t> = .allocate(capacity: 1)
   /// A condition variable would cost up to three more system calls for each wake-up, because it hands over the mutex.
   private let alarm: UnsafeMutablePointer<sem_t> = .allocate(capacity: 1)
   private let name: String
   private let isBackground: Bool
-  private var works: [@Sendable () -> Void] = []
+  private var works: [Work] = []
   private var isClosed = false
   /// The thread waits for `alarm`, or is about to. Whoever clears this posts it once.
   private var isAsleep = false
@@ -101,7 +104,7 @@ private final class WorkQueue: @unchecked Sendable {
     pthread_mutex_lock(mutex)
     defer { unlockAndWake() }
     guard !isClosed else { return false }
-    works.append(work)
+    works.append(Work(run: work))
     return true
   }
 
@@ -120,7 +123,7 @@ private final class WorkQueue: @unchecked Sendable {
   func drain() {
     kunlog_thread_set_name(name)
     if isBackground { kunlog_thread_lower_priority() }
-    var taken: [@Sendable () -> Void] = []
+    var taken: [Work] = []
     while true {
       pthread_mutex_lock(mutex)
       while works.isEmpty, !isClosed {
@@ -134,9 +137,9 @@ private final class WorkQueue: @unchecked Sendable {
       pthread_mutex_unlock(mutex)
       if taken.isEmpty { return }
       for index in taken.indices {
-        taken[index]()
+        taken[index].run?()
         // Release the work's captures before the next one runs.
-        taken[index] = {}
+        taken[index].run = nil
       }
       taken.removeAll(keepingCapacity: taken.capacity <= 1024)
     }

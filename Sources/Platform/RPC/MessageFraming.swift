@@ -44,6 +44,21 @@ struct FramedBytes: SwiftProtobufContiguousBytes {
     return framed.frame
   }
 
+  /// Copies a serialized message behind its prefix.
+  static func frame(_ message: UnsafeRawBufferPointer) -> [UInt8] {
+    var frame: [UInt8] = []
+    frame.reserveCapacity(prefixBytes + message.count)
+    withPrefix(count: message.count) { frame.append(contentsOf: $0) }
+    frame.append(contentsOf: message)
+    return frame
+  }
+
+  static func withPrefix(count: Int, _ body: (UnsafeRawBufferPointer) -> Void) {
+    Swift.withUnsafeBytes(of: UInt64(count).bigEndian) {
+      body(UnsafeRawBufferPointer(rebasing: $0[$0.count - prefixBytes..<$0.count]))
+    }
+  }
+
   static func check(_ count: Int, maximumBytes: Int) throws(RPCError) {
     guard count <= maximumBytes else {
       throw RPCError(.resourceExhausted, "message of \(count) bytes exceeds the limit of \(maximumBytes)")

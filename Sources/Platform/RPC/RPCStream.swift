@@ -15,18 +15,19 @@ package class RPCStream {
   /// Largest header list that a peer may send.
   nonisolated static let maximumHeaderBytes = 64 << 10
 
+  private static var maximumFrontBytes: Int { 2048 }
   private static var scratch = FieldWriter()
 
   let options: RPCOptions
   private(set) var session: HTTP2Session?
   private(set) var id: Int32 = 0
 
-  // Outbound: framed messages; `frames[firstFrame]` is next, from `offset` on.
+  // Outbound: framed messages. Those in `front` leave first, then `frames[firstFrame]` from `offset` on.
+  /// Small messages, which so need no allocation each. Unary calls have none.
+  private var front: ByteQueue?
   private var frames: [[UInt8]] = []
   private var firstFrame = 0
   private var offset = 0
-  /// A small frame that was sent, whose memory the next one reuses.
-  private var spareFrame: [UInt8] = []
   private(set) var queuedBytes = 0 {
     didSet { session?.bufferedBytes += queuedBytes - oldValue }
   }
@@ -96,29 +97,43 @@ package class RPCStream {
   func enqueue(_ frame: [UInt8]) {
     guard !isOver, !isOutboundFinished else { return }
     frames.append(frame)
-    queuedBytes += frame.count
-    if !isWritable { wasFull = true }
-    resumeIfDeferred()
+    queued(frame.count)
   }
 
-  /// Frames a message that is coded by hand.
-  final func frame(_ fields: borrowing FieldWriter) throws(RPCError) -> [UInt8] {
-    try FramedBytes.check(fields.count, maximumBytes: options.maximumMessageBytes)
-    var frame = exchange(&spareFrame, with: [])
-    if !frame.isEmpty { frame.removeAll(keepingCapacity: true) }
-    frame.reserveCapacity(FramedBytes.prefixBytes + fields.count)
-    withUnsafeBytes(of: UInt64(fields.count).bigEndian) {
-      frame.append(contentsOf: UnsafeRawBufferPointer(rebasing: $0[$0.count - FramedBytes.prefixBytes..<$0.count]))
+  /// Queues a message that is coded by hand, after the headers.
+  final func send(_ fields: borrowing FieldWriter) throws(RPCError) {
+    let message = fields.unsafeBytes
+    try FramedBytes.check(message.count, maximumBytes: options.maximumMessageBytes)
+    sendHeaders()
+    guard !isOver, !isOutboundFinished else { return }
+    guard frames.isEmpty, queuedBytes + message.count <= Self.maximumFrontBytes else {
+      return enqueue(FramedBytes.frame(message))
     }
-    fields.copy(to: &frame)
-    return frame
+    if front == nil { front = ByteQueue() }
+    FramedBytes.withPrefix(count: message.count) { front?.append($0) }
+    front?.append(message)
+    queued(FramedBytes.prefixBytes + message.count)
   }
 
-  /// The same in a buffer that all streams share, so the closure must not send anything.
+  /// The same by way of a buffer that all streams share, so the closure must not send anything.
+  final func send(writing write: (inout FieldWriter) -> Void) throws(RPCError) {
+    defer { Self.scratch.removeAll() }
+    write(&Self.scratch)
+    try send(Self.scratch)
+  }
+
+  /// Frames the only message of a unary call. The closure must not send anything.
   final func frame(writing write: (inout FieldWriter) -> Void) throws(RPCError) -> [UInt8] {
     defer { Self.scratch.removeAll() }
     write(&Self.scratch)
-    return try frame(Self.scratch)
+    try FramedBytes.check(Self.scratch.count, maximumBytes: options.maximumMessageBytes)
+    return FramedBytes.frame(Self.scratch.unsafeBytes)
+  }
+
+  private func queued(_ bytes: Int) {
+    queuedBytes += bytes
+    if !isWritable { wasFull = true }
+    resumeIfDeferred()
   }
 
   /// Marks the end of this side's messages.
@@ -134,12 +149,14 @@ package class RPCStream {
     session.resume(id)
   }
 
-  /// Whether messages wait to be sent.
-  var hasQueuedMessages: Bool { firstFrame < frames.count }
-
   func read(into buffer: UnsafeMutableRawBufferPointer) -> ReadResult {
-    guard hasQueuedMessages else { return result(0) }
+    guard queuedBytes > 0 else { return result(0) }
     var written = 0
+    if let front {
+      written = min(front.count, buffer.count)
+      buffer.copyMemory(from: UnsafeRawBufferPointer(rebasing: front.bytes[0..<written]))
+      front.consume(written)
+    }
     while firstFrame < frames.count, written < buffer.count {
       let count = min(frames[firstFrame].count - offset, buffer.count - written)
       frames[firstFrame].withUnsafeBytes { frame in
@@ -149,15 +166,14 @@ package class RPCStream {
       offset += count
       guard offset == frames[firstFrame].count else { break }
       if firstFrame == frames.count - 1 {
-        let sent = frames.removeLast()
-        if sent.count <= 1024 { spareFrame = sent }
+        frames.removeLast()
       } else {
         frames[firstFrame] = []
         firstFrame += 1
       }
       offset = 0
     }
-    if firstFrame >= 64 || (firstFrame > 0 && !hasQueuedMessages) {
+    if firstFrame >= 64 || (firstFrame > 0 && firstFrame == frames.count) {
       frames.removeSubrange(0..<firstFrame)
       firstFrame = 0
     }
@@ -170,7 +186,7 @@ package class RPCStream {
   }
 
   private func result(_ written: Int) -> ReadResult {
-    if isOutboundFinished, frames.isEmpty {
+    if isOutboundFinished, queuedBytes == 0 {
       guard let block = trailers() else { return .end(written, hasTrailers: false) }
       session?.submitTrailers(id, block)
       return .end(written, hasTrailers: true)
@@ -238,7 +254,7 @@ package class RPCStream {
   func end() {
     guard !isOver else { return }
     isOver = true
-    frames = []
+    (front, frames) = (nil, [])
     firstFrame = 0
     offset = 0
     queuedBytes = 0

@@ -40,8 +40,7 @@ package final class RPCWriter<Element: Message & Sendable> {
   package func send(fields write: (inout FieldWriter) -> Void) async throws(RPCError) {
     while stream.sendFailure == nil, !stream.isWritable { try await awaitRoom() }
     if let error = stream.sendFailure { throw error }
-    let frame = try stream.frame(writing: write)
-    enqueue(frame)
+    try stream.send(writing: write)
   }
 
   /// Queues the message. Returns false without queueing it if there is no room or the call is over.
@@ -64,16 +63,13 @@ package final class RPCWriter<Element: Message & Sendable> {
 
   /// The same for a message that is coded by hand.
   package func trySend(written fields: borrowing FieldWriter) -> Bool {
-    guard isReady, let frame = try? stream.frame(fields) else { return false }
-    enqueue(frame)
-    return true
+    guard isReady else { return false }
+    return (try? stream.send(fields)) != nil
   }
 
   /// The same for a message that the closure writes. The closure must not send anything.
   package func trySend(fields write: (inout FieldWriter) -> Void) -> Bool {
-    guard isReady, let frame = try? stream.frame(writing: write) else { return false }
-    enqueue(frame)
-    return true
+    isReady && (try? stream.send(writing: write)) != nil
   }
 
   /// Ends this side's messages. (A server's stream ends when its handler returns.)

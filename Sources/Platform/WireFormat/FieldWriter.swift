@@ -28,10 +28,8 @@ package struct FieldWriter: ~Copyable {
   /// A copy of what was written.
   package var bytes: [UInt8] { [UInt8](UnsafeRawBufferPointer(start: memory, count: count)) }
 
-  /// Adds what was written to the end of an array.
-  package func copy(to array: inout [UInt8]) {
-    array.append(contentsOf: UnsafeRawBufferPointer(start: memory, count: count))
-  }
+  /// What was written, valid until the next change.
+  package var unsafeBytes: UnsafeRawBufferPointer { UnsafeRawBufferPointer(start: memory, count: count) }
 
   package mutating func removeAll() {
     count = 0
