@@ -208,11 +208,15 @@ package final class LogStore: TurnParticipant {
     let batch = pending
     let sequence = pendingSequence
     pending = []
-    nonisolated(unsafe) let writer = writer
-    writerThread.run(
-      { () -> Result<BatchResult, LogStoreError> in
-        do throws(LogStoreError) { return .success(try writer.write(batch)) } catch { return .failure(error) }
-      }, then: { [self] in finishBatch($0, sequence: sequence) })
+    // The generic `run` would look the result's type up for each batch.
+    writerThread.post { [self] in
+      do throws(LogStoreError) {
+        let changes = try writer.write(batch)
+        LoopActor.post { self.finishBatch(.success(changes), sequence: sequence) }
+      } catch {
+        LoopActor.post { self.finishBatch(.failure(error), sequence: sequence) }
+      }
+    }
   }
 
   private func finishBatch(_ result: Result<BatchResult, LogStoreError>, sequence: UInt64) {

@@ -15,7 +15,8 @@ package final class GRPCTransport: RaftTransport {
   private let server: RPCServer
   private let tls: TLSConfiguration?
   let logger: Logger
-  private weak var receiver: (any RaftReceiver)?
+  /// Retained until `stop`.
+  private var receiver: (any RaftReceiver)?
   private var members: [Member] = []
   private var links: [NodeID: PeerLink] = [:]
   // Members with a stream to this one, and the addresses that they gave. A caller may be unknown here, because it is
@@ -202,13 +203,14 @@ package final class GRPCTransport: RaftTransport {
     // Callbacks from here on: there are too many messages for a task each.
     let failure: RPCError? = await withCheckedContinuation { continuation in
       var result: RPCError?
-      reader.onEnd = { error in continuation.resume(returning: result ?? error) }
-      reader.onMessage = { [weak self, weak reader] request in
-        do throws(RPCError) { try self?.deliver(request, from: peer, disk: disk) } catch {
+      // The reader drops this closure at its end.
+      reader.onMessage = { request in
+        do throws(RPCError) { try self.deliver(request, from: peer, disk: disk) } catch {
           result = error
-          reader?.cancel()
+          reader.cancel()
         }
       }
+      reader.onEnd = { error in continuation.resume(returning: result ?? error) }
     }
     if let failure { throw failure }
   }

@@ -8,7 +8,7 @@ import WireFormat
 /// This member's stream of messages to another one: connects, identifies itself, and reconnects when the stream breaks.
 ///
 /// Messages of a turn are sent together. While the stream is not accepted yet, or full, messages are dropped: consensus
-/// resends what matters.
+/// resends what matters. The link lives until `close`.
 @LoopActor
 final class PeerLink: TurnParticipant {
   private(set) var member: Member
@@ -19,7 +19,7 @@ final class PeerLink: TurnParticipant {
   /// The first message of each stream. Made anew each time, since this member's address may have changed.
   private let hello: @LoopActor () -> Kunlog_Raft_V1_Hello
   private let logger: Logger
-  private weak var receiver: (any RaftReceiver)?
+  private let receiver: any RaftReceiver
   private var writer: RPCWriter<Kunlog_Raft_V1_ExchangeRequest>?
   private var reader: RPCReader<Kunlog_Raft_V1_ExchangeResponse>?
   private var isWelcome = false
@@ -80,9 +80,9 @@ final class PeerLink: TurnParticipant {
     let (writer, reader) = channel.bidirectional(RaftService.exchange)
     self.writer = writer
     self.reader = reader
-    reader.onMessage = { [weak self] _ in self?.welcomed() }
-    reader.onEnd = { [weak self] error in self?.ended(error) }
-    writer.onReady = { [weak self] in self?.sendQueued() }
+    reader.onMessage = { _ in self.welcomed() }
+    reader.onEnd = { error in self.ended(error) }
+    writer.onReady = { self.sendQueued() }
     if !writer.trySend(.with { $0.hello = hello() }) { reader.cancel() }
   }
 
@@ -123,7 +123,7 @@ final class PeerLink: TurnParticipant {
     isWelcome = true
     retryMilliseconds = Self.firstRetryMilliseconds
     lastComplaint = ""
-    receiver?.connected(to: member.id)
+    receiver.connected(to: member.id)
   }
 
   private func tryNextAddress() {
@@ -147,11 +147,11 @@ final class PeerLink: TurnParticipant {
       logger.info("no stream to member \(member.id) at \(member.address): \(complaint)")
       lastComplaint = complaint
     }
-    retryTimer = LoopTimer(afterMilliseconds: retryMilliseconds) { [weak self] in
-      if !wasWelcome { self?.tryNextAddress() }
-      self?.open()
+    retryTimer = LoopTimer(afterMilliseconds: retryMilliseconds) {
+      if !wasWelcome { self.tryNextAddress() }
+      self.open()
     }
     retryMilliseconds = min(retryMilliseconds * 2, Self.lastRetryMilliseconds)
-    if wasWelcome { receiver?.disconnected(from: member.id) }
+    if wasWelcome { receiver.disconnected(from: member.id) }
   }
 }

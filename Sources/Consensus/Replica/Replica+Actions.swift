@@ -75,8 +75,7 @@ extension Replica {
   }
 
   private func read(for follower: NodeID, term: UInt64, from: UInt64, through: UInt64, limitBytes: Int) {
-    log?.readEntries(from: from, through: through, limitBytes: limitBytes) { [weak self] result in
-      guard let self else { return }
+    log?.readEntries(from: from, through: through, limitBytes: limitBytes) { result in
       switch result {
       case .success(let entries): self.handle(.entriesRead(for: follower, term: term, entries))
       // The log was compacted meanwhile; the core will find that a snapshot is needed.
@@ -109,8 +108,7 @@ extension Replica {
     timer?.cancel()
     timerDeadline = deadline
     let wait = Int(deadline - min(deadline, now))
-    timer = LoopTimer(afterMilliseconds: wait) { [weak self] in
-      guard let self else { return }
+    timer = LoopTimer(afterMilliseconds: wait) {
       self.timer = nil
       self.timerDeadline = .max
       self.handle(.tick)

@@ -35,8 +35,7 @@ extension Replica {
     if read == nil, let entries = log.recentEntries(from: from, through: through, limitBytes: limitBytes) {
       return apply(entries)
     }
-    (read ?? EntryRead(log, from: from, through: through, limitBytes: limitBytes)).whenDone { [weak self] result in
-      guard let self else { return }
+    (read ?? EntryRead(log, from: from, through: through, limitBytes: limitBytes)).whenDone { result in
       switch result {
       case .success(let entries):
         if let last = entries.last?.index, last < through, let log = self.log {

@@ -93,9 +93,9 @@ extension Replica {
       from: configuration.nodeID, term: term, metadata: stored.metadata, sizeBytes: stored.sizeBytes,
       checksum: stored.checksum)
     snapshotsBeingSent += 1
-    transport.sendSnapshot(offer, from: stored.path, to: member) { [weak self] isDone in
-      self?.snapshotsBeingSent -= 1
-      self?.handle(.snapshotSent(to: member, term: term, index: isDone ? stored.metadata.index : nil))
+    transport.sendSnapshot(offer, from: stored.path, to: member) { isDone in
+      self.snapshotsBeingSent -= 1
+      self.handle(.snapshotSent(to: member, term: term, index: isDone ? stored.metadata.index : nil))
     }
   }
 

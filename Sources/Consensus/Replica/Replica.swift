@@ -111,9 +111,10 @@ package final class Replica<Machine: StateMachine>: TurnParticipant {
       throw error
     }
     state = .running(log)
-    log.onWritten = { [weak self] sequence in self?.handle(.written(through: sequence)) }
-    log.onFailure = { [weak self] in self?.fail($0.description) }
-    log.onFull = { [weak self] _ in self?.diskFull() }
+    // `end` breaks these cycles. A weak reference would slow down every retain and release.
+    log.onWritten = { [self] sequence in handle(.written(through: sequence)) }
+    log.onFailure = { [self] in fail($0.description) }
+    log.onFull = { [self] _ in diskFull() }
     for damage in log.damages { logger.error("\(damage)") }
     if let loss = log.loss { logger.critical("\(loss)") }
     if recovered.promised != nil { watchPromise() }
@@ -217,8 +218,7 @@ package final class Replica<Machine: StateMachine>: TurnParticipant {
   /// While nobody leads, repeatedly logs which entries are missing: if no member has them, that needs an operator.
   func watchPromise() {
     guard promiseTimer?.isActive != true else { return }
-    promiseTimer = LoopTimer(afterMilliseconds: 10_000, repeatMilliseconds: 30_000) { [weak self] in
-      guard let self else { return }
+    promiseTimer = LoopTimer(afterMilliseconds: 10_000, repeatMilliseconds: 30_000) {
       guard let promised = self.core.raft.promised else {
         self.logger.notice("the log has recovered all lost entries")
         self.promiseTimer?.cancel()

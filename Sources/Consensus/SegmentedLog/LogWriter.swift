@@ -196,7 +196,7 @@ package final class LogWriter {
     let end = endOffset + length
     let fill = end > filledOffset ? min(segment.sizeBytes, end + configuration.fillBytes) : end
     // An array, not repeatElement: without optimization that costs 200 ms per megabyte, an election timeout.
-    buffer += [UInt8](repeating: 0, count: fill - end)
+    if fill > end { buffer += [UInt8](repeating: 0, count: fill - end) }
     do throws(LogStoreError) {
       try segment.file.write(buffer, at: endOffset)
       if !configuration.mutants.contains(.skipsSynchronization) { try segment.file.synchronize() }

@@ -40,7 +40,6 @@ package struct RecordCodec: Sendable {
   package func encode(_ record: LogRecord, batchOffset: Int, to buffer: inout [UInt8]) {
     let start = buffer.count
     let (type, kind, index, term, body) = Self.parts(of: record)
-    buffer.reserveCapacity(start + Self.encodedLength(bodyLength: body.count))
     buffer.append(contentsOf: repeatElement(0, count: Self.headLength))
     buffer.append(contentsOf: body)
     while buffer.count % Self.alignment != 0 { buffer.append(0) }
