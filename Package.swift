@@ -358,7 +358,8 @@ let package = Package(
         target(
           "WriteRequests",
           [
-            "Coordination", "EventLoop", "KeyConstraints", "LocalSQL", "Metadata", "PlanAdmission", "RowStreams",
+            "Coordination", "EventLoop", "KeyConstraints", "LocalSQL", "Metadata", "PlanAdmission",
+            "PreparedStatements", "RowStreams",
             "SQLPlan", "SQLTypes", "SessionCore", "SessionModel", "ShardClient", "StorageModel", "TransactionSteps",
           ]),
         target(

@@ -70,14 +70,14 @@ final class PostgresSession: ClientSession {
 
   /// Starts to serve the connection.
   func start() {
-    connection.onBytes = { [unowned self] in received($0) }
-    connection.onDrain = { [unowned self] in wakeDrainWaiter() }
-    // A strong reference: the session lives until the connection has closed.
+    // These retain the session until the connection has closed.
+    connection.onBytes = { [self] in received($0) }
+    connection.onDrain = { [self] in wakeDrainWaiter() }
     connection.onClose = { [self] _ in closed() }
     authenticationTimer = LoopTimer(
       afterMilliseconds: listener.configuration.authenticationTimeoutMilliseconds
-    ) { [weak self] in
-      self?.terminate(SQLError(.queryCanceled, "canceling authentication due to timeout"))
+    ) { [self] in
+      terminate(SQLError(.queryCanceled, "canceling authentication due to timeout"))
     }
     LoopActor.start { await self.run() }
   }
@@ -222,7 +222,7 @@ final class PostgresSession: ClientSession {
   /// Ends a session that is silent for longer than its settings allow. COPY data has no time limit.
   private func makeIdleTimer() -> LoopTimer? {
     guard copy == nil, let limit = backend?.idleLimit else { return nil }
-    return LoopTimer(afterMilliseconds: limit.milliseconds) { [weak self] in self?.terminate(limit.error) }
+    return LoopTimer(afterMilliseconds: limit.milliseconds) { [self] in terminate(limit.error) }
   }
 
   /// Passes pending output to the connection.
@@ -242,8 +242,7 @@ final class PostgresSession: ClientSession {
     let limit = listener.configuration.stallTimeoutMilliseconds
     let timer =
       limit > 0
-      ? LoopTimer(afterMilliseconds: limit) { [weak self] in
-        guard let self else { return }
+      ? LoopTimer(afterMilliseconds: limit) { [self] in
         connection.abort(.timedOut("client \(connection.peerAddress) to read its results"))
       } : nil
     await withUnsafeContinuation { drainWaiter = $0 }

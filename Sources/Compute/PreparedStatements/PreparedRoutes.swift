@@ -12,11 +12,11 @@ package final class PreparedRoutes {
   /// The only fragment for some values. It may lack its `parameters`.
   @LoopActor
   package final class Route {
-    package let fragment: Fragment
+    package nonisolated let fragment: Fragment
     /// What the last run of a query has sent, without parameters.
     package var sentQuery: [ShardFragment] = []
-    /// The same for a write. Its type belongs to the target `Writes`.
-    package var sentWrite: AnyObject?
+    /// The same for a write.
+    package var sentWrite: [ShardFragment] = []
 
     package init(_ fragment: Fragment) { self.fragment = fragment }
   }

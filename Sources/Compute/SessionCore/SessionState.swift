@@ -52,7 +52,8 @@ package final class SessionState: CatalogUser {
   }
   var seenCatalog = SeenCatalog()
   var knownFacts: CatalogFacts?
-  package weak var client: (any SessionClient)?
+  /// Retained until the session is closed. A weak reference would slow down every retain of the client.
+  package var client: (any SessionClient)?
   package var settings = SessionSettings() {
     didSet {
       cachedInfo = nil

@@ -1,7 +1,6 @@
 import Coordination
 import EventLoop
 import Metadata
-import MetadataWire
 import StorageModel
 import StorageWire
 import WireFormat

@@ -1,5 +1,6 @@
 import Coordination
 import Metadata
+import PreparedStatements
 import RowStreams
 import SQLPlan
 import SQLTypes
@@ -94,15 +95,35 @@ extension [WriteFragment] {
 package struct WriteChunk {
   package var shardID: ShardID
   package var fragments: [ShardFragment] = []
-  var sources: [(fragment: WriteFragment, firstRow: Int)] = []
-  /// The row of a `shared` chunk: see `ShardRequest.parameters`.
+  fileprivate var ownSources: [(fragment: WriteFragment, firstRow: Int)] = []
+  /// Set if it shares its only fragment with other runs of a prepared statement.
+  fileprivate var route: PreparedRoutes.Route?
+  /// The row of such a shared chunk: see `ShardRequest.parameters`.
   package var parameters: [UInt8]?
 
-  /// A chunk of one fragment and one row, without that row.
-  package var shared: WriteChunk {
-    var chunk = self
-    (chunk.fragments[0].parameters, chunk.sources[0].fragment.rows) = ([], [])
-    return chunk
+  var sources: [(fragment: WriteFragment, firstRow: Int)] {
+    guard let route else { return ownSources }
+    let kind = fragments[0].kind
+    return [
+      (
+        WriteFragment(
+          fragment: route.fragment, rows: [], kind: kind, isInsert: kind == .insert, locksGaps: fragments[0].locksGaps),
+        0
+      )
+    ]
+  }
+}
+
+extension PreparedRoutes.Route {
+  /// Keeps a chunk of one fragment and one row, without that row.
+  package func share(_ chunk: WriteChunk) {
+    sentWrite = chunk.fragments
+    sentWrite[0].parameters = []
+  }
+
+  /// The shared chunk with another row.
+  package func chunk(with row: [StoredValue]) -> WriteChunk {
+    WriteChunk(shardID: fragment.shardID, fragments: sentWrite, route: self, parameters: RowCodec.encode(row))
   }
 }
 
@@ -157,7 +178,7 @@ package struct WriteChunks {
       case .writes(let batch): fragment.ignoresSnapshot = batch.ignoresSnapshot
       }
       chunk.fragments.append(fragment)
-      chunk.sources.append((source, first))
+      chunk.ownSources.append((source, first))
       if row == source.rows.count { (place, row) = (place + 1, 0) }
     }
     return chunk.fragments.isEmpty ? nil : chunk

@@ -13,19 +13,6 @@ package struct SingleRequest {
   package var lookups: Int?
 }
 
-/// The request that all runs of a prepared statement send to one tablet.
-private final class SharedChunk {
-  let chunk: WriteChunk
-
-  init(_ first: WriteChunk) { chunk = first.shared }
-
-  func with(_ row: [StoredValue]) -> WriteChunk {
-    var chunk = chunk
-    chunk.parameters = RowCodec.encode(row)
-    return chunk
-  }
-}
-
 extension WriteExecution {
   private static let maximumRows = 16
 
@@ -38,11 +25,11 @@ extension WriteExecution {
     -> SingleRequest?
   {
     if let table = routes.plainlyChangedTable, commits ? !returnsRows : keptCounter(of: table) == nil,
-      let shared = sharedChunk(of: routes.route(for: parameters)),
-      shared.chunk.fragments[0].locksGaps == (session.transaction?.locksGaps == true)
+      let shared = sharedRoute(routes.route(for: parameters)),
+      shared.sentWrite[0].locksGaps == (session.transaction?.locksGaps == true)
     {
       return expressions.evaluateAtOnce(routes.parameters, with: parameters).map {
-        SingleRequest(chunk: shared.with($0))
+        SingleRequest(chunk: shared.chunk(with: $0))
       }
     }
     switch plan {
@@ -62,7 +49,7 @@ extension WriteExecution {
         let values = expressions.evaluateAtOnce(routes.parameters, with: parameters),
         let chunk = chunk([change(route.fragment, values)])
       else { return nil }
-      if modify.counter == nil { route.sentWrite = SharedChunk(chunk) }
+      if modify.counter == nil { route.share(chunk) }
       return SingleRequest(chunk: chunk)
     case .insert(let insert):
       return commits && insert.checks != nil ? nil : singleRequest(of: insert, parameters, routes)
@@ -107,8 +94,8 @@ extension WriteExecution {
     inserting rows: [[StoredValue]], _ plan: InsertPlan, _ parameters: [StoredValue], _ routes: PreparedRoutes
   ) -> SingleRequest? {
     let leaf = rows.count == 1 && routes.insertions != nil ? try? plan.router.leaf(for: rows[0]) : nil
-    if let leaf, let shared = sharedChunk(of: routes.insertions?[leaf]) {
-      return SingleRequest(chunk: shared.with(rows[0]), offered: 1, lookups: 0)
+    if let leaf, let shared = sharedRoute(routes.insertions?[leaf]) {
+      return SingleRequest(chunk: shared.chunk(with: rows[0]), offered: 1, lookups: 0)
     }
     guard let groups = try? plan.route(rows, parameters: parameters), groups.count == 1,
       let common = expressions.evaluateAtOnce(groups[0].fragment.parameters)
@@ -122,15 +109,15 @@ extension WriteExecution {
     guard let lookups, let chunk = chunk(inserts + lookups) else { return nil }
     if let leaf {
       let route = PreparedRoutes.Route(groups[0].fragment)
-      route.sentWrite = SharedChunk(chunk)
+      route.share(chunk)
       routes.insertions?[leaf] = route
     }
     return SingleRequest(chunk: chunk, checks: plan.checks, offered: rows.count, lookups: lookups.rowCount)
   }
 
-  private func sharedChunk(of route: PreparedRoutes.Route?) -> SharedChunk? {
-    guard session.transaction?.watches.isEmpty != false, let sent = route?.sentWrite else { return nil }
-    return sent as? SharedChunk
+  /// The route, if an earlier run has left a chunk there that this one may send again.
+  private func sharedRoute(_ route: PreparedRoutes.Route?) -> PreparedRoutes.Route? {
+    session.transaction?.watches.isEmpty != false && route?.sentWrite.isEmpty == false ? route : nil
   }
 
   private func chunk(_ fragments: [WriteFragment]) -> WriteChunk? {

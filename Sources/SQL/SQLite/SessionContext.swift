@@ -36,8 +36,8 @@ package final class SessionContext {
   /// Whether functions that may take long fail, see `SQLiteDatabase.briefly`.
   var isBrief = false
 
-  /// For functions that run SQL themselves.
-  weak var connection: SQLiteDatabase?
+  /// For functions that run SQL themselves. Only this connection's statements call them.
+  unowned var connection: SQLiteDatabase?
 
   /// The sessions to return to, and the last recorded one that was read: see `RecordedSessionFunctions`.
   var outerSessions: [State] = []

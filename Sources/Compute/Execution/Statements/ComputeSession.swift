@@ -202,6 +202,7 @@ package final class ComputeSession: SessionBackend {
     state.tableLocks.end()
     temporaryObjects.end()
     plans.prepared = [:]
+    state.client = nil
   }
 
   // MARK: Running
