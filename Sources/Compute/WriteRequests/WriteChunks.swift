@@ -169,6 +169,7 @@ package struct WriteChunks {
       fragment.leavesPartition = source.leavesPartition
       fragment.counting = source.fragment.counting
       fragment.lockWait = source.lockWait
+      if fragment.isWrite { fragment.keyParameters = source.fragment.keyParameters }
       if source.isLookup { fragment.unchangedStrength = source.strength }
       if let entries = source.fragment.tablets.first?.entries { fragment.indexedColumns = entries.tabletColumns }
       switch source.maintenance {

@@ -87,7 +87,8 @@ package struct ShardFragment: Sendable, Equatable {
   package var reportsChanges = false
   /// It writes as under READ COMMITTED, whatever its transaction's level.
   package var ignoresSnapshot = false
-  /// For each of the tablet's first columns: the parameter, from 1, that this key column equals in all rows that a query reads; 0: none.
+  /// For each of the tablet's first columns: the parameter, from 1, that this key column equals in all rows that it reads; 0: none.
+  /// A write names its whole key or nothing. `rowLocks` with a key have no other condition.
   package var keyParameters: [Int] = []
   /// Set if its changes may be published.
   package var label: ChangeLabel?

@@ -151,6 +151,14 @@ extension ModifyPlan {
 }
 
 extension InsertPlan {
+  /// For a caller that takes the keys from its rows, so that tablets return nothing. nil with RETURNING, or unless `givesReferences`.
+  package var withoutChecks: InsertPlan? {
+    guard let partsWithoutChecks else { return nil }
+    var plan = self
+    (plan.template.parts, plan.template.columnCount, plan.checks) = (partsWithoutChecks, 0, nil)
+    return plan
+  }
+
   /// Routes complete rows to their tablets; fragments in partition order. Throws 23514 if no partition accepts a row.
   package func route(_ rows: [[StoredValue]], parameters: [StoredValue], guests: [Int: Int] = [:]) throws(SQLError)
     -> [RoutedRows]

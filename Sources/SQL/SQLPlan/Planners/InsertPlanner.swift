@@ -388,7 +388,7 @@ struct InsertPlanner {
     for (index, value) in try analyzer.writes.generatedValues(table, of: id) {
       places[index] = try generatedPlace(value, places, id, writer)
     }
-    let givesEntries = indexedColumns.allSatisfy { places[$0] == SQLText(parameter: $0 + 1) }
+    let storedAsGiven = places.indices.filter { places[$0] == SQLText(parameter: $0 + 1) }
     if let autoIncrement, autoIncrement.check != nil {
       places[autoIncrement.column] = checkedPlace(of: autoIncrement.column, places)
     }
@@ -408,6 +408,7 @@ struct InsertPlanner {
     let checks = try ReferenceChecks(writing: table, assigned: nil, analyzer.planner)
     analyzer.dependencies.useFunctions(of: checks)
     let returned = returning + writer.writtenColumns(checks?.written ?? [], of: table, id)
+    let withoutReturning = text
     text += try writer.returning(returned)
     if numbersRows { text += "\(trusted: returned.isEmpty ? " RETURNING" : ",") \(rowNumber(parameter: rowWidth + 1))" }
     let root = analyzer.writes.root(of: table)
@@ -429,8 +430,25 @@ struct InsertPlanner {
       }
     (plan.autoIncrement, plan.guardedKeys) = (autoIncrement, try guardedKeys(scope))
     plan.template.counting = statement.counting
-    if plan.isPlain, givesEntries { plan.template.entryEffect = .ofParameters }
+    if plan.isPlain { describeKeys(of: &plan, storedAsGiven) }
+    if plan.givesReferences, returning.isEmpty { plan.partsWithoutChecks = withoutReturning.parts }
     return (plan, columns)
+  }
+
+  /// Notes which keys of a plain INSERT can be read from its parameters.
+  ///
+  /// - Parameter storedAsGiven: the columns whose values the tablet neither computes nor converts.
+  private func describeKeys(of plan: inout InsertPlan, _ storedAsGiven: [Int]) {
+    let image = analyzer.planner.image
+    if indexedColumns.allSatisfy(storedAsGiven.contains) { plan.template.entryEffect = .ofParameters }
+    plan.givesReferences = plan.checks?.written.allSatisfy(storedAsGiven.contains) == true
+    // The check of a generated value reads other rows, unless that value is the whole key.
+    if let automatic = plan.autoIncrement, image.rowKey(of: table.id)?.parts.map(\.column) != [automatic.column + 1] {
+      return
+    }
+    plan.template.findWrittenKey(of: table, on: plan.router.tree.leaves, image) {
+      storedAsGiven.contains($0) ? $0 + 1 : nil
+    }
   }
 
   var autoIncrement: InsertPlan.AutoIncrement? {

@@ -197,6 +197,8 @@ struct ModifyPlanner {
       relation: RelationAccess(table: table, image: image, relation: target, conditions: condition?.conjuncts ?? []),
       template: writer.template(text, columnCount: returned.count), isKeyed: givesKey, checks: checks)
     plan.template.counting = analyzer.writes.updateCounting
+    let fixed = plan.template.columns(of: target, fixedBy: condition)
+    plan.template.findWrittenKey(of: table, on: plan.relation.tablets, image) { fixed[$0] }
     // MySQL does not count a row that keeps its values, so a second run may compute them again.
     let isRepeatable =
       plan.template.counting == nil ? condition?.isVolatile != true : !computed.contains(where: \.isVolatile)

@@ -3,36 +3,66 @@ import SQLTypes
 import TabletSQL
 
 extension SQLTemplate {
-  /// Notes the columns of the primary key that a query of one table fixes, so that it waits only for transactions that write such rows.
+  /// Notes the columns of the primary key that a query of one table fixes, so that changes of other rows cost it nothing.
   mutating func findKeyParameters(of query: Query, on tablets: [TabletTarget], _ rangeTable: RangeTable, _ image: Image)
   {
     guard case .select(let select) = query.body, select.from.count == 1, case .relation(let id) = select.from[0],
       case .table(let table) = rangeTable[id].source, let key = image.rowKey(of: table.id)
     else { return }
-    var places: [String: Int] = [:]
-    for case .call(let call) in select.condition?.conjuncts ?? []
+    let fixed = columns(of: id, fixedBy: select.condition).filter { column, _ in
+      key.parts.contains { $0.column == column + 1 } && table.columns[column].type.isEqualOnlyToItself
+    }
+    guard !fixed.isEmpty else { return }
+    var (walker, uses) = (QueryWalker(rangeTable: rangeTable), 0)
+    walker.onRelation = { if $0 == id { uses += 1 } }
+    walker.walk(query)
+    if uses == 1 { setKeyParameters(fixed, of: table, on: tablets, image) }
+  }
+
+  /// Notes that a write reads only one row, if parameters give its whole primary key.
+  ///
+  /// - Parameter parameter: the number of the parameter that a column, from 0, equals.
+  mutating func findWrittenKey(
+    of table: TableDefinition, on tablets: [TabletTarget], _ image: Image, parameter: (Int) -> Int?
+  ) {
+    var fixed: [Int: Int] = [:]
+    for part in image.rowKey(of: table.id)?.parts ?? [] {
+      guard let number = parameter(part.column - 1), table.columns[part.column - 1].type.isEqualOnlyToItself
+      else { return }
+      fixed[part.column - 1] = number
+    }
+    setKeyParameters(fixed, of: table, on: tablets, image)
+  }
+
+  /// The columns, from 0, that must have the same bytes as a parameter, each with that parameter's number.
+  func columns(of relation: Int, fixedBy condition: TypedExpression?) -> [Int: Int] {
+    var fixed: [Int: Int] = [:]
+    for case .call(let call) in condition?.conjuncts ?? []
     where call.signature.implementation == .inline("($1 = $2)") && call.arguments.count == 2
       && call.arguments.allSatisfy({ $0.type.isEqualOnlyToItself && $0.unwrapped.type.isEqualOnlyToItself })
     {
       for (side, other) in zip(call.arguments, call.arguments.reversed()) {
-        guard case .column(id, let index, _) = side.unwrapped, key.parts.contains(where: { $0.column == index + 1 }),
-          table.columns[index].type.isEqualOnlyToItself, let place = other.planParameter.flatMap(parameters.firstIndex)
+        guard case .column(relation, let index, _) = side.unwrapped,
+          let place = other.planParameter.flatMap(parameters.firstIndex)
         else { continue }
-        places[table.columns[index].name] = place + 1
+        fixed[index] = place + 1
       }
     }
-    guard !places.isEmpty else { return }
-    var (walker, uses) = (QueryWalker(rangeTable: rangeTable), 0)
-    walker.onRelation = { if $0 == id { uses += 1 } }
-    walker.walk(query)
-    // A partition may store its columns in other places.
+    return fixed
+  }
+
+  private mutating func setKeyParameters(
+    _ fixed: [Int: Int], of table: TableDefinition, on tablets: [TabletTarget], _ image: Image
+  ) {
     let names = TabletSchema.columnNames(table)
-    guard uses == 1, let last = names.lastIndex(where: { places[$0] != nil }),
+    let numbers = names.map { name in fixed.first { table.columns[$0.key].name == name }?.value ?? 0 }
+    // A partition may store its columns in other places.
+    guard let last = numbers.lastIndex(where: { $0 > 0 }),
       tablets.allSatisfy({
         $0.tableID == table.id
           || image.rowKey(of: $0.tableID) != nil && image.tables[$0.tableID].map(TabletSchema.columnNames) == names
       })
     else { return }
-    keyParameters = names[...last].map { places[$0] ?? 0 }
+    keyParameters = Array(numbers[...last])
   }
 }

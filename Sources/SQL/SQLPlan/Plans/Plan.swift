@@ -406,6 +406,10 @@ package struct InsertPlan: Sendable {
   /// Whether a number follows each row's values. The tablet returns it as the last column if it writes the row.
   package var numbersRows = false
   package var checks: ReferenceChecks?
+  /// Whether it is plain, and tablets store the values that `checks` need as they are given.
+  package var givesReferences = false
+  /// See `withoutChecks`.
+  var partsWithoutChecks: [SQLTemplate.Part]?
   /// What a tablet does about a row that is in the way.
   package enum OnConflict: Sendable { case fail, skip, update, replace }
   package var onConflict = OnConflict.fail

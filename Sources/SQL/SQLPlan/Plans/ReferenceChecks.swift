@@ -55,7 +55,7 @@ package struct ReferenceChecks: Sendable {
   package private(set) var referencing: [Referencing] = []
   package private(set) var referenced: [Referenced] = []
   /// Indexes of the returned columns, from 0. Hidden ones follow the table's own: see `position(ofValue:)`.
-  private(set) var written: [Int] = []
+  package private(set) var written: [Int] = []
   private(set) var former: [Int] = []
   /// The number of returned values.
   package var columnCount: Int { written.count + former.count }
@@ -188,7 +188,8 @@ package struct KeyLookup: Sendable {
   /// By column.
   private let isNumeric: [Bool]
   private let tree: PartitionTree
-  private let template: SQLTemplate
+  private let isUndivided: Bool
+  private var template: SQLTemplate
   /// For the copies of an automatic mirror.
   private var copyTemplate: SQLTemplate?
   /// Set if a global index can tell the piece of a key, and the key itself cannot.
@@ -213,10 +214,16 @@ package struct KeyLookup: Sendable {
     columnCount = table.columns.count
     isNumeric = table.columns.map { $0.type.oid == SQLType.numeric.oid }
     tree = PartitionTree(table.id, image: image)
+    isUndivided = !image.isDivided(table)
     template = Self.template(table, columns.map { table.columns[$0].name }, image: image, purpose)
     entries = EntrySource.all(of: table.id, in: image).first { [columns] in
       $0.global.enforcesUniqueness && $0.global.index.servesAllRows
         && Set($0.global.index.parts.map { $0.column - 1 }) == Set(columns) && !columns.contains($0.splitColumn)
+    }
+    if purpose == .lock, image.rowKey(of: table.id)?.parts.count == columns.count {
+      template.findWrittenKey(of: table, on: tree.leaves, image) { column in
+        key.referencedColumns.firstIndex(of: column + 1).map { $0 + 1 }
+      }
     }
     guard tree.leaves.first?.hasAutomaticCopies == true else { return }
     let names = key.referencedColumns.map { table.columns[$0 - 1].name }
@@ -229,6 +236,9 @@ package struct KeyLookup: Sendable {
     guard let copyTemplate, let copy = tree.leaves[0].automaticCopy(among: shards, upTo: index()) else { return nil }
     return copyTemplate.fragment([copy], [])
   }
+
+  /// Whether all keys are looked up by the same fragment.
+  package var hasOneFragment: Bool { isUndivided && copyTemplate == nil }
 
   /// The keys with their parts in the order that `entries` has.
   package func entryValues(_ keys: [[StoredValue]]) -> [[StoredValue]] {

@@ -469,8 +469,9 @@ package nonisolated struct Kunlog_Storage_V1_Fragment: @unchecked Sendable {
     set {_uniqueStorage()._ignoresSnapshot = newValue}
   }
 
-  /// For a query of one tablet. For each of its first columns: the parameter, from 1, that this column of the primary key equals in
-  /// all rows that the query reads; 0: none. Equal values have equal bytes. Older nodes ignore it.
+  /// For a fragment of one tablet. For each of its first columns: the parameter, from 1, that this column of the primary key equals in
+  /// all rows that it reads; 0: none. Equal values have equal bytes. Older nodes ignore it.
+  /// A write names its whole key or nothing. A write that only locks has no other condition then.
   package var keyParameters: [UInt32] {
     get {_storage._keyParameters}
     set {_uniqueStorage()._keyParameters = newValue}

@@ -109,15 +109,9 @@ extension SQLiteEngine {
         tabletID: history.tablet)
     }
     let view = transaction.view(of: history.tablet)
-    if view.later?.snapshot != snapshot { view.later = nil }
-    let known = view.later.map { Moment(timestamp: .never, sequence: $0.sequence) }
-    guard let commits = history.commits(after: known ?? snapshot) else { throw self.history.tooOld(history) }
+    guard let commits = view.newCommits(after: snapshot, history) else { throw self.history.tooOld(history) }
     let sequence = history.last.sequence
-    let changed = try await changedRows(by: commits.filter { !snapshot.covers($0.moment) }, history)
-    if view.later == nil { view.later = (snapshot, sequence, ChangedRows()) }
-    view.later!.sequence = sequence
-    view.later!.rows.add(changed)
-    return view.later!.rows
+    return view.addLater([try await changedRows(by: commits, history)], after: snapshot, through: sequence)
   }
 
   private func changedRows(
@@ -128,14 +122,7 @@ extension SQLiteEngine {
       let changes = unread.map { ($0.changes, $0.movedRows) }
       let found = try await withLocking(of: history.tablet, changeBytes: changes.reduce(0) { $0 + $1.0.count }) {
         (connection) throws(EngineFailure) in
-        try changes.map { (change) throws(EngineFailure) in
-          var changed = ChangedRows(moved: change.1)
-          for piece in try change.0.pieces() {
-            let (rows, hiddenKey) = try connection.locks(of: piece)
-            changed.add(rows, highestHiddenKey: hiddenKey)
-          }
-          return changed
-        }
+        try changes.map { (change) throws(EngineFailure) in try ChangedRows(change.0, moved: change.1, on: connection) }
       }
       for (commit, rows) in zip(unread, found) { commit.rows = rows }
     }

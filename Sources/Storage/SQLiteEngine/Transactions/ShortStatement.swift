@@ -49,11 +49,13 @@ struct ShortStatement {
   {
     guard fragment.rowLocks.count == 1, fragment.hasValidRowLocks else { return nil }
     let tablet = fragment.tablets[fragment.rowLocks[0].tablet].id
-    guard lock(tablet, .locksRows, transaction) != nil else { return nil }
+    guard let history = lock(tablet, .locksRows, transaction) else { return nil }
     defer { engine.unlockIfUnused(tablet, transaction) }
+    guard let unseen = UnseenCommits(afterSnapshotOf: transaction, history, engine) else { return nil }
     guard let outcome = read(fragment, session), let found = try? FoundRows(outcome.rows, fragment) else { return nil }
     guard let rows = found.locks[tablet] else { return outcome }
-    guard engine.tabletLocks.takeRows(tablet, rows, for: .transaction(transaction.id)) else { return nil }
+    guard !unseen.conflict(with: rows), engine.tabletLocks.takeRows(tablet, rows, for: .transaction(transaction.id))
+    else { return nil }
     transaction.view(of: tablet).holdsLocks = true
     return outcome
   }
@@ -72,8 +74,21 @@ struct ShortStatement {
     let view = transaction.view(of: tablet)
     defer { if !view.holdsLocks { engine.unlockIfUnused(tablet, transaction) } }
     view.setSavepoints(transaction.savepoints)
-    guard let written = change(fragment, session, view, history) else { return nil }
-    guard keep(written, of: fragment, session, view, history, transaction) else {
+    if hasWrittenRow(lockedBy: fragment, view) { return EngineOutcome(affected: 1, rows: []) }
+    if mayLag(fragment), let (fork, moment) = view.useLaggingFork(history),
+      let unseen = UnseenCommits(after: moment, history, engine)
+    {
+      guard let written = change(fragment, session, view, history, lagging: fork) else { return nil }
+      // A row that it has not found may be in those commits.
+      if written.hasLocks, keep(written, of: fragment, session, view, history, transaction, unseen) {
+        return EngineOutcome(affected: written.affected, rows: written.rows)
+      }
+      view.ran(written.changes)
+    }
+    guard let unseen = UnseenCommits(afterSnapshotOf: transaction, history, engine),
+      let written = change(fragment, session, view, history)
+    else { return nil }
+    guard keep(written, of: fragment, session, view, history, transaction, unseen) else {
       view.ran(written.changes)
       if fragment.tablets.count == 1 { transaction.unlockedWrite = UnlockedWrite(written, history) }
       return nil
@@ -81,10 +96,23 @@ struct ShortStatement {
     return EngineOutcome(affected: written.affected, rows: written.rows)
   }
 
+  /// Whether the fragment locks a foreign key's row that the transaction has written, and so holds already.
+  private func hasWrittenRow(lockedBy fragment: ShardFragment, _ view: TabletView) -> Bool {
+    fragment.kind == .rowLocks && fragment.unchangedStrength == .keyShare && fragment.resultColumns == 0
+      && view.own.searchable.map(fragment.findsRow) == true
+  }
+
+  /// Whether a write depends only on the rows and unique values that it locks, so that its fork may lack commits of others.
+  private func mayLag(_ fragment: ShardFragment) -> Bool {
+    !fragment.keyParameters.isEmpty && fragment.tablets.count == 1 && transaction?.snapshot == nil
+      && (fragment.parameterRows <= 1 || fragment.kind == .insert)
+  }
+
   /// Runs the write in the view's fork.
-  private func change(_ fragment: ShardFragment, _ session: ShardSession, _ view: TabletView, _ history: TabletHistory)
-    -> ForkWrite?
-  {
+  private func change(
+    _ fragment: ShardFragment, _ session: ShardSession, _ view: TabletView, _ history: TabletHistory,
+    lagging: Fork? = nil
+  ) -> ForkWrite? {
     func run(on connection: TabletConnection, commits: Bool) -> ForkWrite? {
       engine.briefly(fragment, on: connection) {
         try? ForkWrite.run(
@@ -98,8 +126,9 @@ struct ShortStatement {
       defer { engine.pool.give(connection) }
       return run(on: connection, commits: true)
     }
-    if view.currentOpenFork(history) == nil {
-      guard let connection = connection(for: fragment) else { return nil }
+    if (lagging == nil ? view.currentOpenFork(history) : view.openFork)?.connection == nil {
+      let idle = if let lagging { engine.pool.takeIdle(.writer, [lagging]) } else { connection(for: fragment) }
+      guard let connection = idle else { return nil }
       view.openFork = OpenFork(connection, at: view.own.mark, engine.pool)
     }
     guard let open = view.openFork, let connection = open.connection else { return nil }
@@ -111,7 +140,7 @@ struct ShortStatement {
   /// Locks the written rows and makes the changes the transaction's. False: a row or a gap may belong to another one.
   private func keep(
     _ written: ForkWrite, of fragment: ShardFragment, _ session: ShardSession, _ view: TabletView,
-    _ history: TabletHistory, _ transaction: EngineTransaction
+    _ history: TabletHistory, _ transaction: EngineTransaction, _ unseen: UnseenCommits
   ) -> Bool {
     let tablet = history.tablet
     guard written.obstacles.isEmpty, written.pieces.isEmpty, !fragment.locksGaps || written.hasLocks,
@@ -119,12 +148,14 @@ struct ShortStatement {
       written.newHiddenKeys == nil || written.changes.count <= SQLiteEngine.briefChangeBytes
     else { return false }
     func claim(_ written: ForkWrite, areAsRun: Bool) -> Bool {
-      guard engine.tabletLocks.takeRows(tablet, written.locks, for: .transaction(transaction.id)) else { return false }
+      guard !unseen.conflict(with: written.locks),
+        engine.tabletLocks.takeRows(tablet, written.locks, for: .transaction(transaction.id))
+      else { return false }
       view.keep(written, label: session.logsWholeRows ? fragment.label : nil, areAsRun: areAsRun, seen: history.last)
       if written.hasLocks { view.holdsLocks = true }
       return true
     }
-    let distance = written.reserveHiddenKeys(in: tablet, above: 0, engine)
+    let distance = written.reserveHiddenKeys(in: tablet, above: unseen.highestHiddenKey, engine)
     guard distance > 0 else { return claim(written, areAsRun: true) }
     guard let numbered = try? written.renumbered(by: distance, tablet, engine.spill), claim(numbered, areAsRun: false)
     else { return false }
@@ -132,11 +163,10 @@ struct ShortStatement {
     return true
   }
 
-  /// Holds the tablet in order to lock rows, if no commit there can conflict with the transaction's snapshot.
+  /// Holds the tablet in order to lock rows.
   private func lock(_ tablet: TabletID, _ mode: TabletLocks.Mode, _ transaction: EngineTransaction) -> TabletHistory? {
     let (locks, owner) = (engine.tabletLocks, TabletLocks.Owner.transaction(transaction.id))
-    guard let history = engine.history[tablet], transaction.snapshot?.covers(history.last) != false,
-      !locks.mustSpillRows(of: transaction.locked, owner, to: engine.spill)
+    guard let history = engine.history[tablet], !locks.mustSpillRows(of: transaction.locked, owner, to: engine.spill)
     else { return nil }
     if let held = locks.table.mode(of: owner, on: tablet), held >= mode { return held <= .shared ? history : nil }
     guard locks.tryTablet(tablet, mode, for: owner) else { return nil }
@@ -150,7 +180,7 @@ struct ShortStatement {
   private func connection(for fragment: ShardFragment) -> TabletConnection? {
     let purpose: TabletConnection.Purpose = fragment.isWrite ? .writer : .reader
     guard fragment.tablets.count > 1 else {
-      return fork(of: fragment.tablets[0].id, isWritten: fragment.isWrite).flatMap {
+      return (sharedFork(for: fragment) ?? fork(of: fragment.tablets[0].id, isWritten: fragment.isWrite)).flatMap {
         engine.pool.takeIdle(purpose, [$0])
       }
     }
@@ -160,6 +190,14 @@ struct ShortStatement {
       forks.append(fork)
     }
     return engine.pool.takeIdle(purpose, forks)
+  }
+
+  /// The fork with all commits, for a query by a key that the transaction has not written. Its own fork then stays as it is.
+  private func sharedFork(for query: ShardFragment) -> Fork? {
+    guard let transaction, !query.isWrite, transaction.snapshot == nil, case let tablet = query.tablets[0].id,
+      let changes = transaction.views[tablet]?.own.searchable, !query.mayRead(anyOf: changes)
+    else { return nil }
+    return engine.history[tablet]?.useReadOnlyFork(at: .never)
   }
 
   private func fork(of tablet: TabletID, isWritten: Bool) -> Fork? {

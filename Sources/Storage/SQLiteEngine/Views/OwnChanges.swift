@@ -38,6 +38,9 @@ struct OwnChanges {
     return ChangeFormat.changeset(columnCount.map(ChangeFormat.header) ?? header, all[range])
   }
 
+  /// All changes, if searching them for a key costs less than running a statement.
+  var searchable: [UInt8]? { mark > 0 && all.count <= 2 << 10 && definitions.isEmpty ? all.inMemory : nil }
+
   /// The table's definition; nil: the transaction has not changed it.
   var definition: TabletRedefinition? { redefinitions.last.map { definitions[$0.place] } }
 

@@ -183,6 +183,15 @@ final class TabletView {
     return openFork
   }
 
+  /// Chooses the fork for the next write, if it has exactly the own changes and lacks only the commits after the returned moment.
+  func useLaggingFork(_ history: TabletHistory) -> (fork: Fork, moment: Moment)? {
+    guard own.mark > 0, let newest, newest.moment != history.applied, newest.origin.schema == history.schema,
+      newest.mark == own.mark, newest.surplus.isEmpty, own.definitions.isEmpty
+    else { return nil }
+    kindInUse = .newest
+    return (newest.fork, newest.moment)
+  }
+
   /// SQLite has rolled back the writes in `currentOpenFork`. The next update applies them again.
   func noteRollback(of open: OpenFork) {
     newest?.mark = open.mark
