@@ -42,6 +42,12 @@ package struct CheckedKeys {
     changes = checks.referenced.map { _ in [] }
   }
 
+  /// For the whole rows of a plan that `givesReferences`.
+  package init(_ checks: ReferenceChecks, inserted rows: [[StoredValue]]) {
+    self.init(checks)
+    for row in rows { add(checks.written.map { row[$0] }[...]) }
+  }
+
   /// Adds the values that a tablet returned for one row.
   package mutating func add(_ values: ArraySlice<StoredValue>) {
     let first = values.startIndex

@@ -154,9 +154,8 @@ final class ShortWrite: ShortRequest {
     }
     var outcome = WriteOutcome(columnCount: analyzed.columns.count, checks: write.checks)
     outcome.lookups = write.lookups
-    guard (try? answers.forEach { try outcome.add($0, to: write.chunk) }) != nil, outcome.uncheckedKeys == nil else {
-      return nil
-    }
+    guard (try? answers.forEach { try outcome.add($0, to: write.chunk) }) != nil, outcome.lookedUp == write.lookups ?? 0
+    else { return nil }
     return (outcome.affected, outcome.rows)
   }
 
@@ -165,6 +164,7 @@ final class ShortWrite: ShortRequest {
     (outcome.offered, outcome.lookups) = (write.offered, write.lookups)
     try await runner.writer.shards(scope).finish(reader, write.chunk, isFirst: true, &outcome)
     transaction.used(write.chunk.fragments)
+    if let keys = write.keys { outcome.keys = keys() }
     let end = StatementEnd(runner.writes, scope)
     runner.writes.finish(outcome, before: end)
     try await failingAsync(end.run)

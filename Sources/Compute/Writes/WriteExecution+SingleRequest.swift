@@ -1,3 +1,4 @@
+import KeyConstraints
 import Metadata
 import PreparedStatements
 import SQLPlan
@@ -8,6 +9,8 @@ import WriteRequests
 package struct SingleRequest {
   package let chunk: WriteChunk
   package var checks: ReferenceChecks?
+  /// In place of `checks`, if the tablet returns no keys. They are needed only if a lookup misses.
+  package var keys: (() -> CheckedKeys)?
   /// See `WriteOutcome`.
   package var offered = 0
   package var lookups: Int?
@@ -97,7 +100,8 @@ extension WriteExecution {
     if let leaf, let shared = sharedRoute(routes.insertions?[leaf]) {
       return SingleRequest(chunk: shared.chunk(with: rows[0]), offered: 1, lookups: 0)
     }
-    guard let groups = try? plan.route(rows, parameters: parameters), groups.count == 1,
+    let unchecked = plan.withoutChecks
+    guard let groups = try? (unchecked ?? plan).route(rows, parameters: parameters), groups.count == 1,
       let common = expressions.evaluateAtOnce(groups[0].fragment.parameters)
     else { return nil }
     let inserts = [
@@ -111,6 +115,10 @@ extension WriteExecution {
       let route = PreparedRoutes.Route(groups[0].fragment)
       route.share(chunk)
       routes.insertions?[leaf] = route
+    }
+    if unchecked != nil, let checks = plan.checks {
+      return SingleRequest(
+        chunk: chunk, keys: { CheckedKeys(checks, inserted: rows) }, offered: rows.count, lookups: lookups.rowCount)
     }
     return SingleRequest(chunk: chunk, checks: plan.checks, offered: rows.count, lookups: lookups.rowCount)
   }

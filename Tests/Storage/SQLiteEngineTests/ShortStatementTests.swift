@@ -21,9 +21,10 @@ import Testing
   }
 
   private func addsAtOnce(_ amount: Int64, to row: Int64, in id: TransactionName) -> Bool {
-    let fragment = ShardFragment(
+    var fragment = ShardFragment(
       .change, tablets: [.init(id: TabletID(rawValue: 1), epoch: 1)], sql: Self.update,
       parameters: RowCodec.encode([.integer(amount), .integer(row)]), parameterColumns: 2, locking: .rows)
+    fragment.keyParameters = [2]
     return fixture.engine.executeAtOnce(fragment, in: id, session: EngineFixture.session, at: .never) != nil
   }
 
@@ -47,6 +48,38 @@ import Testing
     try await add(1, to: 2, in: id)
     try await fixture.commit(id)
     #expect(try await amounts() == [370, 6])
+    await fixture.finish()
+  }
+
+  @Test func aWriteByKeySeesCommitsThatItsForkLacks() async throws {
+    try await prepare()
+    let id = try fixture.begin()
+    #expect(addsAtOnce(1, to: 1, in: id))
+    for (row, sql) in [(2, "UPDATE t1 SET amount = 10 WHERE id = 2"), (3, "INSERT INTO t1 VALUES (3, 'c', 20)")] {
+      let other = try fixture.begin()
+      try await fixture.write(sql, 1, in: other, locksRows: true)
+      try await fixture.commit(other)
+      #expect(addsAtOnce(1, to: 1, in: id))
+      try await add(1, to: Int64(row), in: id)
+    }
+    try await fixture.commit(id)
+    #expect(try await amounts() == [3, 11, 21])
+    await fixture.finish()
+  }
+
+  @Test func aWriteUnderASnapshotConflictsOnlyWithCommitsOfItsRow() async throws {
+    try await prepare()
+    var options = TransactionOptions()
+    options.isRepeatableRead = true
+    let (id, other) = (try fixture.begin(options), try fixture.begin())
+    try await add(1, to: 1, in: id)
+    try await add(10, to: 2, in: other)
+    try await fixture.commit(other)
+    #expect(addsAtOnce(1, to: 1, in: id))
+    let failure = await #expect(throws: EngineFailure.self) { try await add(1, to: 2, in: id) }
+    #expect(failure?.error.sqlState == .serializationFailure)
+    await fixture.engine.rollback(id)
+    #expect(try await amounts() == [0, 10])
     await fixture.finish()
   }
 
