@@ -12,6 +12,8 @@ package struct MetadataState: Sendable {
   package private(set) var image = Image()
   /// The latest of these records.
   package private(set) var recent: RecentRecords
+  /// The inner nodes of the record tree that the last record has completed, the lowest first.
+  package private(set) var treeNodes: [RecordHash] = []
   private(set) var outcomes = OutcomeRuns(after: 0)
   private var names = NameHistory(after: 0)
   /// Set only while this replica leads.
@@ -75,7 +77,8 @@ package struct MetadataState: Sendable {
     let element = RecentRecords.Element(record: record, body: body, before: image)
     outcomes.add(record, before: image)
     names.add(record, before: image)
-    image.apply(isSkipping ? withoutUnknownEvents(record) : record)
+    treeNodes.removeAll(keepingCapacity: true)
+    image.apply(isSkipping ? withoutUnknownEvents(record) : record) { treeNodes.append($0) }
     if mutants.contains(.forgetsRequests) { image.requests = RequestTable() }
     recent.append(element)
     if !record.isOnlyOutcomes { urgentIndex = record.index }

@@ -60,11 +60,12 @@ final class MetadataMachine: StateMachine {
       try state.apply(index: entry.index, term: entry.term, body: entry.payload)
       noteLeaf()
     }
+    tree?.reach(state.image.tree)
   }
 
   private func noteLeaf() {
     guard state.image.tree.count > 0 else { return }
-    tree?.add(index: state.image.index, hash: state.image.hash)
+    tree?.add(index: state.image.index, hash: state.image.hash, nodes: state.treeNodes)
   }
 
   /// Decides a request; see `MetadataState.decide`.

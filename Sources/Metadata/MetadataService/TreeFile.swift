@@ -72,21 +72,28 @@ final class TreeFile: @unchecked Sendable {
     self.tree = tree
   }
 
-  /// Adds records, the first at position `start`. False if they do not follow the file's last one.
-  func append(_ leaves: [Leaf], at start: UInt64) throws(LogStoreError) -> Bool {
-    if file == nil { try begin(after: tree) }
-    guard start == tree.count, let file else { return false }
-    let offset = offset(ofEntry: Self.entries(tree.count))
-    var bytes: [UInt8] = []
-    bytes.reserveCapacity(leaves.count * 2 * Self.entryBytes)
-    var grown = tree
+  /// Adds records, and computes their inner nodes.
+  func append(_ leaves: [Leaf]) throws(LogStoreError) {
+    var (entries, grown) = ([Leaf](), tree)
     for leaf in leaves {
-      Self.add(leaf.index, leaf.hash, to: &bytes)
-      grown.append(index: leaf.index, hash: leaf.hash) { Self.add(leaf.index, $0, to: &bytes) }
+      entries.append(leaf)
+      grown.append(index: leaf.index, hash: leaf.hash) { entries.append(Leaf(index: leaf.index, hash: $0)) }
     }
-    try file.write(bytes, at: offset)
+    try append(entries: entries, reaching: grown)
+  }
+
+  /// Adds records, each followed by the inner nodes that it completes. Does nothing unless they follow the file's last one.
+  func append(entries: [Leaf], reaching grown: RecordTree) throws(LogStoreError) {
+    if file == nil { try begin(after: tree) }
+    guard Self.entries(tree.count) + UInt64(entries.count) == Self.entries(grown.count), let file else { return }
+    var bytes = [UInt8](repeating: 0, count: entries.count * Self.entryBytes)
+    bytes.withUnsafeMutableBytes { bytes in
+      for (place, entry) in entries.enumerated() {
+        Self.write(entry, to: .init(rebasing: bytes[(place * Self.entryBytes)...]))
+      }
+    }
+    try file.write(bytes, at: offset(ofEntry: Self.entries(tree.count)))
     tree = grown
-    return true
   }
 
   /// The record at a position.
@@ -159,13 +166,11 @@ final class TreeFile: @unchecked Sendable {
       hash: RecordHash(UnsafeRawBufferPointer(rebasing: bytes[8..<40])) ?? .zero)
   }
 
-  private static func add(_ index: UInt64, _ hash: RecordHash, to bytes: inout [UInt8]) {
-    withUnsafeBytes(of: index.littleEndian) { bytes.append(contentsOf: $0) }
-    hash.withBytes { bytes.append(contentsOf: $0) }
-    let checksum = bytes.withUnsafeBytes {
-      CRC32C.checksum(UnsafeRawBufferPointer(rebasing: $0[($0.count - 40)...]))
-    }
-    withUnsafeBytes(of: checksum.littleEndian) { bytes.append(contentsOf: $0) }
+  private static func write(_ entry: Leaf, to bytes: UnsafeMutableRawBufferPointer) {
+    bytes.storeBytes(of: entry.index.littleEndian, as: UInt64.self)
+    entry.hash.withBytes { UnsafeMutableRawBufferPointer(rebasing: bytes[8..<40]).copyMemory(from: $0) }
+    let checksum = CRC32C.checksum(UnsafeRawBufferPointer(rebasing: bytes[..<40]))
+    bytes.storeBytes(of: checksum.littleEndian, toByteOffset: 40, as: UInt32.self)
   }
 
   /// Whether the file's nodes match a tree.

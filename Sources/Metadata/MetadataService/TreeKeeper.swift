@@ -8,10 +8,10 @@ import Replica
 import SegmentedLog
 
 /// Keeps the record tree's nodes in a file as records are applied, and creates proofs from them. A separate thread
-/// accesses the file; the loop only collects each record's hash.
+/// accesses the file; the loop only collects the hashes that the image has computed.
 @LoopActor
 final class TreeKeeper {
-  private static let flushRecords = 1024
+  private static let flushEntries = 2048
   private static let flushMilliseconds = 50
   private static let rebuildAfterMilliseconds = 2_000
   private static let rebuildBatchBytes = 256 * 1024
@@ -20,9 +20,9 @@ final class TreeKeeper {
   private let worker = WorkerThread(name: "metadata-tree", isBackground: true)
   private let logger = Logger(label: "metadata-history")
   private let file: TreeFile
-  private var leaves: [TreeFile.Leaf] = []
-  /// The number of records in the tree before `leaves`.
-  private var flushed: UInt64 = 0
+  /// The leaves and inner nodes that the file lacks, and the tree with them.
+  private var entries: [TreeFile.Leaf] = []
+  private var reached = RecordTree()
   private var timer: LoopTimer?
   private var rebuildTimer: LoopTimer?
   private var isRebuilding = false
@@ -41,7 +41,7 @@ final class TreeKeeper {
   /// Sets the replica from which the tree can be rebuilt.
   func begin(_ replica: Replica<MetadataMachine>) {
     self.replica = replica
-    if flushed == 0, leaves.isEmpty { reset(to: RecordTree()) }
+    if reached.count == 0 { reset(to: RecordTree()) }
     wantRebuild()
   }
 
@@ -55,10 +55,16 @@ final class TreeKeeper {
 
   // MARK: - Records
 
-  /// Adds the next applied record.
-  func add(index: UInt64, hash: RecordHash) {
-    leaves.append(TreeFile.Leaf(index: index, hash: hash))
-    if leaves.count >= Self.flushRecords {
+  /// Adds the next applied record, with the inner nodes that it has completed. Call `reach` in the same turn.
+  func add(index: UInt64, hash: RecordHash, nodes: [RecordHash]) {
+    entries.append(TreeFile.Leaf(index: index, hash: hash))
+    for node in nodes { entries.append(TreeFile.Leaf(index: index, hash: node)) }
+  }
+
+  /// The added records have led to this tree.
+  func reach(_ tree: RecordTree) {
+    reached = tree
+    if entries.count >= Self.flushEntries {
       flush()
     } else if timer == nil {
       timer = LoopTimer(afterMilliseconds: Self.flushMilliseconds) { [weak self] in self?.flush() }
@@ -67,8 +73,7 @@ final class TreeKeeper {
 
   /// The state was replaced by one with this tree.
   func reset(to tree: RecordTree) {
-    leaves = []
-    flushed = tree.count
+    (entries, reached) = ([], tree)
     let file = file
     worker.run(
       { () -> Result<UInt64, LogStoreError> in
@@ -91,17 +96,14 @@ final class TreeKeeper {
   private func flush() {
     timer?.cancel()
     timer = nil
-    guard !leaves.isEmpty else { return }
-    let taken = leaves
-    leaves.removeAll(keepingCapacity: true)
-    let start = flushed
-    flushed += UInt64(taken.count)
-    let file = file
+    guard !entries.isEmpty else { return }
+    let (taken, reached, file) = (entries, reached, file)
+    entries.removeAll(keepingCapacity: true)
     worker.run(
       { () -> LogStoreError? in
         do throws(LogStoreError) {
           // Records that do not follow come after a failed write: everything is then rebuilt.
-          _ = try file.append(taken, at: start)
+          try file.append(entries: taken, reaching: reached)
           return nil
         } catch { return error }
       },
@@ -255,13 +257,12 @@ final class TreeKeeper {
       while count < replica.machine.image.tree.count {
         let entries = try await replica.entries(from: next, limitBytes: Self.rebuildBatchBytes, readsArchive: true)
         guard let last = entries.last else { break }
-        let start = count
         count = try await worker.run {
           let leaves = entries.map {
             TreeFile.Leaf(
               index: $0.index, hash: RecordHash.of(index: $0.index, term: $0.term, body: $0.payload))
           }
-          _ = try fresh.append(leaves, at: start)
+          try fresh.append(leaves)
           return fresh.tree.count
         }
         next = last.index + 1
@@ -272,7 +273,6 @@ final class TreeKeeper {
       // The rest runs in one turn: no record can be added in between.
       flush()
       let file = file
-      flushed = count
       worker.run(
         { () -> String? in
           guard fresh.tree.peaks == image.tree.peaks else { return "the records do not match the image's tree" }

@@ -8,9 +8,9 @@ extension Image {
   }
 
   /// Applies a record: events, versions, request table, index, hash and tree change together.
-  package mutating func apply(_ record: Record) {
+  package mutating func apply(_ record: Record, onTreeNode: (RecordHash) -> Void = { _ in }) {
     applyWithoutTree(record)
-    if featureLevel >= FeatureLevel.recordTree { tree.append(record) }
+    if featureLevel >= FeatureLevel.recordTree { tree.append(record, onNode: onTreeNode) }
   }
 
   /// The same without the tree, for images that are only used for decisions.

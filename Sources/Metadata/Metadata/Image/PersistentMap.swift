@@ -88,7 +88,11 @@ package enum StoredKey: Sendable, Hashable {
   case transaction(GlobalTransactionID)
 
   package func _rawHashValue(seed: Int) -> Int {
-    if case .number(let number) = self { QuickHash.of(number, seed: seed) } else { QuickHash.slowly(self, seed: seed) }
+    switch self {
+    case .number(let number): QuickHash.of(number, seed: seed)
+    case .text(var text): text.withUTF8 { QuickHash.of(UnsafeRawBufferPointer($0), seed: seed) }
+    default: QuickHash.slowly(self, seed: seed)
+    }
   }
 }
 

@@ -27,9 +27,9 @@ package struct RecordTree: Sendable, Equatable {
     self.latestTimeMicroseconds = latestTimeMicroseconds
   }
 
-  /// Adds the next record.
-  package mutating func append(_ record: Record) {
-    append(index: record.index, hash: record.hash)
+  /// Adds the next record; `onNode` receives the inner nodes that it completes.
+  package mutating func append(_ record: Record, onNode: (RecordHash) -> Void = { _ in }) {
+    append(index: record.index, hash: record.hash, onNode: onNode)
     latestTimeMicroseconds = max(latestTimeMicroseconds, record.timeMicroseconds)
   }
 
