@@ -188,7 +188,10 @@ package struct CopyDecoder: Sendable {
 
   private mutating func split(_ line: Range<Int>) throws(SQLError) {
     do {
-      try splitter.split(lines.buffer[line])
+      let buffer = lines.buffer
+      try buffer.withUnsafeBytes { bytes in
+        Result { () throws(SQLError) in try splitter.split(UnsafeRawBufferPointer(rebasing: bytes[line])) }
+      }.get()
     } catch {
       throw lineError(error.message, line)
     }

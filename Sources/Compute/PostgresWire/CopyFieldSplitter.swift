@@ -21,40 +21,51 @@ struct CopyFieldSplitter: Sendable {
     forceNull = columns.map { options.forceNull.contains($0.name) }
   }
 
-  /// Splits a line.
-  mutating func split(_ line: ArraySlice<UInt8>) throws(SQLError) {
+  /// Splits a line. The buffer gets the line, and behind it the fields that have escapes or quotes.
+  mutating func split(_ line: UnsafeRawBufferPointer) throws(SQLError) {
     bytes.removeAll(keepingCapacity: true)
     fields.removeAll(keepingCapacity: true)
-    if options.format == .csv { try splitCSV(line) } else { splitText(line) }
-  }
-
-  private mutating func splitText(_ line: ArraySlice<UInt8>) {
-    let delimiter = options.delimiter
-    var index = line.startIndex
-    while true {
-      let start = index
-      let place = bytes.count
-      while index < line.endIndex, line[index] != delimiter {
-        if line[index] == UInt8(ascii: "\\"), index + 1 < line.endIndex {
-          index = appendEscape(line, at: index + 1)
-        } else {
-          line[index...].withUnsafeBytes { rest in
-            let count = rest.firstPlace(from: 1, of: delimiter, delimiter, UInt8(ascii: "\\"))
-            bytes.append(contentsOf: UnsafeRawBufferPointer(rebasing: rest[..<count]))
-            index += count
-          }
-        }
+    bytes.append(contentsOf: line)
+    let (delimiter, isCSV) = (options.delimiter, options.format == .csv)
+    var start = 0
+    while start <= line.count {
+      var end = line.firstPlace(from: start, of: delimiter, delimiter, isCSV ? options.quote : UInt8(ascii: "\\"))
+      var range = start..<end
+      let isPlain = end == line.count || line[end] == delimiter
+      if !isPlain {
+        let place = bytes.count
+        end = isCSV ? try appendQuoted(line, from: start) : appendEscaped(line, from: start)
+        range = place..<bytes.count
       }
-      // The null string is compared before escapes are resolved.
-      let isNull = index - start == options.null.count && line[start..<index].elementsEqual(options.null)
-      fields.append(Field(range: place..<bytes.count, isNull: isNull))
-      guard index < line.endIndex else { return }
-      index += 1
+      // In the text format, the null string is compared before escapes are resolved.
+      let isNull = isCSV ? isNullString(range) && mayBeNull(isQuoted: !isPlain) : isNullString(start..<end)
+      fields.append(Field(range: range, isNull: isNull))
+      start = end + 1
     }
   }
 
+  private func isNullString(_ range: Range<Int>) -> Bool {
+    range.count == options.null.count && range.allSatisfy { bytes[$0] == options.null[$0 - range.lowerBound] }
+  }
+
+  /// Resolves a field of the text format, and returns its end.
+  private mutating func appendEscaped(_ line: UnsafeRawBufferPointer, from start: Int) -> Int {
+    let delimiter = options.delimiter
+    var index = start
+    while index < line.count, line[index] != delimiter {
+      if line[index] == UInt8(ascii: "\\"), index + 1 < line.count {
+        index = appendEscape(line, at: index + 1)
+      } else {
+        let end = line.firstPlace(from: index + 1, of: delimiter, delimiter, UInt8(ascii: "\\"))
+        bytes.append(contentsOf: UnsafeRawBufferPointer(rebasing: line[index..<end]))
+        index = end
+      }
+    }
+    return index
+  }
+
   /// Resolves the escape whose backslash precedes `index`. Returns where the text continues.
-  private mutating func appendEscape(_ line: ArraySlice<UInt8>, at index: Int) -> Int {
+  private mutating func appendEscape(_ line: UnsafeRawBufferPointer, at index: Int) -> Int {
     let byte = line[index]
     switch byte {
     case UInt8(ascii: "b"): bytes.append(8)
@@ -76,7 +87,7 @@ struct CopyFieldSplitter: Sendable {
     return index + 1
   }
 
-  private mutating func appendNumber(_ line: ArraySlice<UInt8>, from start: Int, digits: Int, radix: Int) -> Int {
+  private mutating func appendNumber(_ line: UnsafeRawBufferPointer, from start: Int, digits: Int, radix: Int) -> Int {
     var index = start
     var value = 0
     while index < line.endIndex, index < start + digits, Self.digit(line[index]) < radix {
@@ -96,47 +107,32 @@ struct CopyFieldSplitter: Sendable {
     }
   }
 
-  private mutating func splitCSV(_ line: ArraySlice<UInt8>) throws(SQLError) {
-    var index = line.startIndex
-    while true {
-      let place = bytes.count
-      var wasQuoted = false
-      var isInQuotes = false
-      while index < line.endIndex {
-        let byte = line[index]
-        if isInQuotes {
-          if byte == options.escape, index + 1 < line.endIndex,
-            line[index + 1] == options.quote || line[index + 1] == options.escape
-          {
-            bytes.append(line[index + 1])
-            index += 2
-            continue
-          }
-          if byte == options.quote { isInQuotes = false } else { bytes.append(byte) }
-        } else if byte == options.delimiter {
-          break
-        } else if byte == options.quote {
-          isInQuotes = true
-          wasQuoted = true
-        } else {
-          bytes.append(byte)
-        }
-        index += 1
-      }
-      if isInQuotes { throw SQLError(.badCopyFileFormat, "unterminated CSV quoted field") }
-      appendCSVField(place..<bytes.count, wasQuoted: wasQuoted)
-      guard index < line.endIndex else { return }
+  /// Resolves a field of CSV, and returns its end.
+  private mutating func appendQuoted(_ line: UnsafeRawBufferPointer, from start: Int) throws(SQLError) -> Int {
+    var index = start
+    var isInQuotes = false
+    while index < line.count, isInQuotes || line[index] != options.delimiter {
+      let byte = line[index]
       index += 1
+      if isInQuotes, byte == options.escape, index < line.count,
+        line[index] == options.quote || line[index] == options.escape
+      {
+        bytes.append(line[index])
+        index += 1
+      } else if byte == options.quote {
+        isInQuotes.toggle()
+      } else {
+        bytes.append(byte)
+      }
     }
+    if isInQuotes { throw SQLError(.badCopyFileFormat, "unterminated CSV quoted field") }
+    return index
   }
 
-  private mutating func appendCSVField(_ range: Range<Int>, wasQuoted: Bool) {
+  /// Whether the next field of CSV is null if it equals the null string.
+  private func mayBeNull(isQuoted: Bool) -> Bool {
     let column = fields.count
-    let isNullString = bytes[range].elementsEqual(options.null)
-    let mayBeNull =
-      wasQuoted
-      ? column < forceNull.count && forceNull[column]
-      : !(column < forceNotNull.count && forceNotNull[column])
-    fields.append(Field(range: range, isNull: isNullString && mayBeNull))
+    return isQuoted
+      ? column < forceNull.count && forceNull[column] : !(column < forceNotNull.count && forceNotNull[column])
   }
 }

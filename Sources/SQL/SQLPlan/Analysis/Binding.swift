@@ -164,9 +164,13 @@ extension InsertPlan {
     -> [RoutedRows]
   {
     var byLeaf: [Int: [Int]] = [:]
-    for (index, row) in rows.enumerated() {
-      let home = try router.leaf(for: row)
-      byLeaf[guests[index] ?? home, default: []].append(index)
+    if router.tree.root.leaf != nil, guests.isEmpty, let first = rows.first {
+      byLeaf[try router.leaf(for: first)] = Array(rows.indices)
+    } else {
+      for (index, row) in rows.enumerated() {
+        let home = try router.leaf(for: row)
+        byLeaf[guests[index] ?? home, default: []].append(index)
+      }
     }
     return byLeaf.keys.sorted().flatMap { leaf in
       template.fragment([router.tree.leaves[leaf]], parameters, isWrite: true, isKeyed: true).forAllCopies.map {
