@@ -8,6 +8,7 @@ extension LockTable {
 
   /// A row to lock.
   package struct Row: Hashable, Sendable {
+    /// Empty if only the name was kept.
     package let key: RowKey
     /// The key's hash value, which stands for it. Two keys that share one only wait for each other.
     package let name: Int
@@ -18,7 +19,12 @@ extension LockTable {
       self.strength = strength
     }
 
-    fileprivate static func name(of key: RowKey) -> Int { key.withUnsafeBytes { QuickHash.of($0, seed: 0) } }
+    /// Keeps only the key's name, and so allocates nothing.
+    package init(naming key: UnsafeRawBufferPointer, _ strength: RowLockStrength) {
+      (self.key, name, self.strength) = ([], QuickHash.of(key, seed: 0), strength)
+    }
+
+    fileprivate static func name(of key: RowKey) -> Int { key.withUnsafeBytes { Row(naming: $0, .update).name } }
   }
 
   /// What to do after a statement that ran alongside others.
@@ -54,7 +60,9 @@ extension LockTable {
   /// - Returns: whether others could have changed what the locks protect until now.
   package mutating func takeRows(_ tablet: TabletID, _ wanted: [Row], for owner: Owner) -> Result<Bool, HeldRow> {
     guard isLocked(tablet) else { return .success(false) }
-    if let locks = rows[tablet], let row = wanted.first(where: { locks.isHeld($0.name, $0.strength, against: owner) }) {
+    if let locks = rows[tablet], !locks.areAll(of: owner),
+      let row = wanted.first(where: { locks.isHeld($0.name, $0.strength, against: owner) })
+    {
       return .failure(HeldRow(row: row))
     }
     var (areNew, journal) = (false, journals.isEmpty ? nil : journals.removeValue(forKey: owner))

@@ -40,6 +40,9 @@ struct TabletRowLocks: Sendable {
   /// `single` when somebody waits for it.
   var many: [Owner: ManyRows] = [:]
 
+  /// True if all locks are among this owner's many.
+  func areAll(of owner: Owner) -> Bool { single.isEmpty && many.keys.allSatisfy { $0 == owner } }
+
   func isHeld(_ name: Int, _ strength: RowLockStrength, against owner: Owner) -> Bool {
     if let lock = single[name] { return !lock.admits(strength, owner) }
     return many.contains { $0 != owner && $1[name]?.conflicts(with: strength) == true }

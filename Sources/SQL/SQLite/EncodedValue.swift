@@ -78,7 +78,7 @@ package enum EncodedValue {
   }
 
   private static func isUTF8(_ content: UnsafeRawBufferPointer) -> Bool {
-    if content.allSatisfy({ $0 < 0x80 }) { return true }
+    if content.isPlainASCII { return true }
     return String(validating: content, as: UTF8.self) != nil
   }
 

@@ -7,7 +7,7 @@ import Testing
 /// Many rows go into a tablet by the dozen, with the results of single runs.
 @LoopActor
 struct BulkInsertTests {
-  private static let insert = "INSERT INTO t1 (id, name, amount) VALUES (?1, ?2, ?3)"
+  private static let insert = #"INSERT INTO "t1" ("id", "name", "amount") VALUES (?1, ?2, ?3)"#
   private let rows: [[StoredValue]] = (0..<200).map {
     [.integer($0), .text("name \($0)"), $0 % 3 == 0 ? .null : .integer($0)]
   }
@@ -32,6 +32,38 @@ struct BulkInsertTests {
     #expect(try await fixture.write(Self.insert, 1, in: id, rows: rows, locksRows: true) == 200)
     try await fixture.commit(id)
     #expect(try await fixture.readAlone("SELECT * FROM t1 ORDER BY id", [1], columns: 3) == rows)
+    await fixture.finish()
+  }
+
+  @Test(
+    "A load logs what the recorder would, also for values that SQLite converts", arguments: [true, false],
+    [StoredValue.integer(7), .text("7"), .real(7), .blob([7])])
+  func changes(isKeyed: Bool, amount: StoredValue) async throws {
+    var (rows, logged) = (rows, [LargeBytes]())
+    rows[150][2] = amount
+    for sql in [Self.insert, "INSERT INTO t1 (id, name, amount) SELECT ?1, ?2, ?3"] {
+      let fixture = EngineFixture()
+      try await fixture.open()
+      try await fixture.createAccounts(1, keyed: isKeyed)
+      let id = try fixture.begin()
+      for half in [rows[..<100], rows[100...]] {
+        try await fixture.write(sql, 1, in: id, rows: Array(half), locksRows: true)
+      }
+      logged += try await fixture.commit(id).map(\.bytes)
+      await fixture.finish()
+    }
+    #expect(logged.count == 2 && logged.first == logged.last)
+  }
+
+  @Test("Loaded rows and their unique values are locked", arguments: ["(100, 'other', 0)", "(-1, 'name 100', 0)"])
+  func locks(row: String) async throws {
+    let fixture = try await engine()
+    try await fixture.write(Self.insert, 1, in: fixture.begin(), rows: rows, locksRows: true)
+    let other = try fixture.begin(TransactionOptions(lockTimeoutMilliseconds: 1))
+    let failure = await #expect(throws: EngineFailure.self) {
+      try await fixture.write("INSERT INTO t1 VALUES \(row)", 1, in: other, locksRows: true)
+    }
+    #expect(failure?.error.sqlState == .lockNotAvailable)
     await fixture.finish()
   }
 

@@ -45,7 +45,6 @@ final class FragmentCursor: @unchecked Sendable {
     do throws(EngineFailure) {
       var rows = EncodedRows(count: 0, bytes: [])
       let statement = try prepared()
-      try insertInBulk()
       while true {
         if !isBound {
           try bind(statement)
@@ -79,22 +78,6 @@ final class FragmentCursor: @unchecked Sendable {
       MemoryBudget.current = nil
       abandon()
       throw failure
-    }
-  }
-
-  /// Leaves at least one row to the single runs, which end the cursor.
-  private func insertInBulk() throws(EngineFailure) {
-    guard runsLeft > 2 * BulkInsert.rowCount, fragment.kind == .insert, fragment.resultColumns == 0,
-      fragment.counting == nil,
-      let bulk = BulkInsert(fragment.sql, columnCount: fragment.parameterColumns)
-    else { return }
-    while runsLeft > BulkInsert.rowCount {
-      let end = fragment.parameters.withUnsafeBytes { bytes in
-        Result { () throws(EngineFailure) in try bulk.run(bytes, at: offset, on: connection) }
-      }
-      guard let end = try end.get() else { return }
-      try checkSpace()
-      (offset, runsLeft, affected) = (end, runsLeft - BulkInsert.rowCount, affected + UInt64(BulkInsert.rowCount))
     }
   }
 

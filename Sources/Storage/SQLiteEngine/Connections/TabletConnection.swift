@@ -22,6 +22,8 @@ package final class TabletConnection: @unchecked Sendable {
     case writer
     /// Applies recorded changes. CHECK constraints are off: they were checked when the statement ran.
     case applier
+    /// Runs a `BulkLoad`: it checks constraints, and records nothing.
+    case loader
   }
 
   let purpose: Purpose
@@ -226,6 +228,7 @@ package final class TabletConnection: @unchecked Sendable {
     // Without recursive triggers, none fires for the rows that REPLACE deletes.
     case .writer: common + "PRAGMA recursive_triggers=ON;"
     case .applier: common + "PRAGMA ignore_check_constraints=ON;"
+    case .loader: common
     }
   }
 
@@ -418,9 +421,13 @@ struct TabletColumns {
     var updates: [[Int]: String] = [:]
   }
 
+  /// By the declared type. A column without one is like BLOB.
+  enum Affinity: String { case integer = "INTEGER", real = "REAL", text = "TEXT", blob = "BLOB" }
+
   let texts = Texts()
   /// In the table's order, including a hidden key.
   let names: [String]
+  let affinities: [Affinity]
   /// Indexes of the key columns in `names`, ascending.
   let key: [Int]
   /// The same in the order of PRIMARY KEY.
@@ -432,7 +439,7 @@ struct TabletColumns {
     let rows: [[StoredValue]]
     do throws(SQLiteError) {
       rows = try database.prepare(
-        "SELECT name, pk FROM pragma_table_info('\(TabletSchema.tableName(tablet))') ORDER BY cid"
+        "SELECT name, pk, type FROM pragma_table_info('\(TabletSchema.tableName(tablet))') ORDER BY cid"
       ).all()
     } catch {
       throw EngineFailure(error, tablet: tablet)
@@ -444,6 +451,7 @@ struct TabletColumns {
         error: SQLError(.dataCorrupted, "the file of tablet \(tablet) does not contain its table"), tabletID: tablet)
     }
     self.names = names
+    affinities = rows.map { $0[2].textValue.flatMap(Affinity.init) ?? .blob }
     self.key = key
     keyParts = key.sorted { rows[$0][1].integerValue ?? 0 < rows[$1][1].integerValue ?? 0 }
     insertText = Self.insertText(tablet, names[...])

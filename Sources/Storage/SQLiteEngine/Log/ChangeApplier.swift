@@ -103,10 +103,9 @@ struct ChangeApplier {
         }
         // After so many inserts in a row, more are likely.
         guard inserts == BulkInsert.rowCount, reader.columnCount == columns.names.count else { continue }
-        let bulk = columns.texts.bulk ?? BulkInsert(columns.insertText, columnCount: reader.columnCount)
+        let bulk = columns.texts.bulk ?? BulkInsert(columns)
         (columns.texts.bulk, inserts) = (bulk, 0)
-        while let end = try bulk?.run(bytes, at: reader.offset, tag: ChangeFormat.Kind.insert.rawValue, on: connection)
-        {
+        while let end = try bulk?.run(bytes, at: reader.offset, on: connection) {
           reader.skip(to: end)
         }
       }

@@ -35,6 +35,15 @@ struct ForkWrite: Sendable {
 
   private init(_ outcome: EngineOutcome) { (affected, rows) = (outcome.affected, outcome.rows) }
 
+  /// What a `BulkLoad` has applied.
+  init(inserts: LargeBytes, of fragment: ShardFragment, on connection: TabletConnection, locksRows: Bool)
+    throws(EngineFailure)
+  {
+    (affected, rows) = (UInt64(fragment.parameterRows), [])
+    (changes, hasInserted, columnCount) = (inserts, true, try connection.tableColumns().names.count)
+    if locksRows { try findLocks(fragment, on: connection) }
+  }
+
   /// Blocks.
   ///
   /// - Parameter commits: false: see `OpenFork`.

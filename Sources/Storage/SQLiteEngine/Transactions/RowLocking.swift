@@ -51,7 +51,7 @@ final class RowLocking: Sendable {
     func add(_ key: RowKey, _ strength: RowLockStrength) { rows.append(Row(key, strength)) }
     try Self.read(changeset) { kind, bytes, old, new in
       guard kind == .update else {
-        add(name(of: old, bytes), .update)
+        rows.append(lock(of: old, bytes, .update))
         for index in uniqueIndexes { if let value = name(of: index, old, bytes) { add(value, .update) } }
         return
       }
@@ -63,17 +63,18 @@ final class RowLocking: Sendable {
         if index.columns?.contains(where: isChanged) == true { strength = .update }
         for row in [old, written] { if let value = name(of: index, row, bytes) { add(value, .update) } }
       }
-      add(name(of: old, bytes), strength)
-      if strength == .update { add(name(of: written, bytes), strength) }
+      rows.append(lock(of: old, bytes, strength))
+      if strength == .update { rows.append(lock(of: written, bytes, strength)) }
     }
     return rows
   }
 
-  private func name(of row: [Range<Int>], _ bytes: UnsafeRawBufferPointer) -> RowKey {
+  private func lock(of row: [Range<Int>], _ bytes: UnsafeRawBufferPointer, _ strength: RowLockStrength) -> Row {
+    guard key.count > 1 else { return Row(naming: UnsafeRawBufferPointer(rebasing: bytes[row[key[0]]]), strength) }
     var name = RowKey()
     name.reserveCapacity(key.reduce(0) { $0 + row[$1].count })
     for column in key { name += UnsafeRawBufferPointer(rebasing: bytes[row[column]]) }
-    return name
+    return Row(name, strength)
   }
 
   /// nil also if the value must be computed, or if an older version has not logged it.

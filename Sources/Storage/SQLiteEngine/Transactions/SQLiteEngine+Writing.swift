@@ -148,21 +148,29 @@ extension SQLiteEngine {
     let tablet = fragment.tablets[0].id
     if let outcome = transaction.unlockedWrite.take()?.outcome(in: history[tablet]) { return outcome }
     let (forks, seen) = try await forks(of: fragment.writtenTabletFirst, transaction, isWrite: true)
-    let connection = try await pool.take(.writer, forks)
-    defer { pool.give(connection) }
-    let locksRows = !hasLockedWhole(tablet, transaction)
-    let work: @Sendable () -> Result<ForkWrite, ForkWrite.Failure> = { [maximumRowBytes] in
-      ForkWrite.run(fragment, on: connection, session, locksRows: locksRows, maximumRowBytes: maximumRowBytes)
-    }
-    let outcome: Result<ForkWrite, ForkWrite.Failure>
-    if let written = briefly(fragment, on: connection, { try? work().get() }) {
-      outcome = .success(written)
-    } else {
-      outcome = try await job(transaction, connection) { work() }
-    }
+    let outcome = try await run(fragment, on: forks, transaction, session)
     if case .success(let written) = outcome { transaction.view(of: tablet).ran(written.changes) }
     if let stop = transaction.stop { throw EngineFailure(error: stop) }
     return (outcome, seen[0])
+  }
+
+  private func run(
+    _ fragment: ShardFragment, on forks: [Fork], _ transaction: EngineTransaction, _ session: ShardSession
+  ) async throws(EngineFailure) -> Result<ForkWrite, ForkWrite.Failure> {
+    let locksRows = !hasLockedWhole(forks[0].tablet, transaction)
+    if let load = BulkLoad(fragment) {
+      let loader = try await pool.take(.loader, forks)
+      defer { pool.give(loader) }
+      let outcome = try await job(transaction, loader) { load.run(on: loader, session, locksRows: locksRows) }
+      if let outcome { return outcome }
+    }
+    let connection = try await pool.take(.writer, forks)
+    defer { pool.give(connection) }
+    let work: @Sendable () -> Result<ForkWrite, ForkWrite.Failure> = { [maximumRowBytes] in
+      ForkWrite.run(fragment, on: connection, session, locksRows: locksRows, maximumRowBytes: maximumRowBytes)
+    }
+    if let written = briefly(fragment, on: connection, { try? work().get() }) { return .success(written) }
+    return try await job(transaction, connection) { work() }
   }
 
   /// Moves the transaction's changes to the disk.

@@ -86,16 +86,16 @@ package struct LargeBytes: Sendable {
   /// All bytes in memory. Blocks, unless they are `inMemory`.
   package func read() throws(SQLError) -> [UInt8] {
     guard !segments.isEmpty else { return tail }
-    var all: [UInt8] = []
-    all.reserveCapacity(count)
-    for (segment, _) in segments {
-      switch segment {
-      case .memory(let bytes): all += bytes
-      case .disk(let block, let range): try block.read(range, into: &all)
+    return try [UInt8](unsafeUninitializedCapacity: count) { (all, length) throws(SQLError) in
+      for (segment, end) in segments {
+        switch segment {
+        case .memory(let bytes): _ = all[length..<end].initialize(fromContentsOf: bytes)
+        case .disk(let block, let range): try block.read(range, into: all.baseAddress! + length)
+        }
+        length = end
       }
+      length = all[length...].initialize(fromContentsOf: tail)
     }
-    all += tail
-    return all
   }
 
   /// The same bytes, all on disk. Blocks.

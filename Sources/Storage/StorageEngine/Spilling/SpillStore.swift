@@ -13,12 +13,8 @@ package final class SpillStore: Sendable {
     deinit { file.free(slot) }
 
     /// Blocks.
-    func read(_ range: Range<Int>, into bytes: inout [UInt8]) throws(SQLError) {
-      let start = bytes.count
-      bytes += [UInt8](repeating: 0, count: range.count)
-      let isRead = bytes.withUnsafeMutableBytes {
-        slot.read(into: $0.baseAddress! + start, offset: range.lowerBound, count: range.count)
-      }
+    func read(_ range: Range<Int>, into bytes: UnsafeMutableRawPointer) throws(SQLError) {
+      let isRead = slot.read(into: bytes, offset: range.lowerBound, count: range.count)
       guard isRead else { throw SQLError(.ioError, "cannot read a transaction's changes back from \(file.path)") }
     }
   }
