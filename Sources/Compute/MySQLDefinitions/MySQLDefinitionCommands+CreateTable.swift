@@ -123,7 +123,9 @@ extension MySQLDefinitionCommands {
   private func column(_ result: ResultColumn) -> MySQLDefinition.Column {
     var type =
       result.origin(in: session.image).map { $0.type($1) }
-      ?? MySQLType(showing: result.type)
+      ?? result.declaredType ?? MySQLType(showing: result.type)
+    // A computed double has a scale, but no length.
+    if let scale = type.scale, type.length == nil { type.length = 17 + scale }
     type.followsUpdates = false
     return MySQLDefinition.Column(name: CharacterLength.name(result.name), type: type)
   }

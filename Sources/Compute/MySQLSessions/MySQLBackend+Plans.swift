@@ -106,6 +106,11 @@ extension MySQLBackend {
     // A shared plan knows only the oids of its parameters.
     guard !values.contains(where: { $0.type == .latin1Literal }) else { return nil }
     // A value's scale may follow from that of a decimal parameter, as in `coalesce(price, ?)`.
+    if command.analyzed?.dependencies.roundsByParameter == true,
+      command.analyzed?.dependencies.needsUnknownScale == true
+    {
+      return nil
+    }
     if values.contains(where: { $0.type.oid == SQLType.numeric.oid }),
       command.analyzed?.dependencies.needsUnknownScale == true
         || command.columns?.contains(where: { $0.type.oid == SQLType.numeric.oid && $0.type.modifier < 0 }) == true

@@ -307,6 +307,8 @@ extension MySQLBackend {
     var all: [[MySQLValue]] = []
     let found = variables.foundRows
     defer { variables.foundRows = found }
+    var query = query
+    query.mysql?.insert(.assigns)
     var bound = try await plan(.select(query))
     bound.commitsEarly = bound.command.analyzed?.dependencies.runsRoutines != true
     try await execute(bound) { rows, columns throws(SQLError) in

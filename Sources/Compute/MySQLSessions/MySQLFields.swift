@@ -18,7 +18,9 @@ struct MySQLFields {
     if let last, last.index == index, last.collation == collation.number, last.columns == columns { return last.fields }
     let image = backend.session.image
     let fields = columns.map { column in
-      guard let (seen, place) = column.origin(in: image) else { return Field(column, collation: collation) }
+      guard let (seen, place) = column.origin(in: image) else {
+        return Field(column, declared: column.declaredType, collation: collation)
+      }
       let definition = seen.table.columns[place]
       var origin = Field.Origin()
       (origin.schema, origin.table, origin.column) = (
@@ -35,6 +37,9 @@ struct MySQLFields {
 }
 
 extension ResultColumn {
+  /// The type of an expression; nil if `type` says everything.
+  package var declaredType: MySQLType? { mysqlType.flatMap(MySQLType.init(encoded:)) }
+
   /// The table and the index of the column that it shows.
   package func origin(in image: Image) -> (MySQLTable, Int)? {
     guard let table = image.tables[ObjectID(rawValue: tableOID)],

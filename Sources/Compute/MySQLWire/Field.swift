@@ -128,10 +128,10 @@ package struct Field: Sendable {
     }
     var text = typed.text(format.context)
     if case .real(let real) = value, let scale = type.scale {
-      text = NumericValue(rounding: real).rounded(toScale: scale).text
+      text = MySQLValue.text(real, scale: scale)
     }
-    if type.isZeroFilled || number == .year {
-      text = String(repeating: "0", count: max(0, (type.width ?? 0) - text.count)) + text
+    if let width = type.filledWidth {
+      text = String(repeating: "0", count: max(0, width - text.count)) + text
     }
     if format.encoding.isConverted {
       row.add(counted: format.encoding.bytes(text))

@@ -113,7 +113,9 @@ extension PreparedCommand {
 extension OutputColumn {
   /// The column as clients see it.
   var resultColumn: ResultColumn {
-    ResultColumn(name: name, type: type, tableOID: tableOID, columnNumber: Int16(clamping: columnNumber))
+    var column = ResultColumn(name: name, type: type, tableOID: tableOID, columnNumber: Int16(clamping: columnNumber))
+    column.mysqlType = mysqlType
+    return column
   }
 }
 

@@ -10,6 +10,8 @@ package struct ResultColumn: Sendable, Equatable {
   package var tableOID: UInt32
   /// Its number in that table (`attnum`); 0 for an expression.
   package var columnNumber: Int16
+  /// An encoded `MySQLType`, for an expression whose `type` does not say everything.
+  package var mysqlType: String?
 
   /// A column. Without a table it belongs to an expression.
   package init(name: String, type: SQLType, tableOID: UInt32 = 0, columnNumber: Int16 = 0) {

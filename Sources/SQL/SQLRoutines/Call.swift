@@ -215,6 +215,7 @@ final class Call {
       names, values.map(\.type), conflict: routine.program.conflict, tables: tables.mapValues(\.relation))
     if routine.function.kind == "rule" { scope.ruleOwner = routine.function.ownerID }
     scope.isBound = routine.function.isBound
+    if routine.program.mysql != nil { (scope.declaredTypes, scope.rowTable) = (routine.declaredTypes, mysql.table) }
     return scope
   }
 

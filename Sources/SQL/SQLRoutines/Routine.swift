@@ -20,6 +20,7 @@ final class Routine {
   var generation = -1
   /// Of a stored program of MySQL's dialect: how values are made to fit each variable, and the result.
   let fits: [ColumnFit?]
+  let declaredTypes: [MySQLType?]
   private(set) var resultFit: ColumnFit?
 
   /// - Parameter given: for a function without a body.
@@ -33,6 +34,7 @@ final class Routine {
     fits = program.variables.map { variable in
       variable.mysqlType.flatMap(MySQLType.init(encoded:)).map { program.fit($0, variable.name) }
     }
+    declaredTypes = program.mysql == nil ? [] : fits.map { $0?.type }
     resultFit = stored?.definition.result.map { program.fit($0, function.name + "()") }
     plans = Array(repeating: [], count: program.sqlCount)
   }

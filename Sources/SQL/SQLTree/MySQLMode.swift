@@ -17,12 +17,15 @@ package struct MySQLMode: OptionSet, Sendable, Hashable {
   package static let noUnsignedSubtraction = MySQLMode(rawValue: 512)
   /// The client has written the statement in latin1.
   package static let latin1Client = MySQLMode(rawValue: 1024)
-  /// A strict INSERT or UPDATE: it is an error to compare a date with a literal that is none.
+  /// A strict INSERT or UPDATE: it is an error to compare a date with a literal that is none, or to read a string as a number
+  /// that is none.
   package static let strictComparisons = MySQLMode(rawValue: 2048)
   /// An INSERT of one row without IGNORE: NULL for a NOT NULL column is an error, also if the mode is not strict.
   package static let refusesNull = MySQLMode(rawValue: 4096)
   /// An UPDATE that makes values fit: the compute node does that, so that it can warn.
   package static let warns = MySQLMode(rawValue: 8192)
+  /// A SELECT whose results go into variables, which get the digits that a client does not see.
+  package static let assigns = MySQLMode(rawValue: 32768)
 }
 
 /// What MySQL's UPDATE and DELETE have beyond PostgreSQL's.

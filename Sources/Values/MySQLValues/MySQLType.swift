@@ -133,6 +133,16 @@ package struct MySQLType: Sendable, Hashable {
         ? 9 : String(isUnsigned || name == .year ? range.upperBound : range.lowerBound).count
   }
 
+  /// The width to which a number is filled with leading zeros; nil if it has none.
+  package var filledWidth: Int? {
+    guard isZeroFilled || name == .year else { return nil }
+    if name == .decimal { return (length ?? 10) + (scale ?? 0 > 0 ? 1 : 0) }
+    return width ?? length ?? (name == .float ? 12 : 22)
+  }
+
+  /// A quotient shows this many digits more than its dividend (`div_precision_increment`).
+  package static let quotientDigits = 4
+
   /// As SHOW CREATE TABLE prints it: `int(10) unsigned`.
   package var text: String {
     let parts: [String] =

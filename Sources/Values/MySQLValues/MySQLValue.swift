@@ -76,7 +76,7 @@ package struct MySQLValue: Sendable, Hashable {
     case .integer where target == .unsignedBigint:
       return UInt64(text).map(StoredValue.init(unsigned:)) ?? Int64(text).map { .integer($0) }
     case .integer: return target == .int8 ? Int64(text).map { .integer($0) } : nil
-    case .decimal where !decimal(context).isExact: return nil
+    case .decimal where !decimal(context).isExact, .double where !numberText(context).isExact: return nil
     case .date where moment(context)?.time != 0: return nil
     case .date, .time, .moment:
       guard !isTruncated(as: target, context), let stored = try? converted(to: target, context) else { return nil }
@@ -122,6 +122,19 @@ package struct MySQLValue: Sendable, Hashable {
       return "\(parts[0])e\(exponent)"
     }
     return number.text
+  }
+
+  /// A double with a fixed number of digits behind the point.
+  package static func text(_ real: Double, scale: Int) -> String {
+    guard real.isFinite, var number = try? NumericValue(parsing: text(abs(real), isSingle: false)) else {
+      return text(real, isSingle: false)
+    }
+    if number.scale == scale + 1, number.text.hasSuffix("5") {
+      // The binary value decides, and a true tie goes to the even digit.
+      let (exact, lower) = (NumericValue(exactly: abs(real)), number.truncated(toScale: scale))
+      number = exact == number && lower.text.utf8.last?.isMultiple(of: 2) == true ? lower : exact
+    }
+    return (real < 0 ? "-" : "") + number.rounded(toScale: scale).text
   }
 
   // MARK: Numbers

@@ -73,7 +73,7 @@ extension MySQLParser {
   mutating func sqlExpression(_ wrap: (Expression) -> Expression = { $0 }) throws(SQLError) -> Program.SQL {
     let start = beginSQL()
     let value = try expression()
-    return sql(from: start, .select(SelectStatement([wrap(value)], mode: mode)))
+    return sql(from: start, .select(SelectStatement([wrap(value)], mode: mode.union(.assigns))))
   }
 
   private mutating func condition() throws(SQLError) -> Program.SQL {

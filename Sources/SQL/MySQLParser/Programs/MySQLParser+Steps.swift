@@ -30,7 +30,8 @@ extension MySQLParser {
     defer { (mode, parsed, intoVariables, rowAlias, fieldVariables) = (outer.0, outer.1, [], nil, []) }
     let statement = try statement()
     switch statement {
-    case .into(let names, let query):
+    case .into(let names, var query):
+      query.mysql?.insert(.assigns)
       let targets = try names.map { name throws(SQLError) in try target(named: name) }
       return .run(sql(from: start, .select(query)), into: targets)
     case .planned(.select) where scope.isNested, .show where scope.isNested, .explain where scope.isNested:

@@ -128,6 +128,7 @@ extension Analyzer {
       let id = rangeTable.add(
         RangeTable.Entry(
           name: name.name, columns: commonTables[common].columns, source: .commonTable(common)))
+      defer { addHiddenColumns(to: id) }
       return (id, try scopeItem(id, name.name, alias, at: name.location))
     }
     guard let found = try findRelation(name) else { throw noRelation(name) }

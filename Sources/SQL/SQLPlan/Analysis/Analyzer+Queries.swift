@@ -25,6 +25,7 @@ extension Analyzer {
       selectScope = nil
     }
     query.commonTables = tables
+    if mysql?.contains(.assigns) == true { query = typing.unrounded(query) }
     if let locks = try LockingClauses(analyzer: self).tabletLocks(statement.locking, query) {
       subqueryLocks.append(locks)
     }
@@ -87,7 +88,12 @@ extension Analyzer {
         throw failure(.syntaxError, "WITH query is not recursive", at: table.location)
       }
       let query = try analyzeQuery(select, parent: scope)
-      all.append(try define(table, query, scope))
+      var common = try define(table, query, scope)
+      if mysql != nil {
+        common.query = typing.addingHiddenColumns(for: query.columns.indices, to: query).query
+        commonQueries[common.id] = common.query
+      }
+      all.append(common)
     }
     return all
   }

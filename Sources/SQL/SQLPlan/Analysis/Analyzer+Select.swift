@@ -53,6 +53,10 @@ extension Analyzer {
         .groupingError, "aggregate functions are not allowed in GROUP BY",
         at: core.groupBy.first.map { location($0) } ?? -1)
     }
+    if mysql != nil, sets.count > 1 {
+      targets = targets.map { typing.roundingKeys(groupBy, in: $0) }
+      having = having.map { typing.roundingKeys(groupBy, in: $0) }
+    }
     if !scope.aggregates.isEmpty { hasAggregates = true }
     // In MySQL's dialect HAVING alone makes no group.
     if mysql != nil, core.groupBy.isEmpty, !hasAggregates, let filter = having {

@@ -32,6 +32,8 @@ final class Analyzer: AnalyzerPart {
   var viewOwner: ObjectID?
   /// Columns and names of common tables, by id.
   var commonTables: [(name: String, columns: [RangeTable.Column])] = []
+  /// In MySQL's dialect: the queries of those that are not recursive.
+  var commonQueries: [Int: Query] = [:]
   /// The clause being analysed, which determines messages and the allowed expressions.
   var clause = ClauseKind.select
   /// Whether the query being analysed contains aggregates and window calls.

@@ -48,6 +48,7 @@ struct GroupingChecker {
     _ expression: TypedExpression, _ locations: [TypedExpression: SourceLocation], inSubquery: Bool = false
   ) throws(SQLError) {
     if select.groupBy.contains(expression) { return }
+    if analyzer.mysql != nil, analyzer.typing.withHiddenDigits(select.groupBy)?.contains(expression) == true { return }
     if case .aggregate = expression, !inSubquery { return }
     if case .column(let relation, let index, _) = expression, own.contains(relation), !determined.contains(relation) {
       let entry = analyzer.rangeTable[relation]

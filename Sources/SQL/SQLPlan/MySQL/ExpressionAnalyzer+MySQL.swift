@@ -23,17 +23,17 @@ extension ExpressionAnalyzer {
               result: Self.call("concat", a.map { Self.call("quote", [$0]) }))
           ], otherwise: nil, location: -1))
     case ("sum", 1), ("avg", 1):
-      var sum = try aggregate("sum", Self.call("_number", a))
-      if sum.kind != .double {
-        sum = typing.retyped(try typing.converted(sum, to: .numeric), .decimal([sum.children.first?.scale]))
-      }
-      return name == "sum" ? sum : try typing.arithmetic("/", sum, aggregate("count", a[0]))
+      let sum = try total(aggregate("sum", Self.call("_number", a)))
+      guard name == "avg" else { return sum }
+      let average = try typing.arithmetic("/", sum, aggregate("count", a[0]))
+      // The results of windows pass through a table, which rounds them.
+      return call.over == nil || average.kind == .double ? average : typing.retyped(average, average.type)
     case ("min", 1), ("max", 1), ("any_value", 1):
       return try extreme(name == "max" ? name : "min", like: aggregate("count", a[0]))
     case ("std", 1), ("stddev", 1), ("stddev_pop", 1), ("stddev_samp", 1), ("variance", 1), ("var_pop", 1),
       ("var_samp", 1):
       return try aggregate(
-        (name.first == "s" ? "stddev" : "var") + (name.hasSuffix("samp") ? "_samp" : "_pop"), Self.cast(a[0], .double))
+        (name.first == "s" ? "stddev" : "var") + (name.hasSuffix("samp") ? "_samp" : "_pop"), Self.call("_double", a))
     case ("bit_and", 1), ("bit_or", 1), ("bit_xor", 1):
       return try typing.mysqlFunction(
         "_unsigned",
@@ -55,6 +55,23 @@ extension ExpressionAnalyzer {
       return name == "grouping" || catalog.functions(named: name).contains { $0.kind != .function }
         ? try function(call, scope) : nil
     }
+  }
+
+  /// A SUM with MySQL's type.
+  private func total(_ sum: TypedExpression) throws(SQLError) -> TypedExpression {
+    guard sum.kind != .double else { return sum }
+    let type = SQLType.decimal([sum.children.first?.scale])
+    guard case .aggregate(var call) = sum, !call.isDistinct, let full = typing.withHiddenDigits(call.arguments) else {
+      return typing.retyped(try typing.converted(sum, to: .numeric), type)
+    }
+    call.arguments = full
+    return typing.shown(.aggregate(call), as: type)
+  }
+
+  /// An operand of BETWEEN or CASE. Unlike `=` and `<`, these compare all digits in MySQL's dialect.
+  func unrounded(_ operand: Expression, _ scope: Scope) throws(SQLError) -> TypedExpression {
+    let value = try analyze(operand, scope)
+    return mysql == nil ? value : typing.unrounded(value)
   }
 
   /// MIN or MAX of any type, over the argument of this COUNT.
@@ -105,7 +122,10 @@ extension ExpressionAnalyzer {
       return UInt64(text).map { .constant(.text(String($0)), .unsignedInteger) }
     case .inList(let value, let items, let isNegated, _):
       if case .row = value { return nil }
-      let values = try typing.comparable(all([value] + items, scope))
+      let operands = try all([value] + items, scope)
+      // A list of one value means `=`.
+      let values = try typing.comparable(
+        items.count == 1 ? typing.roundedAlike(operands) : typing.withHiddenDigits(operands) ?? operands)
       return .inList(values[0], Array(values.dropFirst()), isNegated: isNegated)
     case .function(let call) where call.name == Self.postgresExpression:
       return try analyzer.inDialect(nil) { () throws(SQLError) in try all(call.arguments, scope).first }
@@ -130,7 +150,7 @@ extension ExpressionAnalyzer {
         return others.count == 1
           ? value
           : try typing.converted(
-            typing.storesHiddenDigits ? value.unrounded : value,
+            typing.isBit(value) ? typing.retyped(value, value.type) : typing.unrounded(value),
             to: MySQLValue.Kind(others[1].type).isTemporal ? others[1].type : others[1].type.wide)
       }
       guard ["fitted", "warning"].contains(call.name[1]), others.count == 3,
@@ -138,8 +158,8 @@ extension ExpressionAnalyzer {
       else { throw typing.noFunction(call, others.map(\.type)) }
       let mode = MySQLMode(rawValue: UInt16(clamping: others[2].literal?.integerValue ?? 0))
       var value = try analyze(call.arguments[0], scope)
-      // MODIFY keeps leading zeros, unlike an assignment.
-      if type.isText || type.stored == .bytea, type.labels.isEmpty { value = try typing.zeroFilled(value) ?? value }
+      // MODIFY keeps leading and trailing zeros, unlike an assignment.
+      if type.isText || type.stored == .bytea, type.labels.isEmpty { value = try typing.formatted(value) ?? value }
       value = try typing.fitted(value, type, type.stored, column: others[1].literal?.textValue ?? "", mode)
       return call.name[1] == "warning" ? value.warningOfFits : value
     }
@@ -148,8 +168,11 @@ extension ExpressionAnalyzer {
   func mysqlCall(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> TypedExpression? {
     if let value = try mysqlAggregate(call, scope) { return value }
     guard call.over == nil else { return nil }
-    if let other = try typing.rewritten(call) { return try analyze(other, scope) }
     let name = call.name[0]
+    if let other = try typing.rewritten(call) {
+      let value = try analyze(other, scope)
+      return name == "_value" && call.arguments.count > 1 ? typing.userVariable(value) : value
+    }
     let arguments = try all(call.arguments, scope)
     if let value = try typing.numberCall(name, arguments) { return value }
     if let value = try typing.dateCall(name, arguments) { return value }
@@ -178,7 +201,7 @@ extension ExpressionAnalyzer {
     }
     noteCall(of: function, at: call.location)
     // The function makes its arguments fit.
-    let arguments = try all(call.arguments, scope).map(typing.resolveUnknown)
+    let arguments = try all(call.arguments, scope).map(typing.resolveUnknown).map(typing.unrounded)
     if analyzer.changing.functions.contains(function.id), analyzer.seesChangingValues {
       function.volatility = .volatile
     }

@@ -53,6 +53,10 @@ extension TypeResolver {
     else {
       throw SQLError(mysql: 1582, "Incorrect parameter count in the call to native function '\(name)'")
     }
+    let arguments = try zip(letters, arguments).map { letter, value throws(SQLError) in
+      guard letter != "b", isBit(value) else { return value }
+      return try letter == "s" ? converted(value, to: .bytea) : retyped(value, value.type)
+    }
     // Bytes have no letter case.
     if ["lower", "lcase", "upper", "ucase"].contains(name), areBinary(arguments) {
       return try converted(arguments[0], to: .bytea)
@@ -67,7 +71,7 @@ extension TypeResolver {
       case "j": values.append(try json(argument))
       default:
         values.append(
-          try converted(letter == "n" || letter == "f" ? argument.unrounded : argument, to: Self.types[letter] ?? .text)
+          try converted(letter == "n" ? unrounded(argument) : argument, to: Self.types[letter] ?? .text)
         )
       }
     }
@@ -89,7 +93,9 @@ extension TypeResolver {
     if value.type == .bool {
       return call("json", [value], .text, .inline("(CASE $1 WHEN 1 THEN 'true' WHEN 0 THEN 'false' END)"))
     }
-    let text = try converted(value, to: .text)
+    // JSON has no leading zeros.
+    let isFilled = value.kind.isNumber && declaredType(of: value)?.filledWidth != nil
+    let text = try converted(isFilled ? retyped(value, value.type) : value, to: .text)
     return value.kind.isNumber || value.type == .json || value.type == .jsonb
       ? text : try apply("json_quote", [text], .text)
   }
@@ -99,25 +105,63 @@ extension TypeResolver {
     case ("_number", 1): return try a[0].type == .int4 ? a[0] : number(a[0])
     case ("abs", 1):
       let value = try number(a[0])
-      return retyped(try builtIn(name, value), value.type)
+      return try computing(value.type, from: [value]) { full throws(SQLError) in try builtIn(name, full[0]) }
+    case ("_double", 1): return try convertedBranch(number(a[0]), to: .float8)
+    case ("_div", 2): return try integerResult(mysqlFunction(name, a), of: "div", a)
+    case ("pi", 0): return declaring(.constant(.real(.pi), .float8), as: .double(scales: [6]))
+    case ("ord", 1) where isBit(a[0]): return try mysqlFunction("ascii", a)
     case ("ceil", 1), ("ceiling", 1), ("floor", 1):
-      let value = try number(a[0].unrounded)
+      let value = try number(unrounded(a[0]))
       if value.kind == .integer || value.type == .unsignedInteger { return value }
-      if value.kind != .decimal { return try builtIn(name, value) }
+      if value.kind != .decimal { return declaring(try builtIn(name, value), as: .double(scales: [0])) }
       let digits = value.literal?.textValue?.count ?? value.type.numericPrecision?.precision ?? 0
       return retyped(try builtIn(name, value), (19..<65).contains(digits) ? .decimal([0]) : .wholeNumber)
     case ("round", 1...2), ("truncate", 2):
-      let value = try number(a[0].unrounded)
-      if value.kind == .double, a.count == 1 { return try builtIn(name, value) }
-      let digits = try converted(a.count == 2 ? a[1] : .integer(0), to: .int8)
-      let rounded = try mysqlFunction("_" + name, [value, digits])
-      guard value.kind == .decimal, value.type != .unsignedInteger else {
-        return try converted(rounded, to: value.type)
-      }
-      return retyped(rounded, .decimal([digits.literal?.integerValue.map { max(0, Int($0)) }]))
+      return try rounded(number(a[0]), to: converted(a.count == 2 ? a[1] : .integer(0), to: .int8), by: name)
     case ("hex", 1) where a[0].kind.isNumber: return try mysqlFunction("_hex", a)
     default: return nil
     }
+  }
+
+  /// ROUND or TRUNCATE.
+  private func rounded(_ value: TypedExpression, to digits: TypedExpression, by name: String) throws(SQLError)
+    -> TypedExpression
+  {
+    let isParameter = digits.literal == nil && digits.relations.isEmpty
+    if isParameter { analyzer.dependencies.roundsByParameter = true }
+    let fixed = digits.literal?.integerValue.map { min(38, max(0, Int($0))) }
+    if value.kind == .double {
+      if isParameter { analyzer.dependencies.needsUnknownScale = true }
+      let result =
+        if name == "round", digits.literal == .integer(0) {
+          try builtIn(name, value)
+        } else if hasExactFunctions {
+          try mysqlFunction("_round_double", [value, digits, .integer(name == "round" ? 0 : 1)])
+        } else {
+          try converted(mysqlFunction("_" + name, [value, digits]), to: .float8)
+        }
+      return declaring(result, as: .double(scales: [isParameter ? nil : fixed ?? scale(of: value)]))
+    }
+    let result = try mysqlFunction("_" + name, [value, digits])
+    guard value.kind == .decimal, value.type != .unsignedInteger else {
+      return declaring(try converted(result, to: value.type), as: isUnsigned(value) ? .unsigned : nil)
+    }
+    return digits.relations.isEmpty ? retyped(result, .decimal([fixed])) : shown(result, as: .decimal([value.scale]))
+  }
+
+  /// A decimal user variable shows its own digits, but what is computed from it has the largest scale.
+  func userVariable(_ value: TypedExpression) -> TypedExpression {
+    value.type == .numeric ? retyped(value, .finestDecimal) : value
+  }
+
+  /// FIND_IN_SET of a constant in a SET column counts the labels of the column's type; nil for other arguments.
+  private func labelPosition(_ a: [TypedExpression]) throws(SQLError) -> TypedExpression? {
+    guard a[0].relations.isEmpty, !a[0].isVolatile, case .column(let relation, _, _) = a[1],
+      analyzer.query(ofRelation: relation)?.mergedSelect == nil, let type = declaredType(of: a[1]), type.name == .set
+    else { return nil }
+    let labels = TypedExpression.collate(.text(type.labels.joined(separator: ",")), a[1].type.collation ?? .binary)
+    let positions = [try mysqlFunction("find_in_set", a), try mysqlFunction("find_in_set", [a[0], labels])]
+    return call("find_in_set", positions, .int8, .inline("(($1 > 0) * $2)"))
   }
 
   func otherCall(_ name: String, _ a: [TypedExpression]) throws(SQLError) -> TypedExpression? {
@@ -128,34 +172,31 @@ extension TypeResolver {
       }
     case ("_binary", 1): return a[0].literal?.blobValue.map { .constant(.blob($0), .binaryLiteral) }
     case ("_latin1", 1): return a[0].literal?.textValue.map { .constant(.text($0), .latin1Literal) }
-    case ("nullif", 2):
-      let value = try resolveUnknown(a[0])
-      return .caseWhen(
-        [.init(condition: try mysqlOperator("=", value, a[1]), result: .constant(.null, value.type))], otherwise: value,
-        value.type)
+    case ("nullif", 2): return try nullIf(resolveUnknown(a[0]), a[1])
+    case ("find_in_set", 2): return try labelPosition(a)
     case ("greatest", 2...), ("least", 2...):
       var type = try a.allSatisfy(\.kind.isNumber) ? mysqlCommonType(a) : comparisonType(a)
       if type == .numeric, a.contains(where: { !$0.kind.isNumber && !$0.isInteger && $0.type != .unknown }) {
         type = .float8
       }
-      let values = try a.map { value throws(SQLError) in try converted(value, to: type) }
+      let values = try a.map { value throws(SQLError) in try convertedBranch(value, to: type) }
       let others = (2...a.count).map { ", $\($0)" }.joined()
-      return call(
-        name, values, type,
-        .inline("\(name == "least" ? "min" : "max")($1 COLLATE \(type.sqliteOrderCollation ?? "BINARY")\(others))"))
+      let sql = "\(name == "least" ? "min" : "max")($1 COLLATE \(type.sqliteOrderCollation ?? "BINARY")\(others))"
+      return try computing(type, from: values) { call(name, $0, type, .inline(sql)) }
     case ("like", 2...3): return .and(try prefixRange(a) + [retyped(mysqlFunction(name, a), .bool)])
     case ("uuid", 0): return try converted(builtIn("gen_random_uuid"), to: .text)
     case ("sleep", 1):
       return call(name, [try builtIn("pg_sleep", converted(a[0], to: .float8))], .int8, .inline("length($1)"))
     case ("_assign", 2):
       analyzer.noteVariable(a[0].literal?.textValue ?? "", isAssigned: true)
-      let value = try a[1].kind.isNumber ? number(a[1]) : converted(a[1], to: a[1].kind == .bytes ? .bytea : .text)
+      let value =
+        try a[1].kind.isNumber ? number(unrounded(a[1])) : converted(a[1], to: a[1].kind == .bytes ? .bytea : .text)
       if !value.isNullLiteral { analyzer.variableTypes[a[0]] = value.type.base }
       return sessionCall(name, [a[0], value] + value.type.literals, value.type)
     case ("_variable", 2):
       analyzer.noteVariable(a[0].literal?.textValue ?? "", isAssigned: false)
       let type = analyzer.variableTypes[a[0]] ?? (a[1].type == .unknown ? .text : a[1].type.wide)
-      return sessionCall(name, [a[0]] + type.literals, type)
+      return userVariable(sessionCall(name, [a[0]] + type.literals, type))
     case ("last_insert_id", 1): return sessionCall(name, [try converted(a[0], to: .int8)], .int8)
     case ("get_lock", 2), ("release_lock", 1), ("is_free_lock", 1), ("is_used_lock", 1), ("release_all_locks", 0):
       return sessionCall(name, try a.map { value throws(SQLError) in try converted(value, to: .text) }, .int8)
@@ -188,7 +229,8 @@ extension TypeResolver {
     switch type.name {
     case .bigint where type.isUnsigned:
       return try mysqlFunction(
-        "_unsigned", [value.kind == .text ? mysqlFunction("_truncate", [value, .integer(0)]) : value])
+        "_unsigned",
+        [value.kind == .text ? mysqlFunction("_truncate", [numericText(value, for: .int8), .integer(0)]) : value])
     case .longblob: return retyped(try converted(value, to: .bytea), .bytea)
     case .bigint where value.type == .unsignedInteger || value.type == .unsignedBigint:
       return try apply("_signed", [number(value)], .int8)
@@ -196,9 +238,13 @@ extension TypeResolver {
       let text = try converted(value, to: .text)
       guard let order = (type.collation?.order).map(planner.image.available) else { return text }
       return text.type.folding ?? order != order ? .collate(text, order) : retyped(text, .text.with(collation: order))
-    case .varchar, .binary, .decimal, .json, .uuid, .year:
-      return try fitted(value, type, type.stored, column: "CAST", [])
-    default: return try converted(value, to: type.stored.modifier < 0 ? type.stored.wide : type.stored)
+    case .varchar, .binary, .json, .uuid:
+      let string = try value.kind.isNumber ? converted(value, to: type.name == .binary ? .bytea : .text) : value
+      return try fitted(string, type, type.stored, column: "CAST", [])
+    case .decimal, .year: return try fitted(numericText(value, for: .numeric), type, type.stored, column: "CAST", [])
+    default:
+      let result = try converted(value, to: type.stored.modifier < 0 ? type.stored.wide : type.stored)
+      return result.kind.isNumber && declaredType(of: result) != nil ? retyped(result, result.type) : result
     }
   }
 }

@@ -22,11 +22,33 @@ extension TypeResolver {
     if kind == .other { return try cast(source == .unknown ? value : converted(value, to: .text), to: target, at: -1) }
     if value.kind == .other { return try converted(cast(value, to: .text, at: -1), to: target) }
     if kind.isNumber, let number = try labelNumber(value) { return try converted(number, to: target) }
-    if kind == .text || kind == .bytes, let text = try zeroFilled(value) { return try converted(text, to: target) }
+    if kind == .text || kind == .bytes, let text = try isBit(value) ? bitBytes(value) : formatted(value) {
+      return try converted(text, to: target)
+    }
+    if kind.isNumber, let full = withHiddenDigits(value) {
+      return try kind == .decimal ? shown(full, as: target) : converted(full, to: target)
+    }
     if value.kind == kind, kind == .text || kind == .bytes || target.base == .int8 || target == .float8 {
       return try collated(retyped(value, target.with(collation: target.collation ?? source.collation)))
     }
-    return try apply("_convert", [value] + source.literals + target.literals, target)
+    let checked = try kind.isNumber ? numericText(value, for: target) : value
+    return try apply("_convert", [checked] + source.literals + target.literals, target)
+  }
+
+  /// A branch of CASE, COALESCE or UNION in their common type. A number keeps its sign and its scale.
+  func convertedBranch(_ value: TypedExpression, to type: SQLType) throws(SQLError) -> TypedExpression {
+    let result = try converted(value, to: type)
+    guard result.type != value.type, value.kind.isNumber else { return result }
+    return declaring(result, as: commonDeclaredType([value], type))
+  }
+
+  /// In a strict write, it is an error to read a string as a number unless all of it is one.
+  func numericText(_ value: TypedExpression, for target: SQLType) throws(SQLError) -> TypedExpression {
+    guard mysql?.contains(.strictComparisons) == true, value.kind == .text, value.type != .json, hasExactFunctions,
+      try labelNumber(value) == nil
+    else { return value }
+    let kind = target.base == .int8 ? "INTEGER" : target == .float8 ? "DOUBLE" : "DECIMAL"
+    return try apply("_numeric_text", [resolveUnknown(value), .text(kind)], .text)
   }
 
   /// A call of a `MySQLFunction` with a body, or its result if that is known now.
@@ -40,10 +62,11 @@ extension TypeResolver {
       let strict = name == "_fit" ? ColumnFit.strict(values) : values
       do { return .constant(try MySQLFunction.call(name, strict, .standard), type) } catch {
         // A value of SET is an error only if a row gets it.
-        guard analyzer.clause == .updateSource || strict != values else { throw error }
+        guard analyzer.clause == .updateSource || strict != values || name == "_numeric_text" else { throw error }
       }
     }
-    return call(name, [.text(name)] + arguments, type, name == "_fit" ? .mysqlBrief : .mysqlCall)
+    let isBrief = ["_fit", "_within_unsigned", "_nullif"].contains(name)
+    return call(name, [.text(name)] + arguments, type, isBrief ? .mysqlBrief : .mysqlCall)
   }
 
   /// A call of one of PostgreSQL's functions.
@@ -57,38 +80,12 @@ extension TypeResolver {
     return .call(try makeCall(candidate, arguments, at: -1))
   }
 
-  /// The type that MySQL's dialect has declared, if the value is such a column.
-  func declaredType(of value: TypedExpression) -> MySQLType? {
-    guard case .column(let relation, let index, _) = value,
-      case .table(let table) = analyzer.rangeTable[relation].source
-    else {
-      return nil
-    }
-    return MySQLTable(table, planner.image).declared(index)
-  }
-
-  /// A column of ENUM or SET as the number by which it sorts and computes.
-  func labelNumber(_ value: TypedExpression) throws(SQLError) -> TypedExpression? {
-    guard value.kind == .text, let type = declaredType(of: value), !type.labels.isEmpty else { return nil }
-    return try apply("_label_number", [value, .text(type.encoded)], .int8)
-  }
-
-  /// A column of YEAR or with ZEROFILL as the text that results show.
-  func zeroFilled(_ value: TypedExpression) throws(SQLError) -> TypedExpression? {
-    guard value.kind.isNumber, let type = declaredType(of: value), type.isZeroFilled || type.name == .year,
-      let width = type.width
-    else { return nil }
-    let digits = try apply("_convert", [value] + value.type.literals + SQLType.text.literals, .text)
-    let zeros = TypedExpression.text(String(repeating: "0", count: width))
-    return call("zerofill", [digits, zeros], .text, .inline("(substr($2, length($1) + 1) || $1)"))
-  }
-
   /// The value as a bigint, a decimal or a double.
   func number(_ value: TypedExpression) throws(SQLError) -> TypedExpression {
     if value.kind == .decimal { return value }
     if value.type == .unsignedBigint { return try converted(value, to: .unsignedInteger) }
     if let number = try labelNumber(value) { return number }
-    return try converted(
+    return try convertedBranch(
       value, to: value.isInteger ? .int8 : !value.kind.isTemporal ? .float8 : value.type.modifier > 0 ? .numeric : .int8
     )
   }
@@ -137,7 +134,7 @@ extension TypeResolver {
     }
     if kinds == [.time] { return .time }
     if kinds.allSatisfy(\.isTemporal) { return .timestamp }
-    if kinds.contains(.bytes) { return .bytea }
+    if kinds.contains(.bytes) || values.contains(where: isBit) { return .bytea }
     return values.allSatisfy { $0.type == .json } ? .json : .text.with(collation: try mysqlCollation(values))
   }
 
@@ -172,9 +169,10 @@ extension TypeResolver {
     guard
       case .column(let relation, _, _)? = candidates.first(where: {
         $0.type == .int2 && declaredType(of: $0)?.name == .year
-      }),
-      case .table(let table) = analyzer.rangeTable[relation].source
+      })
     else { return values }
+    var mayPrune = true
+    if case .table(let table) = analyzer.rangeTable[relation].source { mayPrune = planner.image.isDivided(table) }
     return try values.map { value throws(SQLError) in
       guard value.relations.isEmpty, !value.isNullLiteral, !value.isVolatile, !value.hasAggregate, !value.hasWindow,
         value.kind.isNumber || value.kind == .text || value.type == .unknown
@@ -185,7 +183,7 @@ extension TypeResolver {
         return .integer(whole + (whole < 70 ? 2000 : 1900))
       }
       // The session then plans with the values themselves, which can prune partitions.
-      if case .parameter = value, planner.session.variables == nil, planner.image.isDivided(table) {
+      if case .parameter = value, planner.session.variables == nil, mayPrune {
         throw SQLError(.featureNotSupported, "a shared plan cannot compare a parameter with a year")
       }
       let century = call(
@@ -274,7 +272,8 @@ extension TypeResolver {
     replacing: ColumnFit.Replacement = .nothing
   ) throws(SQLError) -> TypedExpression {
     var source = try value.type == .unknown || value.kind == .other ? converted(value, to: .text) : value
-    if MySQLValue.Kind(stored).isNumber { source = try labelNumber(source) ?? source.unrounded }
+    source = withHiddenDigits(source) ?? source
+    if MySQLValue.Kind(stored).isNumber { source = try labelNumber(source) ?? source }
     var fit = ColumnFit(
       type, column: column, isStrict: mode.contains(.strict), refusesZeroDates: mode.contains(.noZeroDate))
     fit.takesLargeValues = stored == .unsignedBigint

@@ -7,13 +7,16 @@ extension TypeResolver {
     -> TypedExpression
   {
     guard let left else {
-      let isUnsigned = right.type == .unsignedInteger || right.type == .unsignedBigint
-      guard isUnsigned else { return try arithmetic("*", .integer(-1), right) }
+      let isWide = right.type == .unsignedInteger || right.type == .unsignedBigint
+      guard isWide else {
+        return try arithmetic("*", .integer(-1), isUnsigned(right) ? retyped(right, .int8) : right)
+      }
       let negated = try arithmetic("*", .integer(-1), retyped(number(right), .wholeNumber))
       return try right.literal == nil ? apply("_within_signed", [negated], .wholeNumber) : negated
     }
     guard "+-*/%".contains(symbol) else {
-      let pair = try comparable([left, right], by: symbol)
+      if let range = try roundedRange(symbol, left, right) { return range }
+      let pair = try comparable(roundedAlike([left, right]), by: symbol)
       return try operatorCall(["pg_catalog", symbol], pair[0], pair[1], at: -1)
     }
     return try arithmetic(symbol, left, right)
@@ -22,82 +25,89 @@ extension TypeResolver {
   func arithmetic(_ symbol: String, _ left: TypedExpression, _ right: TypedExpression) throws(SQLError)
     -> TypedExpression
   {
-    let shown = [try number(left), try number(right)]
+    let operands = [try number(left), try number(right)]
     let type: SQLType =
-      shown.contains { $0.kind == .double }
-      ? .float8 : symbol == "/" || shown.contains { $0.kind == .decimal } ? .numeric : .int8
-    var pair = try shown.map { value throws(SQLError) in try converted(value.unrounded, to: type) }
-    if symbol == "/" || symbol == "%" { pair[1] = divisor(pair[1]) }
+      operands.contains { $0.kind == .double }
+      ? .float8 : symbol == "/" || operands.contains { $0.kind == .decimal } ? .numeric : .int8
+    let full = withHiddenDigits(operands)
+    var pair = try (full ?? operands).map { value throws(SQLError) in try converted(value, to: type) }
+    if symbol == "/" || symbol == "%" { pair[1] = try divisor(pair[1], givesNull: symbol == "/" && type == .numeric) }
     let result: TypedExpression
     switch (symbol, type) {
     case ("%", .float8): result = try apply("_remainder", pair, type)
-    case ("/", .numeric): result = try apply("_divide", pair, type)
+    case ("/", .numeric): result = try apply(hasExactFunctions ? "_quotient" : "_divide", pair, type)
     default: result = try operatorCall(["pg_catalog", symbol], pair[0], pair[1], at: -1)
     }
-    if type == .int8, symbol == "-", mysql?.contains(.noUnsignedSubtraction) == false,
-      [left, right].contains(where: { declaredType(of: $0)?.isUnsigned == true })
-    {
-      return try apply("_within_unsigned", [result], type)
+    let extra = symbol == "/" ? MySQLType.quotientDigits : 0
+    if type == .float8 { return declaring(result, as: doubleType(from: operands, adding: extra)) }
+    if symbol != "/", operands.allSatisfy({ $0.isInteger || $0.type == .unsignedInteger || $0.type == .wholeNumber }) {
+      return try integerResult(result, of: symbol, operands)
     }
-    guard type == .numeric else { return result }
-    if symbol != "/", shown.allSatisfy({ $0.isInteger || $0.type == .unsignedInteger || $0.type == .wholeNumber }) {
-      guard shown.prefix(symbol == "%" ? 1 : 2).contains(where: { $0.type == .unsignedInteger }),
-        symbol != "-" || mysql?.contains(.noUnsignedSubtraction) != true
-      else {
-        // Of a large unsigned value, the result may not fit the type that clients are told.
-        let mayBeLarge = shown.contains { $0.type == .unsignedInteger } && !result.relations.isEmpty
-        return try mayBeLarge ? apply("_within_signed", [result], .wholeNumber) : retyped(result, .wholeNumber)
-      }
-      return try apply("_within_unsigned", [result], .unsignedInteger)
+    let scaled = SQLType.decimal(operands.prefix(symbol == "/" ? 1 : 2).map(\.scale)) {
+      symbol == "/" ? $0[0] + extra : symbol == "*" ? $0[0] + $0[1] : max($0[0], $0[1])
     }
-    // A quotient shows four digits more than its dividend.
-    let scales = shown.prefix(symbol == "/" ? 1 : 2).map(\.scale)
-    let scaled = SQLType.decimal(scales) {
-      symbol == "/" ? $0[0] + 4 : symbol == "*" ? $0[0] + $0[1] : max($0[0], $0[1])
-    }
-    let rounds = symbol == "/" || shown.contains { $0.unrounded != $0 }
-    if rounds, scales.contains(nil) { analyzer.dependencies.needsUnknownScale = true }
-    guard let scale = scaled.numericPrecision?.scale, rounds else { return retyped(result, scaled) }
-    let full = try storesHiddenDigits ? withExactDigits(result, symbol, pair, shown.map(\.unrounded.scale)) : result
-    return call("_shown", [.text("_shown"), full, .integer(scale)], scaled, .mysqlCall)
+    let rounds = symbol == "/" || full != nil || scaled == .finestDecimal
+    return rounds ? shown(result, as: scaled) : retyped(result, scaled)
   }
 
-  /// A generated column or a default gets the digits that a query does not show.
-  var storesHiddenDigits: Bool { analyzer.clause == .generation || analyzer.clause == .defaultValue }
-
-  /// MySQL divides in groups of nine digits, and cuts off the rest. The result's type has its true scale.
-  private func withExactDigits(_ result: TypedExpression, _ symbol: String, _ pair: [TypedExpression], _ scales: [Int?])
-    throws(SQLError) -> TypedExpression
+  /// The result is unsigned if an operand is, and it is then an error if it is negative.
+  func integerResult(_ result: TypedExpression, of symbol: String, _ operands: [TypedExpression]) throws(SQLError)
+    -> TypedExpression
   {
-    guard let left = scales[0], let right = scales[1] else { return result }
-    guard symbol == "/" else { return retyped(result, .decimal([symbol == "*" ? left + right : max(left, right)])) }
-    func groups(_ digits: Int) -> Int { (digits + 8) / 9 }
-    let scale = min(36, 9 * max(groups(left) + groups(right), groups(left + right + 4)))
-    let digits = TypedExpression.constant(.integer(Int64(scale)), .int4)
-    let quotient = try apply("_divide", [builtIn("round", pair[0], digits), pair[1]], .numeric)
-    return retyped(try builtIn("trunc", quotient, digits), .decimal([scale]))
+    let unsigned = operands.map(isUnsigned)
+    guard unsigned[0] || unsigned[1] && symbol != "%", symbol != "-" || mysql?.contains(.noUnsignedSubtraction) != true
+    else {
+      guard result.kind == .decimal else { return result }
+      // Of a large unsigned value, the result may not fit the type that clients are told.
+      let mayBeLarge = unsigned.contains(true) && !result.relations.isEmpty
+      return try mayBeLarge ? apply("_within_signed", [result], .wholeNumber) : retyped(result, .wholeNumber)
+    }
+    if result.kind == .decimal { return try apply("_within_unsigned", [result], .unsignedInteger) }
+    // Older tables have checks and generated columns such as `amount * -1`, and must go on taking rows.
+    if symbol != "-", analyzer.clause == .check || analyzer.clause == .generation { return result }
+    let hasSign = zip(operands, unsigned).contains { !$1 && $0.literal?.integerValue ?? -1 < 0 }
+    let mayBeNegative = symbol == "-" || symbol != "%" && hasSign
+    return declaring(try mayBeNegative ? apply("_within_unsigned", [result], .int8) : result, as: .unsigned)
   }
 
   /// A division by zero gives NULL, or an error where a strict statement would store that.
-  private func divisor(_ value: TypedExpression) -> TypedExpression {
+  ///
+  /// - Parameter givesNull: the division itself returns NULL.
+  private func divisor(_ value: TypedExpression, givesNull: Bool) throws(SQLError) -> TypedExpression {
     if let literal = value.literal, MySQLValue(literal, value.type).double() != 0 { return value }
-    let fails =
-      mysql?.isSuperset(of: [.strict, .errorForDivisionByZero]) == true
-      && (analyzer.clause == .values || analyzer.clause == .updateSource)
+    guard mysql?.isSuperset(of: [.strict, .errorForDivisionByZero]) == true,
+      analyzer.clause == .values || analyzer.clause == .updateSource
+    else { return try givesNull ? value : nullIf(unrounded(value), converted(.integer(0), to: value.type)) }
+    if hasExactFunctions { return call("_divisor", [.text("_divisor"), value], value.type, .mysqlBrief) }
     return call(
-      "divisor", [value], value.type,
-      .inline("(CASE WHEN NOT $1 THEN \(fails ? "pg_raise('22012', 'Division by 0')" : "NULL") ELSE $1 END)"))
+      "divisor", [value], value.type, .inline("(CASE WHEN NOT $1 THEN pg_raise('22012', 'Division by 0') ELSE $1 END)"))
+  }
+
+  /// NULLIF. It names its first argument only once if the comparison needs no conversion of that.
+  func nullIf(_ value: TypedExpression, _ other: TypedExpression) throws(SQLError) -> TypedExpression {
+    let pair = try comparable(roundedAlike([value, other]))
+    if pair[0].unwrapped == value.unwrapped, value.kind != .other, withHiddenDigits(value) == nil, hasExactFunctions {
+      let order = TypedExpression.integer(pair[0].type.folding?.argument ?? 0)
+      let result =
+        try value.kind == .text || value.kind == .decimal
+        ? apply("_nullif", [order, value, pair[1], .integer(value.kind == .decimal ? 1 : 0)], value.type)
+        : call("nullif", [value, pair[1]], value.type, .inline("nullif($1, $2)"))
+      return declaring(result, as: commonDeclaredType([value], value.type))
+    }
+    // Nested calls become one CASE.
+    var (branches, tested) = ([TypedExpression.TypedBranch](), value)
+    if case .caseWhen(let inner, let otherwise?, _) = value, inner.allSatisfy(\.result.isNullLiteral) {
+      (branches, tested) = (inner, otherwise)
+    }
+    branches.append(.init(condition: try mysqlOperator("=", tested, other), result: .constant(.null, value.type)))
+    return .caseWhen(branches, otherwise: tested, value.type)
   }
 }
 
 extension SQLType {
+  /// The decimal with the largest scale.
+  static let finestDecimal = decimal([38])
+
   /// The type without a limit that an assignment checks.
   var wide: SQLType { self == .int2 || self == .int4 ? .int8 : self == .unsignedBigint ? self : base }
-}
-
-extension TypedExpression {
-  /// A quotient with all its digits.
-  var unrounded: TypedExpression {
-    if case .call(let call) = self, call.signature.name == "_shown" { call.arguments[1] } else { self }
-  }
 }

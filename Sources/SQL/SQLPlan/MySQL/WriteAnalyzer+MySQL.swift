@@ -32,7 +32,9 @@ extension WriteAnalyzer {
       return value
     }
     let declared = declared(index, of: seen)
-    if let declared, declared == typing.declaredType(of: value), value.type == stored { return value }
+    if case .column = value, let declared, declared == typing.declaredType(of: value), value.type == stored {
+      return value
+    }
     let hasTwin =
       declared != nil || MySQLValue.Kind(stored) != .other && ![.bool, .numeric, .name].contains(stored)
     let fitting =

@@ -166,7 +166,7 @@ package struct Planner: Sendable {
         plan = .query(try locks.plan(query.withColumn, locking: select.locking))
       }
       isVolatile = query.isVolatile(analyzer.rangeTable)
-      columns = query.columns
+      columns = analyzer.typing.described(query.columns) { analyzer.typing.declaredType(ofColumn: $0, in: query) }
     case .insert(let insert):
       let events: Trigger.Kind = insert.onConflict == nil && !insert.replaces ? .insert : [.insert, .update, .delete]
       let isReferenced = try analyzer.writes.replacesReferenced(insert)
@@ -197,7 +197,9 @@ package struct Planner: Sendable {
     return AnalyzedStatement(
       command: command, parameterTypes: analyzer.parameterTypes,
       columns: columns.map {
-        OutputColumn(name: $0.name, type: $0.type, tableOID: $0.tableOID, columnNumber: $0.columnNumber)
+        var column = OutputColumn(name: $0.name, type: $0.type, tableOID: $0.tableOID, columnNumber: $0.columnNumber)
+        column.mysqlType = $0.mysqlType
+        return column
       },
       plan: plan, plannedAtIndex: image.index, dependencies: analyzer.dependencies.withIndexes(in: image),
       subqueryLocks: analyzer.subqueryLocks, isVolatile: isVolatile, warnings: analyzer.warnings,

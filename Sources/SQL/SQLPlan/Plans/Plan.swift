@@ -79,6 +79,8 @@ package struct OutputColumn: Sendable, Hashable {
   package var tableOID: UInt32
   /// The column's number in that table from 1, 0 if computed.
   package var columnNumber: Int
+  /// An encoded `MySQLType`, for a computed column whose `type` does not say everything.
+  package var mysqlType: String?
   package init(name: String, type: SQLType, tableOID: UInt32 = 0, columnNumber: Int = 0) {
     self.name = name
     self.type = type

@@ -34,6 +34,8 @@ package struct PlanDependencies: Sendable, Hashable {
   var isMySQL = false
   /// Whether a value is padded or rounded to a scale that the plan does not know, such as a decimal parameter's.
   package var needsUnknownScale = false
+  /// Whether a parameter is itself a scale, as in `round(price, ?)`.
+  package var roundsByParameter = false
   /// Whether it reads `mysql.user`, which not every role may.
   package var readsMySQLUsers = false
 

@@ -50,6 +50,7 @@ extension Planner {
     }
     guard !value.hasSubquery, !analyzer.hasAggregates, !analyzer.hasWindows, analyzer.setReturningRelations.isEmpty
     else { return nil }
+    if analyzer.mysql != nil { value = analyzer.typing.unrounded(value) }
     if let target, value.type.composite == nil || target.composite == nil, target.category != .pseudo {
       let hasCast = analyzer.typing.canCoerce(value.type, target, .assignment)
       value = try analyzer.typing.coerce(

@@ -1,4 +1,5 @@
 import Metadata
+import MySQLValues
 import SQLTree
 import SQLTypes
 
@@ -14,6 +15,9 @@ package struct RoutineVariables: Sendable, Hashable {
   package var ruleOwner: ObjectID?
   /// Whether the statement is part of a `StoredBody`.
   package var isBound = false
+  /// In MySQL's dialect: the declared types by slot, and the table of a trigger's NEW and OLD.
+  package var declaredTypes: [MySQLType?] = []
+  package var rowTable: ObjectID?
 
   package init(
     _ names: [Program.Name], _ types: [SQLType], conflict: Program.Conflict = .column, tables: [String: ObjectID] = [:]
@@ -25,6 +29,7 @@ package struct RoutineVariables: Sendable, Hashable {
     (left.names, left.conflict, left.tables, left.ruleOwner, left.isBound) == (
       right.names, right.conflict, right.tables, right.ruleOwner, right.isBound
     )
+      && left.declaredTypes == right.declaredTypes && left.rowTable == right.rowTable
       && left.types.elementsEqual(right.types) { $0.isSame(as: $1) }
   }
 

@@ -6,10 +6,10 @@ extension MySQLFunction {
     + table(
       """
       sqrt f>f (CASE WHEN $1 >= 0 THEN pg_float8_sqrt($1) END)
-      ln,log f>f (CASE WHEN $1 > 0 THEN pg_float8_ln($1) END)
+      ln,log f>f pg_float8_ln(nullif(max($1, 0), 0))
       log ff>f (CASE WHEN $1 > 0 AND $2 > 0 THEN pg_float8_ln($2) / pg_float8_ln($1) END)
-      log2 f>f (CASE WHEN $1 > 0 THEN pg_float8_ln($1) / pg_float8_ln(2.0) END)
-      log10 f>f (CASE WHEN $1 > 0 THEN pg_float8_log10($1) END)
+      log2 f>f (pg_float8_ln(nullif(max($1, 0), 0)) / pg_float8_ln(2.0))
+      log10 f>f pg_float8_log10(nullif(max($1, 0), 0))
       asin f>f (CASE WHEN abs($1) <= 1 THEN pg_float8_asin($1) END)
       acos f>f (CASE WHEN abs($1) <= 1 THEN pg_float8_acos($1) END)
       pow,power ff>f pg_float8_power($1, $2)
@@ -21,7 +21,38 @@ extension MySQLFunction {
     }
 
   private static let arithmetic: [MySQLFunction] = [
-    // A quotient keeps more digits than are shown, for what is computed from it.
+    // MySQL divides in groups of nine digits, and cuts off the rest.
+    MySQLFunction("_quotient", "nn>n") { a throws(SQLError) in
+      let (dividend, divisor) = (a.decimal(0), a.decimal(1))
+      if dividend.isZero || divisor.isZero { return divisor.isZero ? .null : .text("0") }
+      func groups(_ digits: Int) -> Int { (digits + 8) / 9 }
+      let needed = groups(dividend.scale + divisor.scale + MySQLType.quotientDigits)
+      let unit = try NumericValue(
+        parsing: "1e-\(9 * min(8, max(needed, groups(dividend.scale) + groups(divisor.scale))))")
+      return .text(try dividend.dividedTruncating(by: divisor.multiplied(by: unit)).multiplied(by: unit).text)
+    },
+    MySQLFunction("_divisor", "n>n") { a throws(SQLError) in
+      guard a.double(0) != 0 else { throw SQLError(.divisionByZero, "Division by 0") }
+      return a[0]
+    },
+    // A text that a strict write reads as the named kind of number.
+    MySQLFunction("_numeric_text", "tt>t") { a throws(SQLError) in
+      let value = MySQLValue(a[0], .text)
+      let (digits, isExact) = value.numberText(a.context)
+      guard isExact, a.text(1) != "INTEGER" || digits.utf8.dropFirst().allSatisfy(isDigit) else {
+        throw SQLError(.invalidDatetimeFormat, "Truncated incorrect \(a.text(1)) value: '\(value.text().prefix(128))'")
+      }
+      return a[0]
+    },
+    MySQLFunction("_fixed", "fi>t") { a in .text(MySQLValue.text(a.double(0), scale: min(38, max(0, a.small(1))))) },
+    // The last argument says whether it truncates.
+    MySQLFunction("_round_double", "fii>f") { a in
+      let (value, factor) = (a.double(0), Double("1e\(abs(a.small(1)))") ?? .infinity)
+      let rule: FloatingPointRoundingRule = a.integer(2) == 0 ? .toNearestOrEven : .towardZero
+      if a.small(1) < 0 { return .float(factor.isFinite ? (value / factor).rounded(rule) * factor : 0) }
+      return .float((value * factor).isFinite ? (value * factor).rounded(rule) / factor : value)
+    },
+    // The quotient before feature level 21, which stored checks still call.
     MySQLFunction("_divide", "nn>n") { a throws(SQLError) in
       // Even a large quotient has nine digits more behind the point.
       let dividend = a.decimal(0).rounded(toScale: a.decimal(0).scale + 9)

@@ -116,6 +116,12 @@ extension MySQLFunction {
       let texts = a.collation.alike([a.text(1), a.text(2)])
       return StoredValue((TextFunctions.split(texts[1], ",").firstIndex(of: texts[0]) ?? -1) + 1)
     },
+    // The last argument says whether the texts are decimals.
+    MySQLFunction("_nullif", "cssi>s", acceptsNull: true) { a in
+      if a[1].isNull || a[2].isNull { return a[1] }
+      guard a.integer(3) == 0 else { return a.decimal(1) == a.decimal(2) ? .null : a[1] }
+      return a.collation.key(a.text(1)).utf8.elementsEqual(a.collation.key(a.text(2)).utf8) ? .null : a[1]
+    },
     MySQLFunction("strcmp", "css>i") { a in
       let (left, right) = (a.collation.key(a.text(1)).utf8, a.collation.key(a.text(2)).utf8)
       return .integer(left.elementsEqual(right) ? 0 : left.lexicographicallyPrecedes(right) ? -1 : 1)

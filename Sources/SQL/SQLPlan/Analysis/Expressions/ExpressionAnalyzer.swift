@@ -1,4 +1,5 @@
 import Metadata
+import MySQLValues
 import SQLTree
 import SQLTypes
 
@@ -201,7 +202,7 @@ struct ExpressionAnalyzer: AnalyzerPart {
   private func equality(
     _ left: TypedExpression, _ right: TypedExpression, at location: SourceLocation
   ) throws(SQLError) -> (FunctionSignature, TypedExpression, TypedExpression) {
-    let pair = mysql == nil ? [left, right] : try typing.comparable([left, right])
+    let pair = mysql == nil ? [left, right] : try typing.comparable(typing.roundedAlike([left, right]))
     let (left, right) = (pair[0], pair[1])
     let call =
       if let call = try typing.compositeComparison("=", left, right, at: location) { call } else {
@@ -281,8 +282,8 @@ struct ExpressionAnalyzer: AnalyzerPart {
     _ value: Expression, _ low: Expression, _ high: Expression, _ isNegated: Bool, _ isSymmetric: Bool, _ scope: Scope,
     at location: SourceLocation
   ) throws(SQLError) -> TypedExpression {
-    let operand = try analyze(value, scope)
-    let (first, second) = (try analyze(low, scope), try analyze(high, scope))
+    let operand = try unrounded(value, scope)
+    let (first, second) = (try unrounded(low, scope), try unrounded(high, scope))
     let lowPlaces = [self.location(value), self.location(low)]
     let highPlaces = [self.location(value), self.location(high)]
     func range(
@@ -343,10 +344,10 @@ struct ExpressionAnalyzer: AnalyzerPart {
     at location: SourceLocation
   ) throws(SQLError) -> TypedExpression {
     var subject: TypedExpression?
-    if let operand { subject = try typing.resolveUnknown(analyze(operand, scope)) }
+    if let operand { subject = try typing.resolveUnknown(unrounded(operand, scope)) }
     var conditions: [TypedExpression] = []
     for branch in branches {
-      let condition = try analyze(branch.condition, scope)
+      let condition = try unrounded(branch.condition, scope)
       if let subject {
         conditions.append(
           try typing.operatorCall(["="], subject, condition, at: self.location(branch.condition, location)))
@@ -360,7 +361,8 @@ struct ExpressionAnalyzer: AnalyzerPart {
     let (results, type) = try common(sources, "CASE", scope, at: location)
     let values = otherwise == nil ? results[...] : results.dropFirst()
     let typed = zip(conditions, values).map { TypedExpression.TypedBranch(condition: $0.0, result: $0.1) }
-    return .caseWhen(typed, otherwise: otherwise == nil ? nil : results[0], otherwise == nil ? type.base : type)
+    let keepsModifier = otherwise != nil || mysql != nil && results[0].kind.isNumber
+    return .caseWhen(typed, otherwise: otherwise == nil ? nil : results[0], keepsModifier ? type : type.base)
   }
 
   private func collate(

@@ -1,3 +1,4 @@
+import MySQLValues
 import SQLTree
 import SQLTypes
 
@@ -41,6 +42,8 @@ indirect enum TypedExpression: Hashable {
     var signature: FunctionSignature
     var arguments: [TypedExpression]
     var type: SQLType
+    /// MySQL's type of the result, if `type` does not say everything.
+    var declared: MySQLType?
     let site = CallSite()
     /// Resolved types of the arguments, for implementations that need them.
     var argumentTypes: [SQLType] { arguments.map(\.type) }
@@ -153,6 +156,8 @@ struct Query: Hashable {
     var type: SQLType
     var tableOID: UInt32 = 0
     var columnNumber: Int = 0
+    /// See `OutputColumn.mysqlType`.
+    var mysqlType: String?
   }
   var commonTables: [CommonTableQuery] = []
   var body: Body

@@ -76,7 +76,9 @@ struct TypeResolver: AnalyzerPart {
   func coerceToBoolean(
     _ expression: TypedExpression, clause: String, at location: SourceLocation
   ) throws(SQLError) -> TypedExpression {
-    if mysql != nil { return try truth(expression) }
+    if mysql != nil {
+      return try truth(["WHERE", "HAVING", "JOIN/ON"].contains(clause) ? findingZeroDates(expression) : expression)
+    }
     guard canCoerce(expression.type, .bool, .assignment), expression.type.category != .string else {
       throw failure(
         .datatypeMismatch, "argument of \(clause) must be type boolean, not type \(expression.type.displayName)",
@@ -301,7 +303,7 @@ struct TypeResolver: AnalyzerPart {
     _ expression: TypedExpression, _ type: SQLType, context: String, at location: SourceLocation
   ) throws(SQLError) -> TypedExpression {
     if mysql != nil {
-      let value = try converted(expression, to: type)
+      let value = try convertedBranch(expression, to: type)
       let differs = expression.type.isFolded && type.category == .string && type.folding != expression.type.folding
       return differs ? .collate(value, type.folding ?? .binary) : value
     }

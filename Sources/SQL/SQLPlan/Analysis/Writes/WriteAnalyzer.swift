@@ -118,7 +118,7 @@ struct WriteAnalyzer: AnalyzerPart {
       typed[index] = try typing.resolveUnknown(typed[index])
       columns[index].type = typed[index].type
     }
-    return (typed, columns)
+    return (typed, typing.described(columns) { typing.declaredType(of: typed[$0]) })
   }
 
   /// Whether the expressions neither read other tables nor need the compute node.
