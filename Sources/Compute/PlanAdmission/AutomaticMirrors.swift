@@ -21,13 +21,15 @@ package struct AutomaticMirrors {
 
   /// Keeps the keys until the transaction ends, so that it may look for them at a copy. False if that is not possible now.
   package func hold(_ keys: MirrorKeys) -> Bool {
-    guard tablet(of: keys.table)?.automaticMirror?.phase == .serving,
+    guard keys.coversKey, tablet(of: keys.table)?.automaticMirror?.phase == .serving,
       let index = session.image.primaryKey(of: keys.table),
-      session.tableLocks.held.count + keys.names.count <= Self.maximumLocks
+      session.tableLocks.held.count + keys.names.count <= Self.maximumLocks,
+      [keys.table, index.id].allSatisfy({ TableLockCommands(session).takesAtOnce(TableLock($0, .rowShare)) })
     else { return false }
-    return ([keys.table, index.id] + keys.names).allSatisfy {
-      TableLockCommands(session).takesAtOnce(TableLock($0, .rowShare))
+    for (name, key) in zip(keys.names, keys.values) {
+      session.tableLocks.hold(TableLock(name, .rowShare), forKey: key, of: keys.table)
     }
+    return true
   }
 
   /// Returns when no compute node can read a copy of the table any more.

@@ -10,9 +10,11 @@ package struct MirrorKeys {
   private static let unhashed = [SQLType.numeric, .float4, .float8, .timetz].map(\.oid)
 
   let table: ObjectID
+  /// In the order of the row key.
+  let values: [[StoredValue]]
   let names: [ObjectID]
-  /// Whether the names depend on every column of the key.
-  package let coversKey: Bool
+  /// Whether the names depend on every column of the key. If not, only older nodes check the keys at a copy.
+  let coversKey: Bool
 
   /// nil unless the columns are those of the table's row key.
   ///
@@ -22,7 +24,9 @@ package struct MirrorKeys {
       case let columns = columns ?? own, Set(columns) == Set(own)
     else { return nil }
     let types = columns.map { table.columns[$0 - 1].type.withoutDomain }
-    let places = own.compactMap(columns.firstIndex).filter {
+    let order = own.compactMap(columns.firstIndex)
+    values = columns == own ? keys : keys.map { key in order.map { key[$0] } }
+    let places = order.filter {
       PartitionHash.isReliable(for: types[$0]) && !Self.unhashed.contains(types[$0].stored.oid)
     }
     (self.table, coversKey) = (id, places.count == own.count)

@@ -184,15 +184,11 @@ extension QueryExecution {
       if try await engine.writer.undoMirror(of: plan.relations[target.relation]) { mirrored.append(target) }
     }
     guard !mirrored.isEmpty else { return try await lockAtShards(plan, locks, parameters, scope, write: write) }
-    // Skipping would lose free rows after a LIMIT or OFFSET of the shards, and where keys share a name.
-    if locks.wait == .skipLocked, !locks.isLimited || locks.unlimited != nil,
-      mirrored.allSatisfy({ MirrorKeys(of: [], $0, plan, session.image)?.coversKey == true })
-    {
-      return try await lockFreeRows(plan, locks, MirrorKeyFilter(mirrored, of: plan), parameters, scope)
-    }
+    var query = self
+    if locks.wait == .skipLocked { query.heldRows = try await rowsHeldAtCopies(of: mirrored, plan, scope) }
     return try await engine.writer.awaitingMirrorKeys(isNoWait: locks.wait == .noWait, scope) {
       () throws(AttemptFailure) in
-      let rows = try await lockAtShards(plan, locks, parameters, scope, write: nil)
+      let rows = try await query.lockAtShards(plan, locks, parameters, scope, write: nil)
       var keys: [MirrorKeys] = []
       let slices = rows.slices(scope.cancellation)
       while let slice = try await failingAsync({ () throws(SQLError) in try await slices.next() }) {
@@ -203,22 +199,6 @@ extension QueryExecution {
       }
       return (rows, keys)
     }
-  }
-
-  private func lockFreeRows(
-    _ plan: QueryPlan, _ locks: RowLocks, _ filter: MirrorKeyFilter, _ parameters: [StoredValue],
-    _ scope: StatementScope
-  ) async throws(AttemptFailure) -> RowStore {
-    var (skipping, plan, locks) = (self, plan, locks)
-    skipping.mirrorKeyFilter = filter
-    if let unlimited = locks.unlimited {
-      let counts = try await failingAsync { () throws(SQLError) in
-        try await engine.expressions.evaluate([unlimited.offset, unlimited.limit].map { $0.bound(parameters) })
-      }
-      (filter.offset, filter.limit) = (Int(max(0, counts[0].integerValue ?? 0)), Int(counts[1].integerValue ?? .max))
-      (plan, locks) = (unlimited.plan, unlimited.plan.rowLocks ?? locks)
-    }
-    return try await skipping.lockAtShards(plan, locks, parameters, scope, write: nil)
   }
 
   private func lockAtShards(
@@ -233,10 +213,11 @@ extension QueryExecution {
     copies.automaticUpTo = 0
     var query = plan.bind(parameters, reading: copies)
     var reading = engine.queries
+    reading.heldRows = heldRows
     reading.locksGaps = session.transaction?.mayLockGaps == true && locks.wait != .skipLocked
     let isOnShards = plan.rowLocks != nil && !query.isLocal
     let skips = locks.wait == .skipLocked
-    let locksAsItReads = isOnShards && searchSnapshot == nil && mirrorKeyFilter == nil
+    let locksAsItReads = isOnShards && searchSnapshot == nil
     if locksAsItReads, let rows = try await reading.uniqueRows(of: query, locks: true, scope) {
       return rows
     }
@@ -268,7 +249,7 @@ extension QueryExecution {
     }
     try await engine.transactions.takeSnapshot(scope, joins: true)
     if skips { reading.skipsUnless = locks.targets.map(\.strength).max() }
-    (reading.searchSnapshot, reading.mirrorKeyFilter) = (searchSnapshot, mirrorKeyFilter)
+    reading.searchSnapshot = searchSnapshot
     return try await reading.readUntilLocked(query, plan, locks, write: write, scope)
   }
 
@@ -358,10 +339,7 @@ extension QueryExecution {
   ) async throws(AttemptFailure) -> RowStore {
     let watched = mayWait || locksGaps ? session.transaction.map { session.watchForDeadlocks($0.id, scope) } : nil
     defer { if let watched { session.services.deadlocks.end(watched) } }
-    let rows = try await store(open(query, plan, scope), plan.columnCount, scope)
-    guard let mirrorKeyFilter else { return rows }
-    return try await failingAsync { () throws(SQLError) in try await mirrorKeyFilter.freeRows(of: rows, session, scope)
-    }
+    return try await store(open(query, plan, scope), plan.columnCount, scope)
   }
 
   private func claim(

@@ -21,7 +21,7 @@ package struct QueryExecution {
   /// For SKIP LOCKED in a query that the compute node finishes: the lock that rows must admit.
   var skipsUnless: RowLockStrength?
   /// The further rows that it skips.
-  var mirrorKeyFilter: MirrorKeyFilter?
+  var heldRows: HeldRows?
   /// The snapshot that it shares with other queries, if the transaction has none.
   package var shared: ClusterSnapshot?
   /// See `StatementScope.searchSnapshot`.
@@ -361,6 +361,7 @@ package struct QueryExecution {
     (query.parameters, query.beganAt) = (RowCodec.encode(values), beginning?.timestamp)
     (query.parameterColumns, query.parameterRows) = (values.count, values.isEmpty ? 0 : 1)
     if let skipsUnless { (query.lockWait, query.unchangedStrength) = (.skipLocked, skipsUnless) }
+    if query.lockWait == .skipLocked { query.heldRows = heldRows }
     query.locksGaps = locksGaps
   }
 

@@ -1,5 +1,6 @@
 import KeyConstraints
 import Metadata
+import PlanAdmission
 import Queries
 import RowStreams
 import SQLPlan
@@ -42,6 +43,19 @@ extension RowwiseWrite {
         return row[firstNew + place] != old
       }
     }
+  }
+
+  /// Waits for the keys that the search could not foresee, such as those that a trigger changes. Without the mirror, the shard
+  /// would wait at this point, and not yet hold the rows against further references.
+  private func awaitMirrorKeys(of changes: [Change]) async throws(SQLError) {
+    let (table, image) = (plan.table.id, session.image)
+    let columns = image.rowKey(of: table)?.parts.map { $0.column - 1 } ?? []
+    let removed = changes.filter { change in
+      // A column that the statement does not use is NULL.
+      change.new.map { new in zip(columns, change.key).contains { !new[$0].isNull && new[$0] != $1 } } ?? true
+    }
+    guard !removed.isEmpty, let keys = MirrorKeys(removed.map(\.key), of: table, in: image) else { return }
+    try await AutomaticMirrors(session).wait(for: [keys], of: table, isNoWait: !writes.writer.waitsForLocks)
   }
 
   func rowsOfLockedTablets(
@@ -198,6 +212,7 @@ extension RowwiseWrite {
   /// - Parameter removes: deletes the rows of updates, which are about to be inserted again.
   func sendChanges(_ changes: [Change], removes: Bool = false) async throws -> [Change] {
     guard let event = changes.first?.event, let keyed = plan.changes[removes ? .delete : event] else { return [] }
+    if changes[0].leaf?.automaticMirror != nil { try await awaitMirrorKeys(of: changes) }
     var fragments: [WriteFragment] = []
     let indexValues =
       try await keyed.computed.indexValues.isEmpty

@@ -70,7 +70,7 @@ package struct ShardFragment: Sendable, Equatable {
   package var rowLocks: [RowLock] = []
   /// What to do if one of them is not free.
   package var lockWait = LockWait.block
-  /// The rows that SKIP LOCKED leaves out. Set by the engine.
+  /// The rows that SKIP LOCKED leaves out. A compute node may list some, and the engine adds its own.
   package var heldRows: HeldRows?
   /// Set if its statement uses several partitions, one after another. It fails with 40001 if a row that it would have found
   /// at this moment has gone to another partition since.
@@ -152,10 +152,18 @@ extension UnsafePointer<ShardFragment> {
 
 /// Rows that other transactions have locked.
 package final class HeldRows: Sendable, Equatable {
-  /// Takes a tablet and a row's key.
-  package let contains: @Sendable (TabletID, [UInt8]) -> Bool
+  /// Rows whose locks only compute nodes know: each a tablet's id and a row key, encoded by `RowCodec`.
+  package let listed: Set<[UInt8]>
+  private let isLocked: @Sendable (TabletID, [UInt8]) -> Bool
 
-  package init(contains: @escaping @Sendable (TabletID, [UInt8]) -> Bool) { self.contains = contains }
+  package init(listed: Set<[UInt8]>, isLocked: @escaping @Sendable (TabletID, [UInt8]) -> Bool = { _, _ in false }) {
+    (self.listed, self.isLocked) = (listed, isLocked)
+  }
+
+  package func contains(_ tablet: TabletID, _ key: [UInt8]) -> Bool {
+    isLocked(tablet, key)
+      || !listed.isEmpty && listed.contains(RowCodec.encode([.integer(Int64(bitPattern: tablet.rawValue))]) + key)
+  }
 
   package static func == (left: HeldRows, right: HeldRows) -> Bool { left === right }
 }

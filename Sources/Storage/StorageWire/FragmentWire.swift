@@ -35,6 +35,7 @@ extension ShardFragment {
         keyColumns: $0.keyColumns.map(Int.init))
     }
     lockWait = LockWait(wire: wire.lockWait)
+    if !wire.skippedRows.isEmpty { heldRows = HeldRows(listed: Set(wire.skippedRows.map { Array($0) })) }
     if let strength = RowLockStrength(wire: wire.unchangedStrength) { unchangedStrength = strength }
   }
 
@@ -70,6 +71,7 @@ extension ShardFragment {
       }
       if let advisoryLock { $0.advisoryLock = advisoryLock.wire }
       if lockWait != .block { $0.lockWait = lockWait.wire }
+      if let heldRows { $0.skippedRows = heldRows.listed.map { Data($0) } }
       if unchangedStrength != .noKeyUpdate { $0.unchangedStrength = unchangedStrength.wire }
       $0.setFlagsBeforeKinds(of: self)
     }

@@ -274,6 +274,10 @@ package nonisolated struct Kunlog_Operations_V1_PeerAnswer: Sendable {
   /// Fenced epochs that can begin no commit under a strong table lock.
   package var harmlessEpochs: [UInt64] = []
 
+  /// The keys that transactions have checked at copies of automatic mirrors which are now undone. Each is encoded like a row: a
+  /// table's id, then a row key. Older nodes send none.
+  package var mirrorKeys: [Data] = []
+
   /// Each is a kunlog.storage.v1.AdvisoryHolder.
   package var advisoryHolders: [Data] = []
 
@@ -1358,7 +1362,7 @@ nonisolated extension Kunlog_Operations_V1_PeerMessage: SwiftProtobuf.Message, S
 
 nonisolated extension Kunlog_Operations_V1_PeerAnswer: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".PeerAnswer"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}is_behind\0\u{3}is_granted\0\u{3}table_locks\0\u{1}sequence\0\u{3}metadata_index\0\u{3}holds_advisory_locks\0\u{3}advisory_holders\0\u{1}announcements\0\u{3}harmless_epochs\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}is_behind\0\u{3}is_granted\0\u{3}table_locks\0\u{1}sequence\0\u{3}metadata_index\0\u{3}holds_advisory_locks\0\u{3}advisory_holders\0\u{1}announcements\0\u{3}harmless_epochs\0\u{3}mirror_keys\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1375,6 +1379,7 @@ nonisolated extension Kunlog_Operations_V1_PeerAnswer: SwiftProtobuf.Message, Sw
       case 7: try { try decoder.decodeRepeatedBytesField(value: &self.advisoryHolders) }()
       case 8: try { try decoder.decodeRepeatedMessageField(value: &self.announcements) }()
       case 9: try { try decoder.decodeRepeatedUInt64Field(value: &self.harmlessEpochs) }()
+      case 10: try { try decoder.decodeRepeatedBytesField(value: &self.mirrorKeys) }()
       default: break
       }
     }
@@ -1408,6 +1413,9 @@ nonisolated extension Kunlog_Operations_V1_PeerAnswer: SwiftProtobuf.Message, Sw
     if !self.harmlessEpochs.isEmpty {
       try visitor.visitPackedUInt64Field(value: self.harmlessEpochs, fieldNumber: 9)
     }
+    if !self.mirrorKeys.isEmpty {
+      try visitor.visitRepeatedBytesField(value: self.mirrorKeys, fieldNumber: 10)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1420,6 +1428,7 @@ nonisolated extension Kunlog_Operations_V1_PeerAnswer: SwiftProtobuf.Message, Sw
     if lhs.holdsAdvisoryLocks != rhs.holdsAdvisoryLocks {return false}
     if lhs.announcements != rhs.announcements {return false}
     if lhs.harmlessEpochs != rhs.harmlessEpochs {return false}
+    if lhs.mirrorKeys != rhs.mirrorKeys {return false}
     if lhs.advisoryHolders != rhs.advisoryHolders {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true

@@ -17,6 +17,7 @@ package final class NodeTableLocks {
   /// Own sessions that wait, or whose locks other nodes keep.
   private(set) var watched: [SessionReference: SessionTableLocks] = [:]
   private var guests = GuestList<SessionReference>()
+  var mirrorKeys = HeldMirrorKeys()
   /// The epochs that have said that they hold advisory locks.
   package var advisoryHolders: Set<UInt64> = []
   private var polled: Set<UInt64> = []
@@ -82,6 +83,7 @@ package final class NodeTableLocks {
       $0.holdsAdvisoryLocks = services.sessions.holdAdvisoryLocks
       $0.announcements = services.notifications.announcements
       $0.harmlessEpochs = harmlessEpochs
+      $0.mirrorKeys = mirrorKeys.encoded(in: services.metadata.image)
     }
   }
 

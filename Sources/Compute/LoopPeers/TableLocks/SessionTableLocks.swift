@@ -40,6 +40,7 @@ package final class SessionTableLocks {
   package var kept = 0
   package var beforeEpochs = BeforeEpochs()
   private var strongCount = 0
+  private var holdsMirrorKeys = false
   /// Whether other nodes may keep something that the session no longer holds or wants.
   private var hasNews = false
   /// The metadata index that other nodes reach before they release anything.
@@ -64,6 +65,14 @@ package final class SessionTableLocks {
     guard !hasEnded, !holds(lock) else { return }
     held.append(lock)
     node.hold(lock, owner)
+  }
+
+  /// Adds the lock that stands for a row key of an automatic mirror. Others only wait for it passively, so it is always admitted.
+  package func hold(_ lock: TableLock, forKey key: [StoredValue], of table: ObjectID) {
+    guard !hasEnded, !holds(lock) else { return }
+    node.mirrorKeys.add(key, of: table, owner, mark: mark)
+    holdsMirrorKeys = true
+    hold(lock)
   }
 
   // MARK: Taking
@@ -221,6 +230,7 @@ package final class SessionTableLocks {
     }
     let strong = strongCount == 0 ? 0 : held[mark...].count(where: \.mode.isStrong)
     held.removeLast(held.count - mark)
+    if holdsMirrorKeys { holdsMirrorKeys = node.mirrorKeys.release(to: mark, owner) }
     node.set(owner, held: held, request: nil)
     guard strong > 0 else { return hasNews }
     strongCount -= strong

@@ -19,11 +19,6 @@ struct LockPlanner {
       rangeTable: rangeTable, planner: planner, query: locking, isMySQL: analyzer.mysql != nil)
     var plan = try queryPlanner.plan()
     (plan.locks, plan.rowLocks) = (locks, rows?.placed(by: queryPlanner))
-    if let rows, rows.wait == .skipLocked, rows.isLimited,
-      plan.relations.contains(where: { $0.tablets.first?.automaticMirror != nil })
-    {
-      plan.rowLocks?.unlimited = try unlimited(locking, locks, rows)
-    }
     // Without a condition, all rows are examined.
     guard locks != nil, query.plainSelect == nil, case .select(let select) = query.body,
       let condition = select.condition,
@@ -33,24 +28,6 @@ struct LockPlanner {
     examined.commonTables = query.commonTables
     plan.examinedRows = [try self.plan(examined, locking: clauses)]
     return plan
-  }
-
-  /// nil if computing further rows could have effects, or LIMIT or OFFSET reads a table.
-  private func unlimited(_ query: Query, _ locks: TabletLocks?, _ rows: RowLocks) throws(SQLError) -> UnlimitedQuery? {
-    let parts = QueryParts(of: query, rangeTable)
-    guard !parts.isVolatile || !parts.mustStayLocal,
-      query.commonTables.isEmpty || ![query.offset, query.limit].contains(where: { $0?.hasSubquery == true }),
-      let offset = try analyzer.writes.rowParameter(query.offset ?? .constant(.null, .int8)),
-      let limit = try analyzer.writes.rowParameter(query.limit ?? .constant(.null, .int8))
-    else { return nil }
-    var all = query
-    (all.offset, all.limit) = (nil, nil)
-    let queryPlanner = QueryPlanner(
-      rangeTable: rangeTable, planner: planner, query: all, isMySQL: analyzer.mysql != nil)
-    var plan = try queryPlanner.plan()
-    (plan.locks, plan.rowLocks) = (locks, rows.placed(by: queryPlanner))
-    plan.rowCounts = [RowCountCheck(clause: .limit, value: limit), RowCountCheck(clause: .offset, value: offset)]
-    return UnlimitedQuery(plan, offset: offset, limit: limit)
   }
 
   /// Like `plan`, with `QueryPlan.readLocks`.

@@ -537,8 +537,6 @@ package struct RowLocks: Sendable {
   package var visibleColumns: Int
   /// Whether LIMIT or OFFSET chooses among the rows.
   package var isLimited = false
-  /// Set if it may have to skip the keys of an automatic mirror.
-  package var unlimited: UnlimitedQuery?
   /// Whether rows are locked in the query's order, rather than by their keys.
   package var isSorted = false
 }

@@ -487,6 +487,12 @@ package nonisolated struct Kunlog_Storage_V1_Fragment: @unchecked Sendable {
   /// Clears the value of `label`. Subsequent reads from it will return its default value.
   package mutating func clearLabel() {_uniqueStorage()._label = nil}
 
+  /// Further rows that SKIP LOCKED leaves out. Each is encoded like a row: a tablet's id, then a row key. Older nodes ignore them.
+  package var skippedRows: [Data] {
+    get {_storage._skippedRows}
+    set {_uniqueStorage()._skippedRows = newValue}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -2289,7 +2295,7 @@ nonisolated extension Kunlog_Storage_V1_TabletReference: SwiftProtobuf.Message, 
 
 nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Fragment"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}tablets\0\u{1}sql\0\u{1}parameters\0\u{3}parameter_columns\0\u{3}parameter_rows\0\u{3}is_write\0\u{3}result_columns\0\u{1}locking\0\u{3}lock_only\0\u{3}unchanged_strength\0\u{3}row_locks\0\u{3}lock_wait\0\u{3}advisory_lock\0\u{1}counting\0\u{3}moves_rows\0\u{3}locks_gaps\0\u{3}began_at\0\u{3}changes_nothing\0\u{3}locks_values\0\u{1}kind\0\u{3}indexed_columns\0\u{3}reports_changes\0\u{3}ignores_snapshot\0\u{3}key_parameters\0\u{2}\u{6}label\0\u{4}\u{5}leaves_partition\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}tablets\0\u{1}sql\0\u{1}parameters\0\u{3}parameter_columns\0\u{3}parameter_rows\0\u{3}is_write\0\u{3}result_columns\0\u{1}locking\0\u{3}lock_only\0\u{3}unchanged_strength\0\u{3}row_locks\0\u{3}lock_wait\0\u{3}advisory_lock\0\u{1}counting\0\u{3}moves_rows\0\u{3}locks_gaps\0\u{3}began_at\0\u{3}changes_nothing\0\u{3}locks_values\0\u{1}kind\0\u{3}indexed_columns\0\u{3}reports_changes\0\u{3}ignores_snapshot\0\u{3}key_parameters\0\u{2}\u{6}label\0\u{4}\u{5}leaves_partition\0\u{3}skipped_rows\0")
 
   fileprivate class _StorageClass {
     var _tablets: [Kunlog_Storage_V1_TabletReference] = []
@@ -2318,6 +2324,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
     var _ignoresSnapshot: Bool = false
     var _keyParameters: [UInt32] = []
     var _label: Kunlog_Storage_V1_ChangeLabel? = nil
+    var _skippedRows: [Data] = []
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -2354,6 +2361,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
       _ignoresSnapshot = source._ignoresSnapshot
       _keyParameters = source._keyParameters
       _label = source._label
+      _skippedRows = source._skippedRows
     }
   }
 
@@ -2398,6 +2406,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
         case 24: try { try decoder.decodeRepeatedUInt32Field(value: &_storage._keyParameters) }()
         case 30: try { try decoder.decodeSingularMessageField(value: &_storage._label) }()
         case 35: try { try decoder.decodeSingularBoolField(value: &_storage._leavesPartition) }()
+        case 36: try { try decoder.decodeRepeatedBytesField(value: &_storage._skippedRows) }()
         default: break
         }
       }
@@ -2488,6 +2497,9 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
       if _storage._leavesPartition != false {
         try visitor.visitSingularBoolField(value: _storage._leavesPartition, fieldNumber: 35)
       }
+      if !_storage._skippedRows.isEmpty {
+        try visitor.visitRepeatedBytesField(value: _storage._skippedRows, fieldNumber: 36)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -2523,6 +2535,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
         if _storage._ignoresSnapshot != rhs_storage._ignoresSnapshot {return false}
         if _storage._keyParameters != rhs_storage._keyParameters {return false}
         if _storage._label != rhs_storage._label {return false}
+        if _storage._skippedRows != rhs_storage._skippedRows {return false}
         return true
       }
       if !storagesAreEqual {return false}

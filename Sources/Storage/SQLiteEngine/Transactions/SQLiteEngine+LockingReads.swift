@@ -94,7 +94,7 @@ extension SQLiteEngine {
     let held = wanted.reduce(into: [:]) {
       $0[$1.0] = tabletLocks.table.heldRows(of: $1.0, $1.1, againstOwner: .transaction(transaction.id))
     }
-    fragment.heldRows = HeldRows { held[$0]?($1) == true }
+    fragment.heldRows = HeldRows(listed: fragment.heldRows?.listed ?? []) { held[$0]?($1) == true }
     return fragment
   }
 
