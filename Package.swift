@@ -358,9 +358,9 @@ let package = Package(
         target(
           "WriteRequests",
           [
-            "Coordination", "EventLoop", "KeyConstraints", "LocalSQL", "Metadata", "PlanAdmission",
-            "PreparedStatements", "RowStreams",
-            "SQLPlan", "SQLTypes", "SessionCore", "SessionModel", "ShardClient", "StorageModel", "TransactionSteps",
+            "Coordination", "EventLoop", "KeyConstraints", "LocalSQL", "Metadata", "MetadataDecisions", "PlanAdmission",
+            "PreparedStatements", "RowStreams", "SQLPlan", "SQLTypes", "SessionCore", "SessionModel", "ShardClient",
+            "StorageModel", "TransactionSteps",
           ]),
         target(
           "Queries",

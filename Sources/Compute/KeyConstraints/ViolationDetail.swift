@@ -21,15 +21,6 @@ package struct ViolationDetail {
     return "Failing row contains (\(values.joined(separator: ", ")))."
   }
 
-  /// Adds the row's key to a unique violation, unless its index has expressions, whose values are not known here.
-  package func explain(_ error: SQLError, duplicateRow row: [StoredValue]) -> SQLError {
-    guard row.count >= table.columns.count,
-      let index = image.indexes(of: table.id).first(where: { $0.name == error.constraint }),
-      index.parts.allSatisfy({ $0.expression == nil })
-    else { return error }
-    return explain(error, duplicate: index.parts.map { row[$0.column - 1] }, of: index.parts)
-  }
-
   /// Adds a key to a unique violation: as its detail, and as its subject for MySQL's wording.
   package func explain(
     _ error: SQLError, duplicate values: [StoredValue], of parts: [IndexDefinition.Part],

@@ -90,7 +90,8 @@ struct EntryFiller {
       locked = try await read(query, scope)
     }
     var entries: [[StoredValue]] = []
-    do { for row in locked { if let entry = try statements.entry(of: row) { entries.append(entry) } } } catch {
+    do { for row in locked { if let entry = try statements.entry(of: row, in: piece) { entries.append(entry) } } } catch
+    {
       throw .failed(error)
     }
     if try await insert(entries, statements, skipsOthers: true, scope) < entries.count,

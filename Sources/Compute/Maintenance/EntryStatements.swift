@@ -36,8 +36,10 @@ struct EntryStatements {
   func rowKey(of row: [StoredValue]) -> [StoredValue] { rowKeyPlaces.map { row[$0] } }
 
   /// nil if the row has none.
-  func entry(of row: [StoredValue]) throws(SQLError) -> [StoredValue]? {
-    try coder.entry(for: Array(row.prefix(coder.attributes.count)), KeyExpressions.evaluate)
+  func entry(of row: [StoredValue], in piece: TabletTarget) throws(SQLError) -> [StoredValue]? {
+    try coder.entry(
+      for: Array(row.prefix(coder.attributes.count)), at: [.integer(Int64(piece.tabletID.rawValue))] + rowKey(of: row),
+      KeyExpressions.evaluate)
   }
 
   /// What entries need of a piece's rows, by row key. With a key, only those that compare so to it.
@@ -58,10 +60,9 @@ struct EntryStatements {
   func insertion(into tablet: TabletTarget, skipsOthers: Bool) -> Fragment {
     let (table, values) = (Self.name(tablet), Self.parameters(global.entryTable.columns.count))
     let columns = global.entryTable.columns.map(\.name).joined(separator: ", ")
+    let missing = "SELECT \(values) WHERE NOT EXISTS (SELECT 1 FROM \(table) WHERE \(global.entryCondition))"
     let source =
-      skipsOthers
-      ? "VALUES (\(values)) ON CONFLICT DO NOTHING"
-      : "SELECT \(values) WHERE NOT EXISTS (SELECT 1 FROM \(table) WHERE (\(columns)) IS (\(values)))"
+      skipsOthers ? (global.hasRowAddress ? missing : "VALUES (\(values))") + " ON CONFLICT DO NOTHING" : missing
     return Fragment(
       shardID: tablet.shardID, tablets: [tablet], sql: "INSERT INTO \(table) (\(columns)) \(source)", parameters: [],
       columnCount: 0, isWrite: true)

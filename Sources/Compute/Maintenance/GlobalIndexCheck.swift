@@ -11,11 +11,14 @@ import ShardClient
 struct GlobalIndexCheck {
   /// Depends on the entries and their tablets, but not on their order.
   private struct Digest: Equatable {
+    /// A split or merge changes the address of a row, but not the one in its entry.
+    let ignored: Range<Int>
     var count = 0
     var sum = 0
 
     mutating func add(_ entry: [StoredValue], leaf: Int?) {
-      var hasher = Hasher()
+      var (hasher, entry) = (Hasher(), entry)
+      entry.removeSubrange(ignored)
       hasher.combine(leaf)
       RowCodec.encode(entry).withUnsafeBytes { hasher.combine(bytes: $0) }
       count += 1
@@ -49,10 +52,10 @@ struct GlobalIndexCheck {
     )
     var queries = session.queries
     queries.shared = try await session.transactions.snapshot(of: rows + entries, scope)
-    var (expected, present) = (Digest(), Digest())
+    var (expected, present) = (Digest(ignored: global.addressPlaces), Digest(ignored: global.addressPlaces))
     for query in rows {
       try await queries.read([query], columnCount: query.columnCount, scope).forEachRow { (row) throws(SQLError) in
-        if let entry = try statements.entry(of: row) {
+        if let entry = try statements.entry(of: row, in: query.tablets[0]) {
           expected.add(entry, leaf: try? statements.router.leaf(for: entry))
         }
       }

@@ -1,5 +1,4 @@
 import EventLoop
-import KeyConstraints
 import LocalSQL
 import Metadata
 import RowStreams
@@ -34,23 +33,29 @@ extension ShardWrites {
     isFirst: Bool
   ) async throws(AttemptFailure) {
     if try await insertBesideEntries(given, transaction, &outcome, mayCommit: mayCommit && isFirst) { return }
-    var (fragments, reports) = (given, [(layout: EntryLayout, changes: RowStore)]())
+    var (fragments, reports) = (given, [ReportedChanges]())
     for place in fragments.indices {
       guard let layout = fragments[place].affectedEntries else { continue }
-      let known = reports.last { $0.layout == layout }?.changes
-      let changes = known ?? RowStore(columnCount: 2 * layout.columns.count, session)
-      if known == nil { reports.append((layout, changes)) }
+      let known = reports.last { $0.layout == layout }
+      let changes = known ?? ReportedChanges(layout, session)
+      if known == nil { reports.append(changes) }
       fragments[place].maintenance = .reports(to: changes)
     }
-    if needsRowOrder(fragments) {
-      try await sendInRowOrder(fragments, &outcome, mayCommit: false, isFirst: isFirst)
-    } else {
-      try await transmit(fragments, &outcome, isFirst: isFirst)
+    do throws(AttemptFailure) {
+      if needsRowOrder(fragments) {
+        try await sendInRowOrder(fragments, &outcome, mayCommit: false, isFirst: isFirst)
+      } else {
+        try await transmit(fragments, &outcome, isFirst: isFirst)
+      }
+    } catch {
+      for report in reports { try await checkKeys(before: error, report, transaction) }
+      throw error
     }
     // Several runs may change a row twice, so their changes are netted as a whole. Their parameters are in memory too.
     let areRuns = fragments.contains { $0.rows.count > 1 } || fragments.allSatisfy(\.isPerRow)
-    for (layout, changes) in reports where changes.rowCount > 0 {
-      try await follow(changes, layout, sliceRows: areRuns ? changes.rowCount : changes.sliceRows, transaction)
+    for report in reports where report.rows.rowCount > 0 {
+      let changes = report.rows
+      try await follow(changes, report.layout, sliceRows: areRuns ? changes.rowCount : changes.sliceRows, transaction)
     }
   }
 
@@ -71,14 +76,15 @@ extension ShardWrites {
         }
         // A request has one snapshot for all its fragments.
         for ignores in [false, true] {
-          try await write(batches.filter { $0.ignoresSnapshot == ignores && !$0.entries.isEmpty })
+          try await writeInKeyOrder(
+            batches.filter { $0.ignoresSnapshot == ignores && !$0.entries.isEmpty }, transaction)
         }
       }
     }
   }
 
   /// The rows are written by now, so a stale route repeats only the entries that are left, not the statement.
-  private func write(_ batches: [EntryBatch]) async throws(AttemptFailure) {
+  func write(_ batches: [EntryBatch]) async throws(AttemptFailure) {
     guard !batches.isEmpty else { return }
     var rest = batches
     try await failingAsync { () throws(SQLError) in
@@ -139,31 +145,13 @@ extension ShardWrites {
       fragments += try routed(
         zip(layout.indexes, entries).map { EntryBatch($0, $1, inserts: true, ignoresSnapshot: false) })
     }
-    // A request that commits runs its rows first, so its errors are the usual ones.
     return try await transmit(fragments, &outcome, mayCommit: mayCommit, isFirst: true, isTrial: true)
-  }
-
-  /// Words a duplicate entry as a violation of the table's own index. Entries that have a row's key repeat only if that does.
-  func duplicate(_ entry: [StoredValue], in global: GlobalIndex) -> SQLError? {
-    let image = session.image
-    guard let table = image.tables[global.index.tableID],
-      let index = global.enforcesUniqueness ? image.indexes[global.index.id] : image.rowKey(of: table.id)
-    else { return nil }
-    let detail = ViolationDetail(table: table, image: image, context: session.conversionContext)
-    let error = SQLError.duplicate(in: index, of: table, image)
-    guard !global.enforcesUniqueness else {
-      return detail.explain(error, duplicate: global.values(in: entry), of: index.parts)
-    }
-    var row = [StoredValue](repeating: .null, count: table.columns.count)
-    let copies = entry.dropFirst(global.computedKey == nil ? 0 : ComputedKey.keyNames.count)
-    for (column, value) in zip(global.columns, copies) where column <= row.count { row[column - 1] = value }
-    return detail.explain(error, duplicateRow: row)
   }
 }
 
 extension SessionTransaction {
   /// If not, it never reads them as of a snapshot of its own, and must not conflict with the builder that has added them since.
-  fileprivate func snapshotHasEntries(of index: GlobalIndex) -> Bool {
+  func snapshotHasEntries(of index: GlobalIndex) -> Bool {
     isRepeatableRead && index.hasAllEntries(at: snapshot?.timestamp.metadataIndex ?? 0)
   }
 }

@@ -43,7 +43,9 @@ extension ShardWrites {
     guard commits else { return try await sideBySide(round, transaction, isTrial: true) }
     let (request, progress) = (try impatientRequest(round[0], transaction, commits: true), session.commitProgress)
     let reader = start(request, round[0], transaction)
-    guard await reader.readAhead()?.isLockConflict == true else { return [reader] }
+    guard let failure = await reader.readAhead(),
+      failure.isLockConflict || failure.isDuplicate && round[0].isAccompanied
+    else { return [reader] }
     session.services.shards.rollback(request.transactionID, on: request.shardID)
     session.commitProgress = progress
     return []
@@ -51,6 +53,10 @@ extension ShardWrites {
 }
 
 extension ShardFailure {
+  fileprivate var isDuplicate: Bool {
+    if case .statement(let error, _) = self { error.sqlState == .uniqueViolation } else { false }
+  }
+
   var isLockConflict: Bool {
     if case .statement(let error, _) = self { error.sqlState == .lockNotAvailable } else { false }
   }

@@ -237,8 +237,10 @@ package struct ShardWrites {
         case .rows(let fragment, _, _):
           if !chunk.sources[fragment].fragment.isNumbered, !request.commits { try await outcome.storeRows() }
         case .changes(let place, let rowCount, let values):
-          guard case .reports(let store) = chunk.sources[place].fragment.maintenance else { break }
-          try await store.append(ShardReader.Rows(fragment: place, rowCount: rowCount, values: values))
+          guard case .reports(let changes) = chunk.sources[place].fragment.maintenance else { break }
+          try await changes.append(
+            ShardReader.Rows(fragment: place, rowCount: rowCount, values: values),
+            of: chunk.fragments[place].tablets[0].id)
         case .done: finished += 1
         case .committed, .prepared: return session.settle(scope)
         }
@@ -303,13 +305,10 @@ package struct ShardWrites {
       if source.isInsert, source.rows.indices.contains(index) { row = source.rows[index] }
       if source.isInsert, let parameters = chunk.parameters { row = (try? RowCodec.decode(parameters)) ?? [] }
     }
-    if violation.kind == .unique, chunk.sources.indices.contains(violation.fragment),
-      let batch = chunk.sources[violation.fragment].fragment.entryBatch
-    {
-      return duplicate(row, in: batch.index) ?? worded
+    guard violation.kind != .unique else {
+      return duplicate(worded, row, in: table, by: chunk.sources.dropFirst(max(0, violation.fragment)).first?.fragment)
     }
     let detail = ViolationDetail(table: table, image: session.image, context: session.conversionContext)
-    guard violation.kind != .unique else { return detail.explain(worded, duplicateRow: row) }
     if let text = detail.failingRow(row) { worded.detail = text }
     return worded
   }

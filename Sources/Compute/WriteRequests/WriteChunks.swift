@@ -1,7 +1,6 @@
 import Coordination
 import Metadata
 import PreparedStatements
-import RowStreams
 import SQLPlan
 import SQLTypes
 import StorageModel
@@ -45,7 +44,7 @@ package struct WriteFragment {
   enum Maintenance {
     /// The shard refuses to change an indexed column.
     case absent
-    case reports(to: RowStore)
+    case reports(to: ReportedChanges)
     /// The entries of its rows are sent with it.
     case isAccompanied
     /// It writes entries.

@@ -2,7 +2,7 @@ import Foundation
 import Testing
 
 extension FirstLane {
-  /// Global indexes whose builds fail, or whose tables are damaged.
+  /// Global indexes that meet duplicates, whose builds fail, or whose tables are damaged.
   @Suite
   struct GlobalIndexFaultTests {
     private func split(_ cluster: Cluster, isGlobal: Bool) throws {
@@ -29,6 +29,9 @@ extension FirstLane {
       try waitUntil("it is built") { try cluster.query("SELECT state FROM kunlog.global_indexes") == "readable" }
       #expect(try cluster.kunlog(["shard", "verify", "--data", cluster.data]).contains("mail: agrees with its table"))
     }
+
+    @Test("Entries follow equal rows through a split, and a duplicate names the first key that it violates")
+    func uniqueKeys() throws { try Cluster().run(script: "unique_keys") }
 
     @Test("shard verify finds a row that differs from its entry, and its duplicate rolls the rebuild back", .long)
     func duplicate() throws {

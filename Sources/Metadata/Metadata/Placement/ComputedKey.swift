@@ -2,10 +2,12 @@ import SQLTypes
 
 /// How compute nodes derive the key of an entry that cannot simply copy a row's columns. Since feature level 21.
 ///
-/// Such an entry has `keyNames`, then `GlobalIndex.columns`, then `spellingName`.
+/// Such an entry has `keyNames`, perhaps `addressNames`, then `GlobalIndex.columns`, then `spellingName`.
 package struct ComputedKey: Sendable, Hashable {
   /// The index's first value and its other values, encoded so that equal values have equal bytes.
   package static let keyNames = ["head", "rest"]
+  /// The tablet and the hidden key that the row had when it got the entry: see `GlobalIndex.hasRowAddress`.
+  package static let addressNames = ["tablet", "hidden_key"]
   /// The values as the row has them, for error messages. NULL if the key has the same bytes.
   package static let spellingName = "spelling"
   private static let (queryOption, inputsOption) = ("key_query", "key_inputs")

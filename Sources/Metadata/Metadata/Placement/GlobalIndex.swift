@@ -49,9 +49,16 @@ package struct GlobalIndex: Sendable, Hashable {
   package let keyCount: Int
   /// Whether the key is exactly that of a unique index, so that a duplicate entry is a violation of `index`.
   ///
-  /// Otherwise the row key follows the values. Without a `computedKey`, only the first value can then be NULL in a row, and entries
+  /// Otherwise the row key or the row's address follows the values. Without a `computedKey`, only the first value can then be NULL in a row, and entries
   /// ignore the index's condition.
   package let enforcesUniqueness: Bool
+
+  /// The place of the first of `columns` in an entry.
+  package var firstCopy: Int { computedKey == nil ? 0 : entryTable.columns.count - columns.count - 1 }
+
+  /// Whether entries have `ComputedKey.addressNames`. They tell rows apart if the table has no row key, and a piece can have equal
+  /// values until the key is checked.
+  package var hasRowAddress: Bool { firstCopy > ComputedKey.keyNames.count }
 
   /// A query may use the entries only if each of these columns of the table is NOT NULL, or the query rejects NULL in it.
   /// Not for a `computedKey`.
@@ -155,10 +162,7 @@ package struct GlobalIndexes {
     guard let table = image.tables[index.tableID], let column else { return "its table is not split by a column" }
     guard index.options.isOrdered, !index.options.isExclusion else { return "it is not a B-tree" }
     let hasRowKey = image.rowKey(of: table.id) != nil
-    // If a piece refuses duplicates itself, the split key tells rows with equal values apart.
-    if needsComputedKey(index, splitBy: column), hasRowKey || index.isAlwaysUnique && !index.options.nullsAreEqual {
-      return nil
-    }
+    if needsComputedKey(index, splitBy: column), hasRowKey || index.isUnique { return nil }
     guard hasRowKey else { return "its table has no primary key" }
     guard let first = table.leadingColumns(of: index).first, table.columns[first - 1].type.isSplittable else {
       return "it does not begin with a column by which a table can be split"
@@ -224,9 +228,8 @@ package struct GlobalIndexes {
     else { return nil }
     let columns = entries.columns.compactMap { Int($0.name.dropFirst()).flatMap(table.column(ofAttribute:)) }
     let computed = ComputedKey(of: entries)
-    guard columns.count + (computed == nil ? 0 : ComputedKey.keyNames.count + 1) == entries.columns.count else {
-      return nil
-    }
+    let others = ComputedKey.keyNames + ComputedKey.addressNames + [ComputedKey.spellingName]
+    guard columns.count == entries.columns.count(where: { !others.contains($0.name) }) else { return nil }
     return GlobalIndex(
       index: index, entryTable: entries, phase: state.phase, readableSince: state.readableSince, columns: columns,
       computedKey: computed, keyCount: key.parts.count,

@@ -3,7 +3,7 @@ import SQLTypes
 
 extension ComputedKey {
   /// Uses the text of the tablets' own index, so that both agree. Columns are named by number, so a rename changes nothing.
-  init(for index: IndexDefinition, of table: TableDefinition) {
+  package init(for index: IndexDefinition, of table: TableDefinition) {
     var attributes: [ExactText: Int] = [:]
     for attribute in 1...table.attributeCount {
       let name = table.column(ofAttribute: attribute).map { table.columns[$0 - 1].name }

@@ -64,9 +64,12 @@ struct EntryTableDecider {
     let rowKey = image.rowKey(of: table.id)?.parts.map(\.column) ?? []
     let key = ComputedKey.keyNames.map { ColumnDefinition(name: $0, type: .bytea) }
     let copied = copies(rowKey + [image.pieceKey(of: table.id)?.column].compactMap(\.self), of: table)
+    // If a piece refuses duplicates itself, the split key tells rows with equal values apart.
+    let needsAddress = rowKey.isEmpty && (!index.isAlwaysUnique || index.options.nullsAreEqual)
+    let address = needsAddress ? ComputedKey.addressNames.map { ColumnDefinition(name: $0, type: .int8) } : []
     return (
-      key + copied + [ColumnDefinition(name: ComputedKey.spellingName, type: .bytea)],
-      key.count + (index.isAlwaysUnique ? 0 : rowKey.count)
+      key + address + copied + [ColumnDefinition(name: ComputedKey.spellingName, type: .bytea)],
+      key.count + (index.isAlwaysUnique ? 0 : address.count + rowKey.count)
     )
   }
 

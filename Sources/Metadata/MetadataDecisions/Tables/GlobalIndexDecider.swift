@@ -114,7 +114,7 @@ struct GlobalIndexDecider {
   private func matches(_ global: GlobalIndex, _ table: TableDefinition, _ before: Image) -> Bool {
     let old = before.tables[table.id]
     let converted = table.conversions.filter { old?.conversions.contains($0) != true }.map(\.attribute)
-    let copies = global.entryTable.columns.dropFirst(global.computedKey == nil ? 0 : ComputedKey.keyNames.count)
+    let copies = global.entryTable.columns.dropFirst(global.firstCopy)
     for (column, copy) in zip(global.columns, copies) {
       let type = table.columns[column - 1].type.withoutDomain
       guard type == copy.type, type.sqliteCollation == copy.type.sqliteCollation,

@@ -16,13 +16,18 @@ package struct EntryCoder: Sendable {
   }
 
   /// The entry for a row's values of `attributes`; nil if the row has none.
-  package func entry(for row: [StoredValue], _ evaluate: Planner.Evaluate) throws(SQLError) -> [StoredValue]? {
+  ///
+  /// - Parameter address: the row's tablet and hidden key, if the index `hasRowAddress`.
+  package func entry(for row: [StoredValue], at address: @autoclosure () -> [StoredValue], _ evaluate: Planner.Evaluate)
+    throws(SQLError) -> [StoredValue]?
+  {
     guard let computed = global.computedKey else { return row.prefix(global.keyCount).contains(.null) ? nil : row }
     let values = try evaluate(computed.query, Array(row.dropFirst(global.columns.count)))
     guard !values.isEmpty, global.index.options.nullsAreEqual || !values.contains(.null) else { return nil }
     let (key, spelling) = (encoded(values), RowCodec.encode(values))
     let ending: StoredValue = key.joined().elementsEqual(spelling) ? .null : .blob(spelling)
-    return key.map(StoredValue.blob) + Array(row.prefix(global.columns.count)) + [ending]
+    let leading = key.map(StoredValue.blob) + (global.hasRowAddress ? address() : [])
+    return leading + Array(row.prefix(global.columns.count)) + [ending]
   }
 
   /// The leading columns of the entries for the index's first value, or for all its values.
@@ -45,6 +50,19 @@ package struct EntryCoder: Sendable {
 }
 
 extension GlobalIndex {
+  /// SQLite's condition for the stored entries that can belong to a row. Its parameters are the entry that the row would get now.
+  ///
+  /// A split or merge gives rows new addresses, and leaves their entries alone. Rows with one split key share a tablet, so an entry
+  /// that names another tablet is older than that migration. The values were unique then, so it fits only one row of that time.
+  package var entryCondition: String {
+    var tests = entryTable.columns.enumerated().map { "\($1.name) \($0 < keyCount ? "=" : "IS") ?\($0 + 1)" }
+    if hasRowAddress { tests[addressPlaces] = ["(NOT \(tests[addressPlaces].joined(separator: " OR ")))"] }
+    return tests.joined(separator: " AND ")
+  }
+
+  /// Where an entry has its row's address, if it has one.
+  package var addressPlaces: Range<Int> { hasRowAddress ? ComputedKey.keyNames.count..<firstCopy : 0..<0 }
+
   /// The index's values in an entry, if it `enforcesUniqueness`.
   package func values(in entry: [StoredValue]) -> [StoredValue] {
     guard computedKey != nil else { return Array(entry.prefix(keyCount)) }

@@ -17,6 +17,8 @@ package final class EntryLayout: Sendable, Hashable {
   private let readsIndexValues: Bool
   /// Whether the first of `columns` is the hidden row key.
   private let hasHiddenKey: Bool
+  /// Whether an index `hasRowAddress`.
+  package let needsTablet: Bool
 
   /// nil if it has none.
   init?(_ table: TableDefinition, _ image: Image) {
@@ -30,6 +32,7 @@ package final class EntryLayout: Sendable, Hashable {
     tabletColumns = numbers.map { $0 - 1 + hiddenKey.count }
     places = coders.map { $0.attributes.compactMap(numbers.firstIndex) }
     hasHiddenKey = !hiddenKey.isEmpty
+    needsTablet = indexes.contains(where: \.hasRowAddress)
     readsIndexValues = columns.dropFirst(hiddenKey.count).contains(-1)
   }
 
@@ -42,15 +45,24 @@ package final class EntryLayout: Sendable, Hashable {
 
   /// For each of `indexes`, the entries of new rows; nil if only the shard's report can tell, or an expression fails.
   package func entries(ofRows rows: [[StoredValue]], _ evaluate: Planner.Evaluate) -> [[[StoredValue]]]? {
-    guard !readsIndexValues else { return nil }
-    return try? zip(coders, places).map { coder, places in
-      try rows.compactMap { row in try coder.entry(for: places.map { row[columns[$0]] }, evaluate) }
+    guard !needsTablet else { return nil }
+    let all = indexes.indices.compactMap { entries(in: $0, ofRows: rows, evaluate) }
+    return all.count == indexes.count ? all : nil
+  }
+
+  /// The same for one index. An entry gets the address of no row.
+  package func entries(in index: Int, ofRows rows: [[StoredValue]], _ evaluate: Planner.Evaluate) -> [[StoredValue]]? {
+    let inputs = places[index].map { columns[$0] }
+    guard !inputs.contains(-1) else { return nil }
+    return try? rows.compactMap { row in
+      try coders[index].entry(for: inputs.map { row[$0] }, at: [.integer(0), .integer(0)], evaluate)
     }
   }
 
   /// The entries to delete and then to insert for a series of changes. Those that come and go again, or stay, are left out.
   ///
-  /// - Parameter changes: the old values of `columns`, then the new ones. Without a row, all are NULL.
+  /// - Parameter changes: the old values of `columns`, then the new ones. Without a row, all are NULL. If it `needsTablet`,
+  ///   the id of the row's tablet follows.
   package func difference(in index: Int, after changes: [ArraySlice<StoredValue>], _ evaluate: Planner.Evaluate)
     throws(SQLError) -> (
       removed: [[StoredValue]], added: [[StoredValue]]
@@ -61,9 +73,11 @@ package final class EntryLayout: Sendable, Hashable {
     var known: [[UInt8]: Int] = [:]
     // Without a row key in it, an entry can pass to another row. The builder may not have added it for the first one.
     let tellsRows = hasHiddenKey && !indexes[index].isReadable
-    func count(_ values: ArraySlice<StoredValue>, _ step: Int) throws(SQLError) {
+    func count(_ values: ArraySlice<StoredValue>, _ step: Int, in tablet: StoredValue?) throws(SQLError) {
       guard values.contains(where: { !$0.isNull }),
-        let entry = try coders[index].entry(for: places[index].map { values[values.startIndex + $0] }, evaluate)
+        let entry = try coders[index].entry(
+          for: places[index].map { values[values.startIndex + $0] }, at: [tablet ?? .null, values[values.startIndex]],
+          evaluate)
       else { return }
       let name = RowCodec.encode(tellsRows ? entry + values.prefix(1) : entry)
       if let place = known[name] { return entries[place].balance += step }
@@ -71,8 +85,8 @@ package final class EntryLayout: Sendable, Hashable {
       entries.append((entry, step))
     }
     for change in changes {
-      try count(change.prefix(columns.count), -1)
-      try count(change.suffix(columns.count), 1)
+      try count(change.prefix(columns.count), -1, in: change.last)
+      try count(change.dropFirst(columns.count).prefix(columns.count), 1, in: change.last)
     }
     return (
       entries.filter { $0.balance < 0 }.map(\.values),
@@ -102,6 +116,7 @@ package struct EntryRouter: Sendable {
   private let router: PartitionRouter
   private let insertion: SQLTemplate
   private let deletion: SQLTemplate
+  private let deletesByKey: Bool
 
   /// nil if the entry table no longer exists.
   package init?(_ index: GlobalIndex, _ image: Image) {
@@ -114,10 +129,18 @@ package struct EntryRouter: Sendable {
       SQLTemplate(parts: [.text(head), .table(0), .text(tail)], parameters: [], columnCount: 0)
     }
     insertion = template("INSERT INTO ", " \(list(names)) VALUES \(list(places))")
+    deletesByKey = !index.hasRowAddress || index.enforcesUniqueness
     // While the index is filled, the entry with a row's unique value may be that of an unchecked duplicate.
-    let tests =
-      zip(names, places).prefix(index.keyCount).map { "\($0) = \($1)" } + ["\(list(names)) IS \(list(places))"]
-    deletion = template("DELETE FROM ", " WHERE " + tests.joined(separator: " AND "))
+    let condition = " WHERE " + index.entryCondition
+    guard !deletesByKey else {
+      deletion = template("DELETE FROM ", condition)
+      return
+    }
+    // A row that has an entry with its present address must leave the older entry to its duplicate.
+    let (key, tablet) = (names.prefix(index.keyCount).joined(separator: ", "), index.addressPlaces.lowerBound)
+    var search = template("DELETE FROM ", " WHERE (\(key)) = (SELECT \(key) FROM ")
+    search.parts += [.table(0), .text("\(condition) ORDER BY \(names[tablet]) <> \(places[tablet]) LIMIT 1)")]
+    deletion = search
   }
 
   /// The parameters of each run are an entry.
@@ -126,7 +149,7 @@ package struct EntryRouter: Sendable {
     for (place, entry) in entries.enumerated() { byLeaf[try router.leaf(for: entry), default: []].append(place) }
     return byLeaf.keys.sorted().map { leaf in
       let fragment = (inserts ? insertion : deletion).fragment(
-        [router.tree.leaves[leaf]], [], isWrite: true, isKeyed: true)
+        [router.tree.leaves[leaf]], [], isWrite: true, isKeyed: inserts || deletesByKey)
       return RoutedRows(fragment: fragment, rows: byLeaf[leaf] ?? [])
     }
   }

@@ -7,7 +7,7 @@ from operating import connect, eventually, refused
 
 holder, other, observer = (connect(int(sys.argv[3])) for _ in range(3))
 other.execute("create sequence calls")
-other.execute("create function raised(n int) returns int language plpgsql as 'begin return n + 100 + 0 * count(*) from mirror; end'")
+other.execute("create function raised(n int) returns int language plpgsql as 'begin return n + 100 * min(id) from mirror; end'")
 holder.execute("begin")
 for line in range(201, 205):
     holder.execute(f"insert into lines values ({line}, {line - 190})")

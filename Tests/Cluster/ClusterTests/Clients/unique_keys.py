@@ -1,0 +1,49 @@
+"""Unique keys of split tables, with and without a primary key: unique_keys.py KUNLOG DATA PORT."""
+
+import sys
+
+import psycopg
+from operating import connect, run
+
+kunlog, data, db = sys.argv[1], sys.argv[2], connect(int(sys.argv[3]))
+
+
+def split(table: str, pieces: int) -> None:
+    run(kunlog, "table", "split", table, "--by", "hall", "--into", pieces, "--alone", "--data", data)
+
+
+def violation(sql: str) -> tuple[str | None, str | None] | None:
+    try:
+        db.execute(sql)
+    except psycopg.errors.UniqueViolation as error:
+        return error.diag.constraint_name, error.diag.message_detail
+    return None
+
+
+db.execute("create table seat (hall int, number int unique initially deferred, tag int unique nulls not distinct)")
+db.execute("insert into seat select g % 4, g, nullif(g, 12) from generate_series(1, 12) g")
+split("seat", 2)
+assert db.execute("select state from kunlog.global_indexes").fetchall() == [("readable",)] * 2
+# From now on, the entries name former tablets.
+split("seat", 4)
+# Of two equal rows, first the new one goes, then the old one.
+db.execute("insert into seat values (1, 5, 20); delete from seat where tag = 20")
+db.execute("insert into seat values (1, 9, 21), (1, 9, 22); delete from seat where tag in (9, 21)")
+for hall in range(4):
+    for number in 5, 9:
+        detail = f"Key (number)=({number}) already exists."
+        assert violation(f"insert into seat values ({hall}, {number}, 30)") == ("seat_number_key", detail)
+    assert violation(f"insert into seat values ({hall}, 30, null)") == ("seat_tag_key", "Key (tag)=(null) already exists.")
+db.execute("update seat set number = 13 - number, hall = hall + 1")
+db.execute("delete from seat where tag is null; insert into seat values (2, 1, null)")
+assert db.execute("select hall, tag from seat where number = 4").fetchall() == [(2, 22)]
+
+db.execute("create table guest (id int primary key, hall int, email text); create unique index mail on guest (lower(email))")
+db.execute("insert into guest select g, g, 'm' || g from generate_series(1, 6) g")
+split("guest", 2)
+for hall in range(1, 7):
+    assert violation(f"insert into guest values (7, {hall}, 'M1')") == ("mail", "Key (lower(email))=(m1) already exists.")
+    for key in range(1, 7):
+        detail = f"Key (id)=({key}) already exists."
+        assert violation(f"insert into guest values ({key}, {hall}, 'M{7 - key}')") == ("guest_pkey", detail)
+run(kunlog, "shard", "verify", "--data", data)
