@@ -222,6 +222,35 @@ package struct GlobalIndexes {
     return request ?? GlobalIndex.Options()
   }
 
+  /// For an index that begins with a foreign key: the referenced table's piece for each of these pieces of entries. Entries belong on
+  /// its shard, where an INSERT locks the referenced row anyway. nil unless that table is cut alike, and uses the same shards as the
+  /// index's table.
+  package func referencedPieces(of index: IndexDefinition, for entries: [Piece]) -> [TabletDefinition]? {
+    guard let table = image.tables[index.tableID],
+      !needsComputedKey(index, splitBy: image.pieceKey(of: table.id)?.column)
+    else { return nil }
+    let (first, shards) = (index.parts[0].column, Set(image.tablets(of: table.id).map(\.shardID)))
+    for (_, key) in image.foreignKeys(of: table.id) {
+      guard let place = key.columns.firstIndex(of: first), let split = image.pieceKey(of: key.referencedTableID),
+        split.column == key.referencedColumns[place], split.hashing == entries.first?.hashing,
+        split.type.isPlaced(like: table.columns[first - 1].type)
+      else { continue }
+      let all = image.tablets(of: key.referencedTableID)
+      let found = entries.compactMap { entry in all.first { $0.piece?.bound == entry.bound } }
+      if found.count == entries.count, Set(found.map(\.shardID)) == shards { return found }
+    }
+    return nil
+  }
+
+  /// The same for the present entries.
+  package func referencedPieces(of global: GlobalIndex) -> [(entries: TabletDefinition, referenced: TabletDefinition)]?
+  {
+    let entries = image.tablets(of: global.entryTable.id)
+    return referencedPieces(of: global.index, for: entries.compactMap(\.piece)).map {
+      zip(entries, $0).map { ($0, $1) }
+    }
+  }
+
   private func resolve(_ state: GlobalIndexState) -> GlobalIndex? {
     guard let entries = state.entryTableID.flatMap({ image.tables[$0] }), let key = image.rowKey(of: entries.id),
       let index = image.indexes[state.indexID], let table = image.tables[index.tableID]

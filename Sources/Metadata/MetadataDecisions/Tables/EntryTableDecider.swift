@@ -30,13 +30,23 @@ struct EntryTableDecider {
         IndexDefinition(
           id: decision.nextID, schemaID: entries.schemaID, name: "entries_\(entries.id)_pkey", tableID: entries.id,
           parts: (1...keyCount).map { IndexDefinition.Part(column: $0) }, isUnique: true, constraint: .primaryKey)))
-    let (pieces, shards) = (image.tablets(of: table.id), shards(for: table))
-    for place in pieces.indices {
-      let shard = shards.isEmpty ? pieces[place].shardID : shards[place % shards.count]
-      var tablet = TabletDefinition(id: image.nextTabletID, tableID: entries.id, shardID: shard)
-      tablet.piece = Piece(
+    let own = image.tablets(of: table.id)
+    let pieces = own.indices.map {
+      Piece(
         column: 1, of: entries, hashing: options.hashesRuns ? .inRuns : .scattered,
-        bound: .hash(modulus: pieces.count, remainder: place))
+        bound: .hash(modulus: own.count, remainder: $0))
+    }
+    var shards = shards(for: table)
+    if let homes = GlobalIndexes(image).referencedPieces(of: index, for: pieces)?.map(\.shardID),
+      homes.allSatisfy(shards.contains),
+      Set(homes).count == min(shards.count, pieces.count)
+    {
+      shards = homes
+    }
+    for (place, piece) in pieces.enumerated() {
+      let shard = shards.isEmpty ? own[place].shardID : shards[place % shards.count]
+      var tablet = TabletDefinition(id: image.nextTabletID, tableID: entries.id, shardID: shard)
+      tablet.piece = piece
       decision.emit(.tabletCreated(tablet))
     }
     return entries.id
@@ -134,6 +144,14 @@ struct EntryTableDecider {
     }
     let counts = Dictionary(grouping: entries, by: \.shardID).mapValues(\.count)
     let targets = shards(for: table).filter(Set(pieces.map(\.shardID)).contains)
+    if targets.count > 1, let pairs = GlobalIndexes(image).referencedPieces(of: global) {
+      return pairs.first { $0.entries.shardID != $0.referenced.shardID && targets.contains($0.referenced.shardID) }.map
+      {
+        .plan(
+          $0.entries.id, target: $0.referenced.shardID, epoch: nil, maximumRetries: nil, reason: Self.reason,
+          options: options)
+      }
+    }
     guard let target = targets.min(by: { counts[$0] ?? 0 < counts[$1] ?? 0 }),
       let moved = entries.max(by: { counts[$0.shardID] ?? 0 < counts[$1.shardID] ?? 0 }),
       counts[moved.shardID, default: 0] > counts[target, default: 0] + 1

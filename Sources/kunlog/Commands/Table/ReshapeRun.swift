@@ -167,6 +167,14 @@ final class ReshapeRun {
     for own in alike where self.takers(beside: own[0]) == takers { try await move(Array(zip(own, places))) }
   }
 
+  /// Spreads the entries of a global index, beside the rows to which they refer if that is possible.
+  func spread(entriesOf index: GlobalIndex) async throws {
+    guard let pairs = GlobalIndexes(image).referencedPieces(of: index),
+      pairs.allSatisfy({ takers(beside: $0.entries).contains($0.referenced.shardID) })
+    else { return try await spread([index.entryTable]) }
+    try await move(pairs.map { ($0.entries, $0.referenced.shardID) })
+  }
+
   func showPieces() {
     for tablet in image.pieces(of: table.id) {
       print("tablet \(tablet.id) on shard \(tablet.shardID): \(image.boundText(of: tablet) ?? "all rows")")

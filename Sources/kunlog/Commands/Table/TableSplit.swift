@@ -91,7 +91,7 @@ struct TableSplit: AsyncParsableCommand {
     try await run.buildIndexes(members.flatMap { $0.indexRequests(run.image) }, of: tables)
     for index in tables.flatMap({ GlobalIndexes(run.image).of(table: $0.id) }) where index.isReadable {
       try await run.match(.init(index.entryTable, run.image))
-      if spreads { try await run.spread([index.entryTable]) }
+      if spreads { try await run.spread(entriesOf: index) }
     }
     try await run.buildIndexes(members.flatMap { $0.rebuildRequests(run.image) }, of: tables)
     for table in split.layout.mirrors { try await run.mirror(table) }
