@@ -58,7 +58,9 @@ final class ChangeEncoder {
       transactionTimeMicroseconds: 0, formats: session.state.formats)
   }
 
-  func messages(truncating tables: [ObjectID], restartsIdentity: Bool) throws(SQLError) -> [LogicalMessage] {
+  func messages(truncating tables: [ObjectID], restartsIdentity: Bool, cascades: @autoclosure () -> Bool)
+    throws(SQLError) -> [LogicalMessage]
+  {
     var (messages, targets): ([LogicalMessage], [UInt32]) = ([], [])
     for table in tables.compactMap({ image.tables[$0] }) {
       guard let shape = try makeShape(of: table), shape.filters[.truncate] != nil, !targets.contains(shape.targetID),
@@ -67,7 +69,8 @@ final class ChangeEncoder {
       messages += description(shape)
       targets.append(shape.targetID)
     }
-    return targets.isEmpty ? [] : messages + [.truncate(targets, restartsIdentity: restartsIdentity)]
+    return targets.isEmpty
+      ? [] : messages + [.truncate(targets, restartsIdentity: restartsIdentity, cascades: cascades())]
   }
 
   func messages(_ change: RowChange, _ part: ChangeOrder.Part = .whole, _ shape: Shape) async throws(SQLError)

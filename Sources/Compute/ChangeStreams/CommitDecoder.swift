@@ -1,4 +1,5 @@
 import EventLoop
+import LocalSQL
 import Metadata
 import ProtocolStorage
 import SQLTypes
@@ -38,7 +39,8 @@ final class CommitDecoder {
     encoder.use(commit.image)
     let replayed = commit.definitions.flatMap(\.steps).flatMap(\.truncatedTables)
     let cleared = commit.truncated.filter { !replayed.contains($0) }
-    send(try encoder.messages(truncating: cleared, restartsIdentity: commit.restartsIdentity))
+    send(
+      try encoder.messages(truncating: cleared, restartsIdentity: commit.restartsIdentity, cascades: commit.cascades))
     while let (shard, piece) = try await merger.nextPiece(of: commit, for: receiver) {
       let source = LoggedTransaction.Source(
         shard: shard, tablet: TabletID(rawValue: piece.tabletID), definition: Array(piece.definition))
@@ -77,7 +79,10 @@ final class CommitDecoder {
       try await RunSender(earlier, sources, self).run()
       step.apply(to: &catalog, over: commit.before)
       encoder.use(catalog)
-      send(try encoder.messages(truncating: step.truncatedTables, restartsIdentity: step.restartsIdentity))
+      send(
+        try encoder.messages(
+          truncating: step.truncatedTables, restartsIdentity: step.restartsIdentity,
+          cascades: step.events.truncatesWithCascade))
     }
     encoder.use(catalog)
     try await RunSender(runs, sources, self).run()
@@ -137,6 +142,18 @@ extension TransactionDefinitions.Step {
       case .sequenceReserved, .sequenceValueSet: true
       default: false
       }
+    }
+  }
+}
+
+extension [Event] {
+  /// Whether their statement is a TRUNCATE … CASCADE, which also empties the referencing tables that only a subscriber has.
+  var truncatesWithCascade: Bool {
+    contains {
+      guard case .schemaChange(.stated(let stated)) = $0,
+        case .truncate(_, _, let isCascade)? = try? CatalogText.parse(stated.text).first?.statement
+      else { return false }
+      return isCascade
     }
   }
 }

@@ -21,6 +21,8 @@ final class CommitMerger {
     var truncated: [ObjectID]
     /// Whether it is a TRUNCATE … RESTART IDENTITY outside a transaction block.
     var restartsIdentity: Bool
+    /// The same for CASCADE.
+    var cascades: Bool
     /// The DDL of its transactions, if their changes are labelled.
     var definitions: [(id: GlobalTransactionID, steps: [TransactionDefinitions.Step])]
     /// The metadata before it, after it, and as the shards knew them when it wrote.
@@ -134,6 +136,7 @@ final class CommitMerger {
     return Commit(
       timestamp: timestamp, lsn: lsn, changesEnd: changesEnd, time: time, lengthBytes: length,
       truncated: truncated, restartsIdentity: !truncated.isEmpty && last?.restartsIdentity == true,
+      cascades: !truncated.isEmpty && last?.record?.events.truncatesWithCascade == true,
       definitions: isDecided ? last?.committedDefinitions ?? [] : [], before: before, image: image,
       writtenImage: before.transactions.definitions.isEmpty ? before : before.withTabletsOfTransactions)
   }

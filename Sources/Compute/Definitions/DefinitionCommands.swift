@@ -191,7 +191,15 @@ struct DefinitionCommands {
     let levels = before.isEmpty && after.isEmpty ? 0 : 1
     session.state.routines.depth += levels
     defer { session.state.routines.depth -= levels }
+    // Change streams parse the recorded statement for CASCADE, so the log must not cut it, and a trigger's DDL must not replace it.
+    var stated = session.state.definitionStatement
+    if isCascade, text.utf8.count > SchemaStatement.maximumLength {
+      stated?.text =
+        "TRUNCATE \(TextFunctions.quoteIdentifier(names[0].name)) /* and \(names.count - 1) more */ "
+        + (restartIdentity ? "RESTART IDENTITY CASCADE" : "CASCADE")
+    }
     try await session.writes.triggers.fire([Firing(before)])
+    session.state.definitionStatement = stated
     let statistics = Set(ids.flatMap(session.image.family).map(\.id)).sorted().flatMap { id -> [Command] in
       guard var emptied = session.image.statistics(of: id), emptied.rowCount > 0 else { return [] }
       (emptied.rowCount, emptied.columns) = (0, [])

@@ -10,7 +10,7 @@ struct ReplicationTests {
     .relation(16_384, schema: "é", name: "t", identity: 100, [.init(name: "a", isKey: true, typeID: 23, modifier: -1)]),
     .type(16_390, schema: "public", name: "mood"), .insert(1, row), .update(1, old: nil, row),
     .update(1, old: .init(isWhole: false, row), row), .delete(1, .init(isWhole: true, row)),
-    .truncate([1, 2], restartsIdentity: true),
+    .truncate([1, 2], restartsIdentity: true, cascades: false), .truncate([1], restartsIdentity: false, cascades: true),
   ]
 
   @Test func messagesAndFramesAreReadAsTheyWereWritten() throws {

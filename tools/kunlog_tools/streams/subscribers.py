@@ -122,8 +122,7 @@ class Messages:
                 self.take(1), self.text(), self.take(8)
             return ""
         if tag == b"T":
-            self.take(1)
-            return "T " + " ".join(sorted(self.names[self.number("!I")] for _ in range(table)))
+            return f"T {self.number('!B')} " + " ".join(sorted(self.names[self.number("!I")] for _ in range(table)))
         rows = [self.row()]
         return " ".join([tag.decode(), self.names[table], *rows, *([self.row()] if tag == b"U" and rows[0][0] != "N" else [])])
 

@@ -119,7 +119,7 @@ final class PostgresFeed: ChangeFeed {
     case .insert(let id, let new): return try change(id, nil, new)
     case .update(let id, let old, let new): return try change(id, old?.values ?? new, new)
     case .delete(let id, let old): return try change(id, old.values, nil)
-    case .truncate(let ids, _): truncations = items(truncating: ids)
+    case .truncate(let ids, _, _): truncations = items(truncating: ids)
     case .type, .origin: break
     }
     return nil

@@ -34,7 +34,7 @@ package enum LogicalMessage: Sendable, Equatable {
   case insert(UInt32, [Value])
   case update(UInt32, old: OldRow?, [Value])
   case delete(UInt32, OldRow)
-  case truncate([UInt32], restartsIdentity: Bool)
+  case truncate([UInt32], restartsIdentity: Bool, cascades: Bool)
   /// Names the origin of a transaction.
   case origin
 
@@ -80,9 +80,9 @@ package enum LogicalMessage: Sendable, Equatable {
     case .delete(let id, let old):
       start("D", id)
       add(old.isWhole ? "O" : "K", old.values)
-    case .truncate(let ids, let restartsIdentity):
+    case .truncate(let ids, let restartsIdentity, let cascades):
       start("T", UInt32(ids.count))
-      bytes.append(restartsIdentity ? 2 : 0)
+      bytes.append((restartsIdentity ? 2 : 0) | (cascades ? 1 : 0))
       for id in ids { bytes.append(bigEndian: id) }
     case .origin: bytes = [UInt8(ascii: "O")] + [UInt8](repeating: 0, count: 9)
     }
@@ -121,7 +121,9 @@ package enum LogicalMessage: Sendable, Equatable {
       let count = try id()
       let options = try cursor.byte()
       guard count <= cursor.rest.count else { throw FormatError("a message ends early") }
-      self = .truncate(try (0..<count).map { (_) throws(FormatError) in try id() }, restartsIdentity: options & 2 != 0)
+      self = .truncate(
+        try (0..<count).map { (_) throws(FormatError) in try id() }, restartsIdentity: options & 2 != 0,
+        cascades: options & 1 != 0)
     case "O": self = .origin
     case let tag: throw FormatError("unknown message \(tag) of pgoutput")
     }
