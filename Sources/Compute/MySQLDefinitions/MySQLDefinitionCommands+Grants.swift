@@ -2,6 +2,7 @@ import Execution
 import Metadata
 import MySQLSessions
 import MySQLValues
+import SQLPlan
 import SQLTree
 import SQLTypes
 
@@ -89,6 +90,17 @@ extension MySQLDefinitionCommands {
     guard !privilege.isHeld(by: session.roleID, on: schema, session.image) else { return }
     guard privilege != .view else { throw session.catalog.denial(schema.id) }
     throw SQLError(mysql: 1044, "Access denied for user '\(session.user)'@'%' to database '\(schema.name)'")
+  }
+
+  /// In MySQL, creating a table gives no privilege on it. So a strict role's new table goes to the owner of its database, unless the role
+  /// may act as the owner of all tables there.
+  func disown(_ table: TableDefinition, in schema: SchemaDefinition) async throws(SQLError) {
+    let (image, role) = (session.image, session.roleID)
+    guard RoleAccess(role, image).isStrict, !image.acts(role, as: schema.ownerID),
+      !image.privileges(of: role, on: schema.id, scope: .contents).contains(.create)
+    else { return }
+    let commands = image.family(of: table.id).map { Command.alterObject($0.id, .owner(schema.ownerID)) }
+    try await session.state.stating(text) { () throws(SQLError) in try await session.append(commands) }
   }
 
   /// nil if the statement names no user. Dumps name users of the old server, who need not exist here.

@@ -15,8 +15,8 @@ from .site import Site, expect, expect_failure, expect_words, other_database
 # Takes a user and statements.
 Asker = Callable[[str, str], object]
 REFUSED = "refused"
-# Access is denied to a database, a table, a column, an operation, the tables of a view, or a routine.
-MYSQL_DENIALS = {1044, 1142, 1143, 1227, 1356, 1370}
+# Access is denied to a database, a table, a column, an operation, the tables of a view or a routine; or a definer is missing.
+MYSQL_DENIALS = {1044, 1142, 1143, 1227, 1356, 1370, 1449}
 
 
 def ask_postgresql(side: Database, user: str, sql: str) -> object:
@@ -98,8 +98,9 @@ def postgresql(site: Site) -> None:
             ("p1", "SELECT nextval('numbers')", REFUSED), ("p1", "ALTER ROLE p1 RESET kunlog_access.strict", REFUSED)]:
         expect(f"{user}: {sql}", ask_postgresql(site.cluster, user, sql), answer)
     for side in source, target:
-        side.psql("""ALTER ROLE p3 PASSWORD 'new'; ALTER ROLE p3 SET TimeZone = 'Asia/Tokyo'; COMMENT ON TABLE own.r IS 'both';
+        side.psql("""ALTER ROLE p3 SET TimeZone = 'Asia/Tokyo'; COMMENT ON TABLE own.r IS 'both';
             COMMENT ON FUNCTION own.plain IS 'both'; COMMENT ON POLICY one ON own.r IS 'both'""")
+    source.psql("ALTER ROLE p1 PASSWORD 'other'")
     target.psql("""ALTER ROLE p1 PASSWORD 'new' CONNECTION LIMIT 9; ALTER ROLE p2 SET work_mem = '8MB';
         ALTER ROLE native PASSWORD 'new'; ALTER DATABASE same SET search_path = own; COMMENT ON COLUMN t.s IS 'new';
         COMMENT ON SCHEMA public IS 'new'; COMMENT ON CONSTRAINT t_pkey ON t IS 'new'""")
@@ -143,6 +144,7 @@ MYSQL = """
     CREATE USER m1 IDENTIFIED BY 'abc', m2 IDENTIFIED BY 'abc', m3 IDENTIFIED BY 'abc', m4 IDENTIFIED BY 'abc';
     CREATE FUNCTION f() RETURNS int READS SQL DATA RETURN (SELECT max(s) FROM t);
     CREATE DEFINER = m2 VIEW x AS SELECT * FROM t; CREATE EVENT e ON SCHEDULE EVERY 1 DAY DISABLE DO SET @a = 1;
+    CREATE DEFINER = ghost PROCEDURE g1() SELECT s FROM t; CREATE DEFINER = Ghost PROCEDURE g2() SELECT s FROM t;
     GRANT SELECT (id) ON t TO m1; GRANT SELECT ON x TO m1; GRANT CREATE ROUTINE ON alike.* TO m2;
     GRANT SELECT, CREATE, EVENT ON alike.* TO m3; GRANT ALL ON alike.* TO m4"""
 
@@ -156,12 +158,15 @@ def mysql(site: Site) -> None:
         "CREATE TABLE public.n (a int)",
         "CREATE TEMPORARY TABLE n (a int)", "CREATE PROCEDURE n() SELECT 1; DROP PROCEDURE n",
         "CREATE VIEW n AS SELECT 1; DROP VIEW n", "CREATE DEFINER = abc VIEW n AS SELECT 1", "GRANT EVENT ON alike.* TO m1",
-        "CREATE EVENT n ON SCHEDULE EVERY 1 DAY DISABLE DO SET @a = 1; DROP EVENT n"]
+        "CREATE EVENT n ON SCHEDULE EVERY 1 DAY DISABLE DO SET @a = 1; DROP EVENT n", "CALL g1()", "CALL g2()"]
     wanted = answers(partial(ask_mysql, site.mariadb.port, "alike"), users, statements)
     site.start_import(url, "--keep-source")
     site.hand_over("cut", "alike")
     ask = partial(ask_mysql, site.port + 3, "alike")
     expect("answers of one side only", sorted(answers(ask, users, statements) ^ wanted), [])
+    uses = ["CREATE TABLE n (a int) PARTITION BY HASH (a) PARTITIONS 2", "SELECT * FROM n", "INSERT n VALUES (1)", "DROP TABLE n"]
+    expect("a creator's privileges", [ask("m3", sql) for sql in uses], [[], [], REFUSED, REFUSED])
+    target("DROP TABLE n")
     grants = "REVOKE CREATE ROUTINE ON alike.* FROM m2, m4; GRANT CREATE TEMPORARY TABLES ON alike.* TO m1"
     target(grants)
     expect("after GRANT and REVOKE", [ask("m1", statements[6]), ask("m4", statements[7])], [[], REFUSED])
@@ -169,13 +174,15 @@ def mysql(site: Site) -> None:
     site.mariadb.query(grants)
     target("GRANT INSERT ON alike.* TO PUBLIC; ALTER FUNCTION f SQL SECURITY INVOKER")
     expect_pause(site, "reverse", "alike", "PUBLIC has INSERT", "INVOKER on function f")
-    source("ALTER USER m2 IDENTIFIED BY 'new'")
+    source("ALTER USER m2 IDENTIFIED BY 'other'; ALTER EVENT e ON SCHEDULE EVERY 1 DAY STARTS '2036-01-01'")
     target("""REVOKE INSERT ON alike.* FROM PUBLIC; ALTER FUNCTION f SQL SECURITY DEFINER COMMENT 'new';
-        ALTER USER m1 IDENTIFIED BY 'new'; ALTER USER m2 IDENTIFIED BY 'new'; ALTER EVENT e ON COMPLETION PRESERVE ENABLE;
+        ALTER USER m1 IDENTIFIED BY 'new'; ALTER USER m2 IDENTIFIED BY 'new';
+        ALTER EVENT e ON SCHEDULE EVERY 1 DAY STARTS '2036-02-02' ON COMPLETION PRESERVE ENABLE;
         ALTER TABLE t COMMENT 'new', MODIFY s int COMMENT 'new'""")
     expect_pause(
-        site, "reverse", "alike", "cluster: ON COMPLETION of event e; the comment of column t.s; the comment of function f; "
-        "the comment of table t; the password of role m1; the status of event e.")
+        site, "reverse", "alike", "cluster: ON COMPLETION of event e; STARTS of event e; the comment of column t.s; "
+        "the comment of function f; the comment of table t; the password of role m1; the password of role m2; "
+        "the status of event e.")
     site.hand_over("reverse", "alike")
 
 

@@ -18,6 +18,8 @@ struct ImportedRole {
   var settings: [String] = []
   /// An object that runs with this role's privileges, and would allow more if the role were a superuser.
   var definedObject: String?
+  /// Whether the source names it as a definer, but lacks that account.
+  var isMissingDefiner = false
   /// Whether a restrictive policy applies to its members, who would see more without their membership.
   var restrictsMembers = false
   /// Whether it needs a grant even in the cluster's open databases and schemas.

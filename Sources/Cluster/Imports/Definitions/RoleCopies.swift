@@ -79,7 +79,9 @@ struct RoleCopies {
       destination.note(
         "The cluster has a role \(role.name) already. It is not altered, and gets that role's privileges on the copy.")
     }
-    if plan.keepsOwners, existing[role.name] == true, let object = role.definedObject {
+    if plan.keepsOwners, let bypasses = existing[role.name], bypasses || role.isMissingDefiner,
+      let object = role.definedObject
+    {
       throw ImportFailure(
         "\(object) would run with the higher privileges that this role has in the cluster; choose an owner with --owner"
       )

@@ -49,6 +49,10 @@ struct MySQLAccounts {
     if accounts.contains(where: { $0.isDefiner && !$0.ownsData }) {
       role.definedObject = "its views and stored programs"
     }
+    for account in accounts where !account.exists {
+      role.isMissingDefiner = true
+      findings.append(.note("The definer \(account.text) does not exist, so the role \(main.user) gets no privileges."))
+    }
     for group in main.groups where names.contains(group.name) && group.name != main.user {
       if accounts.allSatisfy({ $0.groups.contains { $0.name == group.name && $0.isActive } }) {
         role.groups.append((group.name, group.isAdmin))

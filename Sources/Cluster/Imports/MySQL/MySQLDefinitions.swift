@@ -102,9 +102,19 @@ struct MySQLDefinitions: Definitions {
   }
 
   /// Gives the role that is to define an object; nil if that is the import's owner.
-  private func definers(_ destination: Destination) throws -> (Object) -> String? {
-    let areKept = try plan.keepsOwners && RoleCopies(destination).wereCopied
-    return { areKept ? destination.name(ofRole: MySQLGrantTables.user(ofDefiner: $0.definer)) : nil }
+  private func definers(_ destination: Destination) throws -> (Object) throws -> String? {
+    guard try plan.keepsOwners && RoleCopies(destination).wereCopied else { return { _ in nil } }
+    let roles = Set(try destination.connect().texts("SELECT rolname FROM pg_roles").map { $0[0] })
+    return { object in
+      guard object.kind != "TABLE" else { return nil }
+      let role = destination.name(ofRole: MySQLGrantTables.user(ofDefiner: object.definer))
+      // The cluster would replace an unknown definer by the import's superuser.
+      guard roles.contains(role) else {
+        throw ImportFailure(
+          "its definer '\(object.definer)' has no role in the cluster; change it, or choose an owner with --owner")
+      }
+      return role
+    }
   }
 
   private func create(_ objects: [Object], _ destination: Destination, isTrial: Bool = false) throws {
@@ -136,7 +146,7 @@ struct MySQLDefinitions: Definitions {
       try destination.require(view.subject) {
         // Older compute nodes ignore SQL SECURITY and DEFINER.
         if view.detail == "INVOKER" { try cluster.run("\(alter) SET (security_invoker = true)") }
-        if let role = definer(view) { try cluster.run("\(alter) OWNER TO \(cluster.quoted(role))") }
+        if let role = try definer(view) { try cluster.run("\(alter) OWNER TO \(cluster.quoted(role))") }
       }
     }
   }
@@ -216,7 +226,8 @@ struct MySQLDefinitions: Definitions {
     let wanted = accounts.rights.flatMap { role, rights in
       // These are stored with the role, and an existing role is not altered.
       let omitted = roles.isNew(role) ? [] : MySQLGrantTables.creationPrivileges
-      return grants(of: rights.filter { !omitted.contains($0.privilege) }, to: role, destination)
+      let isStrict = roles.isNew(role) && accounts.roles.contains { $0.name == role && $0.isStrict }
+      return grants(of: rights.filter { !omitted.contains($0.privilege) }, to: role, isStrict: isStrict, destination)
     }
     let versions = try CopiedVersions(plan, in: cluster)
     let (version, separator) = (wanted.map(\.grant).joined(), "\u{1}" as Character)
@@ -228,9 +239,11 @@ struct MySQLDefinitions: Definitions {
     try versions.set("grants", to: version)
   }
 
-  private func grants(of rights: [MySQLGrantTables.Right], to role: String, _ destination: Destination) -> [(
-    grant: String, revoke: String
-  )] {
+  private func grants(of rights: [MySQLGrantTables.Right], to role: String, isStrict: Bool, _ destination: Destination)
+    -> [(
+      grant: String, revoke: String
+    )]
+  {
     guard !role.isEmpty || !destination.isRehearsal else { return [] }
     let grantee = role.isEmpty ? "PUBLIC" : source.quoted(destination.name(ofRole: role))
     return Dictionary(grouping: rights) { "\($0.object) \($0.isGrantable)" }.sorted { $0.key < $1.key }.compactMap {
@@ -243,7 +256,7 @@ struct MySQLDefinitions: Definitions {
         words.removeAll { $0 == "alter" || $0 == "drop" }
         destination.note("The role \(role) gets neither ALTER nor DROP, which would allow it more in Kunlog.")
       }
-      if words.contains("create"), !words.contains("alter") {
+      if words.contains("create"), !words.contains("alter"), !isStrict {
         destination.note("The role \(role) will own the tables that it creates, and so have all privileges on them.")
       }
       guard !words.isEmpty else { return nil }

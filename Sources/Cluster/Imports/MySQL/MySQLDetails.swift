@@ -7,7 +7,7 @@ struct MySQLDetails {
 
   private static let programQueries: [Query] = [
     (
-      ["the status", "ON COMPLETION", Details.start, "the comment"],
+      ["the status", "ON COMPLETION", "STARTS", "the comment"],
       "'event', event_name, status = 'ENABLED', on_completion, starts, event_comment FROM information_schema.events WHERE event_schema"
     ),
     (

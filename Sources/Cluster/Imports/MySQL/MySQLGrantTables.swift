@@ -17,6 +17,8 @@ struct MySQLGrantTables {
   struct Account {
     var user: String
     var host: String
+    /// False for a definer that has no account.
+    var exists = true
     var verifier: String?
     var connectionLimit = -1
     var isLocked = true
@@ -87,11 +89,13 @@ struct MySQLGrantTables {
     if hasRoles { try readMemberships() }
     let kinds = [("triggers", "trigger"), ("views", "table"), ("routines", "routine"), ("events", "event")]
     for (table, prefix) in kinds.prefix(plan.tables.isEmpty ? 4 : 1) where scope != .grantTables {
+      // DISTINCT would ignore letter case.
       for row in try source.texts(
-        "SELECT DISTINCT definer FROM information_schema.\(table) WHERE \(prefix)_schema = database()")
+        "SELECT definer FROM information_schema.\(table) WHERE \(prefix)_schema = database()")
       {
         let user = Self.user(ofDefiner: row[0])
-        accounts[row[0], default: Account(user: user, host: String(row[0].dropFirst(user.count + 1)))].isDefiner = true
+        accounts[row[0], default: Account(user: user, host: String(row[0].dropFirst(user.count + 1)), exists: false)]
+          .isDefiner = true
       }
     }
   }

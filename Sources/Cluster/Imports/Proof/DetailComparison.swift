@@ -4,11 +4,9 @@ import Metadata
 ///
 /// The source may be unable to take or to show such a change, and that must not block the way back. So each pauses the import once.
 struct DetailComparison {
-  private static let keys = (source: "details of the source", cluster: "details of the cluster")
+  private static let key = "details of the cluster"
   /// The metadata log shortens longer problems.
   private static let namesLength = 1500
-  /// The source's baseline after a pause. A change there may be the repetition of the named change, and says nothing about a later one.
-  private static let outdated = "?"
 
   private let run: ImportRun
   private let definitions: any Definitions
@@ -29,24 +27,19 @@ struct DetailComparison {
     for (name, value) in source.values where name.kind == "event" && run.plan.tables.isEmpty {
       cluster.values[name] = value
     }
-    try store(source, as: Self.keys.source)
-    try store(cluster, as: Self.keys.cluster)
+    try store(cluster)
   }
 
   /// Without a baseline it compares nothing.
   mutating func check() throws {
-    guard var oldSource = load(Self.keys.source), var oldCluster = load(Self.keys.cluster) else { return }
+    guard var oldCluster = load() else { return }
     let source = try definitions.details(in: nil, isQuick: false)
     checked = (try definitions.details(in: run.destination, isQuick: true), source.roles)
     let cluster = try definitions.details(in: run.destination, isQuick: false)
     let lost = cluster.changes(since: oldCluster).filter { name in
-      // The same statement gives each side another salt, or another time.
-      let isRepeated =
-        [Details.password, Details.start].contains(name.subject)
-        && ![source.values[name], Self.outdated].contains(oldSource.values[name])
       // An empty value may also be one that the source does not show.
       let isEqual = cluster.values[name] == source.values[name] && (name.kind != "role" || source.roles != nil)
-      return concernsSource(name) && !isEqual && !isRepeated
+      return concernsSource(name) && !isEqual
     }
     guard !lost.isEmpty else { return }
     var room = Self.namesLength
@@ -55,17 +48,15 @@ struct DetailComparison {
       return room >= 0
     }
     let named = lost.prefix(max(1, fitting.count))
+    let hasPassword = named.contains { $0.subject == Details.password }
     let problem =
       "changed in the cluster: \(named.map(\.text).joined(separator: "; "))\(lost.count > named.count ? "; and more" : ""). "
+      + (hasPassword ? "Salted hashes do not show whether the source has the same password. " : "")
       + "Do the same at the source, or the next reverse loses these changes. Then: kunlog import resume \(run.plan.name)"
     // Only a recorded pause lets the next attempt pass.
     try run.control.report(.cut, problem: problem, pauses: true)
-    for name in named {
-      oldCluster.values[name] = cluster.values[name]
-      oldSource.values[name] = Self.outdated
-    }
-    try store(oldSource, as: Self.keys.source)
-    try store(oldCluster, as: Self.keys.cluster)
+    for name in named { oldCluster.values[name] = cluster.values[name] }
+    try store(oldCluster)
     throw ImportRun.Paused()
   }
 
@@ -83,11 +74,13 @@ struct DetailComparison {
     name.kind != "role" || checked?.roles?.contains(name.object) != false
   }
 
-  private func store(_ details: Details, as key: String) throws {
-    try versions.set(key, rows: details.values.map { [$0.subject, $0.kind, $0.object, $1] })
+  private func store(_ details: Details) throws {
+    try versions.set(Self.key, rows: details.values.map { [$0.subject, $0.kind, $0.object, $1] })
   }
 
-  private func load(_ key: String) -> Details? {
-    versions.rows(key)?.reduce(into: Details()) { $0.values[.init(subject: $1[0], kind: $1[1], object: $1[2])] = $1[3] }
+  private func load() -> Details? {
+    versions.rows(Self.key)?.reduce(into: Details()) {
+      $0.values[.init(subject: $1[0], kind: $1[1], object: $1[2])] = $1[3]
+    }
   }
 }

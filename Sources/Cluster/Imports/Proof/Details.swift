@@ -13,7 +13,6 @@ struct Details: Equatable {
   }
 
   static let password = "the password"
-  static let start = "STARTS"
 
   /// Hashes of the values that are not empty.
   var values: [Name: String] = [:]
