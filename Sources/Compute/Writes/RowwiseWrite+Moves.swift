@@ -42,7 +42,7 @@ extension RowwiseWrite {
           event: .update, leaf: leaf, old: Array(rest.take(width)), new: Array(rest.take(width)),
           others: Array(rest), moveNumber: UInt64(number))
       }
-      try await record(arrive(changes))
+      try await countingEarlierRows(of: changes) { try await record(arrive($0)) }
     }
   }
 

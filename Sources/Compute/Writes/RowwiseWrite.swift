@@ -280,7 +280,9 @@ package final class RowwiseWrite {
 
   /// Writes admitted changes of one event.
   package func store(_ changes: [Change]) async throws {
-    try await record(write(changes.filter { $0.destination == nil }) + move(changes.filter { $0.destination != nil }))
+    try await countingEarlierRows(of: changes) { changes in
+      try await record(write(changes.filter { $0.destination == nil }) + move(changes.filter { $0.destination != nil }))
+    }
   }
 
   private func triggersTellBatches(_ changes: [Change]) async throws -> Bool {

@@ -3,6 +3,7 @@ import Metadata
 import Planning
 import SQLPlan
 import SQLTypes
+import ShardClient
 import WriteRequests
 
 extension WriteExecution {
@@ -153,4 +154,23 @@ extension WriteExecution {
 
 extension InsertPlan.AutoIncrement {
   func needsValue(_ row: [StoredValue]) -> Bool { row[column].isNull || replacesZero && row[column] == .integer(0) }
+}
+
+extension RowwiseWrite {
+  /// Writes a batch of an UPDATE. As in MySQL, the rows before one that violates a constraint still advance AUTO_INCREMENT.
+  func countingEarlierRows(of changes: [Change], _ write: ([Change]) async throws -> Void) async throws {
+    guard plan.search?.counter != nil, changes.count > 1, let transaction = session.transaction else {
+      return try await write(changes)
+    }
+    let savepoint = writes.transactions.setSavepoint(in: transaction)
+    defer { transaction.machine.release(savepoint) }
+    do { try await write(changes) } catch {
+      guard case .failed(let cause) = AttemptFailure(error), cause.sqlState.rawValue.hasPrefix("23") else {
+        throw error
+      }
+      try await writes.transactions.rollBack(transaction, to: savepoint)
+      for change in changes { try await write([change]) }
+      throw error
+    }
+  }
 }
