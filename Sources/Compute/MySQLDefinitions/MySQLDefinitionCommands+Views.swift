@@ -30,6 +30,11 @@ extension MySQLDefinitionCommands {
     let kept = isAlter ? old : nil
     let owner = try self.definer(named: definer ?? kept.flatMap { image.roles[$0.ownerID]?.name }) ?? session.roleID
     var view = written
+    // An older node would give the names to other columns.
+    if image.featureLevel < FeatureLevel.joinColumnOrder, MySQLParser.hasJoinsMark(view.queryText) {
+      view.queryText = view.queryText.replacing(MySQLParser.joinsMark, with: "", maxReplacements: 1)
+      if case .select(let query)? = try MySQLParser.parse(view: view.queryText)?.first?.statement { view.query = query }
+    }
     if isInvoker ?? (image.properties(of: kept?.id).option("security_invoker") == "true") {
       view.options = [DefinitionOption(name: "security_invoker", value: .string("true"))]
     }

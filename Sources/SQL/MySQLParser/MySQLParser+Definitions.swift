@@ -139,8 +139,10 @@ extension MySQLParser {
     session = nil
     let (start, query) = (place, try query())
     guard key != "with" else { throw unsupported("WITH CHECK OPTION") }
+    let keys = Set(tokens[start..<place].map(\.key))
+    let listsJoin = keys.contains("*") && !keys.isDisjoint(with: ["using", "natural"])
     let text =
-      (mode.contains(.pipesAsConcat) ? Self.pipesMark : Self.viewMark)
+      (mode.contains(.pipesAsConcat) ? Self.pipesMark : Self.viewMark) + (listsJoin ? Self.joinsMark : "")
       + lexer.requoted(tokens[start..<place], quote: "\"")
     return CreateViewStatement(name: name, columnNames: columns, query: query, queryText: text, orReplace: orReplace)
   }

@@ -202,6 +202,7 @@ extension MySQLParser {
       } else if take("using") {
         join.using = try names()
       }
+      join.ordersLikeMySQL = !isOlderView
       item = .join(join)
     }
     return item

@@ -35,6 +35,8 @@ package struct MySQLParser {
   var intoVariables: [String] = []
   /// The name that an INSERT gives to its new row.
   var rowAlias: String?
+  /// Set for a stored query without `joinsMark`.
+  let isOlderView: Bool
 
   /// Set within the body of a stored program.
   var programScope: ProgramScope?
@@ -48,6 +50,7 @@ package struct MySQLParser {
     var lexer = MySQLLexer(Array(text.utf8), mode: mode)
     lexer.readsAllVersions = readsAllVersions
     tokens = try lexer.all()
+    isOlderView = Self.isView(text) && !Self.hasJoinsMark(text)
     (self.lexer, self.mode, self.session, self.arguments) = (lexer, mode, session, arguments)
     noteAssignedVariables(in: tokens[...])
   }
@@ -87,9 +90,15 @@ package struct MySQLParser {
   static let viewMark = "/*mysql*/ "
   /// The same for a query in which `||` joins texts.
   static let pipesMark = viewMark + "/*pipes*/ "
+  /// Follows either mark if `*` lists a join's columns in MySQL's order. Older views have named them in PostgreSQL's order.
+  package static let joinsMark = "/*joins*/ "
 
   /// Whether a view's stored query is in MySQL's dialect.
   package static func isView(_ text: String) -> Bool { text.hasPrefix(viewMark) }
+
+  package static func hasJoinsMark(_ text: String) -> Bool {
+    [viewMark, pipesMark].contains { text.hasPrefix($0 + joinsMark) }
+  }
 
   /// The query of a view; nil if it is in PostgreSQL's dialect.
   package static func parse(view text: String) throws(SQLError) -> [ParsedStatementText]? {

@@ -156,6 +156,8 @@ package struct JoinedTable: Sendable, Hashable {
   package var left: FromItem
   package var right: FromItem
   package var using: [String]
+  /// Whether `*` lists the columns of USING or NATURAL in MySQL's order.
+  package var ordersLikeMySQL = false
   package var condition: Expression?
   package var alias: TableAlias?
   package var location: SourceLocation

@@ -2,11 +2,11 @@ import SQLTypes
 
 /// Aggregates over distinct, sorted values. SQLite allows DISTINCT only for aggregates with one argument, so these have
 /// functions of their own: `pg_array_agg_distinct(type oid, value, descending)` and `pg_string_agg_distinct(type oid,
-/// value, separator, descending)`.
+/// value, separator, descending)`. The name of a collation may follow.
 enum DistinctAggregates {
   static let aggregates = [
-    AggregateFunction("pg_array_agg_distinct", 3) { context in DistinctState(context, separatorIndex: nil) },
-    AggregateFunction("pg_string_agg_distinct", 4) { context in DistinctState(context, separatorIndex: 2) },
+    AggregateFunction("pg_array_agg_distinct", -1) { context in DistinctState(context, separatorIndex: nil) },
+    AggregateFunction("pg_string_agg_distinct", -1) { context in DistinctState(context, separatorIndex: 2) },
   ]
 }
 
@@ -19,6 +19,7 @@ private final class DistinctState: AggregateState {
   private var type = SQLType.text
   private var separator = ""
   private var isDescending = false
+  private var collation: Collation?
   private var hasRows = false
 
   init(_ context: SessionContext, separatorIndex: Int?) {
@@ -28,7 +29,11 @@ private final class DistinctState: AggregateState {
 
   func step(_ arguments: borrowing SQLiteArguments) throws(SQLError) {
     type = arguments.type(0)
-    isDescending = arguments.integer(arguments.count - 1) != 0
+    let direction = (separatorIndex ?? 1) + 1
+    isDescending = arguments.integer(direction) != 0
+    if collation == nil, arguments.count > direction + 1 {
+      collation = NeededCollations.collation(named: arguments.text(direction + 1))
+    }
     if let separatorIndex {
       if arguments.isNull(1) { return }
       separator = arguments.isNull(separatorIndex) ? "" : arguments.text(separatorIndex)
@@ -57,6 +62,11 @@ private final class DistinctState: AggregateState {
 
   /// Nulls come last.
   private func compare(_ left: StoredValue, _ right: StoredValue) -> Int {
-    ValueOrder.compare(left, right, as: type)
+    guard let collation, case .text(var first) = left, case .text(var second) = right else {
+      return ValueOrder.compare(left, right, as: type)
+    }
+    return first.withUTF8 { first in
+      second.withUTF8 { collation.compare(UnsafeRawBufferPointer(first), UnsafeRawBufferPointer($0)) }
+    }
   }
 }

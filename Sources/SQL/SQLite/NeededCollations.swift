@@ -12,7 +12,7 @@ enum NeededCollations {
     }
   }
 
-  private static func collation(named name: String) -> Collation? {
+  static func collation(named name: String) -> Collation? {
     if let compare = TextCollation(sqliteName: name)?.comparison { return Collation(name) { compare($0, $1) } }
     if name.hasPrefix(SQLType.localeCollationPrefix) {
       guard let oid = UInt16(name.dropFirst(SQLType.localeCollationPrefix.count)),

@@ -103,6 +103,10 @@ package enum FeatureLevel {
   package static let orderedChanges: UInt32 = 21
   /// Global indexes on expressions, and for every kind of unique index.
   package static let computedEntries: UInt32 = 21
+  /// Aggregates with DISTINCT compare texts by their collation.
+  package static let collatedAggregates: UInt32 = 21
+  /// MySQL's new views list the columns of USING and NATURAL in MySQL's order.
+  package static let joinColumnOrder: UInt32 = 21
 }
 
 extension Image {

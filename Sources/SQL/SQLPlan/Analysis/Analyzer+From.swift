@@ -457,6 +457,13 @@ extension Analyzer {
     if join.isNatural {
       using = leftColumns.map(\.name).filter { name in rightColumns.contains { isSameName($0.name, name) } }
     }
+    // MySQL turns a RIGHT JOIN with common columns around, and lists these in the order of the first table.
+    let ordersLikeMySQL = join.ordersLikeMySQL && (join.isNatural || !using.isEmpty)
+    let columns = ordersLikeMySQL && join.kind == .right ? rightColumns + leftColumns : leftColumns + rightColumns
+    if ordersLikeMySQL {
+      func place(_ name: String) -> Int { columns.firstIndex { isSameName($0.name, name) } ?? 0 }
+      using.sort { place($0) < place($1) }
+    }
     var condition: TypedExpression?
     var merged: [Scope.Column] = []
     if !using.isEmpty {
@@ -481,11 +488,12 @@ extension Analyzer {
     for index in items.indices {
       items[index].visibleColumns = []
       if join.kind == .full || join.kind == (index < leftItems.count ? .right : .left) {
+        if !items[index].mayBeMissing, join.kind != .full { items[index].joinCondition = condition }
         items[index].mayBeMissing = true
       }
     }
     let visible =
-      merged + (leftColumns + rightColumns).filter { column in !using.contains { isSameName($0, column.name) } }
+      merged + columns.filter { column in !using.contains { isSameName($0, column.name) } }
     let node = FromNode.join(join.kind, left, right, condition: condition)
     if let condition { conditions.append(condition) }
     guard let alias = join.alias else {

@@ -131,6 +131,8 @@ extension TypedExpression {
     contains(intoQueries: false) { part in
       switch part {
       case .nextValue: return true
+      case .aggregate(let call): return PlannerFunctions.looksUpNames(call.signature, call.arguments, call.type)
+      case .window(let call): return PlannerFunctions.looksUpNames(call.signature, call.arguments, call.type)
       case .call(let call):
         guard PlannerFunctions.isComputeNodeOnly(call) else { return false }
         return call.signature.volatility == .volatile || !part.relations.isEmpty

@@ -26,6 +26,8 @@ final class Scope {
     var hasName = true
     /// Whether an outer join may put nulls in the place of its row.
     var mayBeMissing = false
+    /// What holds if that row is not missing.
+    var joinCondition: TypedExpression?
     /// Whether it is a function of a plain type. Its name then stands for the value, not for a row.
     var isScalar = false
   }

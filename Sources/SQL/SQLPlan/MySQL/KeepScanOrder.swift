@@ -62,8 +62,9 @@ struct KeepScanOrder {
     {
       return overSortedRows(query, select, by: keys)
     }
+    let needsSortedRows = select.hasWindows || query.ownExpressions.contains(where: \.drawsFromSeries)
     let isComputedInOrder =
-      select.hasWindows
+      needsSortedRows
       || (select.targets + [select.condition].compactMap(\.self)).contains { $0.isVolatile && $0.mustStayLocal }
     guard isShown || isComputedInOrder else { return query }
     if query.orderBy.isEmpty, query.ownRelations.count == 1 { orderSource(of: &query) }
@@ -73,7 +74,7 @@ struct KeepScanOrder {
     let keys = keys(select, after: query.orderBy)
     guard !keys.isEmpty else { return query }
     guard select.distinct == .no else { return byFirstRows(query, select, keys) }
-    if select.hasWindows || isComputedInOrder && query.orderBy.isEmpty,
+    if needsSortedRows || isComputedInOrder && query.orderBy.isEmpty,
       shared.isDisjoint(with: query.ownRelations)
     {
       return overSortedRows(query, select, by: self.keys(select, after: []))

@@ -41,7 +41,7 @@ extension TypeResolver {
     case ("_interval", _): throw failure(.syntaxError, "an INTERVAL can only be added to a date or subtracted from it")
     case ("from_unixtime", 2): return other("date_format", other("from_unixtime", a[0]), a[1])
     case ("unix_timestamp", 0): return other("unix_timestamp", other("now"))
-    case ("rand", 0...1): return other("random")
+    case ("rand", 0): return other("random")
     case ("database", 0), ("schema", 0): return other("current_schema")
     default: return nil
     }
@@ -184,6 +184,7 @@ extension TypeResolver {
       let sql = "\(name == "least" ? "min" : "max")($1 COLLATE \(type.sqliteOrderCollation ?? "BINARY")\(others))"
       return try computing(type, from: values) { call(name, $0, type, .inline(sql)) }
     case ("like", 2...3): return .and(try prefixRange(a) + [retyped(mysqlFunction(name, a), .bool)])
+    case ("rand", 1): return try random(seed: a[0])
     case ("uuid", 0): return try converted(builtIn("gen_random_uuid"), to: .text)
     case ("sleep", 1):
       return call(name, [try builtIn("pg_sleep", converted(a[0], to: .float8))], .int8, .inline("length($1)"))

@@ -90,15 +90,16 @@ extension WriteAnalyzer {
     if seen.autoIncrement?.column == index { return .constant(.null, column.type) }
     let value = try defaultValue(column)
     guard value.isNullLiteral, column.isNotNull, !column.isGenerated else { return value }
+    let isEnumeration = seen.declared(index)?.name == .enumeration
     // A trigger may still fill it.
-    if mode.contains(.strict),
+    if mode.contains(.strict), !(isEnumeration && hasBeforeTrigger(.insert, table)),
       planner.image.triggers(of: table.id).contains(where: {
         $0.trigger?.kind.contains([.before, .insert, .row]) == true
       })
     {
       return value
     }
-    if seen.declared(index)?.name != .enumeration {
+    if !isEnumeration {
       let missing = SQLError(noDefaultFor: column.name)
       guard !mode.contains(.strict) else { throw missing }
       if !analyzer.warnings.contains(missing) { analyzer.warnings.append(missing) }

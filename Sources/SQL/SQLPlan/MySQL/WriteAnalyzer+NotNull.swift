@@ -34,10 +34,10 @@ extension WriteAnalyzer {
   /// The value of a column that INSERT … VALUES leaves out, in either dialect.
   func omittedValue(_ index: Int, of table: TableDefinition) throws(SQLError) -> TypedExpression {
     let column = table.columns[index]
-    guard mysql?.contains(.strict) == false, column.needsValue, hasBeforeTrigger(.insert, table),
+    guard let mode = mysql, column.needsValue, hasBeforeTrigger(.insert, table),
       try defaultValue(column).isNullLiteral
     else { return try defaultValue(index, of: table) }
-    analyzer.omittedColumns.insert(index)
+    if !mode.contains(.strict) { analyzer.omittedColumns.insert(index) }
     return .constant(.null, column.type)
   }
 
@@ -70,7 +70,7 @@ extension WriteAnalyzer {
   }
 
   /// Whether a trigger of MySQL's dialect runs before one of the events.
-  private func hasBeforeTrigger(_ events: Trigger.Kind, _ table: TableDefinition) -> Bool {
+  func hasBeforeTrigger(_ events: Trigger.Kind, _ table: TableDefinition) -> Bool {
     planner.image.attachments[analyzer.baseTables[table.id] ?? table.id]?.contains {
       guard let trigger = $0.trigger, trigger.firing != "D", trigger.kind.contains(.before) else { return false }
       return !trigger.kind.isDisjoint(with: events) && planner.image.mysqlOrder(of: $0) != nil

@@ -217,7 +217,11 @@ struct InsertPlanner {
     _ source: Expression, _ index: Int, _ scope: Scope
   ) throws(SQLError) -> TypedExpression {
     let column = table.columns[index]
-    if case .defaultValue = source { return try analyzer.writes.defaultValue(index, of: table) }
+    if case .defaultValue = source {
+      // Only after a list of columns do MariaDB's triggers see DEFAULT like an omitted value.
+      return try statement.columns.isEmpty
+        ? analyzer.writes.defaultValue(index, of: table) : analyzer.writes.omittedValue(index, of: table)
+    }
     // MariaDB's dumps have values for generated columns.
     if column.isGenerated, statement.mysql?.contains(.strict) == false {
       return try analyzer.writes.defaultValue(column)

@@ -39,12 +39,15 @@ extension SQLWriter {
     let names = ["array_agg": "pg_array_agg_distinct", "string_agg": "pg_string_agg_distinct"]
     guard let name = names[call.signature.name], let first = call.arguments.first,
       first.type.oid != SQLType.bytea.oid || arguments.count == 1, call.orderBy.count <= 1,
-      key?.expression.type.collation?.isByCodePoint != false,
+      call.collation != nil || key?.expression.type.collation?.isByCodePoint != false,
       key.map({ $0.expression.unwrapped == first.unwrapped && $0.nullsFirst == $0.isDescending }) ?? true
     else { throw SQLError(.featureNotSupported, "DISTINCT in \(call.signature.name) is not supported here") }
     let isDescending = key?.isDescending == true ? 1 : 0
     let type = first.type.composite == nil ? String(first.type.stored.oid) : first.type.argument
-    return "\(trusted: name)(\(trusted: type), \(arguments.joined(separator: ", ")), \(isDescending))"
+    let collation =
+      call.collation.flatMap { SQLType.text.with(collation: $0).sqliteOrderCollation }.map { ", '\($0)'" } ?? ""
+    return
+      "\(trusted: name)(\(trusted: type), \(arguments.joined(separator: ", ")), \(isDescending)\(trusted: collation))"
   }
 }
 

@@ -24,7 +24,8 @@ extension SQLWriter {
       try given.checkRecursiveTerm(rangeTable)
       let table = given.withDistinctSteps(&rangeTable)
       let columns: SQLText = (0..<max(1, table.query.columns.count)).map { "c\($0 + 1)" }.joined(separator: ", ")
-      let definition = try definition(of: table, in: query)
+      let packed = try definition(withIntervals: table, columns: columns, in: query)
+      let definition = if let packed { packed } else { try definition(of: table, in: query) }
       hoisted?.append("q\(table.id)(\(columns)) AS \(definition)")
     }
     let text = try body(of: query, isRecursive: isRecursive)

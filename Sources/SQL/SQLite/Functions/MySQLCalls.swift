@@ -3,10 +3,12 @@ import SQLTypes
 
 /// MySQL's functions, which are called by their name as the first argument: each connection registers three, not hundreds.
 enum MySQLCalls {
-  static let all = ["mysql_call", "mysql_brief", "mysql_local"].map { name in
-    ScalarFunction(name, -1, isStrict: false) { arguments, session throws(SQLError) in
-      try MySQLFunction.call(
-        arguments.count > 0 ? arguments.text(0) : "", Array(arguments.all.dropFirst()), session.conversion)
+  static let all =
+    [SeededRandom.function]
+    + ["mysql_call", "mysql_brief", "mysql_local"].map { name in
+      ScalarFunction(name, -1, isStrict: false) { arguments, session throws(SQLError) in
+        try MySQLFunction.call(
+          arguments.count > 0 ? arguments.text(0) : "", Array(arguments.all.dropFirst()), session.conversion)
+      }
     }
-  }
 }

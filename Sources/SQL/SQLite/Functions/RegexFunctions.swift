@@ -72,7 +72,7 @@ enum RegexFunctions {
     },
     ScalarFunction("pg_substring_similar", 3) { a, context throws(SQLError) in
       try first(
-        a.text(0), context.regularExpression(SimilarPattern.substringExpression(a.text(1), escape: a.text(2))))
+        a.text(0), context.regularExpression(SimilarPattern.regularExpression(a.text(1), escape: a.text(2))))
     },
     ScalarFunction("pg_regexp_match", -1) { a, context throws(SQLError) in
       let flags = a.count > 2 ? a.text(2) : ""

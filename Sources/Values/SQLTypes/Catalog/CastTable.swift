@@ -1,4 +1,5 @@
-/// The casts of `pg_cast` between supported types. `=` marks the binary-coercible ones.
+/// The casts of `pg_cast` between supported types. `=` marks the binary-coercible ones. If SQL follows it, the same bits are
+/// another number.
 ///
 /// A text from a `citext` is computed, because SQLite would go on comparing the bare column without letter case.
 enum CastTable {
@@ -37,44 +38,44 @@ enum CastTable {
     bool int4 explicit $1
     int8 oid implicit pg_int8_to_oid
     int2 oid implicit pg_int4_to_oid
-    int4 oid implicit =
+    int4 oid implicit =pg_int4_to_oid
     oid int8 assignment $1
-    oid int4 assignment =
+    oid int4 assignment =(($1 << 32) >> 32)
     oid regproc implicit =
     regproc oid implicit =
     int8 regproc implicit pg_int8_to_oid
     int2 regproc implicit pg_int4_to_oid
-    int4 regproc implicit =
+    int4 regproc implicit =pg_int4_to_oid
     regproc int8 assignment $1
-    regproc int4 assignment =
+    regproc int4 assignment =(($1 << 32) >> 32)
     oid regclass implicit =
     regclass oid implicit =
     int8 regclass implicit pg_int8_to_oid
     int2 regclass implicit pg_int4_to_oid
-    int4 regclass implicit =
+    int4 regclass implicit =pg_int4_to_oid
     regclass int8 assignment $1
-    regclass int4 assignment =
+    regclass int4 assignment =(($1 << 32) >> 32)
     text regclass implicit pg_in(2205, $1, -1)
     varchar regclass implicit pg_in(2205, $1, -1)
     oid regtype implicit =
     regtype oid implicit =
     int8 regtype implicit pg_int8_to_oid
     int2 regtype implicit pg_int4_to_oid
-    int4 regtype implicit =
+    int4 regtype implicit =pg_int4_to_oid
     regtype int8 assignment $1
-    regtype int4 assignment =
+    regtype int4 assignment =(($1 << 32) >> 32)
     oid regrole implicit =
     regrole oid implicit =
     int8 regrole implicit pg_int8_to_oid
-    int4 regrole implicit =
+    int4 regrole implicit =pg_int4_to_oid
     regrole int8 assignment $1
-    regrole int4 assignment =
+    regrole int4 assignment =(($1 << 32) >> 32)
     oid regnamespace implicit =
     regnamespace oid implicit =
     int8 regnamespace implicit pg_int8_to_oid
-    int4 regnamespace implicit =
+    int4 regnamespace implicit =pg_int4_to_oid
     regnamespace int8 assignment $1
-    regnamespace int4 assignment =
+    regnamespace int4 assignment =(($1 << 32) >> 32)
     oid regprocedure implicit =
     regprocedure oid implicit =
     regproc regprocedure implicit =

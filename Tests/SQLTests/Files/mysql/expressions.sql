@@ -99,9 +99,6 @@ SELECT RAND() BETWEEN 0 AND 1, LENGTH(UUID()), SLEEP(0);
 SELECT RAND(1) = RAND(1);
 --> [RAND(1) = RAND(1) int]
 --> 1
--- differs: RAND
---< [RAND(1) = RAND(1) int]
---< 0
 SELECT CONV('ff', 16, 10), BIN(5), OCT(8), HEX(255), HEX('ab'), UNHEX('6162'), CRC32('a'), FORMAT(1234567.891, 2);
 --> [CONV('ff', 16, 10) text | BIN(5) text | OCT(8) text | HEX(255) text | HEX('ab') text | UNHEX('6162') bytes | CRC32('a') int | FORMAT(1234567.891, 2) text]
 --> 255 | 101 | 10 | FF | 6162 | ab | 3904355907 | 1,234,567.89

@@ -259,7 +259,8 @@ extension ExpressionAnalyzer {
     let aggregate = TypedExpression.aggregate(
       TypedExpression.AggregateCall(
         signature: typed.signature, arguments: typed.arguments, isStar: call.isStar, isDistinct: call.isDistinct,
-        orderBy: orderBy, filter: filter, type: typed.type))
+        orderBy: orderBy, filter: filter, type: typed.type,
+        collation: call.isDistinct ? written.first.flatMap(distinctCollation) : nil))
     if scope.hasOuterItems,
       let owner = try owner(
         ofAggregateOver: QueryWalker.outerRelations(of: aggregate, analyzer.rangeTable), scope, at: call.location)
@@ -269,6 +270,12 @@ extension ExpressionAnalyzer {
     guard outerClause.allowsAggregates else { throw failure(.groupingError, misplaced, at: call.location) }
     analyzer.hasAggregates = true
     return aggregate
+  }
+
+  private func distinctCollation(of value: TypedExpression) -> TextCollation? {
+    guard planner.image.featureLevel >= FeatureLevel.collatedAggregates, !value.type.isArray else { return nil }
+    let collation = typing.language(of: [value]) ?? value.type.collation ?? value.type.withoutDomain.collation
+    return collation?.isByCodePoint == false ? collation : nil
   }
 
   // MARK: - Windows

@@ -57,7 +57,7 @@ extension ExpressionAnalyzer {
     return .caseWhen([.init(condition: .isNull(parts[0], isNegated: true), result: sum)], otherwise: nil, .tid)
   }
 
-  private func key(of id: Int, _ table: TableDefinition) -> [TypedExpression] {
+  func key(of id: Int, _ table: TableDefinition) -> [TypedExpression] {
     planner.image.rowKey(of: table.id)?.parts.map { analyzer.writes.column($0.column - 1, of: id) }
       ?? [hidden(RangeTable.rowColumn, .int8, of: id, table)]
   }

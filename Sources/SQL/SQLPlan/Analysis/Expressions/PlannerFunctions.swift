@@ -85,7 +85,7 @@ package enum PlannerFunctions {
   /// Session functions of the standard catalog that storage nodes do not have.
   private static let sessionNames: Set<String> = [
     "pg_current_schema", "pg_current_schemas", "pg_current_setting", "pg_set_config", "pg_version", "pg_backend_pid",
-    "pg_txid_current", "pg_sleep", "mysql_session", "mysql_local",
+    "pg_txid_current", "pg_sleep", "mysql_session", "mysql_local", "mysql_rand",
   ]
 
   /// Signatures of the system catalog's functions.
@@ -107,14 +107,21 @@ package enum PlannerFunctions {
   static func isComputeNodeOnly(_ call: TypedExpression.Call) -> Bool {
     if call.isRoutine { return true }
     if let name = implementationName(call.signature), implementations.contains(name) { return true }
-    // Names of regclass and similar types are looked up in the catalog.
-    let isConversion: Bool
-    switch call.signature.implementation {
-    case .inline(let text): isConversion = text.contains("pg_in(") || text.contains("pg_out(")
-    case .sqliteTyped: isConversion = true
-    case .sqlite: isConversion = false
+    return looksUpNames(call.signature, call.arguments, call.type)
+  }
+
+  /// Whether the call needs the catalog for the names of `regclass` or a similar type, also inside arrays and records.
+  static func looksUpNames(_ signature: FunctionSignature, _ arguments: [TypedExpression], _ result: SQLType) -> Bool {
+    func hasType(_ test: (SQLType) -> Bool) -> Bool { test(result) || arguments.contains { test($0.type) } }
+    switch signature.implementation {
+    case .sqlite: return false
+    case .inline(let text):
+      if !["pg_in(", "pg_out(", "pg_cast_array("].contains(where: { text.contains($0) }) { return false }
+    case .sqliteTyped: break
     }
-    return isConversion && (call.type.isRegistered || call.arguments.contains { $0.type.isRegistered })
+    return hasType(\.isRegistered)
+      || hasType { $0.hasPart(where: \.isRegistered) }
+        && hasType { $0.hasPart { $0.category == .string || $0 == .json || $0 == .jsonb } }
   }
 }
 

@@ -1,0 +1,36 @@
+import SQLTypes
+
+extension TypeResolver {
+  /// `RAND(seed)`. Its series lasts for one statement of the compute node's SQLite.
+  func random(seed: TypedExpression) throws(SQLError) -> TypedExpression {
+    let isInUpsert =
+      analyzer.clause == .updateSource && analyzer.dependencies.access.contains { $0.privileges.contains(.insert) }
+    let runsForEachRow =
+      analyzer.clause == .defaultValue || analyzer.clause == .returning || analyzer.isStepwise || isInUpsert
+    if runsForEachRow, seed.relations.isEmpty {
+      let warning = SQLError(.featureNotSupported, "The constant seed of RAND has no effect in this place")
+      if !analyzer.warnings.contains(warning) { analyzer.warnings.append(warning) }
+      return try builtIn("random")
+    }
+    return .call(.init(signature: .seededRandom, arguments: [try converted(seed, to: .int8)], type: .float8))
+  }
+}
+
+extension FunctionSignature {
+  fileprivate static let seededRandom = FunctionSignature(
+    kind: .function, name: "rand", argumentTypes: [.int8], resultType: .float8, isStrict: false, volatility: .volatile,
+    implementation: .sqlite("mysql_rand"))
+}
+
+extension TypedExpression {
+  /// Whether its value depends on the row's place in the scan, through `RAND(seed)`.
+  var drawsFromSeries: Bool {
+    contains(intoQueries: false) {
+      if case .call(let call) = $0 {
+        call.signature.implementation == FunctionSignature.seededRandom.implementation
+      } else {
+        false
+      }
+    }
+  }
+}
