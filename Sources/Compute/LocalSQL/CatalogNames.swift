@@ -57,7 +57,7 @@ package struct CatalogNames: Sendable {
       throw SQLError.missingRelation(parts.joined(separator: "."))
     case SQLType.regnamespace.oid:
       let name = try RelationNames.parts(text).last ?? ""
-      if let schema = image.schema(named: name) { return schema.id.rawValue }
+      if let oid = image.schema(named: name)?.id.rawValue ?? CatalogOID.schemas[name] { return oid }
       throw SQLError(.undefinedObject, "schema \"\(name)\" does not exist")
     case SQLType.regrole.oid:
       let name = try RelationNames.parts(text).last ?? ""
@@ -78,7 +78,8 @@ package struct CatalogNames: Sendable {
       let visible = searchPath.lazy.compactMap { relationOID(name, schema: $0) }.first == oid
       return visible ? Self.quoted(name) : Self.quoted(schema) + "." + Self.quoted(name)
     case SQLType.regproc.oid, SQLType.regprocedure.oid: return FunctionNames.name(oid, as: type, names)
-    case SQLType.regnamespace.oid: return image.schemas[id].map { Self.quoted($0.name) }
+    case SQLType.regnamespace.oid:
+      return image.schemas[id].map { Self.quoted($0.name) } ?? CatalogOID.schemas.first { $0.value == oid }?.key
     case SQLType.regrole.oid: return image.role(id).map { Self.quoted($0.name) }
     case SQLType.regtype.oid where oid >= SQLType.firstUserOID || SQLType(oid: oid).isOfExtension:
       return names.userTypeName(oid) ?? name(.regclass, oid)

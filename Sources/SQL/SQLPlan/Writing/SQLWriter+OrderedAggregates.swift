@@ -45,7 +45,7 @@ extension SQLWriter {
     let isDescending = key?.isDescending == true ? 1 : 0
     let type = first.type.composite == nil ? String(first.type.stored.oid) : first.type.argument
     let collation =
-      call.collation.flatMap { SQLType.text.with(collation: $0).sqliteOrderCollation }.map { ", '\($0)'" } ?? ""
+      call.collation.map { ", '\($0)'" } ?? ""
     return
       "\(trusted: name)(\(trusted: type), \(arguments.joined(separator: ", ")), \(isDescending)\(trusted: collation))"
   }

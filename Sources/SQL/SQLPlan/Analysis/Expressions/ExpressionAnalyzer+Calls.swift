@@ -260,7 +260,7 @@ extension ExpressionAnalyzer {
       TypedExpression.AggregateCall(
         signature: typed.signature, arguments: typed.arguments, isStar: call.isStar, isDistinct: call.isDistinct,
         orderBy: orderBy, filter: filter, type: typed.type,
-        collation: call.isDistinct ? written.first.flatMap(distinctCollation) : nil))
+        collation: call.isDistinct ? written.first.flatMap(aggregateCollation) : nil))
     if scope.hasOuterItems,
       let owner = try owner(
         ofAggregateOver: QueryWalker.outerRelations(of: aggregate, analyzer.rangeTable), scope, at: call.location)
@@ -272,10 +272,11 @@ extension ExpressionAnalyzer {
     return aggregate
   }
 
-  private func distinctCollation(of value: TypedExpression) -> TextCollation? {
+  /// SQLite's name of the collation for an aggregate that sorts texts itself; nil if they sort by code point.
+  func aggregateCollation(of value: TypedExpression) -> String? {
     guard planner.image.featureLevel >= FeatureLevel.collatedAggregates, !value.type.isArray else { return nil }
     let collation = typing.language(of: [value]) ?? value.type.collation ?? value.type.withoutDomain.collation
-    return collation?.isByCodePoint == false ? collation : nil
+    return collation?.isByCodePoint == false ? SQLType.text.with(collation: collation).sqliteOrderCollation : nil
   }
 
   // MARK: - Windows

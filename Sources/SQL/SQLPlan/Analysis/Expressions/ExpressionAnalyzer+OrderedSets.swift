@@ -86,12 +86,15 @@ extension ExpressionAnalyzer {
     analyzer.hasAggregates = true
     let element = value.type.base
     let type = fraction.type.isArray ? element.arrayType ?? .textArray : element
+    let collation: [TypedExpression] = aggregateCollation(of: value).map { [.constant(.text($0), .text)] } ?? []
     let signature = FunctionSignature(
-      kind: .aggregate, name: name, argumentTypes: [fraction.type, .bool, element], resultType: type, isStrict: false,
+      kind: .aggregate, name: name, argumentTypes: [fraction.type, .bool, element] + collation.map(\.type),
+      resultType: type, isStrict: false,
       implementation: .sqliteTyped("pg_\(name)"))
     return .aggregate(
       TypedExpression.AggregateCall(
-        signature: signature, arguments: [fraction, .constant(.boolean(keys[0].isDescending), .bool), value],
+        signature: signature,
+        arguments: [fraction, .constant(.boolean(keys[0].isDescending), .bool), value] + collation,
         isStar: false, isDistinct: false, orderBy: [], filter: filter, type: type))
   }
 }

@@ -57,8 +57,8 @@ indirect enum TypedExpression: Hashable {
     var orderBy: [SortKey]
     var filter: TypedExpression?
     var type: SQLType
-    /// With DISTINCT: the collation of its texts, unless they compare by code point.
-    var collation: TextCollation?
+    /// With DISTINCT: see `aggregateCollation`.
+    var collation: String?
   }
 
   struct WindowCall: Hashable {

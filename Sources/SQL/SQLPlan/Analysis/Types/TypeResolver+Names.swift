@@ -245,7 +245,7 @@ extension TypeResolver {
   /// A schema's oid, including system schemas.
   func schemaOID(_ name: String) -> UInt32? {
     if let schema = planner.image.schema(named: name) { return schema.id.rawValue }
-    return name == "pg_catalog" ? 11 : name == "information_schema" ? 13_000 : name == "kunlog" ? 13_700 : nil
+    return CatalogOID.schemas[name]
   }
 
   /// Splits `"A b".c` into its parts, with unquoted ones in lower case.

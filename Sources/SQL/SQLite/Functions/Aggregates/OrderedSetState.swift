@@ -1,15 +1,15 @@
 import SQLTypes
 
 /// `percentile_cont`, `percentile_disc` and `mode`. The arguments are typed: the fraction, whether the order is
-/// descending, the value. Nulls are ignored.
+/// descending, the value, and perhaps the name of a collation. Nulls are ignored.
 final class OrderedSetState: AggregateState {
   enum Kind: Sendable { case continuous, discrete, mode }
 
   let keepsRows = true
   static let aggregates: [AggregateFunction] = [
-    AggregateFunction("pg_percentile_cont", 6) { OrderedSetState(.continuous, $0) },
-    AggregateFunction("pg_percentile_disc", 6) { OrderedSetState(.discrete, $0) },
-    AggregateFunction("pg_mode", 6) { OrderedSetState(.mode, $0) },
+    AggregateFunction("pg_percentile_cont", -1) { OrderedSetState(.continuous, $0) },
+    AggregateFunction("pg_percentile_disc", -1) { OrderedSetState(.discrete, $0) },
+    AggregateFunction("pg_mode", -1) { OrderedSetState(.mode, $0) },
   ]
 
   private let kind: Kind
@@ -19,6 +19,7 @@ final class OrderedSetState: AggregateState {
   private var isDescending = false
   private var type = SQLType.text
   private var values: [StoredValue] = []
+  private var collation: Collation?
   private var head = 0
 
   init(_ kind: Kind, _ context: SessionContext) {
@@ -32,6 +33,7 @@ final class OrderedSetState: AggregateState {
       fraction = arguments[1]
       isDescending = arguments.integer(3) != 0
       type = arguments.type(4)
+      if collation == nil, arguments.count > 7 { collation = NeededCollations.collation(named: arguments.text(7)) }
     }
     if !arguments.isNull(5) { values.append(arguments[5]) }
   }
@@ -40,7 +42,7 @@ final class OrderedSetState: AggregateState {
 
   func value() throws(SQLError) -> StoredValue {
     let (type, sign) = (type, isDescending ? -1 : 1)
-    let sorted = values[head...].sorted { ValueOrder.compare($0, $1, as: type) * sign < 0 }
+    let sorted = values[head...].sorted { ValueOrder.compare($0, $1, as: type, by: collation) * sign < 0 }
     guard !sorted.isEmpty else { return .null }
     if kind == .mode { return mode(sorted) }
     guard case .text(let text) = fraction, isArray else {
@@ -63,7 +65,7 @@ final class OrderedSetState: AggregateState {
     var best = (value: sorted[0], count: 0)
     var first = 0
     for index in 1...sorted.count
-    where index == sorted.count || ValueOrder.compare(sorted[index], sorted[first], as: type) != 0 {
+    where index == sorted.count || ValueOrder.compare(sorted[index], sorted[first], as: type, by: collation) != 0 {
       if index - first > best.count { best = (sorted[first], index - first) }
       first = index
     }
