@@ -1,7 +1,7 @@
 import SQLTypes
 
 /// The shards' name for a transaction. A compute node's names consist of its id, its start time and a counter, 8 bytes
-/// each, and are never reused. Others are local to a shard, for single writes that it batches.
+/// each, and are never reused. Others are local to a shard, for reads outside of transactions.
 package struct TransactionName: Hashable, Comparable, Sendable, CustomStringConvertible {
   package var bytes: [UInt8]
   package init(_ bytes: [UInt8]) { self.bytes = bytes }

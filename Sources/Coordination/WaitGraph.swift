@@ -72,7 +72,7 @@ package struct WaitGraph<Transaction: Hashable & Comparable & Sendable>: Sendabl
 }
 
 extension WaitGraph<TransactionName> {
-  /// The waits reported by shards. Batches of single writes are omitted: they hold one tablet each, and their names are
+  /// The waits reported by shards. Batches of single writes at older nodes are omitted: they hold one tablet each, and their names are
   /// local to a shard.
   package init(reports: some Sequence<ShardTransactions>) {
     self.init(

@@ -94,7 +94,7 @@ package final class ShardWriter {
 
   // MARK: Locks on tablets
 
-  /// NOWAIT waits this long for single writes, which hold a tablet for milliseconds.
+  /// NOWAIT waits this long for single writes, which hold their locks for milliseconds.
   private static let noWaitMilliseconds = 200
 
   /// Locks tablets for writing until the end of the transaction.

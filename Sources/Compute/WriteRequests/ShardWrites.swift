@@ -17,7 +17,7 @@ import ShardClient
 package struct ShardWrites {
   /// With more RETURNING rows than this, the commit is a request of its own: the rows must be safe before it is final.
   private static let returningRowsWithCommit = 1000
-  /// Side by side, a request waits this long for single writes, which hold a tablet for milliseconds.
+  /// Side by side, a request waits this long for single writes, which hold their locks for milliseconds.
   private static let patienceMilliseconds = 10
   /// After a conflict, a session sends this many writes in order. Its tries would hold up those who wait for the same rows.
   private static let orderedAfterConflict = 100

@@ -102,9 +102,6 @@ package struct LockTable: Sendable {
 
   package func mode(of owner: Owner, on tablet: TabletID) -> Mode? { locks[tablet]?.modes[owner] }
 
-  /// The exclusive holder of a tablet.
-  package func exclusiveHolder(of tablet: TabletID) -> Owner? { locks[tablet]?.holders(against: .locksRows).first }
-
   /// All holders of a tablet.
   package func holders(of tablet: TabletID) -> [Owner] { locks[tablet]?.holders() ?? [] }
 

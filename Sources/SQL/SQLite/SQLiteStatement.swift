@@ -9,8 +9,6 @@ package final class SQLiteStatement {
   /// Whether the text contains more than this statement.
   package let hasRemainder: Bool
   private let database: SQLiteHandle
-  /// How many runs to leave out before it is tried as brief work again, see `SQLiteDatabase.briefly`.
-  package var runsUntilBrief = 0
   /// Whether it has been started and neither finished nor reset.
   package private(set) var isRunning = false
 

@@ -60,6 +60,8 @@ package final class SQLiteEngine: StorageEngine {
   private let maximumSnapshotMilliseconds: Int
   var gapLocks = GapLocks()
   var transactions: [TransactionName: EngineTransaction] = [:]
+  /// Names the queries outside of transactions that have had to wait.
+  var waitedQueries: UInt64 = 0
   /// Why the engine ended transactions that their owners have not rolled back yet.
   var endReasons: [TransactionName: SQLError] = [:]
   package internal(set) var tablets: [TabletID: TabletSummary] = [:]

@@ -27,24 +27,16 @@ package protocol StorageEngine: AnyObject {
 
   /// Starts a transaction without locking anything. Throws if the name is in use.
   func begin(_ id: TransactionName, options: TransactionOptions) throws(SQLError)
-  /// Runs a fragment within a transaction and returns the number of changed rows. Result rows are passed to `rows` in
-  /// batches; it returns false to stop. A failed fragment is undone alone, and the caller decides whether the
-  /// transaction goes on.
+  /// Runs a fragment within a transaction until it ends or has to wait. A failed fragment is undone alone, and the caller
+  /// decides whether the transaction goes on.
   ///
   /// Throws `SQLError.redefined` if the fragment was planned for another definition of a table, also if the table was
   /// altered while the fragment waited for a lock.
-  func execute(
-    _ fragment: ShardFragment, in id: TransactionName, session: ShardSession,
-    rows: @escaping @LoopActor (EncodedRows) async -> Bool
-  ) async throws(EngineFailure) -> UInt64
-  /// `execute` as a plain call, for a fragment that takes microseconds, waits for nothing and succeeds. nil: nothing was done. The
-  /// transaction's next `execute` must then be for this fragment, unless a new request begins (`setSavepoints`).
-  ///
-  /// - Parameters:
-  ///   - id: nil: a read outside of transactions.
-  ///   - snapshot: of such a read.
-  func executeAtOnce(_ fragment: ShardFragment, in id: TransactionName?, session: ShardSession, at snapshot: Timestamp)
-    -> EngineOutcome?
+  func start(_ fragment: ShardFragment, in id: TransactionName, session: ShardSession) throws(EngineFailure)
+    -> FragmentProgress
+  /// The same for a query that is a transaction by itself and locks nothing. Cancelling the task ends its wait.
+  func start(_ query: ShardFragment, at snapshot: EngineSnapshot?, session: ShardSession) throws(EngineFailure)
+    -> FragmentProgress
   /// Sets which commits the transaction's next fragments see. A REPEATABLE READ transaction keeps its first snapshot, and
   /// takes the present one at its first fragment if it was given none.
   ///
@@ -58,14 +50,6 @@ package protocol StorageEngine: AnyObject {
   var oldestSnapshotOfLeader: Timestamp? { get set }
   /// Which commits are kept for reads of past moments.
   var retention: Retention { get set }
-  /// The fast path for single writes: begins a transaction and runs statements of one tablet in it. A failed statement
-  /// is undone alone. Each may return up to `EngineStatement.maximumRowBytes` of rows. If no statement could run, ends
-  /// the transaction and throws; with 54000 if they take too long for the lock on the whole tablet.
-  func run(
-    _ statements: [EngineStatement], on tablet: TabletID, in id: TransactionName, lockTimeoutMilliseconds: Int
-  ) async throws(SQLError) -> [Result<EngineOutcome, EngineFailure>]
-  /// The same as a plain call, if all statements take microseconds, wait for nothing and succeed. nil: nothing was done.
-  func runAtOnce(_ statements: [EngineStatement], on tablet: TabletID, in id: TransactionName) -> [EngineOutcome]?
   /// Ends the transaction's running or waiting request with 57014. Earlier changes stay. The next request must call
   /// `setSavepoints` first.
   func interrupt(_ id: TransactionName)
@@ -106,12 +90,12 @@ package protocol StorageEngine: AnyObject {
   ///
   /// - Parameter index: of the entry that has prepared it.
   func show(_ id: TransactionName, _ changesets: [TabletChangeset], preparedAt index: UInt64)
-  /// Whether other transactions than these have locked single rows of the tablet.
-  func hasLockedRows(_ tablet: TabletID, besides: Set<TransactionName>) -> Bool
   /// The locks that each transaction holds and waits for.
   var locks: [TransactionName: TransactionLocks] { get }
   /// Rolls back and ends a transaction. Unknown ones are ignored.
   func rollback(_ id: TransactionName) async
+  /// The same as a plain call, if no fragment of it is running.
+  func rollbackIdle(_ id: TransactionName)
   /// Rolls back all transactions, including those that wait for a lock.
   func rollbackAll() async
   /// Waits for the transactions on these tablets that are being committed or are prepared.
@@ -459,31 +443,6 @@ package enum EngineEntry: Sendable {
     switch self {
     case .commit(_, _, let index), .changes(_, let index), .schema(_, let index): index
     }
-  }
-}
-
-/// A single write, for `StorageEngine.run`.
-///
-/// A class, because a fragment is slow to copy.
-package final class EngineStatement: Sendable {
-  /// Most bytes of rows that a statement may return here. With more it must run in `execute`, which streams them.
-  package static let maximumRowBytes = 4 << 20
-  package let fragment: ShardFragment
-  package let session: ShardSession
-  package init(fragment: borrowing ShardFragment, session: ShardSession) {
-    self.fragment = copy fragment
-    self.session = session
-  }
-}
-
-/// The result of a statement of `StorageEngine.run`.
-package struct EngineOutcome: Sendable {
-  /// Rows inserted, updated or deleted.
-  package var affected: UInt64
-  package var rows: [EncodedRows]
-  package init(affected: UInt64, rows: [EncodedRows]) {
-    self.affected = affected
-    self.rows = rows
   }
 }
 

@@ -186,4 +186,7 @@ package final class StorageNode {
 
   /// The replica's present status.
   package var replicaStatus: ReplicaStatus? { replica?.status }
+
+  /// How many read and write requests wait for something.
+  package var waitingRequests: Int { service?.requestsAtWork ?? 0 }
 }

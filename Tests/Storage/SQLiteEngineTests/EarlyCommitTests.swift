@@ -47,8 +47,8 @@ struct EarlyCommitTests {
     }
     #expect(conflict?.error.sqlState == .serializationFailure)
     await fixture.engine.rollback(older)
-    // Single writes run on the file, so they must keep out.
-    #expect(fixture.engine.hasLockedRows(TabletID(rawValue: 1), besides: []))
+    // Schema changes run on the file, so they must keep out.
+    #expect(fixture.engine.locks.values.contains { $0.held.contains(TabletID(rawValue: 1)) })
     if losesLeadership { await fixture.engine.rollbackAll() }
     for commit in shown.map(Optional.some) + [nil] {
       #expect(try await amounts() == [111, 122])

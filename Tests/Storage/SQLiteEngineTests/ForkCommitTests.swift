@@ -29,16 +29,27 @@ struct ForkCommitTests {
     let fixture = EngineFixture()
     try await fixture.open()
     try await fixture.createAccounts(1, uniqueName: false)
-    try await insert(1...100, bytes: 100, fixture)
+    // Every entry has this row instead of its own, so only the forks can bring the right ones. It is too large to be applied on the loop.
+    let other = try fixture.begin()
+    try await fixture.write("INSERT INTO t1 VALUES (0, printf('%.5000c', 'x'), 1)", 1, in: other)
+    let decoy = try await fixture.engine.changes(of: other)
+    await fixture.engine.rollback(other)
+    func commitFork(_ sql: String, _ ids: ClosedRange<Int64>) async throws {
+      let id = try fixture.begin()
+      try await fixture.write(sql, 1, in: id, rows: ids.map { [.integer($0)] })
+      _ = try await fixture.engine.changes(of: id)
+      fixture.index += 1
+      try await fixture.engine.apply([.commit(id, decoy, index: fixture.index)])
+    }
+    try await commitFork("INSERT INTO t1 VALUES (?1, printf('%.100c', 'x'), 0)", 1...100)
     try expectRecovery(rows: 100, sum: 0, fixture)
-    for step in 0..<700 {
-      try await fixture.writeAlone(
-        "UPDATE t1 SET amount = amount + 1 WHERE id = ?1", 1, rows: [[.integer(Int64(step % 100 + 1))]])
+    for _ in 0..<7 {
+      for row: Int64 in 1...100 { try await commitFork("UPDATE t1 SET amount = amount + 1 WHERE id = ?1", row...row) }
     }
     try expectRecovery(rows: 100, sum: 700, fixture)
-    try await insert(101...300, bytes: 90_000, fixture)
-    try await fixture.writeAlone("DELETE FROM t1 WHERE id > 110", 1)
-    try await insert(111...115, bytes: 9000, fixture)
+    try await commitFork("INSERT INTO t1 VALUES (?1, printf('%.90000c', 'x'), 0)", 101...300)
+    try await commitFork("DELETE FROM t1 WHERE id = ?1", 111...300)
+    try await commitFork("INSERT INTO t1 VALUES (?1, printf('%.9000c', 'x'), 0)", 111...115)
     try expectRecovery(rows: 115, sum: 700, fixture)
     await fixture.finish()
   }

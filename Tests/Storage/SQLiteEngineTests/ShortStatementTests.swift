@@ -6,7 +6,7 @@ import StorageEngine
 import StorageModel
 import Testing
 
-/// Statements that run as plain calls, and what `execute` finds when they give up.
+/// Statements that run as plain calls, and what is left when they have to wait.
 @LoopActor
 @Suite struct ShortStatementTests {
   private static let update = "UPDATE t1 SET amount = amount + ?1 WHERE id = ?2"
@@ -20,17 +20,20 @@ import Testing
     try await fixture.writeAlone(Self.update, 1, rows: [[.integer(0), .integer(1)]])
   }
 
-  private func addsAtOnce(_ amount: Int64, to row: Int64, in id: TransactionName) -> Bool {
+  private func startAdding(_ amount: Int64, to row: Int64, in id: TransactionName) throws -> FragmentProgress {
     var fragment = ShardFragment(
       .change, tablets: [.init(id: TabletID(rawValue: 1), epoch: 1)], sql: Self.update,
       parameters: RowCodec.encode([.integer(amount), .integer(row)]), parameterColumns: 2, locking: .rows)
     fragment.keyParameters = [2]
-    return fixture.engine.executeAtOnce(fragment, in: id, session: EngineFixture.session, at: .never) != nil
+    return try fixture.engine.start(fragment, in: id, session: EngineFixture.session)
+  }
+
+  private func addsAtOnce(_ amount: Int64, to row: Int64, in id: TransactionName) -> Bool {
+    if case .done = try? startAdding(amount, to: row, in: id) { true } else { false }
   }
 
   private func add(_ amount: Int64, to row: Int64, in id: TransactionName) async throws {
-    if addsAtOnce(amount, to: row, in: id) { return }
-    try await fixture.write(Self.update, 1, in: id, rows: [[.integer(amount), .integer(row)]], locksRows: true)
+    try await startAdding(amount, to: row, in: id).finish { _ in true }
   }
 
   private func amounts() async throws -> [Int64?] {
@@ -91,8 +94,10 @@ import Testing
       #expect(addsAtOnce(1, to: 2, in: id))
     }
     #expect(!addsAtOnce(1, to: 1, in: id))
+    // That one is dropped, and this one goes on after the holder has ended.
+    let waiting = try startAdding(1, to: 1, in: id)
     if holderCommits { try await fixture.commit(holder) } else { await fixture.engine.rollback(holder) }
-    try await fixture.write(Self.update, 1, in: id, rows: [[.integer(1), .integer(1)]], locksRows: true)
+    #expect(try await waiting.finish { _ in true } == 1)
     try await add(1, to: 1, in: id)
     try await fixture.commit(id)
     #expect(try await amounts() == [holderCommits ? 32 : 2, 3])

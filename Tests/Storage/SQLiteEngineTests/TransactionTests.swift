@@ -365,32 +365,4 @@ struct TransactionTests {
     #expect(try await fixture.read("SELECT count(*) FROM t1", [1], in: id) == [[.integer(20000)]])
     await fixture.finish()
   }
-
-  @Test("Writes that run together succeed or fail each for itself, as one set of changes")
-  func together() async throws {
-    let fixture = EngineFixture()
-    try await fixture.open()
-    try await fixture.createAccounts(1)
-    func statement(_ sql: String, resultColumns: Int = 0) -> EngineStatement {
-      EngineStatement(
-        fragment: ShardFragment(
-          .init(ofWrite: sql), tablets: [.init(id: TabletID(rawValue: 1), epoch: 1)], sql: sql,
-          resultColumns: resultColumns),
-        session: EngineFixture.session)
-    }
-    let id = fixture.newID()
-    let results = try await fixture.engine.run(
-      [
-        statement("INSERT INTO t1 (id, name) VALUES (1, 'one')"),
-        statement("INSERT INTO t1 (id, name) VALUES (1, 'again')"),
-        statement("INSERT INTO t1 (id, name) VALUES (2, 'two') RETURNING id, name", resultColumns: 2),
-      ], on: TabletID(rawValue: 1), in: id, lockTimeoutMilliseconds: 0)
-    #expect(try results[0].get().affected == 1)
-    #expect(throws: EngineFailure.self) { try results[1].get() }
-    #expect(try results[2].get().rows.map(\.count) == [1])
-    #expect(try RowCodec.decode(results[2].get().rows[0].bytes) == [.integer(2), .text("two")])
-    try await fixture.commit(id)
-    #expect(try await fixture.readAlone("SELECT name FROM t1 ORDER BY id", [1]) == [[.text("one")], [.text("two")]])
-    await fixture.finish()
-  }
 }

@@ -92,7 +92,11 @@ struct PreparedTransactionTests {
     shard.metadata.isSilent = true
     try await prepare(shard, transaction)
     let (old, new) = (Task { try await exists(1) }, Task { try await exists(3) })
+    var waiting: Int { shard.nodes.reduce(0) { $0 + ($1?.waitingRequests ?? 0) } }
+    try await settle { waiting == 2 }
     #expect(try await [exists(2), exists(4)] == [true, false])
+    // The transaction is still undecided.
+    try await settle { waiting == 2 }
     try await shard.client.finish(transaction, as: id(1), .commit, decisionIndex: 9, on: ShardFixture.shard)
     #expect(try await [old.value, new.value] == [false, true])
     await shard.finish()

@@ -137,7 +137,7 @@ final class ChangeRecorder {
   private static let proposal: UInt8 = 0
 
   /// The statements that create the triggers for a table with these columns.
-  static func triggers(on table: String, columns: [String], notesProposals: Bool) -> [String] {
+  static func triggers(on table: String, columns: [String]) -> [String] {
     func trigger(_ event: String, _ kind: UInt8, _ rows: [String], when condition: String = "") -> String {
       let values = rows.flatMap { row in columns.map { "\(row).\(TabletSchema.quoted($0))" } }
       let calls = stride(from: 0, to: values.count, by: valuesPerCall).map { first in
@@ -151,7 +151,8 @@ final class ChangeRecorder {
       trigger("AFTER INSERT", ChangeFormat.Kind.insert.rawValue, ["NEW"]),
       trigger("AFTER UPDATE", ChangeFormat.Kind.update.rawValue, ["OLD", "NEW"]),
       trigger("AFTER DELETE", ChangeFormat.Kind.delete.rawValue, ["OLD"]),
-    ] + (notesProposals ? [trigger("BEFORE INSERT", proposal, ["NEW"], when: "WHEN \(function)(\(proposal))")] : [])
+      trigger("BEFORE INSERT", proposal, ["NEW"], when: "WHEN \(function)(\(proposal))"),
+    ]
   }
 
   /// Registers the function that the triggers call; false: out of memory. The recorder must outlive the connection.

@@ -44,10 +44,9 @@ final class ConnectionPool {
   func take(_ purpose: TabletConnection.Purpose, _ tablet: TabletID) async throws(EngineFailure) -> TabletConnection {
     if let connection = takeIdle(purpose, tablet) { return connection }
     let life = lives[tablet] ?? 0
-    let connection = try await workers.run { [path, spill] in
+    let connection = try await workers.run { [path] in
       Result { () throws(EngineFailure) in
-        try TabletConnection(
-          path: path(tablet), tablet: tablet, purpose: purpose, spill: spill)
+        try TabletConnection(path: path(tablet), tablet: tablet, purpose: purpose)
       }
     }.get()
     connection.life = life

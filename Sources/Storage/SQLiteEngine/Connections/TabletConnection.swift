@@ -53,12 +53,8 @@ package final class TabletConnection: @unchecked Sendable {
   var life: UInt64 = 0
   /// Set by its first commit to the tablet's file.
   var log: WriteAheadLog?
-  /// For statements whose last try on the loop has failed: how many tries were left out after it. Used on the loop only.
-  var briefPauses: [ObjectIdentifier: Int] = [:]
 
   private let isInterrupted = Atomic(false)
-  /// How often the progress handler may still be called.
-  private var ticksLeft = Int.max
 
   /// Steps of SQLite's virtual machine between two calls of the progress handler.
   private static let stepsPerTick = 5000
@@ -71,10 +67,9 @@ package final class TabletConnection: @unchecked Sendable {
   ///   - path: nil: a database in memory.
   ///   - hasFunctions: whether statements may call PostgreSQL's functions. Registering these hundreds of functions is
   ///     most of the cost of opening.
-  ///   - spill: takes a writer's changes if they are many; nil: they stay in memory.
   package convenience init(
     path: String?, tablet: TabletID, purpose: Purpose, hasFunctions: Bool = true,
-    sharing: SQLiteDatabase.Sharing = .shared, spill: SpillStore? = nil
+    sharing: SQLiteDatabase.Sharing = .shared
   ) throws(EngineFailure) {
     // If the tablet was dropped meanwhile, SQLite would create an empty file.
     guard path.map(FileSystem.exists) ?? true else {
@@ -87,7 +82,7 @@ package final class TabletConnection: @unchecked Sendable {
     {
       throw EngineFailure(error, tablet: tablet)
     }
-    try self.init(database, tablet, purpose, hasFunctions: hasFunctions, spill, handles: [], schemas: [])
+    try self.init(database, tablet, purpose, hasFunctions: hasFunctions, nil, handles: [], schemas: [])
   }
 
   /// Opens the first fork and attaches the others. Blocks.
@@ -157,7 +152,7 @@ package final class TabletConnection: @unchecked Sendable {
       throw EngineFailure(error: SQLError(.outOfMemory, "out of memory"), tabletID: tablet)
     }
     try execute(
-      ChangeRecorder.triggers(on: TabletSchema.tableName(tablet), columns: columns.names, notesProposals: isOnForks))
+      ChangeRecorder.triggers(on: TabletSchema.tableName(tablet), columns: columns.names))
   }
 
   deinit { close() }
@@ -253,8 +248,7 @@ package final class TabletConnection: @unchecked Sendable {
   /// Runs a job. SQLite forgets an interrupt that comes while no statement runs, so its statements ask for one.
   func interruptibly<Value>(_ job: () -> Value) -> Value {
     openDatabase?.setProgressHandler(everyInstructions: Self.stepsPerTick) { [unowned self] in
-      ticksLeft -= 1
-      return ticksLeft < 0 || isInterrupted.load(ordering: .relaxed)
+      isInterrupted.load(ordering: .relaxed)
     }
     defer { openDatabase?.setProgressHandler(everyInstructions: 0, nil) }
     return job()
@@ -292,14 +286,6 @@ package final class TabletConnection: @unchecked Sendable {
     if isInTransaction { handles.first?.file?.isDamaged = true }
     recorder?.reset()
     definitions = []
-  }
-
-  /// Runs a part of a job; nil if its statements were interrupted after about so many steps of SQLite's virtual machine.
-  func within<Value>(steps: Int, _ body: () -> Value) -> Value? {
-    ticksLeft = steps / Self.stepsPerTick
-    defer { ticksLeft = .max }
-    let value = body()
-    return ticksLeft < 0 ? nil : value
   }
 
   /// Runs the body within the limits of brief work; nil if the connection is closed.

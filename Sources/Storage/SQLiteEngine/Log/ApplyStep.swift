@@ -2,14 +2,13 @@ import Metadata
 import SQLTypes
 import StorageEngine
 
-/// One step of applying entries to the tablets' files.
-enum ApplyStep: Sendable {
-  /// Rolls back the open SQLite transaction of single writes: their logged changes are applied instead.
-  case undo(TabletConnection)
-  /// Commits the open SQLite transaction of single writes.
-  case commit(TabletConnection, index: UInt64)
-  /// Applies logged changes, or commits the fork that has them. Only a tablet's first step has one.
-  case changes(TabletConnection, TabletChangeset, index: UInt64, ForkCommit?)
+/// Applies logged changes to a tablet's file, or commits the fork that has them.
+struct ApplyStep: Sendable {
+  let applier: TabletConnection
+  let changeset: TabletChangeset
+  let index: UInt64
+  /// Only a tablet's first step has one.
+  let fork: ForkCommit?
 
   struct Outcome: Sendable {
     /// The number of changes that each tablet could not take.
@@ -31,36 +30,30 @@ enum ApplyStep: Sendable {
       }
     }
     for step in steps {
-      switch step {
-      case .undo(let writer): writer.rollBack()
-      case .changes(let applier, let changeset, let index, let fork):
-        if fork?.write(through: index, applier) == true { continue }
-        if open.updateValue((applier, index), forKey: applier.tablet) == nil { try applier.run("BEGIN IMMEDIATE") }
-        // Many rows come back to the same pages of an index. A small cache would write and read those again each time.
-        if changeset.bytes.count >= 32 << 10, widened.updateValue(applier, forKey: applier.tablet) == nil {
-          try applier.execute(["PRAGMA cache_size = -32768"])
-        }
-        applier.definitions = changeset.definitions
-        let changes: ChangeApplier
-        if let known = changeAppliers[applier.tablet] {
-          changes = known
-        } else {
-          changes = try ChangeApplier(applier)
-          changeAppliers[applier.tablet] = changes
-        }
-        let count = try changes.apply(changeset.bytes, at: index)
-        if count > 0 { outcome.conflicts[applier.tablet, default: 0] += count }
-        guard !changeset.definitions.isEmpty else { continue }
-        // Its `effect` is that of this changeset alone.
-        changeAppliers[applier.tablet] = nil
-        try applier.setDefinitionIndex(changeset.definitionIndex)
-        guard let parts = try? changeset.steps() else { continue }
-        outcome.alterations[index, default: [:]][applier.tablet] = ShardHistory.Alteration(
-          effect: changes.effect, rows: parts.compactMap { if case .rows(let rows) = $0 { rows } else { nil } })
-      case .commit(let writer, let index):
-        defer { writer.rollBack() }
-        try writer.commit(through: index)
+      let (applier, changeset, index) = (step.applier, step.changeset, step.index)
+      if step.fork?.write(through: index, applier) == true { continue }
+      if open.updateValue((applier, index), forKey: applier.tablet) == nil { try applier.run("BEGIN IMMEDIATE") }
+      // Many rows come back to the same pages of an index. A small cache would write and read those again each time.
+      if changeset.bytes.count >= 32 << 10, widened.updateValue(applier, forKey: applier.tablet) == nil {
+        try applier.execute(["PRAGMA cache_size = -32768"])
       }
+      applier.definitions = changeset.definitions
+      let changes: ChangeApplier
+      if let known = changeAppliers[applier.tablet] {
+        changes = known
+      } else {
+        changes = try ChangeApplier(applier)
+        changeAppliers[applier.tablet] = changes
+      }
+      let count = try changes.apply(changeset.bytes, at: index)
+      if count > 0 { outcome.conflicts[applier.tablet, default: 0] += count }
+      guard !changeset.definitions.isEmpty else { continue }
+      // Its `effect` is that of this changeset alone.
+      changeAppliers[applier.tablet] = nil
+      try applier.setDefinitionIndex(changeset.definitionIndex)
+      guard let parts = try? changeset.steps() else { continue }
+      outcome.alterations[index, default: [:]][applier.tablet] = ShardHistory.Alteration(
+        effect: changes.effect, rows: parts.compactMap { if case .rows(let rows) = $0 { rows } else { nil } })
     }
     for (applier, index) in open.values { try applier.commit(through: index) }
     return outcome

@@ -37,7 +37,6 @@ struct BriefCommits {
       if case .schema = entry { break }
       // `accept` publishes the earlier entries before a long one, so their files must not get a part of it.
       if entry.isLong { break }
-      if case .commit(let id, _, _) = entry, engine.transactions[id]?.writer != nil { break }
       count += entry.changesets.count
       guard count <= Self.maximumChangesets else { return nil }
       end += 1

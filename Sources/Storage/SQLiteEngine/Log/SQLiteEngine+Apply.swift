@@ -8,7 +8,7 @@ extension SQLiteEngine {
   package func applyAtOnce(_ entries: ArraySlice<EngineEntry>) -> Int {
     var place = entries.startIndex
     while place < entries.endIndex, lanes.failure == nil,
-      let end = commitBriefly(entries[place]) ? place + 1 : BriefCommits(engine: self).apply(entries[place...])
+      let end = BriefCommits(engine: self).apply(entries[place...])
     {
       place = end
     }
@@ -53,18 +53,10 @@ extension SQLiteEngine {
     }
     do throws(SQLError) {
       for entry in entries {
-        if case .commit(let id, _, let index) = entry, let transaction = transactions[id],
+        if case .commit(let id, _, _) = entry, let transaction = transactions[id],
           transaction.claimEnd() || resumed.contains(id)
         {
           ended.append(transaction)
-          if let writer = transaction.writer {
-            guard resumed.contains(id) else {
-              indexes[writer.tablet] = index
-              steps.append(.commit(writer, index: index))
-              continue
-            }
-            steps.append(.undo(writer))
-          }
         }
         steps += try await self.steps(for: entry, &appliers, &indexes)
         if case .commit(let id, _, _) = entry, let views = transactions[id]?.views {
@@ -118,7 +110,9 @@ extension SQLiteEngine {
         tablets[changeset.tabletID]!.definitionIndex = changeset.definitionIndex
       }
       steps.append(
-        .changes(applier, changeset, index: index, isFirst ? ForkCommit(entry, changeset.tabletID, self) : nil))
+        ApplyStep(
+          applier: applier, changeset: changeset, index: index,
+          fork: isFirst ? ForkCommit(entry, changeset.tabletID, self) : nil))
     }
     return steps
   }
@@ -133,12 +127,6 @@ extension SQLiteEngine {
   func applier(
     of tablet: TabletID, _ appliers: inout [TabletID: TabletConnection]
   ) async throws(SQLError) -> TabletConnection {
-    // An open transaction from this node's time as leader may still lock the tablet. The new leader's log wins.
-    if case .transaction(let id) = tabletLocks.table.exclusiveHolder(of: tablet),
-      transactions[id]?.writer != nil, !resumed.contains(id)
-    {
-      await rollback(id)
-    }
     do throws(EngineFailure) {
       let applier = try await pool.take(.applier, tablet)
       appliers[tablet] = applier

@@ -8,20 +8,17 @@ import StorageModel
 /// A transaction at the leader, with its locks and views.
 @LoopActor
 final class EngineTransaction {
-  let id: TransactionName
+  /// A query by itself gets a name only if it has to wait.
+  var id: TransactionName
   var options: TransactionOptions
   /// What it sees of the tablets that it has written, or has read in a snapshot.
   var views: [TabletID: TabletView] = [:]
-  /// Single writes have this connection to their tablet's file instead, with an open SQLite transaction.
-  var writer: TabletConnection?
   /// Tablets that it has locked, as a whole or by rows.
   var locked: Set<TabletID> = []
   /// It was prepared under another leader: its changes are in the log only.
   var isAdopted = false
   /// Writes on other shards depend on its locks, so it is prepared even without changes.
   var keepsLocks = false
-  /// It consists of writes to one tablet that ran on the loop.
-  var isBrief = false
   /// Open savepoints, outermost first. They are set in a view before its next write.
   var savepoints: [UInt32] = []
   /// Where they are among its row locks.
@@ -49,8 +46,6 @@ final class EngineTransaction {
   var isSealed = false
   /// Why it can only be rolled back.
   var doom: SQLError?
-  /// The first run of the fragment that comes next.
-  var unlockedWrite: UnlockedWrite?
   /// The running fragment has returned rows.
   var hasGivenRows = false
   /// The running request was cancelled.
@@ -78,8 +73,11 @@ final class EngineTransaction {
   /// Whether a statement may begin.
   var isIdle: Bool { doom == nil && !isInterrupted && !isSealed && !isEntered }
 
-  /// Whether it reads a snapshot, but may have written newer rows.
-  var mayOvertakeSnapshot: Bool { snapshot != nil && !options.isRepeatableRead && !readsNewest }
+  /// Whether it reads a snapshot, but may have written newer rows of these tablets.
+  func mayOvertakeSnapshot(in tablets: [TabletID]) -> Bool {
+    guard let snapshot, !options.isRepeatableRead, !readsNewest else { return false }
+    return tablets.contains { !snapshot.covers(views[$0]?.writtenAfter ?? .zero) }
+  }
 
   /// The size of its changes that are not on the disk.
   var memoryBytes: Int { views.values.reduce(0) { $0 + $1.own.memoryBytes } }
@@ -96,7 +94,7 @@ final class EngineTransaction {
     self.options = options
   }
 
-  /// Its changes for the log, by ascending tablet. Those of single writes can be taken only once.
+  /// Its changes for the log, by ascending tablet.
   func takeChanges() -> [TabletChangeset] {
     var changed: [TabletChangeset] = []
     for (tablet, view) in views where view.own.mark > 0 {
@@ -104,9 +102,6 @@ final class EngineTransaction {
         TabletChangeset(
           tabletID: tablet, bytes: view.own.all, definitions: view.own.definition == nil ? [] : view.own.definitions,
           marks: view.own.labels))
-    }
-    if let writer, let bytes = writer.recorder?.takeChangeset(), !bytes.isEmpty {
-      changed.append(TabletChangeset(tabletID: writer.tablet, bytes: bytes))
     }
     if changed.count > 1 { changed.sort { $0.tabletID < $1.tabletID } }
     return changed
@@ -132,7 +127,8 @@ final class EngineTransaction {
 
   /// Ends a request.
   func leave() {
-    (isEntered, unlockedWrite) = (false, nil)
+    isEntered = false
+    guard !leaveWaiters.isEmpty else { return }
     for waiter in leaveWaiters { waiter.resume() }
     leaveWaiters = []
   }

@@ -11,7 +11,7 @@ extension ForkWrite {
   ) async throws(EngineFailure) -> Bool {
     guard newHiddenKeys != nil else { return true }
     let tablet = history.tablet
-    // Single writes take their numbers from the file.
+    // Writes that lock the whole tablet take their numbers from the file.
     let committed = try await engine.changedAfterSnapshot(history, transaction)?.highestHiddenKey ?? 0
     let distance = reserveHiddenKeys(in: tablet, above: committed, engine)
     guard distance > 0 else { return true }

@@ -33,7 +33,7 @@ struct ForkWrite: Sendable {
 
   var hasLocks: Bool { !locks.isEmpty || !pieces.isEmpty }
 
-  private init(_ outcome: EngineOutcome) { (affected, rows) = (outcome.affected, outcome.rows) }
+  private init(_ outcome: (UInt64, [EncodedRows])) { (affected, rows) = outcome }
 
   /// What a `BulkLoad` has applied.
   init(inserts: LargeBytes, of fragment: ShardFragment, on connection: TabletConnection, locksRows: Bool)
@@ -145,8 +145,8 @@ struct ForkWrite: Sendable {
 
 extension TabletConnection {
   /// Runs a write in the open transaction. Throws 54000 if it returns too many rows.
-  func write(_ fragment: ShardFragment, _ session: ShardSession, maximumRowBytes: Int) throws(EngineFailure)
-    -> EngineOutcome
+  fileprivate func write(_ fragment: ShardFragment, _ session: ShardSession, maximumRowBytes: Int) throws(EngineFailure)
+    -> (affected: UInt64, rows: [EncodedRows])
   {
     guard isInTransaction else {
       throw EngineFailure(error: SQLError(.internalError, "the tablet lost its transaction"))
@@ -173,7 +173,7 @@ extension TabletConnection {
         throw EngineFailure(error: .tooManyRows(maximumBytes: maximumRowBytes))
       }
     }
-    return EngineOutcome(affected: cursor.affected, rows: batches)
+    return (cursor.affected, batches)
   }
 }
 

@@ -36,7 +36,7 @@ struct GapLocking {
     guard !engine.gapLocks.covers(fragment, transaction.id) else { return true }
     let tablets = fragment.distinctTablets
     for tablet in tablets {
-      // This also keeps out single writes, which look at no gaps.
+      // This also keeps out writes that lock the whole tablet, which look at no gaps.
       try await engine.lock(tablet, .shared, transaction)
       transaction.view(of: tablet).holdsLocks = true
     }
@@ -112,7 +112,7 @@ struct GapLocking {
     // Both see the same commits.
     let (before, after) = (trial(), trial())
     after.views[tablet] = TabletView(changes)
-    guard (try? await engine.forks(of: [tablet], after)) != nil else { return nil }
+    guard (try? await engine.forks(of: [tablet], after).value()) != nil else { return nil }
     var found: [GapLocks.Lock] = []
     for gap in gaps {
       if let statement = gap.statement, let former = try? await engine.digest(of: statement, in: before),

@@ -48,12 +48,12 @@ struct MovedRowCheck {
       past.views[tablet]?.limit = mark
     }
     guard fragment.isWrite else {
-      let found = try await engine.gather(fragment, past, session).rows
+      let found = try await engine.gather(engine.read(fragment, past, session))
       for (tablet, rows) in try await engine.locks(for: found, fragment) { try check(rows, of: tablet) }
       return
     }
     let tablet = fragment.tablets[0].id
-    guard case .success(let written) = try await engine.run(fragment, past, session).0 else {
+    guard case .success(let written) = try await engine.run(fragment, past, session) else {
       throw EngineFailure(error: .concurrentChange(), tabletID: tablet)
     }
     try check(written.locks, of: tablet)

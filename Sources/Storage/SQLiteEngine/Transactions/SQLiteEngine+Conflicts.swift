@@ -58,6 +58,15 @@ extension SQLiteEngine {
     return try await !hasChanged(rows, history, seen: seen, transaction, mindsMoves: mindsMoves)
   }
 
+  /// `claim` for a statement that has just run on the loop. False: a row is held or has changed, and nothing is locked.
+  func tryClaim(
+    _ rows: [TabletLocks.Row], _ tablet: TabletID, _ transaction: EngineTransaction, _ unseen: UnseenCommits
+  ) -> Bool {
+    let owner = TabletLocks.Owner.transaction(transaction.id)
+    return !unseen.conflict(with: rows) && !tabletLocks.mustSpillRows(of: transaction.locked, owner, to: spill)
+      && tabletLocks.takeRows(tablet, rows, for: owner)
+  }
+
   func wait(
     for row: TabletLocks.Row, _ tablet: TabletID, _ transaction: EngineTransaction
   ) async throws(EngineFailure) {

@@ -12,29 +12,21 @@ import TabletSQL
 // `TabletSummary.definitionIndex` changes before the tablet's file does. So if it is still the planned one when the
 // first rows arrive, the rows are from the planned table.
 extension SQLiteEngine {
-  /// Runs a fragment. Throws `SQLError.redefined` if a table has another definition than the planned one.
-  func runAsPlanned(
-    _ fragment: ShardFragment, _ transaction: EngineTransaction, _ session: ShardSession,
-    _ rows: @escaping @LoopActor (EncodedRows) async -> Bool
+  /// Runs the rest of a fragment that has to wait. Throws `SQLError.redefined` if a table gets another definition meanwhile.
+  func finishAsPlanned(
+    _ rest: @escaping FragmentProgress.Rest, of fragment: ShardFragment, _ transaction: EngineTransaction,
+    _ rows: RowSink
   ) async throws(EngineFailure) -> UInt64 {
-    if let lock = fragment.advisoryLock { return try await advise(lock, fragment.lockWait, transaction) }
     try checkDefinitions(fragment, transaction)
     transaction.hasGivenRows = false
-    let ignored = fragment.ignoresSnapshot ? transaction.snapshot.take() : nil
-    defer { if let ignored { transaction.snapshot = ignored } }
-    let checkedRows: @LoopActor (EncodedRows) async -> Bool = { batch in
-      if !transaction.hasGivenRows {
-        guard self.redefinition(of: fragment, transaction) == nil else { return false }
-        transaction.hasGivenRows = true
-      }
-      return await rows(batch)
-    }
     let affected: UInt64
     do throws(EngineFailure) {
-      if transaction.options.isSerializable, !transaction.readsNewest {
-        affected = try await noting(fragment, transaction, session, checkedRows)
-      } else {
-        affected = try await perform(fragment, transaction, session, checkedRows)
+      affected = try await rest { batch in
+        if !transaction.hasGivenRows {
+          guard self.redefinition(of: fragment, transaction) == nil else { return false }
+          transaction.hasGivenRows = true
+        }
+        return await rows(batch)
       }
     } catch {
       // It may have failed because of the new definition, for instance because a column is gone.

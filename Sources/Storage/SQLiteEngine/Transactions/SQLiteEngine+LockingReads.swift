@@ -7,18 +7,63 @@ import StorageModel
 // SELECT … FOR UPDATE and similar clauses. The query runs, then the rows that it returns are locked. If another transaction
 // has changed one of them meanwhile, the query runs again; under a snapshot it fails.
 extension SQLiteEngine {
-  /// NOWAIT and SKIP LOCKED wait this long for who has the whole tablet: usually a batch of single writes, which takes
-  /// milliseconds.
+  /// NOWAIT and SKIP LOCKED wait this long for who has the whole tablet. Most schema changes take only milliseconds.
   private static let tabletPatienceMilliseconds = 200
   /// A run with more rows keeps their locks, even if the last run does not return them.
   private static let releasedRows = 8192
 
-  /// Runs a query that locks the rows it returns.
-  func readLocking(
-    _ fragment: ShardFragment, _ transaction: EngineTransaction, _ session: ShardSession, _ rows: RowSink
-  ) async throws(EngineFailure) {
+  /// A run of a locking query, with what others had done before it.
+  private struct LockingRun {
+    let inserts: Int
+    /// The commits of each locked tablet.
+    let seen: [Moment]
+    let query: FragmentProgress
+  }
+
+  /// Starts a query that locks the rows it returns.
+  func readLocking(_ fragment: ShardFragment, _ transaction: EngineTransaction, _ session: ShardSession)
+    throws(EngineFailure) -> FragmentProgress
+  {
     guard fragment.hasValidRowLocks
     else { throw EngineFailure(error: SQLError(.protocolViolation, "a row lock names no tablet or column")) }
+    var first: LockingRun?
+    let tablet = fragment.tablets[fragment.rowLocks[0].tablet].id
+    if fragment.rowLocks.count == 1, fragment.beganAt == nil, !fragment.locksGaps,
+      tryLock(tablet, .locksRows, transaction)
+    {
+      defer { if first == nil { unlockIfUnused(tablet, transaction) } }
+      let history = try history(of: tablet)
+      let run = try startRun(of: fragment, [history], transaction, session)
+      if case .done(_, let found) = run.query {
+        guard let found, let rows = try FoundRows([found], fragment).locks[tablet] else { return run.query }
+        if let unseen = UnseenCommits(afterSnapshotOf: transaction, history, self),
+          tryClaim(rows, tablet, transaction, unseen)
+        {
+          transaction.view(of: tablet).holdsLocks = true
+          return run.query
+        }
+      }
+      first = run
+    }
+    return .waits { [self, first] (rows) async throws(EngineFailure) in
+      try await finishLocking(fragment, after: first, transaction, session, rows)
+      return 0
+    }
+  }
+
+  private func startRun(
+    of fragment: ShardFragment, _ histories: [TabletHistory], _ transaction: EngineTransaction, _ session: ShardSession
+  ) throws(EngineFailure) -> LockingRun {
+    LockingRun(
+      inserts: GapLocking(engine: self, transaction: transaction).endedInserts(fragment),
+      seen: histories.map(\.applied),
+      query: try readFreeRows(fragment, transaction, session))
+  }
+
+  private func finishLocking(
+    _ fragment: ShardFragment, after first: LockingRun?, _ transaction: EngineTransaction, _ session: ShardSession,
+    _ rows: RowSink
+  ) async throws(EngineFailure) {
     let tablets = Set(fragment.rowLocks.map { fragment.tablets[$0.tablet].id }).sorted()
     defer { for tablet in tablets { unlockIfUnused(tablet, transaction) } }
     do throws(EngineFailure) {
@@ -31,7 +76,7 @@ extension SQLiteEngine {
       let histories = try tablets.map { (tablet) throws(EngineFailure) in try history(of: tablet) }
       for history in histories { history.watchers += 1 }
       defer { for history in histories { history.watchers -= 1 } }
-      let found = try await lockFoundRows(fragment, histories, transaction, session)
+      let found = try await lockFoundRows(fragment, after: first, histories, transaction, session)
       try await MovedRowCheck(fragment, transaction, self)?.run(on: histories, session)
       for batch in found where await !rows(batch) { throw EngineFailure(error: .canceled) }
     } catch {
@@ -46,7 +91,8 @@ extension SQLiteEngine {
   }
 
   private func lockFoundRows(
-    _ fragment: ShardFragment, _ histories: [TabletHistory], _ transaction: EngineTransaction, _ session: ShardSession
+    _ fragment: ShardFragment, after first: LockingRun?, _ histories: [TabletHistory], _ transaction: EngineTransaction,
+    _ session: ShardSession
   ) async throws(EngineFailure) -> [EncodedRows] {
     let owner = TabletLocks.Owner.transaction(transaction.id)
     let gaps = GapLocking(engine: self, transaction: transaction)
@@ -56,11 +102,11 @@ extension SQLiteEngine {
     while true {
       defer { isRepeated = true }
       if let stop = transaction.stop { throw EngineFailure(error: stop) }
-      let inserts = gaps.endedInserts(fragment)
-      let (found, seen) = try await gather(withHeldRows(fragment, transaction), transaction, session)
+      let run = if let first, !isRepeated { first } else { try startRun(of: fragment, histories, transaction, session) }
+      let found = try await gather(run.query)
       let wanted = try await locks(for: found, fragment)
       var areStable = true
-      for history in histories where areStable {
+      for (history, seen) in zip(histories, run.seen) where areStable {
         let (tablet, rows) = (history.tablet, wanted[history.tablet] ?? [])
         if fragment.lockWait != .block,
           rows.contains(where: { tabletLocks.table.isHeld(tablet, $0, againstOwner: owner) })
@@ -72,10 +118,10 @@ extension SQLiteEngine {
         let new = rows.count > Self.releasedRows ? [] : rows.filter { !tabletLocks.table.hasLocked(tablet, $0, owner) }
         former[tablet, default: []].formUnion(new.map(\.key))
         areStable = try await claim(
-          rows, history, seen: seen[tablet] ?? .zero, transaction, waitsForAll: isRepeated, isInOrder: true)
+          rows, history, seen: seen, transaction, waitsForAll: isRepeated, isInOrder: true)
       }
       guard areStable else { continue }
-      if fragment.locksGaps, try await !gaps.lock(fragment, session, readAfter: inserts) { continue }
+      if fragment.locksGaps, try await !gaps.lock(fragment, session, readAfter: run.inserts) { continue }
       for (tablet, rows) in wanted {
         transaction.view(of: tablet).holdsLocks = true
         if isRepeated { for row in rows { former[tablet]?.remove(row.key) } }
@@ -85,9 +131,11 @@ extension SQLiteEngine {
     }
   }
 
-  /// Tells SKIP LOCKED which rows to leave out.
-  func withHeldRows(_ fragment: ShardFragment, _ transaction: EngineTransaction) -> ShardFragment {
-    guard fragment.lockWait == .skipLocked else { return fragment }
+  /// `read`, without the rows that SKIP LOCKED leaves out.
+  func readFreeRows(_ fragment: ShardFragment, _ transaction: EngineTransaction, _ session: ShardSession)
+    throws(EngineFailure) -> FragmentProgress
+  {
+    guard fragment.lockWait == .skipLocked else { return try read(fragment, transaction, session) }
     var (fragment, wanted) = (fragment, fragment.rowLocks.map { (fragment.tablets[$0.tablet].id, $0.strength) })
     // The compute node will lock some of the rows.
     if wanted.isEmpty { wanted = fragment.tabletIDs.map { ($0, fragment.unchangedStrength) } }
@@ -95,21 +143,19 @@ extension SQLiteEngine {
       $0[$1.0] = tabletLocks.table.heldRows(of: $1.0, $1.1, againstOwner: .transaction(transaction.id))
     }
     fragment.heldRows = HeldRows(listed: fragment.heldRows?.listed ?? []) { held[$0]?($1) == true }
-    return fragment
+    return try read(fragment, transaction, session)
   }
 
-  /// All rows of a query, and the commits that each tablet had by then.
-  func gather(
-    _ fragment: ShardFragment, _ transaction: EngineTransaction, _ session: ShardSession
-  ) async throws(EngineFailure) -> (rows: [EncodedRows], seen: [TabletID: Moment]) {
+  /// All rows of a query.
+  func gather(_ query: FragmentProgress) async throws(EngineFailure) -> [EncodedRows] {
     var (batches, size): ([EncodedRows], Int) = ([], 0)
     do throws(EngineFailure) {
-      let seen = try await read(fragment, transaction, session) { batch in
+      try await query.finish { batch in
         batches.append(batch)
         size += batch.bytes.count
         return size <= maximumRowBytes
       }
-      return (batches, seen)
+      return batches
     } catch {
       guard size > maximumRowBytes else { throw error }
       throw EngineFailure(error: .tooManyRows(maximumBytes: maximumRowBytes))

@@ -4,32 +4,61 @@ import SQLTypes
 import StorageEngine
 import StorageModel
 
-/// Takes a batch of rows; returns false to stop.
-typealias RowSink = @LoopActor (EncodedRows) async -> Bool
-
 extension SQLiteEngine {
   /// Approximate size of a batch of rows.
   nonisolated static let batchBytes = 64 << 10
 
-  /// Runs a query on the transaction's views. Returns the commits that each of its tablets had by then.
-  @discardableResult
-  func read(
-    _ fragment: ShardFragment, _ transaction: EngineTransaction, _ session: ShardSession, _ rows: RowSink
-  ) async throws(EngineFailure) -> [TabletID: Moment] {
+  /// Starts a query on the transaction's views.
+  func read(_ fragment: ShardFragment, _ transaction: EngineTransaction, _ session: ShardSession) throws(EngineFailure)
+    -> FragmentProgress
+  {
     // A statement runs on the connection of one of its tablets, so there must be one.
     guard !fragment.tablets.isEmpty else {
       throw EngineFailure(error: SQLError(.protocolViolation, "a fragment must name the tablets that it reads"))
     }
-    let names = fragment.distinctTablets
-    let (forks, seen) = try await forks(of: names, transaction)
-    let connection = try await pool.take(.reader, forks)
-    defer { pool.give(connection) }
-    if let all = readBriefly(fragment, on: connection, session) {
-      if all.count > 0, await !rows(all) { throw EngineFailure(error: transaction.stop ?? .canceled) }
-    } else {
-      try await stream(FragmentCursor(fragment, on: connection), transaction, connection, session, rows)
+    let forks: Eventual<[Fork]> =
+      if let fork = committedFork(for: fragment, transaction) { .ready([fork]) } else {
+        try self.forks(of: fragment.distinctTablets, transaction)
+      }
+    if case .ready(let forks) = forks, let rows = readBriefly(fragment, forks, session) {
+      return .done(affected: 0, rows: rows.count > 0 ? rows : nil)
     }
-    return fragment.rowLocks.isEmpty ? [:] : Dictionary(uniqueKeysWithValues: zip(names, seen))
+    return .waits { [self] (sink) async throws(EngineFailure) in
+      let ready = try await forks.value()
+      if case .waits = forks, let rows = readBriefly(fragment, ready, session) {
+        if rows.count > 0 { _ = await sink(rows) }
+        return 0
+      }
+      let connection = try await pool.take(.reader, ready)
+      defer { pool.give(connection) }
+      try await stream(FragmentCursor(fragment, on: connection), transaction, connection, session, sink)
+      return 0
+    }
+  }
+
+  /// The fork with all commits, for a query that cannot read a row which its transaction has written. Its own fork then stays as it is.
+  private func committedFork(for query: ShardFragment, _ transaction: EngineTransaction) -> Fork? {
+    guard transaction.snapshot == nil, query.tablets.count == 1, case let tablet = query.tablets[0].id,
+      let history = history[tablet]
+    else { return nil }
+    if let view = transaction.views[tablet] {
+      guard let changes = view.own.searchable, !query.mayRead(anyOf: changes) else { return nil }
+    }
+    history.usedAt = Loop.roughlyNow
+    return history.readOnlyFork
+  }
+
+  /// All rows of a query; nil: it needs a worker.
+  private func readBriefly(_ fragment: ShardFragment, _ forks: [Fork], _ session: ShardSession) -> EncodedRows? {
+    guard let connection = pool.takeIdle(.reader, forks) else { return nil }
+    defer { pool.give(connection) }
+    return briefly(fragment, on: connection) {
+      connection.setSession(session)
+      let cursor = FragmentCursor(fragment, on: connection)
+      defer { cursor.abandon() }
+      let rows = try? cursor.next(limitBytes: Self.batchBytes)
+      return cursor.isDone ? rows : nil
+    }
   }
 
   /// Sends rows in batches. Between batches the worker is free for other work.

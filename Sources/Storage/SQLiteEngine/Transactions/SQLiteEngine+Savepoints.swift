@@ -12,7 +12,7 @@ extension SQLiteEngine {
       transaction.lockMarks.set(savepoints, at: tabletLocks.mark(.transaction(id)))
       if savepoints.isEmpty { tabletLocks.forgetMarks(.transaction(id)) }
     }
-    (transaction.isInterrupted, transaction.unlockedWrite) = (false, nil)
+    transaction.isInterrupted = false
   }
 
   package func hideChanges(since savepoint: UInt32?, in id: TransactionName) {

@@ -84,10 +84,10 @@ extension SQLiteEngine {
   ) async throws(EngineFailure) -> Int {
     var found = TransactionReads.Statement(fragment: statement.fragment, session: statement.session, marks: [:])
     if statement.fragment.isWrite {
-      let written = try await run(statement.fragment, transaction, statement.session).0.mapError(\.cause).get()
+      let written = try await run(statement.fragment, transaction, statement.session).mapError(\.cause).get()
       found.add(written)
     } else {
-      try await read(statement.fragment, transaction, statement.session) {
+      try await read(statement.fragment, transaction, statement.session).finish {
         found.add($0.bytes)
         return true
       }
@@ -103,7 +103,7 @@ extension SQLiteEngine {
     var statement = TransactionReads.Statement(fragment: fragment, session: session, marks: marks)
     let affected: UInt64
     do throws(EngineFailure) {
-      affected = try await perform(fragment, transaction, session) { batch in
+      affected = try await perform(fragment, transaction, session).finish { batch in
         if !batch.isReport { statement.add(batch.bytes) }
         return await rows(batch)
       }

@@ -13,32 +13,74 @@ extension SQLiteEngine {
     transactions[id] = EngineTransaction(id: id, options: options)
   }
 
-  package func execute(
-    _ fragment: ShardFragment, in id: TransactionName, session: ShardSession,
-    rows: @escaping @LoopActor (EncodedRows) async -> Bool
-  ) async throws(EngineFailure) -> UInt64 {
+  package func start(_ fragment: ShardFragment, in id: TransactionName, session: ShardSession) throws(EngineFailure)
+    -> FragmentProgress
+  {
     let transaction = try entered(id)
     defer { transaction.leave() }
+    return try start(fragment, transaction, session)
+  }
+
+  package func start(_ query: ShardFragment, at snapshot: EngineSnapshot?, session: ShardSession) throws(EngineFailure)
+    -> FragmentProgress
+  {
+    let transaction = EngineTransaction(id: TransactionName([]), options: TransactionOptions(isReadOnly: true))
+    if snapshot != nil { setSnapshot(snapshot, readsNewest: false, of: transaction) }
+    let progress = try start(query, transaction, session)
+    guard case .waits(let rest) = progress else { return progress }
+    return .waits { [self] (rows) async throws(EngineFailure) in
+      waitedQueries += 1
+      transaction.id = TransactionName(Array("query \(waitedQueries)".utf8))
+      transactions[transaction.id] = transaction
+      defer { rollbackIdle(transaction.id) }
+      return try await rest(rows)
+    }
+  }
+
+  private func start(_ fragment: ShardFragment, _ transaction: EngineTransaction, _ session: ShardSession)
+    throws(EngineFailure) -> FragmentProgress
+  {
     for tablet in fragment.tablets where !tablet.isFormer { try checkUsable(tablet.id) }
     transaction.formerTablets = try formerTablets(of: fragment)
     transaction.takeSnapshotIfNeeded(history)
-    return try await runAsPlanned(fragment, transaction, session, rows)
+    try checkDefinitions(fragment, transaction)
+    let ignored = fragment.ignoresSnapshot ? transaction.snapshot.take() : nil
+    defer { if let ignored { transaction.snapshot = ignored } }
+    let progress: FragmentProgress
+    if let lock = fragment.advisoryLock {
+      progress = .waits { [self] (_) async throws(EngineFailure) in
+        try await advise(lock, fragment.lockWait, transaction)
+      }
+    } else if transaction.options.isSerializable, !transaction.readsNewest {
+      progress = .waits { [self] (rows) async throws(EngineFailure) in
+        try await noting(fragment, transaction, session, rows)
+      }
+    } else {
+      progress = try perform(fragment, transaction, session)
+    }
+    guard case .waits(let rest) = progress else { return progress }
+    return .waits { [self] (rows) async throws(EngineFailure) in
+      do throws(SQLError) { try transaction.enter() } catch { throw EngineFailure(error: error) }
+      if ignored != nil { transaction.snapshot = nil }
+      defer {
+        if let ignored { transaction.snapshot = ignored }
+        transaction.leave()
+      }
+      return try await finishAsPlanned(rest, of: fragment, transaction, rows)
+    }
   }
 
-  /// Runs a fragment that reads or writes rows.
-  func perform(
-    _ fragment: ShardFragment, _ transaction: EngineTransaction, _ session: ShardSession, _ rows: RowSink
-  ) async throws(EngineFailure) -> UInt64 {
-    if fragment.isWrite { return try await write(fragment, transaction, session, rows) }
-    if fragment.rowLocks.isEmpty {
-      if fragment.locksGaps {
-        try await GapLocking(engine: self, transaction: transaction).lockBeforeReading(fragment, session)
-      }
-      try await read(withHeldRows(fragment, transaction), transaction, session, rows)
-    } else {
-      try await readLocking(fragment, transaction, session, rows)
+  /// Starts a fragment that reads or writes rows.
+  func perform(_ fragment: ShardFragment, _ transaction: EngineTransaction, _ session: ShardSession)
+    throws(EngineFailure) -> FragmentProgress
+  {
+    if fragment.isWrite { return try write(fragment, transaction, session) }
+    if !fragment.rowLocks.isEmpty { return try readLocking(fragment, transaction, session) }
+    guard fragment.locksGaps else { return try readFreeRows(fragment, transaction, session) }
+    return .waits { [self] (rows) async throws(EngineFailure) in
+      try await GapLocking(engine: self, transaction: transaction).lockBeforeReading(fragment, session)
+      return try await readFreeRows(fragment, transaction, session).finish(rows)
     }
-    return 0
   }
 
   package func changes(of id: TransactionName, isAlone: Bool) async throws(SQLError) -> [TabletChangeset] {
@@ -76,6 +118,13 @@ extension SQLiteEngine {
     guard let transaction = transactions[id] else { return }
     await undo(
       transaction, SQLError(.transactionRollback, "the transaction was rolled back while a statement was running"))
+  }
+
+  package func rollbackIdle(_ id: TransactionName) {
+    endReasons[id] = nil
+    guard let transaction = transactions[id], transaction.claimEnd() else { return }
+    transactions[id] = nil
+    free(transaction)
   }
 
   package func cancelWait(of id: TransactionName, _ error: SQLError) {
@@ -130,10 +179,13 @@ extension SQLiteEngine {
 
   // MARK: Locks of tablets
 
-  package func hasLockedRows(_ tablet: TabletID, besides: Set<TransactionName>) -> Bool {
-    tabletLocks.table.isShared(tablet) {
-      if case .transaction(let id) = $0 { !besides.contains(id) } else { false }
-    }
+  /// `lock` if it need not wait or fail. Returns whether the transaction has the lock.
+  func tryLock(_ tablet: TabletID, _ mode: TabletLocks.Mode, _ transaction: EngineTransaction) -> Bool {
+    guard transaction.doom == nil, !transaction.isInterrupted,
+      tabletLocks.tryTablet(tablet, mode, for: .transaction(transaction.id))
+    else { return false }
+    transaction.locked.insert(tablet)
+    return true
   }
 
   /// Locks all rows of a tablet. Throws 40001 if one has changed since the transaction's snapshot.
@@ -219,18 +271,16 @@ extension SQLiteEngine {
     guard await transaction.beginEnd() else { return }
     await transaction.left()
     transactions[transaction.id] = nil
-    if let writer = transaction.writer { await workers.run { writer.rollBack() } }
     free(transaction)
   }
 
-  /// Releases the connection, forks and locks of an ended transaction.
+  /// Releases the forks and locks of an ended transaction.
   func free(_ transaction: EngineTransaction) {
-    if let writer = transaction.writer { pool.give(writer) }
     endViews(of: transaction)
     for tablet in transaction.locked.sorted() {
       tabletLocks.release(tablet, by: .transaction(transaction.id))
     }
-    (transaction.writer, transaction.locked) = (nil, [])
+    transaction.locked = []
     transaction.finishEnd()
   }
 

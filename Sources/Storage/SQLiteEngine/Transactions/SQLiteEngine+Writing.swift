@@ -7,9 +7,17 @@ import StorageModel
 // A write runs on its transaction's fork first, and then locks the rows that it has written. If another transaction has
 // changed one of them meanwhile, it is undone and runs again; under a snapshot it fails.
 extension SQLiteEngine {
-  func write(
-    _ fragment: ShardFragment, _ transaction: EngineTransaction, _ session: ShardSession, _ rows: RowSink
-  ) async throws(EngineFailure) -> UInt64 {
+  /// A run of a write, with what others had done before it.
+  private struct WriteRun {
+    let inserts: Int
+    let seen: Moment
+    let outcome: Eventual<ForkWriter.Outcome>
+  }
+
+  /// Starts a write by locking its tablet.
+  func write(_ fragment: ShardFragment, _ transaction: EngineTransaction, _ session: ShardSession) throws(EngineFailure)
+    -> FragmentProgress
+  {
     guard let tablet = fragment.tablets.first?.id else {
       throw EngineFailure(error: SQLError(.protocolViolation, "a fragment that writes must name the tablet"))
     }
@@ -17,34 +25,117 @@ extension SQLiteEngine {
       throw EngineFailure(
         error: SQLError(.readOnlySQLTransaction, "cannot execute a statement that writes in a read-only transaction"))
     }
-    defer { unlockIfUnused(tablet, transaction) }
-    // Who has altered the tablet may name its rows in another way than others do.
-    let hasAltered = tabletLocks.table.mode(of: .transaction(transaction.id), on: tablet) == .againstWrites
-    if fragment.kind == .lockAgainstWrites {
-      try await lockWhole(tablet, .againstWrites, transaction)
-    } else if fragment.locking == .tablet || fragment.kind == .tabletLock || hasAltered {
-      try await lockWhole(tablet, .exclusive, transaction)
-    } else {
-      try await lock(tablet, fragment.kind.changesNothing ? .locksRows : .shared, transaction)
+    let held = tabletLocks.table.mode(of: .transaction(transaction.id), on: tablet)
+    let mode = fragment.lockMode(whileHolding: held)
+    if mode <= .shared, fragment.kind != .valueLocks, transaction.memoryBytes <= spill.thresholdBytes,
+      held == mode && !transaction.isInterrupted || tryLock(tablet, mode, transaction)
+    {
+      return try writeRows(fragment, transaction, session)
     }
-    // No schema change comes while it may change rows.
-    try checkDefinitions(fragment, transaction)
-    guard !fragment.kind.locksTablet else { return 0 }
-    if transaction.memoryBytes > spill.thresholdBytes { try await spillChanges(of: transaction) }
-    let (view, history) = (transaction.view(of: tablet), try history(of: tablet))
-    view.setSavepoints(transaction.savepoints)
-    history.watchers += 1
-    defer { history.watchers -= 1 }
-    guard fragment.kind != .valueLocks else {
-      view.holdsLocks = true
-      let names = ((try? RowCodec.decode(fragment.parameters)) ?? []).map {
-        UniqueIndex.noValue + RowCodec.encode([$0])
+    return .waits { [self] (rows) async throws(EngineFailure) in
+      defer { unlockIfUnused(tablet, transaction) }
+      if mode > .shared {
+        try await lockWhole(tablet, mode, transaction)
+      } else {
+        try await lock(tablet, mode, transaction)
       }
-      _ = try await claim(names.map { .init($0, .update) }, history, seen: history.last, transaction, waitsForAll: true)
+      // No schema change comes while it may change rows.
+      try checkDefinitions(fragment, transaction)
+      guard !fragment.kind.locksTablet else { return 0 }
+      if transaction.memoryBytes > spill.thresholdBytes { try await spillChanges(of: transaction) }
+      guard fragment.kind == .valueLocks else {
+        return try await writeRows(fragment, transaction, session).finish(rows)
+      }
+      try await lockValues(fragment.parameters, in: history(of: tablet), transaction)
       return 0
     }
+  }
+
+  private func lockValues(_ values: [UInt8], in history: TabletHistory, _ transaction: EngineTransaction)
+    async throws(EngineFailure)
+  {
+    history.watchers += 1
+    defer { history.watchers -= 1 }
+    transaction.view(of: history.tablet).holdsLocks = true
+    let names = ((try? RowCodec.decode(values)) ?? []).map { UniqueIndex.noValue + RowCodec.encode([$0]) }
+    _ = try await claim(names.map { .init($0, .update) }, history, seen: history.last, transaction, waitsForAll: true)
+  }
+
+  /// Goes on with a write whose tablet is locked.
+  private func writeRows(_ fragment: ShardFragment, _ transaction: EngineTransaction, _ session: ShardSession)
+    throws(EngineFailure) -> FragmentProgress
+  {
+    let tablet = fragment.tablets[0].id
+    let view = transaction.view(of: tablet)
+    var waits = false
+    defer { if !waits, !view.holdsLocks { unlockIfUnused(tablet, transaction) } }
+    let history = try history(of: tablet)
+    view.setSavepoints(transaction.savepoints)
+    if fragment.locksOwnRow(in: view), !transaction.options.isSerializable { return .done(affected: 1, rows: nil) }
+    // A row that it does not find may be in the commits that the fork lacks.
+    if fragment.mayLag, transaction.snapshot == nil, let (fork, moment) = view.useLaggingFork(history),
+      let unseen = UnseenCommits(after: moment, history, self),
+      let written = ForkWriter(self, transaction, view).runOpen(fragment, on: [fork], session), written.hasLocks,
+      tryKeep(written, of: fragment, view, history, transaction, session, unseen)
+    {
+      return .done(affected: written.affected, rows: written.rows.first)
+    }
+    let first = try startRun(of: fragment, view, history, transaction, session)
+    if case .ready(.success(let written)) = first.outcome,
+      let unseen = UnseenCommits(afterSnapshotOf: transaction, history, self),
+      tryKeep(written, of: fragment, view, history, transaction, session, unseen)
+    {
+      return .done(affected: written.affected, rows: written.rows.first)
+    }
+    waits = true
+    return .waits { [self] (rows) async throws(EngineFailure) in
+      defer { unlockIfUnused(tablet, transaction) }
+      return try await finishWrite(fragment, after: first, view, history, transaction, session, rows)
+    }
+  }
+
+  private func startRun(
+    of fragment: ShardFragment, _ view: TabletView, _ history: TabletHistory, _ transaction: EngineTransaction,
+    _ session: ShardSession
+  ) throws(EngineFailure) -> WriteRun {
+    // Most transactions write a tablet only once.
+    let staysOpen =
+      view.own.mark > 0 && fragment.tablets.count == 1 && transaction.snapshot == nil && view.own.definitions.isEmpty
+    return WriteRun(
+      inserts: GapLocking(engine: self, transaction: transaction).endedInserts(fragment), seen: history.applied,
+      outcome: try ForkWriter(self, transaction, view).run(fragment, session, openFor: staysOpen ? history : nil))
+  }
+
+  /// Locks the rows that were just written on the loop, and makes the changes the transaction's. False: `finishWrite` has
+  /// something to wait for or to check.
+  private func tryKeep(
+    _ written: ForkWrite, of fragment: ShardFragment, _ view: TabletView, _ history: TabletHistory,
+    _ transaction: EngineTransaction, _ session: ShardSession, _ unseen: UnseenCommits
+  ) -> Bool {
+    let tablet = history.tablet
+    guard !fragment.followsRows, !written.leavesGaps(fragment),
+      written.obstacles.isEmpty, written.pieces.isEmpty, written.rows.count <= 1,
+      !written.hasInserted || gapLocks.locks(on: tablet, after: 0, against: transaction.id).isEmpty,
+      written.newHiddenKeys == nil || written.changes.count <= Self.briefChangeBytes
+    else { return false }
+    func keep(_ written: ForkWrite, areAsRun: Bool) -> Bool {
+      guard tryClaim(written.locks, tablet, transaction, unseen) else { return false }
+      view.keep(written, label: session.logsWholeRows ? fragment.label : nil, areAsRun: areAsRun, seen: history.last)
+      return true
+    }
+    let distance = written.reserveHiddenKeys(in: tablet, above: unseen.highestHiddenKey, self)
+    guard distance > 0 else { return keep(written, areAsRun: true) }
+    return (try? written.renumbered(by: distance, tablet, spill)).map { keep($0, areAsRun: false) } == true
+  }
+
+  private func finishWrite(
+    _ fragment: ShardFragment, after first: WriteRun, _ view: TabletView, _ history: TabletHistory,
+    _ transaction: EngineTransaction, _ session: ShardSession, _ rows: RowSink
+  ) async throws(EngineFailure) -> UInt64 {
+    history.watchers += 1
+    defer { history.watchers -= 1 }
     let (mark, movedRows) = (view.own.mark, MovedRowCheck(fragment, transaction, self))
-    let written = try await change(fragment, view, history, transaction, session)
+    let written = try await change(fragment, after: first, view, history, transaction, session)
     do throws(EngineFailure) {
       try await movedRows?.run(on: [history], session)
       for batch in written.rows where await !rows(batch) { throw EngineFailure(error: .canceled) }
@@ -58,7 +149,8 @@ extension SQLiteEngine {
 
   /// Runs the statement until its changes can be kept.
   private func change(
-    _ fragment: ShardFragment, _ view: TabletView, _ history: TabletHistory, _ transaction: EngineTransaction,
+    _ fragment: ShardFragment, after first: WriteRun, _ view: TabletView, _ history: TabletHistory,
+    _ transaction: EngineTransaction,
     _ session: ShardSession
   ) async throws(EngineFailure) -> ForkWrite {
     let gaps = GapLocking(engine: self, transaction: transaction)
@@ -66,8 +158,9 @@ extension SQLiteEngine {
     var isRepeated = false
     while true {
       defer { isRepeated = true }
-      let inserts = gaps.endedInserts(fragment)
-      let (outcome, seen) = try await run(fragment, transaction, session)
+      let run = isRepeated ? try startRun(of: fragment, view, history, transaction, session) : first
+      let (outcome, seen) = (try await run.outcome.value(), run.seen)
+      if let stop = transaction.stop { throw EngineFailure(error: stop) }
       var written: ForkWrite
       switch outcome {
       case .success(let found): written = found
@@ -93,16 +186,10 @@ extension SQLiteEngine {
         } catch {
           throw await violation(by: fragment, written, transaction, session, insteadOf: error)
         }
-        // A row that was found by its key leaves no gap.
-        if fragment.locksGaps, fragment.locking != .keyedRows || !written.hasLocks,
-          try await !gaps.lock(fragment, session, readAfter: inserts)
-        {
-          continue
-        }
+        if written.leavesGaps(fragment), try await !gaps.lock(fragment, session, readAfter: run.inserts) { continue }
         if written.hasInserted, try await gaps.waitForGap(of: written, history.tablet, after: &lastGap) { continue }
       }
       view.keep(written, label: session.logsWholeRows ? fragment.label : nil, areAsRun: areAsRun, seen: history.last)
-      if written.hasLocks { view.holdsLocks = true }
       return written
     }
   }
@@ -140,37 +227,10 @@ extension SQLiteEngine {
   }
 
   /// Runs a write once, on the transaction's views, and locks nothing.
-  ///
-  /// - Returns: also the commits that the written tablet had by then.
-  func run(
-    _ fragment: ShardFragment, _ transaction: EngineTransaction, _ session: ShardSession
-  ) async throws(EngineFailure) -> (Result<ForkWrite, ForkWrite.Failure>, Moment) {
-    let tablet = fragment.tablets[0].id
-    if let outcome = transaction.unlockedWrite.take()?.outcome(in: history[tablet]) { return outcome }
-    let (forks, seen) = try await forks(of: fragment.writtenTabletFirst, transaction, isWrite: true)
-    let outcome = try await run(fragment, on: forks, transaction, session)
-    if case .success(let written) = outcome { transaction.view(of: tablet).ran(written.changes) }
-    if let stop = transaction.stop { throw EngineFailure(error: stop) }
-    return (outcome, seen[0])
-  }
-
-  private func run(
-    _ fragment: ShardFragment, on forks: [Fork], _ transaction: EngineTransaction, _ session: ShardSession
-  ) async throws(EngineFailure) -> Result<ForkWrite, ForkWrite.Failure> {
-    let locksRows = !hasLockedWhole(forks[0].tablet, transaction)
-    if let load = BulkLoad(fragment) {
-      let loader = try await pool.take(.loader, forks)
-      defer { pool.give(loader) }
-      let outcome = try await job(transaction, loader) { load.run(on: loader, session, locksRows: locksRows) }
-      if let outcome { return outcome }
-    }
-    let connection = try await pool.take(.writer, forks)
-    defer { pool.give(connection) }
-    let work: @Sendable () -> Result<ForkWrite, ForkWrite.Failure> = { [maximumRowBytes] in
-      ForkWrite.run(fragment, on: connection, session, locksRows: locksRows, maximumRowBytes: maximumRowBytes)
-    }
-    if let written = briefly(fragment, on: connection, { try? work().get() }) { return .success(written) }
-    return try await job(transaction, connection) { work() }
+  func run(_ fragment: ShardFragment, _ transaction: EngineTransaction, _ session: ShardSession)
+    async throws(EngineFailure) -> ForkWriter.Outcome
+  {
+    try await ForkWriter(self, transaction, transaction.view(of: fragment.tablets[0].id)).run(fragment, session).value()
   }
 
   /// Moves the transaction's changes to the disk.
@@ -217,9 +277,42 @@ extension SQLiteEngine {
     else { return conflict }
     transaction.readsNewest = true
     defer { transaction.readsNewest = false }
-    guard case (.failure(let failure), _)? = try? await run(fragment, transaction, session), failure.cause.isDuplicate
+    guard case .failure(let failure)? = try? await run(fragment, transaction, session),
+      failure.cause.isDuplicate
     else { return conflict }
     return failure.cause
+  }
+}
+
+extension ShardFragment {
+  /// Whether its changes are reported, or rows that change their tablet concern it.
+  fileprivate var followsRows: Bool { beganAt != nil || movesRows || reportsChanges }
+
+  /// Whether a write depends only on the rows and unique values that it locks, so that its fork may lack commits of others.
+  fileprivate var mayLag: Bool {
+    !keyParameters.isEmpty && tablets.count == 1 && (parameterRows <= 1 || kind == .insert) && !followsRows
+  }
+
+  /// Whether it locks a foreign key's row that the transaction has written, and so holds already.
+  @LoopActor
+  fileprivate func locksOwnRow(in view: TabletView) -> Bool {
+    kind == .rowLocks && unchangedStrength == .keyShare && resultColumns == 0
+      && view.own.searchable.map(findsRow) == true
+  }
+
+  /// How a write locks its tablet.
+  fileprivate func lockMode(whileHolding held: TabletLocks.Mode?) -> TabletLocks.Mode {
+    if kind == .lockAgainstWrites { return .againstWrites }
+    // Who has altered the tablet may name its rows in another way than others do.
+    if locking == .tablet || kind == .tabletLock || held == .againstWrites { return .exclusive }
+    return kind.changesNothing ? .locksRows : .shared
+  }
+}
+
+extension ForkWrite {
+  /// Whether it has gaps to lock. A row that was found by its key leaves none.
+  fileprivate func leavesGaps(_ fragment: ShardFragment) -> Bool {
+    fragment.locksGaps && (fragment.locking != .keyedRows || !hasLocks)
   }
 }
 

@@ -23,7 +23,7 @@ extension SQLiteEngine {
     guard let update = view.update(to: snapshot, history, definitionIndex: 0, isWritten: false) else {
       throw EngineFailure(error: .beyondRetention(retention), tabletID: tablet)
     }
-    try await apply(update, of: view, transaction)
+    if !applyBriefly(update, of: view, transaction) { try await apply(update, of: view, transaction) }
     let fork = view.finish(update)
     if history.schema == schema { history.keep(fork, at: snapshot) }
     return fork

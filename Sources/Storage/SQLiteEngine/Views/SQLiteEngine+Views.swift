@@ -9,7 +9,10 @@ import StorageModel
 // Every statement of a transaction runs on forks of its tablets. This file makes them show what the transaction is to see.
 extension SQLiteEngine {
   package func setSnapshot(_ snapshot: EngineSnapshot?, readsNewest: Bool, of id: TransactionName) {
-    guard let transaction = transactions[id] else { return }
+    if let transaction = transactions[id] { setSnapshot(snapshot, readsNewest: readsNewest, of: transaction) }
+  }
+
+  func setSnapshot(_ snapshot: EngineSnapshot?, readsNewest: Bool, of transaction: EngineTransaction) {
     transaction.readsNewest = readsNewest
     guard !transaction.options.isRepeatableRead || transaction.snapshot == nil || snapshot?.timestamp != nil else {
       return
@@ -85,41 +88,61 @@ extension SQLiteEngine {
   /// Forks of distinct tablets, all as of one moment, with the transaction's changes.
   ///
   /// - Parameter isWrite: whether the first one will be written.
-  /// - Returns: also the commits that each tablet had at that moment.
-  func forks(
-    of names: [TabletID], _ transaction: EngineTransaction, isWrite: Bool = false
-  ) async throws(EngineFailure) -> (forks: [Fork], seen: [Moment]) {
+  func forks(of names: [TabletID], _ transaction: EngineTransaction, isWrite: Bool = false) throws(EngineFailure)
+    -> Eventual<[Fork]>
+  {
     if let point = transaction.replicaPoint, let snapshot = transaction.snapshot {
-      var forks: [Fork] = []
-      for name in names { forks.append(try await sharedFork(of: name, at: snapshot, point, transaction)) }
-      return (forks, [])
-    }
-    if transaction.mayOvertakeSnapshot {
-      for name in names { try await findOvertakenRows(of: name, transaction) }
-    }
-    attempt: while true {
-      let histories = try await opened(names, former: transaction.formerTablets)
-      var forks: [Fork?] = []
-      var updates: [(place: Int, view: TabletView, update: TabletView.Update)] = []
-      // Nothing waits in this loop, so no commit comes between two tablets.
-      for (place, history) in histories.enumerated() {
-        let planned = try update(of: history, transaction, isWritten: isWrite && place == 0)
-        forks.append(planned == nil ? history.readOnlyFork : nil)
-        if let (view, update) = planned { updates.append((place, view, update)) }
+      return .waits { [self] () async throws(EngineFailure) in
+        var forks: [Fork] = []
+        for name in names { forks.append(try await sharedFork(of: name, at: snapshot, point, transaction)) }
+        return forks
       }
-      let seen = histories.map(\.applied)
-      for (place, view, update) in updates {
-        do throws(EngineFailure) { if !update.steps.isEmpty { try await apply(update, of: view, transaction) } } catch {
+    }
+    guard transaction.mayOvertakeSnapshot(in: names) else { return try updatedForks(of: names, transaction, isWrite) }
+    return .waits { [self] () async throws(EngineFailure) in
+      for name in names { try await findOvertakenRows(of: name, transaction) }
+      return try await updatedForks(of: names, transaction, isWrite).value()
+    }
+  }
+
+  private func updatedForks(of names: [TabletID], _ transaction: EngineTransaction, _ isWrite: Bool)
+    throws(EngineFailure) -> Eventual<[Fork]>
+  {
+    for name in names where (transaction.formerTablets[name]?.history ?? history[name])?.newest == nil {
+      return .waits { [self] () async throws(EngineFailure) in
+        _ = try await opened(names, former: transaction.formerTablets)
+        return try await updatedForks(of: names, transaction, isWrite).value()
+      }
+    }
+    var forks: [Fork] = []
+    var left: [(place: Int, view: TabletView, update: TabletView.Update)] = []
+    // Nothing waits in this loop, so no commit comes between two tablets.
+    for name in names {
+      guard let history = transaction.formerTablets[name]?.history ?? history[name] else { throw missing(name) }
+      history.usedAt = Loop.roughlyNow
+      guard let (view, update) = try update(of: history, transaction, isWritten: isWrite && forks.isEmpty) else {
+        forks.append(history.readOnlyFork!)
+        continue
+      }
+      let isApplied = applyBriefly(update, of: view, transaction)
+      if !isApplied { left.append((forks.count, view, update)) }
+      forks.append(isApplied ? view.finish(update) : update.cache.fork)
+    }
+    guard !left.isEmpty else { return .ready(forks) }
+    return .waits { [self, forks, left] () async throws(EngineFailure) in
+      var forks = forks
+      for (place, view, update) in left {
+        do throws(EngineFailure) { try await apply(update, of: view, transaction) } catch {
           guard transaction.stop == nil, error.constraint != nil || error.error.sqlState == .internalError else {
             throw error
           }
           // Changes that were made without a lock, such as the rows of a move, need not fit on top of the own ones.
-          if !update.isNew { continue attempt }
+          if !update.isNew { return try await updatedForks(of: names, transaction, isWrite).value() }
           throw EngineFailure(error: .concurrentChange(detail: error.error.message), tabletID: names[place])
         }
         forks[place] = view.finish(update)
       }
-      return (forks.map { $0! }, seen)
+      return forks
     }
   }
 
@@ -144,7 +167,7 @@ extension SQLiteEngine {
   }
 
   /// nil: the transaction reads the tablet's newest version as it is.
-  func update(
+  private func update(
     of history: TabletHistory, _ transaction: EngineTransaction, isWritten: Bool
   ) throws(EngineFailure) -> (TabletView, TabletView.Update)? {
     let tablet = history.tablet
@@ -169,14 +192,21 @@ extension SQLiteEngine {
     return (view, update)
   }
 
+  /// False: the fork is as it was, and a worker must apply the update.
+  func applyBriefly(_ update: TabletView.Update, of view: TabletView, _ transaction: EngineTransaction) -> Bool {
+    guard !update.steps.isEmpty else { return true }
+    let work = ForkUpdate(update, of: view, transaction)
+    guard work.isSmall, let connection = pool.takeIdle(.applier, [update.cache.fork]) else { return false }
+    defer { pool.give(connection) }
+    return briefly(on: connection) { try? work.run(on: connection) } != nil
+  }
+
   func apply(
     _ update: TabletView.Update, of view: TabletView, _ transaction: EngineTransaction
   ) async throws(EngineFailure) {
-    guard !update.steps.isEmpty else { return }
     let work = ForkUpdate(update, of: view, transaction)
     let connection = try await pool.take(.applier, [update.cache.fork])
     defer { pool.give(connection) }
-    if work.isSmall, briefly(on: connection, { try? work.run(on: connection) }) != nil { return }
     try await job(transaction, connection) { () throws(EngineFailure) in try work.run(on: connection) }
   }
 }

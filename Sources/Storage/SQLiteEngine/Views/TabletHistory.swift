@@ -127,12 +127,6 @@ final class TabletHistory {
   /// All commits, for those who only read them; nil if that takes a fork of their own.
   var readOnlyFork: Fork? { ahead.isEmpty ? fileFork : shownFork }
 
-  /// `readOnlyFork`, if the snapshot covers all commits. It keeps the file open.
-  func useReadOnlyFork(at snapshot: Timestamp) -> Fork? {
-    usedAt = Loop.roughlyNow
-    return last.timestamp <= snapshot ? readOnlyFork : nil
-  }
-
   /// The newest version as it is.
   var fileFork: Fork? {
     if readOnlyFile == nil { readOnlyFile = newest.map { PageFile($0) } }

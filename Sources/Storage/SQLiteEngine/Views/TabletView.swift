@@ -96,12 +96,6 @@ final class TabletView {
     }
   }
 
-  /// For taking back an `update` whose steps were not applied.
-  var forks: (Cache?, Cache?, (kind: Kind, cache: Cache)?) {
-    get { (newest, past, earlier) }
-    set { (newest, past, earlier) = newValue }
-  }
-
   /// Whether it has a fork of this snapshot, which can be read whatever has happened since.
   func hasFork(at snapshot: Moment) -> Bool { past?.moment == snapshot }
 
@@ -192,8 +186,9 @@ final class TabletView {
     return (newest.fork, newest.moment)
   }
 
-  /// SQLite has rolled back the writes in `currentOpenFork`. The next update applies them again.
-  func noteRollback(of open: OpenFork) {
+  /// A write was tried in the open fork. If SQLite has rolled back the earlier ones, the next update applies them again.
+  func noteWrite(in open: OpenFork) {
+    guard open.connection?.isInTransaction != true else { return open.countWrite() }
     newest?.mark = open.mark
     openFork.take()?.commit()
   }
@@ -206,9 +201,10 @@ final class TabletView {
   /// Makes a statement's changes the transaction's.
   ///
   /// - Parameters:
-  ///   - areAsRun: whether the fork has exactly these. Then `ran` need not have been called.
+  ///   - areAsRun: whether the fork has exactly these.
   ///   - seen: covers the commits that the statement has seen.
   func keep(_ written: ForkWrite, label: ChangeLabel?, areAsRun: Bool, seen: Moment) {
+    if written.hasLocks { holdsLocks = true }
     guard !written.changes.isEmpty else { return }
     own.append(written.changes, columnCount: written.columnCount, label: label)
     writtenAfter = seen

@@ -35,14 +35,10 @@ final class StorageService {
   let fullsync: FullsyncGate
   let epochs: ShardEpochs
   private(set) var advisoryLocks: AdvisoryLockKeeper!
-  private(set) var batcher: WriteBatcher!
+  let groupCommit = GroupCommit()
   private(set) var streams: StreamSource!
   /// Set by `BackupSource`.
   var archivedMetadataIndexes: () -> [Int64: UInt64] = { [:] }
-  /// Running single writes. A retry waits for the original.
-  var writesAtWork: Set<TransactionName> = []
-  /// Transactions that consist of one request, and so hold their locks only for a moment.
-  var briefTransactions: Set<TransactionName> = []
   var requestsAtWork = 0
   /// While the node drains: which new requests must wait, and how many do.
   var holds = Holding.nothing
@@ -73,13 +69,8 @@ final class StorageService {
     epochs = ShardEpochs(feed: feed, machine: machine, replica: replica)
     transactions = OpenTransactions(engine: machine.engine)
     prepared = PreparedTransactions(machine: machine, feed: feed, replica: replica, open: transactions)
-    batcher = WriteBatcher(
-      engine: machine.engine,
-      commit: { [self] in propose($0, $1, then: $2) },
-      confirm: { () async throws(ReplicaError) in try await replica.readIndex() },
-      areRowsLocked: { [self] in engine.hasLockedRows($0, besides: briefTransactions) })
-    prepared.mayNeedTablets = { [self] in
-      !writesAtWork.isEmpty || !reconciler.hasReached(0) || !feed.image.migrations.open.isEmpty
+    prepared.mayNeedTablets = {
+      !reconciler.hasReached(0) || !feed.image.migrations.open.isEmpty
     }
     streams = StreamSource(self)
     advisoryLocks = AdvisoryLockKeeper(self)
@@ -191,20 +182,14 @@ final class StorageService {
     guard requestsAtWork < Self.maximumRequests else {
       throw RPCError(.resourceExhausted, "the shard is overloaded; retry later")
     }
-    if call.answersAtOnce() {
-      ended(call)
-      return then()
-    }
-    prepared.hurry(if: !call.shape.onlyWritesRows)
     requestsAtWork += 1
-    call.proceed { [self] in
-      requestsAtWork -= 1
-      ended(call)
-      then()
-    }
+    call.onEnd = then
+    call.proceed()
+    if call.step != .ended { prepared.hurry(if: !call.shape.onlyWritesRows) }
   }
 
-  private func ended(_ call: ExecuteCall) {
+  func ended(_ call: ExecuteCall) {
+    requestsAtWork -= 1
     // A commit by itself is no statement.
     if call.fragments.isEmpty, call.request.commit { return }
     statistics.ended(
@@ -287,11 +272,11 @@ final class StorageService {
     // A ticket is sent only once, to the node at which the transaction ran.
     guard machine.isLeader, let entry = transactions[id] else { return .with { $0.unknownTransaction = true } }
     entry.isBusy = true
-    return await commit(entry, ticket, affected: [])
+    return await commit(entry, [ShardEntry.Member(id: id, affected: [], ticket: ticket)])
   }
 
   /// Commits an open transaction that the caller has marked busy, and closes it.
-  func commit(_ entry: OpenTransactions.Entry, _ ticket: CommitTicket?, affected: [UInt64]) async
+  func commit(_ entry: OpenTransactions.Entry, _ members: [ShardEntry.Member]) async
     -> Kunlog_Storage_V1_CommitResponse
   {
     defer { transactions.close(entry) }
@@ -304,8 +289,7 @@ final class StorageService {
         guard await leadsStill() else { return .with { $0.notLeader = notLeader } }
         return .with { $0.committedIndex = 0 }
       }
-      let member = ShardEntry.Member(id: entry.id, affected: affected, ticket: ticket)
-      let index = try await propose(entry.id, ShardEntry.Body(members: [member], changesets: changes))
+      let index = try await propose(entry.id, ShardEntry.Body(members: members, changesets: changes))
       return .with { $0.committedIndex = index }
     } catch let error as SQLError {
       await engine.rollback(entry.id)

@@ -1,6 +1,6 @@
 import EventLoop
 
-/// Group commit over the tablets of a shard. While batches are being logged, others wait, and then start in the same turn
+/// Aligns the groups of `GroupCommit` over the tablets of a shard. While groups are being logged, others wait, and then start in the same turn
 /// of the loop: their entries share one message to each follower and one fdatasync.
 @LoopActor
 final class CommitRounds {
@@ -8,7 +8,7 @@ final class CommitRounds {
   private static let patienceMilliseconds = 10
 
   private var round = 0
-  /// Batches of this round that are being logged.
+  /// Groups of this round that are being logged.
   private var members = 0
   private var waiters: [@LoopActor () -> Void] = []
   private var timer: LoopTimer?
@@ -20,7 +20,7 @@ final class CommitRounds {
     waiters.append(then)
   }
 
-  /// A batch is being logged. Returns the round, for `leave`.
+  /// A group is being logged. Returns the round, for `leave`.
   func join() -> Int {
     members += 1
     return round

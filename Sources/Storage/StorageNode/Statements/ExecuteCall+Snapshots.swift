@@ -14,35 +14,44 @@ extension ExecuteCall {
   private static let leaseMilliseconds = 3000
 
   /// Moves the clock, which the answer carries, beyond every commit that a client may have been told of.
-  func answerClockQuestion() async throws(Stop) {
+  func answerClockQuestion() -> Wait? {
+    step = .answer
     let question = request.clockQuestion
+    if question.hasCloses {
+      return { [self] () async throws(Stop) in
+        try await close(at: Timestamp(wire: question.closes))
+        pending.appliedIndex = service.machine.appliedIndex
+      }
+    }
+    // `init` has raised the clock.
+    if onlyTellsSnapshot { return nil }
     if question.hasOldestSnapshot {
       service.engine.keepHistory(
         from: Timestamp(wire: question.oldestSnapshot), forMilliseconds: Self.leaseMilliseconds)
     }
-    try await confirmLeadership()
-    try await awaitDecisions(on: askedTablets)
-    guard service.machine.isLeader else { throw .notLeader }
-    keepHistoryForSnapshot()
-  }
-
-  /// Whether the request is a question for the clock, and nothing delays its answer.
-  func clockNeedsNoWait(metadataIndex: UInt64) -> Bool {
-    guard shape.hasClockQuestion, !request.clockQuestion.hasCloses, !request.clockQuestion.hasOldestSnapshot,
-      service.machine.isLeader, service.holds == .nothing,
-      service.reconciler.hasReached(max(metadataIndex, service.machine.state.metadataIndex))
-    else { return false }
     let isUnsettled = askedTablets.map { service.prepared.hasUnsettled($0) } ?? service.prepared.hasAnyUnsettled
-    return onlyTellsSnapshot || !isUnsettled && service.replica.mayRead()
+    guard isUnsettled || !service.machine.isLeader || !service.replica.mayRead() else {
+      grantSnapshot()
+      return nil
+    }
+    return { [self] () async throws(Stop) in
+      try await confirmLeadership()
+      try await awaitDecisions(on: askedTablets)
+      guard service.machine.isLeader else { throw .notLeader }
+      grantSnapshot()
+    }
   }
 
-  func keepHistoryForSnapshot() {
+  private func grantSnapshot() {
     let earliest = request.clockQuestion.proposes ? service.clock.last : service.clock.advance()
     service.engine.keepHistory(from: earliest, forMilliseconds: Self.leaseMilliseconds)
+    (pending.term, pending.appliedIndex) = (service.clock.term, service.machine.appliedIndex)
   }
 
   /// Older compute nodes say so by sending a clock.
-  var onlyTellsSnapshot: Bool { request.clockQuestion.onlyTells || request.hasClock && !request.clockQuestion.proposes }
+  private var onlyTellsSnapshot: Bool {
+    request.clockQuestion.onlyTells || request.hasClock && !request.clockQuestion.proposes
+  }
 
   /// nil: all.
   private var askedTablets: [TabletID]? {
@@ -50,7 +59,7 @@ extension ExecuteCall {
   }
 
   /// Returns when the shard's log has all commits up to the timestamp.
-  func close(at snapshot: Timestamp) async throws(Stop) {
+  private func close(at snapshot: Timestamp) async throws(Stop) {
     await service.clock.settle(nil, at: snapshot)
     try await confirmLeadership()
     try await awaitDecisions(on: nil)
@@ -68,49 +77,28 @@ extension ExecuteCall {
     do { try await service.settle(tablets) } catch { throw .failure(Failures.message(error)) }
   }
 
-  /// Waits for the commits that the request must see, and tells the engine which they are.
-  func setSnapshot(of id: TransactionName) async throws(Stop) {
-    var snapshot = leaderSnapshot
-    if let readAt, shape.hasReplicaPoint {
-      snapshot = .replica(readAt, try await reachReplicaPoint())
-    } else if let readAt {
-      try await settle(at: readAt)
-    } else if shape.hasSnapshot {
-      return try await takeHeldSnapshot(id)
-    } else if request.repeatableRead, !request.continues {
-      // The snapshot holds for all tablets, also for those that later requests read.
-      try await awaitCommits(on: nil)
-    } else if mayMissCommits {
-      try await awaitCommits(on: readTablets)
+  /// Chooses the snapshot, and waits for the commits that the request must see.
+  func settle() throws(Stop) -> Wait? {
+    step = .beginStatement
+    if entry != nil { try applySavepoints() }
+    if let readAt {
+      guard shape.hasReplicaPoint else { return try settle(at: readAt) }
+      return { [self] () async throws(Stop) in snapshot = .replica(readAt, try await reachReplicaPoint()) }
     }
-    service.engine.setSnapshot(snapshot, readsNewest: request.readsNewest, of: id)
+    if shape.hasSnapshot || fragments.count > 1 && shape.onlyReads { snapshot = .present }
+    if shape.hasSnapshot, let transaction {
+      return { [self] () async throws(Stop) in try await takeHeldSnapshot(transaction) }
+    }
+    if request.repeatableRead, !request.continues {
+      // The snapshot holds for all tablets, also for those that later requests read.
+      guard service.clock.hasUnsettled(nil) || service.prepared.hasAnyUnsettled else { return nil }
+      return { [self] () async throws(Stop) in try await awaitCommits(on: nil) }
+    }
+    guard service.hasUnsettled(readTablets), !isSettledByKeys else { return nil }
+    return { [self] () async throws(Stop) in try await awaitCommits(on: readTablets) }
   }
-
-  /// The commits that an ordinary request sees; nil: those at the time of each fragment.
-  var leaderSnapshot: EngineSnapshot? {
-    if let readAt { return request.isUnasked ? .unchangedSince(readAt) : .at(readAt) }
-    return fragments.count > 1 && shape.onlyReads ? .present : nil
-  }
-
-  /// Whether the newest rows may lack a commit that the request must see.
-  private var mayMissCommits: Bool { service.hasUnsettled(readTablets) && !isSettledByKeys }
 
   private var isSettledByKeys: Bool { fragments.allSatisfy { service.isSettledByKey($0) } }
-
-  /// Does for an ordinary request what `setSnapshot` waits for. False if that takes a wait, or fails.
-  func snapshotNeedsNoWait() -> Bool {
-    guard let readAt else {
-      guard request.repeatableRead, !request.continues else { return !mayMissCommits }
-      return !service.clock.hasUnsettled(nil) && !service.prepared.hasAnyUnsettled
-    }
-    guard serves(readAt) else { return false }
-    let (entry, tablets) = tabletsToSettle(at: readAt)
-    guard service.clock.settleAtOnce(tablets, at: readAt), !isGuessed || !service.clock.hasUnsettled(tablets),
-      !service.prepared.hasUnsettled(tablets) || id.bytes.isEmpty && isSettledByKeys
-    else { return false }
-    entry?.settled.tablets.formUnion(tablets)
-    return true
-  }
 
   /// A follower that is behind asks its leader, and so learns at once what is committed.
   private func reachReplicaPoint() async throws(Stop) -> ReplicaPoint {
@@ -138,15 +126,15 @@ extension ExecuteCall {
   /// A guessed snapshot must not see less than a transaction that began before it.
   private var isGuessed: Bool { request.isUnasked && id.bytes.isEmpty }
 
-  /// The request's transaction, and the tablets that its earlier requests have not settled for this snapshot.
-  private func tabletsToSettle(at snapshot: Timestamp) -> (OpenTransactions.Entry?, [TabletID]) {
+  /// The tablets that the transaction's earlier requests have not settled for this snapshot.
+  private func tabletsToSettle(at snapshot: Timestamp) -> [TabletID] {
     let all = fragments.count == 1 ? fragments[0].tabletIDs : fragments.flatMap(\.tabletIDs)
-    guard let entry = service.transactions[id] else { return (nil, all) }
+    guard let entry else { return all }
     if entry.settled.snapshot != snapshot { entry.settled = (snapshot, []) }
-    return (entry, request.readsNewest ? all : all.filter { !entry.settled.tablets.contains($0) })
+    return request.readsNewest ? all : all.filter { !entry.settled.tablets.contains($0) }
   }
 
-  private func settle(at snapshot: Timestamp) async throws(Stop) {
+  private func settle(at snapshot: Timestamp) throws(Stop) -> Wait? {
     guard serves(snapshot) else {
       let error = SQLError(
         .serializationFailure,
@@ -155,12 +143,21 @@ extension ExecuteCall {
         hint: "Retry the transaction.")
       throw .failure(Failures.message(error))
     }
-    let (entry, tablets) = tabletsToSettle(at: snapshot)
-    await service.clock.settle(tablets, at: snapshot)
-    if isGuessed { _ = await service.clock.settle(tablets) }
-    // Whatever is prepared later is decided after the snapshot.
-    try await awaitDecisions(on: tablets)
-    entry?.settled.tablets.formUnion(tablets)
+    self.snapshot = request.isUnasked ? .unchangedSince(snapshot) : .at(snapshot)
+    let tablets = tabletsToSettle(at: snapshot)
+    if service.clock.settleAtOnce(tablets, at: snapshot), !isGuessed || !service.clock.hasUnsettled(tablets),
+      !service.prepared.hasUnsettled(tablets) || id.bytes.isEmpty && isSettledByKeys
+    {
+      entry?.settled.tablets.formUnion(tablets)
+      return nil
+    }
+    return { [self] () async throws(Stop) in
+      await service.clock.settle(tablets, at: snapshot)
+      if isGuessed { _ = await service.clock.settle(tablets) }
+      // Whatever is prepared later is decided after the snapshot.
+      try await awaitDecisions(on: tablets)
+      entry?.settled.tablets.formUnion(tablets)
+    }
   }
 
   // MARK: Older compute nodes

@@ -1,4 +1,5 @@
 import Coordination
+import EventLoop
 import Metadata
 import ProtocolStorage
 import SQLTypes
@@ -46,7 +47,52 @@ extension ExecuteCall {
   }
 
   /// Finds or begins the transaction, and marks it busy.
-  func openTransaction() async throws(Stop) -> OpenTransactions.Entry {
+  func openTransaction() throws(Stop) -> Wait? {
+    try checkEpoch()
+    if shape.hasClockQuestion { return answerClockQuestion() }
+    step = .confirmLeadership
+    guard !id.bytes.isEmpty else {
+      if !shape.isSingleQuery || request.readsNewest { try beginReads() }
+      return nil
+    }
+    session.logsWholeRows = service.logsWholeRows
+    let open = service.transactions[id]
+    let mayBeRepeated = !request.continues && (open != nil || epoch == 0 && request.commit || isGuestOfGroup)
+    guard mayBeRepeated || open?.isBusy == true || shape.isAdvisory else {
+      // A guest has its group's transaction.
+      if transaction == nil { (entry, transaction) = (try enter(open), id) }
+      return nil
+    }
+    return { [self] () async throws(Stop) in
+      try await awaitFirstTry()
+      if answerFromMemory() { return step = .confirmCommit }
+      (entry, transaction) = (try await enterAfterOthers(), id)
+    }
+  }
+
+  private var isGuestOfGroup: Bool { service.groupCommit.guestNames.contains(id) }
+
+  /// Several fragments need a transaction in order to see the same commits.
+  private func beginReads() throws(Stop) {
+    let name = service.readID()
+    let options = TransactionOptions(isReadOnly: true, isRepeatableRead: request.repeatableRead || shape.hasSnapshot)
+    do throws(SQLError) { try service.engine.begin(name, options: options) } catch {
+      throw .failure(Failures.message(error))
+    }
+    transaction = name
+  }
+
+  /// The outcome of a commit's first try is also the answer to a repeated one.
+  private func awaitFirstTry() async throws(Stop) {
+    guard request.commit, !request.continues else { return }
+    while isGuestOfGroup {
+      try? await loopSleep(milliseconds: 5)
+      if context.isCancelled { throw .gone }
+    }
+    if let first = service.transactions[id] { await service.transactions.rested(first) }
+  }
+
+  private func enterAfterOthers() async throws(Stop) -> OpenTransactions.Entry {
     if epoch > 0, shape.isAdvisory {
       let entry = try await service.advisoryLocks.entry(for: id, epoch: epoch, sequence: sequence)
       service.engine.setLockTimeout(Int(request.lockTimeoutMilliseconds), of: id)
@@ -68,10 +114,10 @@ extension ExecuteCall {
     return try enter(nil)
   }
 
-  /// The same when no other request is in the way. It has no effect if it throws.
+  /// No other request may be in the way.
   ///
   /// - Parameter open: the transaction that the request continues.
-  func enter(_ open: OpenTransactions.Entry?) throws(Stop) -> OpenTransactions.Entry {
+  private func enter(_ open: OpenTransactions.Entry?) throws(Stop) -> OpenTransactions.Entry {
     guard let open else { return occupy(try beginTransaction()) }
     // A request that was given up must not arrive after a later one, such as ROLLBACK TO. A commit has a ticket instead.
     if epoch > 0, !request.commit {
@@ -86,7 +132,6 @@ extension ExecuteCall {
   private func occupy(_ entry: OpenTransactions.Entry) -> OpenTransactions.Entry {
     (entry.isBusy, entry.epoch, entry.isBrief) = (true, epoch, request.commit && !request.continues)
     entry.outlivesLeader = shape.isAdvisory || onlyReadsSnapshot && (entry.outlivesLeader || !request.continues)
-    if entry.isBrief { service.briefTransactions.insert(id) }
     return entry
   }
 

@@ -11,6 +11,8 @@ import StorageModel
 import StorageWire
 
 /// Serves one request of `Execute` or `ExecuteSeries`.
+///
+/// Every request takes the same steps, as a plain call. A step that has to wait returns its wait; only then is a task started.
 @LoopActor
 final class ExecuteCall {
   /// Why a call ends without success.
@@ -22,6 +24,18 @@ final class ExecuteCall {
     case gone
   }
 
+  /// In their order.
+  enum Step {
+    case queue, admit, catchUp, checkRoutes, openTransaction, confirmLeadership, settle, beginStatement, runFragments
+    case endStatement, confirmCommit, answer
+    /// `GroupCommit` or the log calls back.
+    case parked
+    case ended
+  }
+
+  /// What must end before the next step. It begins later than it is returned, so it checks its condition again.
+  typealias Wait = @LoopActor () async throws(Stop) -> Void
+
   /// Rows are sent in messages of about this size.
   static let messageBytes = 32 << 10
 
@@ -31,7 +45,7 @@ final class ExecuteCall {
   let context: RPCContext
   let id: TransactionName
   var session: ShardSession
-  let fragments: [ShardFragment]
+  var fragments: [ShardFragment]
   let shape: RequestShape
   let readAt: Timestamp?
   let savepoints: [UInt32]
@@ -40,7 +54,7 @@ final class ExecuteCall {
   var pending = ShardResponse()
   var pendingBytes = 0
   /// Rows were sent, so the request cannot be repeated unnoticed.
-  private var hasSentRows = false
+  var hasSentRows = false
   /// The result, for the metrics.
   private(set) var result = ExecuteStatistics.Result.ok
 
@@ -55,8 +69,21 @@ final class ExecuteCall {
   let isInSeries: Bool
   let startedAt = Loop.roughlyNow
   private let leadership: UInt64
-  var stage = Stage.new
-  /// For each fragment that has run: how many rows it has changed.
+  /// The next one.
+  var step = Step.queue
+  var onEnd: (@LoopActor () -> Void)?
+  /// Whether the shard may have changed since the request was admitted.
+  private(set) var hasWaited = false
+  private var watchesCancellation = false
+  /// Its own open transaction, which it has marked busy.
+  var entry: OpenTransactions.Entry?
+  /// Where the engine runs its fragments: in `entry`, in the transaction of its group, or in one for its reads alone. A single
+  /// query needs none.
+  var transaction: TransactionName?
+  /// nil: each fragment sees the commits at its time.
+  var snapshot: EngineSnapshot?
+  var nextFragment = 0
+  /// For a commit: how many rows each fragment has changed.
   var affectedRows: [UInt64] = []
 
   init(
@@ -81,113 +108,171 @@ final class ExecuteCall {
     service.clock.observe(decoded.clock)
   }
 
-  func answersClockAtOnce() -> Bool {
-    guard clockNeedsNoWait(metadataIndex: metadataIndex) else { return false }
-    if !onlyTellsSnapshot {
-      keepHistoryForSnapshot()
-      (pending.term, pending.appliedIndex) = (service.clock.term, service.machine.appliedIndex)
+  // MARK: Steps
+
+  /// Goes on until the request has ended or is parked.
+  func proceed(at next: Step = .queue) {
+    step = next
+    if let wait = advance() { proceed(after: wait) }
+  }
+
+  func proceed(after first: @escaping Wait) {
+    hasWaited = true
+    let task = LoopActor.start { [self] in
+      if isReadAlone, service.holds == .everything { await service.admit(opensTransaction: false) }
+      var next: Wait? = first
+      while let wait = next {
+        noteWait()
+        do throws(Stop) { try await wait() } catch { await fail(error) }
+        next = advance()
+      }
     }
-    sendAnswer()
-    return true
+    context.onCancel { task.cancel() }
   }
 
-  /// Sends the last message without waiting.
-  func sendAnswer() {
-    completeAnswer()
-    if !writer.trySend(pending) { result = .gone }
-  }
-
-  private func completeAnswer() {
-    (pending.isLast, pending.clock) = (isInSeries, service.clock.last)
-    if shape.hasClockQuestion, request.clockQuestion.tabletIds.isEmpty { service.clock.noteSnapshot() }
-  }
-
-  func run() async {
-    let hold = shape.hasSnapshot ? Array(request.snapshot.hold) : []
-    defer { if !hold.isEmpty { service.prepared.release(hold) } }
+  /// Takes steps until one has to wait, or the limit is the next.
+  func advance(upTo limit: Step = .ended) -> Wait? {
     do throws(Stop) {
-      switch stage {
-      case .new, .admitted: try await runFromStart()
-      case .batched(let outcome): try await answerSingleWrite(outcome)
-      case .entered(let entry), .running(let entry): try await run(in: entry)
-      case .logged(.success(let index)): pending.committedIndex = index
-      case .logged(.failure(let error)): try take(service.replicaFailure(error))
-      }
+      while step != limit, step != .parked { if let wait = try takeStep() { return wait } }
+      return nil
     } catch {
-      switch error {
-      // Once the leadership is lost, any failure is treated as its consequence: the client asks the next leader.
-      case .notLeader,
-        .failure
-      where !service.isLeading(leadership) && !shape.hasReplicaPoint
-        && (!request.continues && !hasSentRows || onlyReadsSnapshot):
-        result = .notLeader
-        var redirect = service.notLeader
-        redirect.isUnproposed = !mayHaveCommitted
-        pending.refusal = .notLeader(redirect)
-      case .failure(let failure):
-        // Errors of data and constraints tell of rows, and writes have not confirmed the leadership.
-        if failure.sqlState.hasPrefix("2"), shape.writes, await !service.leadsStill() {
-          (result, pending.refusal) = (.notLeader, .notLeader(service.notLeader))
-        } else {
-          (result, pending.refusal) = (.failed, .failure(failure))
-        }
-      case .staleRoute where answerFromMemory():
-        // A retry of a request that was committed before the tablet moved.
-        break
-      case .staleRoute(let tablet, let index):
-        result = .staleRoute
-        pending.refusal = .staleRoute(tablet, requiredIndex: index)
-      case .gone:
-        result = .gone
-        return
+      return { () async throws(Stop) in throw error }
+    }
+  }
+
+  /// Each step sets the next one.
+  private func takeStep() throws(Stop) -> Wait? {
+    switch step {
+    case .queue: queue()
+    case .admit: admit()
+    case .catchUp: try catchUp()
+    case .checkRoutes: try passRoutes()
+    case .openTransaction: try openTransaction()
+    case .confirmLeadership: confirmBeforeReading()
+    case .settle: try settle()
+    case .beginStatement: try beginStatement()
+    case .runFragments: runFragments()
+    case .endStatement: try endStatement()
+    case .confirmCommit: confirmCommit()
+    case .answer: answer()
+    case .parked, .ended: preconditionFailure("the request has no step to take")
+    }
+  }
+
+  /// Only a request that waits can be cancelled, or be held up by others.
+  private func noteWait() {
+    guard let transaction, !exchange(&watchesCancellation, with: true) else { return }
+    if shape.mayNeedTablets { entry?.mayNeedTablets = true }
+    context.onCancel { [service, entry, commits = request.commit] in
+      guard let entry else { return _ = Task { await service.engine.rollback(transaction) } }
+      // A cancelled statement is undone alone, and its transaction stays open for the session. If the compute node is
+      // gone, the whole transaction is rolled back.
+      if commits || !entry.isConnected() && !entry.outlivesSilence {
+        service.transactions.drop(entry)
+      } else {
+        service.transactions.stop(entry)
       }
     }
-    if let index = pending.committedIndex, let error = await service.confirm(index) {
+  }
+
+  // MARK: The end
+
+  /// Leaves the transaction, and makes the error the answer.
+  private func fail(_ error: Stop) async {
+    leaveStatement()
+    if let entry = entry.take() {
+      var isUnbegun = false
+      if case .staleRoute = error { isUnbegun = !request.continues }
+      if request.commit || isUnbegun {
+        // The client replans in a new transaction.
+        await service.transactions.rollback(entry)
+        service.transactions.close(entry)
+      } else {
+        service.transactions.rest(entry)
+      }
+    }
+    step = .confirmCommit
+    switch error {
+    // Once the leadership is lost, any failure is treated as its consequence: the client asks the next leader.
+    case .notLeader,
+      .failure
+    where !service.isLeading(leadership) && !shape.hasReplicaPoint
+      && (!request.continues && !hasSentRows || onlyReadsSnapshot):
+      result = .notLeader
+      var redirect = service.notLeader
+      redirect.isUnproposed = !mayHaveCommitted
+      pending.refusal = .notLeader(redirect)
+    case .failure(let failure):
+      // Errors of data and constraints tell of rows, and writes have not confirmed the leadership.
+      if failure.sqlState.hasPrefix("2"), shape.writes, await !service.leadsStill() {
+        (result, pending.refusal) = (.notLeader, .notLeader(service.notLeader))
+      } else {
+        (result, pending.refusal) = (.failed, .failure(failure))
+      }
+    case .staleRoute where answerFromMemory():
+      // A retry of a request that was committed before the tablet moved.
+      break
+    case .staleRoute(let tablet, let index):
+      result = .staleRoute
+      pending.refusal = .staleRoute(tablet, requiredIndex: index)
+    case .gone:
+      result = .gone
+    }
+  }
+
+  private func confirmCommit() -> Wait? {
+    step = .answer
+    guard let index = pending.committedIndex, !service.isConfirmed(index) else { return nil }
+    return { [self] in
+      guard let error = await service.confirm(index) else { return }
       pending.committedIndex = nil
       (result, pending.refusal) = (.failed, .failure(Failures.message(error)))
     }
-    completeAnswer()
-    do throws(RPCError) { try await writer.send(pending) } catch { result = .gone }
   }
 
-  private func runFromStart() async throws(Stop) {
-    try await admit()
-    session.logsWholeRows = service.logsWholeRows
-    if shape.hasClockQuestion, request.clockQuestion.hasCloses {
-      try await close(at: Timestamp(wire: request.clockQuestion.closes))
-      pending.appliedIndex = service.machine.appliedIndex
-    } else if shape.hasClockQuestion, onlyTellsSnapshot {
-      // It only tells of a snapshot, and `init` has raised the clock.
-    } else if shape.hasClockQuestion {
-      try await answerClockQuestion()
-      (pending.term, pending.appliedIndex) = (service.clock.term, service.machine.appliedIndex)
-    } else if id.bytes.isEmpty {
-      try await runReadsAlone()
-    } else if isSingleWrite {
-      try await runSingleWrite()
-    } else {
-      try await runInTransaction()
+  private func answer() -> Wait? {
+    step = .ended
+    if result != .gone {
+      (pending.isLast, pending.clock) = (isInSeries, service.clock.last)
+      if shape.hasClockQuestion, request.clockQuestion.tabletIds.isEmpty { service.clock.noteSnapshot() }
+      guard writer.isReady else {
+        return { [self] in
+          do throws(RPCError) { try await writer.send(pending) } catch { result = .gone }
+          end()
+        }
+      }
+      if !writer.trySend(pending) { result = .gone }
     }
+    end()
+    return nil
+  }
+
+  private func end() {
+    if shape.hasSnapshot, !request.snapshot.hold.isEmpty { service.prepared.release(Array(request.snapshot.hold)) }
+    service.ended(self)
+    onEnd.take()?()
   }
 
   /// What ends the call if the request was dropped. A stream that just ends would count as a success.
   var missingAnswer: RPCError? { result == .gone ? RPCError(.aborted, "the request ended without an answer") : nil }
 
-  // MARK: Before
+  // MARK: Admission
 
   /// Whether it leaves nothing behind, and any leader gives the same answer.
   var onlyReadsSnapshot: Bool {
     shape.onlyReads && request.askedTerm > 0 && !request.readsNewest && (request.readOnly || !request.serializable)
   }
 
-  private func admit() async throws(Stop) {
-    if service.holds != .nothing, !request.continues {
+  private var isReadAlone: Bool { id.bytes.isEmpty && !shape.hasClockQuestion }
+
+  /// A leader that hands over holds new requests back. A read outside of transactions is held only once it has to wait.
+  private func admit() -> Wait? {
+    step = .catchUp
+    guard service.holds != .nothing, !request.continues, !isReadAlone else { return nil }
+    return { [self] () async throws(Stop) in
       await service.admit(opensTransaction: !id.bytes.isEmpty && !shape.isAdvisory)
       if context.isCancelled { throw .gone }
     }
-    try validate()
-    if !isAtFollower { try await catchUp() }
-    try checkEpoch()
   }
 
   /// Questions for the clock come from no session.
@@ -195,7 +280,7 @@ final class ExecuteCall {
     if service.epochs.hasEnded(epoch), !shape.hasClockQuestion { throw .failure(ShardEpochs.refusal(of: epoch)) }
   }
 
-  func validate() throws(Stop) {
+  private func validate() throws(Stop) {
     guard id.bytes.count <= 64 else { throw protocolViolation("the transaction's name is longer than 64 bytes") }
     guard !shape.writes || !id.bytes.isEmpty else { throw protocolViolation("a write needs a transaction's name") }
     guard !shape.namesFormerTablet || readAt != nil && !request.readsNewest else {
@@ -222,18 +307,23 @@ final class ExecuteCall {
   }
 
   /// Whether a replica that does not lead may answer. It needs no metadata for that: the request's point says what to read.
-  private var isAtFollower: Bool { shape.hasReplicaPoint && !service.machine.isLeader }
+  var isAtFollower: Bool { shape.hasReplicaPoint && !service.machine.isLeader }
 
   private func protocolViolation(_ text: String) -> Stop {
     .failure(Failures.message(SQLError(.protocolViolation, text)))
   }
 
-  /// Waits until the shard has reached the metadata index that the request was planned at, and checks its routes.
-  private func catchUp() async throws(Stop) {
-    let patience = min(context.remainingMilliseconds ?? .max, StorageService.patienceMilliseconds)
+  /// Waits until the shard has reached the metadata index that the request was planned at.
+  private func catchUp() throws(Stop) -> Wait? {
+    try validate()
+    step = isAtFollower ? .openTransaction : .checkRoutes
     // Nor may this node use metadata older than its tablets.
-    let index = max(metadataIndex, request.snapshot.decisionIndex, service.machine.state.metadataIndex)
-    if !service.reconciler.hasReached(index) {
+    let index = max(
+      metadataIndex, shape.hasSnapshot ? request.snapshot.decisionIndex : 0, service.machine.state.metadataIndex)
+    guard !isAtFollower, !service.reconciler.hasReached(index) else { return nil }
+    return { [self] () async throws(Stop) in
+      guard !service.reconciler.hasReached(index) else { return }
+      let patience = min(context.remainingMilliseconds ?? .max, StorageService.patienceMilliseconds)
       switch await service.reconciler.catchUp(to: index, neededTablets, timeoutMilliseconds: patience) {
       case .done: break
       case .notLeader: throw .notLeader
@@ -246,8 +336,13 @@ final class ExecuteCall {
         )
       }
     }
+  }
+
+  private func passRoutes() throws(Stop) -> Wait? {
+    step = .openTransaction
     try checkRoutes()
-    try await passFences()
+    guard isFenced || isAhead else { return nil }
+    return { [self] () async throws(Stop) in try await passFences() }
   }
 
   /// The tablets whose schema must be up to date. For writes this includes indexes, since ON CONFLICT may name one. So
@@ -278,258 +373,15 @@ final class ExecuteCall {
     }
   }
 
-  // MARK: A read alone
+  // MARK: Leadership
 
-  private func runReadsAlone() async throws(Stop) {
-    if !shape.hasReplicaPoint { try await confirmLeadership() }
-    let id = service.readID()
-    do throws(SQLError) {
-      try service.engine.begin(
-        id,
-        options: TransactionOptions(isReadOnly: true, isRepeatableRead: request.repeatableRead || shape.hasSnapshot))
-    } catch {
-      throw .failure(Failures.message(error))
+  private func confirmBeforeReading() -> Wait? {
+    step = .settle
+    guard id.bytes.isEmpty ? !shape.hasReplicaPoint : shape.returnsUnloggedRows, !service.replica.mayRead() else {
+      return nil
     }
-    let engine = service.engine
-    context.onCancel { Task { await engine.rollback(id) } }
-    do throws(Stop) {
-      try await runFragments(id)
-    } catch {
-      await engine.rollback(id)
-      throw error
-    }
-    await engine.rollback(id)
+    return { [self] () async throws(Stop) in try await confirmLeadership() }
   }
-
-  // MARK: A write alone
-
-  /// Whether the request can use `WriteBatcher`: one statement on one tablet that commits at once. The batcher locks
-  /// the whole tablet. So if other transactions hold rows there, the request locks only its own rows instead.
-  var isSingleWrite: Bool {
-    guard shape.isBatchable, readAt == nil, service.transactions[id] == nil else { return false }
-    // A retry must take the same path as the original request.
-    return fragments[0].locking == .tablet || service.writesAtWork.contains(id)
-      || !service.engine.hasLockedRows(fragments[0].tablets[0].id, besides: service.briefTransactions)
-  }
-
-  private func runSingleWrite() async throws(Stop) {
-    while service.writesAtWork.contains(id) {
-      // The first try of the same request: its outcome is the answer.
-      try? await loopSleep(milliseconds: 5)
-      if context.isCancelled { throw .gone }
-    }
-    if answerFromMemory() { return }
-    let outcome = await withUnsafeContinuation { continuation in
-      submitSingleWrite { continuation.resume(returning: $0) }
-    }
-    try await answerSingleWrite(outcome)
-  }
-
-  /// The write stays in `writesAtWork` until it is answered.
-  func submitSingleWrite(then: @escaping @LoopActor (WriteBatcher.Outcome) -> Void) {
-    service.writesAtWork.insert(id)
-    mayHaveCommitted = true
-    service.batcher.submit(
-      EngineStatement(fragment: fragments[0], session: session), on: fragments[0].tablets[0].id, id: id, ticket: ticket,
-      lockTimeoutMilliseconds: Int(request.lockTimeoutMilliseconds), isCancelled: { [context] in context.isCancelled },
-      then: then)
-  }
-
-  private func answerSingleWrite(_ outcome: WriteBatcher.Outcome) async throws(Stop) {
-    defer { service.writesAtWork.remove(id) }
-    switch outcome {
-    case .committed(let outcome, let index):
-      for rows in outcome.rows { guard await send(rows, fragment: 0) else { throw .gone } }
-      add(done: 0, affected: outcome.affected)
-      pending.committedIndex = index
-    case .failed(let failure):
-      try await replanWhereMoved(failure)
-      throw .failure(Failures.message(failure, fragment: 0))
-    case .tooLarge: try await runInTransaction()
-    case .replica(.failed(let reason)): throw .failure(service.replicaFailure(ReplicaError.failed(reason)).failure)
-    case .replica(let error): throw stop(error)
-    case .abandoned: throw .gone
-    }
-  }
-
-  /// Below feature level 18: answers a retry of a request that is already committed; false if it is none.
-  private func answerFromMemory() -> Bool {
-    guard epoch == 0, request.commit, !request.continues, let done = service.machine.state.recent[id] else {
-      return false
-    }
-    guard fragments.allSatisfy({ $0.resultColumns == 0 }) else {
-      let error = SQLError(
-        .statementCompletionUnknown, "the statement is committed, but its rows were lost with the shard's leader")
-      pending.refusal = .failure(Failures.message(error))
-      return true
-    }
-    for (place, affected) in done.affected.enumerated() { add(done: place, affected: affected) }
-    pending.committedIndex = done.index
-    return true
-  }
-
-  // MARK: In a transaction
-
-  private func runInTransaction() async throws(Stop) {
-    if !request.continues, let first = service.transactions[id], first.isBusy, request.commit {
-      // The first try of the same request: its outcome is the answer.
-      await service.transactions.rested(first)
-    }
-    if answerFromMemory() { return }
-    try await run(in: openTransaction())
-  }
-
-  private func run(in entry: OpenTransactions.Entry) async throws(Stop) {
-    if shape.mayNeedTablets { entry.mayNeedTablets = true }
-    defer { service.briefTransactions.remove(id) }
-    let transactions = service.transactions
-    let commits = request.commit
-    context.onCancel {
-      // A cancelled statement is undone alone, and its transaction stays open for the session. If the compute node is
-      // gone, the whole transaction is rolled back.
-      if commits || !entry.isConnected() && !entry.outlivesSilence {
-        transactions.drop(entry)
-      } else {
-        transactions.stop(entry)
-      }
-    }
-    do throws(Stop) {
-      if !hasBegunStatement {
-        if shape.returnsUnloggedRows { try await confirmLeadership() }
-        try applySavepoints()
-      }
-      try await runFragments(id)
-      // A deposed leader may grant a lock that its former holder has already reported to the next one.
-      if entry.outlivesSilence { try await confirmLeadership() }
-      // The locks have gone to another shard, which may have freed this one.
-      if entry.outlivesSilence, !service.advisoryLocks.isRestored { throw .failure(AdvisoryLockKeeper.unrestored) }
-      guard request.commit else {
-        transactions.rest(entry)
-        return try await prepareIfAsked()
-      }
-      mayHaveCommitted = true
-      try take(await service.commit(entry, ticket, affected: affectedRows))
-    } catch {
-      var isUnbegun = false
-      if case .staleRoute = error { isUnbegun = !request.continues }
-      if request.commit || isUnbegun {
-        // The client replans in a new transaction.
-        await transactions.rollback(entry)
-        transactions.close(entry)
-      } else {
-        transactions.rest(entry)
-      }
-      throw error
-    }
-  }
-
-  private func take(_ outcome: Kunlog_Storage_V1_CommitResponse) throws(Stop) {
-    if case .notLeader = outcome.kind { throw .notLeader }
-    if case .failure(let failure) = outcome.kind { throw .failure(failure) }
-    pending.committedIndex = outcome.committedIndex
-  }
-
-  private func prepareIfAsked() async throws(Stop) {
-    guard var preparation else { return }
-    preparation.transactionID = id.bytes
-    switch await service.prepare(preparation).kind {
-    case .preparedIndex: pending.isPrepared = true
-    case .notLeader: throw .notLeader
-    case .failure(let failure): throw .failure(failure)
-    // The coordinator asks again, and finds the transaction gone.
-    case .nothingWritten, .unknownTransaction, nil: break
-    }
-  }
-
-  // MARK: Fragments
-
-  private var hasBegunStatement: Bool { if case .running = stage { true } else { false } }
-
-  func hideChanges(in id: TransactionName) {
-    guard request.beforeSavepoint > 0 else { return }
-    service.engine.hideChanges(since: savepoints[Int(request.beforeSavepoint) - 1], in: id)
-  }
-
-  /// A statement's snapshot must not keep the history while its transaction is idle.
-  func endStatement(in id: TransactionName) {
-    if request.beforeSavepoint > 0 { service.engine.hideChanges(since: nil, in: id) }
-    service.engine.setSnapshot(nil, readsNewest: false, of: id)
-  }
-
-  /// Runs the fragments that are left, in order.
-  private func runFragments(_ id: TransactionName) async throws(Stop) {
-    if !hasBegunStatement {
-      try await setSnapshot(of: id)
-      hideChanges(in: id)
-    }
-    defer { endStatement(in: id) }
-    if epoch == 0, fragments.contains(where: { $0.advisoryLock?.reclaims == false }) { await service.awaitReclaims() }
-    if context.isCancelled { throw .gone }
-    if !shape.hasReplicaPoint {
-      guard service.machine.isLeader else { throw .notLeader }
-      // A fence may have come in the meantime, or a tablet may have moved.
-      try checkEpoch()
-      // The client must not plan again once a fragment has had its effect.
-      if affectedRows.isEmpty { try checkRoutes() }
-    }
-    if shape.namesOwnDefinition { try await define() }
-    for place in affectedRows.count..<fragments.count {
-      let fragment = fragments[place]
-      do throws(EngineFailure) {
-        // The row may belong to a prepared transaction that is committed but not yet applied here. That can happen
-        // while the fragment runs, so look before it.
-        let written = Self.isKeyed(fragment) && readAt == nil ? Self.written(fragment) : []
-        let mayMiss = service.hasUnsettled(written)
-        // With several keys it could miss only some, and rows that were sent cannot be taken back.
-        if fragment.locking == .keyedRows, !Self.isKeyed(fragment), readAt == nil {
-          try await settle(Self.written(fragment))
-        }
-        var affected = try await execute(fragment, place, id)
-        if affected == 0, !written.isEmpty {
-          let hasWaited = try await settle(written)
-          if hasWaited || mayMiss { affected = try await execute(fragment, place, id) }
-        }
-        affectedRows.append(affected)
-        add(done: place, affected: affected)
-      } catch {
-        if context.isCancelled { throw .gone }
-        if !service.machine.isLeader, !isAtFollower { throw .notLeader }
-        // The transaction has done nothing else here, so the client can replan.
-        let isFirst = fragments[..<place].allSatisfy { !$0.isWrite && $0.rowLocks.isEmpty }
-        if isFirst || request.commit || !request.continues { try await replanWhereMoved(error) }
-        throw .failure(Failures.message(error.forClients, fragment: place))
-      }
-    }
-  }
-
-  @discardableResult
-  private func settle(_ tablets: [TabletID]) async throws(EngineFailure) -> Bool {
-    do { return try await service.settle(tablets) } catch { throw EngineFailure(error: error) }
-  }
-
-  private func execute(
-    _ fragment: ShardFragment, _ place: Int, _ id: TransactionName
-  ) async throws(EngineFailure) -> UInt64 {
-    try await service.engine.execute(fragment, in: id, session: session) { rows in
-      await self.send(rows, fragment: place)
-    }
-  }
-
-  /// The tablets that the request reads. A write that locks its tablet, or a row by its key, waits through that lock
-  /// and need not be listed. A write that searches for its rows reads the tablet too.
-  var readTablets: [TabletID] {
-    fragments.flatMap { fragment in
-      let waitsByLock = fragment.isWrite && (fragment.locking == .tablet || Self.isKeyed(fragment))
-      return fragment.tabletIDs.dropFirst(waitsByLock ? 1 : 0)
-    }
-  }
-
-  /// Whether it cannot miss some of its rows: it writes at most one, given by its key, or only adds new ones.
-  static func isKeyed(_ fragment: ShardFragment) -> Bool {
-    fragment.isWrite && fragment.locking == .keyedRows && (fragment.parameterRows <= 1 || fragment.kind == .insert)
-  }
-
-  static func written(_ fragment: ShardFragment) -> [TabletID] { fragment.tablets.first.map { [$0.id] } ?? [] }
 
   /// Reads must not miss what a newer leader has committed.
   func confirmLeadership() async throws(Stop) {
@@ -548,36 +400,6 @@ final class ExecuteCall {
     case .overloaded:
       .failure(Failures.message(SQLError(.insufficientResources, "the shard is overloaded; retry later")))
     default: .failure(Failures.message(SQLError(.internalError, "the shard cannot serve: \(error)")))
-    }
-  }
-
-  // MARK: Answers
-
-  func add(done fragment: Int, affected: UInt64) {
-    pending.done.append(.init(fragment: fragment, affected: affected))
-  }
-
-  func add(_ rows: EncodedRows, fragment: Int) {
-    pending.rows.append(.init(fragment: fragment, count: rows.count, values: rows.bytes, isReport: rows.isReport))
-    pendingBytes += rows.bytes.count
-  }
-
-  /// The whole result of the only fragment, a query, in the fields that are quicker to encode.
-  func add(all rows: EncodedRows) { (pending.allRowCount, pending.allValues) = (UInt32(rows.count), rows.bytes) }
-
-  /// Adds rows to the answer. Waits if the client is slow; false if it is gone.
-  private func send(_ rows: EncodedRows, fragment: Int) async -> Bool {
-    add(rows, fragment: fragment)
-    guard pendingBytes >= Self.messageBytes else { return true }
-    let message = pending
-    hasSentRows = true
-    pending = ShardResponse()
-    pendingBytes = 0
-    do throws(RPCError) {
-      try await writer.send(message)
-      return true
-    } catch {
-      return false
     }
   }
 }

@@ -32,10 +32,10 @@ final class RequestShape: Sendable {
   let hasClockQuestion: Bool
   let hasSnapshot: Bool
   let hasReplicaPoint: Bool
-  /// It asks for nothing but its fragments on present tablets, and perhaps the transaction's end.
-  let isOrdinary: Bool
-  /// One write on one tablet that is a transaction by itself. A batch knows nothing of what SERIALIZABLE ones have read.
-  let isBatchable: Bool
+  /// It asks the leader for nothing but the rows of one query on present tablets.
+  let isSingleQuery: Bool
+  /// One write on one tablet that is a transaction by itself, and not a SERIALIZABLE one.
+  let isSingleWrite: Bool
   /// Why its fragments violate the protocol.
   let violation: String?
 
@@ -73,11 +73,13 @@ final class RequestShape: Sendable {
     isAdvisory = fragments.first?.advisoryLock != nil
     hasClockQuestion = request.hasClockQuestion
     (hasSnapshot, hasReplicaPoint) = (request.hasSnapshot, request.hasReplicaPoint)
-    isOrdinary =
-      !namesFormerTablet && !namesOwnDefinition && !request.hasClockQuestion && !request.hasSnapshot
-      && !request.hasReplicaPoint && request.rollbackToSavepoint == 0 && fragments.allSatisfy { $0.advisoryLock == nil }
-    isBatchable =
-      writes && request.commit && !request.continues && !request.readOnly && !request.serializable
-      && fragments.count == 1 && fragments[0].tablets.count == 1
+    let isSingle =
+      fragments.count == 1 && !namesFormerTablet && !namesOwnDefinition && !request.hasClockQuestion
+      && !request.hasSnapshot
+      && !request.hasReplicaPoint && request.rollbackToSavepoint == 0 && !isAdvisory
+    isSingleQuery = isSingle && onlyReads && !locksGaps && !request.commit
+    isSingleWrite =
+      isSingle && writes && request.commit && !request.continues && !request.readOnly && !request.serializable
+      && fragments[0].tablets.count == 1
   }
 }

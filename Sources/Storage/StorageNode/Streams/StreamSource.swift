@@ -117,7 +117,7 @@ final class StreamSource {
     let open = service.transactions.all.filter {
       !$0.outlivesLeader && ($0.isBusy || locks[$0.id]?.held.isEmpty == false)
     }
-    return service.writesAtWork.union(open.map(\.id))
+    return Set(open.map(\.id))
   }
 
   private func close(_ request: Kunlog_Storage_V1_StreamRequest) async throws -> Kunlog_Storage_V1_StreamPlace {

@@ -98,7 +98,6 @@ extension StorageService {
       (response.committedIndex, response.affected) = (index, affected)
       if let error = await confirm(index) { response.failure = Failures.message(error) }
     case .cancelled:
-      _ = batcher.isLogging(orGivesUp: id)
       if let entry = transactions[id] { await transactions.rollback(entry) }
       response.unknownTransaction = true
     case .forgotten:

@@ -18,14 +18,11 @@ extension StorageService {
 
   /// Commits an open transaction, or returns the outcome of one that has ended.
   func commitWithoutTicket(_ id: TransactionName) async -> Kunlog_Storage_V1_CommitResponse {
-    // The client asks about a single write whose answer it has lost or not awaited. If the write is being logged, its
-    // outcome is known soon; otherwise it is cancelled.
-    while batcher.isLogging(orGivesUp: id), machine.isLeader { try? await loopSleep(milliseconds: 5) }
     guard machine.isLeader else { return .with { $0.notLeader = notLeader } }
     if let done = machine.state.recent[id] { return .with { $0.committedIndex = done.index } }
     if let entry = transactions[id] {
       entry.isBusy = true
-      return await commit(entry, nil, affected: [])
+      return await commit(entry, [ShardEntry.Member(id: id, affected: [], ticket: nil)])
     }
     // Only the present leader can know that a transaction does not exist.
     guard await leadsStill() else { return .with { $0.notLeader = notLeader } }

@@ -169,7 +169,7 @@ extension StorageService {
           $0.ageMilliseconds = (Loop.now - min(Loop.now, entry.openedAt)) / 1_000_000
         }
       }
-      // Batches of single writes also hold locks, under names that no compute node has chosen.
+      // A transaction that is ending holds its locks until the engine has applied or undone it.
       let named = Set(open.map(\.id)).union(prepared.all.map(\.transaction))
       response.transactions += locks.keys.filter { !named.contains($0) && isNamed($0) }
         .sorted { $0.bytes.lexicographicallyPrecedes($1.bytes) }.map { message($0, locks[$0]) }
