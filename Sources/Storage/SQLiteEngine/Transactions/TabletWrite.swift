@@ -1,0 +1,255 @@
+import EventLoop
+import Metadata
+import SQLTypes
+import StorageEngine
+import StorageModel
+
+/// A statement that writes rows of a tablet which its transaction holds.
+///
+/// It runs on the transaction's fork first, and then locks the rows that it has written. If another transaction has
+/// changed one of them meanwhile, it is undone and runs again; under a snapshot it fails.
+@LoopActor
+struct TabletWrite {
+  /// A run of a write, with what others had done before it.
+  private struct Run {
+    let inserts: Int
+    let seen: Moment
+    let outcome: Eventual<ForkWriter.Outcome>
+  }
+
+  private let engine: SQLiteEngine
+  private let transaction: EngineTransaction
+  private let view: TabletView
+  private let history: TabletHistory
+
+  private var tablet: TabletID { history.tablet }
+
+  init(to tablet: TabletID, _ transaction: EngineTransaction, _ engine: SQLiteEngine) throws(EngineFailure) {
+    history = try engine.history(of: tablet)
+    (self.engine, self.transaction, view) = (engine, transaction, transaction.view(of: tablet))
+  }
+
+  func start(_ fragment: ShardFragment, _ session: ShardSession) throws(EngineFailure) -> FragmentProgress {
+    var waits = false
+    defer { if !waits, !view.holdsLocks { engine.unlockIfUnused(tablet, transaction) } }
+    view.setSavepoints(transaction.savepoints)
+    if fragment.locksOwnRow(in: view), !transaction.options.isSerializable { return .done(affected: 1, rows: nil) }
+    // A row that it does not find may be in the commits that the fork lacks.
+    if fragment.mayLag, transaction.snapshot == nil, let (fork, moment) = view.useLaggingFork(history),
+      let unseen = UnseenCommits(after: moment, history, engine),
+      let written = ForkWriter(engine, transaction, view).runOpen(fragment, on: [fork], session), written.hasLocks,
+      tryKeep(written, of: fragment, session, unseen)
+    {
+      return .done(affected: written.affected, rows: written.rows.first)
+    }
+    let first = try startRun(of: fragment, session)
+    if case .ready(.success(let written)) = first.outcome,
+      let unseen = UnseenCommits(afterSnapshotOf: transaction, history, engine),
+      tryKeep(written, of: fragment, session, unseen)
+    {
+      return .done(affected: written.affected, rows: written.rows.first)
+    }
+    waits = true
+    return .waits { (rows) async throws(EngineFailure) in
+      defer { engine.unlockIfUnused(tablet, transaction) }
+      return try await finish(fragment, after: first, session, rows)
+    }
+  }
+
+  private func startRun(of fragment: ShardFragment, _ session: ShardSession) throws(EngineFailure) -> Run {
+    // Most transactions write a tablet only once.
+    let staysOpen =
+      view.own.mark > 0 && fragment.tablets.count == 1 && transaction.snapshot == nil && view.own.definitions.isEmpty
+    return Run(
+      inserts: GapLocking(engine: engine, transaction: transaction).endedInserts(fragment), seen: history.applied,
+      outcome: try ForkWriter(engine, transaction, view).run(fragment, session, openFor: staysOpen ? history : nil))
+  }
+
+  /// Locks the rows that were just written on the loop, and makes the changes the transaction's. False: `finish` has
+  /// something to wait for or to check.
+  private func tryKeep(
+    _ written: ForkWrite, of fragment: ShardFragment, _ session: ShardSession, _ unseen: UnseenCommits
+  ) -> Bool {
+    guard !fragment.followsRows, !written.leavesGaps(fragment),
+      written.obstacles.isEmpty, written.pieces.isEmpty, written.rows.count <= 1,
+      !written.hasInserted || engine.gapLocks.locks(on: tablet, after: 0, against: transaction.id).isEmpty,
+      written.newHiddenKeys == nil || written.changes.count <= SQLiteEngine.briefChangeBytes
+    else { return false }
+    func keep(_ written: ForkWrite, areAsRun: Bool) -> Bool {
+      guard engine.tryClaim(written.locks, tablet, transaction, unseen) else { return false }
+      view.keep(written, label: session.logsWholeRows ? fragment.label : nil, areAsRun: areAsRun, seen: history.last)
+      return true
+    }
+    let distance = written.reserveHiddenKeys(in: tablet, above: unseen.highestHiddenKey, engine)
+    guard distance > 0 else { return keep(written, areAsRun: true) }
+    return (try? written.renumbered(by: distance, tablet, engine.spill)).map { keep($0, areAsRun: false) } == true
+  }
+
+  private func finish(_ fragment: ShardFragment, after first: Run, _ session: ShardSession, _ rows: RowSink)
+    async throws(EngineFailure) -> UInt64
+  {
+    history.watchers += 1
+    defer { history.watchers -= 1 }
+    let (mark, movedRows) = (view.own.mark, MovedRowCheck(fragment, transaction, engine))
+    let written = try await change(fragment, after: first, session)
+    do throws(EngineFailure) {
+      try await movedRows?.run(on: [history], session)
+      for batch in written.rows where await !rows(batch) { throw EngineFailure(error: .canceled) }
+      try await ChangeReport(fragment)?.send(written.changes, to: rows, engine.workers)
+    } catch {
+      view.undo(to: mark)
+      throw error
+    }
+    return written.affected
+  }
+
+  /// Runs the statement until its changes can be kept.
+  private func change(_ fragment: ShardFragment, after first: Run, _ session: ShardSession) async throws(EngineFailure)
+    -> ForkWrite
+  {
+    let gaps = GapLocking(engine: engine, transaction: transaction)
+    let obstacles = Obstacles(engine: engine, transaction: transaction)
+    var isRepeated = false
+    while true {
+      defer { isRepeated = true }
+      let run = isRepeated ? try startRun(of: fragment, session) : first
+      let (outcome, seen) = (try await run.outcome.value(), run.seen)
+      if let stop = transaction.stop { throw EngineFailure(error: stop) }
+      var written: ForkWrite
+      switch outcome {
+      case .success(let found): written = found
+      case .failure(let failure):
+        try await waitForCause(of: failure, in: fragment, session)
+        continue
+      }
+      var areAsRun = true
+      if !engine.hasLockedWhole(tablet, transaction) {
+        // The row that was in the way may be about to go.
+        if !written.obstacles.isEmpty {
+          if try await obstacles.waitForWriter(of: written.obstacles, tablet) { continue }
+          if try await engine.hasChanged(written.obstacles, history, seen: seen, transaction, mindsMoves: false) {
+            continue
+          }
+        }
+        if written.newHiddenKeys != nil { areAsRun = try await written.number(history, transaction, engine) }
+        // Who holds a gap may want to insert the same key, so new rows wait before they are locked.
+        var lastGap = 0
+        if written.hasInserted, try await gaps.waitForGap(of: written, tablet, after: &lastGap) { continue }
+        do throws(EngineFailure) {
+          guard try await claim(written, by: fragment, seen: seen, isRepeated: isRepeated) else {
+            continue
+          }
+        } catch {
+          throw await violation(by: fragment, written, session, insteadOf: error)
+        }
+        if written.leavesGaps(fragment), try await !gaps.lock(fragment, session, readAfter: run.inserts) { continue }
+        if written.hasInserted, try await gaps.waitForGap(of: written, tablet, after: &lastGap) { continue }
+      }
+      view.keep(written, label: session.logsWholeRows ? fragment.label : nil, areAsRun: areAsRun, seen: history.last)
+      return written
+    }
+  }
+
+  /// Locks the rows that a statement has written. False: it must run again.
+  private func claim(_ written: ForkWrite, by fragment: ShardFragment, seen: Moment, isRepeated: Bool)
+    async throws(EngineFailure) -> Bool
+  {
+    func claimRows(_ rows: [TabletLocks.Row]) async throws(EngineFailure) -> Bool {
+      if fragment.lockWait != .block,
+        rows.contains(where: {
+          engine.tabletLocks.table.isHeld(tablet, $0, againstOwner: .transaction(transaction.id))
+        })
+      {
+        throw EngineFailure(error: .rowNotFree, tabletID: tablet)
+      }
+      let stands = try await engine.claim(
+        rows, history, seen: seen, transaction, waitsForAll: isRepeated, mindsMoves: !fragment.kind.inserts,
+        isInOrder: fragment.kind.changesNothing)
+      if stands, fragment.movesRows {
+        let move: RowMove = fragment.leavesPartition ? .toPartition : .toPiece
+        view.movedRows.merge(rows.map { ($0.name, move) }) { $1 }
+      }
+      return stands
+    }
+    var stands = try await claimRows(written.locks)
+    for (piece, strength) in written.pieces {
+      var rows = try await engine.locks(of: piece, in: tablet).rows
+      if let strength { for place in rows.indices { rows[place].strength = strength } }
+      // The next run finds the other pieces locked too.
+      if try await !claimRows(rows) { stands = false }
+    }
+    return stands
+  }
+
+  /// Throws the failure, unless an open transaction may take away the row that is in the way. Then it waits for that one.
+  private func waitForCause(of failure: ForkWrite.Failure, in fragment: ShardFragment, _ session: ShardSession)
+    async throws(EngineFailure)
+  {
+    guard failure.cause.isDuplicate else { throw failure.cause }
+    let owner = TabletLocks.Owner.transaction(transaction.id)
+    guard !failure.rows.isEmpty else {
+      // The row is unknown, so any of the others may hold it.
+      guard engine.tabletLocks.table.isShared(tablet, by: { $0 != owner }), !engine.hasLockedWhole(tablet, transaction)
+      else {
+        throw failure.cause
+      }
+      return try await engine.lockWhole(tablet, .exclusive, transaction)
+    }
+    if try await Obstacles(engine: engine, transaction: transaction).waitForWriter(of: failure.rows, tablet) { return }
+    // The row may be in the snapshot only.
+    guard !transaction.readsNewest, let later = try await engine.changedAfterSnapshot(history, transaction),
+      failure.rows.contains(where: later.conflicts)
+    else { throw failure.cause }
+    throw await violation(by: fragment, nil, session, insteadOf: EngineFailure(error: .concurrentChange()))
+  }
+
+  /// A value that was committed after the snapshot is a duplicate like any other. But a SERIALIZABLE transaction that has
+  /// looked for it before must start again.
+  private func violation(
+    by fragment: ShardFragment, _ written: ForkWrite?, _ session: ShardSession, insteadOf conflict: EngineFailure
+  ) async -> EngineFailure {
+    guard conflict.error.sqlState == .serializationFailure, transaction.snapshot != nil, !transaction.readsNewest,
+      written?.locks.contains(where: { $0.strength == .update }) != false || written?.pieces.isEmpty == false,
+      !transaction.reads.tablets.contains(fragment.tablets[0].id)
+    else { return conflict }
+    transaction.readsNewest = true
+    defer { transaction.readsNewest = false }
+    guard case .failure(let failure)? = try? await engine.run(fragment, transaction, session),
+      failure.cause.isDuplicate
+    else { return conflict }
+    return failure.cause
+  }
+}
+
+extension ShardFragment {
+  /// Whether its changes are reported, or rows that change their tablet concern it.
+  fileprivate var followsRows: Bool { beganAt != nil || movesRows || reportsChanges }
+
+  /// Whether a write depends only on the rows and unique values that it locks, so that its fork may lack commits of others.
+  fileprivate var mayLag: Bool {
+    !keyParameters.isEmpty && tablets.count == 1 && (parameterRows <= 1 || kind == .insert) && !followsRows
+  }
+
+  /// Whether it locks a foreign key's row that the transaction has written, and so holds already.
+  @LoopActor
+  fileprivate func locksOwnRow(in view: TabletView) -> Bool {
+    kind == .rowLocks && unchangedStrength == .keyShare && resultColumns == 0
+      && view.own.searchable.map(findsRow) == true
+  }
+}
+
+extension ForkWrite {
+  /// Whether it has gaps to lock. A row that was found by its key leaves none.
+  fileprivate func leavesGaps(_ fragment: ShardFragment) -> Bool {
+    fragment.locksGaps && (fragment.locking != .keyedRows || !hasLocks)
+  }
+}
+
+extension EngineFailure {
+  fileprivate var isDuplicate: Bool {
+    switch constraint {
+    case .primaryKey, .unique, .index: true
+    case .notNull, .check, nil: false
+    }
+  }
+}
