@@ -42,6 +42,15 @@ extension Query {
 }
 
 extension FromNode {
+  /// Joins the relations in this order.
+  ///
+  /// - Parameter left: the conditions of left joins, by their right sides.
+  init(joining order: [Int], left: [Int: [TypedExpression]]) {
+    self = order.dropFirst().reduce(.relation(order[0])) {
+      .join(left[$1] == nil ? .inner : .left, $0, .relation($1), condition: .all(left[$1] ?? []))
+    }
+  }
+
   /// - Parameter change: also gets the entries whose rows are of no use if they fail the condition.
   func mapConditions(_ change: (TypedExpression, _ filtered: [FromNode]) -> TypedExpression?) -> FromNode {
     guard case .join(let kind, let left, let right, let condition) = self else { return self }

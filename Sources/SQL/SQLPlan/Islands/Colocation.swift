@@ -113,6 +113,12 @@ extension Rewriter {
         !select.from.contains(where: \.hasRightOrFullJoin), let joins = select.joinConditions,
         query.ownRelations.allSatisfy({ if case .table = rangeTable[$0].source { true } else { false } })
       else { return nil }
+      // Each partition would compute a value of its own.
+      if place > 0, query.isVolatile(rangeTable),
+        QueryWalker.outerRelations(of: query, rangeTable).isDisjoint(with: split)
+      {
+        return nil
+      }
       var pending = query.ownRelations.filter { split.contains($0) && joins.left[$0] == nil }
       if place == 0 {
         guard !pending.isEmpty else { return nil }
@@ -135,7 +141,7 @@ extension Rewriter {
 
 extension Select {
   /// The conditions that all rows meet, and those of each left join by its table. nil if a join has another join on its right.
-  fileprivate var joinConditions: (inner: [TypedExpression], left: [Int: [TypedExpression]])? {
+  var joinConditions: (inner: [TypedExpression], left: [Int: [TypedExpression]])? {
     var (inner, left) = (condition?.conjuncts ?? [], [Int: [TypedExpression]]())
     var nodes = from
     while let node = nodes.popLast() {

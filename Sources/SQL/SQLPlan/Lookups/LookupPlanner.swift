@@ -42,7 +42,8 @@ struct LookupPlanner {
   {
     guard let repeatable = RepeatableQuery(given, rewriter.rangeTable, pushed: Set(shards.predicates.values.joined()))
     else { return nil }
-    var root = CommonTableMoves(rewriter: rewriter).apply(to: repeatable.query)
+    let moves = CommonTableMoves(rewriter: rewriter)
+    var root = moves.storingVolatileSubqueries(in: moves.inlining(in: repeatable.query))
     let keys = SubqueryKeys(rewriter: rewriter, shared: shared)
     let lateral = LateralKeys(rewriter: rewriter, root: root, shared: shared, predicates: shards.predicates)
     var hasFullJoin = false
@@ -163,7 +164,7 @@ struct LookupPlanner {
     func isReplaced(_ search: NestedLoops.Search) -> Bool {
       let island = islands.first { $0.tables.contains(search.relation) && chosen.isDisjoint(with: $0.tables) }
       let open = search.conjuncts.filter { island?.conjuncts.contains($0) != true }
-      if open.isEmpty { return island != nil || root.ownRelations == [search.relation] }
+      if open.isEmpty { return island != nil || root.ownRelations.first == search.relation }
       if search.first != nil, search.rows ?? 0 > NestedLoops.fewRows { return false }
       return open.allSatisfy { !links.sources(of: $0, for: search.relation).isSubset(of: chosen) }
     }

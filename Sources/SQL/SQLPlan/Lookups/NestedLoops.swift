@@ -68,7 +68,7 @@ struct NestedLoops {
       let ready = pending.filter { $0 == pending[0] || !followsEarlierEntries($0) }
       var next = ready.first(where: isStart)
       if next == nil {
-        let found = ready.compactMap { search($0, without: Set(pending), first: first) }
+        let found = ready.compactMap { search($0, without: Set(pending), first: order.isEmpty ? first : nil) }
         if let best = found.min(by: { $0.rows ?? 1 < $1.rows ?? 1 }) {
           searches.append(best)
           next = best.relation
@@ -84,11 +84,7 @@ struct NestedLoops {
   var ordered: Query {
     var select = select
     select.condition = .all(inner)
-    select.from = [
-      order.dropFirst().reduce(.relation(order[0])) {
-        .join(left[$1] == nil ? .inner : .left, $0, .relation($1), condition: .all(left[$1] ?? []))
-      }
-    ]
+    select.from = [FromNode(joining: order, left: left)]
     return query.with(select)
   }
 
@@ -209,13 +205,17 @@ struct NestedLoops {
     return !value.hasAggregate && !value.isVolatile(rewriter.rangeTable) && arguments.extract(from: value).isPushable
   }
 
-  /// nil unless the query reads one table, and shards can apply all conditions on it.
+  /// Those of the first table. nil unless shards can apply all conditions on it, and only left joins follow, which lose no row.
   private func firstRows(isExistence: Bool) -> FirstRows? {
-    guard select.from.count == 1, case .relation(let id) = select.from[0], let ties = ties[id], !select.hasWindows,
+    let joined = query.ownRelations.dropFirst()
+    guard let id = query.ownRelations.first, joined.allSatisfy({ left[$0] != nil }), let ties = ties[id],
+      !select.hasWindows,
       ties.filter(\.isExact).map(\.conjunct) == conjuncts(on: id),
-      !(inner + query.orderBy.map(\.expression)).contains(where: { $0.isVolatile(rewriter.rangeTable) })
+      (inner + query.orderBy.map(\.expression)).allSatisfy({
+        !$0.isVolatile(rewriter.rangeTable) && named(by: $0).isDisjoint(with: joined)
+      })
     else { return nil }
-    if select.isGrouped { return extremes(id) }
+    if select.isGrouped { return joined.isEmpty ? extremes(id) : nil }
     let keys = query.orderBy.filter { named(by: $0.expression).contains(id) }
     guard select.distinct == .no, let limit = isExistence ? .constant(.integer(1)) : query.limit?.planParameter,
       let offset = query.offset == nil ? .constant(.integer(0)) : query.offset?.planParameter,

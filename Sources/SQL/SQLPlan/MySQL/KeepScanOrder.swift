@@ -3,7 +3,11 @@ import SQLTypes
 /// MySQL's applications rely on the order of a scan. Wherever a query over split tables shows that order, this writes it out as
 /// ORDER BY (`ScanOrder`), so that the rows of the pieces are merged.
 struct KeepScanOrder {
+  /// The aggregates that show the order of their rows.
+  static let lists = ["string_agg", "array_agg"]
+
   let rewriter: Rewriter
+  let joins: JoinOrders
   let usedColumns: [Int: Set<Int>]
   /// See `MergeSubqueries`.
   let shared: Set<Int>
@@ -146,9 +150,8 @@ struct KeepScanOrder {
   /// GROUP_CONCAT, JSON_ARRAYAGG and JSON_OBJECTAGG.
   private func orderingAggregates(_ query: Query, _ select: Select, _ groups: [SortKey]) -> Query {
     var replacements: [TypedExpression: TypedExpression] = [:]
-    let names = ["string_agg", "array_agg"]
-    for call in query.ownExpressions.flatMap(\.aggregates) where names.contains(call.signature.name) && !call.isDistinct
-    {
+    for call in query.ownExpressions.flatMap(\.aggregates)
+    where Self.lists.contains(call.signature.name) && !call.isDistinct {
       // It gets its rows in the order of another aggregate.
       if call.orderBy.isEmpty, select.aggregateOrder(query) != nil,
         !select.scansAgainForUnorderedList(query, rangeTable)
@@ -226,7 +229,10 @@ struct KeepScanOrder {
       )
     }
     var keys: [SortKey] = []
-    while let id = unread.map({ ($0, merit($0)) }).max(by: { $0.1 < $1.1 })?.0, let next = scan(id) {
+    let fixed = joins.order(of: select)
+    while let id = fixed?.first(where: unread.contains) ?? unread.map({ ($0, merit($0)) }).max(by: { $0.1 < $1.1 })?.0,
+      let next = scan(id)
+    {
       keys +=
         next.keysOfBranches(after: isWhole ? Array(sorted.prefix(1)) : sorted)
         ?? next.keys(after: sorted, reading: usedColumns[id] ?? [], isWhole: isWhole)

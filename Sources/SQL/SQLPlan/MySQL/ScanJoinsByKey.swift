@@ -12,10 +12,10 @@ struct ScanJoinsByKey {
   let usedColumns: [Int: Set<Int>]
 
   func apply(to query: Query) -> Query? {
-    guard case .select(var select) = query.body, query.ownRelations.count > 1, !select.isOrdered else { return nil }
+    guard case .select(var select) = query.body, query.ownRelations.count > 1 else { return nil }
     let conditions = select.from.flatMap(\.conditions) + [select.condition].compactMap(\.self)
     var columns: [TypedExpression] = []
-    for id in select.from.filterable.sorted() {
+    for id in select.isOrdered ? [query.ownRelations[0]] : select.from.filterable.sorted() {
       guard let scan = ScanOrder(id, conditions, unread: Set(query.ownRelations), rewriter.rangeTable, rewriter.image)
       else { continue }
       // The join begins with a search.

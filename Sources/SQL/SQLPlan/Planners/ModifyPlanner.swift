@@ -174,6 +174,10 @@ struct ModifyPlanner {
     if analyzer.mysql != nil, !rows.returning.values.isEmpty, image.hasPieces(table), !givesKey { return nil }
     let checks = try rows.referenceChecks(action.event, values.map(\.key))
     let computed = values.map(\.value) + [condition].compactMap(\.self)
+    // Each tablet would compute a value of its own for `(SELECT random())`.
+    if image.isDivided(table), (computed + rows.returning.values).contains(where: { $0.hasSubquery && $0.isVolatile }) {
+      return nil
+    }
     // Tablets return changed rows only, and a changed key must be known as it was. Only a single tablet undoes a failed shift.
     guard checks?.former.isEmpty != false, !image.isDivided(table) || !shiftsKeys,
       analyzer.writes.staysAtTablet(computed + rows.returning.values), TypedExpression.sharedSites(computed).isEmpty

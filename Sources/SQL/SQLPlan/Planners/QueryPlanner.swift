@@ -16,6 +16,7 @@ final class QueryPlanner {
   private let isMySQL: Bool
   /// See `KeepScanOrder`.
   let keepsScanOrder: Bool
+  private lazy var joinOrders = JoinOrders(of: query, shards(rangeTable))
 
   init(rangeTable written: RangeTable, planner: Planner, query given: Query, isMySQL: Bool = false) {
     (image, rules, evaluate) = (planner.image, planner.session.rules, planner.evaluate)
@@ -63,7 +64,10 @@ final class QueryPlanner {
       var ordered = shards(rewriter.rangeTable).ordered(joined)
       if isMySQL, parts.tables.count > 1 {
         let rule = ScanJoinsByKey(rewriter: rewriter, usedColumns: parts.usedColumns)
-        ordered = rewriter.rewrite(ordered) { query, _ in rule.apply(to: query) }
+        ordered = rewriter.rewrite(ordered) { query, _ in
+          let fixed = joinOrders.apply(to: query) ?? query
+          return rule.apply(to: fixed) ?? fixed
+        }
       }
       var writer = shards(rewriter.rangeTable).writer(for: &ordered, tables: parts.tables)
       let text = try writer.query(ordered)
@@ -165,11 +169,17 @@ final class QueryPlanner {
   private func distributed(by rules: Set<Rule>) throws(SQLError) -> (plan: DistributedPlan, isPlain: Bool) {
     let rewriter = Rewriter(rangeTable: rangeTable, image: image, rules: rules)
     var query = query
-    if rules.contains(.mergeSubqueries), !parts.subqueries.isEmpty || parts.hasSingleRows {
+    if rules.contains(.mergeSubqueries), !parts.subqueries.isEmpty || parts.hasSingleRows || !query.commonTables.isEmpty
+    {
+      query = CommonTableMoves(rewriter: rewriter).inlining(in: query)
       query = rewriter.rewrite(query) { query, _ in
         MergeSubqueries(rewriter: rewriter, shared: collector.shared).apply(to: query)
           .map { reducingOuterJoins(of: $0, rewriter) }
       }
+    }
+    if rules.contains(.splitLimit), parts.tables.count > 1 {
+      let rule = LimitBranches(rewriter: rewriter, shared: collector.shared)
+      query = rewriter.rewrite(query) { query, _ in rule.apply(to: query) }
     }
     query = scanOrder(rewriter)?.apply(to: query) ?? query
     let merged = shards(rewriter.rangeTable)
@@ -202,7 +212,9 @@ final class QueryPlanner {
   }
 
   private func scanOrder(_ rewriter: Rewriter) -> KeepScanOrder? {
-    keepsScanOrder ? KeepScanOrder(rewriter: rewriter, usedColumns: parts.usedColumns, shared: collector.shared) : nil
+    keepsScanOrder
+      ? KeepScanOrder(rewriter: rewriter, joins: joinOrders, usedColumns: parts.usedColumns, shared: collector.shared)
+      : nil
   }
 
   /// The query with islands.

@@ -93,6 +93,7 @@ struct SplitAggregates {
     guard rewriter.colocation(of: Query(inner)) != nil else { return nil }
     var island = Query(inner)
     if let order = spelling?.backwardOrder, order.map(\.expression) == keys { island.orderBy = order }
+    if needsOnlyFirstGroups(query, outer, by: keys) { (island.orderBy, island.limit) = (query.orderBy, query.limit) }
     let (node, columns) = rewriter.addIsland(island)
     var replacements = Dictionary(uniqueKeysWithValues: zip(keys, columns))
     for (call, column) in zip(parts, columns.dropFirst(keys.count)) {
@@ -103,6 +104,16 @@ struct SplitAggregates {
     (result.limit, result.offset) = (query.limit, query.offset)
     let positionColumns = Dictionary(zip(position, columns.suffix(position.count))) { first, _ in first }
     return spelling?.sortingRows(of: result, columns: positionColumns) ?? result
+  }
+
+  /// If the keys alone order the groups, each of the first groups is also among the first ones of every partition that has it.
+  private func needsOnlyFirstGroups(_ query: Query, _ outer: Select, by keys: [TypedExpression]) -> Bool {
+    guard rewriter.rules.contains(.splitLimit), query.limit?.planParameter != nil, query.offset == nil, spelling == nil,
+      query.ownRelations.count == 1, outer.condition == nil, outer.having == nil, !outer.hasWindows,
+      outer.distinct == .no
+    else { return false }
+    return !keys.isEmpty && Set(keys) == Set(outer.groupBy) && Set(keys) == Set(query.orderBy.map(\.expression))
+      && keys.allSatisfy { $0.type.isEqualOnlyToItself && $0.type.sqliteOrderCollation == $0.type.sqliteCollation }
   }
 
   /// What the island must group by; nil if the rest of the query could tell its groups from their rows.

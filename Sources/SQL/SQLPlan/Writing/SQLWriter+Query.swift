@@ -124,7 +124,7 @@ extension SQLWriter {
       for (index, node) in select.from.enumerated() {
         // In parentheses, an entry could not refer to those before it.
         let isOpen = !node.hasRightOrFullJoin && node.relations.contains(where: isPacked)
-        items.append(try from(node, isNested: index > 0 && !isOpen))
+        items.append(try from(node, isNested: index > 0 && !isOpen, isOrdered: select.isOrdered))
       }
       text += " FROM " + items.joined(separator: select.isOrdered ? " CROSS JOIN " : ", ")
     }
@@ -197,18 +197,21 @@ extension SQLWriter {
   // MARK: - FROM
 
   /// - Parameter isPadded: whether a RIGHT or FULL JOIN follows.
-  private mutating func from(_ node: FromNode, isNested: Bool, isPadded: Bool = false) throws(SQLError) -> SQLText {
+  private mutating func from(_ node: FromNode, isNested: Bool, isPadded: Bool = false, isOrdered: Bool = false)
+    throws(SQLError) -> SQLText
+  {
     switch node {
     case .relation(let id): return try relation(id)
     case .join(let kind, let left, let right, let condition):
       let keyword: SQLText
       switch kind {
-      case .inner: keyword = "JOIN"
+      case .inner: keyword = isOrdered ? "CROSS JOIN" : "JOIN"
       case .left: keyword = "LEFT JOIN"
       case .right: keyword = "RIGHT JOIN"
       case .full: keyword = "FULL JOIN"
       }
-      var text = try from(left, isNested: false, isPadded: isPadded || kind == .right || kind == .full)
+      var text = try from(
+        left, isNested: false, isPadded: isPadded || kind == .right || kind == .full, isOrdered: isOrdered)
       text += " \(keyword) \(try from(right, isNested: true))"
       if let condition, kind == .inner, isPadded {
         // SQLite 3.40 would test a constant condition once, and end the whole query if it is false.

@@ -1,27 +1,20 @@
 import SQLTypes
 
-/// Moves queries out of WITH and into it, where that allows further lookups.
+/// Moves queries out of WITH and into it, where that lets shards return fewer rows.
 struct CommonTableMoves {
   let rewriter: Rewriter
 
-  func apply(to root: Query) -> Query {
-    var (walker, tables, uses) = (QueryWalker(rangeTable: rewriter.rangeTable), [CommonTableQuery](), [Int: [Int]]())
-    walker.onQuery = { tables += $0.commonTables }
-    walker.onRelation = {
-      if case .commonTable(let id) = rewriter.rangeTable[$0].source { uses[id, default: []].append($0) }
-    }
-    walker.walk(root)
-    let inlined = tables.isEmpty ? root : inlining(tables, uses, in: root)
-    return storingVolatileSubqueries(in: inlined, firstID: (tables.map(\.id).max() ?? 0) + 1)
-  }
-
-  /// An entry that is named once becomes a subquery, so that `LateralKeys` can give it conditions.
-  private func inlining(_ tables: [CommonTableQuery], _ uses: [Int: [Int]], in root: Query) -> Query {
+  /// An entry that is named once becomes a subquery, for `MergeSubqueries` and `LateralKeys`.
+  func inlining(in root: Query) -> Query {
+    let (tables, uses) = entries(of: root)
+    guard !tables.isEmpty else { return root }
     let recursive = Set(tables.filter(\.isRecursive).map(\.id))
     return rewriter.rewrite(root) { query, _ in
       var result = query
       for table in query.commonTables where !table.isRecursive && table.query.plainBranches != nil {
-        guard let ids = uses[table.id], ids.count == 1, !table.query.isVolatile(rewriter.rangeTable),
+        guard let ids = uses[table.id], ids.count == 1,
+          case let parts = QueryParts(of: table.query, rewriter.rangeTable), !parts.isVolatile, !parts.mustStayLocal,
+          !parts.tables.isEmpty,
           isUncorrelated(table.query), commonTables(readBy: table.query).isDisjoint(with: recursive)
         else { continue }
         rewriter.rangeTable.replace(ids[0], .subquery(table.query))
@@ -32,9 +25,10 @@ struct CommonTableMoves {
   }
 
   /// `id = (SELECT … random() …)` has one value for the statement. The lookup and the condition both read that value from WITH.
-  private func storingVolatileSubqueries(in root: Query, firstID: Int) -> Query {
+  func storingVolatileSubqueries(in root: Query) -> Query {
     guard root.isVolatile(rewriter.rangeTable) else { return root }
     var (tables, readers) = ([CommonTableQuery](), [ObjectIdentifier: Query]())
+    let firstID = (entries(of: root).tables.map(\.id).max() ?? 0) + 1
     let outermost = Set(root.commonTables.filter { !$0.isRecursive }.map(\.id))
     func stored(_ value: TypedExpression) -> TypedExpression {
       let mapped = value.mapChildren(stored)
@@ -61,6 +55,17 @@ struct CommonTableMoves {
     }
     result.commonTables += tables
     return result
+  }
+
+  /// All entries of WITH, and the relations that name each.
+  private func entries(of root: Query) -> (tables: [CommonTableQuery], uses: [Int: [Int]]) {
+    var (walker, tables, uses) = (QueryWalker(rangeTable: rewriter.rangeTable), [CommonTableQuery](), [Int: [Int]]())
+    walker.onQuery = { tables += $0.commonTables }
+    walker.onRelation = {
+      if case .commonTable(let id) = rewriter.rangeTable[$0].source { uses[id, default: []].append($0) }
+    }
+    walker.walk(root)
+    return (tables, uses)
   }
 
   private func isUncorrelated(_ query: Query) -> Bool {

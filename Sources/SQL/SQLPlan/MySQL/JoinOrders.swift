@@ -1,0 +1,136 @@
+import SQLTypes
+
+/// The order of the tables in each join whose row order a MySQL client can see. One shard joins in that order, and the rows of
+/// pieces are sorted by it (`KeepScanOrder`), so a split does not change it.
+struct JoinOrders {
+  private var orders: [Set<Int>: [Int]] = [:]
+
+  init(of root: Query, _ shards: ShardQueries) {
+    guard shards.planned.count > 1, shards.rules.contains(.orderJoins) else { return }
+    let rewriter = Rewriter(rangeTable: shards.rangeTable, image: shards.image, rules: shards.rules)
+    var (walker, joins) = (QueryWalker(rangeTable: shards.rangeTable), [Query]())
+    walker.onQuery = { if $0.ownRelations.count > 1 { joins.append($0) } }
+    walker.walk(root)
+    let returned = root.plainBranches ?? [root]
+    for query in joins {
+      guard case .select(let select) = query.body else { continue }
+      let hasList = query.ownExpressions.flatMap(\.aggregates).contains {
+        KeepScanOrder.lists.contains($0.signature.name)
+      }
+      let isShown = select.isGrouped ? hasList : query.limit != nil || returned.contains(query)
+      let bySizes =
+        (query == root ? OrderJoins(shards: shards).apply(to: query) : nil) ?? OrderLookups.apply(to: query, rewriter)
+      orders[Set(query.ownRelations)] =
+        bySizes?.ownRelations ?? (isShown ? JoinCosts(query, shards)?.cheapestOrder : nil)
+    }
+  }
+
+  /// nil if SQLite chooses.
+  func order(of select: Select) -> [Int]? { orders[Set(select.from.flatMap(\.relations))] }
+
+  /// The query as one shard must run it.
+  func apply(to query: Query) -> Query? {
+    guard case .select(var select) = query.body, !select.isOrdered, let order = order(of: select),
+      let (inner, left) = select.joinConditions
+    else { return nil }
+    select.from = [FromNode(joining: order, left: left)]
+    (select.condition, select.isOrdered) = (.all(inner), true)
+    return query.with(select)
+  }
+}
+
+/// Weighs the orders of a join much as SQLite does: all tables are equally large, and an equality finds few rows in an index.
+private struct JoinCosts {
+  private static let maximumTables = 8
+  private static let tableRows = 1_000_000.0
+  private static let rowsPerKey = 10.0
+  /// In rows of a scan.
+  private static let searchCost = 3.0
+  private static let indexingCost = 20.0
+  /// The share of rows that pass a condition.
+  private static let filterShare = 0.9
+
+  private let shards: ShardQueries
+  private let conjuncts: [TypedExpression]
+  private let inner: [Int]
+  /// The right sides of left joins, which come last.
+  private let padded: [Int]
+
+  /// nil if SQLite may know a better order: an index could replace a sort, or serve a condition that `ScanOrder` does not know.
+  init?(_ query: Query, _ shards: ShardQueries) {
+    guard case .select(let select) = query.body, !select.from.contains(where: \.hasRightOrFullJoin),
+      let (written, left) = select.joinConditions
+    else { return nil }
+    self.shards = shards
+    (inner, padded) = (query.ownRelations.filter { left[$0] == nil }, query.ownRelations.filter { left[$0] != nil })
+    conjuncts = (written + inner.flatMap { shards.predicates[$0] ?? [] }).withoutRepeats
+    guard (2...Self.maximumTables).contains(inner.count),
+      conjuncts.allSatisfy({ $0.relations.isDisjoint(with: padded) || $0.relations.isDisjoint(with: inner) })
+    else { return nil }
+    let sorted = query.limit == nil ? [] : (select.groupBy + query.orderBy.map(\.expression)).prefix(1)
+    for id in inner {
+      let special = shards.rangeTable[id].indexes
+      guard let table = TableEstimates(id, shards.rangeTable, shards.image), let own = scan(id, after: []),
+        special.keys.isEmpty, special.expressions.isEmpty, special.conditions.isEmpty
+      else { return nil }
+      let indexed = Set(table.indexes.flatMap(\.parts).map { $0.column - 1 })
+      let unknown = conjuncts.filter { !Self.isKnown($0, besideSearch: own.selectivity > 0 && $0.relations == [id]) }
+      for value in unknown + sorted
+      where value.contains(intoQueries: false, { table.column($0).map(indexed.contains) == true }) {
+        return nil
+      }
+    }
+  }
+
+  /// - Parameter besideSearch: other conditions find the table's rows by an index, as the range that comes with LIKE does.
+  private static func isKnown(_ conjunct: TypedExpression, besideSearch: Bool) -> Bool {
+    switch conjunct {
+    case .call(let call) where call.signature.isNativeComparison:
+      call.arguments.allSatisfy { $0.type.equalityCollation == $0.unwrapped.type.sqliteCollation }
+    case .call: besideSearch
+    case .inList(_, let items, _): items.allSatisfy(\.relations.isEmpty)
+    case .isNull, .not: true
+    default: false
+    }
+  }
+
+  /// Of equally good orders, the one nearest to that of FROM.
+  var cheapestOrder: [Int]? { inner.map(order).min { $0.cost < $1.cost }.map { $0.order + padded } }
+
+  private func order(from first: Int) -> (order: [Int], cost: Double) {
+    var (order, rows, cost) = ([Int](), 1.0, 0.0)
+    var open = [first]
+    while let next = open.map({ step(to: $0, after: order, rows: rows) }).min(by: { $0.cost < $1.cost }) {
+      (rows, cost) = (next.rows, cost + next.cost)
+      order.append(next.id)
+      open = inner.filter { !order.contains($0) }
+    }
+    return (order, cost)
+  }
+
+  private func scan(_ id: Int, after earlier: [Int]) -> ScanOrder? {
+    ScanOrder(id, conjuncts, unread: Set(inner + padded).subtracting(earlier), shards.rangeTable, shards.image)
+  }
+
+  private func step(to id: Int, after earlier: [Int], rows: Double) -> (id: Int, rows: Double, cost: Double) {
+    let later = Set(inner).subtracting(earlier + [id])
+    let usable = conjuncts.filter { $0.relations.contains(id) && $0.relations.isDisjoint(with: later) }
+    let index = IndexSearch(id, shards.rangeTable, shards.image, predicates: [])
+    let scan = scan(id, after: earlier)
+    var (found, setup) = (Self.rowsPerKey, 0.0)
+    if scan?.findsOneRow == true {
+      found = 1
+    } else if let bounds = scan?.selectivity, bounds <= 2 {
+      found = Self.tableRows / [1, 4, 64][bounds]
+      if usable.contains(where: {
+        !$0.relations.isDisjoint(with: earlier) && index?.compared(by: $0)?.isEquality == true
+      }) {
+        (found, setup) = (Self.rowsPerKey, found * Self.indexingCost)
+      }
+    } else if index?.estimates.isAnalyzed == true, let match = index?.best(usable) {
+      found = min(max(found, match.rows), Self.tableRows / 50)
+    }
+    let passed = usable.filter { $0.relations == [id] }.reduce(rows * found) { rows, _ in rows * Self.filterShare }
+    return (id, passed, setup + rows * (Self.searchCost + found))
+  }
+}

@@ -1,0 +1,61 @@
+import SQLTypes
+
+/// The first rows of a UNION ALL are among the first rows of its branches. `SplitLimit` then passes their LIMIT to the partitions.
+struct LimitBranches {
+  let rewriter: Rewriter
+  /// See `MergeSubqueries`.
+  let shared: Set<Int>
+
+  func apply(to query: Query) -> Query? {
+    guard let count = rowCount(query), query.orderBy.allSatisfy(\.expression.isPushable) else { return nil }
+    guard case .select(let select) = query.body else {
+      return limiting(query, as: query.outputRelation, where: [], by: query.orderBy, to: count)
+    }
+    let conjuncts = select.condition?.conjuncts ?? []
+    guard select.distinct == .no, !select.isGrouped, !select.hasWindows, query.ownRelations.count == 1,
+      case let id = query.ownRelations[0], !shared.contains(id), conjuncts.allSatisfy(\.isPushable),
+      case .subquery(let union) = rewriter.rangeTable[id].source, union.plainBranches != nil, union.orderBy.isEmpty
+    else { return nil }
+    rewriter.rangeTable.replace(id, .subquery(limiting(union, as: id, where: conjuncts, by: query.orderBy, to: count)))
+    return nil
+  }
+
+  /// LIMIT plus OFFSET.
+  private func rowCount(_ query: Query) -> TypedExpression? {
+    guard let limit = query.limit?.planParameter else { return nil }
+    guard let offset = query.offset else { return query.limit }
+    guard case .constant(.integer(let rows)) = limit, case .constant(.integer(let skipped))? = offset.planParameter,
+      min(rows, skipped) >= 0, max(rows, skipped) < Int64.max / 2
+    else { return nil }
+    return .constant(.integer(rows + skipped), .int8)
+  }
+
+  /// - Parameter id: the relation by which the conditions and keys name the union's columns.
+  private func limiting(
+    _ union: Query, as id: Int, where conjuncts: [TypedExpression], by keys: [SortKey], to count: TypedExpression
+  ) -> Query {
+    guard case .setOperation(.union, isAll: true, let left, let right) = union.body else { return union }
+    let columns = rewriter.rangeTable.columns(in: conjuncts + keys.map(\.expression), of: [id])
+    func limited(_ branch: Query) -> Query {
+      guard branch.plainBranches != nil, branch.orderBy.isEmpty, !branch.isVolatile(rewriter.rangeTable) else {
+        return branch
+      }
+      guard case .select(var select) = branch.body else {
+        return limiting(branch, as: id, where: conjuncts, by: keys, to: count)
+      }
+      for case .column(_, let index, let type) in columns {
+        guard index < select.targets.count, select.targets[index].isPushable, select.targets[index].type == type else {
+          return branch
+        }
+      }
+      select.condition = .all(
+        (select.condition?.conjuncts ?? []) + conjuncts.map { $0.substituting(id, select.targets) })
+      var first = branch.with(select)
+      (first.orderBy, first.limit) = (keys.map { $0.by($0.expression.substituting(id, select.targets)) }, count)
+      return rewriter.colocation(of: first) == nil ? branch : first
+    }
+    var result = union
+    result.body = .setOperation(.union, isAll: true, left: limited(left), right: limited(right))
+    return result
+  }
+}
