@@ -64,6 +64,11 @@ private struct LiteralScanner {
     case other
   }
 
+  private static let clausesOfUpdate: [StaticString] = ["set", "from", "where", "returning"]
+  private static let wordsAfterComparison: [StaticString] = [
+    "and", "or", "where", "order", "group", "limit", "offset", "returning", "for", "from",
+  ]
+
   private let bytes: UnsafeRawBufferPointer
   private var place = 0
   private var depth = 0
@@ -77,19 +82,16 @@ private struct LiteralScanner {
 
   init(_ bytes: UnsafeRawBufferPointer) {
     self.bytes = bytes
-    output.reserveCapacity(bytes.count)
+    output.reserveCapacity(bytes.count + 16)
+    literals.reserveCapacity(8)
   }
 
   /// Returns false if the text cannot be read reliably.
   mutating func run() -> Bool {
     skipBlanks()
     guard let command = takeWord() else { return false }
-    switch command {
-    case "insert": isInsert = true
-    case "update": isUpdate = true
-    case "select", "delete": break
-    default: return false
-    }
+    (isInsert, isUpdate) = (matches(command, "insert"), matches(command, "update"))
+    guard isInsert || isUpdate || matches(command, "select") || matches(command, "delete") else { return false }
     while true {
       skipBlanks()
       guard place < bytes.count else { return depth == 0 && before != .sign }
@@ -123,11 +125,13 @@ private struct LiteralScanner {
       if Self.isOperator(byte) { return operatorToken() }
       guard let word = takeWord() else { return false }
       // Queries of the system catalog are numerous and rarely repeated, so they are not cached.
-      if word.hasPrefix("pg_") || word == "information_schema" { return false }
+      if matches(word.prefix(3), "pg_") || matches(word, "information_schema") { return false }
       // E'…', B'…', date'…' and U&'…' are not plain strings.
       if let next = peek(0), next == UInt8(ascii: "'") || next == UInt8(ascii: "&") { return false }
-      if depth == 0 { isInValues = isInsert && word == "values" }
-      if depth == 0, isUpdate, ["set", "from", "where", "returning"].contains(word) { isInAssignments = word == "set" }
+      if depth == 0 { isInValues = isInsert && matches(word, "values") }
+      if depth == 0, isUpdate, Self.clausesOfUpdate.contains(where: { matches(word, $0) }) {
+        isInAssignments = matches(word, "set")
+      }
       before = .name
       return true
     }
@@ -257,10 +261,7 @@ private struct LiteralScanner {
     default:
       var end = place
       while end < bytes.count, Self.isName(bytes[end]) { end += 1 }
-      switch lowercased(place..<end) {
-      case "and", "or", "where", "order", "group", "limit", "offset", "returning", "for", "from": return true
-      default: return false
-      }
+      return Self.wordsAfterComparison.contains { matches(place..<end, $0) }
     }
   }
 
@@ -270,26 +271,23 @@ private struct LiteralScanner {
     place + distance < bytes.count ? bytes[place + distance] : nil
   }
 
-  /// Copies a word and returns it in lower case; nil if there is none.
-  private mutating func takeWord() -> String? {
+  /// Copies a word and returns its place; nil if there is none.
+  private mutating func takeWord() -> Range<Int>? {
     guard before != .sign else { return nil }
     let start = place
     while place < bytes.count, Self.isName(bytes[place]) { place += 1 }
     guard place > start else { return nil }
     output.append(contentsOf: bytes[start..<place])
-    return lowercased(start..<place)
+    return start..<place
   }
 
-  /// As far as it is ASCII, as the words are that matter here.
-  private func lowercased(_ range: Range<Int>) -> String {
-    let count = range.count
-    return String(unsafeUninitializedCapacity: count) { buffer in
-      for offset in 0..<count {
-        let byte = bytes[range.lowerBound + offset]
-        buffer[offset] = (0x41...0x5a).contains(byte) ? byte | 0x20 : byte
+  /// Compares a token, in any letter case, with a word in lower case.
+  private func matches(_ token: Range<Int>, _ word: StaticString) -> Bool {
+    token.count == word.utf8CodeUnitCount
+      && token.allSatisfy { place in
+        let byte = bytes[place]
+        return ((0x41...0x5a).contains(byte) ? byte | 0x20 : byte) == word.utf8Start[place - token.lowerBound]
       }
-      return count
-    }
   }
 
   /// Copies a run of blanks as one.

@@ -17,9 +17,16 @@ package final class PreparedRoutes {
     package var sentQuery: [ShardFragment] = []
     /// The same for a write.
     package var sentWrite: [ShardFragment] = []
+    /// What follows an INSERT in `sentWrite`: one for each foreign key.
+    package nonisolated let lookups: [Lookup]
+    /// The catalog for which they were made. The plan does not depend on the referenced tables.
+    package var catalogIndex: UInt64?
 
-    package init(_ fragment: Fragment) { self.fragment = fragment }
+    package init(_ fragment: Fragment, lookups: [Lookup] = []) { (self.fragment, self.lookups) = (fragment, lookups) }
   }
+
+  /// Locks the row to which these columns of a new row refer. They count from 1.
+  package typealias Lookup = (fragment: Fragment, columns: [Int])
 
   /// What each run asks of a query's plan, which is too large to be copied for that.
   package typealias Query = (readsTables: Bool, locks: Bool, columnCount: Int)
@@ -67,7 +74,7 @@ package final class PreparedRoutes {
     (self.analyzed, parameters, pruning) = (analyzed, template?.parameters ?? [], varying.first?.pruning)
     if case .write(.modify(let plan)) = routed, plan.counter == nil { plainlyChangedTable = plan.relation.tableID }
     if case .write(.insert(let plan)) = routed, plan.template.parameters.isEmpty, !plan.template.dependsOnValues,
-      plan.checks == nil
+      plan.checks == nil || plan.withoutChecks != nil
     {
       insertions = Array(repeating: nil, count: plan.router.tree.leaves.count)
     }

@@ -146,11 +146,11 @@ final class ShortWrite: ShortRequest {
   }
 
   private func outcome(of answers: [ShardAnswer]) -> (affected: Int, rows: RowBatch?)? {
-    // A shared chunk has one fragment, and no keys to check.
+    // A shared chunk has one write, which only lookups follow.
     if write.chunk.parameters != nil, analyzed.columns.isEmpty {
-      var affected = 0
-      for case .done(_, let count) in answers { affected += count }
-      return (affected, nil)
+      var (affected, lookedUp) = (0, 0)
+      for case .done(let place, let count) in answers { if place == 0 { affected += count } else { lookedUp += count } }
+      return lookedUp == write.lookups ?? 0 ? (affected, nil) : nil
     }
     var outcome = WriteOutcome(columnCount: analyzed.columns.count, checks: write.checks)
     outcome.lookups = write.lookups

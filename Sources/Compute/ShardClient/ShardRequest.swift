@@ -26,7 +26,7 @@ package final class ShardRequest {
   /// the request can be repeated with any leader.
   package var isContinuation: Bool
   package var fragments: [ShardFragment]
-  /// Those of the only fragment, if all runs of a prepared statement share `fragments`.
+  /// Those of the first fragment, if all runs of a prepared statement share `fragments`.
   package var parameters: [UInt8]?
   /// Whether any fragment has a `label`.
   package var hasLabels = false

@@ -95,7 +95,7 @@ package struct WriteChunk {
   package var shardID: ShardID
   package var fragments: [ShardFragment] = []
   fileprivate var ownSources: [(fragment: WriteFragment, firstRow: Int)] = []
-  /// Set if it shares its only fragment with other runs of a prepared statement.
+  /// Set if it shares its fragments with other runs of a prepared statement.
   fileprivate var route: PreparedRoutes.Route?
   /// The row of such a shared chunk: see `ShardRequest.parameters`.
   package var parameters: [UInt8]?
@@ -109,20 +109,24 @@ package struct WriteChunk {
           fragment: route.fragment, rows: [], kind: kind, isInsert: kind == .insert, locksGaps: fragments[0].locksGaps),
         0
       )
-    ]
+    ] + route.lookups.map { (WriteFragment(fragment: $0.fragment, rows: [], kind: .rowLocks), 0) }
   }
 }
 
 extension PreparedRoutes.Route {
-  /// Keeps a chunk of one fragment and one row, without that row.
+  /// Keeps the chunk of one row, without that row.
   package func share(_ chunk: WriteChunk) {
     sentWrite = chunk.fragments
-    sentWrite[0].parameters = []
+    for place in sentWrite.indices { sentWrite[place].parameters = [] }
   }
 
   /// The shared chunk with another row.
   package func chunk(with row: [StoredValue]) -> WriteChunk {
-    WriteChunk(shardID: fragment.shardID, fragments: sentWrite, route: self, parameters: RowCodec.encode(row))
+    var fragments = sentWrite
+    for place in lookups.indices {
+      fragments[place + 1].parameters = RowCodec.encode(lookups[place].columns.map { row[$0 - 1] })
+    }
+    return WriteChunk(shardID: fragment.shardID, fragments: fragments, route: self, parameters: RowCodec.encode(row))
   }
 }
 

@@ -1,4 +1,5 @@
 import KeyConstraints
+import PreparedStatements
 import SQLPlan
 import SQLTypes
 import SessionCore
@@ -37,15 +38,36 @@ extension WriteExecution {
 
   /// The fragments that lock the referenced rows within a transaction; nil if `ForeignKeyChecks` must decide when and whether to.
   func referenceLocks(_ fragments: [WriteFragment], _ rows: [[StoredValue]], _ plan: InsertPlan) -> [WriteFragment]? {
-    guard let checks = plan.checks, let transaction = session.transaction,
-      checksReferences(of: checks.tableID),
-      !checks.referencing.contains(where: { transaction.references.defers($0.reference.key) }),
-      let lookups = lookups(fragments, rows, plan, for: [.lock]),
-      checks.referencing.allSatisfy({
-        lockCommands.takesAtOnce(TableLock($0.reference.key.referencedTableID, .rowShare))
-      })
+    guard let checks = plan.checks, areImmediate(checks), let lookups = lookups(fragments, rows, plan, for: [.lock]),
+      locksReferencedTables(checks)
     else { return nil }
     return lookups
+  }
+
+  /// The route of an INSERT of one row, with its `referenceLocks`. nil if other rows may need other lookups.
+  func route(of insertion: Fragment, _ lookups: [WriteFragment], _ checks: ReferenceChecks?) -> PreparedRoutes.Route? {
+    let keys = checks?.referencing.map(\.reference.key) ?? []
+    guard keys.count == lookups.count, keys.allSatisfy({ keyLookup($0, .lock)?.hasOneFragment == true }) else {
+      return nil
+    }
+    let route = PreparedRoutes.Route(insertion, lookups: zip(lookups, keys).map { ($0.fragment, $1.columns) })
+    route.catalogIndex = session.sharedCatalogIndex
+    return route
+  }
+
+  /// Whether `referenceLocks` would return the route's lookups for this row. It takes the same table locks.
+  func admitsLookups(of route: PreparedRoutes.Route, for row: [StoredValue], _ checks: ReferenceChecks) -> Bool {
+    route.catalogIndex == session.sharedCatalogIndex && !checks.written.contains { row[$0].isNull }
+      && areImmediate(checks) && locksReferencedTables(checks)
+  }
+
+  private func areImmediate(_ checks: ReferenceChecks) -> Bool {
+    guard let transaction = session.transaction, checksReferences(of: checks.tableID) else { return false }
+    return !checks.referencing.contains { transaction.references.defers($0.reference.key) }
+  }
+
+  private func locksReferencedTables(_ checks: ReferenceChecks) -> Bool {
+    checks.referencing.allSatisfy { lockCommands.takesAtOnce(TableLock($0.reference.key.referencedTableID, .rowShare)) }
   }
 
   /// The fragments that lock the referenced rows; nil if more must be done.

@@ -97,8 +97,11 @@ extension WriteExecution {
     inserting rows: [[StoredValue]], _ plan: InsertPlan, _ parameters: [StoredValue], _ routes: PreparedRoutes
   ) -> SingleRequest? {
     let leaf = rows.count == 1 && routes.insertions != nil ? try? plan.router.leaf(for: rows[0]) : nil
-    if let leaf, let shared = sharedRoute(routes.insertions?[leaf]) {
-      return SingleRequest(chunk: shared.chunk(with: rows[0]), offered: 1, lookups: 0)
+    let keys = plan.checks.map { checks in { CheckedKeys(checks, inserted: rows) } }
+    if let leaf, let shared = sharedRoute(routes.insertions?[leaf]),
+      plan.checks.map({ admitsLookups(of: shared, for: rows[0], $0) }) != false
+    {
+      return SingleRequest(chunk: shared.chunk(with: rows[0]), keys: keys, offered: 1, lookups: shared.lookups.count)
     }
     let unchecked = plan.withoutChecks
     guard let groups = try? (unchecked ?? plan).route(rows, parameters: parameters), groups.count == 1,
@@ -111,14 +114,12 @@ extension WriteExecution {
     ]
     let lookups = plan.checks == nil ? [] : referenceLocks(inserts, rows, plan)
     guard let lookups, let chunk = chunk(inserts + lookups) else { return nil }
-    if let leaf {
-      let route = PreparedRoutes.Route(groups[0].fragment)
+    if let leaf, let route = route(of: groups[0].fragment, lookups, plan.checks) {
       route.share(chunk)
       routes.insertions?[leaf] = route
     }
-    if unchecked != nil, let checks = plan.checks {
-      return SingleRequest(
-        chunk: chunk, keys: { CheckedKeys(checks, inserted: rows) }, offered: rows.count, lookups: lookups.rowCount)
+    if unchecked != nil {
+      return SingleRequest(chunk: chunk, keys: keys, offered: rows.count, lookups: lookups.rowCount)
     }
     return SingleRequest(chunk: chunk, checks: plan.checks, offered: rows.count, lookups: lookups.rowCount)
   }
