@@ -33,7 +33,7 @@ package struct SQLiteEngineConfiguration: Sendable {
     try WriteBack.check(path)
   }
   /// Settings for a storage process of the usual size.
-  package init(directory: String, workers: Int = 3, maximumIdleConnections: Int = 48) {
+  package init(directory: String, workers: Int = 3, maximumIdleConnections: Int = 64) {
     self.directory = directory
     self.workers = workers
     self.maximumIdleConnections = maximumIdleConnections

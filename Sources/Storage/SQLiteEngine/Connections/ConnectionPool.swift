@@ -19,6 +19,8 @@ final class ConnectionPool {
   }
 
   private static let maximumOpenForks = 32
+  /// A takeover costs a commit and the connection's cached pages. So many cost about as much as opening a connection.
+  private static let takeoversPerConnection = 64
 
   private let workers: WorkerPool
   private let path: @Sendable (TabletID) -> String
@@ -28,6 +30,8 @@ final class ConnectionPool {
   private var idleCount = 0
   /// Their connections are only lent until another transaction needs one. The oldest comes first.
   var openForks: [OpenFork] = []
+  /// How often that has happened since the last writer was opened.
+  private var takeovers = 0
   /// Incremented when a tablet is dropped, replaced or altered: older connections are not reused.
   private var lives: [TabletID: UInt64] = [:]
 
@@ -61,6 +65,7 @@ final class ConnectionPool {
   /// An idle or new connection to the first fork, with the others attached.
   func take(_ purpose: TabletConnection.Purpose, _ forks: [Fork]) async throws(EngineFailure) -> TabletConnection {
     if let connection = takeIdle(purpose, forks) { return connection }
+    if purpose == .writer { takeovers = 0 }
     return try await workers.run { [spill] in
       Result { () throws(EngineFailure) in
         try TabletConnection(forks, purpose: purpose, spill: spill)
@@ -70,14 +75,21 @@ final class ConnectionPool {
 
   /// The same if there is an idle one.
   func takeIdle(_ purpose: TabletConnection.Purpose, _ forks: [Fork]) -> TabletConnection? {
-    if purpose == .writer {
-      openForks.first { $0.connection?.tablet == forks[0].tablet }?.commit()
-      if openForks.count >= Self.maximumOpenForks { openForks[0].commit() }
-    }
-    guard let connection = takeIdle(Key(purpose: purpose, tablet: forks[0].tablet, schemas: forks.map(\.schema)))
-    else { return nil }
+    if purpose == .writer, openForks.count >= Self.maximumOpenForks { openForks[0].commit() }
+    let key = Key(purpose: purpose, tablet: forks[0].tablet, schemas: forks.map(\.schema))
+    guard let connection = takeIdle(key) ?? takeFromOpenFork(key) else { return nil }
     for (handle, fork) in zip(connection.handles, forks) { handle.file = fork.file }
     return connection
+  }
+
+  /// nil also if writers have taken turns so often that another connection pays off.
+  private func takeFromOpenFork(_ key: Key) -> TabletConnection? {
+    guard key.purpose == .writer, let open = openForks.first(where: { $0.connection?.tablet == key.tablet }),
+      takeovers < Self.takeoversPerConnection || openForks.count >= Self.maximumOpenForks / 2
+    else { return nil }
+    takeovers += 1
+    open.commit()
+    return takeIdle(key)
   }
 
   private func takeIdle(_ key: Key) -> TabletConnection? {
