@@ -38,6 +38,8 @@ package struct ReplicaCore: Sendable, ~Copyable {
   private var isApplying = false
   /// When a follower applies what it has collected; `.max`: nothing is due.
   private var applyDeadline = UInt64.max
+  /// Entries up to here are not collected any longer, even if they take several batches.
+  private var dueIndex: UInt64 = 0
   private var bytesSinceSnapshot = 0
   private var isTakingSnapshot = false
 
@@ -373,13 +375,13 @@ package struct ReplicaCore: Sendable, ~Copyable {
       return actions.append(.restoreSnapshot(metadata))
     }
     guard appliedIndex < applyTarget else { return }
-    if options.applyDelayMilliseconds > 0, raft.role == .follower, reads.isEmpty,
+    if options.applyDelayMilliseconds > 0, raft.role == .follower, reads.isEmpty, appliedIndex >= dueIndex,
       applyTarget - appliedIndex < Self.collectedEntries
     {
       if applyDeadline == .max { applyDeadline = now + options.applyDelayMilliseconds }
       guard now >= applyDeadline else { return }
     }
-    applyDeadline = .max
+    (applyDeadline, dueIndex) = (.max, applyTarget)
     isApplying = true
     actions.append(.apply(from: appliedIndex + 1, through: applyTarget))
   }

@@ -167,6 +167,24 @@ struct ReplicaCoreTests {
     #expect(later.contains(.restoreSnapshot(newer)))
   }
 
+  @Test("Collected entries that take several batches wait only once")
+  func severalBatches() {
+    let members = Configuration(voters: [1, 2, 3].map { Member(id: $0, address: "host:\($0)") })
+    var options = ReplicaOptions()
+    options.applyDelayMilliseconds = 100
+    var core = ReplicaCore(
+      id: 1, options: options, recovered: .fresh(members), appliedIndex: 0, seed: 1, atMilliseconds: 1_000)
+    let entries = (1...3).map { Entry(index: $0, term: 1, kind: .noOp, payload: []) }
+    let request = Message.AppendRequest(previousIndex: 0, previousTerm: 0, commitIndex: 3, round: 0, entries: entries)
+    core.handle(.received(Message(from: 2, to: 1, term: 1, body: .appendRequest(request))), atMilliseconds: 1_000)
+    core.handle(.written(through: 2), atMilliseconds: 1_000)
+    core.handle(.tick, atMilliseconds: 1_100)
+    core.handle(.applied(through: 1, sizeBytes: 0), atMilliseconds: 1_100)
+    var batches: [[UInt64]] = []
+    for case .apply(let from, let through) in core.takeActions() { batches.append([from, through]) }
+    #expect(batches == [[1, 3], [2, 3]])
+  }
+
   @Test("After a snapshot has replaced the entries that a follower was collecting, no timer is due for them")
   func snapshotDuringDelay() {
     let members = Configuration(voters: [1, 2, 3].map { Member(id: $0, address: "host:\($0)") })
