@@ -18,8 +18,8 @@ struct Leadership: Sendable {
   /// Includes the records in flight too.
   private(set) var names: NameHistory
   var replans = ReplanQueue()
-  private var inFlight: [InFlight] = []
-  // Committed ones at the front, removed together.
+  private var inFlight: [InFlight?] = []
+  // Committed ones are freed at once, while they are in the processor's cache. Their places are removed together.
   private var first = 0
 
   /// The feature level that this program supports.
@@ -40,10 +40,10 @@ struct Leadership: Sendable {
 
   /// The record in flight that has now been committed; nil if this leader did not propose it next.
   mutating func takeFirst(index: UInt64, term: UInt64) -> InFlight? {
-    guard first < inFlight.count, inFlight[first].record.index == index, inFlight[first].record.term == term else {
-      return nil
-    }
-    let element = inFlight[first]
+    guard first < inFlight.count, let element = inFlight[first], element.record.index == index,
+      element.record.term == term
+    else { return nil }
+    inFlight[first] = nil
     first += 1
     if first == inFlight.count {
       inFlight.removeAll(keepingCapacity: first <= 4096)
