@@ -119,6 +119,13 @@ package struct CopyDecoder: Sendable {
     guard fields.count == columns.count else {
       throw lineError("missing data for column \"\(columns[fields.count].name)\"", line)
     }
+    let bytes = splitter.bytes
+    try bytes.withUnsafeBytes { bytes in Result { () throws(SQLError) in try readValues(fields, bytes) } }.get()
+  }
+
+  private mutating func readValues(_ fields: [CopyFieldSplitter.Field], _ bytes: UnsafeRawBufferPointer)
+    throws(SQLError)
+  {
     for (place, field) in fields.enumerated() {
       if field.isNull {
         row.append(.null)
@@ -131,7 +138,8 @@ package struct CopyDecoder: Sendable {
         }
         row.append(
           try WireValue.decode(
-            splitter.bytes[field.range], as: columns[place].type, format: .text, context, encoding: encoding))
+            UnsafeRawBufferPointer(rebasing: bytes[field.range]), as: columns[place].type, format: .text, context,
+            encoding: encoding))
       } catch {
         var error = error
         let shown = excerpt(splitter.bytes[field.range])
@@ -166,8 +174,8 @@ package struct CopyDecoder: Sendable {
 
   /// Reports text in a wrong encoding as such, rather than as malformed data.
   private func checkText(_ line: Range<Int>) throws(SQLError) {
+    guard !lines.buffer.withUnsafeBytes({ UnsafeRawBufferPointer(rebasing: $0[line]).isPlainASCII }) else { return }
     let bytes = lines.buffer[line]
-    guard !bytes.withUnsafeBytes({ $0.isPlainASCII }) else { return }
     do {
       _ = try UTF8Text.decode(encoding.decode(bytes)[...])
     } catch {

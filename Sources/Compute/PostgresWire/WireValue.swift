@@ -74,8 +74,17 @@ package enum WireValue {
     _ bytes: ArraySlice<UInt8>, as type: SQLType, format: FormatCode, _ context: ConversionContext,
     encoding: ClientEncoding = .utf8
   ) throws(SQLError) -> StoredValue {
+    try bytes.withUnsafeBytes { bytes in
+      Result { () throws(SQLError) in try decode(bytes, as: type, format: format, context, encoding: encoding) }
+    }.get()
+  }
+
+  static func decode(
+    _ bytes: UnsafeRawBufferPointer, as type: SQLType, format: FormatCode, _ context: ConversionContext,
+    encoding: ClientEncoding
+  ) throws(SQLError) -> StoredValue {
     if encoding.isConverted, format == .text || isText(type) {
-      return try decode(encoding.decode(bytes)[...], as: type, format: format, context)
+      return try decode(encoding.decode(ArraySlice(bytes))[...], as: type, format: format, context)
     }
     if format == .text, let integer = shortInteger(bytes, type) { return .integer(integer) }
     return switch format {
@@ -85,7 +94,7 @@ package enum WireValue {
   }
 
   /// The value of so few digits that they fit the type; nil for all other texts and types.
-  private static func shortInteger(_ bytes: ArraySlice<UInt8>, _ type: SQLType) -> Int64? {
+  private static func shortInteger(_ bytes: UnsafeRawBufferPointer, _ type: SQLType) -> Int64? {
     let most = type.oid == SQLType.int4.oid ? 9 : type.oid == SQLType.int8.oid ? 18 : 0
     guard !bytes.isEmpty, bytes.count <= most else { return nil }
     var value: Int64 = 0

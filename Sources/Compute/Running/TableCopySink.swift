@@ -123,7 +123,7 @@ final class TableCopySink: CopySink {
     if let refusal { throw refusal }
     guard !pending.isEmpty else { return }
     let batch = pending
-    pending = []
+    pending.removeAll(keepingCapacity: true)
     pendingBytes = 0
     let unconfined = session.confineImport(to: plan.writes.first?.table)
     defer { if let unconfined { session.settings = unconfined } }
