@@ -21,10 +21,14 @@ package struct LargeBytes: Sendable {
     }
   }
 
+  /// Once bytes are on disk, so many further ones are appended without a copy.
+  private static let sharedBytes = 128 << 10
+
   /// Each with the offset of its end.
   private var segments: [(segment: Segment, end: Int)] = []
   /// What follows them. Small values have nothing else.
   private var tail: [UInt8]
+  private var diskBytes = 0
 
   package init(_ bytes: [UInt8] = []) { tail = bytes }
 
@@ -35,11 +39,7 @@ package struct LargeBytes: Sendable {
   /// The bytes, if none are on disk.
   package var inMemory: [UInt8]? { segments.isEmpty ? tail : nil }
 
-  package var memoryBytes: Int {
-    segments.reduce(tail.count) { sum, each in
-      if case .memory(let bytes) = each.segment { sum + bytes.count } else { sum }
-    }
-  }
+  package var memoryBytes: Int { count - diskBytes }
 
   package subscript(range: Range<Int>) -> LargeBytes {
     guard range.count < count else { return self }
@@ -66,7 +66,7 @@ package struct LargeBytes: Sendable {
   package mutating func append(_ other: LargeBytes) {
     guard !isEmpty else { return self = other }
     for (segment, _) in other.segments { add(segment) }
-    tail += other.tail
+    if diskBytes > 0, other.tail.count >= Self.sharedBytes { add(.memory(other.tail[...])) } else { tail += other.tail }
   }
 
   private mutating func add(_ segment: Segment) {
@@ -75,6 +75,7 @@ package struct LargeBytes: Sendable {
       segments.append((.memory(tail[...]), count))
       tail = []
     }
+    if case .disk = segment { diskBytes += segment.count }
     segments.append((segment, tailStart + segment.count))
   }
 

@@ -29,27 +29,30 @@ package final class SlotFile: Sendable {
   private let slotBytes: Int
   private let closer: WorkerThread
   private let state = Mutex(State())
-  /// When a slot was last taken, on the loop's clock; 0: there is no file. The loop must not wait for the mutex, under which
+  /// When a slot was last used, on the loop's clock; 0: there is no file. The loop must not wait for the mutex, under which
   /// the file is created.
-  private let takenAt = Atomic<UInt64>(0)
+  private let usedAt = Atomic<UInt64>(0)
 
   /// - Parameter path: the name that the file has for a moment.
   package init(path: String, slotBytes: Int, closer: WorkerThread) {
     (self.path, self.slotBytes, self.closer) = (path, slotBytes, closer)
   }
 
-  package var isInUse: Bool { takenAt.load(ordering: .acquiring) > 0 }
+  package var isInUse: Bool { usedAt.load(ordering: .acquiring) > 0 }
 
-  /// Whether it has got new bytes in the last two seconds.
-  package var isBeingFilled: Bool {
-    let time = takenAt.load(ordering: .relaxed)
+  /// Whether a slot was taken, or its use noted, in the last two seconds.
+  package var isBusy: Bool {
+    let time = usedAt.load(ordering: .relaxed)
     return time > 0 && Loop.now < time + 2_000_000_000
   }
+
+  /// Only the owner of a slot may call it.
+  func noteUse() { usedAt.store(max(1, Loop.now), ordering: .releasing) }
 
   /// nil if the file cannot be created.
   package func take() -> Slot? {
     state.withLock { state in
-      defer { if state.descriptor >= 0 { takenAt.store(max(1, Loop.now), ordering: .releasing) } }
+      defer { if state.descriptor >= 0 { noteUse() } }
       if let offset = state.free.popLast() { return Slot(descriptor: state.descriptor, offset: offset) }
       if state.descriptor < 0 {
         state.descriptor = open(path, O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
@@ -66,7 +69,7 @@ package final class SlotFile: Sendable {
       state.free.append(slot.offset)
       guard state.free.count == state.slots else { return false }
       state = State()
-      takenAt.store(0, ordering: .releasing)
+      usedAt.store(0, ordering: .releasing)
       return true
     }
     // Freeing a large file takes long, and this may be the loop.

@@ -14,6 +14,7 @@ package final class SpillStore: Sendable {
 
     /// Blocks.
     func read(_ range: Range<Int>, into bytes: UnsafeMutableRawPointer) throws(SQLError) {
+      file.noteUse()
       let isRead = slot.read(into: bytes, offset: range.lowerBound, count: range.count)
       guard isRead else { throw SQLError(.ioError, "cannot read a transaction's changes back from \(file.path)") }
     }
@@ -31,7 +32,7 @@ package final class SpillStore: Sendable {
   }
 
   /// Whether a large transaction is running or being logged.
-  package var isBeingFilled: Bool { file.isBeingFilled }
+  package var isBusy: Bool { file.isBusy }
 
   /// Blocks.
   func block(of bytes: ArraySlice<UInt8>) throws(SQLError) -> Block {

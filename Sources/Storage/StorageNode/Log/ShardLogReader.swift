@@ -58,7 +58,7 @@ struct ShardLogReader: Sendable {
     case .part(let transaction, let number, let piece, let isLast):
       let key = TransactionParts.Key(nodeID: entry.origin.nodeID, life: entry.origin.life, transaction: transaction)
       guard isLast else {
-        parts.add(piece, number: number, to: key, term: term)
+        parts.add(LargeBytes(piece), number: number, to: key, term: term)
         if let spill { parts.spill(to: spill) }
         return .none
       }

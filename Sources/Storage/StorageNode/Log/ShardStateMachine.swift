@@ -83,6 +83,8 @@ package final class ShardStateMachine: StateMachine {
   /// Entries that the engine still applies in the background, with their waiters.
   private var underWay: [UInt64: [@LoopActor (ReplicaError?) -> Void]] = [:]
   var held: [UInt64: Held] = [:]
+  /// Of the transactions that this leader is logging in parts. The state shares them, so they are not spilled again.
+  var proposedPieces: [TransactionParts.Key: [LargeBytes]] = [:]
   var sequence: UInt64 = 0
   /// Whether the last entry has asked followers to keep commits.
   var followersKeepHistory = false
@@ -348,7 +350,8 @@ package final class ShardStateMachine: StateMachine {
     case .part(let transaction, let number, let piece, let isLast):
       let key = TransactionParts.Key(nodeID: origin.nodeID, life: origin.life, transaction: transaction)
       guard isLast else {
-        state.parts.add(piece, number: number, to: key, term: entry.term)
+        state.parts.add(
+          proposedPieces[key]?[Int(number)] ?? LargeBytes(piece), number: number, to: key, term: entry.term)
         if case let spill = engine.spill, state.parts.needsSpill(spill) {
           state.parts = try await encoder.run { [parts = state.parts] in
             var parts = parts

@@ -85,6 +85,9 @@ extension StorageService {
     defer { clock.end(timestamp) }
     do {
       let pieces = try await machine.pieces(body)
+      let key = TransactionParts.Key(nodeID: machine.nodeID, life: machine.life, transaction: number)
+      machine.proposedPieces[key] = pieces
+      defer { machine.proposedPieces[key] = nil }
       let parts = PartsUnderWay()
       for (place, piece) in pieces.dropLast().enumerated() {
         try await parts.makeRoom()

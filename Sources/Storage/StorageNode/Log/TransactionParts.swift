@@ -33,12 +33,12 @@ package struct TransactionParts: Equatable, Sendable {
   }
 
   /// Adds a piece. If it does not follow the previous one, drops the transaction.
-  mutating func add(_ piece: [UInt8], number: UInt32, to key: Key, term: UInt64) {
+  mutating func add(_ piece: LargeBytes, number: UInt32, to key: Key, term: UInt64) {
     if number == 0 {
-      pending[key] = Pending(term: term, count: 1, bytes: LargeBytes(piece))
+      pending[key] = Pending(term: term, count: 1, bytes: piece)
     } else if pending[key]?.count == Int(number) {
       pending[key]!.count += 1
-      pending[key]!.bytes.append(LargeBytes(piece))
+      pending[key]!.bytes.append(piece)
     } else {
       pending[key] = nil
     }
