@@ -1,6 +1,7 @@
 import EventLoop
 import RPC
 import Testing
+import WireFormat
 
 @Suite("Calls between a channel and a server of this package", .timeLimit(.minutes(1)))
 struct CallTests {
@@ -77,6 +78,24 @@ struct CallTests {
     for text in ["x", "y", "z"] { #expect(writer.trySend(.with { $0.text = text })) }
     writer.finish()
     #expect(try await reader.next()?.text == "x,y,z")
+    #expect(try await reader.next() == nil)
+    await fixture.end()
+  }
+
+  @Test("Small, large and generated messages keep their order, and all leave before the end")
+  @LoopActor
+  func mixedMessages() async throws {
+    let fixture = try EchoFixture()
+    let (writer, reader) = fixture.channel.bidirectional(Echo.chat)
+    for lengths in [[1, 0, 1500, 1501, 2], [3, 7, 4], [40_000, 5], [6]] {
+      for length in lengths {
+        let text = String(repeating: "x", count: length)
+        let isSent = length == 7 ? writer.trySend(.with { $0.text = text }) : writer.trySend { $0.string(1, text) }
+        #expect(isSent)
+      }
+      if lengths == [6] { writer.finish() }
+      for length in lengths { #expect(try await reader.next()?.text.count == length) }
+    }
     #expect(try await reader.next() == nil)
     await fixture.end()
   }
