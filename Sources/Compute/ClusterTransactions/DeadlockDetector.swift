@@ -58,7 +58,7 @@ package final class DeadlockDetector {
     if timer == nil {
       timer = LoopTimer(
         afterMilliseconds: Self.intervalMilliseconds, repeatMilliseconds: Self.intervalMilliseconds
-      ) { [weak self] in self?.tick() }
+      ) { [self] in tick() }
     }
     return nextNumber
   }

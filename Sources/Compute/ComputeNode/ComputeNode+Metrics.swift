@@ -27,7 +27,7 @@ extension ComputeNode {
     set.counter("kunlog_sql_plan_cache_lookups_total", lookups, plans.hits, ("result", "hit"))
     set.counter("kunlog_sql_plan_cache_lookups_total", lookups, plans.misses, ("result", "miss"))
     set.gauge("kunlog_sql_plan_cache_plans", "Plans in the cache.", plans.count)
-    storage.statistics.add(to: &set)
+    storage.addMetrics(to: &set)
     coordinator.statistics.add(to: &set)
     set.counter(
       "kunlog_compute_deadlocks_total", "Transactions that were ended because of a deadlock over several shards.",

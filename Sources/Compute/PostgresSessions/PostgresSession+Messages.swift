@@ -24,6 +24,7 @@ extension PostgresSession {
 
   /// Handles messages and effects until one has to wait.
   func proceed() -> Halt {
+    guard let backend else { return .end }
     while !isGone {
       let step: SessionMachine.Step
       if case .some = nextStep {
@@ -35,8 +36,8 @@ extension PostgresSession {
           guard let message = try decoder.nextCommand() else { return .waiting }
           isBetweenTransactions = false
           switch message {
-          case .bind, .run: backend?.update(&machine.conversionContext, &conversionVersion)
-          case .describe(.portal(let name)): machine.cursorColumns = backend?.cursorColumns(name)
+          case .bind, .run: backend.update(&machine.conversionContext, &conversionVersion)
+          case .describe(.portal(let name)): machine.cursorColumns = backend.cursorColumns(name)
           default: break
           }
           step = machine.receive(message)
@@ -45,30 +46,32 @@ extension PostgresSession {
           return .end
         }
       }
-      for id in step.dropped { drop(id) }
+      if !step.dropped.isEmpty { drop(step.dropped) }
       if !step.replies.isEmpty { output.append(all: step.replies) }
       switch step.effect {
       case .awaitMessage: break
       case .flush:
         if case .readyForQuery(let status)? = step.replies.last {
           if status == .idle { isBetweenTransactions = true }
-          backend?.commitProgress = .notSent
+          backend.commitProgress = .notSent
         }
         flush()
         if hasUnreadOutput { return .unread }
       case .close: return .end
       case .commit:
-        guard let backend, backend.commitsAtOnce() else { return .effect(.commit) }
+        guard backend.commitsAtOnce() else { return .effect(.commit) }
         nextStep = machine.transactionEnded(status: backend.transactionStatus)
       case .split(let sql) where replication == nil:
-        guard let statement = backend?.knownStatement(sql) else { return .effect(step.effect) }
+        guard let statement = backend.knownStatement(sql) else { return .effect(step.effect) }
         (simpleStatements, knownStatement) = ([StatementText(text: sql, characterOffset: 0)], statement)
         nextStep = machine.querySplit(count: 1)
       case .runSimple:
-        if let halt = runShort(knownStatement, [], formats: [], endsTransaction: true, step.effect) { return halt }
+        if let halt = runShort(knownStatement, [], formats: [], endsTransaction: true, step.effect, backend) {
+          return halt
+        }
       case .execute(let request) where request.rowLimit == 0:
         let (statement, isLast) = (statements[request.statement], decoder.nextIsSync)
-        if let backend, let statement {
+        if let statement {
           if !pipeline.answers.isEmpty, let answer = pipeline.answers.popFirst() {
             _ = take(answer, of: statement, request.resultFormats, since: Loop.now, backend)
             continue
@@ -77,7 +80,7 @@ extension PostgresSession {
         }
         let halt = runShort(
           statement, request.parameters, formats: request.resultFormats,
-          endsTransaction: isLast, step.effect)
+          endsTransaction: isLast, step.effect, backend)
         if let halt { return halt }
       default: return .effect(step.effect)
       }
@@ -85,9 +88,11 @@ extension PostgresSession {
     return .end
   }
 
-  private func drop(_ id: Int) {
-    statements[id] = nil
-    cursors.removeValue(forKey: id)?.close()
+  private func drop(_ ids: [Int]) {
+    for id in ids {
+      statements[id] = nil
+      cursors.removeValue(forKey: id)?.close()
+    }
   }
 
   // MARK: Statements
@@ -109,9 +114,9 @@ extension PostgresSession {
   /// Runs a statement without the task, if the backend can. nil: it has ended; otherwise the task or `resume` goes on.
   private func runShort(
     _ statement: (any ParsedStatement)?, _ parameters: [StoredValue], formats: [FormatCode], endsTransaction: Bool,
-    _ effect: SessionMachine.Effect
+    _ effect: SessionMachine.Effect, _ backend: any SessionBackend
   ) -> Halt? {
-    guard let statement, let backend, !isOutputFull, !machine.hasWaitingPortals() else { return .effect(effect) }
+    guard let statement, !isOutputFull, !machine.hasWaitingPortals() else { return .effect(effect) }
     let startedAt = Loop.shareTime()
     let answer = backend.runShort(statement, parameters: parameters, endsTransaction: endsTransaction) {
       [self] answer in

@@ -127,6 +127,10 @@ package struct FrontendDecoder: Sendable {
   /// Like `nextMessage`, but takes the messages of a `run` together if all of them have arrived.
   package mutating func nextCommand() throws(SQLError) -> FrontendMessage? {
     guard bufferedBytes > 0 else { return nil }
+    if begins(FrontendMessage.Tag.sync, length: 4, at: offset) {
+      offset += 5
+      return .sync
+    }
     let message = try nextMessage()
     guard case .bind(let bind)? = message, bind.portal.isEmpty else { return message }
     let describes =

@@ -112,19 +112,19 @@ package final class BindMessage: Sendable, Equatable {
 
 /// The values of a Bind message as they were sent, so that values need no allocations.
 package struct ParameterBytes: Sendable, Equatable {
-  /// Each value follows its length, which is -1 for NULL.
-  private let bytes: [UInt8]
+  /// Each value follows its length, which is -1 for NULL. They share the decoder's buffer.
+  private let bytes: ArraySlice<UInt8>
   /// Number of values.
   package let count: Int
 
   /// Reads this many values and checks their lengths.
   init(_ reader: inout MessageReader, count: Int) throws(SQLError) {
-    var start = reader
+    let start = reader.offset
     for _ in 0..<count {
       let length = try reader.readInt32()
       if length != -1 { try reader.skip(count: Int(length)) }
     }
-    (bytes, self.count) = (start.readBytes(count: reader.offset - start.offset), count)
+    (bytes, self.count) = (reader.slice(from: start), count)
   }
 
   /// Values one by one; nil is NULL.
@@ -134,7 +134,7 @@ package struct ParameterBytes: Sendable, Equatable {
       writer.append(Int32(value?.count ?? -1))
       if let value { writer.append(value) }
     }
-    (bytes, count) = (writer.bytes, values.count)
+    (bytes, count) = (writer.bytes[...], values.count)
   }
 
   /// The bytes of one value, nil for NULL. Moves the offset, which starts at 0, to the next value.
@@ -142,7 +142,7 @@ package struct ParameterBytes: Sendable, Equatable {
     let length = bytes.withUnsafeBytes { Int32(bigEndian: $0.loadUnaligned(fromByteOffset: offset, as: Int32.self)) }
     let start = offset + 4
     offset = start + max(0, Int(length))
-    return length < 0 ? nil : bytes[start..<offset]
+    return length < 0 ? nil : bytes[bytes.startIndex + start..<bytes.startIndex + offset]
   }
 }
 

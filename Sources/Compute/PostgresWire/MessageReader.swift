@@ -6,23 +6,20 @@ import SessionModel
 /// Invalid content throws PostgreSQL's errors (08P01, 22021).
 struct MessageReader {
   private let bytes: UnsafeRawBufferPointer
+  /// The array that holds `bytes`, and their place in it.
+  private let source: (array: [UInt8], start: Int)
   private let encoding: ClientEncoding
   private(set) var offset = 0
-
-  /// A reader of a body. The caller must keep the bytes alive.
-  init(_ bytes: UnsafeRawBufferPointer, encoding: ClientEncoding = .utf8) {
-    self.bytes = bytes
-    self.encoding = encoding
-  }
 
   /// Reads a body from all bytes or a range of them.
   static func read<Value>(
     _ bytes: [UInt8], in range: Range<Int>? = nil, encoding: ClientEncoding = .utf8,
     _ body: (inout MessageReader) throws(SQLError) -> Value
   ) throws(SQLError) -> Value {
-    let result = bytes.withUnsafeBytes { bytes -> Result<Value, SQLError> in
+    let range = range ?? bytes.indices
+    let result = bytes.withUnsafeBytes { all -> Result<Value, SQLError> in
       var reader = MessageReader(
-        range.map { UnsafeRawBufferPointer(rebasing: bytes[$0]) } ?? bytes, encoding: encoding)
+        bytes: UnsafeRawBufferPointer(rebasing: all[range]), source: (bytes, range.lowerBound), encoding: encoding)
       return Result { () throws(SQLError) in try body(&reader) }
     }
     return try result.get()
@@ -83,11 +80,8 @@ struct MessageReader {
     return encoding.isConverted ? try UTF8Text.decode(encoding.decode(text)[...]) : try UTF8Text.decode(text)
   }
 
-  /// Copies the next bytes. The caller must have checked that they exist.
-  mutating func readBytes(count: Int) -> [UInt8] {
-    defer { offset += count }
-    return Array(bytes[offset..<offset + count])
-  }
+  /// What was read since an offset, without a copy.
+  func slice(from first: Int) -> ArraySlice<UInt8> { source.array[source.start + first..<source.start + offset] }
 
   /// Copies the remaining bytes.
   mutating func readRest() -> [UInt8] {

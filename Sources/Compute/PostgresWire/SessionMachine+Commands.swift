@@ -42,43 +42,53 @@ extension SessionMachine {
   }
 
   mutating func receiveBind(_ message: BindMessage) -> Step {
-    guard let statement = statements[message.statement] else {
-      return failPipeline(Self.unknownStatement(message.statement))
-    }
-    guard message.portal.isEmpty || portals[message.portal] == nil else {
-      return failPipeline(SQLError(.duplicateCursor, "cursor \"\(message.portal)\" already exists"))
-    }
-    guard portals.count < limits.portals else {
-      return failPipeline(
-        SQLError(
-          .programLimitExceeded, "too many portals in this session", detail: "The limit is \(limits.portals)."))
-    }
-    do throws(SQLError) {
-      let parameters = try decodeParameters(message, of: statement)
-      let columnCount = statement.columns?.count ?? 0
-      if message.resultFormats.count > 1, message.resultFormats.count != columnCount {
-        throw SQLError(
-          .protocolViolation,
-          "bind message has \(message.resultFormats.count) result formats but query has \(columnCount) columns")
-      }
-      let replaced = releasePortal(message.portal)
-      portals[message.portal] = Portal(
-        id: takeID(), statement: statement, parameters: parameters, resultFormats: message.resultFormats)
+    do {
+      let portal = try makePortal(message)
       return Step(
-        replies: Self.bindComplete, effect: .awaitMessage, dropped: replaced)
+        replies: Self.bindComplete, effect: .awaitMessage, dropped: replacePortal(message.portal, with: portal))
     } catch {
       return failPipeline(error)
     }
   }
 
   mutating func receiveRun(_ message: BindMessage, describes: Bool) -> Step {
-    var step = receiveBind(message)
-    // After an error, Describe and Execute would be skipped.
-    guard case .ready = state, let portal = portals[message.portal] else { return step }
-    if describes { step.replies = portal.statement.description(portal.resultFormats, clientEncoding, withBind: true) }
-    state = .executing(portal: message.portal)
-    step.effect = .execute(portal.request(rowLimit: 0))
-    return step
+    do {
+      let portal = try makePortal(message)
+      state = .executing(portal: message.portal)
+      return Step(
+        replies: describes
+          ? portal.statement.description(portal.resultFormats, clientEncoding, withBind: true) : Self.bindComplete,
+        effect: .execute(portal.request(rowLimit: 0)), dropped: replacePortal(message.portal, with: portal))
+    } catch {
+      // Describe and Execute would be skipped.
+      return failPipeline(error)
+    }
+  }
+
+  /// Returns the numbers to drop.
+  private mutating func replacePortal(_ name: String, with portal: consuming Portal) -> [Int] {
+    let dropped = releasePortal(name)
+    portals[name] = portal
+    return dropped
+  }
+
+  private mutating func makePortal(_ message: BindMessage) throws(SQLError) -> Portal {
+    guard let statement = statements[message.statement] else { throw Self.unknownStatement(message.statement) }
+    guard message.portal.isEmpty || portals[message.portal] == nil else {
+      throw SQLError(.duplicateCursor, "cursor \"\(message.portal)\" already exists")
+    }
+    guard portals.count < limits.portals else {
+      throw SQLError(
+        .programLimitExceeded, "too many portals in this session", detail: "The limit is \(limits.portals).")
+    }
+    let parameters = try decodeParameters(message, of: statement)
+    let columnCount = statement.columns?.count ?? 0
+    if message.resultFormats.count > 1, message.resultFormats.count != columnCount {
+      throw SQLError(
+        .protocolViolation,
+        "bind message has \(message.resultFormats.count) result formats but query has \(columnCount) columns")
+    }
+    return Portal(id: takeID(), statement: statement, parameters: parameters, resultFormats: message.resultFormats)
   }
 
   mutating func receiveDescribe(_ object: PreparedObject) -> Step {
@@ -182,6 +192,7 @@ extension SessionMachine {
         "bind message supplies \(message.parameters.count) parameters, but prepared statement "
           + "\"\(message.statement)\" requires \(types.count)")
     }
+    guard !types.isEmpty else { return [] }
     var values: [StoredValue] = []
     values.reserveCapacity(types.count)
     var offset = 0

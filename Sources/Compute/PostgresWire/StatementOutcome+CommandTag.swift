@@ -20,10 +20,14 @@ extension StatementOutcome {
     case .selected(1): Self.selectedOne
     case .updated(1): Self.updatedOne
     case .inserted(1, _): Self.insertedOne
+    case .command("BEGIN"): Self.begun
+    case .command("COMMIT"): Self.committed
     default: [.commandComplete(tag: commandTag)]
     }
   }
 
+  private static let begun = [BackendMessage.commandComplete(tag: "BEGIN")]
+  private static let committed = [BackendMessage.commandComplete(tag: "COMMIT")]
   private static let selectedOne = [BackendMessage.commandComplete(tag: "SELECT 1")]
   private static let insertedOne = [BackendMessage.commandComplete(tag: "INSERT 0 1")]
   private static let updatedOne = [BackendMessage.commandComplete(tag: "UPDATE 1")]

@@ -30,11 +30,18 @@ package final class StatementTallies {
     }
   }
 
+  /// The sessions of a database share it.
+  @LoopActor
+  package final class DatabaseTally {
+    package var figures = NodeActivity.Database()
+  }
+
   private static let maximum = 5000
   private var statements: [[ExactText]: Tally] = [:]
   package let workload = WorkloadTallies()
   package var tables: [UInt32: NodeActivity.Table] = [:]
-  package var databases: [UInt32: NodeActivity.Database] = [:]
+  private var databaseTallies: [UInt32: DatabaseTally] = [:]
+  package var databases: [UInt32: NodeActivity.Database] { databaseTallies.mapValues(\.figures) }
 
   /// Statements that take so long are kept with their plans: the last few, and at most five in a second.
   package static let slowMilliseconds = 100.0
@@ -62,6 +69,12 @@ package final class StatementTallies {
     let tally = Tally()
     (tally.figures.query, tally.figures.user, tally.figures.database, tally.table) = (query, user, database, table())
     statements[[query, user, database].map(ExactText.init)] = tally
+    return tally
+  }
+
+  package func tally(ofDatabase id: ObjectID) -> DatabaseTally {
+    let tally = databaseTallies[id.rawValue] ?? DatabaseTally()
+    databaseTallies[id.rawValue] = tally
     return tally
   }
 

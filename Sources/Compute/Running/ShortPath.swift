@@ -48,19 +48,12 @@ private struct ShortPath {
       !locks || session.transaction != nil && (try? queryPlan?.locks.map(runner.admission.check)) != nil
     else { return .unfinished }
     guard query.readsTables else { return compute(columns) }
-    guard let queries = queries(locking: locks), let route = route(routes, queries.execution, locks: locks),
+    guard let queries = queries(locking: locks), let route = route(routes, &queries.execution, locks: locks),
       let bound = runner.expressions.evaluateAtOnce(routes.parameters, with: values)
     else { return .unfinished }
     let scope = begin()
-    if route.sentQuery.isEmpty || route.sentQuery[0].locksGaps != queries.execution.locksGaps {
-      route.sentQuery = [.init(query: route.fragment)]
-      queries.execution.bind(bound, to: &route.sentQuery[0])
-      route.sentQuery[0].parameters = []
-    }
     do {
-      let reader = try queries.execution.start(
-        route.sentQuery, parameters: RowCodec.encode(bound), on: route.fragment.shardID, at: queries.execution.shared,
-        scope)
+      let reader = try send(bound, along: route, &queries.execution, scope)
       return ShortRead(reader, of: analyzed, columns, columnCount: query.columnCount, queries, scope, runner)
         .wait(forLocks: locks, then: then)
     } catch {
@@ -68,8 +61,23 @@ private struct ShortPath {
     }
   }
 
+  /// This and `route` take the large `QueryExecution` as inout and are not inlined, because it would be copied otherwise.
+  @inline(never) private func send(
+    _ values: [StoredValue], along route: PreparedRoutes.Route, _ queries: inout QueryExecution, _ scope: StatementScope
+  ) throws(AttemptFailure) -> ShardReader {
+    if route.sentQuery.isEmpty || route.sentQuery[0].locksGaps != queries.locksGaps {
+      route.sentQuery = [.init(query: route.fragment)]
+      queries.bind(values, to: &route.sentQuery[0])
+      route.sentQuery[0].parameters = []
+    }
+    return try queries.start(
+      route.sentQuery, parameters: RowCodec.encode(values), on: route.fragment.shardID, at: queries.shared, scope)
+  }
+
   /// nil if the query needs more than one.
-  private func route(_ routes: PreparedRoutes, _ queries: QueryExecution, locks: Bool) -> PreparedRoutes.Route? {
+  @inline(never) private func route(_ routes: PreparedRoutes, _ queries: inout QueryExecution, locks: Bool)
+    -> PreparedRoutes.Route?
+  {
     let formerRoutes = locks ? nil : queries.formerRoutes
     if formerRoutes == nil, let known = routes.route(for: values) { return known }
     // At a snapshot, the general path reads the table if the entries have lost that moment.

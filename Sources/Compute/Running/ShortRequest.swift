@@ -15,10 +15,13 @@ import Writes
 @LoopActor
 protocol ShortRequest: AnyObject, Sendable {
   typealias Then = @LoopActor (ShortAnswer) -> Void
+  typealias Waiter = (watched: Int?, then: Then)
 
   var runner: StatementRunner { get }
   var reader: ShardReader { get }
   var scope: StatementScope { get }
+  /// Kept here, because a closure that captures only the request needs no allocation.
+  var waiter: Waiter? { get set }
 
   /// The result; nil if `rest` must find it.
   func usual(_ answers: Result<[ShardAnswer], ShardFailure>?) -> ShortAnswer?
@@ -32,7 +35,9 @@ extension ShortRequest {
   @inline(__always) func wait(forLocks: Bool, then: @escaping Then) -> ShortAnswer? {
     let watched =
       forLocks ? session.watchForDeadlocks(reader.request.transactionID, scope) : nil
+    waiter = (watched, then)
     let isSent = reader.whenAnswered { [self] answers in
+      guard let (watched, then) = waiter.take() else { return }
       if let watched { session.services.deadlocks.end(watched) }
       guard !session.isClosed else { return runner.finish(scope) }
       guard let answer = usual(answers) else {
@@ -45,6 +50,7 @@ extension ShortRequest {
       then(answer)
     }
     guard !isSent else { return nil }
+    waiter = nil
     if let watched { session.services.deadlocks.end(watched) }
     scope.rest = rest
     return .unfinished
@@ -54,7 +60,7 @@ extension ShortRequest {
 /// A `QueryExecution` that many reads share, because it is large.
 @LoopActor
 final class ShortQueries {
-  let execution: QueryExecution
+  var execution: QueryExecution
 
   init(_ execution: QueryExecution) { self.execution = execution }
 }
@@ -65,6 +71,7 @@ final class ShortRead: ShortRequest {
   let queries: ShortQueries
   let reader: ShardReader
   let scope: StatementScope
+  var waiter: Waiter?
   private let analyzed: AnalyzedStatement
   private let columns: [ResultColumn]
   /// With those that the client does not see.
@@ -119,6 +126,7 @@ final class ShortWrite: ShortRequest {
   let runner: StatementRunner
   let reader: ShardReader
   let scope: StatementScope
+  var waiter: Waiter?
   private let write: SingleRequest
   private let analyzed: AnalyzedStatement
   private let columns: [ResultColumn]
@@ -179,6 +187,7 @@ final class ShortCommit: ShortRequest {
   let runner: StatementRunner
   let reader: ShardReader
   let scope: StatementScope
+  var waiter: Waiter?
   private let statement: TransactionStatement
   private let block: SessionTransaction
   private var refusal: SQLError?

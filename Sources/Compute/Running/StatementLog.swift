@@ -18,6 +18,7 @@ package final class StatementLog {
 
   private let session: SessionState
   private let plans: StatementPlans
+  private lazy var database = session.services.tallies.tally(ofDatabase: session.databaseID)
   private let countWrite: @LoopActor (StatementOutcome, ObjectID) -> Void
 
   package init(
@@ -45,8 +46,8 @@ package final class StatementLog {
   }
 
   func ended(_ run: StatementRun, _ scope: StatementScope) {
-    session.activity.changed = session.services.clock()
-    let milliseconds = Double(max(0, session.activity.changed - run.start)) / 1000
+    session.activity.changed = run.start + run.elapsedMicroseconds
+    let milliseconds = Double(session.activity.changed - run.start) / 1000
     if milliseconds >= session.statementSettings.slowMilliseconds { logSlow(run, milliseconds) }
     if milliseconds >= StatementTallies.slowMilliseconds { keepSlow(run, milliseconds) }
     if !session.isInBlock { countTransaction(endingWith: run.outcome) }
@@ -76,9 +77,8 @@ package final class StatementLog {
 
   private func countTransaction(endingWith outcome: StatementOutcome?) {
     switch outcome {
-    case nil, .command("ROLLBACK"):
-      session.services.tallies.databases[session.databaseID.rawValue, default: .init()].rollbacks += 1
-    default: session.services.tallies.databases[session.databaseID.rawValue, default: .init()].commits += 1
+    case nil, .command("ROLLBACK"): database.figures.rollbacks += 1
+    default: database.figures.commits += 1
     }
   }
 

@@ -1,3 +1,4 @@
+import EventLoop
 import FoundationEssentials
 import Logging
 import OperationsWire
@@ -23,10 +24,18 @@ package struct StatementRun {
   package var command: PreparedCommand
   package var parameters: [StoredValue]
   package var start: Int64
+  /// The same moment on the loop's clock.
+  let startedAt: UInt64
   /// How many runs of a pipeline it stands for.
   package var calls = 1
   /// Set when it has succeeded.
   package var outcome: StatementOutcome?
+
+  @LoopActor package var elapsedMicroseconds: Int64 {
+    let shared = Loop.roughlyNow
+    // A statement that has not waited ends within the shared reading of its start.
+    return Int64(((shared > startedAt ? shared : Loop.now) - startedAt) / 1000)
+  }
 }
 
 extension SessionState {
@@ -34,7 +43,8 @@ extension SessionState {
   package func begin(_ command: PreparedCommand, _ parameters: [StoredValue]) -> StatementScope {
     let scope = newScope()
     (activity.command, activity.changed) = (command, statementMicroseconds + postgresEpochMicroseconds)
-    scope.run = StatementRun(command: command, parameters: parameters, start: activity.changed)
+    scope.run = StatementRun(
+      command: command, parameters: parameters, start: activity.changed, startedAt: Loop.roughlyNow)
     self.scope = scope
     return scope
   }

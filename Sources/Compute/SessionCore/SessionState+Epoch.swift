@@ -1,4 +1,5 @@
 import Cancellation
+import EventLoop
 import LoopPeers
 import SQLTypes
 
@@ -12,7 +13,11 @@ extension SessionState {
   package var epochNumber: UInt64 { epoch.number }
 
   /// Whether statements may run without `awaitEpoch`.
-  package var isServed: Bool { !epoch.hasEnded && services.loop.membership.hasLease(of: epoch.number) }
+  package var isServed: Bool { isServed(at: Loop.now) }
+
+  func isServed(at time: UInt64) -> Bool {
+    !epoch.hasEnded && services.loop.membership.hasLease(of: epoch.number, at: time)
+  }
 
   /// Moves to the loop's present epoch, if nothing is left of the one that has ended.
   ///

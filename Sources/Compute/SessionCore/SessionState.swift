@@ -164,7 +164,9 @@ package final class SessionState: CatalogUser {
   }
 
   /// Whether a statement can begin without waiting for an epoch or for overdue ON COMMIT actions.
-  package var isReady: Bool { !temporary.isOverdue && isServed }
+  ///
+  /// The lease must hold at some moment after the statement's arrival, and a shared reading of the clock is such a moment.
+  package var isReady: Bool { !temporary.isOverdue && isServed(at: Loop.roughlyNow) }
 
   /// The checks and the fresh state with which each statement begins, also on the short path.
   package func admitStatement() throws(SQLError) {

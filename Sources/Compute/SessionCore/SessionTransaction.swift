@@ -126,6 +126,9 @@ package final class SessionTransaction {
   }
 
   /// See `TransactionMachine`, and the note at `beginStatement`.
+  package func beginBlock() { machine.beginBlock() }
+
+  /// See `TransactionMachine`, and the note at `beginStatement`.
   package func send(_ use: TransactionShards.Use, to shard: ShardID, locksRows: Bool) {
     machine.send(use, to: shard, locksRows: locksRows)
   }

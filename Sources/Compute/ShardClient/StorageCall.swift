@@ -19,6 +19,7 @@ final class StorageCall: ShardCall {
   private static let maximumGatheredBytes = 1 << 20
 
   private let client: StorageClient
+  private let contact: ShardContact
   private let request: ShardRequest
   private lazy var search = LeaderSearch(
     deadlineMilliseconds: StorageClient.electionPatienceMilliseconds, client.reach, start: startedAt)
@@ -46,10 +47,12 @@ final class StorageCall: ShardCall {
   /// Whether an earlier try may have reached a leader.
   private var mayHaveRun = false
 
+  private var transaction: TransactionName { TransactionName(request.transactionID) }
+
   init(client: StorageClient, request: ShardRequest) {
     startedAt = request.commits ? Loop.now : Loop.roughlyNow
     if request.commits { request.clock = client.clockForCommit }
-    (self.client, self.request) = (client, request)
+    (self.client, self.request, contact) = (client, request, client.contact(with: request.shardID))
     if let sender = request.sender, sender.number > 0 {
       sentCommit = SentCommit(request.transactionID, on: request.shardID, by: sender, at: startedAt, client)
     }
@@ -122,7 +125,7 @@ final class StorageCall: ShardCall {
   private func ended(isGood: Bool, at now: UInt64 = Loop.now) {
     guard !isCounted else { return }
     isCounted = true
-    client.statistics.ended(request.shardID, isGood: isGood, nanoseconds: max(startedAt, now) - startedAt)
+    contact.callEnded(isGood: isGood, nanoseconds: max(startedAt, now) - startedAt)
   }
 
   private func nextAnswer() async throws(ShardFailure) -> ShardAnswer? {
@@ -179,11 +182,11 @@ final class StorageCall: ShardCall {
 
   private func send() -> Bool {
     // A transaction goes on at the node where it began: any other would say that it is lost.
-    let keeper = request.isContinuation ? client.node(of: request.transactionID, on: request.shardID) : nil
+    let keeper = request.isContinuation ? contact.transactions[transaction] : nil
     guard
-      let node = keeper ?? nextReplica() ?? client.usableLeader(of: request.shardID)
+      let node = keeper ?? nextReplica() ?? client.usableLeader(contact)
         ?? client.leader(of: request.shardID, search),
-      let link = client.watchedLink(to: node)
+      let link = client.watchedLink(to: node, contact)
     else {
       return false
     }
@@ -198,7 +201,7 @@ final class StorageCall: ShardCall {
       request.sequence = client.lastSequence
     }
     state = .open(link.send(request), node)
-    if !request.commits, keeper == nil { client.remember(request.transactionID, on: request.shardID, at: node) }
+    if !request.commits, keeper == nil, !request.transactionID.isEmpty { contact.transactions[transaction] = node }
     return true
   }
 
@@ -207,7 +210,7 @@ final class StorageCall: ShardCall {
     if replicas.isEmpty {
       let shard = request.shardID
       replicas =
-        client.replicaChoice.order(of: shard, leader: client.knownLeader(of: shard), client.image(), now: Loop.now)[...]
+        client.replicaChoice.order(of: shard, leader: contact.leader, client.image(), now: Loop.now)[...]
     }
     return replicas.popFirst()
   }
@@ -270,7 +273,7 @@ final class StorageCall: ShardCall {
 
   /// Takes a message of the node that answers for the shard.
   private func accept(_ response: ShardResponse, from node: NodeID) {
-    if request.replicaPoint == nil { client.isLeading(node, request.shardID) }
+    if request.replicaPoint == nil { (contact.leader, client.reach.hasAnswer) = (node, true) }
     client.observe(response.clock ?? .zero)
     appliedIndex = response.appliedIndex
     if response.clock == nil, request.clockQuestion != nil {
@@ -285,11 +288,11 @@ final class StorageCall: ShardCall {
     if response.committedIndex != nil, request.commits {
       sentCommit?.answered(refusal: nil)
       pending.append(.committed)
-      if request.isContinuation { client.forget(request.transactionID, on: request.shardID) }
+      if request.isContinuation { contact.transactions[transaction] = nil }
     }
     if response.isPrepared {
       pending.append(.prepared)
-      client.forget(request.transactionID, on: request.shardID)
+      contact.transactions[transaction] = nil
     }
     if response.isLast { finish(.success(())) }
   }
@@ -318,7 +321,7 @@ final class StorageCall: ShardCall {
   private func finish(_ result: Result<Void, ShardFailure>) {
     // A first request that was refused has left nothing on the shard.
     if case .failure(.staleRoute) = result, !request.isContinuation {
-      client.forget(request.transactionID, on: request.shardID)
+      contact.transactions[transaction] = nil
     }
     state = .ended
     outcome = result

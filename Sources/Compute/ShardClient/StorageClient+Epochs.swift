@@ -12,7 +12,9 @@ extension StorageClient {
   package func commit(_ transactionID: [UInt8], on shardID: ShardID, by sender: SessionEpoch) async throws(ShardFailure)
   {
     defer { forget(transactionID, on: shardID) }
-    guard let node = node(of: transactionID, on: shardID), let channel = watchedLink(to: node)?.channel else {
+    guard let node = node(of: transactionID, on: shardID),
+      let channel = watchedLink(to: node, contact(with: shardID))?.channel
+    else {
       throw .transactionLost
     }
     let commit = SentCommit(transactionID, on: shardID, by: sender, at: Loop.now, self)

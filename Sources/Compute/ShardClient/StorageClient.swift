@@ -34,14 +34,10 @@ package final class StorageClient: ShardAccess {
   /// That of `image`, if it is quicker to get.
   package var imageIndex: (@LoopActor () -> UInt64)?
   private var links: [NodeID: StorageLink] = [:]
-  /// The last known leader of each shard.
-  private var leaders: [ShardID: NodeID] = [:]
-  /// Open transactions by shard, with the node where they run.
-  private var openTransactions: [ShardID: [TransactionName: NodeID]] = [:]
+  private var contacts: [ShardID: ShardContact] = [:]
   private var keepAliveTimer: LoopTimer?
   /// Shards whose leader is being looked up in advance.
   private var meeting: Set<ShardID> = []
-  package let statistics = StorageCallStatistics()
   package let reach = ShardReach()
   package var slots = CommitSlots()
   /// Of the last request within a transaction.
@@ -74,8 +70,20 @@ package final class StorageClient: ShardAccess {
   package func close() {
     isClosed = true
     keepAliveTimer?.cancel()
-    for link in links.values { link.channel.close() }
+    for link in links.values { link.close() }
     links = [:]
+  }
+
+  /// Adds the duration and the failures of requests.
+  package func addMetrics(to set: inout MetricSet) {
+    for (id, contact) in contacts.sorted(by: { $0.key < $1.key }) { contact.addMetrics(of: id, to: &set) }
+  }
+
+  func contact(with shardID: ShardID) -> ShardContact {
+    if let known = contacts[shardID] { return known }
+    let contact = ShardContact()
+    contacts[shardID] = contact
+    return contact
   }
 
   package func execute(_ request: ShardRequest) -> any ShardCall {
@@ -129,7 +137,7 @@ package final class StorageClient: ShardAccess {
   package func keepPreparing(
     _ transactionID: [UInt8], as id: GlobalTransactionID, on shardID: ShardID
   ) async -> Bool {
-    guard let node = leaders[shardID], let channel = channel(to: node) else { return false }
+    guard let node = contacts[shardID]?.leader, let channel = channel(to: node) else { return false }
     let request = Kunlog_Storage_V1_KeepAliveRequest.with {
       $0.clusterID = Data(clusterID.rawValue)
       $0.shardID = shardID.rawValue
@@ -229,7 +237,7 @@ package final class StorageClient: ShardAccess {
     let search = LeaderSearch(deadlineMilliseconds: searchMilliseconds, reach)
     var wasAsked = false
     while true {
-      guard let node = leader(of: shardID, search), let link = watchedLink(to: node) else {
+      guard let node = leader(of: shardID, search), let link = watchedLink(to: node, contact(with: shardID)) else {
         throw wasAsked ? .interrupted(search.reason) : .unavailable(search.reason)
       }
       let response: Response
@@ -275,7 +283,7 @@ package final class StorageClient: ShardAccess {
     let asking = shards.map { shard in
       Task { @LoopActor in
         // The known leader first, then the other replicas.
-        let known = leaders[shard.id].map { [$0] } ?? []
+        let known = knownLeader(of: shard.id).map { [$0] } ?? []
         return await ShardTransactions.ask(
           shard.id, of: clusterID, replicas: known + shard.replicas.filter { !known.contains($0) },
           onlyBlocking: onlyBlocking, timeoutMilliseconds: timeout, channel: { channel(to: $0) })
@@ -291,7 +299,7 @@ package final class StorageClient: ShardAccess {
   {
     var request = request
     (request.clusterID, request.shardID) = (Data(clusterID.rawValue), shard.rawValue)
-    for node in [leaders[shard]].compactMap({ $0 }) + (image().shards[shard]?.replicas ?? []) {
+    for node in [contacts[shard]?.leader].compactMap({ $0 }) + (image().shards[shard]?.replicas ?? []) {
       if let answer = try? await channel(to: node)?.unary(StorageMethods.touched, request, timeoutMilliseconds: 3000) {
         return answer
       }
@@ -317,7 +325,7 @@ package final class StorageClient: ShardAccess {
   }
 
   package func rollback(_ transactionID: [UInt8], on shardID: ShardID) {
-    let node = openTransactions[shardID]?[TransactionName(transactionID)] ?? leaders[shardID]
+    let node = contacts[shardID]?.transactions[TransactionName(transactionID)] ?? contacts[shardID]?.leader
     forget(transactionID, on: shardID)
     // If the leader has changed, the transaction is already lost. If it cannot be reached, it will time the transaction
     // out.
@@ -344,7 +352,9 @@ package final class StorageClient: ShardAccess {
   }
 
   private func meet(_ shardID: ShardID) {
-    guard leaders[shardID] == nil, image().shards[shardID] != nil, meeting.insert(shardID).inserted else { return }
+    guard contacts[shardID]?.leader == nil, image().shards[shardID] != nil, meeting.insert(shardID).inserted else {
+      return
+    }
     let request = ShardTransactions.request(shardID, of: clusterID, onlyBlocking: true)
     Task {
       // On failure, the first real request looks for the leader.
@@ -357,7 +367,7 @@ package final class StorageClient: ShardAccess {
 
   /// The node to ask next: the known leader, else the replicas in turn.
   func leader(of shardID: ShardID, _ search: LeaderSearch) -> NodeID? {
-    if let known = usableLeader(of: shardID) { return known }
+    if let known = usableLeader(contact(with: shardID)) { return known }
     guard let shard = image().shards[shardID], !shard.replicas.isEmpty else {
       search.reason = "shard \(shardID) has no replicas"
       return nil
@@ -366,18 +376,20 @@ package final class StorageClient: ShardAccess {
   }
 
   /// A new node may be named as leader before the metadata about it have arrived here.
-  func usableLeader(of shardID: ShardID) -> NodeID? {
-    leaders[shardID].flatMap { links[$0] != nil || image().nodes[$0] != nil ? $0 : nil }
+  func usableLeader(_ contact: ShardContact) -> NodeID? {
+    guard let leader = contact.leader else { return nil }
+    let isLinked = contact.link?.node == leader && contact.link?.checkedIndex != nil
+    return isLinked || links[leader] != nil || image().nodes[leader] != nil ? leader : nil
   }
 
-  func knownLeader(of shardID: ShardID) -> NodeID? { leaders[shardID] }
+  func knownLeader(of shardID: ShardID) -> NodeID? { contacts[shardID]?.leader }
 
   /// Records that the node leads the shard.
-  func isLeading(_ node: NodeID, _ shardID: ShardID) { (leaders[shardID], reach.hasAnswer) = (node, true) }
+  func isLeading(_ node: NodeID, _ shardID: ShardID) { (contact(with: shardID).leader, reach.hasAnswer) = (node, true) }
 
   /// Records that the node did not answer.
   func lost(_ node: NodeID, _ shardID: ShardID) {
-    if leaders[shardID] == node { leaders[shardID] = nil }
+    if contacts[shardID]?.leader == node { contacts[shardID]?.leader = nil }
   }
 
   /// Follows a redirect to the named leader, or waits a little. Throws when the time is over.
@@ -386,10 +398,10 @@ package final class StorageClient: ShardAccess {
   ) async throws(ShardFailure) {
     let named = NodeID(rawValue: redirect.leaderNodeID)
     if redirect.leaderNodeID != 0, named != node, search.follows(named) {
-      leaders[shardID] = named
+      contact(with: shardID).leader = named
       return
     }
-    leaders[shardID] = nil
+    contacts[shardID]?.leader = nil
     search.reason = "the shard has no leader"
     guard await search.pause() else { throw .unavailable(search.reason) }
   }
@@ -397,8 +409,12 @@ package final class StorageClient: ShardAccess {
   private func channel(to node: NodeID) -> RPCChannel? { link(to: node)?.channel }
 
   /// The connection for a request that waits as long as the node leads.
-  func watchedLink(to node: NodeID) -> StorageLink? {
-    guard let link = link(to: node) else { return nil }
+  func watchedLink(to node: NodeID, _ contact: ShardContact) -> StorageLink? {
+    let index = imageIndex?()
+    if index == nil || contact.link?.node != node || contact.link?.checkedIndex != index {
+      contact.link = self.link(to: node)
+    }
+    guard let link = contact.link else { return nil }
     if !link.isWatched {
       link.isWatched = true
       LoopActor.start { [self] in
@@ -412,7 +428,7 @@ package final class StorageClient: ShardAccess {
   /// Ends a connection; its requests fail.
   package func close(_ link: StorageLink, to node: NodeID) {
     if links[node] === link { links[node] = nil }
-    link.channel.close()
+    link.close()
   }
 
   var isAwaitingAnswers: Bool { links.values.contains { $0.isAwaited } }
@@ -428,39 +444,33 @@ package final class StorageClient: ShardAccess {
     let index = imageIndex?()
     if let index, let open = links[node], open.checkedIndex == index { return open }
     guard let definition = image().nodes[node] else {
-      leaders = leaders.filter { $0.value != node }
+      for contact in contacts.values where contact.leader == node { contact.leader = nil }
       return links[node]
     }
     if let open = links[node] {
       open.checkedIndex = index
       if open.host == definition.host, open.port == definition.port { return open }
-      open.channel.close()
+      open.close()
     }
     links[node] = StorageLink(
-      host: definition.host, port: definition.port, tls: tls, clusterID: clusterID, image: image)
+      to: node, host: definition.host, port: definition.port, tls: tls, clusterID: clusterID, image: image)
     return links[node]
   }
 
   // MARK: Open transactions
 
-  /// Records that the transaction is open on this node.
-  func remember(_ transactionID: [UInt8], on shardID: ShardID, at node: NodeID) {
-    guard !transactionID.isEmpty else { return }
-    openTransactions[shardID, default: [:]][TransactionName(transactionID)] = node
-  }
-
   func node(of transactionID: [UInt8], on shardID: ShardID) -> NodeID? {
-    openTransactions[shardID]?[TransactionName(transactionID)]
+    contacts[shardID]?.transactions[TransactionName(transactionID)]
   }
 
   /// Records that the transaction has ended.
   package func forget(_ transactionID: [UInt8], on shardID: ShardID) {
-    openTransactions[shardID, default: [:]].removeValue(forKey: TransactionName(transactionID))
+    contacts[shardID]?.transactions.removeValue(forKey: TransactionName(transactionID))
   }
 
   private func sendKeepAlive() {
-    for (shardID, transactions) in openTransactions where !transactions.isEmpty {
-      for (node, entries) in Dictionary(grouping: transactions, by: \.value) {
+    for (shardID, contact) in contacts where !contact.transactions.isEmpty {
+      for (node, entries) in Dictionary(grouping: contact.transactions, by: \.value) {
         guard let channel = channel(to: node) else { continue }
         let request = Kunlog_Storage_V1_KeepAliveRequest.with {
           $0.clusterID = Data(clusterID.rawValue)
@@ -470,37 +480,6 @@ package final class StorageClient: ShardAccess {
         // Failures are ignored: the next message follows soon.
         _ = channel.unary(StorageMethods.keepAlive, request, timeoutMilliseconds: Self.keepAliveMilliseconds) { _ in }
       }
-    }
-  }
-}
-
-/// Duration of requests to shards.
-@LoopActor
-package final class StorageCallStatistics {
-  private struct Shard {
-    var latency = Histogram()
-    var failures: UInt64 = 0
-  }
-  private var shards: [ShardID: Shard] = [:]
-
-  nonisolated init() {}
-
-  func ended(_ shard: ShardID, isGood: Bool, nanoseconds: UInt64) {
-    if isGood {
-      shards[shard, default: Shard()].latency.record(nanoseconds)
-    } else {
-      shards[shard, default: Shard()].failures &+= 1
-    }
-  }
-
-  package func add(to set: inout MetricSet) {
-    for (id, shard) in shards.sorted(by: { $0.key < $1.key }) {
-      set.histogram(
-        "kunlog_storage_call_seconds", "Time from a request to a shard until its answer was read.", shard.latency,
-        ("shard", "\(id)"))
-      set.counter(
-        "kunlog_storage_call_failures_total", "Failed requests to a shard, including errors of statements.",
-        shard.failures, ("shard", "\(id)"))
     }
   }
 }

@@ -23,13 +23,15 @@ package final class StorageLink {
   private static let idleNanoseconds: UInt64 = 5_000_000_000
   /// The pause after a series could not be opened.
   private static let retryNanoseconds: UInt64 = 1_000_000_000
+  private static let unanswered = RPCError(.aborted, "the request ended without an answer")
 
+  let node: NodeID
   let host: String
   let port: Int
   let channel: RPCChannel
   /// Whether `StorageClient.watch` runs for it.
   var isWatched = false
-  /// The index of the last image in which the node had this address.
+  /// The index of the last image in which the node had this address; nil once the link is closed.
   var checkedIndex: UInt64?
   private let clusterID: ClusterID
   private let image: @LoopActor () -> Image
@@ -40,12 +42,22 @@ package final class StorageLink {
   /// Of a request in a series, as the node has said for the last one that was opened.
   private var maximumFragments = 1
 
-  init(host: String, port: Int, tls: TLSConfiguration?, clusterID: ClusterID, image: @escaping @LoopActor () -> Image) {
+  init(
+    to node: NodeID, host: String, port: Int, tls: TLSConfiguration?, clusterID: ClusterID,
+    image: @escaping @LoopActor () -> Image
+  ) {
+    self.node = node
     self.host = host
     self.port = port
     self.clusterID = clusterID
     self.image = image
     channel = RPCChannel(host: host, port: port, tls: tls)
+  }
+
+  /// Ends the connection; its requests fail.
+  func close() {
+    checkedIndex = nil
+    channel.close()
   }
 
   /// Whether a call waits for the node.
@@ -80,12 +92,7 @@ package final class StorageLink {
         }
         let timer = LoopTimer(afterMilliseconds: timeoutMilliseconds) { series.reader.cancel() }
         defer { timer.cancel() }
-        guard let answer = try await series.reader.next(), answer.isLast else {
-          series.reader.cancel()
-          throw RPCError(.aborted, "the request ended without an answer")
-        }
-        rest(series)
-        return answer.allValues
+        return try await onlyAnswer(of: series).get()
       }
       openSeries()
     }
@@ -95,6 +102,22 @@ package final class StorageLink {
         then: { waiter.resume(returning: $0) })
     }
     return try answer.get()
+  }
+
+  /// Uses callbacks, because the generic `RPCReader.next` looks its types up for each message.
+  private func onlyAnswer(of series: RequestSeries) async -> Result<[UInt8], RPCError> {
+    await withUnsafeContinuation { waiter in
+      series.reader.onEnd = { waiter.resume(returning: .failure($0 ?? Self.unanswered)) }
+      series.reader.onMessage = { [self] answer in
+        guard answer.isLast else {
+          (series.reader.onEnd, series.reader.onMessage) = (nil, nil)
+          series.reader.cancel()
+          return waiter.resume(returning: .failure(Self.unanswered))
+        }
+        rest(series)
+        waiter.resume(returning: .success(answer.allValues))
+      }
+    }
   }
 
   /// A second phase keeps its series for long. If it took those with plans, each plan would have to be defined in many series.

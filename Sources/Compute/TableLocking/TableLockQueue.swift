@@ -28,15 +28,13 @@ package struct TableLockQueue<Owner: Hashable & Sendable>: Sendable {
   }
 
   private var held: [Owner: TableLockSet] = [:]
-  private var strongHolders: Set<Owner> = []
-  private var entries: [Entry] = []
+  private var strongHolders: Set<Owner> = [] { didSet { isQuiet = strongHolders.isEmpty && entries.isEmpty } }
+  private var entries: [Entry] = [] { didSet { isQuiet = strongHolders.isEmpty && entries.isEmpty } }
 
   package init() {}
 
   /// Whether no weak lock has to wait, as is usual.
-  package var isQuiet: Bool {
-    @specialized(where Owner == SessionReference) get { strongHolders.isEmpty && entries.isEmpty }
-  }
+  package private(set) var isQuiet = true
 
   /// Whether the owner holds or wants anything.
   package func knows(_ owner: Owner) -> Bool { held[owner] != nil || entries.contains { $0.owner == owner } }
@@ -61,17 +59,17 @@ package struct TableLockQueue<Owner: Hashable & Sendable>: Sendable {
     if lock.mode.isStrong { strongHolders.insert(owner) }
   }
 
-  /// Replaces all that an owner holds and wants. Returns those whose requests are granted by that.
+  /// Enough by itself only if there are no requests.
   @specialized(where Owner == SessionReference)
-  package mutating func set(_ owner: Owner, held locks: [TableLock], request: Request?) -> [Owner] {
+  package mutating func replaceHeld(of owner: Owner, with locks: [TableLock]) {
     held[owner] = nil
     if !strongHolders.isEmpty { strongHolders.remove(owner) }
     for lock in locks { hold(lock, owner) }
-    return request == nil && entries.isEmpty ? [] : replaceRequest(of: owner, with: request)
   }
 
-  /// Not inlined, because it begins by looking its generic types up.
-  @inline(never) private mutating func replaceRequest(of owner: Owner, with request: Request?) -> [Owner] {
+  /// Replaces all that an owner holds and wants. Returns those whose requests are granted by that.
+  package mutating func set(_ owner: Owner, held locks: [TableLock], request: Request?) -> [Owner] {
+    replaceHeld(of: owner, with: locks)
     entries.removeAll { $0.owner == owner && $0.number != request?.number }
     if let request, !entries.contains(where: { $0.owner == owner }) {
       let locks = TableLockSet(request.locks)

@@ -70,7 +70,7 @@ package final class TransactionControl {
     }
     let block = session.transaction ?? makeTransaction()
     try apply(statement.options, to: block)
-    block.machine.beginBlock()
+    block.beginBlock()
     session.transaction = block
     return name
   }

@@ -60,7 +60,7 @@ package enum Loop {
   /// Monotonic clock, in nanoseconds since an arbitrary point.
   nonisolated package static var now: UInt64 { uv_hrtime() }
 
-  /// `now`, or an earlier reading that a caller shares. For statistics; never for a lease.
+  /// `now`, or an earlier reading that a caller shares. It is never earlier than the arrival of the request in hand.
   @LoopActor package static var roughlyNow: UInt64 { sharedTime ?? now }
   @LoopActor private static var sharedTime: UInt64?
 

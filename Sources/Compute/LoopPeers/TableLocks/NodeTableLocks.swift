@@ -34,6 +34,7 @@ package final class NodeTableLocks {
   package func hold(_ lock: TableLock, _ owner: SessionReference) { queue.hold(lock, owner) }
 
   func set(_ owner: SessionReference, held: [TableLock], request: Request?) {
+    if case .none = request, queue.isQuiet { return queue.replaceHeld(of: owner, with: held) }
     for granted in queue.set(owner, held: held, request: request) { waiters.removeValue(forKey: granted)?.give(true) }
   }
 
