@@ -36,7 +36,9 @@ final class TabletFunctions {
     context.conversion.transactionTimestamp = session.transactionTimeMicroseconds
     context.statementTimestamp = session.statementTimeMicroseconds
     let new = session.settings
-    guard new != settings else { return }
+    guard new !== settings else { return }
+    // The next comparison is quicker with the same object.
+    guard new != settings else { return settings = new }
     if new.timeZone != settings?.timeZone {
       context.conversion.timeZone = context.conversion.zone(named: new.timeZone) ?? .utc
     }

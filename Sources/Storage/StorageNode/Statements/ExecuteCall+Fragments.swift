@@ -13,7 +13,7 @@ extension ExecuteCall {
   func beginStatement() throws(Stop) -> Wait? {
     step = .runFragments
     if let transaction {
-      service.engine.setSnapshot(snapshot, readsNewest: request.readsNewest, of: transaction)
+      if hasOwnView { service.engine.setSnapshot(snapshot, readsNewest: request.readsNewest, of: transaction) }
       if request.beforeSavepoint > 0 {
         service.engine.hideChanges(since: savepoints[Int(request.beforeSavepoint) - 1], in: transaction)
       }
@@ -27,6 +27,9 @@ extension ExecuteCall {
       try await define()
     }
   }
+
+  /// Whether the statement sees other commits than its transaction does by default.
+  private var hasOwnView: Bool { snapshot != nil || request.readsNewest }
 
   /// A fence may have come during a wait, or a tablet may have moved.
   private func checkAgain() throws(Stop) {
@@ -42,7 +45,7 @@ extension ExecuteCall {
     guard let transaction else { return }
     guard entry != nil else { return service.engine.rollbackIdle(transaction) }
     if request.beforeSavepoint > 0 { service.engine.hideChanges(since: nil, in: transaction) }
-    if snapshot != nil || request.readsNewest { service.engine.setSnapshot(nil, readsNewest: false, of: transaction) }
+    if hasOwnView { service.engine.setSnapshot(nil, readsNewest: false, of: transaction) }
   }
 
   /// Runs the fragments that are left, in order.
