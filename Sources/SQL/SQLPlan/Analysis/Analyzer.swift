@@ -34,6 +34,8 @@ final class Analyzer: AnalyzerPart {
   var commonTables: [(name: String, columns: [RangeTable.Column])] = []
   /// In MySQL's dialect: the queries of those that are not recursive.
   var commonQueries: [Int: Query] = [:]
+  /// For the proposed row of an upsert: the entry of its table.
+  var proposedRows: [Int: Int] = [:]
   /// The clause being analysed, which determines messages and the allowed expressions.
   var clause = ClauseKind.select
   /// Whether the query being analysed contains aggregates and window calls.

@@ -9,7 +9,7 @@ extension TypeResolver {
   func declaredType(of value: TypedExpression) -> MySQLType? {
     switch value {
     case .column(let relation, let index, _):
-      if case .table(let table) = analyzer.rangeTable[relation].source {
+      if case .table(let table) = analyzer.rangeTable[analyzer.proposedRows[relation] ?? relation].source {
         return MySQLTable(table, planner.image).declared(index)
       }
       return analyzer.query(ofRelation: relation).flatMap { declaredType(ofColumn: index, in: $0) }

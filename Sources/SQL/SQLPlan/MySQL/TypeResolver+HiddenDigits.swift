@@ -31,7 +31,9 @@ extension TypeResolver {
   func computing(
     _ type: SQLType, from values: [TypedExpression], _ body: ([TypedExpression]) throws(SQLError) -> TypedExpression
   ) throws(SQLError) -> TypedExpression {
-    if let full = withHiddenDigits(values) { return shown(retyped(try body(full), .numeric), as: type) }
+    if let full = withHiddenDigits(values) ?? (type == .finestDecimal ? values : nil) {
+      return shown(retyped(try body(full), .numeric), as: type)
+    }
     let result = try body(values)
     return declaring(result.type == type ? result : retyped(result, type), as: commonDeclaredType(values, type))
   }

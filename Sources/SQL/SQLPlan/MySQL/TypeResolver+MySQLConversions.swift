@@ -37,6 +37,7 @@ extension TypeResolver {
 
   /// A branch of CASE, COALESCE or UNION in their common type. A number keeps its sign and its scale.
   func convertedBranch(_ value: TypedExpression, to type: SQLType) throws(SQLError) -> TypedExpression {
+    if type == .finestDecimal, value.type == type { return shown(unrounded(value), as: type) }
     let result = try converted(value, to: type)
     guard result.type != value.type, value.kind.isNumber else { return result }
     return declaring(result, as: commonDeclaredType([value], type))

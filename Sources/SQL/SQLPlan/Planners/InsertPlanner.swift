@@ -506,6 +506,7 @@ struct InsertPlanner {
       RangeTable.Entry(
         name: "excluded", columns: Array(analyzer.rangeTable[id].columns.prefix(table.columns.count)),
         source: .excluded))
+    analyzer.proposedRows[excluded] = id
     // The proposed row has the table's defaults.
     if statement.mysql == nil { analyzer.accessPlaces[excluded] = analyzer.accessPlaces[id] }
     let columns = analyzer.scopeColumns(excluded)

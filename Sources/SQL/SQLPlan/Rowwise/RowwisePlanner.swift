@@ -224,8 +224,10 @@ final class RowwisePlanner {
     }
     let seen = Scope(parent: outer)
     let excluded = target.columns.map {
-      Scope.Column(
-        name: $0.name, expression: $0.expression.replacingColumns(of: target.relation, proposed),
+      let declared = analyzer.mysql == nil ? nil : analyzer.typing.declaredType(of: $0.expression)
+      let value = $0.expression.replacingColumns(of: target.relation, proposed)
+      return Scope.Column(
+        name: $0.name, expression: analyzer.typing.declaring(value, as: declared),
         access: analyzer.mysql == nil ? $0.access : nil)
     }
     seen.items = scope.items + [Scope.Item(name: "excluded", columns: excluded, visibleColumns: [])]
