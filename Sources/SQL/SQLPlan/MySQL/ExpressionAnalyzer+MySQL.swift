@@ -124,8 +124,12 @@ extension ExpressionAnalyzer {
       if case .row = value { return nil }
       let operands = try all([value] + items, scope)
       // A list of one value means `=`.
-      let values = try typing.comparable(
-        items.count == 1 ? typing.roundedAlike(operands) : typing.withHiddenDigits(operands) ?? operands)
+      let compared =
+        try items.count == 1 ? typing.roundedAlike(operands) : typing.withHiddenDigits(operands) ?? operands
+      func comparable() throws(SQLError) -> [TypedExpression] { try typing.comparable(compared) }
+      // MariaDB converts a list of constants before strict mode applies.
+      let isLax = operands[0].kind.isNumber && operands.dropFirst().allSatisfy { $0.literal != nil }
+      let values = try isLax ? typing.withoutStrictComparisons(comparable) : comparable()
       return .inList(values[0], Array(values.dropFirst()), isNegated: isNegated)
     case .function(let call) where call.name == Self.postgresExpression:
       return try analyzer.inDialect(nil) { () throws(SQLError) in try all(call.arguments, scope).first }

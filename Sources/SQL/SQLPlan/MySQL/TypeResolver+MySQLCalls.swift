@@ -112,7 +112,9 @@ extension TypeResolver {
     case ("ord", 1) where isBit(a[0]): return try mysqlFunction("ascii", a)
     case ("ceil", 1), ("ceiling", 1), ("floor", 1):
       let value = try number(unrounded(a[0]))
-      if value.kind == .integer || value.type == .unsignedInteger { return value }
+      if value.kind == .integer || value.type == .unsignedInteger {
+        return declaring(value, as: declaredType(of: value)?.computed)
+      }
       if value.kind != .decimal { return declaring(try builtIn(name, value), as: .double(scales: [0])) }
       let digits = value.literal?.textValue?.count ?? value.type.numericPrecision?.precision ?? 0
       return retyped(try builtIn(name, value), (19..<65).contains(digits) ? .decimal([0]) : .wholeNumber)
@@ -227,6 +229,8 @@ extension TypeResolver {
   }
 
   private func mysqlCast(_ value: TypedExpression, to type: MySQLType) throws(SQLError) -> TypedExpression {
+    // A double is rounded to the even integer.
+    let value = try type.name == .bigint && value.kind == .double ? builtIn("round", number(value)) : value
     switch type.name {
     case .bigint where type.isUnsigned:
       return try mysqlFunction(

@@ -14,12 +14,26 @@ extension TypeResolver {
       let negated = try arithmetic("*", .integer(-1), retyped(number(right), .wholeNumber))
       return try right.literal == nil ? apply("_within_signed", [negated], .wholeNumber) : negated
     }
-    guard "+-*/%".contains(symbol) else {
-      if let range = try roundedRange(symbol, left, right) { return range }
-      let pair = try comparable(roundedAlike([left, right]), by: symbol)
-      return try operatorCall(["pg_catalog", symbol], pair[0], pair[1], at: -1)
-    }
-    return try arithmetic(symbol, left, right)
+    if "+-*/%".contains(symbol) { return try arithmetic(symbol, left, right) }
+    let test = try comparison(symbol, left, right)
+    guard case .column = left, left.kind.isNumber, right.kind == .text, right.literal != nil,
+      case let lax = try withoutStrictComparisons({ () throws(SQLError) in try comparison(symbol, left, right) }),
+      lax != test
+    else { return test }
+    // In a strict write, `id = ''` is an error only if it finds a row.
+    return .and([lax, .caseWhen([.init(condition: lax, result: test)], otherwise: nil, .bool)])
+  }
+
+  private func comparison(_ symbol: String, _ left: TypedExpression, _ right: TypedExpression) throws(SQLError)
+    -> TypedExpression
+  {
+    if let range = try roundedRange(symbol, left, right) { return range }
+    let pair = try comparable(roundedAlike([left, right]), by: symbol)
+    return try operatorCall(["pg_catalog", symbol], pair[0], pair[1], at: -1)
+  }
+
+  func withoutStrictComparisons<Result>(_ body: () throws(SQLError) -> Result) throws(SQLError) -> Result {
+    try analyzer.inDialect(mysql?.subtracting(.strictComparisons), body)
   }
 
   func arithmetic(_ symbol: String, _ left: TypedExpression, _ right: TypedExpression) throws(SQLError)
