@@ -7,18 +7,22 @@ extension TypeResolver {
       analyzer.clause == .updateSource && analyzer.dependencies.access.contains { $0.privileges.contains(.insert) }
     let runsForEachRow =
       analyzer.clause == .defaultValue || analyzer.clause == .returning || analyzer.isStepwise || isInUpsert
-    if runsForEachRow, seed.relations.isEmpty {
+    let isConstant =
+      !seed.isVolatile && !seed.hasAggregate && QueryWalker.outerRelations(of: seed, analyzer.rangeTable).isEmpty
+    if runsForEachRow, isConstant {
       let warning = SQLError(.featureNotSupported, "The constant seed of RAND has no effect in this place")
       if !analyzer.warnings.contains(warning) { analyzer.warnings.append(warning) }
       return try builtIn("random")
     }
-    return .call(.init(signature: .seededRandom, arguments: [try converted(seed, to: .int8)], type: .float8))
+    // SQLite does not take a subquery for a constant.
+    let key: [TypedExpression] = isConstant && seed.hasSubquery ? [.constant(.integer(0), .int8)] : []
+    return .call(.init(signature: .seededRandom, arguments: key + [try converted(seed, to: .int8)], type: .float8))
   }
 }
 
 extension FunctionSignature {
   fileprivate static let seededRandom = FunctionSignature(
-    kind: .function, name: "rand", argumentTypes: [.int8], resultType: .float8, isStrict: false, volatility: .volatile,
+    kind: .function, name: "rand", argumentTypes: [], resultType: .float8, isStrict: false, volatility: .volatile,
     implementation: .sqlite("mysql_rand"))
 }
 
