@@ -66,7 +66,8 @@ struct KeepScanOrder {
     {
       return overSortedRows(query, select, by: keys)
     }
-    let needsSortedRows = select.hasWindows || query.ownExpressions.contains(where: \.drawsFromSeries)
+    let draws = query.ownExpressions.contains(where: \.drawsFromSeries)
+    let needsSortedRows = select.hasWindows || draws
     let isComputedInOrder =
       needsSortedRows
       || (select.targets + [select.condition].compactMap(\.self)).contains { $0.isVolatile && $0.mustStayLocal }
@@ -76,6 +77,13 @@ struct KeepScanOrder {
       orderInputs(of: query)
     }
     let keys = keys(select, after: query.orderBy)
+    if draws, keys.isEmpty, shared.isDisjoint(with: query.ownRelations), case let scan = self.keys(select, after: []),
+      !scan.isEmpty
+    {
+      // ORDER BY has a whole key. If it has only columns, the scan follows it.
+      let isScanned = query.orderBy.allSatisfy { if case .column = $0.expression { true } else { false } }
+      return overSortedRows(query, select, by: isScanned ? query.orderBy : scan)
+    }
     guard !keys.isEmpty else { return query }
     guard select.distinct == .no else { return byFirstRows(query, select, keys) }
     if needsSortedRows || isComputedInOrder && query.orderBy.isEmpty,
@@ -121,7 +129,8 @@ struct KeepScanOrder {
       default: return part.children.contains(where: varies)
       }
     }
-    return select.outputs(query).contains(where: varies) ? overSortedRows(query, select, by: keys) : query
+    return select.outputs(query).contains(where: varies) || query.ownExpressions.contains(where: \.drawsFromSeries)
+      ? overSortedRows(query, select, by: keys) : query
   }
 
   /// What GROUP BY determines by equalities and primary keys. Shards can still group by these.

@@ -18,6 +18,8 @@ SELECT id, rand(1), rand(id), rand(NULL), rand(-1), rand(1.6), rand('7'), rand(5
 SELECT id FROM card ORDER BY rand(7) LIMIT 3;
 SELECT id FROM card ORDER BY rand(7) LIMIT 3, 3;
 SELECT id FROM card WHERE rand(1 + 2) < 0.5;
+SELECT id FROM card WHERE rand((SELECT 3)) < 0.5 ORDER BY id DESC;
+SELECT sum(id * rand(1)) FROM card WHERE draw IS NULL;
 UPDATE card SET draw = rand(2);
 SELECT id, draw FROM card;
 INSERT INTO l (a, b) SELECT id, floor(rand(5) * 100) FROM card;
