@@ -43,7 +43,7 @@ struct LateralKeys {
   /// The conditions that an index serves in at least one branch. The other branches are fetched once, and searched by hash.
   private func keys(of id: Int, in loops: NestedLoops) -> [TypedExpression] {
     guard let branches = subquery(id)?.plainBranches else { return [] }
-    let candidates = loops.conjuncts(on: id).filter { key in
+    let candidates = loops.conjuncts(on: id).map(loops.withArrays).filter { key in
       (named(by: key).count > 1 || key.hasSubquery) && loops.isPushable(key, id)
         && branches.allSatisfy { admits(key, on: id, $0) }
     }

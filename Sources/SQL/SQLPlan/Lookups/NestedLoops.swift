@@ -169,15 +169,28 @@ struct NestedLoops {
   }
 
   private func ties(of conjunct: TypedExpression, _ id: Int) -> [Tie] {
-    var (conditions, isExact) = ([conjunct], true)
+    var (conditions, isExact) = ([withArrays(conjunct)], true)
     if case .subquery(let subquery) = conjunct, case .compare(let tests, let operators, isAll: false) = subquery.kind,
-      operators.allSatisfy(\.isNativeEquality)
+      tests.count > 1, operators.allSatisfy(\.isNativeEquality)
     {
       conditions = tests.indices.compactMap { membership(tests[$0], operators[$0], column: $0, of: subquery.query) }
-      isExact = tests.count == 1
+      isExact = false
     }
     return conditions.filter { named(by: $0).contains(id) && isPushable($0, id) }.map {
       Tie(conjunct: conjunct, condition: $0, needed: named(by: $0).subtracting([id]), isExact: isExact)
+    }
+  }
+
+  /// The same condition with `membership` for each IN of one column, also within OR.
+  func withArrays(_ condition: TypedExpression) -> TypedExpression {
+    switch condition {
+    case .and, .or: return condition.mapChildren(withArrays)
+    case .subquery(let subquery):
+      guard case .compare(let tests, let operators, isAll: false) = subquery.kind, tests.count == 1,
+        operators[0].isNativeEquality
+      else { return condition }
+      return membership(tests[0], operators[0], column: 0, of: subquery.query) ?? condition
+    default: return condition
     }
   }
 
