@@ -55,7 +55,7 @@ package protocol StorageEngine: AnyObject {
   func interrupt(_ id: TransactionName)
   /// Ends the transaction's wait for a lock with an error.
   func cancelWait(of id: TransactionName, _ error: SQLError)
-  /// Sets how long the transaction's next writes wait for a lock; 0: no limit.
+  /// Sets how long the transaction's next writes wait for a lock; 0: no limit; negative: not at all.
   func setLockTimeout(_ milliseconds: Int, of id: TransactionName)
   /// Sets the open savepoints, outermost first. Their numbers ascend, and a transaction uses each number once. nil
   /// keeps those of the last write.

@@ -40,17 +40,20 @@ struct GroupCommitTests {
     return values.sorted()
   }
 
-  @Test("Writers of one row share entries, also while another write waits for a locked row")
-  func hotRow() async throws {
+  @Test("Writers of one row share entries, also while another write waits for a locked row", arguments: [false, true])
+  func hotRow(needsWorker: Bool) async throws {
+    // The loop takes no value of this size.
+    let sql = Self.append + (needsWorker ? " + 0 * length(randomblob(20000))" : "")
     try await start()
     let holder = shard.newID()
     #expect(try await write(Self.append, 2, in: holder) == 1)
-    let blocked = Task { try await write(Self.append, 2) }
+    let blocked = Task { try await write(sql, 2) }
     var lastIndex: UInt64 { shard.nodes.compactMap { $0?.replicaStatus?.lastIndex }.max() ?? 0 }
     let before = lastIndex
     var lengths: [Int64] = []
-    for _ in 0..<5 { lengths += try await writeTogether(Self.append, Array(repeating: 1, count: 20)) }
-    #expect(lengths == Array(1...100))
+    let writers = (0..<10).map { _ in Task { for _ in 0..<10 { lengths.append(try await write(sql, 1)) } } }
+    for writer in writers { try await writer.value }
+    #expect(lengths.sorted() == Array(1...100))
     #expect(lastIndex - before < 100)
     shard.client.rollback(holder, on: ShardFixture.shard)
     #expect(try await blocked.value == 1)

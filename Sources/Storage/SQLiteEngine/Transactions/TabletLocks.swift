@@ -139,6 +139,9 @@ final class TabletLocks {
         .deadlockDetected, "deadlock detected",
         detail: "Another transaction holds tablet \(tablet) and waits for one that this transaction holds.",
         hint: "Retry the transaction.")
+    case .waits(let ticket) where timeoutMilliseconds < 0:
+      grant(table.cancel(ticket) ?? [])
+      throw Self.timeout
     case .waits(let ticket):
       let error = await withUnsafeContinuation { continuation in
         waiters[ticket] = Waiter(continuation: continuation)

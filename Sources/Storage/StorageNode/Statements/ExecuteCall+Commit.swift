@@ -61,6 +61,11 @@ extension ExecuteCall {
     awaitLog()
     let isSmall = affectedRows.first ?? 0 <= Self.mostGroupedRows
     let group = groupTablet.flatMap { isSmall ? service.groupCommit.gather(for: $0, in: id) : nil }
+    guard let group, !group.candidates.isEmpty else { return log(entry, group) }
+    LoopActor.start { [self] in log(entry, await service.groupCommit.complete(group, in: id, service.engine)) }
+  }
+
+  private func log(_ entry: OpenTransactions.Entry, _ group: GroupCommit.Group?) {
     var members = [member]
     for guest in group?.guests ?? [] { members.append(guest.member) }
     guard let changes = service.engine.changesAtOnce(of: id) else {
@@ -132,10 +137,27 @@ extension ExecuteCall {
   /// Takes its steps up to the commit in another single write's transaction. False: it would wait or fail, and has had no effect.
   func join(_ host: TransactionName) -> Bool {
     (step, transaction) = (.admit, host)
-    guard advance(upTo: .endStatement) == nil else {
-      transaction = nil
-      return false
+    defer { transaction = nil }
+    guard advance(upTo: .endStatement) == nil else { return false }
+    awaitLog()
+    return true
+  }
+
+  var writesOneRow: Bool { fragments[0].locking == .keyedRows && fragments[0].parameterRows <= 1 }
+
+  /// The same, but it waits for the engine. Its row is not sent before the commit.
+  func joinOnWorker(_ host: TransactionName) async -> Bool {
+    (step, transaction) = (.admit, host)
+    defer { transaction = nil }
+    guard advance(upTo: .runFragments) == nil, !service.hasUnsettled(fragments[0].tabletIDs) else { return false }
+    var batches: [EncodedRows] = []
+    let affected = try? await service.engine.execute(fragments[0], in: host, session: session) {
+      batches.append($0)
+      return true
     }
+    guard let affected else { return false }
+    for rows in batches { add(rows) }
+    endFragment(affected: affected)
     awaitLog()
     return true
   }

@@ -138,13 +138,13 @@ extension ExecuteCall {
     nextFragment += 1
   }
 
-  private func endFragment(affected: UInt64) {
+  func endFragment(affected: UInt64) {
     pending.done.append(.init(fragment: nextFragment, affected: affected))
     if request.commit { affectedRows.append(affected) }
     nextFragment += 1
   }
 
-  private func add(_ rows: EncodedRows) {
+  func add(_ rows: EncodedRows) {
     pending.rows.append(.init(fragment: nextFragment, count: rows.count, values: rows.bytes, isReport: rows.isReport))
     pendingBytes += rows.bytes.count
   }
