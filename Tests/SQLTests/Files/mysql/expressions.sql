@@ -90,9 +90,6 @@ SELECT POW(2, 10), SQRT(16), SQRT(-1), EXP(0), LN(1), LOG(2, 8), LOG2(8), LOG10(
 SELECT PI();
 --> [PI() double]
 --> 3.141593
--- differs: digits
---< [PI() double]
---< 3.141592653589793
 SELECT RAND() BETWEEN 0 AND 1, LENGTH(UUID()), SLEEP(0);
 --> [RAND() BETWEEN 0 AND 1 int | LENGTH(UUID()) int | SLEEP(0) int]
 --> 1 | 36 | 0

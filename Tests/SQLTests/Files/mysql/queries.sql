@@ -101,9 +101,6 @@ SELECT COUNT(DISTINCT team_id), COUNT(DISTINCT team_id, size), SUM(DISTINCT team
 SELECT ROUND(STDDEV(id), 3), VAR_SAMP(id) FROM person;
 --> [ROUND(STDDEV(id), 3) double | VAR_SAMP(id) double]
 --> 1.414 | 2.5000
--- differs: digits
---< [ROUND(STDDEV(id), 3) double | VAR_SAMP(id) double]
---< 1.414 | 2.5
 SELECT team_id, GROUP_CONCAT(name ORDER BY id DESC SEPARATOR '|') FROM person GROUP BY team_id;
 --> [team_id int | "GROUP_CONCAT(name ORDER BY id DESC SEPARATOR '|')" text]
 --> NULL | carl

@@ -3,9 +3,6 @@ SET @a = 1, @B := 'text', @c = 1.50, @d = NULL, @`e f` = x'ff';
 SELECT @a, @b, @c, @d, @`e f`, @unset, @a + @c, @b = 'TEXT';
 --> [@a int | @b text | @c decimal | @d | @`e f` bytes | @unset | @a + @c decimal | @b = 'TEXT' int]
 --> 1 | text | 1.50 | NULL | "\xff" | NULL | 2.50000000000000000000000000000000000000 | 1
--- differs: digits
---< [@a int | @b text | @c decimal | @d | @`e f` bytes | @unset | @a + @c decimal | @b = 'TEXT' int]
---< 1 | text | 1.50 | NULL | "\xff" | NULL | 2.50 | 1
 SELECT @a := @a + 1, @a;
 --> [@a := @a + 1 int | @a int]
 --> 2 | 2

@@ -18,10 +18,6 @@ SELECT j + 0, j = 5, c * c, g * g, g / 3, IFNULL(g, 0), -g, ROUND(i, 4) FROM n;
 --> [j + 0 int | j = 5 int | c * c int | g * g decimal | g / 3 decimal | IFNULL(g, 0) decimal | -g decimal | ROUND(i, 4) double]
 --> 5 | 1 | 9 | 4.0000 | 0.666667 | 2.00 | -2.00 | 0.3333
 --> 513 | 0 | 4294836225 | 1.0201 | 0.336667 | 1.01 | -1.01 | 0.0000
--- differs: digits
---< [j + 0 int | j = 5 int | c * c int | g * g decimal | g / 3 decimal | IFNULL(g, 0) decimal | -g decimal | ROUND(i, 4) double]
---< 5 | 1 | 9 | 4.0000 | 0.666667 | 2.00 | -2.00 | 0.3333
---< 513 | 0 | 4294836225 | 1.0201 | 0.336667 | 1.01 | -1.01 | 0
 INSERT INTO n (a) VALUES (128);
 --> ERROR 1264 22003: Out of range value for column 'a' at row 1
 INSERT INTO n (c) VALUES (-1);
@@ -177,19 +173,10 @@ SHOW CREATE TABLE lax;
 --< lax | "CREATE TABLE `lax` (\n  `a` tinyint(3) unsigned NOT NULL,\n  `b` varchar(2) NOT NULL,\n  `c` datetime NOT NULL,\n  `d` enum('x') NOT NULL,\n  `e` decimal(3,1) DEFAULT NULL,\n  `f` datetime NOT NULL DEFAULT '0000-00-00 00:00:00'\n) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_general_ci\n PARTITION BY HASH (`a`)\nPARTITIONS 2"
 SELECT a * c FROM n;
 --> ERROR 1690 22003: BIGINT UNSIGNED value is out of range in '`compat`.`n`.`a` * `compat`.`n`.`c`'
--- differs: unsigned
---< [a * c int]
---< -8388480
---< 36
---< NULL
 SELECT FIND_IN_SET('c', h) FROM s;
 --> [FIND_IN_SET('c', h) int]
 --> 3
 --> 3
--- differs: FIND_IN_SET
---< [FIND_IN_SET('c', h) int]
---< 2
---< 2
 SELECT -c, CAST(a & -2 AS SIGNED), CHAR(233 USING utf16) FROM n WHERE a;
 --> [-c int | CAST(a & -2 AS SIGNED) int | CHAR(233 USING utf16) text]
 --> -3 | 12 | é
