@@ -174,7 +174,7 @@ def mysql(site: Site) -> None:
     site.mariadb.query(grants)
     target("GRANT INSERT ON alike.* TO PUBLIC; ALTER FUNCTION f SQL SECURITY INVOKER")
     expect_pause(site, "reverse", "alike", "PUBLIC has INSERT", "INVOKER on function f")
-    source("ALTER USER m2 IDENTIFIED BY 'other'; ALTER EVENT e ON SCHEDULE EVERY 1 DAY STARTS '2036-01-01'")
+    site.mariadb.query("ALTER USER m2 IDENTIFIED BY 'other'; ALTER EVENT alike.e ON SCHEDULE EVERY 1 DAY STARTS '2036-01-01'")
     target("""REVOKE INSERT ON alike.* FROM PUBLIC; ALTER FUNCTION f SQL SECURITY DEFINER COMMENT 'new';
         ALTER USER m1 IDENTIFIED BY 'new'; ALTER USER m2 IDENTIFIED BY 'new';
         ALTER EVENT e ON SCHEDULE EVERY 1 DAY STARTS '2036-02-02' ON COMPLETION PRESERVE ENABLE;
