@@ -20,10 +20,13 @@ struct GroupCommitTests {
   }
 
   /// Returns the value of RETURNING; -1 for a duplicate key.
-  private func write(_ sql: String, _ row: Int64, in open: [UInt8]? = nil) async throws -> Int64 {
+  private func write(_ sql: String, _ row: Int64, in open: [UInt8]? = nil, isRepeatableRead: Bool = false) async throws
+    -> Int64
+  {
     let request = shard.request(
       sql, in: open ?? shard.newID(), rows: [[.integer(row)]], commits: open == nil, columns: 1, locking: .keyedRows,
       epoch: 1)
+    request.isRepeatableRead = isRepeatableRead
     do {
       for case .rows(_, _, let values) in try await shard.answers(request) {
         return try RowCodec.decode(values)[0].integerValue ?? 0
@@ -56,6 +59,29 @@ struct GroupCommitTests {
     #expect(lengths.sorted() == Array(1...100))
     #expect(lastIndex - before < 100)
     shard.client.rollback(holder, on: ShardFixture.shard)
+    #expect(try await blocked.value == 1)
+    await shard.finish()
+  }
+
+  @Test("Writes find a row that is newer than the snapshot of a REPEATABLE READ write beside them")
+  func oldSnapshot() async throws {
+    try await start()
+    let holder = shard.newID()
+    #expect(try await write(Self.append, 2, in: holder) == 1)
+    let blocked = Task { try await write(Self.append, 2, isRepeatableRead: true) }
+    #expect(try await write(Self.append, 1) == 1)
+    try await shard.insert(3, "")
+    var lengths: [Int64] = []
+    let writers = (0..<10).map { _ in
+      Task {
+        for _ in 0..<5 {
+          lengths.append(try await write(Self.append, 3))
+          if lengths.count == 25 { shard.client.rollback(holder, on: ShardFixture.shard) }
+        }
+      }
+    }
+    for writer in writers { try await writer.value }
+    #expect(lengths.sorted() == Array(1...50))
     #expect(try await blocked.value == 1)
     await shard.finish()
   }

@@ -59,8 +59,7 @@ extension ExecuteCall {
   private func commit(_ entry: OpenTransactions.Entry) {
     entry.isCommitting = true
     awaitLog()
-    let isSmall = affectedRows.first ?? 0 <= Self.mostGroupedRows
-    let group = groupTablet.flatMap { isSmall ? service.groupCommit.gather(for: $0, in: id) : nil }
+    let group = groupTablet.flatMap { takesGuests ? service.groupCommit.gather(for: $0, in: id) : nil }
     guard let group, !group.candidates.isEmpty else { return log(entry, group) }
     LoopActor.start { [self] in log(entry, await service.groupCommit.complete(group, in: id, service.engine)) }
   }
@@ -122,6 +121,11 @@ extension ExecuteCall {
   /// The tablet of a write that may share its commit. Without a ticket, the client would look for its transaction by name.
   private var groupTablet: TabletID? {
     shape.isSingleWrite && readAt == nil && ticket != nil ? shape.uses[0].tablet.id : nil
+  }
+
+  /// Guests would read its snapshot. After a wait, that may lack commits which their clients know of.
+  private var takesGuests: Bool {
+    affectedRows.first ?? 0 <= Self.mostGroupedRows && !(request.repeatableRead && hasWaited)
   }
 
   func queue() -> Wait? {
