@@ -223,6 +223,25 @@ struct RowLockTests {
     await fixture.finish()
   }
 
+  @Test("A first write of several rows gives way instead of failing with 40P01")
+  func givesWay() async throws {
+    let fixture = try await engineWithRows()
+    let (holder, wide, other) = (try fixture.begin(), try fixture.begin(), try fixture.begin())
+    try await add(1, to: 2, in: holder, fixture)
+    let all = Task { try await fixture.write("UPDATE t1 SET amount = amount + 10", 1, in: wide, locksRows: true) }
+    try await untilWaiting(fixture, wide)
+    try await add(100, to: 1, in: other, fixture)
+    let behind = Task { try await add(100, to: 2, in: other, fixture) }
+    try await untilWaiting(fixture, other)
+    try await fixture.commit(holder)
+    #expect(try await behind.value == 1)
+    try await fixture.commit(other)
+    #expect(try await all.value == 3)
+    try await fixture.commit(wide)
+    #expect(try await amounts(fixture) == [110, 111, 10])
+    await fixture.finish()
+  }
+
   @Test("Two that wait for each other's rows: one gets 40P01")
   func deadlock() async throws {
     let fixture = try await engineWithRows()

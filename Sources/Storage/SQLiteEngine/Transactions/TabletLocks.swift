@@ -76,7 +76,13 @@ final class TabletLocks {
   /// Releases the owner's lock on the tablet and on its rows.
   func release(_ tablet: TabletID, by owner: Owner) { grant(table.release(tablet, by: owner)) }
 
-  func releaseRows(of tablet: TabletID, by owner: Owner) { grant(table.releaseAllRows(tablet, by: owner)) }
+  /// Returns whether that has ended another's wait.
+  @discardableResult
+  func releaseRows(of tablet: TabletID, by owner: Owner) -> Bool {
+    let granted = table.releaseAllRows(tablet, by: owner)
+    grant(granted)
+    return !granted.isEmpty
+  }
 
   /// Releases rows that the owner has only read.
   func release(_ rows: Set<RowKey>, of tablet: TabletID, by owner: Owner) {

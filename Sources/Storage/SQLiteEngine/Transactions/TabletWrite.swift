@@ -162,9 +162,7 @@ struct TabletWrite {
       {
         throw EngineFailure(error: .rowNotFree, tabletID: tablet)
       }
-      let stands = try await engine.claim(
-        rows, history, seen: seen, transaction, waitsForAll: isRepeated, mindsMoves: !fragment.kind.inserts,
-        isInOrder: fragment.kind.changesNothing)
+      let stands = try await lock(rows, fragment, seen: seen, isRepeated: isRepeated, areAll: written.pieces.isEmpty)
       if stands, fragment.movesRows {
         let move: RowMove = fragment.leavesPartition ? .toPartition : .toPiece
         view.movedRows.merge(rows.map { ($0.name, move) }) { $1 }
@@ -179,6 +177,29 @@ struct TabletWrite {
       if try await !claimRows(rows) { stands = false }
     }
     return stands
+  }
+
+  /// If no earlier statement has locks in the tablet, a write resolves a deadlock by releasing its rows. It then locks them in the
+  /// order of their names, so that such writes do not keep giving way to each other.
+  private func lock(_ rows: [TabletLocks.Row], _ fragment: ShardFragment, seen: Moment, isRepeated: Bool, areAll: Bool)
+    async throws(EngineFailure) -> Bool
+  {
+    let mayGiveWay = areAll && !view.holdsLocks && transaction.savepoints.isEmpty && !fragment.kind.changesNothing
+    var (rows, hasGivenWay) = (rows, false)
+    while true {
+      do throws(EngineFailure) {
+        return try await engine.claim(
+          rows, history, seen: seen, transaction, waitsForAll: isRepeated || hasGivenWay,
+          mindsMoves: !fragment.kind.inserts, isInOrder: fragment.kind.changesNothing || hasGivenWay)
+      } catch {
+        guard mayGiveWay, error.error.sqlState == .deadlockDetected,
+          engine.tabletLocks.releaseRows(of: tablet, by: .transaction(transaction.id))
+        else { throw error }
+        // A row's strongest lock comes first.
+        rows.sort { ($0.name, $0.strength) > ($1.name, $1.strength) }
+        hasGivenWay = true
+      }
+    }
   }
 
   /// Throws the failure, unless an open transaction may take away the row that is in the way. Then it waits for that one.
