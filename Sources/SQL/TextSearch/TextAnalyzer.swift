@@ -105,7 +105,7 @@ package final class TextAnalyzer {
     while case let start = rest.drop(while: isSeparator), let first = start.first {
       rest = start.dropFirst()
       if followsOperand, String(start.prefix(2)).lowercased() == "or", let next = start.dropFirst(2).first,
-        next != "-", next != "_", Tokenizer.classify(next) == .other,
+        next != "-", next != "_", Tokenizer.classify(next) == .other || Tokenizer.classify(next) == .digit,
         start.dropFirst(3).contains(where: { !$0.properties.isWhitespace })
       {
         try alternatives.append(.or, exchange(&all, with: PartialQuery(nil)))

@@ -58,8 +58,6 @@ extension SQLType {
     switch stored.oid {
     case SQLType.jsonb.oid: return "PG_JSONB_ORDER"
     case SQLType.timetz.oid: return "PG_TIMETZ"
-    // Arrays of `regclass`, `regnamespace` and `regrole`.
-    case 2210, 4090, 4097: return SQLType.arrayCollations[SQLType.oidArray.oid]
     case SQLType.byteaArray.oid:
       let array = withoutDomain.elementType?.withoutDomain.arrayType ?? stored
       return SQLType.arrayCollations[array.oid] ?? SQLType.arrayCollations[stored.oid]
@@ -101,9 +99,7 @@ extension SQLType {
       return true
     // Arrays of the types with a form of their own.
     case 651, 775, 1040, 1041, 3735, 3770, 3905, 3907, 3909, 3911, 3913, 3927: return true
-    case 791, 1010, 1017, 6150...6157, 14006: return true
-    // Arrays of `regclass` and similar types.
-    case 1008, 2207...2211, 4090, 4097, 4192: return true
+    case 791, 1010, 1017, 2210, 2211, 6150...6157, 14006: return true
     default: return oid >= SQLType.firstUserOID || definition != nil
     }
   }

@@ -31,15 +31,8 @@ enum ArrayFunctions {
   ]
 
   private static func compare(_ name: String, _ test: @escaping @Sendable (Int) -> Bool) -> ScalarFunction {
-    ScalarFunction("pg_array_\(name)", 4) { a, context throws(SQLError) in
-      let type = a.type(0)
-      var (left, right) = (a[1], a[3])
-      // Older versions stored names, which `ValueOrder` cannot look up.
-      if type.elementType?.isRegistered == true {
-        left = try TypeInput.parse(a.text(1), as: type, context: context.elements)
-        right = try TypeInput.parse(a.text(3), as: type, context: context.elements)
-      }
-      return .boolean(test(ValueOrder.compareByValue(left, right, as: type)))
+    ScalarFunction("pg_array_\(name)", 4) { a, _ throws(SQLError) in
+      .boolean(test(ValueOrder.compareByValue(a[1], a[3], as: a.type(0))))
     }
   }
 

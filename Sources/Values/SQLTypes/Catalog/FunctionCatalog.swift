@@ -90,12 +90,9 @@ package struct FunctionCatalog: Sendable {
     if source.category == .array, target.category == .array, let from = source.elementType, let to = target.elementType
     {
       guard let element = cast(from: from, to: to) else { return nil }
-      // An array of `regclass` or a similar type may hold names.
-      let keepsText =
-        element.isBinaryCoercible && element.implementation == .inline("$1") && !from.isRegistered && !to.isRegistered
       return CastSignature(
         source: source, target: target, context: element.context,
-        implementation: keepsText
+        implementation: element.isBinaryCoercible
           ? .inline("$1") : .inline("pg_cast_array(\(from.argument), \(to.argument), $1)"),
         isBinaryCoercible: element.isBinaryCoercible)
     }

@@ -43,10 +43,9 @@ package enum FunctionTableReader {
       let contexts: [String: CastContext] = ["implicit": .implicit, "assignment": .assignment, "explicit": .explicit]
       guard let context = contexts[words[2]] else { preconditionFailure("cast table: \(line)") }
       let isBinary = words[3].hasPrefix("=")
-      let sql = String(words[3].dropFirst(isBinary ? 1 : 0))
       return CastSignature(
         source: type(words[0]), target: type(words[1]), context: context,
-        implementation: sql.isEmpty ? .inline("$1") : implementation(sql, typed: false),
+        implementation: isBinary ? .inline("$1") : implementation(words[3], typed: false),
         isBinaryCoercible: isBinary)
     }
   }

@@ -43,9 +43,7 @@ package enum TypeOutput {
     default:
       guard type.isRegistered else { return formed(.integer(integer), type, context) ?? String(integer) }
       if integer == 0 { return "-" }
-      // A stored element must not depend on the catalog or on the search path.
-      let oid = UInt32(truncatingIfNeeded: integer)
-      return (context.isStored ? ConversionContext.typeName(type, oid) : context.nameObject(type, oid)) ?? String(oid)
+      return context.nameObject(type, UInt32(truncatingIfNeeded: integer)) ?? String(integer)
     }
   }
 

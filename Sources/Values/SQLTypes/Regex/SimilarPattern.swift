@@ -1,19 +1,10 @@
 /// Converts SQL's `SIMILAR TO` patterns to advanced regular expressions (manual, 9.7.2).
 package enum SimilarPattern {
-  /// A regular expression that matches the same texts as a whole. It captures the part after an escaped double quote, up to a
-  /// second one.
-  /// - Throws: 22025 for an escape longer than one character, 2200C for a third such quote.
+  /// A regular expression that matches the same texts as a whole.
+  /// - Throws: 22025 for an escape longer than one character.
   package static func regularExpression(_ pattern: String, escape: String) throws(SQLError) -> String {
     let parts = convert(Array(pattern.unicodeScalars), try character(escape))
-    switch parts.count {
-    case 1: return "^(?:\(parts[0]))$"
-    case 2: return "^(?:\(parts[0])){1,1}?(\(parts[1]))$"
-    case 3: return "^(?:\(parts[0])){1,1}?(\(parts[1])){1,1}(?:\(parts[2]))$"
-    default:
-      throw SQLError(
-        SQLState(rawValue: "2200C"),
-        "SQL regular expression may not contain more than two escape-double-quote separators")
-    }
+    return "^(?:" + parts.joined() + ")$"
   }
 
   private static func character(_ escape: String) throws(SQLError) -> Unicode.Scalar? {

@@ -49,10 +49,6 @@ enum ConstantFolder {
       return Int32(exactly: integer).map { .integer(Int64($0)) }
     case (.integer(let integer), SQLType.int2.oid) where isInteger(source):
       return Int16(exactly: integer).map { .integer(Int64($0)) }
-    case (.integer(let integer), _) where source == .int4 && (target == .oid || target.isRegistered):
-      return .integer(Int64(UInt32(truncatingIfNeeded: integer)))
-    case (.integer(let integer), SQLType.int4.oid) where source == .oid || source.isRegistered:
-      return .integer(Int64(Int32(truncatingIfNeeded: integer)))
     case (.integer(let integer), SQLType.oid.oid) where isInteger(source):
       return UInt32(exactly: integer).map { .integer(Int64($0)) }
     case (.integer(let integer), SQLType.numeric.oid) where isInteger(source): return .text(String(integer))

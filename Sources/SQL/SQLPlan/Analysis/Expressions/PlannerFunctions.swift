@@ -110,18 +110,15 @@ package enum PlannerFunctions {
     return looksUpNames(call.signature, call.arguments, call.type)
   }
 
-  /// Whether the call needs the catalog for the names of `regclass` or a similar type, also inside arrays and records.
+  /// Whether the call needs the catalog for the names of `regclass` or a similar type.
   static func looksUpNames(_ signature: FunctionSignature, _ arguments: [TypedExpression], _ result: SQLType) -> Bool {
-    func hasType(_ test: (SQLType) -> Bool) -> Bool { test(result) || arguments.contains { test($0.type) } }
     switch signature.implementation {
     case .sqlite: return false
     case .inline(let text):
-      if !["pg_in(", "pg_out(", "pg_cast_array("].contains(where: { text.contains($0) }) { return false }
+      if !text.contains("pg_in("), !text.contains("pg_out(") { return false }
     case .sqliteTyped: break
     }
-    return hasType(\.isRegistered)
-      || hasType { $0.hasPart(where: \.isRegistered) }
-        && hasType { $0.hasPart { $0.category == .string || $0 == .json || $0 == .jsonb } }
+    return result.isRegistered || arguments.contains { $0.type.isRegistered }
   }
 }
 

@@ -133,6 +133,13 @@ struct TypeResolver: AnalyzerPart {
     {
       return .constant(folded, target.base)
     }
+    // An array of `regclass` or a similar type holds names, so it cannot just be relabeled.
+    if cast.implementation == .inline("$1"), let from = source.elementType, from.isRegistered,
+      let to = target.elementType, to == .oid || to == .int4
+    {
+      let conversion = "pg_cast_array(\(from.argument), \(to.argument), $1)"
+      return call(target.entry?.name ?? "cast", [expression], target.base, .inline(conversion))
+    }
     if cast.implementation == .inline("$1") { return retyped(expression, target.base) }
     let signature = FunctionSignature(
       kind: .function, name: target.entry?.name ?? "cast", argumentTypes: [source.base], resultType: target.base,
