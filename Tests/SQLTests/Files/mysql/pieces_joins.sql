@@ -25,3 +25,17 @@ INSERT INTO leaf VALUES (37, 333, 'a'), (74, 111, 'b'), (111, 222, 'c');
 SELECT name, parent FROM leaf LEFT JOIN node ON node.id = leaf.node LIMIT 1;
 --> [name text | parent int]
 --> a | 111
+-- An inner join begins with the table from which an index leads to the other, also if only that other has a condition.
+-- unpartitioned: partitions are scanned one after another
+CREATE TABLE tag (id int PRIMARY KEY, leaf int);
+--> OK
+INSERT INTO leaf SELECT a.id * 1000 + b.id, NULL, 'd' FROM node a, node b;
+--> OK, 81 affected
+INSERT INTO tag VALUES (1, 111), (2, 37);
+--> OK, 2 affected
+SELECT tag.id, name FROM leaf JOIN tag ON tag.leaf = leaf.id WHERE name <> 'b' LIMIT 1;
+--> [id int | name text]
+--> 1 | c
+SELECT GROUP_CONCAT(name) AS names FROM leaf JOIN tag ON tag.leaf = leaf.id LEFT JOIN node ON node.id = leaf.node WHERE name <> 'b';
+--> [names text]
+--> c,a
