@@ -11,6 +11,8 @@ struct KeepScanOrder {
   let usedColumns: [Int: Set<Int>]
   /// See `MergeSubqueries`.
   let shared: Set<Int>
+  /// Whether unsplit tables are sorted too.
+  let sortsAll: Bool
   private var rangeTable: RangeTable { rewriter.rangeTable }
 
   func apply(to root: Query) -> Query {
@@ -224,7 +226,7 @@ struct KeepScanOrder {
       if case .table(let table) = rangeTable[id].source, rewriter.image.hasPieces(table) { isSplit = true }
       unread.append(id)
     }
-    guard isSplit else { return [] }
+    guard isSplit || sortsAll else { return [] }
     let conditions = select.from.flatMap(\.conditions) + [select.condition].compactMap(\.self)
     func scan(_ id: Int, after other: Int? = nil) -> ScanOrder? {
       ScanOrder(id, conditions, unread: Set(unread.filter { $0 != other }), rangeTable, rewriter.image)

@@ -212,9 +212,11 @@ final class QueryPlanner {
   }
 
   private func scanOrder(_ rewriter: Rewriter) -> KeepScanOrder? {
-    keepsScanOrder
-      ? KeepScanOrder(rewriter: rewriter, joins: joinOrders, usedColumns: parts.usedColumns, shared: collector.shared)
-      : nil
+    // The compute node draws the values of `RAND(seed)`, and its copy of a table has no index for ORDER BY to follow.
+    let draws = isMySQL && !query.orderBy.isEmpty && query.ownExpressions.contains(where: \.drawsFromSeries)
+    guard keepsScanOrder || draws else { return nil }
+    return KeepScanOrder(
+      rewriter: rewriter, joins: joinOrders, usedColumns: parts.usedColumns, shared: collector.shared, sortsAll: draws)
   }
 
   /// The query with islands.
