@@ -22,6 +22,8 @@ struct PredicateCollector {
   }
 
   private let rules: Set<Rule>
+  /// For each of `predicates`, the number of subqueries that it was passed into; 0 if it cannot fail.
+  private var depths: [Int: [Int]] = [:]
   /// Entries of WITH that are named once.
   private var commonTables: [Int: Query] = [:]
   /// Relations of several SELECTs, as grouping sets have them. What holds for one of these need not hold for the others.
@@ -56,7 +58,7 @@ struct PredicateCollector {
     let relations = from.filterable
     for conjunct in conjuncts {
       filters.append(Filter(condition: conjunct, relations: relations))
-      push(conjunct, to: relations)
+      push(conjunct, to: relations, depth: 0)
     }
   }
 
@@ -101,7 +103,7 @@ struct PredicateCollector {
     }
   }
 
-  private mutating func push(_ conjunct: TypedExpression, to relations: Set<Int>) {
+  private mutating func push(_ conjunct: TypedExpression, to relations: Set<Int>, depth: Int) {
     link(conjunct, relations)
     guard rules.contains(.pushConditions) else { return }
     let named = conjunct.relations
@@ -110,21 +112,38 @@ struct PredicateCollector {
         let own = branches.compactMap {
           TypedExpression.all($0.conjuncts.filter { $0.relations == [id] && $0.isPushable })
         }
-        if own.count == branches.count { push(.or(own), to: relations) }
+        if own.count == branches.count { push(.or(own), to: relations, depth: depth) }
       }
     }
     guard named.count == 1, let id = named.first, relations.contains(id), conjunct.isPushable else { return }
     switch rangeTable[id].source {
-    case .table, .virtual: predicates[id, default: []].append(conjunct)
-    case .subquery(let query): push(conjunct, on: id, into: query)
+    case .table, .virtual:
+      // A view's own conditions come first: an outer one, such as a cast, may fail on the rows that they exclude.
+      let depth = Self.cannotFail(conjunct) ? 0 : depth
+      let place = depths[id, default: []].prefix { $0 <= depth }.count
+      depths[id, default: []].insert(depth, at: place)
+      predicates[id, default: []].insert(conjunct, at: place)
+    case .subquery(let query): push(conjunct, on: id, into: query, depth: depth + 1)
     case .commonTable(let common):
-      if let query = commonTables[common], !query.isVolatile(rangeTable) { push(conjunct, on: id, into: query) }
+      if let query = commonTables[common], !query.isVolatile(rangeTable) {
+        push(conjunct, on: id, into: query, depth: depth + 1)
+      }
     default: return
     }
   }
 
+  private static func cannotFail(_ value: TypedExpression) -> Bool {
+    switch value.unwrapped {
+    case .column: true
+    case .call(let call) where call.signature.isNativeComparison || call.signature.name == "<>":
+      call.arguments.allSatisfy(cannotFail)
+    case .and, .or, .not, .isNull, .inList: value.children.allSatisfy(cannotFail)
+    default: value.planParameter != nil
+    }
+  }
+
   /// Passes a condition on the columns of a view or subquery to its tables.
-  private mutating func push(_ conjunct: TypedExpression, on id: Int, into query: Query) {
+  private mutating func push(_ conjunct: TypedExpression, on id: Int, into query: Query, depth: Int) {
     guard query.limit == nil, query.offset == nil else { return }
     var columns: Set<Int> = []
     conjunct.visit { if case .column(_, let index, _) = $0 { columns.insert(index) } }
@@ -138,10 +157,10 @@ struct PredicateCollector {
       guard !select.hasWindows, isPlain || mayMerge && columns.allSatisfy({ keys.contains(select.targets[$0]) }),
         shared.contains(id) && isPlain || shared.isDisjoint(with: query.ownRelations)
       else { return }
-      push(conjunct.substituting(id, select.targets), to: select.from.filterable)
+      push(conjunct.substituting(id, select.targets), to: select.from.filterable, depth: depth)
     case .setOperation(let operation, let isAll, let left, let right) where operation == .union && isAll || mayMerge:
       for part in [left, right] where columns.allSatisfy({ part.columns[$0].type == query.columns[$0].type }) {
-        push(conjunct, on: id, into: part)
+        push(conjunct, on: id, into: part, depth: depth)
       }
     default: return
     }

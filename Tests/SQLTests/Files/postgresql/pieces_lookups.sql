@@ -47,6 +47,13 @@ SELECT p.id, s.id FROM pick p FULL JOIN (SELECT id FROM sale WHERE buyer = (SELE
 --> NULL | 8
 --> NULL | 10
 --> NULL | 11
+-- A subquery's own conditions keep rows from an outer condition that would fail on them.
+SELECT count(*) FROM (SELECT kind FROM sale WHERE kind <> 0 UNION ALL SELECT n FROM pick) s WHERE 10 / kind = 5;
+--> [count int8]
+--> 34
+SELECT count(*) FROM (SELECT kind FROM sale WHERE kind <> 0 ORDER BY id) s WHERE 10 / kind = 5;
+--> [count int8]
+--> 33
 -- Volatile calls beside computed keys.
 SELECT kind, sum(buyer + floor(random())) FROM pick JOIN sale ON buyer = n + 1 GROUP BY 1 HAVING random() < 2 ORDER BY kind + random() / 2;
 --> [kind int4 | sum float8]
