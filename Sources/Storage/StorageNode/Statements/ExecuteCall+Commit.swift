@@ -119,7 +119,7 @@ extension ExecuteCall {
   // MARK: Groups
 
   /// The tablet of a write that may share its commit. Without a ticket, the client would look for its transaction by name.
-  private var groupTablet: TabletID? {
+  var groupTablet: TabletID? {
     shape.isSingleWrite && readAt == nil && ticket != nil ? shape.uses[0].tablet.id : nil
   }
 
@@ -146,6 +146,8 @@ extension ExecuteCall {
     awaitLog()
     return true
   }
+
+  var searches: Bool { fragments[0].locking == .rows && fragments[0].kind == .change }
 
   var writesOneRow: Bool { fragments[0].locking == .keyedRows && fragments[0].parameterRows <= 1 }
 
