@@ -66,41 +66,13 @@ enum RegexFunctions {
     return .optional(groups(match, subject)[0])
   }
 
-  /// `substring(text similar pattern escape …)`: captures the part between two escaped double quotes.
-  private static func substringExpression(_ pattern: String, escape: String) throws(SQLError) -> String {
-    var parts = [""]
-    var (isEscaped, inBracket) = (false, false)
-    for scalar in pattern.unicodeScalars {
-      if isEscaped, scalar == "\"", !inBracket {
-        // The conversion ignores the escape that ends the previous part.
-        parts.append("")
-      } else {
-        parts[parts.count - 1].unicodeScalars.append(scalar)
-      }
-      if isEscaped || scalar == escape.unicodeScalars.first {
-        isEscaped.toggle()
-      } else {
-        inBracket = inBracket ? scalar != "]" : scalar == "["
-      }
-    }
-    guard parts.count >= 3 else { return try SimilarPattern.regularExpression(pattern, escape: escape) }
-    let groups = try parts.map { part throws(SQLError) in
-      String(try SimilarPattern.regularExpression(part, escape: escape).dropFirst().dropLast())
-    }
-    guard groups.count == 3 else {
-      throw SQLError(
-        .invalidEscapeSequence, "SQL regular expression may not contain more than two escape-double-quote separators")
-    }
-    return "^\(groups[0]){1,1}?(\(String(groups[1].unicodeScalars.dropFirst(3))){1,1}\(groups[2])$"
-  }
-
   private static let searches: [ScalarFunction] = [
     ScalarFunction("pg_substring_regex", 2) { a, context throws(SQLError) in
       try first(a.text(0), context.regularExpression(a.text(1)))
     },
     ScalarFunction("pg_substring_similar", 3) { a, context throws(SQLError) in
       try first(
-        a.text(0), context.regularExpression(substringExpression(a.text(1), escape: a.text(2))))
+        a.text(0), context.regularExpression(SimilarPattern.substringExpression(a.text(1), escape: a.text(2))))
     },
     ScalarFunction("pg_regexp_match", -1) { a, context throws(SQLError) in
       let flags = a.count > 2 ? a.text(2) : ""

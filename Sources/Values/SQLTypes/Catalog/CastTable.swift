@@ -1,5 +1,4 @@
-/// The casts of `pg_cast` between supported types. `=` marks the binary-coercible ones. If SQL follows it, the same bits are
-/// another number.
+/// The casts of `pg_cast` between supported types. `=` marks the binary-coercible ones.
 ///
 /// A text from a `citext` is computed, because SQLite would go on comparing the bare column without letter case.
 enum CastTable {
@@ -38,44 +37,44 @@ enum CastTable {
     bool int4 explicit $1
     int8 oid implicit pg_int8_to_oid
     int2 oid implicit pg_int4_to_oid
-    int4 oid implicit =pg_int4_to_oid
+    int4 oid implicit =
     oid int8 assignment $1
-    oid int4 assignment =(($1 << 32) >> 32)
+    oid int4 assignment =
     oid regproc implicit =
     regproc oid implicit =
     int8 regproc implicit pg_int8_to_oid
     int2 regproc implicit pg_int4_to_oid
-    int4 regproc implicit =pg_int4_to_oid
+    int4 regproc implicit =
     regproc int8 assignment $1
-    regproc int4 assignment =(($1 << 32) >> 32)
+    regproc int4 assignment =
     oid regclass implicit =
     regclass oid implicit =
     int8 regclass implicit pg_int8_to_oid
     int2 regclass implicit pg_int4_to_oid
-    int4 regclass implicit =pg_int4_to_oid
+    int4 regclass implicit =
     regclass int8 assignment $1
-    regclass int4 assignment =(($1 << 32) >> 32)
+    regclass int4 assignment =
     text regclass implicit pg_in(2205, $1, -1)
     varchar regclass implicit pg_in(2205, $1, -1)
     oid regtype implicit =
     regtype oid implicit =
     int8 regtype implicit pg_int8_to_oid
     int2 regtype implicit pg_int4_to_oid
-    int4 regtype implicit =pg_int4_to_oid
+    int4 regtype implicit =
     regtype int8 assignment $1
-    regtype int4 assignment =(($1 << 32) >> 32)
+    regtype int4 assignment =
     oid regrole implicit =
     regrole oid implicit =
     int8 regrole implicit pg_int8_to_oid
-    int4 regrole implicit =pg_int4_to_oid
+    int4 regrole implicit =
     regrole int8 assignment $1
-    regrole int4 assignment =(($1 << 32) >> 32)
+    regrole int4 assignment =
     oid regnamespace implicit =
     regnamespace oid implicit =
     int8 regnamespace implicit pg_int8_to_oid
-    int4 regnamespace implicit =pg_int4_to_oid
+    int4 regnamespace implicit =
     regnamespace int8 assignment $1
-    regnamespace int4 assignment =(($1 << 32) >> 32)
+    regnamespace int4 assignment =
     oid regprocedure implicit =
     regprocedure oid implicit =
     regproc regprocedure implicit =

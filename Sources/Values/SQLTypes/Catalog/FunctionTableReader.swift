@@ -42,7 +42,7 @@ package enum FunctionTableReader {
       precondition(words.count == 4, "cast table: \(line)")
       let contexts: [String: CastContext] = ["implicit": .implicit, "assignment": .assignment, "explicit": .explicit]
       guard let context = contexts[words[2]] else { preconditionFailure("cast table: \(line)") }
-      let isBinary = words[3].hasPrefix("=")
+      let isBinary = words[3] == "="
       return CastSignature(
         source: type(words[0]), target: type(words[1]), context: context,
         implementation: isBinary ? .inline("$1") : implementation(words[3], typed: false),

@@ -3,7 +3,19 @@ package enum SimilarPattern {
   /// A regular expression that matches the same texts as a whole.
   /// - Throws: 22025 for an escape longer than one character.
   package static func regularExpression(_ pattern: String, escape: String) throws(SQLError) -> String {
-    let parts = convert(Array(pattern.unicodeScalars), try character(escape))
+    let escape = try character(escape)
+    return "^(?:" + convert(Array(pattern.unicodeScalars), escape).joined() + ")$"
+  }
+
+  /// `substring(text similar pattern escape …)`: captures the part between two escaped double quotes.
+  package static func substringExpression(_ pattern: String, escape: String) throws(SQLError) -> String {
+    let escape = try character(escape)
+    let parts = convert(Array(pattern.unicodeScalars), escape)
+    if parts.count == 3 { return "^(?:\(parts[0])){1,1}?(\(parts[1])){1,1}(?:\(parts[2]))$" }
+    if parts.count > 3 {
+      throw SQLError(
+        .invalidEscapeSequence, "SQL regular expression may not contain more than two escape-double-quote separators")
+    }
     return "^(?:" + parts.joined() + ")$"
   }
 
