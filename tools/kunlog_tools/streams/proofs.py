@@ -24,7 +24,7 @@ def mariadb(site: Site) -> None:
     site.hand_over("cut", "proved")
     expect("the proof", str(site.state("proved")["proof"]).split(" at ")[0], "21000 rows of 2 tables equal")
     expect("the mended rows", target("SELECT v FROM t WHERE id = 777; SELECT * FROM child"), "secret\n2")
-    programs = """DROP EVENT IF EXISTS e; CREATE EVENT e ON SCHEDULE EVERY 1 DAY DISABLE DO SELECT {0};
+    programs = """DROP EVENT IF EXISTS e; CREATE EVENT e ON SCHEDULE EVERY 1 DAY STARTS '2036-01-01' DISABLE DO SELECT {0};
         DROP PROCEDURE IF EXISTS p; CREATE PROCEDURE p(a char({0})) SELECT a;"""
     revokes = "REVOKE SELECT (v) ON t FROM reader; REVOKE INSERT ON proved.* FROM reader"
     target(programs.format(1) + revokes)
