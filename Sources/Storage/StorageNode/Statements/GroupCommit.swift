@@ -26,6 +26,9 @@ final class GroupCommit {
   private static let maximumGuests = 256
   /// A write that takes longer does not hold up others any further.
   private static let patienceMilliseconds = 100
+  /// How long the queue waits for a first write that has left the loop. Writers of one row would otherwise all start, wait for
+  /// each other's locks, and commit one by one.
+  private static let headStartMilliseconds = 2
 
   private let rounds = CommitRounds()
   private var queue: [(tablet: TabletID, write: ExecuteCall)] = []
@@ -33,6 +36,7 @@ final class GroupCommit {
   private var busyTablets: [TabletID] = []
   /// The transaction in which writes may search the tablet.
   private var turns: [TabletID: (holder: TransactionName, timer: LoopTimer?)] = [:]
+  private var headStarts: [TabletID: LoopTimer] = [:]
   private var isScheduled = false
   /// Of the guests in those groups.
   private(set) var guestNames: Set<TransactionName> = []
@@ -105,11 +109,16 @@ final class GroupCommit {
 
   func endTurn(of holder: TransactionName, on tablet: TabletID) {
     if turns[tablet]?.holder == holder { turns.removeValue(forKey: tablet)?.timer?.cancel() }
+    endHeadStart(on: tablet)
+  }
+
+  private func endHeadStart(on tablet: TabletID) {
+    headStarts.removeValue(forKey: tablet)?.cancel()
     if !queue.isEmpty { schedule() }
   }
 
   private func mayStart(_ write: ExecuteCall, on tablet: TabletID) -> Bool {
-    !busyTablets.contains(tablet) && (!write.searches || turns[tablet] == nil)
+    !busyTablets.contains(tablet) && headStarts[tablet] == nil && (!write.searches || turns[tablet] == nil)
   }
 
   private func schedule() {
@@ -120,6 +129,10 @@ final class GroupCommit {
         let (tablet, write) = queue.remove(at: place)
         if write.searches { beginTurn(of: write.id, on: tablet) }
         write.proceed(at: .admit)
+        guard write.hasWaited else { continue }
+        headStarts[tablet] = LoopTimer(afterMilliseconds: Self.headStartMilliseconds) { [self] in
+          endHeadStart(on: tablet)
+        }
       }
     }
   }
