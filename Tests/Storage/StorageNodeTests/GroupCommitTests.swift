@@ -10,7 +10,7 @@ import Testing
 @Suite("Single writes that share a commit", .serialized)
 struct GroupCommitTests {
   private static let append = "UPDATE t1 SET name = name || 'x' WHERE id = ?1 RETURNING length(name)"
-  private static let insert = "INSERT INTO t1 (id) VALUES (?1) RETURNING id"
+  private static let insert = "INSERT INTO t1 (id, name) VALUES (?1, '') RETURNING id"
   private let shard = ShardFixture(snapshotLogBytes: 8 << 20)
 
   private func start() async throws {
@@ -70,7 +70,7 @@ struct GroupCommitTests {
     #expect(try await write(Self.append, 2, in: holder) == 1)
     let blocked = Task { try await write(Self.append, 2, isRepeatableRead: true) }
     #expect(try await write(Self.append, 1) == 1)
-    try await shard.insert(3, "")
+    #expect(try await write(Self.insert, 3) == 3)
     var lengths: [Int64] = []
     let writers = (0..<10).map { _ in
       Task {
