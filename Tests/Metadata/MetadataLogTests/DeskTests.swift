@@ -199,18 +199,18 @@ import Testing
     let raise = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(nil), note("a")])
     #expect(
       try decide(raise, image).get() == [
-        .featureLevelRaised(21), .noteRecorded(topic: "test", content: Array("a".utf8)),
+        .featureLevelRaised(22), .noteRecorded(topic: "test", content: Array("a".utf8)),
       ])
   }
 
   @Test func aLevelThatNobodyUnderstandsIsRefused() throws {
     let image = try LogFixture().leader.image
-    let request = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(22)])
+    let request = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(23)])
     #expect(
       decide(request, image)
         == .failure(
           Rejection(
-            .featureNotSupported, "the leader understands feature level 21, not 22",
+            .featureNotSupported, "the leader understands feature level 22, not 23",
             hint: "Run a newer version of kunlog.")))
   }
 
