@@ -156,8 +156,12 @@ package struct WriteChunks {
     while !isAtEnd, bytes < Self.requestBytes {
       let source = fragments[place]
       let first = row
-      let (parameters, rowCount) = RowCodec.encode(source.rows[first...], limitBytes: Self.requestBytes - bytes)
-      row += rowCount
+      var parameters: [UInt8] = []
+      parameters.reserveCapacity(source.rows[first].count * 12)
+      while row < source.rows.count, row == first || bytes + parameters.count < Self.requestBytes {
+        RowCodec.append(source.rows[row], to: &parameters)
+        row += 1
+      }
       bytes += parameters.count
       var fragment = ShardFragment(
         source.kind, tablets: source.fragment.tablets.map(\.reference), sql: source.fragment.sql,

@@ -22,29 +22,6 @@ package enum RowCodec {
     return bytes
   }
 
-  /// Encodes the first row, and further ones until the bytes reach the limit.
-  package static func encode(_ rows: ArraySlice<[StoredValue]>, limitBytes: Int) -> (bytes: [UInt8], rowCount: Int) {
-    var (size, rowCount) = (0, 0)
-    for row in rows {
-      for value in row { size += length(of: value) }
-      rowCount += 1
-      if size >= limitBytes { break }
-    }
-    let bytes = [UInt8](unsafeUninitializedCapacity: size) { bytes, count in
-      for row in rows.prefix(rowCount) {
-        for value in row {
-          write(value) { part in
-            guard let start = part.baseAddress else { return }
-            precondition(count + part.count <= size, "a value is as long as it was measured")
-            UnsafeMutableRawPointer(bytes.baseAddress! + count).copyMemory(from: start, byteCount: part.count)
-            count += part.count
-          }
-        }
-      }
-    }
-    return (bytes, rowCount)
-  }
-
   /// Appends one row to bytes that may already contain rows.
   package static func append(_ row: [StoredValue], to bytes: inout [UInt8]) {
     for value in row { append(value, to: &bytes) }
@@ -52,36 +29,21 @@ package enum RowCodec {
 
   /// Appends one value.
   package static func append(_ value: StoredValue, to bytes: inout [UInt8]) {
-    write(value) { bytes.append(contentsOf: $0) }
-  }
-
-  /// Passes the parts of an encoded value.
-  @inline(__always) private static func write(_ value: StoredValue, _ add: (UnsafeRawBufferPointer) -> Void) {
     switch value {
-    case .null: withUnsafeBytes(of: UInt8(0), add)
-    case .integer(let integer): write(tag: 1, integer, add)
-    case .real(let real): write(tag: 2, real.bitPattern, add)
+    case .null:
+      bytes.append(0)
+    case .integer(let integer):
+      bytes.append(1)
+      appendLittleEndian(UInt64(bitPattern: integer), to: &bytes)
+    case .real(let real):
+      bytes.append(2)
+      appendLittleEndian(real.bitPattern, to: &bytes)
     case .text(var text):
-      write(tag: 3, UInt32(text.utf8.count), add)
-      text.withUTF8 { add(UnsafeRawBufferPointer($0)) }
+      bytes.append(3)
+      text.withUTF8 { appendCounted(UnsafeRawBufferPointer($0), to: &bytes) }
     case .blob(let blob):
-      write(tag: 4, UInt32(blob.count), add)
-      blob.withUnsafeBytes(add)
-    }
-  }
-
-  @inline(__always)
-  private static func write(tag: UInt8, _ number: some FixedWidthInteger, _ add: (UnsafeRawBufferPointer) -> Void) {
-    withUnsafeBytes(of: tag, add)
-    withUnsafeBytes(of: number.littleEndian, add)
-  }
-
-  private static func length(of value: StoredValue) -> Int {
-    switch value {
-    case .null: 1
-    case .integer, .real: 9
-    case .text(let text): 5 + text.utf8.count
-    case .blob(let blob): 5 + blob.count
+      bytes.append(4)
+      blob.withUnsafeBytes { appendCounted($0, to: &bytes) }
     }
   }
 
@@ -123,6 +85,15 @@ package enum RowCodec {
       return rest - 5 >= length ? 5 + length : nil
     default: return nil
     }
+  }
+
+  private static func appendLittleEndian(_ value: UInt64, to bytes: inout [UInt8]) {
+    withUnsafeBytes(of: value.littleEndian) { bytes.append(contentsOf: $0) }
+  }
+
+  private static func appendCounted(_ content: UnsafeRawBufferPointer, to bytes: inout [UInt8]) {
+    withUnsafeBytes(of: UInt32(content.count).littleEndian) { bytes.append(contentsOf: $0) }
+    bytes.append(contentsOf: content)
   }
 }
 
