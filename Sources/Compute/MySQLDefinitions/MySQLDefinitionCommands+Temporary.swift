@@ -68,7 +68,7 @@ extension MySQLDefinitionCommands {
         }
         do throws(SQLError) {
           let source = rows.source()
-          while let batch = try await source.next() { try await sink.write(batch) }
+          while let batch = try await source.next() { try await sink.write(batch.rows) }
           _ = try await sink.finish()
         } catch {
           sink.fail()

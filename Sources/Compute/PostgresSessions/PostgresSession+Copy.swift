@@ -21,16 +21,16 @@ final class CopyInProgress {
 
   /// Decodes and passes on all complete rows.
   func writeRows() async throws(SQLError) {
-    var batch = RowBatch(columnCount: sink.columns.count)
+    var batch: [[StoredValue]] = []
     while true {
       let mayHaveMore: Bool
       do { mayHaveMore = try decoder.decode(into: &batch, maximumRows: ClientLimits.batchRows) } catch {
         try await sink.checkBeforeMalformedRow(batch)
         throw error
       }
-      if batch.rowCount > 0 { try await sink.write(batch) }
+      if !batch.isEmpty { try await sink.write(batch) }
       guard mayHaveMore else { return }
-      batch.removeAll()
+      batch.removeAll(keepingCapacity: true)
     }
   }
 }

@@ -13,8 +13,6 @@ package struct CopyDecoder: Sendable {
   private var binary: CopyBinaryReader
   private var isHeaderPending: Bool
   private var hasMetEndMarker = false
-  /// The last row of text. Its memory serves all rows.
-  private var row: [StoredValue] = []
 
   /// A decoder for new data.
   ///
@@ -52,15 +50,10 @@ package struct CopyDecoder: Sendable {
   ///
   /// - Returns: whether `batch` is full, so that there may be more.
   /// - Throws: 22P04 for malformed data, or the error of a value's type; its context names line and column.
-  package mutating func decode(into batch: inout RowBatch, maximumRows: Int) throws(SQLError) -> Bool {
-    while batch.rowCount < maximumRows {
-      if options.format == .binary {
-        guard let row = try nextBinaryRow() else { return false }
-        batch.append(row)
-      } else {
-        guard try readTextRow() else { return false }
-        batch.append(row)
-      }
+  package mutating func decode(into batch: inout [[StoredValue]], maximumRows: Int) throws(SQLError) -> Bool {
+    while batch.count < maximumRows {
+      guard let row = options.format == .binary ? try nextBinaryRow() : try nextTextRow() else { return false }
+      batch.append(row)
     }
     return true
   }
@@ -79,7 +72,7 @@ package struct CopyDecoder: Sendable {
     }
   }
 
-  private mutating func readTextRow() throws(SQLError) -> Bool {
+  private mutating func nextTextRow() throws(SQLError) -> [StoredValue]? {
     while !hasMetEndMarker {
       let line: Range<Int>?
       do {
@@ -89,10 +82,10 @@ package struct CopyDecoder: Sendable {
         error.context = "COPY \(tableName), line \(lines.lineNumber)"
         throw error
       }
-      guard let line else { return false }
+      guard let line else { return nil }
       if line.count == 2, lines.buffer[line].elementsEqual([UInt8(ascii: "\\"), UInt8(ascii: ".")]) {
         hasMetEndMarker = true
-        return false
+        return nil
       }
       // Stored text can have zero bytes. The encoding of each field is still checked.
       if !options.isVerbatim { try checkText(line) }
@@ -101,18 +94,16 @@ package struct CopyDecoder: Sendable {
         if options.header == .match { try checkHeader(line) }
         continue
       }
-      try readRow(line)
-      return true
+      return try readRow(line)
     }
-    return false
+    return nil
   }
 
-  private mutating func readRow(_ line: Range<Int>) throws(SQLError) {
-    row.removeAll(keepingCapacity: true)
+  private mutating func readRow(_ line: Range<Int>) throws(SQLError) -> [StoredValue] {
     try split(line)
     let fields = splitter.fields
     // For a table without columns, an empty line is a row.
-    if columns.isEmpty, fields.count == 1, line.isEmpty { return }
+    if columns.isEmpty, fields.count == 1, line.isEmpty { return [] }
     guard fields.count <= columns.count else {
       throw lineError("extra data after last expected column", line)
     }
@@ -120,12 +111,14 @@ package struct CopyDecoder: Sendable {
       throw lineError("missing data for column \"\(columns[fields.count].name)\"", line)
     }
     let bytes = splitter.bytes
-    try bytes.withUnsafeBytes { bytes in Result { () throws(SQLError) in try readValues(fields, bytes) } }.get()
+    return try bytes.withUnsafeBytes { bytes in Result { () throws(SQLError) in try readValues(fields, bytes) } }.get()
   }
 
-  private mutating func readValues(_ fields: [CopyFieldSplitter.Field], _ bytes: UnsafeRawBufferPointer)
-    throws(SQLError)
+  private func readValues(_ fields: [CopyFieldSplitter.Field], _ bytes: UnsafeRawBufferPointer)
+    throws(SQLError) -> [StoredValue]
   {
+    var row: [StoredValue] = []
+    row.reserveCapacity(fields.count)
     for (place, field) in fields.enumerated() {
       if field.isNull {
         row.append(.null)
@@ -147,6 +140,7 @@ package struct CopyDecoder: Sendable {
         throw error
       }
     }
+    return row
   }
 
   /// Reads what only MySQL's dialect stores: text with zero bytes, and times outside of a day. nil for other values.

@@ -109,12 +109,12 @@ package protocol CopySink: AnyObject, Sendable {
   var columns: [CopyColumn] { get }
 
   /// Writes rows. Returns when the sink can take more.
-  func write(_ rows: RowBatch) async throws(SQLError)
+  func write(_ rows: [[StoredValue]]) async throws(SQLError)
 
   /// Throws if a row before a malformed one is refused, since that error comes first. `fail` follows.
   ///
   /// - Parameter rows: those that `write` has not received.
-  func checkBeforeMalformedRow(_ rows: RowBatch) async throws(SQLError)
+  func checkBeforeMalformedRow(_ rows: [[StoredValue]]) async throws(SQLError)
 
   /// Ends the COPY after the last row. The transaction is committed as after any statement.
   func finish() async throws(SQLError) -> StatementOutcome

@@ -65,9 +65,8 @@ final class TableCopySink: CopySink {
     (outcome, end) = (WriteOutcome(columnCount: 0, checks: plan.checks), StatementEnd(runner.writes, scope))
   }
 
-  func write(_ rows: RowBatch) async throws(SQLError) {
-    for index in 0..<rows.rowCount {
-      let values = Array(rows[index])
+  func write(_ rows: [[StoredValue]]) async throws(SQLError) {
+    for values in rows {
       pendingBytes += values.reduce(0) { $0 + $1.memoryBytes }
       pending.append(values)
       if pending.count >= batchRows || pendingBytes >= Self.batchBytes { try await flush() }
@@ -76,7 +75,7 @@ final class TableCopySink: CopySink {
     if sending != nil { await runner.writes.nextTurn() }
   }
 
-  func checkBeforeMalformedRow(_ rows: RowBatch) async throws(SQLError) {
+  func checkBeforeMalformedRow(_ rows: [[StoredValue]]) async throws(SQLError) {
     do {
       try await write(rows)
       try await flush()

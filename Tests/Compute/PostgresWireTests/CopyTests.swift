@@ -16,7 +16,7 @@ private func decode(
 ) throws(SQLError) -> [[StoredValue]] {
   var decoder = CopyDecoder(
     options: try CopyOptions(options, isFrom: true), columns: columns, tableName: "t", context: .standard)
-  var batch = RowBatch(columnCount: columns.count)
+  var batch: [[StoredValue]] = []
   let bytes = Array(data.utf8)
   for start in stride(from: 0, to: bytes.count, by: pieceBytes) {
     decoder.append(bytes[start..<min(start + pieceBytes, bytes.count)])
@@ -24,7 +24,7 @@ private func decode(
   }
   decoder.finish()
   _ = try decoder.decode(into: &batch, maximumRows: 1000)
-  return (0..<batch.rowCount).map { Array(batch[$0]) }
+  return batch
 }
 
 @Suite("COPY data from a client")
@@ -108,14 +108,14 @@ struct CopyDecoderTests {
       + [0, 2, 255, 255, 255, 255, 0, 0, 0, 1, 0x78] + [255, 255]
     let options = try CopyOptions([option("format", "binary")], isFrom: true)
     var decoder = CopyDecoder(options: options, columns: columns, tableName: "t", context: .standard)
-    var batch = RowBatch(columnCount: 2)
+    var batch: [[StoredValue]] = []
     for start in stride(from: 0, to: data.count, by: pieceBytes) {
       decoder.append(data[start..<min(start + pieceBytes, data.count)])
       _ = try decoder.decode(into: &batch, maximumRows: 10)
     }
     decoder.finish()
     #expect(try !decoder.decode(into: &batch, maximumRows: 10))
-    #expect(batch == RowBatch(columnCount: 2, rows: [[.integer(7), .null], [.null, .text("x")]]))
+    #expect(batch == [[.integer(7), .null], [.null, .text("x")]])
   }
 
   @Test("CSV with quotes, line ends inside them, NULL and empty text, cut anywhere", arguments: [1, 2, 5, 1000])
@@ -278,11 +278,11 @@ struct CopyEncoderTests {
     var decoder = CopyDecoder(
       options: try CopyOptions(options, isFrom: true), columns: columns, tableName: "t", context: .standard,
       clientEncoding: try ClientEncoding(named: client))
-    var batch = RowBatch(columnCount: 2)
+    var batch: [[StoredValue]] = []
     decoder.append(bytes)
     decoder.finish()
     _ = try decoder.decode(into: &batch, maximumRows: 10)
-    return (0..<batch.rowCount).map { Array(batch[$0]) }
+    return batch
   }
 
   @Test func `Data is read in the client's encoding, unless ENCODING names another one`() throws {

@@ -166,7 +166,7 @@ final class SQLCluster {
         throw SQLError(.internalError, "not a COPY FROM")
       }
       do throws(SQLError) {
-        try await sink.write(RowBatch(columnCount: sink.columns.count, rows: rows))
+        try await sink.write(rows)
         let tag = try await sink.finish().commandTag
         try await session.commitImplicitTransaction()
         return tag

@@ -257,14 +257,14 @@ private final class FakeSink: CopySink {
     self.options = options
   }
 
-  func write(_ rows: RowBatch) async throws(SQLError) {
-    for row in 0..<rows.rowCount {
+  func write(_ rows: [[StoredValue]]) async throws(SQLError) {
+    for row in rows {
       count += 1
-      backend.insert(rows[row].map { $0.textValue ?? "NULL" }.joined(separator: "|"))
+      backend.insert(row.map { $0.textValue ?? "NULL" }.joined(separator: "|"))
     }
   }
 
-  func checkBeforeMalformedRow(_ rows: RowBatch) {}
+  func checkBeforeMalformedRow(_ rows: [[StoredValue]]) {}
 
   func finish() async throws(SQLError) -> StatementOutcome { .copied(rows: count) }
 
