@@ -321,7 +321,8 @@ package final class LogStore: TurnParticipant {
   /// would miss its heartbeats.
   private func closeFiles(_ numbers: [UInt64]) {
     let dropped = Mutex(numbers.compactMap { files.removeValue(forKey: $0) })
-    WorkerThread(name: "log-close", isBackground: true).post { dropped.withLock { $0.removeAll() } }
+    // Not in the background: on a busy machine such a thread waits long for a processor, while it holds the kernel's locks.
+    WorkerThread(name: "log-close").post { HeavyFileWork.run { dropped.withLock { $0.removeAll() } } }
   }
 
   // MARK: - Sizes

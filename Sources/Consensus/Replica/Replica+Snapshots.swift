@@ -1,4 +1,5 @@
 import EventLoop
+import Logging
 import Raft
 import ReplicaCore
 import SegmentedLog
@@ -29,16 +30,11 @@ extension Replica {
         return core.raft.snapshot.index
       }
       try await snapshots.adopt(path, metadata: metadata)
+      logSnapshot(at: index, since: start)
       let droppable = log?.droppable(before: index, keptBytes: configuration.keptBytes) ?? 0
       core.heldIndex = heldIndex(before: index)
       handle(.snapshotTaken(metadata, droppable: droppable))
       statistics.snapshotTaken(since: start)
-      logger.info(
-        "took a snapshot at entry \(index)",
-        metadata: [
-          "index": .stringConvertible(index), "bytes": .stringConvertible(snapshots.latest?.sizeBytes ?? 0),
-          "milliseconds": .stringConvertible((Loop.now - start) / 1_000_000),
-        ])
       return index
     } catch {
       statistics.snapshotFailed()
@@ -49,6 +45,15 @@ extension Replica {
       logger.error("no snapshot was taken: \(error)")
       throw .failed("no snapshot was taken: \(error)")
     }
+  }
+
+  /// Another thread writes the line: standard error may be a file on the disk that the compaction is about to keep busy.
+  private func logSnapshot(at index: UInt64, since start: UInt64) {
+    let fields: Logger.Metadata = [
+      "index": .stringConvertible(index), "bytes": .stringConvertible(snapshots.latest?.sizeBytes ?? 0),
+      "milliseconds": .stringConvertible((Loop.now - start) / 1_000_000),
+    ]
+    snapshots.worker.post { [logger] in logger.info("took a snapshot at entry \(index)", metadata: fields) }
   }
 
   /// The first entry that compaction must not drop; `.max` if none.

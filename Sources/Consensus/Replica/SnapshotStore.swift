@@ -51,7 +51,7 @@ package final class SnapshotStore {
     return directory + "/new-\(temporaries).temporary"
   }
 
-  private var worker: WorkerThread {
+  var worker: WorkerThread {
     if let thread { return thread }
     let started = WorkerThread(name: "snapshots")
     thread = started
@@ -93,8 +93,8 @@ package final class SnapshotStore {
     let directory = directory
     let stored = try await worker.run { () throws -> StoredSnapshot in
       let (size, checksum) = try Self.measure(path)
-      return try Self.keep(
-        StoredSnapshot(metadata: metadata, path: path, sizeBytes: size, checksum: checksum), in: directory)
+      let written = StoredSnapshot(metadata: metadata, path: path, sizeBytes: size, checksum: checksum)
+      return try HeavyFileWork.run { try Self.keep(written, in: directory) }
     }
     await add(stored)
   }

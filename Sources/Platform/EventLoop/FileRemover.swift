@@ -10,7 +10,8 @@ package final class FileRemover: Sendable {
   /// Readers may use a deleted file for a while: look this many times.
   private static let patienceLooks = 600
 
-  private let worker = WorkerThread(name: "remover", isBackground: true)
+  /// Not in the background, because other threads wait for the kernel's locks that it holds. The pauses limit its load.
+  private let worker = WorkerThread(name: "remover")
 
   package init() {}
 

@@ -134,7 +134,7 @@ final class ConnectionPool {
   /// Closes connections that cannot be reused.
   func close(_ connections: [TabletConnection]) {
     guard !connections.isEmpty else { return }
-    Task { await workers.run { for connection in connections { connection.close() } } }
+    Task { await workers.run { HeavyFileWork.run { for connection in connections { connection.close() } } } }
   }
 
   private func closeLongestIdle() {

@@ -14,7 +14,9 @@ extension SQLiteEngine {
   private static let briefRows = 16
 
   /// Whether no large write is under way. Beside one, the kernel makes even a small one wait.
-  var isQuiet: Bool { lanes.isEmpty && snapshots.isEmpty && shadows.isEmpty && !spill.isBusy }
+  var isQuiet: Bool {
+    lanes.isEmpty && snapshots.isEmpty && shadows.isEmpty && !spill.isBusy && !HeavyFileWork.isRunning
+  }
 
   /// Tries work that runs a fragment, if that is small and prepared.
   func briefly<Value>(_ fragment: ShardFragment, on connection: TabletConnection, _ work: () -> Value?) -> Value? {

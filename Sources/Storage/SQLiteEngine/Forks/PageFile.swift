@@ -63,7 +63,10 @@ final class PageFile: @unchecked Sendable {
     (self.store, base, size, stamp) = (store, nil, 0, 0)
   }
 
-  deinit { store.release(&pages) }
+  deinit {
+    store.release(&pages)
+    store.release(&inherited)
+  }
 
   /// Returns SQLite's result code.
   func read(into bytes: UnsafeMutableRawPointer, at start: Int, count: Int) -> Int32 {

@@ -76,7 +76,8 @@ final class PageSource: @unchecked Sendable {
 
   deinit {
     WatchedFiles.forgetEnded(database)
-    closer.post { [connection] in connection.close() }
+    // The last connection deletes the write-ahead log, which may be as large as the last transaction.
+    closer.post { [connection] in HeavyFileWork.run { connection.close() } }
   }
 
   /// The last commit.

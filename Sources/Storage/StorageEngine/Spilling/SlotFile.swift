@@ -73,6 +73,6 @@ package final class SlotFile: Sendable {
       return true
     }
     // Freeing a large file takes long, and this may be the loop.
-    if isLast { closer.post { close(slot.descriptor) } }
+    if isLast { closer.post { HeavyFileWork.run { _ = close(slot.descriptor) } } }
   }
 }
