@@ -9,6 +9,7 @@ import SQLTypes
 package func decide(
   _ request: AppendRequest, _ image: Image, understanding level: UInt32 = FeatureLevel.current
 ) -> Result<[Event], Rejection> {
+  if let notes = request.unconditionalNotes(in: image, understanding: level) { return .success(notes) }
   let decision = Decision(image: image, understood: level)
   do throws(Rejection) {
     let decider = RequestDecider(decision)
@@ -43,7 +44,7 @@ package func decide(
 
 /// Checks a request, and passes each of its commands to the decider for its kind.
 ///
-/// Every append passes here, and this target is not optimized. So it avoids generic algorithms, which cost more than the decision.
+/// Every two-phase commit passes here, and this target is not optimized. So it avoids generic algorithms, which cost more than the decision.
 struct RequestDecider {
   let decision: Decision
 
@@ -60,7 +61,7 @@ struct RequestDecider {
 
   func check(_ request: AppendRequest) throws(Rejection) {
     if let id = request.requestID {
-      guard !id.client.isEmpty, id.client.utf8.count <= RequestTable.maximumClientLength, id.sequence > 0 else {
+      guard id.isValid else {
         throw Rejection(
           .invalidParameterValue,
           "a request id needs a client of 1 to \(RequestTable.maximumClientLength) bytes and a sequence above 0")

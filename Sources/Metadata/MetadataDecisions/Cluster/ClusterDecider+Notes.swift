@@ -13,12 +13,8 @@ extension ClusterDecider {
         .programLimitExceeded,
         "the note has \(content.count) bytes, at most \(NoteTopic.maximumContentBytes) are possible")
     }
-    guard decision.image.notes[topic] == nil else {
-      decision.emitLast(.noteRecorded(topic: topic, content: content))
-      return
-    }
     // Topics stay in the image forever.
-    guard decision.image.notes.count < NoteTopic.maximumTopics else {
+    guard decision.image.notes[topic] != nil || decision.image.notes.count < NoteTopic.maximumTopics else {
       throw Rejection(
         .programLimitExceeded, "there are \(NoteTopic.maximumTopics) topics of notes already",
         hint: "Use one of them; details of a single note belong in its text.")
