@@ -12,6 +12,8 @@ package struct MetadataState: Sendable {
   package private(set) var image = Image()
   /// The latest of these records.
   package private(set) var recent: RecentRecords
+  /// For the index of the history.
+  package private(set) var repeated = RepeatedRecords()
   /// The inner nodes of the record tree that the last record has completed, the lowest first.
   package private(set) var treeNodes: [RecordHash] = []
   private(set) var outcomes = OutcomeRuns(after: 0)
@@ -81,6 +83,7 @@ package struct MetadataState: Sendable {
     image.apply(isSkipping ? withoutUnknownEvents(record) : record) { treeNodes.append($0) }
     if mutants.contains(.forgetsRequests) { image.requests = RequestTable() }
     recent.append(element)
+    repeated.add(record)
     if !record.isOnlyOutcomes { urgentIndex = record.index }
     guard image.featureLevel <= understands || isSkipping else { throw .featureLevel(image.featureLevel) }
   }

@@ -78,6 +78,10 @@ final class HistoryKeeper {
         try await begin()
         continue
       }
+      if let end = try await addRepeated(from: from) {
+        next = end + 1
+        continue
+      }
       do {
         let entries = try await read(from: from, limitBytes: Self.batchBytes)
         guard let end = entries.last?.index else { break }
@@ -99,6 +103,16 @@ final class HistoryKeeper {
     holder = fresh
     try await readChronicle { try await self.add($0.filter { $0.index < first }) }
     next = first
+  }
+
+  /// Adds the next records without reading them, if possible. Returns the last one.
+  private func addRepeated(from first: UInt64) async throws -> UInt64? {
+    let repeated = replica.machine.state.repeated
+    guard first > 0, repeated.span(after: first - 1, limit: 1) != nil else { return nil }
+    return try await worker.run { [holder] in
+      holder.index.add(repeated)
+      return holder.index.lastIndex >= first ? holder.index.lastIndex : nil
+    }
   }
 
   private func add(_ entries: [Stored]) async throws {

@@ -50,6 +50,27 @@ struct HistoryIndexTests {
     #expect(found == [2010] && read <= 512)
   }
 
+  @Test("Repeated notes are indexed without their records, but only if no record is missing before them")
+  mutating func repeatedNotes() throws {
+    var repeated = RepeatedRecords()
+    let known = log.records.count
+    for _ in 0..<600 { try log.append(.recordNote(topic: "a", content: []), principal: "nora") }
+    for record in log.records { repeated.add(record) }
+    index.add(repeated)
+    #expect(index.lastIndex == 2010)
+    index.add(log.records[known])
+    index.add(repeated)
+    #expect(index.lastIndex == 3210)
+    for name in ["otto", "nora", "nora"] { try log.append(.recordNote(topic: "a", content: []), principal: name) }
+    for record in log.records.suffix(3) { repeated.add(record) }
+    index.add(repeated)
+    #expect(index.lastIndex == 3210)
+    #expect(search { $0.selection.principal = "nora" }.found.count == 600)
+    let last = log.records[known + 599].timeMicroseconds
+    let (found, read) = search { $0.selection.since = last }
+    #expect(found == [3210] && read <= 512)
+  }
+
   @Test("Ranges hold what they were given, and their intersection what both hold", arguments: UInt64(1)...20)
   func ranges(seed: UInt64) {
     var state = seed

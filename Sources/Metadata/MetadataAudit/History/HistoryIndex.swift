@@ -9,11 +9,7 @@ package struct HistoryIndex: Sendable {
     case principal(String)
   }
 
-  private struct Block {
-    var indexes: ClosedRange<UInt64>
-    var times: ClosedRange<Int64>
-    var count: Int
-  }
+  private typealias Block = RepeatedRecords.Span
 
   /// Consecutive records with the same keys, as a busy client writes them.
   private struct Run {
@@ -54,21 +50,30 @@ package struct HistoryIndex: Sendable {
   /// Adds the next record. Earlier ones are ignored.
   package mutating func add(_ logged: Record) {
     guard logged.index > lastIndex else { return }
-    if repeatsRun(logged) {
-      names.pass(logged.index)
-      run!.indexes = run!.indexes.lowerBound...logged.index
-    } else {
-      learn(logged)
-    }
-    addToBlock(logged.index, logged.timeMicroseconds)
+    if repeatsRun(logged.soleEvent, by: logged.principal) { extendRun(through: logged.index) } else { learn(logged) }
+    addToBlock(Block(index: logged.index, time: logged.timeMicroseconds))
   }
 
-  /// Whether the record teaches nothing new, and has the keys of the run. Under load, most records are such.
-  private func repeatsRun(_ record: Record) -> Bool {
-    guard record.events.count == 1, record.cause == nil, !register.hasOpenDefinitions, let event = run?.event else {
-      return false
+  /// Adds those of the records that come next, if they teach nothing new. `lastIndex` shows whether it did.
+  package mutating func add(_ repeated: RepeatedRecords) {
+    guard repeatsRun(repeated.event, by: repeated.principal) else { return }
+    while let last = blocks.last,
+      let span = repeated.span(after: lastIndex, limit: Self.blockRecords - last.count % Self.blockRecords)
+    {
+      extendRun(through: span.indexes.upperBound)
+      addToBlock(span)
     }
-    return run!.principal == record.principal && record.events[0].repeats(event)
+  }
+
+  /// Whether a record with only this event teaches nothing new, and has the keys of the run. Under load, most are such.
+  private func repeatsRun(_ event: Event?, by principal: String) -> Bool {
+    guard let event, !register.hasOpenDefinitions, let first = run?.event else { return false }
+    return run!.principal == principal && event.repeats(first)
+  }
+
+  private mutating func extendRun(through index: UInt64) {
+    names.pass(index)
+    run!.indexes = run!.indexes.lowerBound...index
   }
 
   private mutating func learn(_ logged: Record) {
@@ -92,14 +97,9 @@ package struct HistoryIndex: Sendable {
     }
   }
 
-  private mutating func addToBlock(_ index: UInt64, _ time: Int64) {
-    guard let last = blocks.last, last.count < Self.blockRecords else {
-      return blocks.append(Block(indexes: index...index, times: time...time, count: 1))
-    }
-    blocks[blocks.count - 1] = Block(
-      indexes: last.indexes.lowerBound...index,
-      times: min(last.times.lowerBound, time)...max(last.times.upperBound, time),
-      count: last.count + 1)
+  private mutating func addToBlock(_ records: Block) {
+    guard let last = blocks.last, last.count < Self.blockRecords else { return blocks.append(records) }
+    blocks[blocks.count - 1].extend(by: records)
   }
 
   private func keys(of record: Record) -> [Key] {
@@ -180,19 +180,6 @@ package struct HistoryIndex: Sendable {
       found.events.append(FoundEvent(ordinal: ordinal, lives: touched, object: object, text: text))
     }
     return found.events.isEmpty ? nil : found
-  }
-}
-
-extension Event {
-  /// Whether both are notes or outcomes, with the same kind and subjects.
-  fileprivate func repeats(_ other: Event) -> Bool {
-    switch (self, other) {
-    case (.noteRecorded(let topic, _), .noteRecorded(let same, _)): topic == same
-    case (.transaction(.decided(let id, _, let shards)), .transaction(.decided(let otherID, _, let same))):
-      id.coordinator == otherID.coordinator && shards == same
-    case (.transaction(.resolved(let id)), .transaction(.resolved(let otherID))): id.coordinator == otherID.coordinator
-    default: false
-    }
   }
 }
 
