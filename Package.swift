@@ -259,7 +259,8 @@ let package = Package(
         target("MySQLParser", ["MySQLValues", "SQLTree", "SQLTypes"], optimizedForSize),
         target("CatalogLists", [], unoptimized),
         target(
-          "SQLPlan", ["CatalogLists", "MySQLValues", "SQLTree", "SQLTypes", "Metadata", "TabletSQL"], optimizedForSize),
+          "SQLPlan", ["CatalogLists", "MySQLParser", "MySQLValues", "SQLTree", "SQLTypes", "Metadata", "TabletSQL"],
+          optimizedForSize),
         target(
           "SystemCatalog",
           ["CatalogLists", "Metadata", "MySQLParser", "MySQLValues", "SQLPlan", "SQLTypes"],

@@ -164,7 +164,7 @@ extension MySQLDefinitionCommands {
       }
       kinds.append(.identity(isAlways: false, options: [.init(name: "maxvalue", value: .integer(range.upperBound))]))
     } else if let generation = column.generation {
-      kinds.append(.generated(generation.stored(as: stored(column))))
+      kinds.append(.generated(generation.stored(as: stored(column), level: session.image.featureLevel)))
     } else if let value = try await defaultValue(of: column) {
       kinds.append(.defaultValue(value))
     }
@@ -182,7 +182,7 @@ extension MySQLDefinitionCommands {
     case .constant(.bitString(let digits), _):
       value = MySQLValue(.blob(try ByteaText.parseHexadecimal(Array(digits.utf8).dropFirst())), .hexadecimalLiteral)
     case .constant: value = try await backend.evaluate([written.expression])[0]
-    default: return written.stored(as: stored(column))
+    default: return written.stored(as: stored(column), level: session.image.featureLevel)
     }
     let fit = ColumnFit(
       column.type, column: column.name, isStrict: true, refusesZeroDates: backend.variables.mode.contains(.noZeroDate))
@@ -198,7 +198,7 @@ extension MySQLDefinitionCommands {
     }
     let isDuration = column.type.name == .time && !(0...MySQLMoment.dayLength).contains(fitted.integerValue ?? 0)
     let isLarge = column.type.name == .bigint && fitted.integerValue == nil
-    return isDuration || isLarge ? written.stored(as: stored(column)) : .string(text)
+    return isDuration || isLarge ? written.stored(as: stored(column), level: session.image.featureLevel) : .string(text)
   }
 }
 
@@ -208,12 +208,14 @@ extension MySQLDefinition.Key {
 
 extension MySQLDefinition.Written {
   /// As the catalog keeps it; see `Analyzer.enclosedMySQL`.
-  func stored(as type: SQLType) -> Expression {
-    .function(
-      FunctionCall(
-        name: ["mysql", "expression"],
-        arguments: [expression, .string(text.replacing("\0", with: "\\0")), .cast(.null, TypeName(type), location: -1)])
-    )
+  ///
+  /// - Parameter level: the cluster's feature level; 0 for a partition key, whose results never change.
+  func stored(as type: SQLType, level: UInt32 = 0) -> Expression {
+    var arguments = [
+      expression, .string(text.replacing("\0", with: "\\0")), .cast(.null, TypeName(type), location: -1),
+    ]
+    if level >= FeatureLevel.mysqlExpressions { arguments.append(.integer(Int(FeatureLevel.mysqlExpressions))) }
+    return .function(FunctionCall(name: ["mysql", "expression"], arguments: arguments))
   }
 }
 

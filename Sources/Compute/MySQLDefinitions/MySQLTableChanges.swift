@@ -134,7 +134,9 @@ struct MySQLTableChanges {
     }
     let isAmbiguous = !isOfColumn && table.columnNumber(name) != nil
     try await setOptions([MySQLTable.checkOption(name): isAmbiguous ? "table" : nil])
-    try await alter(.addConstraint(ConstraintDeclaration(name: name, kind: .check(check.stored(as: .bool)))))
+    try await alter(
+      .addConstraint(
+        ConstraintDeclaration(name: name, kind: .check(check.stored(as: .bool, level: session.image.featureLevel)))))
   }
 
   /// Keeps a check with the table before a column takes its name.

@@ -104,7 +104,13 @@ extension MySQLBackend {
 
   private func bind(_ command: PreparedCommand, _ values: [MySQLValue]) -> Bound? {
     // A shared plan knows only the oids of its parameters.
-    guard !values.contains(where: { $0.type == .latin1Literal }) else { return nil }
+    guard !values.contains(where: { $0.type == .latin1Literal }), command.analyzed?.dependencies.needsLiterals != true
+    else { return nil }
+    if values.contains(where: { $0.type == .unsignedBigint }),
+      command.analyzed?.dependencies.needsSignedParameters == true
+    {
+      return nil
+    }
     // A value's scale may follow from that of a decimal parameter, as in `coalesce(price, ?)`.
     if command.analyzed?.dependencies.roundsByParameter == true,
       command.analyzed?.dependencies.needsUnknownScale == true

@@ -313,7 +313,9 @@ extension MySQLBackend {
     bound.commitsEarly = bound.command.analyzed?.dependencies.runsRoutines != true
     try await execute(bound) { rows, columns throws(SQLError) in
       guard all.count + rows.rowCount <= 1 else { throw SQLError(mysql: 1172, "Result consisted of more than one row") }
-      for row in 0..<rows.rowCount { all.append(zip(rows[row], columns).map { kept(MySQLValue($0, $1.type)) }) }
+      for row in 0..<rows.rowCount {
+        all.append(zip(rows[row], columns).map { kept(MySQLValue($0, $1.type).keepingSign(of: $1.declaredType)) })
+      }
       if let row = all.first { try check(row) }
     }
     return all
@@ -325,8 +327,9 @@ extension MySQLBackend {
     if value.value.isNull { return .null }
     // These integers are computed as decimals.
     if value.type == .unsignedInteger || value.type == .wholeNumber, let number = Int64(value.text()) {
-      return .integer(number)
+      return MySQLValue(.integer(number), value.type == .wholeNumber ? .int8 : .unsignedBigint)
     }
+    if value.type == .unsignedBigint { return value }
     return kind == .integer
       ? .integer(value.integer())
       : kind.isNumber || kind == .bytes

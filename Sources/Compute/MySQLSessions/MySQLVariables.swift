@@ -119,7 +119,8 @@ package struct MySQLVariables: Sendable {
     "ONLY_FULL_GROUP_BY": .onlyFullGroupBy, "NO_UNSIGNED_SUBTRACTION": .noUnsignedSubtraction,
     "NO_DIR_IN_CREATE": [], "ANSI": [], "NO_AUTO_VALUE_ON_ZERO": .noAutoValueOnZero,
     "NO_BACKSLASH_ESCAPES": .noBackslashEscapes, "STRICT_TRANS_TABLES": .strict, "STRICT_ALL_TABLES": .strict,
-    "NO_ZERO_IN_DATE": [], "NO_ZERO_DATE": .noZeroDate, "ERROR_FOR_DIVISION_BY_ZERO": .errorForDivisionByZero,
+    "NO_ZERO_IN_DATE": [], "NO_ZERO_DATE": .noZeroDate, "ALLOW_INVALID_DATES": .allowInvalidDates,
+    "ERROR_FOR_DIVISION_BY_ZERO": .errorForDivisionByZero,
     "TRADITIONAL": [], "NO_AUTO_CREATE_USER": [], "NO_ENGINE_SUBSTITUTION": [],
   ]
   private static let combinedModes = [

@@ -97,7 +97,7 @@ package struct ParameterReader: Sendable {
     if let width = type.integerBytes {
       let (bits, shift) = (try reader.integer(width), 64 - 8 * width)
       guard isUnsigned else { return .integer(Int64(bitPattern: bits << shift) >> shift) }
-      return bits <= Int64.max ? .integer(bits) : MySQLValue(.text(String(bits)), .unsignedInteger)
+      return MySQLValue(StoredValue(unsigned: bits), .unsignedBigint)
     }
     switch type {
     case .float: return MySQLValue(.float(Double(Float(bitPattern: UInt32(try reader.integer(4))))), .float8)

@@ -121,18 +121,8 @@ package struct Field: Sendable {
   func addText(_ value: StoredValue, _ format: RowFormat, to row: inout [UInt8]) {
     if case .blob(let bytes) = value, stored.base == .bytea { return row.add(counted: bytes) }
     let typed = MySQLValue(value, stored)
-    if number == .bit {
-      let bits = value.largeUnsignedDigits.flatMap { UInt64($0) } ?? UInt64(truncatingIfNeeded: typed.integer())
-      return row.add(
-        counted: withUnsafeBytes(of: bits.bigEndian, Array.init).suffix(((type.length ?? 1) + 7) / 8))
-    }
-    var text = typed.text(format.context)
-    if case .real(let real) = value, let scale = type.scale {
-      text = MySQLValue.text(real, scale: scale)
-    }
-    if let width = type.filledWidth {
-      text = String(repeating: "0", count: max(0, width - text.count)) + text
-    }
+    if number == .bit { return row.add(counted: type.bytes(ofBits: typed)) }
+    let text = type.text(of: typed, format.context)
     if format.encoding.isConverted {
       row.add(counted: format.encoding.bytes(text))
     } else {

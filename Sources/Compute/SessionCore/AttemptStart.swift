@@ -33,6 +33,7 @@ package struct AttemptStart {
     }
     session.valueWarnings?.forget(after: warnings)
     session.routines.variables = triggerVariables
+    session.scope?.randomSeries = [:]
     restoreVariables()
     guard session.settingChanges != settings.changes else { return }
     session.settings.restore(settings.values)

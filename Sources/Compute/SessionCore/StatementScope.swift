@@ -2,6 +2,7 @@ import Cancellation
 import ClusterTransactions
 import EventLoop
 import Metadata
+import MySQLValues
 import PreparedStatements
 import RowStreams
 import SQLPlan
@@ -48,6 +49,8 @@ package final class StatementScope {
   /// With `shardWork`: what each fragment of an input has done, by `Fragment.name`.
   package var fragmentWork: [String: Explanation.Work] = [:]
   package var abandonedLookups: Set<String> = []
+  /// Those of MySQL's `RAND(seed)`, by the planner's names.
+  package var randomSeries: [StoredValue: RandomSeries] = [:]
   private var snapshot: SharedSnapshot?
   /// That of the last STABLE function which a VOLATILE one has called by itself.
   private var snapshotOfCall: (number: Int, snapshot: SharedSnapshot)?

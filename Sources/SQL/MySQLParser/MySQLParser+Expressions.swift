@@ -234,7 +234,7 @@ extension MySQLParser {
     guard parsed.parameterCount < arguments?.count ?? 65_535 else { throw unexpected() }
     try expect("?")
     parsed.parameterCount += 1
-    return arguments.map { Expression($0[parsed.parameterCount - 1]) }
+    return arguments.map { Expression(keepingSign: $0[parsed.parameterCount - 1]) }
       ?? .parameter(parsed.parameterCount, location: -1)
   }
 
@@ -247,7 +247,7 @@ extension MySQLParser {
       return .call("_value", .constant(.decimal(digits + "."), location: -1))
     }
     // Not a bare literal, which ORDER BY would take for a position.
-    return .call("_value", Expression(value))
+    return .call("_value", Expression(keepingSign: value))
   }
 
   mutating func variableName() throws(SQLError) -> String {

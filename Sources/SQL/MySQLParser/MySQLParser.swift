@@ -256,6 +256,11 @@ extension Expression {
   }
   func cast(to type: MySQLType) -> Expression { .call("_cast", self, .string(type.encoded)) }
 
+  /// The value of a parameter or user variable, which can be unsigned.
+  init(keepingSign value: MySQLValue) {
+    self = value.type == .unsignedBigint ? .call("_without_sign", Expression(value)) : Expression(value)
+  }
+
   /// The literal of a value.
   package init(_ value: MySQLValue) {
     switch (MySQLValue.Kind(value.type), value.value) {

@@ -1,4 +1,5 @@
 import Metadata
+import MySQLValues
 import SQLPlan
 import SQLTree
 import SQLTypes
@@ -244,7 +245,10 @@ final class Call {
     }
   }
 
-  func value(_ sql: Program.SQL, as target: SQLType? = nil, isExact: Bool = false) throws(SQLError) -> Value {
+  /// - Parameter declared: gets the value's type in MySQL's dialect.
+  func value(
+    _ sql: Program.SQL, as target: SQLType? = nil, isExact: Bool = false, declared: (MySQLType?) -> Void = { _ in }
+  ) throws(SQLError) -> Value {
     try readSession(for: sql)
     let plan = try plan(sql, as: target)
     var value: Value
@@ -262,6 +266,7 @@ final class Call {
           }
       }
       if let target, !target.isRow, target.category != .pseudo { value.type = target }
+      declared(expression.declaredType)
     } else {
       let answer = try run(sql, keeping: 1, needsNames: true, purpose: .expression)
       guard let columns = answer.columns, columns.count == 1 else {
@@ -269,6 +274,7 @@ final class Call {
       }
       guard answer.count <= 1 else { throw SQLError(.cardinalityViolation, "query returned more than one row") }
       value = Value(answer.rows.first?[0] ?? .null, columns[0].type)
+      declared(answer.declaredTypes.first ?? nil)
     }
     guard let target else { return value }
     return try interpreter.convert(value, to: target, isExact: isExact)

@@ -86,6 +86,8 @@ package struct NestedStatement: Sendable {
 package struct RoutineAnswer: Sendable {
   /// nil if the statement returns no rows.
   package var columns: [CompositeForm.Attribute]?
+  /// For each column: MySQL's type, if its `SQLType` does not say everything.
+  package var declaredTypes: [MySQLType?] = []
   package var rows: [[StoredValue]] = []
   /// nil if `rows` are all that were asked for.
   package var rest: (any PendingRows)?

@@ -24,6 +24,8 @@ package struct MySQLMode: OptionSet, Sendable, Hashable {
   package static let refusesNull = MySQLMode(rawValue: 4096)
   /// An UPDATE that makes values fit: the compute node does that, so that it can warn.
   package static let warns = MySQLMode(rawValue: 8192)
+  /// A date such as February 30 is an error, because MariaDB would keep it and Kunlog cannot.
+  package static let allowInvalidDates = MySQLMode(rawValue: 16384)
   /// A SELECT whose results go into variables, which get the digits that a client does not see.
   package static let assigns = MySQLMode(rawValue: 32768)
 }

@@ -88,7 +88,7 @@ package struct ColumnFit: Sendable {
     case .date, .time, .datetime, .timestamp: return try temporal(source, context)
     case .enumeration, .set: return .text(try labels(source, context))
     case .json:
-      guard (try? JSONParser.parse(source.text(context))) != nil else {
+      guard (try? JSONParser.parseAcceptingZero(source.text(context))) != nil else {
         throw SQLError(.invalidJSONText, "Invalid JSON text for column '\(column)'")
       }
       return .text(source.text(context))

@@ -249,6 +249,7 @@ struct RoutineRequests {
     defer { source.close() }
     var (answer, rest) = (RoutineAnswer(), RowStore?.none)
     answer.columns = source.columns.map { .init(name: $0.name, type: $0.type) }
+    answer.declaredTypes = source.columns.map { $0.mysqlType.flatMap(MySQLType.init(encoded:)) }
     while let batch = try await source.nextBatch(maximumRows: session.services.batches.sliceRows) {
       answer.count += batch.rowCount
       guard answer.rows.count < limit else { continue }

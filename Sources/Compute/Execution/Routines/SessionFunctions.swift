@@ -120,6 +120,12 @@ final class SessionFunctions: LocalSessionFunctions {
 
   func mysqlCall(_ arguments: [StoredValue]) throws(SQLError) -> StoredValue {
     try ask { (session) throws(SQLError) in
+      if arguments.count == 3, arguments[0] == .text("rand") {
+        var series =
+          session.state.scope?.randomSeries[arguments[1]] ?? RandomSeries(seed: arguments[2].integerValue ?? 0)
+        defer { session.state.scope?.randomSeries[arguments[1]] = series }
+        return .real(series.next())
+      }
       // A trigger of MySQL's dialect may run in a session of PostgreSQL's.
       guard session.state.dialect.programHost == nil, arguments.count > 2, arguments[0] == .text("_variable") else {
         return try await session.state.dialect.callSessionFunction(arguments)

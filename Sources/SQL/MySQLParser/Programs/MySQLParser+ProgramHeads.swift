@@ -5,6 +5,19 @@ import SQLTree
 extension MySQLParser {
   /// Reads `MySQLProgram.stored`.
   package static func parse(stored text: String) throws(SQLError) -> (definition: MySQLProgram, program: Program) {
+    var (parser, definition) = try head(stored: text)
+    let (program, body) = try parser.body(of: definition)
+    definition.body = body
+    try parser.expectEnd()
+    return (definition, program)
+  }
+
+  /// The same without the body.
+  package static func parseHead(stored text: String) throws(SQLError) -> MySQLProgram {
+    try head(stored: text).definition
+  }
+
+  private static func head(stored text: String) throws(SQLError) -> (rest: MySQLParser, definition: MySQLProgram) {
     let words =
       text.hasPrefix("/*mysql ") ? text.dropFirst(2).prefix { $0 != "*" }.split(separator: " " as Character) : []
     let mode = MySQLMode(rawValue: words.count > 1 ? UInt16(words[1]) ?? 0 : 0)
@@ -13,10 +26,9 @@ extension MySQLParser {
       throw parser.unexpected("FUNCTION, PROCEDURE, TRIGGER or EVENT")
     }
     parser.place += 1
-    var (definition, program) = try parser.program(kind, definer: nil)
+    var definition = try parser.head(kind, definer: nil)
     definition.modeText = words.count > 2 ? String(words[2]) : ""
-    try parser.expectEnd()
-    return (definition, program)
+    return (parser, definition)
   }
 
   /// CALL, SIGNAL, GET DIAGNOSTICS or BEGIN NOT ATOMIC, as a program of one statement.
@@ -40,7 +52,7 @@ extension MySQLParser {
     switch verb {
     case "create":
       return .createProgram(
-        try program(kind, definer: definer).definition, orReplace: orReplace, ifNotExists: isOptional)
+        try program(kind, definer: definer), orReplace: orReplace, ifNotExists: isOptional)
     case "drop": return .dropProgram(kind, try relation(), ifExists: isOptional)
     case "alter" where kind != .trigger:
       var change = MySQLProgram(kind: kind, name: try relation(), definer: definer, mode: mode)
@@ -51,9 +63,13 @@ extension MySQLParser {
     }
   }
 
-  private mutating func program(_ kind: MySQLProgram.Kind, definer: String?) throws(SQLError) -> (
-    definition: MySQLProgram, program: Program
-  ) {
+  private mutating func program(_ kind: MySQLProgram.Kind, definer: String?) throws(SQLError) -> MySQLProgram {
+    var definition = try head(kind, definer: definer)
+    definition.body = try body(of: definition).text
+    return definition
+  }
+
+  private mutating func head(_ kind: MySQLProgram.Kind, definer: String?) throws(SQLError) -> MySQLProgram {
     var definition = MySQLProgram(kind: kind, name: try relation(), definer: definer, mode: mode)
     switch kind {
     case .function, .procedure:
@@ -84,9 +100,7 @@ extension MySQLParser {
       guard definition.schedule != nil else { throw unexpected("ON SCHEDULE") }
       try expect("do")
     }
-    let (program, text) = try body(of: definition)
-    definition.body = text
-    return (definition, program)
+    return definition
   }
 
   mutating func variableType() throws(SQLError) -> MySQLType {

@@ -86,6 +86,9 @@ extension Analyzer {
     selectScope = scope
     var query = Query(body: .select(select), columns: columns, outputRelation: -1)
     query.orderBy = orderBy
+    if orderBy.isEmpty, statement.limit != nil || statement.locking.isEmpty && !scope.hasOuterItems {
+      query.orderBy = MatchRanks(analyzer: self).order(of: select)
+    }
     return try afterPasses(query, select, scope, sets: sets, functions: functions, isExpandedLate: isExpandedLate)
   }
 

@@ -11,6 +11,14 @@ final class Analyzer: AnalyzerPart {
   var text: String?
   /// The dialect of what is being analysed; nil: PostgreSQL's. MySQL's rules are in the folder `MySQL`.
   var mysql: MySQLMode?
+  /// Set within a stored expression of MySQL's dialect that names no feature level. It keeps the results that it had at level 21.
+  var isInOlderExpression = false
+  /// The column whose default is being analysed, and the calls of `RAND(seed)` so far. Together they name a series.
+  var randomSeries = (column: "", count: 0)
+  /// For each subquery that `drawingForEachRow` has correlated, the query as it was written.
+  var writtenQueries: [Query: Query] = [:]
+  /// Whether the statement has MySQL's MATCH.
+  var hasMatch = false
   /// The types of the user variables that the statement has assigned so far, by their names as literals.
   var variableTypes: [TypedExpression: SQLType] = [:]
   var variableUses = VariableUses()

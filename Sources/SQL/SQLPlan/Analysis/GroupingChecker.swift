@@ -63,7 +63,8 @@ struct GroupingChecker {
     for child in expression.children { try check(child, locations, inSubquery: inSubquery) }
     if case .subquery(let subquery) = expression {
       var inner: [TypedExpression] = []
-      subquery.query.visit { if case .column = $0 { inner.append($0) } }
+      let written = analyzer.writtenQueries[subquery.query] ?? subquery.query
+      written.visit { if case .column = $0 { inner.append($0) } }
       // A column inside a grouped expression is allowed there.
       let grouped = Set(select.groupBy.flatMap { key in key.children.isEmpty ? [] : Array(key.relations) })
       for column in inner {

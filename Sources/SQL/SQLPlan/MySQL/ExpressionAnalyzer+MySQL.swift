@@ -1,3 +1,5 @@
+import Metadata
+import MySQLParser
 import MySQLValues
 import SQLTree
 import SQLTypes
@@ -39,7 +41,9 @@ extension ExpressionAnalyzer {
         "_unsigned",
         [.coalesce([aggregate(name, Self.cast(a[0], .bigint)), .integer(name == "bit_and" ? -1 : 0)], .int8)])
     case ("group_concat", 2...):
-      return try joined(Self.cast(Self.call("concat", a.dropLast()), .longtext), by: a[a.count - 1], call, scope)
+      let isSorted = call.isDistinct || !call.orderBy.isEmpty
+      let parts = a.dropLast().map { isSorted ? Self.call("_bit_number", [$0]) : $0 }
+      return try joined(Self.cast(Self.call("concat", parts), .longtext), by: a[a.count - 1], call, scope)
     case ("json_arrayagg", 1), ("json_objectagg", 2):
       let isArray = a.count == 1
       let item = Self.call(
@@ -131,6 +135,7 @@ extension ExpressionAnalyzer {
       let isLax = operands[0].kind.isNumber && operands.dropFirst().allSatisfy { $0.literal != nil }
       let values = try isLax ? typing.withoutStrictComparisons(comparable) : comparable()
       return .inList(values[0], Array(values.dropFirst()), isNegated: isNegated)
+    case .subquery(let subquery): return typing.drawingForEachRow(try analyzer.subquery(subquery, scope), of: scope)
     case .function(let call) where call.name == Self.postgresExpression:
       return try analyzer.inDialect(nil) { () throws(SQLError) in try all(call.arguments, scope).first }
     case .function(let call) where call.name.count == 1: return try mysqlCall(call, scope)
@@ -144,12 +149,14 @@ extension ExpressionAnalyzer {
 
   /// The catalog keeps expressions in PostgreSQL's syntax. Those with MySQL's meaning are enclosed:
   ///
-  ///     mysql.expression(value, 'its text')  and with a third argument, converted to that one's type
+  ///     mysql.expression(value, 'its text')  and with a third argument, converted to that one's type; a fourth is a feature level
   ///     mysql.fitted(value, 'MySQLType', 'column', mode)
   func enclosedMySQL(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> TypedExpression {
     let others = try all(Array(call.arguments.dropFirst()), scope)
     return try analyzer.inDialect([]) { () throws(SQLError) in
       if call.name[1] == "expression", !others.isEmpty {
+        let wasOlder = exchange(&analyzer.isInOlderExpression, with: others.count < 3)
+        defer { analyzer.isInOlderExpression = wasOlder }
         let value = try analyze(call.arguments[0], scope)
         return others.count == 1
           ? value
@@ -204,16 +211,22 @@ extension ExpressionAnalyzer {
         "Function or expression '\(function.name)()' cannot be used in a default, check or generated column")
     }
     noteCall(of: function, at: call.location)
+    let head = try MySQLParser.parseHead(stored: function.body)
     // The function makes its arguments fit.
-    let arguments = try all(call.arguments, scope).map(typing.resolveUnknown).map(typing.unrounded)
+    var arguments = try all(call.arguments, scope).map(typing.resolveUnknown)
+    for (place, parameter) in zip(arguments.indices, head.parameters) {
+      arguments[place] = try typing.unrounded(typing.copied(arguments[place], to: parameter.type))
+    }
     if analyzer.changing.functions.contains(function.id), analyzer.seesChangingValues {
       function.volatility = .volatile
     }
     let result = resolved(function.result ?? .void)
+    let collation = planner.image.available(head.result?.collation?.order ?? .folded)
     let typed = RoutineCall(
       function: function, arguments: arguments, places: [],
-      result: result.category == .string ? result.with(collation: .folded) : result)
-    return try value(of: typed, at: call.location)
+      result: result.category == .string ? result.with(collation: collation) : result)
+    return typing.declaring(
+      try value(of: typed, at: call.location), as: head.result?.stored.oid == result.oid ? head.result : nil)
   }
 }
 

@@ -29,19 +29,48 @@ extension TypeResolver {
   func declaredType(ofColumn index: Int, in query: Query) -> MySQLType? {
     guard index < query.columns.count else { return nil }
     let values = query.values(ofColumn: index)
-    guard values.count > 1 else { return values.first.flatMap(declaredType) }
+    guard values.count > 1 else { return values.first.flatMap(columnType) }
     guard MySQLValue.Kind(query.columns[index].type).isNumber else { return nil }
     let bits = values.lazy.filter { !$0.isNullLiteral }.map(declaredType)
     guard bits.allSatisfy({ $0?.name == .bit }) else { return commonDeclaredType(values, query.columns[index].type) }
     return bits.compactMap { $0 }.max { $0.length ?? 1 < $1.length ?? 1 }
   }
 
-  /// The columns of a statement's result, with the declared types of those that no table describes.
+  /// The type of a query's column that shows this value.
+  private func columnType(of value: TypedExpression) -> MySQLType? {
+    var type = declaredType(of: value)
+    if value.isRoutineCall { type?.isZeroFilled = false }
+    guard type != nil, case .window(let call) = value, let first = call.arguments.first, isBit(first) else {
+      return type
+    }
+    return declaredType(of: first)
+  }
+
+  /// The type that an assignment takes into account: all of a column's or variable's, but only the sign of a computed value.
+  func assignedType(of value: TypedExpression) -> MySQLType? {
+    switch value {
+    case .column, .parameter: declaredType(of: value)
+    default: isUnsigned(value) ? .unsigned : nil
+    }
+  }
+
+  /// The columns of a statement's result, with their declared types.
   func described(_ columns: [Query.Column], by type: (Int) -> MySQLType?) -> [Query.Column] {
-    guard mysql != nil else { return columns }
+    guard let mysql else { return columns }
+    // Clients get the types of tables' columns from the catalog.
+    let mayBeAssigned = mysql.contains(.assigns) || analyzer.variables != nil
     var columns = columns
-    for index in columns.indices where columns[index].tableOID == 0 { columns[index].mysqlType = type(index)?.encoded }
+    for index in columns.indices where columns[index].tableOID == 0 || mayBeAssigned {
+      columns[index].mysqlType = type(index)?.encoded
+    }
     return columns
+  }
+
+  func describedColumns(of query: Query) -> [Query.Column] {
+    guard mysql?.contains(.assigns) == true, case .select(let select) = query.body else {
+      return described(query.columns) { declaredType(ofColumn: $0, in: query) }
+    }
+    return described(query.columns) { assignedType(of: select.targets[$0]) }
   }
 
   /// The type of a result that is one of these values.
@@ -117,6 +146,12 @@ extension TypeResolver {
     let digits = try converted(text ?? retyped(value, value.type), to: .text)
     let zeros = TypedExpression.text(String(repeating: "0", count: width))
     return call("zerofill", [digits, zeros], .text, .inline("(substr($2, length($1) + 1) || $1)"))
+  }
+
+  /// A value for a column or parameter, before it is made to fit.
+  func copied(_ value: TypedExpression, to target: MySQLType) throws(SQLError) -> TypedExpression {
+    guard value.literal == nil, let type = assignedType(of: value)?.intermediateType(for: target) else { return value }
+    return try converted(value, to: type)
   }
 
   /// A BIT as a string.

@@ -53,12 +53,14 @@ extension TypeResolver {
     else {
       throw SQLError(mysql: 1582, "Incorrect parameter count in the call to native function '\(name)'")
     }
+    let changesCase = ["lower", "lcase", "upper", "ucase"].contains(name)
     let arguments = try zip(letters, arguments).map { letter, value throws(SQLError) in
       guard letter != "b", isBit(value) else { return value }
-      return try letter == "s" ? converted(value, to: .bytea) : retyped(value, value.type)
+      return try letter == "s" || changesCase && !analyzer.isInOlderExpression
+        ? converted(value, to: .bytea) : retyped(value, value.type)
     }
     // Bytes have no letter case.
-    if ["lower", "lcase", "upper", "ucase"].contains(name), areBinary(arguments) {
+    if changesCase, areBinary(arguments) {
       return try converted(arguments[0], to: .bytea)
     }
     let isBinary = areBinary(zip(letters, arguments).filter { $0.0 == "s" }.map(\.1))
@@ -103,6 +105,8 @@ extension TypeResolver {
   func numberCall(_ name: String, _ a: [TypedExpression]) throws(SQLError) -> TypedExpression? {
     switch (name, a.count) {
     case ("_number", 1): return try a[0].type == .int4 ? a[0] : number(a[0])
+    case ("_without_sign", 1): return declaring(retyped(a[0], .int8), as: .unsigned)
+    case ("_bit_number", 1): return isBit(a[0]) ? retyped(a[0], a[0].type) : a[0]
     case ("abs", 1):
       let value = try number(a[0])
       return try computing(value.type, from: [value]) { full throws(SQLError) in try builtIn(name, full[0]) }
@@ -129,6 +133,7 @@ extension TypeResolver {
   private func rounded(_ value: TypedExpression, to digits: TypedExpression, by name: String) throws(SQLError)
     -> TypedExpression
   {
+    let digits = digits.unwrapped.literal.map { .constant($0, .int8) } ?? digits
     let isParameter = digits.literal == nil && digits.relations.isEmpty
     if isParameter { analyzer.dependencies.roundsByParameter = true }
     let fixed = digits.literal?.integerValue.map { min(38, max(0, Int($0))) }
@@ -153,7 +158,9 @@ extension TypeResolver {
 
   /// A decimal user variable shows its own digits, but what is computed from it has the largest scale.
   func userVariable(_ value: TypedExpression) -> TypedExpression {
-    value.type == .numeric ? retyped(value, .finestDecimal) : value
+    // Values from 2^63 on are kept as decimals.
+    if value.type == .unsignedBigint { return declaring(retyped(value, .int8), as: .unsigned) }
+    return value.type == .numeric ? retyped(value, .finestDecimal) : value
   }
 
   /// FIND_IN_SET of a constant in a SET column counts the labels of the column's type; nil for other arguments.
@@ -186,6 +193,7 @@ extension TypeResolver {
       let sql = "\(name == "least" ? "min" : "max")($1 COLLATE \(type.sqliteOrderCollation ?? "BINARY")\(others))"
       return try computing(type, from: values) { call(name, $0, type, .inline(sql)) }
     case ("like", 2...3): return .and(try prefixRange(a) + [retyped(mysqlFunction(name, a), .bool)])
+    case ("match", _): return try MatchRanks(analyzer: analyzer).call(a)
     case ("rand", 1): return try random(seed: a[0])
     case ("uuid", 0): return try converted(builtIn("gen_random_uuid"), to: .text)
     case ("sleep", 1):
@@ -195,10 +203,15 @@ extension TypeResolver {
       let value =
         try a[1].kind.isNumber ? number(unrounded(a[1])) : converted(a[1], to: a[1].kind == .bytes ? .bytea : .text)
       if !value.isNullLiteral { analyzer.variableTypes[a[0]] = value.type.base }
-      return sessionCall(name, [a[0], value] + value.type.literals, value.type)
+      return sessionCall(
+        name, [a[0], value] + (value.type == .int8 && isUnsigned(value) ? .unsignedBigint : value.type).literals,
+        value.type)
     case ("_variable", 2):
       analyzer.noteVariable(a[0].literal?.textValue ?? "", isAssigned: false)
-      let type = analyzer.variableTypes[a[0]] ?? (a[1].type == .unknown ? .text : a[1].type.wide)
+      let type =
+        analyzer.variableTypes[a[0]]
+        ?? (a[1].type == .unknown
+          ? .text : isUnsigned(a[1]) && a[1].kind == .integer ? .unsignedBigint : a[1].type.wide)
       return userVariable(sessionCall(name, [a[0]] + type.literals, type))
     case ("last_insert_id", 1): return sessionCall(name, [try converted(a[0], to: .int8)], .int8)
     case ("get_lock", 2), ("release_lock", 1), ("is_free_lock", 1), ("is_used_lock", 1), ("release_all_locks", 0):
@@ -208,7 +221,7 @@ extension TypeResolver {
   }
 
   /// A function that the compute node's session answers.
-  private func sessionCall(_ name: String, _ arguments: [TypedExpression], _ type: SQLType) -> TypedExpression {
+  func sessionCall(_ name: String, _ arguments: [TypedExpression], _ type: SQLType) -> TypedExpression {
     let signature = FunctionSignature(
       kind: .function, name: name, argumentTypes: [], resultType: type, isStrict: false, volatility: .volatile,
       implementation: .sqlite("mysql_session"))

@@ -31,7 +31,7 @@ extension TypeResolver {
     if value.kind == kind, kind == .text || kind == .bytes || target.base == .int8 || target == .float8 {
       return try collated(retyped(value, target.with(collation: target.collation ?? source.collation)))
     }
-    let checked = try kind.isNumber ? numericText(value, for: target) : value
+    let checked = try kind.isNumber ? numericText(value, for: target) : refusingInvalidDates(value, for: target)
     return try apply("_convert", [checked] + source.literals + target.literals, target)
   }
 
@@ -52,8 +52,24 @@ extension TypeResolver {
     return try apply("_numeric_text", [resolveUnknown(value), .text(kind)], .text)
   }
 
+  /// See `MySQLMode.allowInvalidDates`.
+  private func refusingInvalidDates(_ value: TypedExpression, for target: SQLType) throws(SQLError) -> TypedExpression {
+    guard mysql?.contains(.allowInvalidDates) == true, [.date, .timestamp].contains(target.base), !value.kind.isTemporal
+    else { return value }
+    guard value.literal != nil || planner.image.featureLevel >= FeatureLevel.mysqlExpressions else {
+      throw SQLError(.featureNotSupported, "ALLOW_INVALID_DATES needs feature level \(FeatureLevel.mysqlExpressions)")
+    }
+    return try apply("_existing_date", [value] + value.type.literals, value.type)
+  }
+
   /// A call of a `MySQLFunction` with a body, or its result if that is known now.
   func apply(_ name: String, _ arguments: [TypedExpression], _ type: SQLType) throws(SQLError) -> TypedExpression {
+    // A `json` column could not hold `\u0000` when older expressions were stored.
+    if name.hasPrefix("json_"), planner.image.featureLevel >= FeatureLevel.mysqlExpressions,
+      !analyzer.isInOlderExpression || arguments.first?.unwrapped.type == .json
+    {
+      return try apply("_" + name, arguments, type)
+    }
     let values = arguments.compactMap { if case .constant(let value, _) = $0 { value } else { nil } }
     let readsSession =
       ["from_unixtime", "convert_tz"].contains(name) || type.base == .timestamptz
@@ -103,11 +119,17 @@ extension TypeResolver {
   /// The collation in which texts are compared. Columns of PostgreSQL's dialect keep theirs, so that their indexes apply.
   func mysqlCollation(_ values: [TypedExpression]) throws(SQLError) -> TextCollation? {
     let texts = values.filter { $0.kind == .text }
-    let strong = texts.filter { !$0.relations.isEmpty || $0.hasExplicitCollation }
+    let strong = texts.filter { !$0.relations.isEmpty || $0.hasExplicitCollation || hasDeclaredCollation($0) }
     let found = try collations(of: strong)
     // MySQL converts latin1 to Unicode, and refuses to mix the others. Here the default gives way.
     let folded = found.min { (Self.rank($0), $0.oid) < (Self.rank($1), $1.oid) }
     return found.first { !$0.isFolded } ?? folded ?? (strong.isEmpty ? .folded : nil)
+  }
+
+  /// Whether a text gets a collation other than the default from a variable or a stored function.
+  private func hasDeclaredCollation(_ value: TypedExpression) -> Bool {
+    guard let order = value.type.collation, order != .folded else { return false }
+    return value.contains(intoQueries: false) { declaredType(of: $0)?.collation?.order == order }
   }
 
   private static func rank(_ collation: TextCollation) -> Int {
@@ -274,7 +296,8 @@ extension TypeResolver {
   ) throws(SQLError) -> TypedExpression {
     var source = try value.type == .unknown || value.kind == .other ? converted(value, to: .text) : value
     source = withHiddenDigits(source) ?? source
-    if MySQLValue.Kind(stored).isNumber { source = try labelNumber(source) ?? source }
+    if MySQLValue.Kind(stored).isNumber, !source.isRoutineCall { source = try labelNumber(source) ?? source }
+    source = try refusingInvalidDates(source, for: stored)
     var fit = ColumnFit(
       type, column: column, isStrict: mode.contains(.strict), refusesZeroDates: mode.contains(.noZeroDate))
     fit.takesLargeValues = stored == .unsignedBigint
@@ -322,6 +345,7 @@ extension TypedExpression {
   var literal: StoredValue? { if case .constant(let value, _) = self { value } else { nil } }
   fileprivate var isColumn: Bool { if case .column = self { true } else { false } }
   var isNullLiteral: Bool { literal == .null }
+  var isRoutineCall: Bool { if case .call(let call) = self { call.isRoutine } else { false } }
 
   /// The digits behind the point of an exact number, if they are known.
   var scale: Int? {

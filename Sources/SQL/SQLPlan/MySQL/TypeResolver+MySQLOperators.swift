@@ -71,6 +71,9 @@ extension TypeResolver {
     let unsigned = operands.map(isUnsigned)
     guard unsigned[0] || unsigned[1] && symbol != "%", symbol != "-" || mysql?.contains(.noUnsignedSubtraction) != true
     else {
+      if result.contains(intoQueries: false, { if case .parameter = $0 { true } else { false } }) {
+        analyzer.dependencies.needsSignedParameters = true
+      }
       guard result.kind == .decimal else { return result }
       // Of a large unsigned value, the result may not fit the type that clients are told.
       let mayBeLarge = unsigned.contains(true) && !result.relations.isEmpty
@@ -78,7 +81,9 @@ extension TypeResolver {
     }
     if result.kind == .decimal { return try apply("_within_unsigned", [result], .unsignedInteger) }
     // Older tables have checks and generated columns such as `amount * -1`, and must go on taking rows.
-    if symbol != "-", analyzer.clause == .check || analyzer.clause == .generation { return result }
+    if symbol != "-", analyzer.isInOlderExpression, analyzer.clause == .check || analyzer.clause == .generation {
+      return result
+    }
     let hasSign = zip(operands, unsigned).contains { !$1 && $0.literal?.integerValue ?? -1 < 0 }
     let mayBeNegative = symbol == "-" || symbol != "%" && hasSign
     return declaring(try mayBeNegative ? apply("_within_unsigned", [result], .int8) : result, as: .unsigned)

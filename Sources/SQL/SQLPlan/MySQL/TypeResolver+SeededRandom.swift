@@ -1,7 +1,7 @@
 import SQLTypes
 
 extension TypeResolver {
-  /// `RAND(seed)`. Its series lasts for one statement of the compute node's SQLite.
+  /// `RAND(seed)`. The compute node's SQLite keeps its series, or the session if each row has its own SQLite statement.
   func random(seed: TypedExpression) throws(SQLError) -> TypedExpression {
     let isInUpsert =
       analyzer.clause == .updateSource && analyzer.dependencies.access.contains { $0.privileges.contains(.insert) }
@@ -10,13 +10,51 @@ extension TypeResolver {
     let isConstant =
       !seed.isVolatile && !seed.hasAggregate && QueryWalker.outerRelations(of: seed, analyzer.rangeTable).isEmpty
     if runsForEachRow, isConstant {
-      let warning = SQLError(.featureNotSupported, "The constant seed of RAND has no effect in this place")
-      if !analyzer.warnings.contains(warning) { analyzer.warnings.append(warning) }
-      return try builtIn("random")
+      analyzer.randomSeries.count += 1
+      let series = "\(analyzer.randomSeries.count) \(analyzer.randomSeries.column)"
+      return sessionCall("rand", [.text(series), try converted(seed, to: .int8)], .float8)
     }
     // SQLite does not take a subquery for a constant.
     let key: [TypedExpression] = isConstant && seed.hasSubquery ? [.constant(.integer(0), .int8)] : []
     return .call(.init(signature: .seededRandom, arguments: key + [try converted(seed, to: .int8)], type: .float8))
+  }
+
+  /// MariaDB runs a subquery with RAND or UUID for each row of the outer query. A condition on that row has the same effect here.
+  func drawingForEachRow(_ value: TypedExpression, of scope: Scope) -> TypedExpression {
+    guard case .subquery(var subquery) = value, subquery.kind == .scalar || subquery.kind == .exists,
+      let column = scope.items.last(where: { !$0.columns.isEmpty })?.columns[0].expression, draws(subquery.query)
+    else { return value }
+    let always = TypedExpression.or([.isNull(column, isNegated: false), .isNull(column, isNegated: true)])
+    func correlated(_ query: Query) -> Query {
+      var query = query
+      switch query.body {
+      case .select(var select):
+        select.condition = .all((select.condition?.conjuncts ?? []) + [always])
+        query.body = .select(select)
+      case .setOperation(let operation, let isAll, let left, let right):
+        query.body = .setOperation(operation, isAll: isAll, left: correlated(left), right: right)
+      case .values: break
+      }
+      return query
+    }
+    let written = subquery.query
+    subquery.query = correlated(written)
+    analyzer.writtenQueries[subquery.query] = written
+    return .subquery(subquery)
+  }
+
+  /// Subqueries in FROM do not count, because they are computed once.
+  private func draws(_ query: Query) -> Bool {
+    if case .setOperation(_, _, let left, let right) = query.body, draws(left) || draws(right) { return true }
+    return query.ownExpressions.contains {
+      $0.contains(intoQueries: false) { part in
+        switch part {
+        case .call(let call): ["rand", "random", "gen_random_uuid"].contains(call.signature.name)
+        case .subquery(let inner): draws(inner.query)
+        default: false
+        }
+      }
+    }
   }
 }
 

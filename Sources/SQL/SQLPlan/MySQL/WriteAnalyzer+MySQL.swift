@@ -35,11 +35,12 @@ extension WriteAnalyzer {
     if case .column = value, let declared, declared == typing.declaredType(of: value), value.type == stored {
       return value
     }
+    let type = declared ?? seen.type(index)
     let hasTwin =
       declared != nil || MySQLValue.Kind(stored) != .other && ![.bool, .numeric, .name].contains(stored)
     let fitting =
       try hasTwin
-      ? typing.fitted(value, declared ?? seen.type(index), stored, column: column.name, mode, replacing: replacing)
+      ? typing.fitted(typing.copied(value, to: type), type, stored, column: column.name, mode, replacing: replacing)
       : typing.converted(value, to: stored)
     return try typing.coerce(fitting, to: column.type, .assignment)
   }

@@ -166,7 +166,7 @@ package struct Planner: Sendable {
         plan = .query(try locks.plan(query.withColumn, locking: select.locking))
       }
       isVolatile = query.isVolatile(analyzer.rangeTable)
-      columns = analyzer.typing.described(query.columns) { analyzer.typing.declaredType(ofColumn: $0, in: query) }
+      columns = analyzer.typing.describedColumns(of: query)
     case .insert(let insert):
       let events: Trigger.Kind = insert.onConflict == nil && !insert.replaces ? .insert : [.insert, .update, .delete]
       let isReferenced = try analyzer.writes.replacesReferenced(insert)

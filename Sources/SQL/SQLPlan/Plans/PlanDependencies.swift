@@ -34,6 +34,10 @@ package struct PlanDependencies: Sendable, Hashable {
   var isMySQL = false
   /// Whether a value is padded or rounded to a scale that the plan does not know, such as a decimal parameter's.
   package var needsUnknownScale = false
+  /// Whether the plan would be better with the parameters' values in their place.
+  package var needsLiterals = false
+  /// Whether the result of some arithmetic would be unsigned if a parameter were.
+  package var needsSignedParameters = false
   /// Whether a parameter is itself a scale, as in `round(price, ?)`.
   package var roundsByParameter = false
   /// Whether it reads `mysql.user`, which not every role may.

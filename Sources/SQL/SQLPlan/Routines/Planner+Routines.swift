@@ -1,4 +1,5 @@
 import Metadata
+import MySQLValues
 import SQLTree
 import SQLTypes
 
@@ -17,6 +18,8 @@ package struct RoutineExpression: Sendable {
   package var local: LocalExpression
   package var dependencies: PlanDependencies
   package var isVolatile: Bool
+  /// In MySQL's dialect: see `TypeResolver.assignedType`.
+  package var declaredType: MySQLType?
 }
 
 extension Planner {
@@ -50,6 +53,7 @@ extension Planner {
     }
     guard !value.hasSubquery, !analyzer.hasAggregates, !analyzer.hasWindows, analyzer.setReturningRelations.isEmpty
     else { return nil }
+    let declaredType = analyzer.mysql == nil ? nil : analyzer.typing.assignedType(of: value)
     if analyzer.mysql != nil { value = analyzer.typing.unrounded(value) }
     if let target, value.type.composite == nil || target.composite == nil, target.category != .pseudo {
       let hasCast = analyzer.typing.canCoerce(value.type, target, .assignment)
@@ -63,7 +67,7 @@ extension Planner {
       value, isStable: false)
     return RoutineExpression(
       type: value.type, direct: direct(value, session.variables?.places ?? []), local: local,
-      dependencies: analyzer.dependencies, isVolatile: value.isVolatile)
+      dependencies: analyzer.dependencies, isVolatile: value.isVolatile, declaredType: declaredType)
   }
 
   private static let operations: [String: @Sendable (Int64, Int64) -> (partialValue: Int64, overflow: Bool)] = [

@@ -62,10 +62,13 @@ extension Call {
       }
       return try run(body)
     case .set(let target, let sql):
-      do { try store(value(sql), in: target) } catch { throw clear(target, after: error) }
+      do {
+        let (value, source) = try declaredValue(sql)
+        try store(value, from: source, in: target)
+      } catch { throw clear(target, after: error) }
     case .return(let sql):
-      let value = try value(sql)
-      returned = if let fit = routine.resultFit { try fitted(value, fit) } else { value }
+      let (value, source) = try declaredValue(sql)
+      returned = if let fit = routine.resultFit { try fitted(value, from: source, fit) } else { value }
       return .return
     case .run(let sql, let targets): return try run(sql, into: targets)
     case .call(let name, let arguments): try call(name, arguments)
@@ -101,18 +104,26 @@ extension Call {
     }
   }
 
-  private func fitted(_ value: Value, _ fit: ColumnFit) throws(SQLError) -> Value {
-    Value(try fit.fitted(MySQLValue(value.stored, value.type), interpreter.conversion), fit.type.stored)
+  /// The value of an expression, with the type that an assignment takes into account.
+  private func declaredValue(_ sql: Program.SQL) throws(SQLError) -> (Value, MySQLType?) {
+    var declared: MySQLType?
+    let value = try value(sql) { declared = $0 }
+    return (value, declared)
   }
 
-  func store(_ value: Value, in target: Program.Target) throws(SQLError) {
+  private func fitted(_ value: Value, from source: MySQLType? = nil, _ fit: ColumnFit) throws(SQLError) -> Value {
+    let given = MySQLValue(value.stored, value.type)
+    return Value(try fit.fitted(source?.copy(given, to: fit.type) ?? given, interpreter.conversion), fit.type.stored)
+  }
+
+  func store(_ value: Value, from source: MySQLType? = nil, in target: Program.Target) throws(SQLError) {
     let name = routine.program.variables[target.slot].name
     if let column = target.field {
-      try store(value, inColumn: column)
+      try store(value, from: source, inColumn: column)
     } else if let fit = routine.fits[target.slot] {
-      set(target.slot, try fitted(value, fit))
+      set(target.slot, try fitted(value, from: source, fit))
     } else if name.hasPrefix("@") {
-      try ask(.setVariable(name, MySQLValue(value.stored, value.type)))
+      try ask(.setVariable(name, MySQLValue(value.stored, value.type).keepingSign(of: source)))
     } else {
       set(target.slot, value)
     }
@@ -125,14 +136,15 @@ extension Call {
   }
 
   /// `SET NEW.name = value`.
-  private func store(_ value: Value, inColumn name: String) throws(SQLError) {
+  private func store(_ value: Value, from source: MySQLType?, inColumn name: String) throws(SQLError) {
     let image = interpreter.planner.image
     guard let seen = mysql.table.flatMap({ image.tables[$0] }).map({ MySQLTable($0, image) }),
       let index = seen.column(named: name),
       variables[0].fields?.indices.contains(index) == true
     else { throw SQLError(mysql: 1054, "Unknown column '\(name)' in 'NEW'") }
     let type = seen.table.columns[index].type
-    let fitting = seen.declared(index) == nil ? value : try fitted(value, routine.program.fit(seen.type(index), name))
+    let fitting =
+      seen.declared(index) == nil ? value : try fitted(value, from: source, routine.program.fit(seen.type(index), name))
     variables[0].fields?[index] = try interpreter.convert(fitting, to: type).stored
     if fitting.isNull { mysql.nulledColumns.insert(index) }
   }
@@ -161,8 +173,10 @@ extension Call {
 
   private func store(_ row: [StoredValue], _ answer: RoutineAnswer, in targets: [Program.Target]) throws(SQLError) {
     for (place, column) in (answer.columns ?? []).enumerated() {
-      let target = targets[place]
-      do { try store(Value(row[place], column.type), in: target) } catch { throw clear(target, after: error) }
+      let (target, source) = (targets[place], answer.declaredTypes.dropFirst(place).first ?? nil)
+      do { try store(Value(row[place], column.type), from: source, in: target) } catch {
+        throw clear(target, after: error)
+      }
     }
   }
 
@@ -211,7 +225,9 @@ extension Call {
     _ = try callee.run()
     rowCount = callee.rowCount
     for (place, parameter) in function.arguments.enumerated() where parameter.isOutput {
-      if let target = arguments[place].target { try store(callee.variables[place], in: target) }
+      if let target = arguments[place].target {
+        try store(callee.variables[place], from: called.fits[place]?.type, in: target)
+      }
     }
   }
 
@@ -228,8 +244,11 @@ extension Call {
     var values: [Value] = []
     do throws(SQLError) {
       for (slot, sql) in inputs.enumerated() {
-        if let sql { values.append(try value(sql)) } else { values.append(.null) }
-        if mayWrite, let fit = called.fits[slot] { _ = try fitted(values[slot], fit) }
+        var (value, source) = try sql.map(declaredValue) ?? (.null, nil)
+        if let fit = called.fits[slot], source?.intermediateType(for: fit.type) != nil || mayWrite {
+          value = try fitted(value, from: source, fit)
+        }
+        values.append(value)
       }
     } catch {
       if mayWrite { try ask(topLevel(.endArguments(keeps: false))) }

@@ -103,7 +103,9 @@ extension MySQLFunction {
 }
 
 extension MySQLArguments {
-  fileprivate func json(_ place: Int) -> JSONValue? { try? JSONParser.parseKeepingOrder(text(place)) }
+  fileprivate func json(_ place: Int) -> JSONValue? {
+    try? readsEscapedZero ? JSONParser.parseAcceptingZero(text(place)) : JSONParser.parseKeepingOrder(text(place))
+  }
 }
 
 extension JSONValue {

@@ -86,11 +86,7 @@ extension MySQLFunction {
     },
     // The number of a value of ENUM or SET.
     MySQLFunction("_label_number", "tt>i") { a in
-      guard let type = MySQLType(encoded: a.text(1)) else { return .null }
-      guard type.name == .set else { return StoredValue((type.labels.firstIndex(of: a.text(0)) ?? -1) + 1) }
-      return StoredValue(
-        a.text(0).split(separator: ",").compactMap { type.labels.firstIndex(of: String($0)) }.reduce(0) { $0 | 1 << $1 }
-      )
+      StoredValue(MySQLType(encoded: a.text(1))?.number(ofLabels: a.text(0)))
     },
   ]
 

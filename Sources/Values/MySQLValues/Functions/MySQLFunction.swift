@@ -38,10 +38,17 @@ package struct MySQLFunction: Sendable {
     }
   }
 
-  package static let all = conversions + numbers + texts + dates + json
+  package static let all = conversions + numbers + texts + dates + json + json.map(\.readingEscapedZero) + ranks
   private static let byName = Dictionary(
     grouping: all.flatMap { function in function.names.map { ($0, function) } }, by: \.0
   ).mapValues { $0.map(\.1) }
+
+  /// A JSON function under its name with a leading `_`. The plain one takes `\u0000` for invalid, as older stored expressions expect.
+  private var readingEscapedZero: MySQLFunction {
+    MySQLFunction("_" + name, signature, acceptsNull: acceptsNull) { a throws(SQLError) in
+      try body?(MySQLArguments(values: a.values, context: a.context, readsEscapedZero: true)) ?? .null
+    }
+  }
 
   /// The forms of a function; empty if there is none of this name.
   package static func named(_ name: String) -> [MySQLFunction] { byName[name] ?? [] }
@@ -80,6 +87,14 @@ package struct MySQLFunction: Sendable {
       return try MySQLValue(a[0], a.type(1)).compared(
         as: a.type(3), MissingDay(rawValue: a.integer(5)) ?? .unequal, a.context)
     },
+    MySQLFunction("_existing_date", "tii>t") { a throws(SQLError) in
+      let value = MySQLValue(a[0], a.type(1))
+      guard let date = value.writtenDate(a.context), date.month > 0, date.day > 0, date.moment == nil else {
+        return a[0]
+      }
+      throw SQLError(
+        .featureNotSupported, "The invalid date '\(value.text())' is not supported, even with ALLOW_INVALID_DATES")
+    },
     MySQLFunction("_fit", "tiitiiitiit>t", acceptsNull: true) { a throws(SQLError) in
       if a[0].isNull, !ColumnFit.replacesNull(a.integer(9)) { return .null }
       return try ColumnFit(a, from: 3).fitted(MySQLValue(a[0], a.type(1)), a.context)
@@ -91,6 +106,7 @@ package struct MySQLFunction: Sendable {
 struct MySQLArguments {
   let values: [StoredValue]
   let context: ConversionContext
+  var readsEscapedZero = false
 
   var count: Int { values.count }
   subscript(place: Int) -> StoredValue { place < count ? values[place] : .null }

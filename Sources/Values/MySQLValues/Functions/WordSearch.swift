@@ -1,4 +1,5 @@
-/// MATCH … AGAINST, with InnoDB's words and operators. A text's score is how often it has the query's words.
+/// MATCH … AGAINST, with InnoDB's words and operators. A text's score is how often it has the query's words, and tells whether
+/// it matches. Clients see its rank instead.
 package struct WordSearch {
   private indirect enum Term {
     /// Words that follow each other; usually one.
@@ -8,7 +9,7 @@ package struct WordSearch {
   }
 
   private struct Item {
-    /// `+`: required; `-`: excluded; `~`: it only lowers the score.
+    /// `+`: required; `-`: excluded; `~`: it only lowers the rank; `>` and `<`: it raises or lowers the rank.
     var sign: Unicode.Scalar?
     var term: Term
   }
@@ -43,15 +44,17 @@ package struct WordSearch {
         break
       }
       if let term { items.append(Item(sign: sign, term: term)) }
-      sign = isBoolean && "+-~".unicodeScalars.contains(first) ? first : nil
+      sign = isBoolean && "+-~<>".unicodeScalars.contains(first) ? first : nil
     }
     return items
   }
 
-  /// No phrase leads from one column to the next.
   func score(_ columns: [String]) -> Double {
-    Double(Self.score(.group(items), columns.flatMap { Self.words($0) + [""] }))
+    Double(Self.score(.group(items), Self.words(in: columns)))
   }
+
+  /// No phrase leads from one column to the next.
+  private static func words(in columns: [String]) -> [String] { columns.flatMap { words($0) + [""] } }
 
   private static func score(_ term: Term, _ words: [String]) -> Int {
     switch term {
@@ -66,6 +69,55 @@ package struct WordSearch {
       }
       return max(min(total, 1), total - lowered)
     }
+  }
+
+  // MARK: Ranks
+
+  /// The words that add to a rank, as often as the query has them. A prefix ends with `*`.
+  var rankedWords: [String] { Self.rankedWords(.group(items)) }
+
+  private static func rankedWords(_ term: Term) -> [String] {
+    switch term {
+    case .prefix(let start): [start + "*"]
+    case .phrase(let words): words.filter(isIndexed)
+    case .group(let items): items.filter { $0.sign != "-" }.flatMap { rankedWords($0.term) }
+    }
+  }
+
+  private static func occurrences(of ranked: String, in words: [String]) -> [String] {
+    guard ranked.utf8.last == UInt8(ascii: "*") else { return words.filter { $0 == ranked } }
+    return words.filter { $0.utf8.starts(with: ranked.utf8.dropLast()) && isIndexed($0) }
+  }
+
+  /// For each of the row's distinct words that the query asks for, the first place in `rankedWords`.
+  func hits(_ columns: [String]) -> [Int] {
+    let (ranked, words) = (rankedWords, Self.words(in: columns))
+    return ranked.flatMap {
+      repeatElement(ranked.firstIndex(of: $0) ?? 0, count: Set(texts: Self.occurrences(of: $0, in: words)).count)
+    }
+  }
+
+  /// InnoDB's relevance: the sum of TF × IDF × IDF over the query's words, in single precision.
+  ///
+  /// - Parameter weights: the IDF for each place in `rankedWords`.
+  func rank(_ columns: [String], weights: [Double]) -> Double {
+    let (ranked, words) = (rankedWords, Self.words(in: columns))
+    var (rank, found) = (Float(0), Set<ExactText>())
+    func visit(_ item: Item) {
+      guard Self.score(item.term, words) > 0 else { return }
+      if item.sign == ">" { rank = min(1, rank + 1) }
+      if item.sign == "<" || item.sign == "~" { rank = max(-1, rank - 1) }
+      if case .group(let items) = item.term { return items.forEach(visit) }
+      found.formUnion(Set(texts: Self.rankedWords(item.term)))
+    }
+    visit(Item(sign: nil, term: .group(items)))
+    for (place, word) in ranked.enumerated() where found.contains(word) && ranked.firstIndex(of: word) == place {
+      // Of the words with a prefix, InnoDB counts only the first in alphabetical order.
+      let all = Self.occurrences(of: word, in: words)
+      let (first, weight) = (all.min(), place < weights.count ? weights[place] : 1)
+      rank += Float(Double(all.count { $0 == first }) * weight * weight)
+    }
+    return Double(rank)
   }
 
   // MARK: The index
@@ -88,7 +140,8 @@ package struct WordSearch {
     case .phrase(let words): return KeySearch([words.filter(isIndexed)], isExact: false)
     case .group(let items):
       let required = items.filter { $0.sign == "+" }.map { search($0.term) }
-      return required.isEmpty ? .any(items.filter { $0.sign == nil }.map { search($0.term) }) : .all(required)
+      return required.isEmpty
+        ? .any(items.filter { $0.sign != "-" && $0.sign != "~" }.map { search($0.term) }) : .all(required)
     }
   }
 

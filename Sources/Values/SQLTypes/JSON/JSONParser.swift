@@ -7,6 +7,7 @@ package struct JSONParser {
   private let keepsDuplicates: Bool
   /// Whether the characters in strings must be valid as text, not only their syntax.
   private var checksCharacters = true
+  private var acceptsZero = false
   /// The positions of the elements or members' values of the outermost array or object.
   private var spans: [Range<Int>] = []
 
@@ -24,6 +25,13 @@ package struct JSONParser {
   /// Parses a document whose objects keep the order and duplicates of their members, as for type json.
   package static func parseKeepingOrder(_ text: String) throws(SQLError) -> JSONValue {
     try parse(text, keepsDuplicates: true)
+  }
+
+  /// The same for MySQL, whose strings can contain `\u0000`.
+  package static func parseAcceptingZero(_ text: String) throws(SQLError) -> JSONValue {
+    var parser = JSONParser(text, keepsDuplicates: true)
+    parser.acceptsZero = true
+    return try parser.document()
   }
 
   /// Checks the syntax of a document, which is enough for a value of type json.
@@ -232,7 +240,7 @@ package struct JSONParser {
         guard low & 0xfc00 == 0xdc00 else { throw invalid("Unicode low surrogate must follow a high surrogate.") }
         unit = 0x10000 + (unit & 0x3ff) << 10 + (low & 0x3ff)
       }
-      if unit == 0 {
+      if unit == 0, !acceptsZero {
         throw SQLError(
           .untranslatableCharacter, "unsupported Unicode escape sequence",
           detail: "\\u0000 cannot be converted to text.")

@@ -77,7 +77,8 @@ struct TypeResolver: AnalyzerPart {
     _ expression: TypedExpression, clause: String, at location: SourceLocation
   ) throws(SQLError) -> TypedExpression {
     if mysql != nil {
-      return try truth(["WHERE", "HAVING", "JOIN/ON"].contains(clause) ? findingZeroDates(expression) : expression)
+      guard ["WHERE", "HAVING", "JOIN/ON"].contains(clause) else { return try truth(expression) }
+      return MatchRanks(analyzer: analyzer).condition(try truth(findingZeroDates(expression)))
     }
     guard canCoerce(expression.type, .bool, .assignment), expression.type.category != .string else {
       throw failure(

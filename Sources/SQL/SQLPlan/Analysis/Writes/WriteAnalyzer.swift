@@ -32,9 +32,9 @@ struct WriteAnalyzer: AnalyzerPart {
       let null = TypedExpression.constant(.null, column.type.withoutDomain)
       return column.type.definition?.domain == nil ? null : try typing.coerce(null, to: column.type, .assignment)
     }
-    let outer = (analyzer.text, analyzer.clause)
-    (analyzer.text, analyzer.clause) = (nil, .defaultValue)
-    defer { (analyzer.text, analyzer.clause) = outer }
+    let outer = (analyzer.text, analyzer.clause, analyzer.randomSeries)
+    (analyzer.text, analyzer.clause, analyzer.randomSeries) = (nil, .defaultValue, (column.name, 0))
+    defer { (analyzer.text, analyzer.clause, analyzer.randomSeries) = outer }
     let expression = try analyzer.parseExpression(written)
     let typed = try expressions.analyze(expression, Scope(parent: nil))
     return try typing.coerceForAssignment(typed, to: column.type, column: column.name, at: -1)
