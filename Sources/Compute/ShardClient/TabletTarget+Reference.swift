@@ -4,7 +4,9 @@ import StorageModel
 extension TabletTarget {
   /// The tablet as a request names it.
   package var reference: ShardFragment.Tablet {
-    ShardFragment.Tablet(id: tabletID, epoch: epoch, definitionIndex: definitionIndex, isFormer: isFormer)
+    var tablet = ShardFragment.Tablet(id: tabletID, epoch: epoch, definitionIndex: definitionIndex, isFormer: isFormer)
+    tablet.searchedColumns = ColumnMask(bits: searchedColumns)
+    return tablet
   }
 }
 

@@ -68,7 +68,12 @@ package struct ShardWrites {
     let early =
       mayCommit && isFirst && writer.transactions.owesNothing(transaction)
       ? transaction.machine.earlyCommit(shardCount: queues.count) : nil
-    if early == .twoPhases, isSideBySide, try await commitWithRequests(queues, transaction, &outcome) { return true }
+    // A shard that has nothing to prepare would unlock the search before the others have run it.
+    if early == .twoPhases, isSideBySide, !fragments[0].locksSearch,
+      try await commitWithRequests(queues, transaction, &outcome)
+    {
+      return true
+    }
     let mayCommit =
       early == .onePhase
       && (outcome.rows == nil

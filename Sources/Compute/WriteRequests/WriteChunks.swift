@@ -21,6 +21,8 @@ package struct WriteFragment {
   package var leavesPartition = false
   /// See `ShardFragment.locksGaps`.
   package var locksGaps: Bool
+  /// See `ShardFragment.locksSearch`.
+  package var locksSearch = false
   /// See `ShardFragment.beganAt`.
   package var beganAt: Timestamp?
   /// The lock of a lookup. Rows that others refer to must only keep their keys.
@@ -169,7 +171,7 @@ package struct WriteChunks {
         parameterColumns: source.rows[first].count, parameterRows: row - first, locking: source.locking,
         resultColumns: source.fragment.columnCount)
       (fragment.movesRows, fragment.locksGaps, fragment.beganAt) = (source.movesRows, source.locksGaps, source.beganAt)
-      fragment.leavesPartition = source.leavesPartition
+      (fragment.leavesPartition, fragment.locksSearch) = (source.leavesPartition, source.locksSearch)
       fragment.counting = source.fragment.counting
       fragment.lockWait = source.lockWait
       if fragment.isWrite { fragment.keyParameters = source.fragment.keyParameters }

@@ -29,7 +29,8 @@ extension WriteExecution {
   {
     if let table = routes.plainlyChangedTable, commits ? !returnsRows : keptCounter(of: table) == nil,
       let shared = sharedRoute(routes.route(for: parameters)),
-      shared.sentWrite[0].locksGaps == (session.transaction?.locksGaps == true)
+      shared.sentWrite[0].locksGaps == (session.transaction?.locksGaps == true),
+      shared.fragment.isKeyed || shared.sentWrite[0].locksSearch == locksSearch
     {
       return expressions.evaluateAtOnce(routes.parameters, with: parameters).map {
         SingleRequest(chunk: shared.chunk(with: $0))

@@ -164,10 +164,15 @@ package final class WriteExecution {
   package func change(_ fragment: Fragment, _ values: [StoredValue], _ beginning: ClusterSnapshot? = nil)
     -> WriteFragment
   {
-    WriteFragment(
+    var write = WriteFragment(
       fragment: fragment, rows: [values], locksGaps: session.transaction?.locksGaps == true,
       beganAt: beginning?.timestamp)
+    write.locksSearch = locksSearch && !fragment.isKeyed
+    return write
   }
+
+  /// See `ShardFragment.locksSearch`.
+  var locksSearch: Bool { session.transaction?.mayLockGaps == true }
 
   /// The rows of all tables are found before any is changed.
   private func write(_ plan: RowwisePlan, _ parameters: [StoredValue], _ columnCount: Int, _ end: StatementEnd)

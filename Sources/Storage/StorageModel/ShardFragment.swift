@@ -14,6 +14,8 @@ package struct ShardFragment: Sendable, Equatable {
     package var definitionIndex: UInt64
     /// It has moved to another shard after the snapshot, and is read as this shard had it.
     package var isFormer: Bool
+    /// The columns that decide which of its rows the fragment changes or locks.
+    package var searchedColumns = ColumnMask()
     package init(id: TabletID, epoch: UInt64, definitionIndex: UInt64 = 0, isFormer: Bool = false) {
       self.isFormer = isFormer
       self.id = id
@@ -81,6 +83,8 @@ package struct ShardFragment: Sendable, Equatable {
   package var leavesPartition = false
   /// Until the transaction ends, inserts wait if they would change what it finds.
   package var locksGaps = false
+  /// Until the transaction ends, updates of `searchedColumns` wait if it would then find their rows. `locksGaps` implies it.
+  package var locksSearch = false
   /// The columns of the written tablet, from 0, that global indexes copy. Changing them is an error without `reportsChanges`.
   package var indexedColumns: [Int] = []
   /// It returns the old and new values of those columns, for each row in which they change.
@@ -144,7 +148,7 @@ extension UnsafePointer<ShardFragment> {
       && pointee.indexedColumns == other.pointee.indexedColumns
       && pointee.reportsChanges == other.pointee.reportsChanges
       && pointee.ignoresSnapshot == other.pointee.ignoresSnapshot
-      && pointee.keyParameters == other.pointee.keyParameters
+      && pointee.keyParameters == other.pointee.keyParameters && pointee.locksSearch == other.pointee.locksSearch
       && pointee.locksGaps == other.pointee.locksGaps && pointee.counting == other.pointee.counting
       && pointee.resultColumns == other.pointee.resultColumns
   }

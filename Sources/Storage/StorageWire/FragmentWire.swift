@@ -19,7 +19,7 @@ extension ShardFragment {
       parameterRows: Int(wire.parameterRows), locking: WriteLocking(wire: wire.locking),
       resultColumns: Int(wire.resultColumns))
     (movesRows, leavesPartition) = (wire.movesRows, wire.leavesPartition)
-    locksGaps = wire.locksGaps
+    (locksGaps, locksSearch) = (wire.locksGaps, wire.locksSearch)
     indexedColumns = wire.indexedColumns.map(Int.init)
     (reportsChanges, ignoresSnapshot) = (wire.reportsChanges, wire.ignoresSnapshot)
     keyParameters = wire.keyParameters.map(Int.init)
@@ -49,7 +49,7 @@ extension ShardFragment {
       $0.kind = kind.wire
       $0.movesRows = movesRows
       if leavesPartition { $0.leavesPartition = true }
-      $0.locksGaps = locksGaps
+      ($0.locksGaps, $0.locksSearch) = (locksGaps, locksSearch)
       $0.indexedColumns = indexedColumns.map(UInt32.init)
       ($0.reportsChanges, $0.ignoresSnapshot) = (reportsChanges, ignoresSnapshot)
       $0.keyParameters = keyParameters.map(UInt32.init)
@@ -116,6 +116,7 @@ extension ShardFragment.Tablet {
     self.init(
       id: TabletID(rawValue: wire.tabletID), epoch: wire.epoch, definitionIndex: wire.definitionIndex,
       isFormer: wire.isFormer)
+    searchedColumns = ColumnMask(bits: wire.searchedColumns)
   }
 
   package var wire: Kunlog_Storage_V1_TabletReference {
@@ -124,6 +125,7 @@ extension ShardFragment.Tablet {
       $0.epoch = epoch
       $0.definitionIndex = definitionIndex
       $0.isFormer = isFormer
+      $0.searchedColumns = searchedColumns.bits
     }
   }
 }

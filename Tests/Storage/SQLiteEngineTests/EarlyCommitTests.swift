@@ -2,6 +2,7 @@ import Coordination
 import EventLoop
 import Metadata
 import SQLTypes
+import SQLiteEngine
 import StorageEngine
 import Testing
 
@@ -48,7 +49,8 @@ struct EarlyCommitTests {
     #expect(conflict?.error.sqlState == .serializationFailure)
     await fixture.engine.rollback(older)
     // Schema changes run on the file, so they must keep out.
-    #expect(fixture.engine.locks.values.contains { $0.held.contains(TabletID(rawValue: 1)) })
+    let engine = try #require(fixture.engine as? SQLiteEngine)
+    for commit in shown { #expect(engine.lockMode(of: commit.id, on: TabletID(rawValue: 1)) == .shared) }
     if losesLeadership { await fixture.engine.rollbackAll() }
     for commit in shown.map(Optional.some) + [nil] {
       #expect(try await amounts() == [111, 122])

@@ -140,6 +140,8 @@ package struct TabletTarget: Sendable, Hashable {
   package var isFormer = false
   /// nil if its table has no global index.
   package var entries: EntryLayout?
+  /// The bits of `ShardFragment.Tablet.searchedColumns`.
+  package var searchedColumns: UInt64 = 0
   package init(
     tableID: ObjectID, tabletID: TabletID, shardID: ShardID, epoch: UInt64, definitionIndex: UInt64 = 0,
     copies: [ShardID] = []

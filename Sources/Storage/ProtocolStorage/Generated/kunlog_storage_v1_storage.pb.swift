@@ -300,6 +300,10 @@ package nonisolated struct Kunlog_Storage_V1_TabletReference: Sendable {
   /// The tablet has moved to another shard after `ExecuteRequest.read_at`. It is read as this shard had it.
   package var isFormer: Bool = false
 
+  /// The tablet's columns that decide which rows the fragment changes or locks. Column n, from 0, is bit n % 64. See
+  /// `Fragment.locks_search`.
+  package var searchedColumns: UInt64 = 0
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -425,6 +429,12 @@ package nonisolated struct Kunlog_Storage_V1_Fragment: @unchecked Sendable {
   package var locksGaps: Bool {
     get {_storage._locksGaps}
     set {_uniqueStorage()._locksGaps = newValue}
+  }
+
+  /// The same for updates of `searched_columns` that would make it find another row. `locks_gaps` implies it. Older nodes ignore it.
+  package var locksSearch: Bool {
+    get {_storage._locksSearch}
+    set {_uniqueStorage()._locksSearch = newValue}
   }
 
   /// Set if its statement uses several partitions: it fails with 40001 if a row that it would have found at this moment
@@ -2250,7 +2260,7 @@ nonisolated extension Kunlog_Storage_V1_SeriesMethod: SwiftProtobuf._ProtoNamePr
 
 nonisolated extension Kunlog_Storage_V1_TabletReference: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".TabletReference"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}tablet_id\0\u{1}epoch\0\u{3}definition_index\0\u{3}is_former\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}tablet_id\0\u{1}epoch\0\u{3}definition_index\0\u{3}is_former\0\u{3}searched_columns\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2262,6 +2272,7 @@ nonisolated extension Kunlog_Storage_V1_TabletReference: SwiftProtobuf.Message, 
       case 2: try { try decoder.decodeSingularUInt64Field(value: &self.epoch) }()
       case 3: try { try decoder.decodeSingularUInt64Field(value: &self.definitionIndex) }()
       case 4: try { try decoder.decodeSingularBoolField(value: &self.isFormer) }()
+      case 5: try { try decoder.decodeSingularUInt64Field(value: &self.searchedColumns) }()
       default: break
       }
     }
@@ -2280,6 +2291,9 @@ nonisolated extension Kunlog_Storage_V1_TabletReference: SwiftProtobuf.Message, 
     if self.isFormer != false {
       try visitor.visitSingularBoolField(value: self.isFormer, fieldNumber: 4)
     }
+    if self.searchedColumns != 0 {
+      try visitor.visitSingularUInt64Field(value: self.searchedColumns, fieldNumber: 5)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -2288,6 +2302,7 @@ nonisolated extension Kunlog_Storage_V1_TabletReference: SwiftProtobuf.Message, 
     if lhs.epoch != rhs.epoch {return false}
     if lhs.definitionIndex != rhs.definitionIndex {return false}
     if lhs.isFormer != rhs.isFormer {return false}
+    if lhs.searchedColumns != rhs.searchedColumns {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -2295,7 +2310,7 @@ nonisolated extension Kunlog_Storage_V1_TabletReference: SwiftProtobuf.Message, 
 
 nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Fragment"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}tablets\0\u{1}sql\0\u{1}parameters\0\u{3}parameter_columns\0\u{3}parameter_rows\0\u{3}is_write\0\u{3}result_columns\0\u{1}locking\0\u{3}lock_only\0\u{3}unchanged_strength\0\u{3}row_locks\0\u{3}lock_wait\0\u{3}advisory_lock\0\u{1}counting\0\u{3}moves_rows\0\u{3}locks_gaps\0\u{3}began_at\0\u{3}changes_nothing\0\u{3}locks_values\0\u{1}kind\0\u{3}indexed_columns\0\u{3}reports_changes\0\u{3}ignores_snapshot\0\u{3}key_parameters\0\u{2}\u{6}label\0\u{4}\u{5}leaves_partition\0\u{3}skipped_rows\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}tablets\0\u{1}sql\0\u{1}parameters\0\u{3}parameter_columns\0\u{3}parameter_rows\0\u{3}is_write\0\u{3}result_columns\0\u{1}locking\0\u{3}lock_only\0\u{3}unchanged_strength\0\u{3}row_locks\0\u{3}lock_wait\0\u{3}advisory_lock\0\u{1}counting\0\u{3}moves_rows\0\u{3}locks_gaps\0\u{3}began_at\0\u{3}changes_nothing\0\u{3}locks_values\0\u{1}kind\0\u{3}indexed_columns\0\u{3}reports_changes\0\u{3}ignores_snapshot\0\u{3}key_parameters\0\u{2}\u{6}label\0\u{4}\u{5}leaves_partition\0\u{3}skipped_rows\0\u{4}\u{4}locks_search\0")
 
   fileprivate class _StorageClass {
     var _tablets: [Kunlog_Storage_V1_TabletReference] = []
@@ -2316,6 +2331,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
     var _movesRows: Bool = false
     var _leavesPartition: Bool = false
     var _locksGaps: Bool = false
+    var _locksSearch: Bool = false
     var _beganAt: Kunlog_Storage_V1_Timestamp? = nil
     var _changesNothing: Bool = false
     var _kind: Kunlog_Storage_V1_FragmentKind = .unspecified
@@ -2353,6 +2369,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
       _movesRows = source._movesRows
       _leavesPartition = source._leavesPartition
       _locksGaps = source._locksGaps
+      _locksSearch = source._locksSearch
       _beganAt = source._beganAt
       _changesNothing = source._changesNothing
       _kind = source._kind
@@ -2407,6 +2424,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
         case 30: try { try decoder.decodeSingularMessageField(value: &_storage._label) }()
         case 35: try { try decoder.decodeSingularBoolField(value: &_storage._leavesPartition) }()
         case 36: try { try decoder.decodeRepeatedBytesField(value: &_storage._skippedRows) }()
+        case 40: try { try decoder.decodeSingularBoolField(value: &_storage._locksSearch) }()
         default: break
         }
       }
@@ -2500,6 +2518,9 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
       if !_storage._skippedRows.isEmpty {
         try visitor.visitRepeatedBytesField(value: _storage._skippedRows, fieldNumber: 36)
       }
+      if _storage._locksSearch != false {
+        try visitor.visitSingularBoolField(value: _storage._locksSearch, fieldNumber: 40)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -2527,6 +2548,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
         if _storage._movesRows != rhs_storage._movesRows {return false}
         if _storage._leavesPartition != rhs_storage._leavesPartition {return false}
         if _storage._locksGaps != rhs_storage._locksGaps {return false}
+        if _storage._locksSearch != rhs_storage._locksSearch {return false}
         if _storage._beganAt != rhs_storage._beganAt {return false}
         if _storage._changesNothing != rhs_storage._changesNothing {return false}
         if _storage._kind != rhs_storage._kind {return false}

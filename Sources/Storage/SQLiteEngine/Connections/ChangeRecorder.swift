@@ -67,8 +67,8 @@ final class ChangeRecorder {
   private let spill: SpillStore?
   /// Why changes could not be kept. The statement is interrupted then.
   private(set) var failure: SQLError?
-  /// Whether a row was inserted since `reset`.
-  private(set) var hasInserted = false
+  /// Of the changes since `reset`.
+  private(set) var footprint = WriteFootprint()
   var isEnabled = true
   /// Set while a statement runs that locks rows.
   var notesUnchangedRows = false
@@ -116,7 +116,7 @@ final class ChangeRecorder {
   }
 
   func reset() {
-    (failure, hasInserted, proposedRows) = (nil, false, nil)
+    (failure, footprint, proposedRows) = (nil, WriteFootprint(), nil)
     indexedColumns = []
     unchangedRows.reset(header)
     changes.reset(header)
@@ -195,7 +195,7 @@ final class ChangeRecorder {
     } else {
       changes.tail.append(kind.rawValue)
       changes.tail += values
-      if kind == .insert { hasInserted = true }
+      if kind == .insert { footprint.inserts = true }
     }
     guard let spill else { return }
     do throws(SQLError) {
@@ -222,7 +222,9 @@ final class ChangeRecorder {
         }
       isRecorded[column] = differs || isKey[column]
       isRecorded[columnCount + column] = differs
-      if differs { (isChanged, changesKey) = (true, changesKey || isKey[column]) }
+      guard differs else { continue }
+      (isChanged, changesKey) = (true, changesKey || isKey[column])
+      footprint.updatedColumns.insert(column)
     }
     if isChanged {
       counts.changed += 1

@@ -18,7 +18,7 @@ struct ForkWrite: Sendable {
   /// Empty if it changed nothing.
   private(set) var changes = LargeBytes()
   private(set) var columnCount = 0
-  private(set) var hasInserted = false
+  private(set) var footprint = WriteFootprint()
   /// What it must lock: the rows that it has written, including those that an update left unchanged, and unique values.
   private(set) var locks: [TabletLocks.Row] = []
   /// The same for a large statement, whose locks are found a piece at a time. A strength replaces that of the piece's rows.
@@ -40,7 +40,7 @@ struct ForkWrite: Sendable {
     throws(EngineFailure)
   {
     (affected, rows) = (UInt64(fragment.parameterRows), [])
-    (changes, hasInserted, columnCount) = (inserts, true, try connection.tableColumns().names.count)
+    (changes, footprint.inserts, columnCount) = (inserts, true, try connection.tableColumns().names.count)
     if locksRows { try findLocks(fragment, on: connection) }
   }
 
@@ -60,7 +60,7 @@ struct ForkWrite: Sendable {
         try connection.inTransaction(commits: commits) { () throws(EngineFailure) in
           var written = ForkWrite(try connection.write(fragment, session, maximumRowBytes: maximumRowBytes))
           written.changes = connection.recorder?.takeChangeset() ?? []
-          written.hasInserted = connection.recorder?.hasInserted == true
+          written.footprint = connection.recorder?.footprint ?? WriteFootprint()
           written.columnCount = connection.recorder?.columnCount ?? 0
           if locksRows { try written.findLocks(fragment, on: connection) }
           return written
@@ -106,7 +106,7 @@ struct ForkWrite: Sendable {
     _ unchanged: LargeBytes, _ strength: RowLockStrength, _ locking: RowLocking, _ tablet: TabletID
   ) throws(EngineFailure) {
     if !changes.isEmpty { pieces = try changes.pieces().map { ($0, nil) } }
-    for (piece, _) in pieces where locking.hasHiddenKey && hasInserted {
+    for (piece, _) in pieces where locking.hasHiddenKey && footprint.inserts {
       let bytes = try piece.loaded()
       do throws(ChangeReader.Failure) {
         guard let keys = try locking.newHiddenKeys(in: bytes) else { continue }

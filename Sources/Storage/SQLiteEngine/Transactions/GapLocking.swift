@@ -5,32 +5,56 @@ import SQLTypes
 import StorageEngine
 import StorageModel
 
-/// Takes the gap locks of a transaction, and makes its inserts wait for those of others.
+/// Takes the gap lock of a statement, and makes its changes wait for those of other transactions.
 ///
-/// An insert falls into a statement's gaps if the statement gives another result with the new rows than without them. That
-/// needs no analysis of conditions, as for SERIALIZABLE. Whoever comes second waits: the insert, or the statement.
+/// `GapTrial` tells whether changes fall into a statement's gaps. Whoever comes second waits: the change, or the statement.
 @LoopActor
 struct GapLocking {
-  /// A statement waits for an open transaction that has inserted rows and has more changes than this, without looking.
+  /// A statement waits, without looking, for an open transaction that has made a watched write and has more changes than this.
   private static let examinedBytes = 4 << 20
 
-  let engine: SQLiteEngine
-  let transaction: EngineTransaction
+  private let engine: SQLiteEngine
+  private let transaction: EngineTransaction
+  /// The number of the last lock before the statement.
+  private let start: Int
+  /// A tablet in which all of the transaction's row locks are the statement's.
+  private let ownsRowsOf: TabletID?
 
-  /// Changes when a transaction ends that has inserted into a tablet of the fragment.
-  func endedInserts(_ fragment: ShardFragment) -> Int {
-    fragment.locksGaps ? fragment.tablets.reduce(0) { $0 + (engine.history[$1.id]?.endedInserts ?? 0) } : 0
+  init(engine: SQLiteEngine, transaction: EngineTransaction, ownsRowsOf tablet: TabletID? = nil) {
+    (self.engine, self.transaction, start, ownsRowsOf) = (engine, transaction, engine.gapLocks.lastNumber, tablet)
+  }
+
+  /// Changes when a transaction ends that has made a write which the fragment watches.
+  func endedWrites(_ fragment: ShardFragment) -> Int {
+    guard fragment.takesGapLock else { return 0 }
+    return fragment.tablets.reduce(0) {
+      $0 + (engine.history[$1.id]?.endedWrites.count(overlapping: fragment.watchedWrites(in: $1.id)) ?? 0)
+    }
+  }
+
+  /// `lock` for a write that has just run on the loop, if there is nothing to examine.
+  ///
+  /// - Parameter claim: locks its rows.
+  func tryLock(_ fragment: ShardFragment, _ session: ShardSession, claim: () -> Bool) -> Bool {
+    let tablet = fragment.tablets[0].id
+    guard fragment.tablets.count == 1, writers(of: fragment.watchedWrites(in: tablet), in: tablet).isEmpty, claim()
+    else { return false }
+    transaction.view(of: tablet).holdsLocks = true
+    if !engine.gapLocks.covers(fragment, transaction.id) {
+      engine.gapLocks.add(fragment, session, for: transaction.id, savepoint: transaction.savepoints.last)
+    }
+    return true
   }
 
   /// For a query whose rows the compute node locks afterwards.
   func lockBeforeReading(_ fragment: ShardFragment, _ session: ShardSession) async throws(EngineFailure) {
-    while try await !lock(fragment, session, readAfter: endedInserts(fragment)) {}
+    while try await !lock(fragment, session, readAfter: endedWrites(fragment)) {}
   }
 
-  /// Locks the gaps of a statement that has run. False: it must run again, because it may have missed a new row.
+  /// Locks the gaps of a statement that has run. False: it must run again, because it may have missed a row.
   ///
-  /// - Parameter inserts: `endedInserts` before it ran.
-  func lock(_ fragment: ShardFragment, _ session: ShardSession, readAfter inserts: Int) async throws(EngineFailure)
+  /// - Parameter ended: `endedWrites` before it ran.
+  func lock(_ fragment: ShardFragment, _ session: ShardSession, readAfter ended: Int) async throws(EngineFailure)
     -> Bool
   {
     guard !engine.gapLocks.covers(fragment, transaction.id) else { return true }
@@ -40,96 +64,80 @@ struct GapLocking {
       try await engine.lock(tablet, .shared, transaction)
       transaction.view(of: tablet).holdsLocks = true
     }
-    let gap = engine.gapLocks.add(fragment, session, for: transaction.id, savepoint: transaction.savepoints.last)
+    var gap = engine.gapLocks.add(fragment, session, for: transaction.id, savepoint: transaction.savepoints.last)
     do throws(EngineFailure) {
       for tablet in tablets {
-        for other in inserters(into: tablet) where other !== transaction {
+        gap.watched = fragment.watchedWrites(in: tablet)
+        for other in writers(of: gap.watched, in: tablet) {
           guard await other.isSealed ? true : disturbs(gap, other, tablet) else { continue }
           guard fragment.lockWait == .block || other.isSealed else {
             throw EngineFailure(error: .rowNotFree, tabletID: tablet)
           }
-          // An open one may have more rows to insert, and must not wait for this statement in turn.
+          // An open one may have more rows to write, and must not wait for this statement in turn.
           let givesWay = !other.isSealed
-          if givesWay { engine.gapLocks.remove(gap) }
+          if givesWay { giveWay() }
           try await waitForEnd(of: other.id, tablet)
           if givesWay { return false }
         }
       }
     } catch {
-      engine.gapLocks.remove(gap)
+      engine.gapLocks.removeAll(of: transaction.id, after: start)
       throw error
     }
-    return endedInserts(fragment) == inserts
+    return endedWrites(fragment) == ended
   }
 
-  private func inserters(into tablet: TabletID) -> [EngineTransaction] {
+  /// Releases what the statement has locked, before it waits and runs again.
+  private func giveWay() {
+    engine.gapLocks.removeAll(of: transaction.id, after: start)
+    if let ownsRowsOf { engine.tabletLocks.releaseRows(of: ownsRowsOf, by: .transaction(transaction.id)) }
+  }
+
+  private func writers(of watched: WriteFootprint, in tablet: TabletID) -> [EngineTransaction] {
     engine.tabletLocks.table.holders(of: tablet).compactMap { $0.transaction.flatMap { engine.transactions[$0] } }
-      .filter { $0.views[tablet]?.hasInserted == true }
+      .filter { $0 !== transaction && $0.views[tablet]?.footprint.overlaps(watched) == true }
   }
 
   private func disturbs(_ gap: GapLocks.Lock, _ other: EngineTransaction, _ tablet: TabletID) async -> Bool {
-    guard let own = other.views[tablet]?.own, own.mark > 0 else { return false }
-    guard own.all.count <= Self.examinedBytes else { return true }
-    return await disturbed([gap], by: own, in: tablet).map { !$0.isEmpty } ?? true
+    guard let view = other.views[tablet], view.own.mark > 0 else { return false }
+    guard view.own.all.count <= Self.examinedBytes else { return true }
+    return await GapTrial(view.own, view.footprint, in: tablet, engine).disturbed([gap])?.isEmpty != true
   }
 
-  /// Waits for the first transaction into whose gaps a statement's new rows fall. False if there is none; no turn of the
+  /// Waits for the first transaction into whose gaps a statement's rows fall. False if there is none; no turn of the
   /// loop has then passed since the last gap was looked at.
   ///
   /// - Parameter lastGap: the number of the last lock that was looked at.
-  func waitForGap(of written: ForkWrite, _ tablet: TabletID, after lastGap: inout Int) async throws(EngineFailure)
+  func waitForGap(of written: ForkWrite, by fragment: ShardFragment, after lastGap: inout Int)
+    async throws(EngineFailure)
     -> Bool
   {
-    guard written.hasInserted else { return false }
-    while case let gaps = engine.gapLocks.locks(on: tablet, after: lastGap, against: transaction.id),
+    let (tablet, footprint) = (fragment.tablets[0].id, written.footprint)
+    while case let gaps = engine.gapLocks.locks(
+      on: tablet, watching: footprint, after: lastGap, against: transaction.id),
       let last = gaps.last
     {
       lastGap = last.number
       // New rows seldom need the transaction's earlier changes, which may be many.
+      let own = transaction.view(of: tablet).own
       var found: [GapLocks.Lock]?
-      for var changes in [OwnChanges(), transaction.view(of: tablet).own] where found == nil {
+      for var changes in footprint.updatedColumns.isEmpty ? [OwnChanges(), own] : [own] where found == nil {
         changes.append(written.changes, columnCount: written.columnCount)
-        found = await disturbed(gaps, by: changes, in: tablet)
+        found = await GapTrial(changes, footprint, in: tablet, engine).disturbed(gaps)
       }
       if let stop = transaction.stop { throw EngineFailure(error: stop) }
       // If they do not fit the newest rows, a commit has come between, and the statement runs again.
       guard let found else { return true }
-      guard let holder = found.first?.owner else { continue }
+      // Of two statements that fall into each other's gaps, only the first to get here waits.
+      guard let holder = found.first(where: { engine.gapLocks.isHeld($0, on: tablet) })?.owner else { continue }
+      giveWay()
+      guard fragment.lockWait == .block || footprint.inserts else {
+        throw EngineFailure(error: .rowNotFree, tabletID: tablet)
+      }
       try await waitForEnd(of: holder, tablet)
       return true
     }
     return false
-  }
-
-  /// The locks whose statements give other results after the changes; nil if those do not fit the committed rows.
-  private func disturbed(_ gaps: [GapLocks.Lock], by changes: OwnChanges, in tablet: TabletID) async -> [GapLocks.Lock]?
-  {
-    let histories = Set(gaps.flatMap { $0.statement?.fragment.tabletIDs ?? [] } + [tablet]).compactMap {
-      try? engine.history(of: $0)
-    }
-    for history in histories { history.watchers += 1 }
-    defer { for history in histories { history.watchers -= 1 } }
-    // Both see the same commits.
-    let (before, after) = (trial(), trial())
-    after.views[tablet] = TabletView(changes)
-    guard (try? await engine.forks(of: [tablet], after).value()) != nil else { return nil }
-    var found: [GapLocks.Lock] = []
-    for gap in gaps {
-      if let statement = gap.statement, let former = try? await engine.digest(of: statement, in: before),
-        (try? await engine.digest(of: statement, in: after)) == former
-      {
-        continue
-      }
-      found.append(gap)
-    }
-    return found
-  }
-
-  /// A transaction that nobody else knows.
-  private func trial() -> EngineTransaction {
-    let trial = EngineTransaction(id: TransactionName([]), options: TransactionOptions(isRepeatableRead: true))
-    trial.snapshot = engine.history.present
-    return trial
   }
 
   /// Waits for a row that stands for the other transaction, so that deadlocks are found and timeouts apply. It also ends when

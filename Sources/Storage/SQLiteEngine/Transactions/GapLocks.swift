@@ -3,7 +3,7 @@ import Metadata
 import StorageEngine
 import StorageModel
 
-/// The statements whose results must not be changed by others' inserts, until their transactions end.
+/// The statements whose results must not be changed by others' inserts and updates, until their transactions end.
 struct GapLocks {
   struct Lock {
     /// Ascends.
@@ -11,38 +11,52 @@ struct GapLocks {
     let owner: TransactionName
     /// The owner's innermost savepoint when it took the lock.
     let savepoint: UInt32?
-    /// nil: it keeps out all inserts.
+    /// nil: it keeps out all watched writes.
     let statement: TransactionReads.Statement?
+    /// In the tablet under which it is listed.
+    var watched = WriteFootprint()
   }
 
-  /// Each insert of another transaction runs them all twice. Beyond this number, one lock on all gaps takes their place.
+  /// Each watched write of another transaction runs them all twice. Beyond this number, one lock on all gaps takes their place.
   static let maximumPerTablet = 256
 
   private var locks: [TabletID: [Lock]] = [:]
-  private var lastNumber = 0
+  private(set) var lastNumber = 0
 
   /// Whether the owner's locks cover the fragment.
   func covers(_ fragment: ShardFragment, _ owner: TransactionName) -> Bool {
     fragment.tabletIDs.allSatisfy { tablet in
-      locks[tablet]?.contains { $0.owner == owner && ($0.statement == nil || $0.statement?.fragment == fragment) }
-        == true
+      locks[tablet]?.contains {
+        $0.owner == owner
+          && ($0.statement.map { $0.fragment == fragment } ?? $0.watched.contains(fragment.watchedWrites(in: tablet)))
+      } == true
     }
   }
 
   /// Locks the gaps in all tablets of the fragment.
+  @discardableResult
   mutating func add(_ fragment: ShardFragment, _ session: ShardSession, for owner: TransactionName, savepoint: UInt32?)
     -> Lock
   {
     lastNumber += 1
     let isFull = fragment.tabletIDs.contains { locks[$0]?.count { $0.owner == owner } ?? 0 >= Self.maximumPerTablet }
-    let lock = Lock(
+    var lock = Lock(
       number: lastNumber, owner: owner, savepoint: savepoint,
       statement: isFull ? nil : TransactionReads.Statement(fragment: fragment, session: session, marks: [:]))
-    for tablet in Set(fragment.tabletIDs) { locks[tablet, default: []].append(lock) }
+    for tablet in fragment.distinctTablets {
+      lock.watched = fragment.watchedWrites(in: tablet)
+      locks[tablet, default: []].append(lock)
+    }
     return lock
   }
 
-  mutating func remove(_ lock: Lock) { remove { $0.number == lock.number } }
+  func isHeld(_ lock: Lock, on tablet: TabletID) -> Bool {
+    locks[tablet]?.contains { $0.number == lock.number } == true
+  }
+
+  mutating func removeAll(of owner: TransactionName, after number: Int) {
+    remove { $0.owner == owner && $0.number > number }
+  }
 
   mutating func removeAll(of owner: TransactionName) { if !locks.isEmpty { remove { $0.owner == owner } } }
 
@@ -58,8 +72,10 @@ struct GapLocks {
     }
   }
 
-  /// The locks of other transactions on a tablet that are younger than the one with this number.
-  func locks(on tablet: TabletID, after number: Int, against owner: TransactionName) -> [Lock] {
-    locks[tablet]?.filter { $0.number > number && $0.owner != owner } ?? []
+  /// The locks of other transactions that watch such a write, and are younger than the one with this number.
+  func locks(on tablet: TabletID, watching write: WriteFootprint, after number: Int = 0, against owner: TransactionName)
+    -> [Lock]
+  {
+    locks[tablet]?.filter { $0.number > number && $0.owner != owner && $0.watched.overlaps(write) } ?? []
   }
 }

@@ -14,7 +14,7 @@ extension SQLiteEngine {
 
   /// A run of a locking query, with what others had done before it.
   private struct LockingRun {
-    let inserts: Int
+    let endedWrites: Int
     /// The commits of each locked tablet.
     let seen: [Moment]
     let query: FragmentProgress
@@ -55,7 +55,7 @@ extension SQLiteEngine {
     of fragment: ShardFragment, _ histories: [TabletHistory], _ transaction: EngineTransaction, _ session: ShardSession
   ) throws(EngineFailure) -> LockingRun {
     LockingRun(
-      inserts: GapLocking(engine: self, transaction: transaction).endedInserts(fragment),
+      endedWrites: GapLocking(engine: self, transaction: transaction).endedWrites(fragment),
       seen: histories.map(\.applied),
       query: try readFreeRows(fragment, transaction, session))
   }
@@ -121,7 +121,7 @@ extension SQLiteEngine {
           rows, history, seen: seen, transaction, waitsForAll: isRepeated, isInOrder: true)
       }
       guard areStable else { continue }
-      if fragment.locksGaps, try await !gaps.lock(fragment, session, readAfter: run.inserts) { continue }
+      if fragment.locksGaps, try await !gaps.lock(fragment, session, readAfter: run.endedWrites) { continue }
       for (tablet, rows) in wanted {
         transaction.view(of: tablet).holdsLocks = true
         if isRepeated { for row in rows { former[tablet]?.remove(row.key) } }

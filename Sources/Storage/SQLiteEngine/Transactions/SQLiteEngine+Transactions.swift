@@ -105,7 +105,12 @@ extension SQLiteEngine {
     return changed
   }
 
-  package func changesAtOnce(of id: TransactionName) -> [TabletChangeset]? { transactions[id]?.sealAtOnce() }
+  package func changesAtOnce(of id: TransactionName) -> [TabletChangeset]? {
+    guard let changes = transactions[id]?.sealAtOnce() else { return nil }
+    // Whatever is written from now on follows it in the log.
+    gapLocks.removeAll(of: id)
+    return changes
+  }
 
   package func keepLocks(of id: TransactionName) -> Bool {
     guard let transaction = transactions[id], !transaction.isAdopted else { return false }
@@ -199,8 +204,12 @@ extension SQLiteEngine {
     transaction.view(of: tablet).holdsLocks = true
   }
 
+  package func lockMode(of id: TransactionName, on tablet: TabletID) -> LockTable.Mode? {
+    tabletLocks.table.mode(of: .transaction(id), on: tablet)
+  }
+
   func hasLockedWhole(_ tablet: TabletID, _ transaction: EngineTransaction) -> Bool {
-    tabletLocks.table.mode(of: .transaction(transaction.id), on: tablet) == .exclusive
+    lockMode(of: transaction.id, on: tablet) == .exclusive
       && transaction.snapshot?.covers(history[tablet]?.last ?? .zero) != false
   }
 
@@ -288,7 +297,9 @@ extension SQLiteEngine {
   func endViews(of transaction: EngineTransaction) {
     tabletLocks.forgetMarks(.transaction(transaction.id))
     gapLocks.removeAll(of: transaction.id)
-    for (tablet, view) in transaction.views where view.hasInserted { history[tablet]?.endedInserts += 1 }
+    for (tablet, view) in transaction.views where !view.footprint.isEmpty {
+      history[tablet]?.endedWrites.add(view.footprint)
+    }
     for view in transaction.views.values { view.openFork?.commit() }
     transaction.views = [:]
   }

@@ -12,7 +12,7 @@ import StorageModel
 struct TabletWrite {
   /// A run of a write, with what others had done before it.
   private struct Run {
-    let inserts: Int
+    let endedWrites: Int
     let seen: Moment
     let outcome: Eventual<ForkWriter.Outcome>
   }
@@ -61,7 +61,7 @@ struct TabletWrite {
     let staysOpen =
       view.own.mark > 0 && fragment.tablets.count == 1 && transaction.snapshot == nil && view.own.definitions.isEmpty
     return Run(
-      inserts: GapLocking(engine: engine, transaction: transaction).endedInserts(fragment), seen: history.applied,
+      endedWrites: GapLocking(engine: engine, transaction: transaction).endedWrites(fragment), seen: history.applied,
       outcome: try ForkWriter(engine, transaction, view).run(fragment, session, openFor: staysOpen ? history : nil))
   }
 
@@ -70,13 +70,17 @@ struct TabletWrite {
   private func tryKeep(
     _ written: ForkWrite, of fragment: ShardFragment, _ session: ShardSession, _ unseen: UnseenCommits
   ) -> Bool {
-    guard !fragment.followsRows, !written.leavesGaps(fragment),
+    guard !fragment.followsRows,
       written.obstacles.isEmpty, written.pieces.isEmpty, written.rows.count <= 1,
-      !written.hasInserted || engine.gapLocks.locks(on: tablet, after: 0, against: transaction.id).isEmpty,
+      engine.gapLocks.locks(on: tablet, watching: written.footprint, against: transaction.id).isEmpty,
       written.newHiddenKeys == nil || written.changes.count <= SQLiteEngine.briefChangeBytes
     else { return false }
     func keep(_ written: ForkWrite, areAsRun: Bool) -> Bool {
-      guard engine.tryClaim(written.locks, tablet, transaction, unseen) else { return false }
+      func claim() -> Bool { engine.tryClaim(written.locks, tablet, transaction, unseen) }
+      let isLocked =
+        written.leavesGaps(fragment)
+        ? GapLocking(engine: engine, transaction: transaction).tryLock(fragment, session, claim: claim) : claim()
+      guard isLocked else { return false }
       view.keep(written, label: session.logsWholeRows ? fragment.label : nil, areAsRun: areAsRun, seen: history.last)
       return true
     }
@@ -107,7 +111,8 @@ struct TabletWrite {
   private func change(_ fragment: ShardFragment, after first: Run, _ session: ShardSession) async throws(EngineFailure)
     -> ForkWrite
   {
-    let gaps = GapLocking(engine: engine, transaction: transaction)
+    let ownsRows = !view.holdsLocks && transaction.savepoints.isEmpty
+    let gaps = GapLocking(engine: engine, transaction: transaction, ownsRowsOf: ownsRows ? tablet : nil)
     let obstacles = Obstacles(engine: engine, transaction: transaction)
     var isRepeated = false
     while true {
@@ -132,18 +137,25 @@ struct TabletWrite {
           }
         }
         if written.newHiddenKeys != nil { areAsRun = try await written.number(history, transaction, engine) }
-        // Who holds a gap may want to insert the same key, so new rows wait before they are locked.
+        // A gap's holder may want to write the same rows, so they wait before they are locked. An update does so only once, or it
+        // might never get a contended row.
         var lastGap = 0
-        if written.hasInserted, try await gaps.waitForGap(of: written, tablet, after: &lastGap) { continue }
+        if written.footprint.inserts || !isRepeated,
+          try await gaps.waitForGap(of: written, by: fragment, after: &lastGap)
+        {
+          continue
+        }
         do throws(EngineFailure) {
-          guard try await claim(written, by: fragment, seen: seen, isRepeated: isRepeated) else {
+          guard try await claim(written, by: fragment, seen: seen, isRepeated: isRepeated, ownsRows: ownsRows) else {
             continue
           }
         } catch {
           throw await violation(by: fragment, written, session, insteadOf: error)
         }
-        if written.leavesGaps(fragment), try await !gaps.lock(fragment, session, readAfter: run.inserts) { continue }
-        if written.hasInserted, try await gaps.waitForGap(of: written, tablet, after: &lastGap) { continue }
+        if written.leavesGaps(fragment), try await !gaps.lock(fragment, session, readAfter: run.endedWrites) {
+          continue
+        }
+        if try await gaps.waitForGap(of: written, by: fragment, after: &lastGap) { continue }
       }
       view.keep(written, label: session.logsWholeRows ? fragment.label : nil, areAsRun: areAsRun, seen: history.last)
       return written
@@ -151,7 +163,7 @@ struct TabletWrite {
   }
 
   /// Locks the rows that a statement has written. False: it must run again.
-  private func claim(_ written: ForkWrite, by fragment: ShardFragment, seen: Moment, isRepeated: Bool)
+  private func claim(_ written: ForkWrite, by fragment: ShardFragment, seen: Moment, isRepeated: Bool, ownsRows: Bool)
     async throws(EngineFailure) -> Bool
   {
     func claimRows(_ rows: [TabletLocks.Row]) async throws(EngineFailure) -> Bool {
@@ -162,7 +174,8 @@ struct TabletWrite {
       {
         throw EngineFailure(error: .rowNotFree, tabletID: tablet)
       }
-      let stands = try await lock(rows, fragment, seen: seen, isRepeated: isRepeated, areAll: written.pieces.isEmpty)
+      let stands = try await lock(
+        rows, fragment, seen: seen, isRepeated: isRepeated, areAll: ownsRows && written.pieces.isEmpty)
       if stands, fragment.movesRows {
         let move: RowMove = fragment.leavesPartition ? .toPartition : .toPiece
         view.movedRows.merge(rows.map { ($0.name, move) }) { $1 }
@@ -184,7 +197,7 @@ struct TabletWrite {
   private func lock(_ rows: [TabletLocks.Row], _ fragment: ShardFragment, seen: Moment, isRepeated: Bool, areAll: Bool)
     async throws(EngineFailure) -> Bool
   {
-    let mayGiveWay = areAll && !view.holdsLocks && transaction.savepoints.isEmpty && !fragment.kind.changesNothing
+    let mayGiveWay = areAll && !fragment.kind.changesNothing
     var (rows, hasGivenWay) = (rows, false)
     while true {
       do throws(EngineFailure) {
@@ -262,7 +275,7 @@ extension ShardFragment {
 extension ForkWrite {
   /// Whether it has gaps to lock. A row that was found by its key leaves none.
   fileprivate func leavesGaps(_ fragment: ShardFragment) -> Bool {
-    fragment.locksGaps && (fragment.locking != .keyedRows || !hasLocks)
+    fragment.takesGapLock && (fragment.locking != .keyedRows || !hasLocks)
   }
 }
 

@@ -98,8 +98,8 @@ final class TabletHistory {
   private var commits: [Commit?] = []
   /// The place of the oldest commit that is kept.
   private var first = 0
-  /// Counts the transactions that have inserted rows and have ended.
-  var endedInserts = 0
+  /// What the transactions that have ended had written.
+  var endedWrites = WriteFootprint.Counter()
   /// Statements that will ask what was committed while they ran.
   var watchers = 0
 

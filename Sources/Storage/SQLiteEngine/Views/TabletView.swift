@@ -62,8 +62,8 @@ final class TabletView {
   var limit: Int?
   /// Whether it has locked rows or the whole tablet, even without changing them.
   var holdsLocks = false
-  /// Whether it has inserted rows, even if they are undone.
-  private(set) var hasInserted = false
+  /// Of all its changes, even undone ones.
+  private(set) var footprint = WriteFootprint()
   /// Covers the commits that its writes have seen.
   private(set) var writtenAfter = Moment.zero
   /// The rows that it has written although they had changed since a snapshot, by `Row.name`, among its changes up to the
@@ -208,7 +208,7 @@ final class TabletView {
     guard !written.changes.isEmpty else { return }
     own.append(written.changes, columnCount: written.columnCount, label: label)
     writtenAfter = seen
-    if written.hasInserted { hasInserted = true }
+    footprint.formUnion(written.footprint)
     guard areAsRun else { return }
     withCurrent { [mark = own.mark] in
       $0?.surplus = []

@@ -60,8 +60,8 @@ extension ExecuteCall {
     entry.isCommitting = true
     awaitLog()
     let group = groupTablet.flatMap { takesGuests ? service.groupCommit.gather(for: $0, in: id) : nil }
-    guard let group, !group.candidates.isEmpty else { return log(entry, group) }
-    LoopActor.start { [self] in log(entry, await service.groupCommit.complete(group, in: id, service.engine)) }
+    guard let group, !group.isComplete else { return log(entry, group) }
+    LoopActor.start { [self] in log(entry, await service.groupCommit.complete(group, service.engine)) }
   }
 
   private func log(_ entry: OpenTransactions.Entry, _ group: GroupCommit.Group?) {
@@ -78,7 +78,7 @@ extension ExecuteCall {
   }
 
   /// From now on only the commit ends the transaction.
-  private func awaitLog() { (step, mayHaveCommitted, entry, transaction) = (.parked, true, nil, nil) }
+  func awaitLog() { (step, mayHaveCommitted, entry, transaction) = (.parked, true, nil, nil) }
 
   private func end(_ group: GroupCommit.Group?, _ outcome: Result<UInt64, Stop>) {
     if let group { service.groupCommit.end(group) }
@@ -138,35 +138,21 @@ extension ExecuteCall {
     return nil
   }
 
-  /// Takes its steps up to the commit in another single write's transaction. False: it would wait or fail, and has had no effect.
-  func join(_ host: TransactionName) -> Bool {
+  /// Takes its steps up to the commit in another single write's transaction. If the wait fails or is dropped, the write has had no effect.
+  func run(asGuestOf host: TransactionName) -> Wait? {
     (step, transaction) = (.admit, host)
-    defer { transaction = nil }
-    guard advance(upTo: .endStatement) == nil else { return false }
-    awaitLog()
-    return true
+    return advance(upTo: .endStatement)
   }
 
-  var searches: Bool { fragments[0].locking == .rows && fragments[0].kind == .change }
+  /// A guest waits only for workers, because its whole group waits with it. It sends nothing before the commit.
+  var isGuest: Bool { shape.isSingleWrite && entry == nil }
+
+  func restartAlone() {
+    (transaction, pending, pendingBytes) = (nil, ShardResponse(), 0)
+    LoopActor.post { [self] in proceed(at: .admit) }
+  }
 
   var writesOneRow: Bool { fragments[0].locking == .keyedRows && fragments[0].parameterRows <= 1 }
-
-  /// The same, but it waits for the engine. Its row is not sent before the commit.
-  func joinOnWorker(_ host: TransactionName) async -> Bool {
-    (step, transaction) = (.admit, host)
-    defer { transaction = nil }
-    guard advance(upTo: .runFragments) == nil, !service.hasUnsettled(fragments[0].tabletIDs) else { return false }
-    var batches: [EncodedRows] = []
-    let affected = try? await service.engine.execute(fragments[0], in: host, session: session) {
-      batches.append($0)
-      return true
-    }
-    guard let affected else { return false }
-    for rows in batches { add(rows) }
-    endFragment(affected: affected)
-    awaitLog()
-    return true
-  }
 }
 
 extension Kunlog_Storage_V1_CommitResponse {

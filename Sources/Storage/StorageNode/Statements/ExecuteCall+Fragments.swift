@@ -96,6 +96,9 @@ extension ExecuteCall {
   }
 
   private func settle(_ tablets: [TabletID]) async throws(EngineFailure) -> Bool {
+    if isGuest, service.hasUnsettled(tablets) {
+      throw EngineFailure(error: SQLError(.lockNotAvailable, "a group does not wait for other commits"))
+    }
     do { return try await service.settle(tablets) } catch { throw EngineFailure(error: error) }
   }
 
@@ -105,7 +108,7 @@ extension ExecuteCall {
     if !service.machine.isLeader, !isAtFollower { throw .notLeader }
     // The transaction has done nothing else here, so the client can replan.
     let isFirst = fragments[..<nextFragment].allSatisfy { !$0.isWrite && $0.rowLocks.isEmpty }
-    if isFirst || request.commit || !request.continues { try await replanWhereMoved(failure) }
+    if !isGuest, isFirst || request.commit || !request.continues { try await replanWhereMoved(failure) }
     throw .failure(Failures.message(failure.forClients, fragment: nextFragment))
   }
 
@@ -138,13 +141,13 @@ extension ExecuteCall {
     nextFragment += 1
   }
 
-  func endFragment(affected: UInt64) {
+  private func endFragment(affected: UInt64) {
     pending.done.append(.init(fragment: nextFragment, affected: affected))
     if request.commit { affectedRows.append(affected) }
     nextFragment += 1
   }
 
-  func add(_ rows: EncodedRows) {
+  private func add(_ rows: EncodedRows) {
     pending.rows.append(.init(fragment: nextFragment, count: rows.count, values: rows.bytes, isReport: rows.isReport))
     pendingBytes += rows.bytes.count
   }
@@ -152,7 +155,7 @@ extension ExecuteCall {
   /// Adds rows to the answer. Waits if the client is slow; false if it is gone.
   private func send(_ rows: EncodedRows) async -> Bool {
     add(rows)
-    return pendingBytes < Self.messageBytes ? true : await flush()
+    return pendingBytes < Self.messageBytes || isGuest ? true : await flush()
   }
 
   private func flush() async -> Bool {

@@ -249,7 +249,7 @@ final class ExecuteCall {
 
   private func end() {
     if shape.hasSnapshot, !request.snapshot.hold.isEmpty { service.prepared.release(Array(request.snapshot.hold)) }
-    if let tablet = groupTablet, searches || hasWaited { service.groupCommit.endTurn(of: id, on: tablet) }
+    if hasWaited, let tablet = groupTablet { service.groupCommit.endHeadStart(of: id, on: tablet) }
     service.ended(self)
     onEnd.take()?()
   }

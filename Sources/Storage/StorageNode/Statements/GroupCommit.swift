@@ -9,36 +9,43 @@ import StorageEngine
 /// others run in its transaction. One that would wait for a lock, take long or fail there runs in a transaction of its own
 /// instead.
 ///
-/// Writes that search for their rows take turns, because row locks do not keep them from missing each other's changes.
+/// Groups and their timers affect only speed. The engine's locks isolate the writes.
 @LoopActor
 final class GroupCommit {
-  /// A group that is being logged.
+  /// The writes that share a transaction.
   struct Group {
     fileprivate let tablet: TabletID
     fileprivate let host: TransactionName
     fileprivate let round: Int
     /// The writes besides the first.
     fileprivate(set) var guests: [ExecuteCall] = []
-    /// Those that `complete` has yet to run, on a worker.
-    fileprivate(set) var candidates: [ExecuteCall] = []
+    /// The writes that have yet to run.
+    fileprivate var candidates: ArraySlice<ExecuteCall> = []
+    /// The write that waits for a worker.
+    fileprivate var running: (write: ExecuteCall, wait: ExecuteCall.Wait)?
+
+    var isComplete: Bool { running == nil }
+  }
+
+  /// Why a tablet's writes stay in the queue. An idle tablet has no state.
+  private enum State {
+    /// The first write has left the loop. If the writers of one row all started now, they would commit one by one.
+    case starting(TransactionName, LoopTimer)
+    /// There are several groups if a write has outlasted its head start.
+    case committing(groups: Int)
   }
 
   private static let maximumGuests = 256
-  /// A write that takes longer does not hold up others any further.
+  /// How long a group waits for workers.
   private static let patienceMilliseconds = 100
-  /// How long the queue waits for a first write that has left the loop. Writers of one row would otherwise all start, wait for
-  /// each other's locks, and commit one by one.
+  /// How long a tablet stays `starting`.
   private static let headStartMilliseconds = 2
 
   private let rounds = CommitRounds()
   private var queue: [(tablet: TabletID, write: ExecuteCall)] = []
-  /// The tablet of each group that is being logged.
-  private var busyTablets: [TabletID] = []
-  /// The transaction in which writes may search the tablet.
-  private var turns: [TabletID: (holder: TransactionName, timer: LoopTimer?)] = [:]
-  private var headStarts: [TabletID: LoopTimer] = [:]
+  private var states: [TabletID: State] = [:]
   private var isScheduled = false
-  /// Of the guests in those groups.
+  /// The names of the guests in all groups.
   private(set) var guestNames: Set<TransactionName> = []
 
   func enqueue(_ write: ExecuteCall, for tablet: TabletID) {
@@ -48,91 +55,87 @@ final class GroupCommit {
 
   /// Runs the tablet's queued writes in a transaction that is about to commit. Call `end` when its outcome is known.
   func gather(for tablet: TabletID, in host: TransactionName) -> Group {
+    switch states.updateValue(.committing(groups: 1), forKey: tablet) {
+    case .starting(_, let timer): timer.cancel()
+    case .committing(let groups): states[tablet] = .committing(groups: groups + 1)
+    case nil: break
+    }
     var group = Group(tablet: tablet, host: host, round: rounds.join())
-    busyTablets.append(tablet)
-    var maySearch = turns[tablet].map { $0.holder == host } ?? true
-    if maySearch { turns[tablet]?.timer?.cancel() }
+    guard !queue.isEmpty else { return group }
     queue.removeAll { (queued, write) in
-      guard queued == tablet, group.guests.count + group.candidates.count < Self.maximumGuests else { return false }
-      guard maySearch || !write.searches else { return false }
-      let hasJoined = write.join(host)
-      if write.searches, hasJoined {
-        turns[tablet] = (host, nil)
-      } else if write.searches {
-        maySearch = false
-        guard turns[tablet] == nil else { return false }
-        beginTurn(of: write.id, on: tablet)
-      }
-      if !hasJoined, write.writesOneRow { group.candidates.append(write) } else { place(write, hasJoined, &group) }
+      guard queued == tablet, group.candidates.count < Self.maximumGuests else { return false }
+      group.candidates.append(write)
       return true
     }
+    // Searches run before the first wait, while the host's snapshot still has all commits.
+    _ = group.candidates.partition { $0.writesOneRow }
+    runCandidates(of: &group)
     return group
   }
 
-  func complete(_ group: Group, in host: TransactionName, _ engine: any StorageEngine) async -> Group {
-    var group = group
+  /// Runs the rest of a group that is not complete.
+  func complete(_ group: Group, _ engine: any StorageEngine) async -> Group {
+    var (group, isLate) = (group, false)
     // A wait with the rows of other sessions held could cause a deadlock.
-    engine.setLockTimeout(-1, of: host)
-    for write in exchange(&group.candidates, with: []) {
-      let timer = LoopTimer(afterMilliseconds: Self.patienceMilliseconds) { engine.interrupt(host) }
-      place(write, await write.joinOnWorker(host), &group)
-      timer.cancel()
+    engine.setLockTimeout(-1, of: group.host)
+    let timer = LoopTimer(afterMilliseconds: Self.patienceMilliseconds) { [host = group.host] in
+      isLate = true
+      engine.interrupt(host)
     }
+    defer { timer.cancel() }
+    while let (write, wait) = group.running.take() {
+      place(write, hasRun: (try? await wait()) != nil, in: &group)
+      if !isLate { runCandidates(of: &group) }
+    }
+    queue.insert(contentsOf: exchange(&group.candidates, with: []).map { (group.tablet, $0) }, at: 0)
     return group
   }
 
-  private func place(_ write: ExecuteCall, _ hasJoined: Bool, _ group: inout Group) {
-    guard hasJoined else { return LoopActor.post { write.proceed(at: .admit) } }
+  /// Stops at the first write that is worth waiting for.
+  private func runCandidates(of group: inout Group) {
+    while let write = group.candidates.popFirst() {
+      let wait = write.run(asGuestOf: group.host)
+      if let wait, write.step == .runFragments, write.writesOneRow { return group.running = (write, wait) }
+      place(write, hasRun: wait == nil, in: &group)
+    }
+  }
+
+  private func place(_ write: ExecuteCall, hasRun: Bool, in group: inout Group) {
+    guard hasRun else { return write.restartAlone() }
+    write.awaitLog()
     group.guests.append(write)
     guestNames.insert(write.id)
   }
 
   func end(_ group: Group) {
     for guest in group.guests { guestNames.remove(guest.id) }
-    if let place = busyTablets.firstIndex(of: group.tablet) { busyTablets.remove(at: place) }
-    rounds.leave(group.round)
-    endTurn(of: group.host, on: group.tablet)
-  }
-
-  private func beginTurn(of holder: TransactionName, on tablet: TabletID) {
-    // The holder may be waiting for a lock, and so may each of the others.
-    let timer = LoopTimer(afterMilliseconds: Self.patienceMilliseconds) { [self] in
-      turns[tablet] = nil
-      queue.removeAll { (queued, write) in
-        guard queued == tablet, write.searches else { return false }
-        LoopActor.post { write.proceed(at: .admit) }
-        return true
-      }
+    if case .committing(let groups) = states.removeValue(forKey: group.tablet), groups > 1 {
+      states[group.tablet] = .committing(groups: groups - 1)
     }
-    turns[tablet] = (holder, timer)
+    rounds.leave(group.round)
+    schedule()
   }
 
-  func endTurn(of holder: TransactionName, on tablet: TabletID) {
-    if turns[tablet]?.holder == holder { turns.removeValue(forKey: tablet)?.timer?.cancel() }
-    endHeadStart(on: tablet)
-  }
-
-  private func endHeadStart(on tablet: TabletID) {
-    headStarts.removeValue(forKey: tablet)?.cancel()
-    if !queue.isEmpty { schedule() }
-  }
-
-  private func mayStart(_ write: ExecuteCall, on tablet: TabletID) -> Bool {
-    !busyTablets.contains(tablet) && headStarts[tablet] == nil && (!write.searches || turns[tablet] == nil)
+  /// The queue no longer waits for this write to gather a group.
+  func endHeadStart(of write: TransactionName, on tablet: TabletID) {
+    guard case .starting(write, let timer) = states[tablet] else { return }
+    timer.cancel()
+    states[tablet] = nil
+    schedule()
   }
 
   private func schedule() {
-    guard !exchange(&isScheduled, with: true) else { return }
+    guard !queue.isEmpty, !exchange(&isScheduled, with: true) else { return }
     rounds.whenOver { [self] in
       isScheduled = false
-      while let place = queue.firstIndex(where: { mayStart($0.write, on: $0.tablet) }) {
+      while let place = queue.firstIndex(where: { states[$0.tablet] == nil }) {
         let (tablet, write) = queue.remove(at: place)
-        if write.searches { beginTurn(of: write.id, on: tablet) }
         write.proceed(at: .admit)
-        guard write.hasWaited else { continue }
-        headStarts[tablet] = LoopTimer(afterMilliseconds: Self.headStartMilliseconds) { [self] in
-          endHeadStart(on: tablet)
+        guard write.hasWaited, states[tablet] == nil else { continue }
+        let timer = LoopTimer(afterMilliseconds: Self.headStartMilliseconds) { [self, id = write.id] in
+          endHeadStart(of: id, on: tablet)
         }
+        states[tablet] = .starting(write.id, timer)
       }
     }
   }

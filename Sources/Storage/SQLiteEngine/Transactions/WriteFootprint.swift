@@ -1,0 +1,55 @@
+import Metadata
+import StorageModel
+
+/// The kinds of changes that can make a search find further rows. It describes what a writer has done in a tablet, or what a
+/// gap lock watches for.
+struct WriteFootprint: Sendable {
+  var inserts = false
+  var updatedColumns = ColumnMask()
+
+  var isEmpty: Bool { !inserts && updatedColumns.isEmpty }
+
+  mutating func formUnion(_ other: Self) {
+    if other.inserts { inserts = true }
+    updatedColumns.formUnion(other.updatedColumns)
+  }
+
+  func overlaps(_ other: Self) -> Bool { inserts && other.inserts || updatedColumns.overlaps(other.updatedColumns) }
+
+  func contains(_ other: Self) -> Bool { (inserts || !other.inserts) && updatedColumns.contains(other.updatedColumns) }
+
+  /// Counts the footprints of ended transactions.
+  struct Counter {
+    private var inserts = 0
+    /// By the bit of the column.
+    private var updates: [Int] = []
+
+    mutating func add(_ footprint: WriteFootprint) {
+      if footprint.inserts { inserts += 1 }
+      var bits = footprint.updatedColumns.bits
+      while bits != 0 {
+        while updates.count <= bits.trailingZeroBitCount { updates.append(0) }
+        updates[bits.trailingZeroBitCount] += 1
+        bits &= bits - 1
+      }
+    }
+
+    /// Grows whenever an overlapping footprint is added.
+    func count(overlapping watched: WriteFootprint) -> Int {
+      var count = watched.inserts ? inserts : 0
+      for bit in updates.indices where watched.updatedColumns.bits >> bit & 1 == 1 { count += updates[bit] }
+      return count
+    }
+  }
+}
+
+extension ShardFragment {
+  var takesGapLock: Bool { locksGaps || locksSearch }
+
+  /// The changes that its gap lock has to examine.
+  func watchedWrites(in id: TabletID) -> WriteFootprint {
+    var watched = WriteFootprint(inserts: locksGaps)
+    for tablet in tablets where tablet.id == id { watched.updatedColumns.formUnion(tablet.searchedColumns) }
+    return watched
+  }
+}
