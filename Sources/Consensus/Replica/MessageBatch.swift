@@ -3,7 +3,7 @@ import RPC
 import Raft
 import WireFormat
 
-/// A received `ExchangeRequest`. The messages that each entry causes are coded by hand, the others by the generated code.
+/// A received `ExchangeRequest`. The messages of a busy group are coded by hand, the others by the generated code.
 package struct MessageBatch: Sendable {
   /// At most one element. An optional would make every batch as large as a hello.
   private var hellos: [Kunlog_Raft_V1_Hello] = []
@@ -57,7 +57,28 @@ extension Message {
         fields.integer(2, round)
       }
     case .commitAdvanced(let commit): write(11, to: &batch) { $0.integer(1, commit) }
+    case .heartbeatRequest(let commit, let round): writeHeartbeat(9, commit: commit, round: round, to: &batch)
+    case .leaseRequest(let commit, let round, let milliseconds, let end):
+      writeHeartbeat(9, commit: commit, round: round, lease: (milliseconds, end), to: &batch)
+    case .heartbeatResponse(let round): writeHeartbeat(10, round: round, to: &batch)
+    case .leaseGranted(let round, let end): writeHeartbeat(10, round: round, lease: (0, end), to: &batch)
     default: writeRare(to: &batch)
+    }
+  }
+
+  private func writeHeartbeat(
+    _ member: UInt64, commit: UInt64 = 0, round: UInt64, lease: (milliseconds: UInt64, end: UInt64) = (0, 0),
+    to batch: inout FieldWriter
+  ) {
+    write(member, to: &batch) { fields in
+      fields.integer(1, commit)
+      fields.integer(2, round)
+      fields.integer(4, lease.milliseconds)
+      fields.fixed64(5, lease.end)
+      fields.integer(8, UInt64(network.latency.usualMilliseconds))
+      fields.integer(9, UInt64(network.latency.peakMilliseconds))
+      fields.flag(10, network.asksForReach)
+      fields.integer(11, UInt64(network.reach))
     }
   }
 
@@ -75,12 +96,38 @@ extension Message {
   fileprivate init?(frequent bytes: UnsafeRawBufferPointer) {
     var fields = FieldReader(bytes)
     let term = fields.integer(1)
+    var latency = Latency()
     let body: Body? =
       fields.nested(6) { Body.appendRequest(AppendRequest(&$0)) }
       ?? fields.nested(7) { Body.appendAccepted(matchIndex: $0.integer(1), round: $0.integer(2)) }
+      ?? fields.nested(9) { Body(heartbeatRequest: &$0, &latency) }
+      ?? fields.nested(10) { Body(heartbeatResponse: &$0) }
       ?? fields.nested(11) { Body.commitAdvanced(commitIndex: $0.integer(1)) }
     guard let body, fields.isComplete else { return nil }
     self.init(from: 0, to: 0, term: term, body: body)
+    network.latency = latency
+  }
+}
+
+extension Message.Body {
+  /// A longer lease could overflow.
+  static var maximumLeaseMilliseconds: UInt64 { UInt64(UInt32.max) }
+
+  fileprivate init(heartbeatRequest fields: inout FieldReader, _ latency: inout Latency) {
+    let (commit, round) = (fields.integer(1), fields.integer(2))
+    let (milliseconds, end) = (fields.integer(4), fields.fixed64(5))
+    if milliseconds > Self.maximumLeaseMilliseconds { fields.reject() }
+    latency.usualMilliseconds = UInt16(clamping: fields.uint32(8))
+    latency.peakMilliseconds = UInt16(clamping: fields.uint32(9))
+    self =
+      milliseconds == 0
+      ? .heartbeatRequest(commitIndex: commit, round: round)
+      : .leaseRequest(commitIndex: commit, round: round, milliseconds: milliseconds, end: end)
+  }
+
+  fileprivate init(heartbeatResponse fields: inout FieldReader) {
+    let (round, end) = (fields.integer(2), fields.fixed64(5))
+    self = end == 0 ? .heartbeatResponse(round: round) : .leaseGranted(round: round, end: end)
   }
 }
 

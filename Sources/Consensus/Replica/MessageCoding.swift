@@ -106,7 +106,9 @@ extension Message.Body {
       self = .appendRejected(
         previousIndex: body.previousIndex, hintIndex: body.hintIndex, hintTerm: body.hintTerm, round: body.round)
     case .heartbeatRequest(let body) where body.leaseMilliseconds > 0:
-      guard body.leaseMilliseconds < 1 << 32 else { throw MalformedMessage(description: "an endless lease") }
+      guard body.leaseMilliseconds <= Self.maximumLeaseMilliseconds else {
+        throw MalformedMessage(description: "an endless lease")
+      }
       self = .leaseRequest(
         commitIndex: body.commitIndex, round: body.round, milliseconds: body.leaseMilliseconds, end: body.leaseEnd)
     case .heartbeatRequest(let body) where body.restMilliseconds > 0:

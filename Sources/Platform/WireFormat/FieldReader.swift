@@ -27,6 +27,13 @@ package struct FieldReader {
 
   package mutating func flag(_ field: UInt64) -> Bool { integer(field) != 0 }
 
+  package mutating func fixed64(_ field: UInt64) -> UInt64 {
+    var rest = self
+    guard rest.varint() == field << 3 | 1, rest.offset + 8 <= bytes.count else { return 0 }
+    offset = rest.offset + 8
+    return UInt64(littleEndian: bytes.loadUnaligned(fromByteOffset: rest.offset, as: UInt64.self))
+  }
+
   /// The content of a field with a length, without a copy.
   @usableFromInline package mutating func slice(_ field: UInt64) -> UnsafeRawBufferPointer? {
     guard let length = number(after: field << 3 | 2) else { return nil }

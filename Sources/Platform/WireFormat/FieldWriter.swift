@@ -45,6 +45,12 @@ package struct FieldWriter: ~Copyable {
 
   package mutating func flag(_ field: UInt64, _ value: Bool) { if value { head(field << 3, 1) } }
 
+  package mutating func fixed64(_ field: UInt64, _ value: UInt64) {
+    guard value != 0 else { return }
+    varint(field << 3 | 1)
+    withUnsafeBytes(of: value.littleEndian) { append($0) }
+  }
+
   package mutating func string(_ field: UInt64, _ value: String) {
     guard !value.isEmpty else { return }
     head(field << 3 | 2, UInt64(value.utf8.count))

@@ -44,7 +44,7 @@ struct MessageCodingTests {
   func batches() throws {
     var chance = Chance(seed: 1)
     for _ in 0..<200 * Chance.factor {
-      let messages = chance.list { Message(from: 0, to: 0, term: $0.number(), body: Self.anyBody(&$0)) }
+      let messages = chance.list { Self.anyMessage(&$0) }
       var fields = FieldWriter(capacity: 0)
       for message in messages { message.write(to: &fields) }
       let written = fields.bytes
@@ -60,6 +60,19 @@ struct MessageCodingTests {
     }
   }
 
+  private static func anyMessage(_ chance: inout Chance) -> Message {
+    var message = Message(from: 0, to: 0, term: chance.number(), body: anyBody(&chance))
+    switch message.body {
+    case .heartbeatRequest, .leaseRequest:
+      message.network.latency = Latency(
+        usualMilliseconds: UInt16(clamping: chance.number()), peakMilliseconds: UInt16(clamping: chance.number()))
+      message.network.asksForReach = chance.pick([false, true])
+    case .heartbeatResponse, .leaseGranted: message.network.reach = chance.pick([0, 2])
+    default: break
+    }
+    return message
+  }
+
   private static func anyBody(_ chance: inout Chance) -> Message.Body {
     let (index, round) = (chance.number() / 2, chance.number())
     let entries = (0..<chance.next() % 4).map {
@@ -71,7 +84,9 @@ struct MessageCodingTests {
       previousIndex: index, previousTerm: chance.number(), commitIndex: chance.number(), round: round, entries: entries)
     return chance.pick([
       .appendRequest(request), .appendAccepted(matchIndex: index, round: round), .commitAdvanced(commitIndex: index),
-      .heartbeatResponse(round: round),
+      .heartbeatResponse(round: round), .heartbeatRequest(commitIndex: index, round: round),
+      .leaseRequest(commitIndex: index, round: round, milliseconds: 60, end: index),
+      .leaseGranted(round: round, end: index + 1), .restAgreed(round: round),
     ])
   }
 
