@@ -209,9 +209,11 @@ package final class SequenceCache {
       if let reset = resets[id], reset > answer.index { continue }
       // What is left stays if the new values follow it.
       let left = ranges[id].map { $0.next &+ $0.remaining &* $0.increment } == first ? unused(id) : 0
+      // Every reservation wakes all nodes, so the next one also covers the sessions that have waited for this one.
+      let wanted = max(count, Int64(waiting[id]?.count ?? 0) * min(demand, Self.maximumRange))
       ranges[id] = Range(
         next: first &- left &* current.increment, remaining: left + reserved, increment: current.increment,
-        nextCount: min(count, Self.maximumRange / 2) * 2,
+        nextCount: min(wanted, Self.maximumRange / 2) * 2,
         definition: Self.essence(current), reservedAt: Loop.now, last: last, count: left + reserved,
         expiresAt: current.cache > 1 ? .max : askedAt + Self.lifeNanoseconds)
     }
