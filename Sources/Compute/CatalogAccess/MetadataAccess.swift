@@ -49,8 +49,8 @@ package protocol MetadataAccess: AnyObject {
   /// Returns once the local image has all that was committed before the call.
   func catchUp() async throws(SQLError)
 
-  /// Throws 08006 if the log has been silent for some seconds and does not answer now.
-  func checkReachable() async throws(SQLError)
+  /// Whether the log has been silent for some seconds.
+  var isSilent: Bool { get }
 
   /// Records the commands as one record. Returns its index and events once the local image includes it.
   ///
@@ -70,4 +70,9 @@ package protocol MetadataAccess: AnyObject {
 
   /// Tells the log which decisions it can forget.
   func appendTransactions(_ commands: [Command]) async throws(MetadataError)
+}
+
+extension MetadataAccess {
+  /// Throws 08006 if the log is silent and does not answer now.
+  package func checkReachable() async throws(SQLError) { if isSilent { try await catchUp() } }
 }

@@ -95,9 +95,7 @@ package final class MetadataClientAccess: MetadataAccess {
     }
   }
 
-  package func checkReachable() async throws(SQLError) {
-    if client.silenceMilliseconds > Self.silenceMilliseconds { try await catchUp() }
-  }
+  package var isSilent: Bool { client.silenceMilliseconds > Self.silenceMilliseconds }
 
   package func catchUp() async throws(SQLError) {
     do { try await client.catchUp() } catch { throw error.sqlError }

@@ -57,6 +57,7 @@ package struct AutomaticMirrors {
     // Others must still wait for this transaction. With its own definitions, it may know the key by another id.
     guard !session.tableLocks.holds(TableLock(key.id, .rowShare)), !session.hasOwnCatalog else { return false }
     // Without the record, the next statement only asks again.
+    guard !session.services.metadata.isSilent else { return false }
     try? await record(.lower(to: .undone, sinceIndex: mirror.sinceIndex), table)
     return false
   }
@@ -99,17 +100,23 @@ package struct AutomaticMirrors {
     return image.mirrors.isEmpty ? nil : image.tabletsOfTable[table]?.first.flatMap { image.tablets[$0] }
   }
 
+  /// Waits for the log as long as DDL does, unless the statement is stopped. A record that comes later does no harm.
   private func record(_ command: MirrorCommand, _ table: ObjectID) async throws(SQLError) {
     let metadata = session.services.metadata
-    do throws(SQLError) {
-      try await metadata.checkReachable()
-      _ = try await metadata.append(
-        AppendRequest(principal: ClusterTask.cleanup.principal, commands: [.migration(.mirror(table, command))]))
-    } catch {
-      // Even if the record's outcome is unknown, that of the statement is not.
-      throw SQLError(
-        .connectionFailure, "could not undo the automatic mirror of table \"\(session.catalog.name(of: table))\"",
-        detail: error.message, hint: "Try again once the metadata log has a leader.")
+    let request = AppendRequest(
+      principal: ClusterTask.cleanup.principal, commands: [.migration(.mirror(table, command))])
+    let failure = try await session.inScope { scope throws(SQLError) -> SQLError? in
+      let answer = await scope.cancellation.answer { () -> SQLError? in
+        do throws(SQLError) { _ = try await metadata.append(request) } catch { return error }
+        return nil
+      }
+      try scope.cancellation.check()
+      return answer ?? nil
     }
+    guard let failure else { return }
+    // Even if the record's outcome is unknown, that of the statement is not.
+    throw SQLError(
+      .connectionFailure, "could not undo the automatic mirror of table \"\(session.catalog.name(of: table))\"",
+      detail: failure.message, hint: "Try again once the metadata log has a leader.")
   }
 }

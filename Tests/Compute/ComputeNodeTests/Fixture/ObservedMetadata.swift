@@ -57,7 +57,7 @@ final class ObservedMetadata: MetadataAccess {
 
   func catchUp() async throws(SQLError) { try await real.catchUp() }
 
-  func checkReachable() async throws(SQLError) { try await real.checkReachable() }
+  var isSilent: Bool { real.isSilent }
 
   func append(_ request: AppendRequest) async throws(SQLError) -> (index: UInt64, events: [Event]) {
     lastRequest = request
