@@ -97,6 +97,14 @@ extension PostgresSession {
 
   // MARK: Statements
 
+  /// A statement that waits for its answer. The session keeps it, because a closure that captures only the session needs no allocation.
+  struct ShortRun {
+    let statement: any ParsedStatement
+    let formats: [FormatCode]
+    let effect: SessionMachine.Effect
+    let startedAt: UInt64
+  }
+
   /// Whether further runs of the statement have come, which the task will execute together with this one.
   private func findsRuns(
     of statement: any ParsedStatement, from request: SessionMachine.ExecuteRequest, isLast: Bool,
@@ -119,17 +127,20 @@ extension PostgresSession {
     guard let statement, !isOutputFull, !machine.hasWaitingPortals() else { return .effect(effect) }
     let startedAt = Loop.shareTime()
     let answer = backend.runShort(statement, parameters: parameters, endsTransaction: endsTransaction) {
-      [self] answer in
-      isRunningShort = false
-      guard !isGone else { return }
-      resume(at: take(answer, of: statement, formats, since: startedAt, backend) ? proceed() : .effect(effect))
+      [self] in endShortRun(with: $0)
     }
     Loop.stopSharingTime()
     guard let answer else {
-      isRunningShort = true
+      shortRun = ShortRun(statement: statement, formats: formats, effect: effect, startedAt: startedAt)
       return .waiting
     }
     return take(answer, of: statement, formats, since: startedAt, backend) ? nil : .effect(effect)
+  }
+
+  private func endShortRun(with answer: ShortAnswer) {
+    guard let run = shortRun.take(), !isGone, let backend else { return }
+    let hasEnded = take(answer, of: run.statement, run.formats, since: run.startedAt, backend)
+    resume(at: hasEnded ? proceed() : .effect(run.effect))
   }
 
   /// false: the statement is unfinished.

@@ -54,7 +54,8 @@ final class PostgresSession: ClientSession {
   /// That of the machine's `conversionContext`.
   var conversionVersion: UInt64 = 0
   /// Whether a statement runs without the task.
-  var isRunningShort = false
+  var isRunningShort: Bool { shortRun?.startedAt != nil }
+  var shortRun: ShortRun?
   /// Whether messages may be handled without the task: the client is authenticated.
   var isServing = false
   /// Where the task has to go on, after messages were handled without it.

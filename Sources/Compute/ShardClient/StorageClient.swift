@@ -411,9 +411,8 @@ package final class StorageClient: ShardAccess {
   /// The connection for a request that waits as long as the node leads.
   func watchedLink(to node: NodeID, _ contact: ShardContact) -> StorageLink? {
     let index = imageIndex?()
-    if index == nil || contact.link?.node != node || contact.link?.checkedIndex != index {
-      contact.link = self.link(to: node)
-    }
+    if let index, let last = contact.link, last.node == node, last.checkedIndex == index, last.isWatched { return last }
+    contact.link = self.link(to: node)
     guard let link = contact.link else { return nil }
     if !link.isWatched {
       link.isWatched = true

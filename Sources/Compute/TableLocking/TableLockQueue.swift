@@ -63,9 +63,12 @@ package struct TableLockQueue<Owner: Hashable & Sendable>: Sendable {
   @specialized(where Owner == SessionReference)
   package mutating func replaceHeld(of owner: Owner, with locks: [TableLock]) {
     held[owner] = nil
-    if !strongHolders.isEmpty { strongHolders.remove(owner) }
+    if !strongHolders.isEmpty { forgetStrongLocks(of: owner) }
     for lock in locks { hold(lock, owner) }
   }
+
+  /// Not inlined, because it begins by looking its generic types up.
+  @inline(never) private mutating func forgetStrongLocks(of owner: Owner) { strongHolders.remove(owner) }
 
   /// Replaces all that an owner holds and wants. Returns those whose requests are granted by that.
   package mutating func set(_ owner: Owner, held locks: [TableLock], request: Request?) -> [Owner] {

@@ -24,9 +24,9 @@ package final class TransactionControl {
   }
 
   /// Opens an implicit transaction if there is none.
-  package func beginImplicitly() {
+  package func beginImplicitly(atMicroseconds start: Int64? = nil) {
     guard session.transaction == nil else { return }
-    session.transaction = makeTransaction()
+    session.transaction = makeTransaction(atMicroseconds: start)
   }
 
   /// Called before each statement that reads or writes rows. Returns whether a rollback would undo nothing but that statement.
@@ -51,9 +51,9 @@ package final class TransactionControl {
     level == .repeatableRead && session.dialect.writesNewestRows ? .innoDBRepeatableRead : level
   }
 
-  package func makeTransaction() -> SessionTransaction {
+  package func makeTransaction(atMicroseconds start: Int64? = nil) -> SessionTransaction {
     session.renewEpoch()
-    let now = session.services.now
+    let now = start ?? session.services.now
     let transaction = SessionTransaction(
       id: session.transactionName(), defaultModes, startMicroseconds: now,
       number: session.services.names.nextNumber(atMicroseconds: now))

@@ -43,7 +43,8 @@ struct HTTP2Callbacks: @unchecked Sendable {
       return onSession(reference) { $0.receivedHeader(id, name, value) }
     }
     nghttp2_session_callbacks_set_on_frame_recv_callback(callbacks) { _, frame, reference in
-      guard let header = frame?.pointee.hd else { return 0 }
+      guard let header = frame?.pointee.hd, header.type != UInt8(NGHTTP2_DATA.rawValue) || header.flags != 0
+      else { return 0 }
       onSession(reference) { $0.receivedFrame(type: header.type, flags: header.flags, id: header.stream_id) }
       return 0
     }

@@ -331,7 +331,6 @@ package final class HTTP2Session: TurnParticipant {
       stream(id)?.receivedHeaders()
       if endsStream { stream(id)?.receivedEnd() }
     case NGHTTP2_DATA.rawValue:
-      measureIfDue()
       if endsStream { stream(id)?.receivedEnd() }
     case NGHTTP2_SETTINGS.rawValue:
       prefaceTimer?.cancel()
@@ -348,6 +347,7 @@ package final class HTTP2Session: TurnParticipant {
   }
 
   func receivedData(_ id: Int32, _ bytes: UnsafeRawBufferPointer) {
+    measureIfDue()
     if let stream = stream(id) {
       stream.receivedBytes(bytes)
     } else {

@@ -43,6 +43,8 @@ package class RPCStream {
     didSet { session?.bufferedBytes += partialBytes - oldValue }
   }
   private var unconsumedBytes = 0
+  /// Small messages are credited together. What all streams keep back must stay below half of the connection's window.
+  private static var smallestCreditBytes: Int { 512 }
   private(set) var isInboundEnded = false
   private(set) var messageCount = 0
   /// Whether a reader has messages that nobody has taken: then the peer gets no credit.
@@ -209,7 +211,7 @@ package class RPCStream {
 
   func receivedBytes(_ bytes: UnsafeRawBufferPointer) {
     unconsumedBytes += bytes.count
-    defer { if !isBacklogged { releaseCredit() } }
+    defer { if unconsumedBytes >= Self.smallestCreditBytes, !isBacklogged { releaseCredit() } }
     guard !isOver else { return }
     do throws(RPCError) {
       try deframer.receive(bytes, maximumBytes: options.maximumMessageBytes) { message throws(RPCError) in

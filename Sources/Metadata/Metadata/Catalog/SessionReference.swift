@@ -12,4 +12,7 @@ package struct SessionReference: Sendable, Hashable {
     self.incarnation = incarnation
     self.number = number
   }
+  package func _rawHashValue(seed: Int) -> Int {
+    QuickHash.of(number ^ incarnation ^ nodeID.rawValue << 32, seed: seed)
+  }
 }
