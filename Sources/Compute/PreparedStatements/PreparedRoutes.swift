@@ -21,6 +21,8 @@ package final class PreparedRoutes {
     package nonisolated let lookups: [Lookup]
     /// The catalog for which they were made. The plan does not depend on the referenced tables.
     package var catalogIndex: UInt64?
+    /// Replaces `PreparedRoutes.parameters` if the fragment is the only one of a merge.
+    package fileprivate(set) var mergeParameters: [PlanParameter]?
 
     package init(_ fragment: Fragment, lookups: [Lookup] = []) { (self.fragment, self.lookups) = (fragment, lookups) }
   }
@@ -42,9 +44,11 @@ package final class PreparedRoutes {
   var workload: WorkloadTallies.Tally?
   /// Of each fragment, before their values are known.
   package let parameters: [PlanParameter]
-  /// That of the only relation whose tablet depends on the parameters.
-  private let pruning: PartitionPruning?
-  /// Empty if more than `pruning` can change the fragment.
+  /// Those of the relations whose tablets depend on the parameters.
+  private let prunings: [PartitionPruning]
+  /// The routes serve only a query that may read the copies of automatic mirrors up to this record; 0: they serve any.
+  package let newestCopyIndex: UInt64
+  /// Empty if more than `prunings` can change the fragment.
   private var fragments: [Route?] = []
 
   /// The routes of `QueryPlan.covered`, unless some values lead to one piece of the table itself.
@@ -52,7 +56,7 @@ package final class PreparedRoutes {
 
   convenience init(_ analyzed: AnalyzedStatement) {
     self.init(analyzed, analyzed.plan)
-    guard case .query(let plan) = analyzed.plan, plan.locks == nil, pruning == nil, let query = plan.covered else {
+    guard case .query(let plan) = analyzed.plan, plan.locks == nil, prunings.isEmpty, let query = plan.covered else {
       return
     }
     covered = (query, PreparedRoutes(analyzed, .query(query.plan)))
@@ -70,17 +74,18 @@ package final class PreparedRoutes {
       if case .query(let plan) = analyzed.plan { (!plan.relations.isEmpty, plan.locks != nil, plan.columnCount) } else {
         nil
       }
-    let varying = relations.filter { $0.pruning != nil || $0.tablets.count != 1 }
-    (self.analyzed, parameters, pruning) = (analyzed, template?.parameters ?? [], varying.first?.pruning)
+    let varying = relations.filter { $0.pruning != nil }
+    (self.analyzed, parameters, prunings) = (analyzed, template?.parameters ?? [], varying.compactMap(\.pruning))
+    let mirrored = relations.count == 1 ? [] : relations.compactMap(\.tablets.first).filter(\.hasAutomaticCopies)
+    newestCopyIndex = mirrored.compactMap(\.automaticMirror?.sinceIndex).max() ?? 0
     if case .write(.modify(let plan)) = routed, plan.counter == nil { plainlyChangedTable = plan.relation.tableID }
     if case .write(.insert(let plan)) = routed, plan.template.parameters.isEmpty, !plan.template.dependsOnValues,
       plan.checks == nil || plan.withoutChecks != nil
     {
       insertions = Array(repeating: nil, count: plan.router.tree.leaves.count)
     }
-    guard template?.dependsOnValues == false, varying.count == (pruning == nil ? 0 : 1),
-      relations.allSatisfy({ $0.tablets.allSatisfy(\.copies.isEmpty) }),
-      relations.count == 1 || !relations.contains(where: { $0.tablets.first?.hasAutomaticCopies == true })
+    guard template?.dependsOnValues == false,
+      relations.allSatisfy({ $0.tablets.allSatisfy(\.copies.isEmpty) })
     else { return }
     fragments = Array(repeating: nil, count: varying.first?.tablets.count ?? 1)
   }
@@ -96,10 +101,33 @@ package final class PreparedRoutes {
     return route
   }
 
+  /// nil if the query needs more than the rows of one fragment.
+  package func route(of bound: BoundQuery, for values: [StoredValue], keeps: Bool) -> Route? {
+    switch bound {
+    case .pushdown(let only): return keeps ? keep(only, for: values) : Route(only)
+    case .merge(let all, let merge):
+      // A join within a family, in which one table's condition chooses the pieces of all.
+      guard all.count == 1, query?.locks == false, all[0].rowLocks.isEmpty, merge.limit == nil, merge.offset == nil,
+        merge.probes.isEmpty,
+        keeps, !merge.template.dependsOnValues
+      else { return nil }
+      let route = keep(all[0], for: values)
+      route.mergeParameters = merge.template.parameters
+      return route
+    case .local: return nil
+    }
+  }
+
+  /// The matching pieces of a family have the same place in their tables.
   private func place(for values: [StoredValue]) -> Int? {
     guard !fragments.isEmpty else { return nil }
-    guard let leaves = pruning?.leaves(parameters: values) else { return 0 }
-    return leaves.count == 1 ? leaves[0] : nil
+    var place: Int?
+    for pruning in prunings {
+      let leaves = pruning.leaves(parameters: values)
+      guard leaves.count == 1, leaves[0] == place ?? leaves[0] else { return nil }
+      place = leaves[0]
+    }
+    return place ?? 0
   }
 }
 

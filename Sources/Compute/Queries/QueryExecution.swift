@@ -128,8 +128,10 @@ package struct QueryExecution {
     do throws(AttemptFailure) {
       try await prime(reader)
       session.transaction?.used(request.fragments)
-      guard locks else { return try await source(of: [reader], columnCount: columnCount, scope) }
-      return try await stored([reader], columnCount, scope).store.source(firstColumns: visibleColumns)
+      if locks { return try await stored([reader], columnCount, scope).store.source(firstColumns: visibleColumns) }
+      let rows = try await source(of: [reader], columnCount: columnCount, scope)
+      guard visibleColumns < columnCount else { return rows }
+      return MergeSource([rows], visibleColumns: visibleColumns, offset: 0, remaining: .max) { _, _ in false }
     } catch {
       reader.close()
       // The next attempt locks them in slices.

@@ -49,12 +49,13 @@ private struct ShortPath {
     else { return .unfinished }
     guard query.readsTables else { return compute(columns) }
     guard let queries = queries(locking: locks), let route = route(routes, &queries.execution, locks: locks),
-      let bound = runner.expressions.evaluateAtOnce(routes.parameters, with: values)
+      let bound = runner.expressions.evaluateAtOnce(route.mergeParameters ?? routes.parameters, with: values)
     else { return .unfinished }
     let scope = begin()
     do {
       let reader = try send(bound, along: route, &queries.execution, scope)
-      return ShortRead(reader, of: analyzed, columns, columnCount: query.columnCount, queries, scope, runner)
+      let columnCount = if case .some = route.mergeParameters { route.fragment.columnCount } else { query.columnCount }
+      return ShortRead(reader, of: analyzed, columns, columnCount: columnCount, queries, scope, runner)
         .wait(forLocks: locks, then: then)
     } catch {
       return leave(error, scope)
@@ -79,7 +80,10 @@ private struct ShortPath {
     -> PreparedRoutes.Route?
   {
     let formerRoutes = locks ? nil : queries.formerRoutes
-    if formerRoutes == nil, let known = routes.route(for: values) { return known }
+    let isUsual =
+      formerRoutes == nil
+      && (routes.newestCopyIndex == 0 || !locks && routes.newestCopyIndex <= queries.copyChoice.automaticUpTo)
+    if isUsual, let known = routes.route(for: values) { return known }
     // At a snapshot, the general path reads the table if the entries have lost that moment.
     if let (covered, routes) = routes.covered, session.transaction?.snapshot == nil, queries.shared == nil,
       queries.trusts(covered.source)
@@ -91,8 +95,8 @@ private struct ShortPath {
     }
     let spread = CopyChoice.nearest(Int(truncatingIfNeeded: session.statementMicroseconds))
     let copies = locks ? .first : session.transaction == nil ? spread : queries.copyChoice
-    guard case .pushdown(let only)? = queryPlan?.bind(values, reading: copies, route: formerRoutes) else { return nil }
-    return formerRoutes == nil ? routes.keep(only, for: values) : PreparedRoutes.Route(only)
+    guard let bound = queryPlan?.bind(values, reading: copies, route: formerRoutes) else { return nil }
+    return routes.route(of: bound, for: values, keeps: isUsual)
   }
 
   /// nil: under InnoDB's REPEATABLE READ, the first plain query has to take the snapshot.
@@ -130,7 +134,7 @@ private struct ShortPath {
     guard case .write(let plan) = analyzed.plan else { return .unfinished }
     let (isAlone, writes, columnCount) = (session.transaction == nil, runner.writes, analyzed.columns.count)
     // The values may name the transaction's time.
-    runner.transactions.beginImplicitly()
+    runner.transactions.beginImplicitly(atMicroseconds: session.statementMicroseconds)
     guard let transaction = session.transaction,
       !isAlone || runner.transactionCommands.directCommit(of: transaction) != nil,
       let write = writes.singleRequest(
