@@ -128,6 +128,11 @@ package final class SequenceCache {
   /// No later value of this loop comes before it. nil if none is reserved.
   package func firstUnused(_ id: ObjectID) -> Int64? { unused(id) > 0 ? ranges[id]?.next : nil }
 
+  /// The first unused value of this loop, if no other loop has reserved later ones.
+  package func firstUnusedOfAll(_ sequence: SequenceDefinition) -> Int64? {
+    ranges[sequence.id]?.last == sequence.lastReserved ? firstUnused(sequence.id) : nil
+  }
+
   /// The next value.
   ///
   /// - Parameter demand: how many values the statement needs; they are reserved together.

@@ -48,19 +48,26 @@ final class SessionFunctions: LocalSessionFunctions {
 
   func setValue(_ sequence: UInt32, to value: Int64, isCalled: Bool) throws(SQLError) -> Int64 {
     try ask { (session) throws(SQLError) in
-      try session.transactions.checkWritable("setval()", on: ObjectID(rawValue: sequence))
-      let sequence = try await session.lockCommands.take(session.expressions.sequence(sequence))
-      try session.catalog.check(.update, on: sequence.id)
-      // It is no part of the transaction, whose commit is not sent yet.
-      let progress = session.commitProgress
-      defer { session.commitProgress = progress }
-      try await session.state.appendAtOnce([.setSequenceValue(sequence.id, value: value, isCalled: isCalled)])
-      session.services.sequences.discard(sequence.id)
-      // Other nodes must drop the values that they have reserved, so they hear of it as of a definition.
-      session.transaction?.definitionCount += 1
-      if isCalled { session.state.sequences.set(value, sequence.id) }
+      try await Self.set(sequence, to: value, isCalled: isCalled, in: session)
+      if isCalled { session.state.sequences.set(value, ObjectID(rawValue: sequence)) }
       return value
     }
+  }
+
+  @LoopActor
+  private static func set(_ sequence: UInt32, to value: Int64, isCalled: Bool, in session: ComputeSession)
+    async throws(SQLError)
+  {
+    try session.transactions.checkWritable("setval()", on: ObjectID(rawValue: sequence))
+    let sequence = try await session.lockCommands.take(session.expressions.sequence(sequence))
+    try session.catalog.check(.update, on: sequence.id)
+    // It is no part of the transaction, whose commit is not sent yet.
+    let progress = session.commitProgress
+    defer { session.commitProgress = progress }
+    try await session.state.appendAtOnce([.setSequenceValue(sequence.id, value: value, isCalled: isCalled)])
+    session.services.sequences.discard(sequence.id)
+    // Other nodes must drop the values that they have reserved, so they hear of it as of a definition.
+    session.transaction?.definitionCount += 1
   }
 
   func advisoryLock(_ function: String, _ key: [StoredValue]) throws(SQLError) -> Bool {
@@ -119,13 +126,50 @@ final class SessionFunctions: LocalSessionFunctions {
   }
 
   func mysqlCall(_ arguments: [StoredValue]) throws(SQLError) -> StoredValue {
-    try ask { (session) throws(SQLError) in
-      if arguments.count == 3, arguments[0] == .text("rand") {
-        var series =
-          session.state.scope?.randomSeries[arguments[1]] ?? RandomSeries(seed: arguments[2].integerValue ?? 0)
+    let numbers = arguments.dropFirst().compactMap(\.integerValue)
+    switch arguments.first?.textValue {
+    case "rand":
+      return try ask { (session) throws(SQLError) in
+        var series = session.state.scope?.randomSeries[arguments[1]] ?? RandomSeries(seed: numbers.first ?? 0)
         defer { session.state.scope?.randomSeries[arguments[1]] = series }
         return .real(series.next())
       }
+    case "currval":
+      do { return .integer(try currentValue(UInt32(clamping: numbers.first ?? 0))) } catch {
+        guard error.sqlState == .objectNotInPrerequisiteState else { throw error }
+        return .null
+      }
+    case "setval":
+      guard !arguments.contains(.null) else { return .null }
+      return try advance(UInt32(clamping: numbers[0]), to: numbers[1], isCalled: numbers.dropFirst(2).first != 0)
+    default: return try dialectCall(arguments)
+    }
+  }
+
+  /// MariaDB's SETVAL, which leaves LASTVAL unchanged. It returns NULL if the sequence is already further on.
+  private func advance(_ id: UInt32, to value: Int64, isCalled: Bool) throws(SQLError) -> StoredValue {
+    try ask { (session) throws(SQLError) in
+      let metadata = session.services.metadata
+      try await session.state.waiting { () throws(SQLError) in try await metadata.catchUp() }
+      let sequence = try session.expressions.sequence(id)
+      let own = session.services.sequences.firstUnusedOfAll(sequence)
+      let present = (
+        value: own ?? sequence.lastReserved ?? sequence.resumesAt, isCalled: own == nil && sequence.lastReserved != nil
+      )
+      func next(_ value: Int64, _ isCalled: Bool) -> Int128 {
+        Int128(value) + Int128(isCalled ? sequence.increment : 0)
+      }
+      let distance = next(value, isCalled) - next(present.value, present.isCalled)
+      let isBehind = sequence.increment > 0 ? distance < 0 : distance > 0
+      // Even then, other loops must drop their reserved values, which may lie before the given one.
+      let new = isBehind ? present : (value: value, isCalled: isCalled)
+      try await Self.set(id, to: new.value, isCalled: new.isCalled, in: session)
+      return isBehind ? .null : .integer(value)
+    }
+  }
+
+  private func dialectCall(_ arguments: [StoredValue]) throws(SQLError) -> StoredValue {
+    try ask { (session) throws(SQLError) in
       // A trigger of MySQL's dialect may run in a session of PostgreSQL's.
       guard session.state.dialect.programHost == nil, arguments.count > 2, arguments[0] == .text("_variable") else {
         return try await session.state.dialect.callSessionFunction(arguments)

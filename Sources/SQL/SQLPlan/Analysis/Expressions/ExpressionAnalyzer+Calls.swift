@@ -54,7 +54,10 @@ extension ExpressionAnalyzer {
     if name == "currval" || name == "lastval" { noteReadSequence(arguments.first) }
     if name == "current_setting" { analyzer.dependencies.readsSettings = true }
     if name == "set_config" { analyzer.searchChangesSettings = true }
-    return try plainCall(name, signatures, arguments, call)
+    let value = try plainCall(name, signatures, arguments, call)
+    // MariaDB's SETVAL only moves forwards, and its LASTVAL is NULL at first.
+    return mysql != nil && ["setval", "currval"].contains(name)
+      ? typing.sessionCall(name, value.children, .int8) : value
   }
 
   func plainCall(
