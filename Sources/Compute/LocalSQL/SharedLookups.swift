@@ -31,6 +31,14 @@ package final class SharedLookups: Sendable {
       function("pg_lookup_value") { arguments, rounds in
         arguments[0].integerValue.map { rounds.value(at: Int($0)) } ?? .null
       },
+      function("pg_page_began") { arguments, rounds in
+        rounds.pageBegan(of: Int(arguments[0].integerValue ?? 0))
+        return .boolean(false)
+      },
+      function("pg_page_ended") { (arguments, rounds) throws(SQLError) in
+        try rounds.pageEnded(of: Int(arguments[0].integerValue ?? 0))
+        return .boolean(false)
+      },
       function("pg_lookups_done") { _, rounds in .boolean(rounds.isDone) },
       // The ordinary plan calls this too, and may run without any dry run.
       ScalarFunction("pg_replay", -1, isStrict: false, isDeterministic: false) { (arguments, _) throws(SQLError) in

@@ -104,7 +104,8 @@ extension Analyzer {
     let id = commonTables.count
     commonTables.append((table.name, try commonColumns(table, query)))
     scope.commonTables.append((table.name, id))
-    return CommonTableQuery(id: id, name: table.name, query: query, isRecursive: false)
+    return CommonTableQuery(
+      id: id, name: table.name, query: query, isRecursive: false, isMaterialized: table.materialization == .always)
   }
 
   func commonColumns(_ table: CommonTable, _ query: Query) throws(SQLError) -> [RangeTable.Column] {

@@ -44,7 +44,7 @@ extension DefinitionWriter {
       if known != table.query.columns.map(\.name) {
         text += "(" + known.map(Quoting.name).joined(separator: ", ") + ")"
       }
-      text += " AS ("
+      text += table.isMaterialized ? " AS MATERIALIZED (" : " AS ("
       line("", indentation)
       try query(table.query)
       line(")", indentation)

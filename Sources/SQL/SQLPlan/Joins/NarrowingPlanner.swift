@@ -152,7 +152,7 @@ struct NarrowingPlanner {
 
 extension SQLType {
   /// Whether `MergeKey` knows the order of its stored values.
-  fileprivate var isMergedAsStored: Bool {
+  var isMergedAsStored: Bool {
     sqliteKeyFunction == nil && sqliteOrderCollation == sqliteCollation && sqliteCollation != "PG_JSONB"
   }
 }

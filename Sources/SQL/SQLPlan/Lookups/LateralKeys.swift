@@ -33,7 +33,7 @@ struct LateralKeys {
   }
 
   private func loops(_ query: Query) -> NestedLoops? {
-    NestedLoops(query, isExistence: false, needsAllRows: true, rewriter, predicates: predicates)
+    NestedLoops(query, demand: .allRows, rewriter, predicates: predicates)
   }
 
   private func named(by value: TypedExpression) -> Set<Int> {

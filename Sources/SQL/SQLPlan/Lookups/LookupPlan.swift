@@ -21,6 +21,12 @@ final class LookupPlan: Sendable {
 
 /// How shards find a table's rows. In `access` and `templates`, $1, $2 … are the lookup's arguments.
 struct TableLookup: Sendable {
+  /// See `Paging`.
+  struct Page {
+    var order: [MergeKey]
+    var keepsTies: Bool
+  }
+
   /// For EXPLAIN.
   var name: String
   /// Index into `QueryPlan.relations`.
@@ -30,6 +36,8 @@ struct TableLookup: Sendable {
   var templates: [SQLTemplate]
   /// If there are any, their sum is the number of rows that matter.
   var firstRows: [PlanParameter]
+  /// If set, further rows are fetched when the query needs them.
+  var page: Page?
   /// Runs instead if the first argument is NULL: `NULL IN (…)` depends on whether the table has any row.
   var forNull: SQLTemplate?
 }

@@ -3,7 +3,7 @@ import SQLTypes
 
 /// Finds the tables of which a plan would fetch far more rows than an index needs, and makes them lookups (`LookupPlan`).
 ///
-/// A lookup returns at least the rows that matter. The query keeps the conditions, order and LIMIT that the lookup is made from.
+/// A lookup returns at least the rows that matter. The query keeps its order and LIMIT, and all conditions but `Search.replaced`.
 struct LookupPlanner {
   /// For a table that was never analysed.
   private static let assumedRows = 20_000.0
@@ -14,8 +14,8 @@ struct LookupPlanner {
   private let shards: ShardQueries
   /// See `MergeSubqueries`.
   private let shared: Set<Int>
-  /// The islands of the ordinary plan: their tables, and the conjuncts that they apply.
-  private let islands: [(tables: [Int], conjuncts: [TypedExpression])]
+  /// The islands of the ordinary plan: their tables and queries, and the conjuncts that they apply.
+  private let islands: [(tables: [Int], query: Query?, conjuncts: [TypedExpression])]
 
   /// - Parameters:
   ///   - shards: with the range table from before the query was cut.
@@ -32,7 +32,8 @@ struct LookupPlanner {
       walker.onRelation = { tables.append($0) }
       walker.onExpression = { conjuncts += $0.conjuncts }
       walker.walk(relation: id)
-      return (tables, conjuncts)
+      guard case .subquery(let query) = rangeTable[id].source else { return (tables, nil, conjuncts) }
+      return (tables, query, conjuncts)
     }
   }
 
@@ -42,22 +43,7 @@ struct LookupPlanner {
   {
     guard let repeatable = RepeatableQuery(given, rewriter.rangeTable, pushed: Set(shards.predicates.values.joined()))
     else { return nil }
-    let moves = CommonTableMoves(rewriter: rewriter)
-    var root = moves.storingVolatileSubqueries(in: moves.inlining(in: repeatable.query))
-    let keys = SubqueryKeys(rewriter: rewriter, shared: shared)
-    let lateral = LateralKeys(rewriter: rewriter, root: root, shared: shared, predicates: shards.predicates)
-    var hasFullJoin = false
-    root = rewriter.rewrite(root) { query, _ in
-      if query.hasRightOrFullJoin {
-        hasFullJoin = true
-        fenceSubqueries(of: query)
-      }
-      return lateral.apply(to: keys.apply(to: query) ?? query)
-    }
-    if hasFullJoin {
-      let isolation = IsolateFullJoins(rewriter, root: root)
-      root = rewriter.rewrite(root) { query, _ in isolation.apply(to: query) }
-    }
+    let root = prepared(repeatable.query)
     let loops = loops(in: root)
     let searches = needed(searches(of: loops, in: root), root)
     let sizes = searches.compactMap { TableEstimates($0.relation, shards.rangeTable, shards.image) }
@@ -74,14 +60,37 @@ struct LookupPlanner {
       sources.append(.lookup(sources.count, columns: columns, arguments: arguments.values))
     }
     for (search, source) in zip(searches, sources) { rewriter.rangeTable.replace(search.relation, source) }
-    let changed = loops.filter { loop in searches.contains { loop.order.contains($0.relation) } }
-    guard let query = ordering(changed, in: root) else { return nil }
+    guard let query = ordering(loops, for: searches, in: root) else { return nil }
     let (local, budget) = (try finish(query, rewriter, repeatable.replayedSites), sizes.reduce(0, +))
     // Next to a scan of that size, lookups would save little. Another branch of a union may be larger, as it causes no lookups.
     let largest = searches.allSatisfy { isInUnion($0.relation, root) } ? budget * 2 : budget / 2
     let scans = local.inputs.map(\.narrowing).filter { !$0.isIsland && $0.filter == nil && $0.prefix == nil }
     guard !scans.contains(where: { $0.links.isEmpty && $0.estimate?.rows ?? 0 > largest }) else { return nil }
     return LookupPlan(local: local, lookups: lookups, budgetRows: Int(min(budget, 1e15)), repeatable)
+  }
+
+  private var earlyStops: EarlyStops { EarlyStops(rewriter: rewriter, predicates: shards.predicates) }
+
+  /// The query in a form in which `NestedLoops` finds more searches.
+  private func prepared(_ given: Query) -> Query {
+    var root = CommonTableMoves(rewriter: rewriter).storingVolatileSubqueries(in: given)
+    let nested = IsolateJoins(rewriter, root: root)
+    root = rewriter.rewrite(root) { query, _ in query.hasRightOrFullJoin ? nil : nested.apply(to: query) }
+    let keys = SubqueryKeys(rewriter: rewriter, shared: shared)
+    let lateral = LateralKeys(rewriter: rewriter, root: root, shared: shared, predicates: shards.predicates)
+    var hasFullJoin = false
+    root = rewriter.rewrite(root) { query, _ in
+      if query.hasRightOrFullJoin {
+        hasFullJoin = true
+        fenceSubqueries(of: query)
+      } else if shared.isDisjoint(with: query.ownRelations), let limited = earlyStops.limitingExtreme(of: query) {
+        return limited
+      }
+      return lateral.apply(to: keys.apply(to: query) ?? query)
+    }
+    guard hasFullJoin else { return root }
+    let full = IsolateJoins(rewriter, root: root)
+    return rewriter.rewrite(root) { query, _ in full.apply(to: query) }
   }
 
   private func isInUnion(_ relation: Int, _ root: Query) -> Bool {
@@ -97,7 +106,7 @@ struct LookupPlanner {
     return isFound
   }
 
-  /// See `IsolateFullJoins`.
+  /// See `IsolateJoins`.
   private func fenceSubqueries(of query: Query) {
     for id in query.ownRelations {
       if case .subquery(let side) = rewriter.rangeTable[id].source {
@@ -120,14 +129,16 @@ struct LookupPlanner {
       let separate = subqueries.map(\.query) + queries.filter { $0.offset != nil }
       usable = queries.filter(Set(separate.flatMap(selectsApartFromRightJoins)).contains)
     }
+    let stopping = rewriter.rules.contains(.fetchFirstRows) ? earlyStops.queries(in: root) : []
     return usable.compactMap { query in
       // Grouping sets read the same relations. One lookup serves them all if they ask for the same rows.
       let own = Set(query.ownRelations)
       let others = queries.filter { !own.isDisjoint(with: $0.ownRelations) && $0 != query }
       guard others.allSatisfy({ usable.contains($0) && $0.groupsSameRows(as: query) }) else { return nil }
-      return NestedLoops(
-        query, isExistence: subqueries.contains { $0.kind == .exists && $0.query == query },
-        needsAllRows: !others.isEmpty, rewriter, predicates: shards.predicates)
+      let demand = NestedLoops.Demand.result(
+        isExistence: subqueries.contains { $0.kind == .exists && $0.query == query },
+        stopsEarly: stopping.contains(query) && shared.isDisjoint(with: own))
+      return NestedLoops(query, demand: others.isEmpty ? demand : .allRows, rewriter, predicates: shards.predicates)
     }
   }
 
@@ -164,6 +175,9 @@ struct LookupPlanner {
     func isReplaced(_ search: NestedLoops.Search) -> Bool {
       let island = islands.first { $0.tables.contains(search.relation) && chosen.isDisjoint(with: $0.tables) }
       let open = search.conjuncts.filter { island?.conjuncts.contains($0) != true }
+      if open.isEmpty, search.first?.paging != nil {
+        return island?.query?.returnsFewRows(of: search.relation) == true || hasFewKeys(search.relation, root)
+      }
       if open.isEmpty { return island != nil || root.ownRelations.first == search.relation }
       if search.first != nil, search.rows ?? 0 > NestedLoops.fewRows { return false }
       return open.allSatisfy { !links.sources(of: $0, for: search.relation).isSubset(of: chosen) }
@@ -174,10 +188,39 @@ struct LookupPlanner {
     return searches.filter { chosen.contains($0.relation) }
   }
 
-  /// nil if a join is out of the rewriter's reach, in the arguments of a function.
-  private func ordering(_ loops: [NestedLoops], in root: Query) -> Query? {
-    let result = rewriter.rewrite(root) { query, _ in loops.first { $0.query == query }?.ordered }
-    var isOrdered = true
+  /// Whether the keys of another table select a small part of this one.
+  private func hasFewKeys(_ id: Int, _ root: Query) -> Bool {
+    guard let table = TableEstimates(id, rewriter.rangeTable, shards.image) else { return false }
+    let filters = PredicateCollector(rangeTable: rewriter.rangeTable, query: root, rules: []).filters
+    return JoinLinks(rangeTable: rewriter.rangeTable, query: root, filters: filters).links.contains { link in
+      guard link.column.relation == id else { return false }
+      guard let source = TableEstimates(link.source.relation, rewriter.rangeTable, shards.image) else { return true }
+      let keys = source.estimate(shards.predicates[link.source.relation] ?? []).rows
+      return keys * table.rows / table.distinctValues(link.column.index) <= NestedLoops.fewRows
+    }
+  }
+
+  /// Orders the joins that have lookups, and marks the ends of pages. nil if a join is out of the rewriter's reach, in the
+  /// arguments of a function.
+  private func ordering(_ all: [NestedLoops], for searches: [NestedLoops.Search], in root: Query) -> Query? {
+    let paged = Set(searches.filter { $0.first?.paging != nil }.map(\.relation))
+    func beginsWithPages(_ loop: NestedLoops) -> Bool {
+      guard !paged.isEmpty, case .subquery(let first) = rewriter.rangeTable[loop.order[0]].source, first.limit == nil
+      else { return false }
+      return (first.plainBranches ?? [first]).contains { !paged.isDisjoint(with: $0.ownRelations) }
+    }
+    let loops = all.filter { loop in searches.contains { loop.order.contains($0.relation) } || beginsWithPages(loop) }
+    var unmarked = paged
+    let result = rewriter.rewrite(root) { query, _ in
+      guard let loop = loops.first(where: { $0.query == query }) else { return nil }
+      let ordered = loop.ordered(for: searches, isFixed: beginsWithPages(loop))
+      guard let id = loop.order.first(where: unmarked.contains),
+        let lookup = searches.firstIndex(where: { $0.relation == id })
+      else { return ordered }
+      unmarked.remove(id)
+      return Paging.marking(ordered, lookup: lookup, &rewriter.rangeTable)
+    }
+    var isOrdered = unmarked.isEmpty
     var walker = QueryWalker(rangeTable: rewriter.rangeTable)
     walker.onQuery = { query in
       if loops.contains(where: { $0.query == query && $0.ordered != query }) { isOrdered = false }
@@ -212,17 +255,27 @@ struct LookupPlanner {
         search.first?.skipsNulls == true ? [.isNull(order[0].expression, isNegated: true)] : []
       templates.append(try template(conditions + present, order.map { $0.by(arguments.extract(from: $0.expression)) }))
     }
+    let page = search.first?.paging.map { paging in
+      TableLookup.Page(
+        order: paging.order.map { key in
+          guard case .column(_, let index, _) = key.expression, let place = columns.firstIndex(of: index) else {
+            preconditionFailure("a page is sorted by a column that the query does not use")
+          }
+          return MergeKey(key, column: place)
+        }, keepsTies: paging.keepsTies)
+    }
     return TableLookup(
       name: name, relation: shards.planned.firstIndex(of: id) ?? 0,
       access: RelationAccess(table: table, image: shards.image, relation: id, conditions: conditions),
-      templates: templates, firstRows: search.first?.counts ?? [],
+      templates: templates, firstRows: search.first?.counts ?? [], page: page,
       forNull: search.tested == nil ? nil : try template([], []))
   }
 }
 
 extension Query {
-  fileprivate var hasRightOrFullJoin: Bool {
-    if case .select(let select) = body { select.from.contains(where: \.hasRightOrFullJoin) } else { false }
+  /// For an island: whether it stops reading the table by itself, or reduces it to single rows.
+  fileprivate func returnsFewRows(of table: Int) -> Bool {
+    limit != nil || hasOneRowAtMost || !ownRelations.contains(table)
   }
 
   fileprivate func groupsSameRows(as other: Query) -> Bool {

@@ -12,12 +12,31 @@ package struct LookupRounds: Sendable {
   private static let maximumBytes = 64 << 20
   /// A round takes no further lookup once its requests have this size.
   private static let roundBytes = 2 << 20
+  /// What the first page of each tablet has beyond the LIMIT.
+  private static let spareRows = 8
+  private static let pageGrowth = 4
+  private static let changedValue = SQLError(
+    .featureNotSupported, "changing a value by which a running query looks up rows is not supported",
+    hint: "Set \(Rule.lookUpRows.settingName) to off.")
   private static let tooCostly = SQLError(.programLimitExceeded, "lookups cost more than their tables")
 
   /// The arguments are encoded, because texts must be compared by their bytes.
   private struct Key: Hashable {
     var lookup: Int
     var arguments: [UInt8]
+  }
+
+  /// One fragment of a round.
+  private struct Fetch {
+    var key: Key
+    var columnCount: Int
+    var limit = 0
+    var rows: [Int] = []
+  }
+
+  private struct OpenPages {
+    var keys: Set<Key> = []
+    var incomplete: [(key: Key, arguments: [StoredValue])] = []
   }
 
   private let lookups: BoundLookups
@@ -29,9 +48,15 @@ package struct LookupRounds: Sendable {
   private var found: [Key: [Int]] = [:]
   private var missed: [(key: Key, arguments: [StoredValue])] = []
   private var missedKeys: Set<Key> = []
-  private var round: [(key: Key, columnCount: Int, rows: [Int])] = []
-  /// A fragment with this many rows may have more that matter.
-  private var cutRows: Int?
+  private var round: [Fetch] = []
+  /// The limit of each tablet, for pages that have grown.
+  private var pageRows: [Key: Int] = [:]
+  /// The pages that further rows may follow.
+  private var incomplete: Set<Key> = []
+  /// By lookup, the pages that its query has read for the current outer row.
+  private var openPages: [Int: OpenPages] = [:]
+  /// Whether this run has asked for rows that were never fetched. It may then reach the end of a page that is large enough.
+  private var lacksRows = false
   private var calls = RecordedCalls()
   /// Whether the run is not dry.
   package private(set) var isDone = false
@@ -45,13 +70,14 @@ package struct LookupRounds: Sendable {
 
   package mutating func beginDryRun(inputRows: Int) {
     (missed, missedKeys, isDone) = ([], [], false)
+    (openPages, lacksRows) = ([:], false)
     budget -= Self.runCost
     charge(rows: inputRows)
     calls.rewind()
   }
 
   package mutating func beginLastRun() {
-    isDone = true
+    (isDone, openPages) = (true, [:])
     calls.rewind()
   }
 
@@ -73,12 +99,14 @@ package struct LookupRounds: Sendable {
   package mutating func rows(of lookup: Int, _ arguments: [StoredValue]) throws(SQLError) -> String {
     let key = Key(lookup: lookup, arguments: RowCodec.encode(arguments))
     let rows = found[key]
+    if rows == nil { lacksRows = true }
+    if let page = lookups.plan.lookups[lookup].page, openPages[lookup, default: OpenPages()].keys.insert(key).inserted {
+      if incomplete.contains(key) { openPages[lookup]?.incomplete.append((key, arguments)) }
+      // The rows of one page could be sorted after those that another one lacks.
+      if !page.order.isEmpty, openPages[lookup]?.keys.count != 1 { try pageEnded(of: lookup) }
+    }
     if isDone {
-      guard let rows else {
-        throw SQLError(
-          .featureNotSupported, "changing a value by which a running query looks up rows is not supported",
-          hint: "Set \(Rule.lookUpRows.settingName) to off.")
-      }
+      guard let rows else { throw Self.changedValue }
       return Self.json(rows)
     }
     charge(rows: 1 + (rows?.count ?? 0) + key.arguments.count / 100)
@@ -94,6 +122,18 @@ package struct LookupRounds: Sendable {
     return Self.json(rows ?? [])
   }
 
+  /// The lookup's query starts again, for another outer row.
+  package mutating func pageBegan(of lookup: Int) { openPages[lookup] = nil }
+
+  /// The query has read all that the lookup's pages give, and wants more.
+  package mutating func pageEnded(of lookup: Int) throws(SQLError) {
+    guard let pages = openPages[lookup]?.incomplete, !pages.isEmpty else { return }
+    guard !isDone else { throw Self.changedValue }
+    guard !lacksRows, missedLookup ?? lookup == lookup else { return }
+    openPages[lookup]?.incomplete = []
+    for page in pages where missedKeys.insert(page.key).inserted { missed.append(page) }
+  }
+
   package func value(at place: Int) -> StoredValue { values[place] }
 
   private static func json(_ rows: [Int]) -> String { "[" + rows.map { String($0) }.joined(separator: ",") + "]" }
@@ -104,23 +144,30 @@ package struct LookupRounds: Sendable {
   package mutating func beginRound() -> [Fragment]? {
     var (fragments, requestBytes) = ([Fragment](), 0)
     for (key, arguments) in missed where requestBytes < Self.roundBytes {
+      if incomplete.remove(key) != nil { pageRows[key] = wantedRows(key) * Self.pageGrowth }
       found[key] = []
       for fragment in lookups.fragments(key.lookup, arguments) {
         fragments.append(fragment)
-        round.append((key, fragment.columnCount, []))
+        round.append(Fetch(key: key, columnCount: fragment.columnCount))
         requestBytes += fragment.sql.utf8.count + key.arguments.count + 100
       }
     }
     budget -= Double(fragments.count) * Self.fragmentCost
-    guard !isExhausted, requestBytes < 4 * Self.roundBytes, let lookup = missedLookup else { return nil }
+    guard !isExhausted, requestBytes < 4 * Self.roundBytes else { return nil }
     let affordable = Int(min(budget / Self.rowCost, 500_000)) / max(1, fragments.count) + 2
-    let wanted = lookups.firstRows(lookup) ?? .max
-    cutRows = affordable < wanted ? affordable : nil
     for place in fragments.indices {
-      fragments[place].parameters.append(.constant(.integer(Int64(cutRows ?? wanted))))
+      round[place].limit = min(affordable, wantedRows(round[place].key))
+      fragments[place].parameters.append(.constant(.integer(Int64(round[place].limit))))
       fragments[place].sql += " LIMIT ?\(fragments[place].parameters.count)"
     }
     return fragments
+  }
+
+  /// Of each fragment.
+  private func wantedRows(_ key: Key) -> Int {
+    let first = lookups.firstRows(key.lookup)
+    guard lookups.plan.lookups[key.lookup].page != nil else { return first ?? .max }
+    return pageRows[key] ?? (first ?? 0) + Self.spareRows
   }
 
   /// Takes rows of one of the round's fragments, as `RowCodec` has them.
@@ -138,9 +185,29 @@ package struct LookupRounds: Sendable {
 
   /// A lookup that was cut is missed again, and then shares the budget with fewer others.
   package mutating func endRound() {
-    for part in exchange(&round, with: []) {
-      if part.rows.count == cutRows { found[part.key] = nil } else { found[part.key]? += part.rows }
+    for (key, fetches) in Dictionary(grouping: exchange(&round, with: []), by: \.key) {
+      let full = fetches.filter { $0.rows.count == $0.limit }
+      if full.contains(where: { $0.limit < wantedRows(key) }) {
+        found[key] = nil
+      } else if let page = lookups.plan.lookups[key.lookup].page {
+        found[key] = merge(fetches, full: full, into: page)
+        if !full.isEmpty { incomplete.insert(key) }
+      } else {
+        found[key] = fetches.flatMap(\.rows)
+      }
     }
     if missed.allSatisfy({ found[$0.key] == nil }) { budget = -1 }
+  }
+
+  /// The rows that no unfetched row precedes. A full fetch may have left out any row after its last one.
+  private func merge(_ fetches: [Fetch], full: [Fetch], into page: TableLookup.Page) -> [Int] {
+    guard !page.order.isEmpty else { return fetches.flatMap(\.rows) }
+    func row(_ start: Int) -> [StoredValue] { Array(values[start..<start + fetches[0].columnCount]) }
+    let precedes = page.order.isOrderedBefore
+    var rows = fetches.flatMap(\.rows).map { (start: $0, values: row($0)) }
+    if let end = full.compactMap(\.rows.last).map(row).min(by: precedes) {
+      rows.removeAll { page.keepsTies ? !precedes($0.values, end) : precedes(end, $0.values) }
+    }
+    return rows.sorted { precedes($0.values, $1.values) }.map(\.start)
   }
 }

@@ -14,6 +14,17 @@ struct NestedLoops {
     var rows: Double?
     /// See `MembershipTests`.
     var tested: TypedExpression?
+    /// The conjuncts with subqueries that `conditions` replace. A second copy would double the work at each level of nesting.
+    var replaced: [TypedExpression] = []
+  }
+
+  /// Which rows of the query's relations may matter.
+  enum Demand {
+    /// Other queries read the relations too.
+    case allRows
+    /// - isExistence: only EXISTS reads the query.
+    /// - stopsEarly: see `EarlyStops`.
+    case result(isExistence: Bool, stopsEarly: Bool)
   }
 
   /// Only the first rows in each of these orders matter.
@@ -23,6 +34,8 @@ struct NestedLoops {
     var counts: [PlanParameter]
     /// For min and max.
     var skipsNulls = false
+    /// If set, `counts` is only a first guess.
+    var paging: Paging?
   }
 
   /// A condition that shards can apply once the rows of some other relations are known.
@@ -49,11 +62,7 @@ struct NestedLoops {
   private var indexes: [Int: IndexSearch] = [:]
   private var ties: [Int: [Tie]] = [:]
 
-  /// - Parameter isExistence: only EXISTS reads the query.
-  /// - Parameter needsAllRows: other queries read its relations too.
-  init?(
-    _ query: Query, isExistence: Bool, needsAllRows: Bool, _ rewriter: Rewriter, predicates: [Int: [TypedExpression]]
-  ) {
+  init?(_ query: Query, demand: Demand, _ rewriter: Rewriter, predicates: [Int: [TypedExpression]]) {
     guard case .select(let select) = query.body, !select.isOrdered else { return nil }
     (self.query, self.select, self.rewriter, self.predicates) = (query, select, rewriter, predicates)
     for node in select.from where !flatten(node) { return nil }
@@ -63,7 +72,8 @@ struct NestedLoops {
       indexes[id] = IndexSearch(id, rewriter.rangeTable, rewriter.image, predicates: own(id))
       if indexes[id] != nil { ties[id] = conjuncts(on: id).flatMap { ties(of: $0, id) } }
     }
-    let first = needsAllRows ? nil : firstRows(isExistence: isExistence)
+    let first: FirstRows? =
+      if case .result(let isExistence, _) = demand { firstRows(isExistence: isExistence) } else { nil }
     while !pending.isEmpty {
       let ready = pending.filter { $0 == pending[0] || !followsEarlierEntries($0) }
       var next = ready.first(where: isStart)
@@ -78,13 +88,24 @@ struct NestedLoops {
       order.append(chosen)
       pending.removeAll { $0 == chosen }
     }
+    if first == nil, case .result(_, stopsEarly: true) = demand, let paged = order.lazy.compactMap(pagedSearch).first {
+      searches = [paged] + searches.filter { $0.relation != paged.relation }
+    }
   }
 
   /// The query with FROM in this order. SQLite may lose the arguments of a function in FROM that come from its right.
-  var ordered: Query {
-    var select = select
-    select.condition = .all(inner)
-    select.from = [FromNode(joining: order, left: left)]
+  var ordered: Query { ordered(for: [], isFixed: false) }
+
+  /// The same without the conjuncts that these lookups replace.
+  ///
+  /// - Parameter isFixed: SQLite must keep the order. Only then does it read a leading subquery row by row.
+  func ordered(for lookups: [Search], isFixed: Bool) -> Query {
+    var (select, inner, left) = (select, inner, left)
+    for lookup in lookups where order.contains(lookup.relation) {
+      if left[lookup.relation] == nil { inner.removeAll(where: lookup.replaced.contains) }
+      left[lookup.relation]?.removeAll(where: lookup.replaced.contains)
+    }
+    (select.from, select.condition, select.isOrdered) = ([FromNode(joining: order, left: left)], .all(inner), isFixed)
     return query.with(select)
   }
 
@@ -153,7 +174,27 @@ struct NestedLoops {
     if first != nil { used = usable }
     return Search(
       relation: id, conditions: used.map(\.condition), conjuncts: conjuncts, first: first,
-      rows: index.estimates.isAnalyzed ? rows : nil)
+      rows: index.estimates.isAnalyzed ? rows : nil,
+      replaced: used.filter(\.isExact).map(\.conjunct).filter(\.hasSubquery))
+  }
+
+  private func pagedSearch(_ id: Int) -> Search? {
+    guard !isStart(id), left[id] == nil, let estimates = indexes[id]?.estimates,
+      let paging = Paging(query, select, table: id, estimates, rewriter.rangeTable)
+    else { return nil }
+    let earlier = order.prefix { $0 != id }
+    guard earlier.isEmpty || estimates.isAnalyzed, paging.order.isEmpty || earlier.allSatisfy(hasOneRow) else {
+      return nil
+    }
+    let counts = [query.limit, query.offset].compactMap { $0?.planParameter }
+    let found = search(
+      id, without: Set(order).subtracting(earlier),
+      first: FirstRows(orders: [paging.order], counts: counts, paging: paging))
+    return found?.rows ?? .infinity > Self.fewRows ? found : nil
+  }
+
+  private func hasOneRow(_ id: Int) -> Bool {
+    indexes[id]?.best(own(id) + (searches.first { $0.relation == id }?.conditions ?? []))?.rows == 1
   }
 
   // MARK: Conditions
@@ -241,11 +282,9 @@ struct NestedLoops {
     let outputs = select.outputs(query)
     var (orders, results) = ([[SortKey]](), [TypedExpression: TypedExpression]())
     for call in outputs.flatMap(\.aggregates).withoutRepeats {
-      guard ["min", "max"].contains(call.signature.name), call.signature.parts != nil, !call.signature.hasLanguage,
-        call.filter == nil, let value = call.arguments.first, case .column(id, _, _) = value.unwrapped
-      else { return nil }
-      let isGreatest = call.signature.name == "max"
-      orders.append([SortKey(expression: value, isDescending: isGreatest, nullsFirst: !isGreatest)])
+      guard var key = call.extremeOrder, case .column(id, _, _) = key.expression.unwrapped else { return nil }
+      key.nullsFirst = !key.isDescending
+      orders.append([key])
       results[.aggregate(call)] = .constant(.null, call.type)
     }
     // MySQL's dialect allows columns outside of aggregates.

@@ -4,8 +4,10 @@ import SQLTypes
 /// pieces are sorted by it (`KeepScanOrder`), so a split does not change it.
 struct JoinOrders {
   private var orders: [Set<Int>: [Int]] = [:]
+  private let shards: ShardQueries
 
   init(of root: Query, _ shards: ShardQueries) {
+    self.shards = shards
     guard shards.planned.count > 1, shards.rules.contains(.orderJoins) else { return }
     let rewriter = Rewriter(rangeTable: shards.rangeTable, image: shards.image, rules: shards.rules)
     var (walker, joins) = (QueryWalker(rangeTable: shards.rangeTable), [Query]())
@@ -20,13 +22,29 @@ struct JoinOrders {
       let isShown = select.isGrouped ? hasList : query.limit != nil || returned.contains(query)
       let bySizes =
         (query == root ? OrderJoins(shards: shards).apply(to: query) : nil) ?? OrderLookups.apply(to: query, rewriter)
-      orders[Set(query.ownRelations)] =
-        bySizes?.ownRelations ?? (isShown ? JoinCosts(query, shards)?.cheapestOrder : nil)
+      if let bySizes {
+        orders[Set(query.ownRelations)] = bySizes.ownRelations
+      } else if isShown, case let costs = JoinCosts(select, joining: query.ownRelations, shards),
+        costs.isReliable(for: query)
+      {
+        orders[Set(query.ownRelations)] = costs.cheapestOrder()
+      }
     }
   }
 
   /// nil if SQLite chooses.
-  func order(of select: Select) -> [Int]? { orders[Set(select.from.flatMap(\.relations))] }
+  private func order(of select: Select) -> [Int]? { orders[Set(select.from.flatMap(\.relations))] }
+
+  /// The order in which one shard reads these relations of FROM. It is a guess where SQLite chooses.
+  func order(of relations: [Int], in select: Select, sortedBy key: SortKey?, _ rangeTable: RangeTable) -> [Int] {
+    guard relations.count > 1 else { return relations }
+    if let fixed = order(of: select) { return fixed.filter(relations.contains) }
+    let current = ShardQueries(
+      rangeTable: rangeTable, image: shards.image, rules: shards.rules, predicates: shards.predicates,
+      planned: shards.planned)
+    return JoinCosts(select, joining: relations, current).cheapestOrder(
+      from: relations.first { key?.expression.relations == [$0] })
+  }
 
   /// The query as one shard must run it.
   func apply(to query: Query) -> Query? {
@@ -56,37 +74,45 @@ private struct JoinCosts {
   /// The right sides of left joins, which come last.
   private let padded: [Int]
 
-  /// nil if SQLite may know a better order: an index could replace a sort, or serve a condition that `ScanOrder` does not know.
-  init?(_ query: Query, _ shards: ShardQueries) {
-    guard case .select(let select) = query.body, !select.from.contains(where: \.hasRightOrFullJoin),
-      let (written, left) = select.joinConditions
-    else { return nil }
+  init(_ select: Select, joining relations: [Int], _ shards: ShardQueries) {
     self.shards = shards
-    (inner, padded) = (query.ownRelations.filter { left[$0] == nil }, query.ownRelations.filter { left[$0] != nil })
+    let preserved = select.from.filterable
+    (inner, padded) = (relations.filter(preserved.contains), relations.filter { !preserved.contains($0) })
+    let written =
+      select.joinConditions?.inner
+      ?? (select.from.flatMap(\.conditions) + [select.condition].compactMap(\.self)).flatMap(\.conjuncts)
     conjuncts = (written + inner.flatMap { shards.predicates[$0] ?? [] }).withoutRepeats
-    guard (2...Self.maximumTables).contains(inner.count),
+  }
+
+  /// False if SQLite may know a better order: an index could replace a sort, or serve a condition that `ScanOrder` does not know.
+  func isReliable(for query: Query) -> Bool {
+    guard case .select(let select) = query.body, !select.from.contains(where: \.hasRightOrFullJoin),
+      select.joinConditions != nil, (2...Self.maximumTables).contains(inner.count),
       conjuncts.allSatisfy({ $0.relations.isDisjoint(with: padded) || $0.relations.isDisjoint(with: inner) })
-    else { return nil }
+    else { return false }
     let sorted = query.limit == nil ? [] : (select.groupBy + query.orderBy.map(\.expression)).prefix(1)
     for id in inner {
       let special = shards.rangeTable[id].indexes
       guard let table = TableEstimates(id, shards.rangeTable, shards.image), let own = scan(id, after: []),
         special.keys.isEmpty, special.expressions.isEmpty, special.conditions.isEmpty
-      else { return nil }
+      else { return false }
       let indexed = Set(table.indexes.flatMap(\.parts).map { $0.column - 1 })
       let unknown = conjuncts.filter { !Self.isKnown($0, besideSearch: own.selectivity > 0 && $0.relations == [id]) }
       for value in unknown + sorted
       where value.contains(intoQueries: false, { table.column($0).map(indexed.contains) == true }) {
-        return nil
+        return false
       }
     }
+    return true
   }
 
   /// - Parameter besideSearch: other conditions find the table's rows by an index, as the range that comes with LIKE does.
   private static func isKnown(_ conjunct: TypedExpression, besideSearch: Bool) -> Bool {
     switch conjunct {
     case .call(let call) where call.signature.isNativeComparison:
-      call.arguments.allSatisfy { $0.type.equalityCollation == $0.unwrapped.type.sqliteCollation }
+      call.arguments.allSatisfy {
+        $0.relations.isEmpty || $0.type.equalityCollation == $0.unwrapped.type.sqliteCollation
+      }
     case .call: besideSearch
     case .inList(_, let items, _): items.allSatisfy(\.relations.isEmpty)
     case .isNull, .not: true
@@ -95,7 +121,10 @@ private struct JoinCosts {
   }
 
   /// Of equally good orders, the one nearest to that of FROM.
-  var cheapestOrder: [Int]? { inner.map(order).min { $0.cost < $1.cost }.map { $0.order + padded } }
+  func cheapestOrder(from first: Int? = nil) -> [Int] {
+    let starts = inner.contains { $0 == first } ? inner.filter { $0 == first } : Array(inner.prefix(Self.maximumTables))
+    return (starts.map(order).min { $0.cost < $1.cost }?.order ?? []) + padded
+  }
 
   private func order(from first: Int) -> (order: [Int], cost: Double) {
     var (order, rows, cost) = ([Int](), 1.0, 0.0)
@@ -120,10 +149,10 @@ private struct JoinCosts {
     var (found, setup) = (Self.rowsPerKey, 0.0)
     if scan?.findsOneRow == true {
       found = 1
-    } else if let bounds = scan?.selectivity, bounds <= 2 {
+    } else if case let bounds = scan?.selectivity ?? 0, bounds <= 2 {
       found = Self.tableRows / [1, 4, 64][bounds]
       if usable.contains(where: {
-        !$0.relations.isDisjoint(with: earlier) && index?.compared(by: $0)?.isEquality == true
+        !$0.relations.isDisjoint(with: earlier) && (index == nil || index?.compared(by: $0)?.isEquality == true)
       }) {
         (found, setup) = (Self.rowsPerKey, found * Self.indexingCost)
       }

@@ -227,28 +227,44 @@ struct KeepScanOrder {
       unread.append(id)
     }
     guard isSplit || sortsAll else { return [] }
-    let conditions = select.from.flatMap(\.conditions) + [select.condition].compactMap(\.self)
-    func scan(_ id: Int, after other: Int? = nil) -> ScanOrder? {
-      ScanOrder(id, conditions, unread: Set(unread.filter { $0 != other }), rangeTable, rewriter.image)
-    }
-    let padded = select.from.flatMap(\.nullableRelations)
-    func merit(_ id: Int) -> (Int, Int, Int, Int, Int) {
-      (
-        padded.contains(id) ? 0 : 1, sorted.first?.expression.relations == [id] ? 1 : 0, scan(id)?.selectivity ?? 0,
-        select.condition?.conjuncts.count { $0.relations == [id] } ?? 0,
-        unread.filter { $0 != id }.reduce(0) { $0 + (scan($1, after: id)?.selectivity ?? 0) }
-      )
-    }
+    let conditions = select.from.flatMap(\.conditions) + [select.condition].compactMap(\.self) + implied(in: select)
+    let order = joins.order(of: unread, in: select, sortedBy: sorted.first, rangeTable)
+    let unindexed = unindexedTables(order, conditions)
     var keys: [SortKey] = []
-    let fixed = joins.order(of: select)
-    while let id = fixed?.first(where: unread.contains) ?? unread.map({ ($0, merit($0)) }).max(by: { $0.1 < $1.1 })?.0,
-      let next = scan(id)
-    {
+    for (place, id) in order.enumerated() {
+      guard let scan = ScanOrder(id, conditions, unread: Set(order[place...]), rangeTable, rewriter.image) else {
+        break
+      }
+      let used = usedColumns[id] ?? []
+      let own =
+        scan.keysOfBranches(after: isWhole ? Array(sorted.prefix(1)) : sorted)
+        ?? scan.keys(after: sorted, reading: used, isWhole: isWhole)
       keys +=
-        next.keysOfBranches(after: isWhole ? Array(sorted.prefix(1)) : sorted)
-        ?? next.keys(after: sorted, reading: usedColumns[id] ?? [], isWhole: isWhole)
-      unread.removeAll { $0 == id }
+        unindexed.contains(id) && !own.isEmpty ? (scan.keysOfAutomaticIndex(reading: used) + own).withoutRepeats : own
     }
     return keys
+  }
+
+  /// The tables of a join for which SQLite builds an automatic index.
+  private func unindexedTables(_ order: [Int], _ conditions: [TypedExpression]) -> Set<Int> {
+    guard order.count > 1 else { return [] }
+    let join = Select(targets: [], from: order.map { .relation($0) }, condition: .all(conditions), isOrdered: true)
+    return Set(
+      UnindexedLookups(rangeTable: rangeTable, image: rewriter.image, query: Query(join), isLocal: false).tables.keys)
+  }
+
+  /// Given `a = b` and `b > 5`, SQLite can search an index for `a > 5`.
+  private func implied(in select: Select) -> [TypedExpression] {
+    let conjuncts = select.joinConditions?.inner ?? []
+    var found: [TypedExpression] = []
+    for case .call(let call) in conjuncts where call.signature.isNativeEquality {
+      for (own, other) in zip(call.arguments, call.arguments.reversed()) {
+        guard case .column = own, case .column(let id, _, _) = other, own.relations != [id] else { continue }
+        found += conjuncts.filter { $0.relations == [id] && $0.children.contains(other) }.map {
+          $0.replacing([other: own])
+        }
+      }
+    }
+    return found
   }
 }

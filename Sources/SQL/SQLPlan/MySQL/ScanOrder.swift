@@ -173,6 +173,21 @@ struct ScanOrder {
     return nil
   }
 
+  /// An automatic index sorts by the join's columns, then by the bytes of the other columns that the query reads.
+  func keysOfAutomaticIndex(reading used: Set<Int>) -> [SortKey] {
+    var (keys, known) = ([SortKey](), fixed)
+    for column in table.columns.indices where used.contains(column) && !fixed.contains(column) {
+      let type = rangeColumns[column].type
+      guard !key.parts.allSatisfy({ known.contains($0.column - 1) }), type.isFolded || type.sqliteOrderCollation == nil
+      else { break }
+      let value = TypedExpression.column(relation: id, index: column, type)
+      keys.append(
+        SortKey(expression: type.isFolded ? .collate(value, .binary) : value, isDescending: false, nullsFirst: true))
+      known.insert(column)
+    }
+    return keys
+  }
+
   private func isNotNull(_ column: Int) -> Bool { rangeColumns[column].isNotNull }
 }
 

@@ -25,7 +25,7 @@ struct PredicateCollector {
   /// For each of `predicates`, the number of subqueries that it was passed into; 0 if it cannot fail.
   private var depths: [Int: [Int]] = [:]
   /// Entries of WITH that are named once.
-  private var commonTables: [Int: Query] = [:]
+  private var commonTables: [Int: CommonTableQuery] = [:]
   /// Relations of several SELECTs, as grouping sets have them. What holds for one of these need not hold for the others.
   private(set) var shared: Set<Int> = []
 
@@ -44,7 +44,7 @@ struct PredicateCollector {
     }
     walker.walk(query)
     self.shared = shared
-    for table in tables where uses[table.id] == 1 && !table.isRecursive { commonTables[table.id] = table.query }
+    for table in tables where uses[table.id] == 1 && !table.isRecursive { commonTables[table.id] = table }
     for select in selects { collect(select) }
   }
 
@@ -125,8 +125,8 @@ struct PredicateCollector {
       predicates[id, default: []].insert(conjunct, at: place)
     case .subquery(let query): push(conjunct, on: id, into: query, depth: depth + 1)
     case .commonTable(let common):
-      if let query = commonTables[common], !query.isVolatile(rangeTable) {
-        push(conjunct, on: id, into: query, depth: depth + 1)
+      if let table = commonTables[common], !table.query.isVolatile(rangeTable), !table.isMaterialized {
+        push(conjunct, on: id, into: table.query, depth: depth + 1)
       }
     default: return
     }

@@ -17,7 +17,7 @@ struct CommonTableMoves {
           !parts.tables.isEmpty,
           isUncorrelated(table.query), commonTables(readBy: table.query).isDisjoint(with: recursive)
         else { continue }
-        rewriter.rangeTable.replace(ids[0], .subquery(table.query))
+        rewriter.rangeTable.replace(ids[0], .subquery(table.isMaterialized ? table.query.fenced : table.query))
         result.commonTables.removeAll { $0.id == table.id }
       }
       return result

@@ -41,7 +41,7 @@ extension SQLWriter {
 
   /// What follows AS in WITH. A volatile query runs once, also if a subquery reads it for each outer row.
   mutating func definition(of table: CommonTableQuery, in query: Query) throws(SQLError) -> SQLText {
-    guard !table.isRecursive, table.query.isVolatile(rangeTable) else {
+    guard !table.isRecursive, table.isMaterialized || table.query.isVolatile(rangeTable) else {
       let query = isRepeated ? table.query : table.countingRecursion
       return "(\(try table.isRecursive ? queryInPlace(query, isRecursive: true) : self.query(query)))"
     }

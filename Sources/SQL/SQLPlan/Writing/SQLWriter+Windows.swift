@@ -79,5 +79,5 @@ extension SQLWriter {
 }
 
 extension TypedExpression {
-  fileprivate var isPositive: Bool { if case .constant(.integer(1...), _) = unwrapped { true } else { false } }
+  var isPositive: Bool { if case .constant(.integer(1...), _) = unwrapped { true } else { false } }
 }

@@ -178,6 +178,8 @@ struct CommonTableQuery: Hashable {
   var name: String
   var query: Query
   var isRecursive: Bool
+  /// AS MATERIALIZED: outer conditions see only the rows of its result.
+  var isMaterialized = false
 }
 
 struct Select: Hashable {

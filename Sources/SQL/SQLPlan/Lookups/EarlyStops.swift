@@ -1,0 +1,102 @@
+import SQLTypes
+
+/// Guesses which queries are not read to their end, so that `Paging` may pay. No result depends on the guess.
+struct EarlyStops {
+  let rewriter: Rewriter
+  let predicates: [Int: [TypedExpression]]
+
+  func queries(in root: Query) -> Set<Query> {
+    var found: Set<Query> = []
+    _ = rewriter.rewrite(root) { query, _ in
+      if let limit = query.limit, named(by: limit).isEmpty { found.formUnion(streamed(into: query)) }
+      query.forEachOwnExpression { value in
+        value.visit(intoQueries: false) {
+          if case .subquery(let test) = $0, test.kind == .exists { found.formUnion(streamed(into: test.query)) }
+        }
+      }
+      return nil
+    }
+    if hasPrefix(root) { found.remove(root) }
+    return found
+  }
+
+  /// Makes `min` or `max` over a join or a subquery read only the first row in the order of its column.
+  func limitingExtreme(of query: Query) -> Query? {
+    guard case .select(var select) = query.body, select.hasAggregates, select.groupBy.isEmpty,
+      case let calls = select.outputs(query).flatMap(\.aggregates).withoutRepeats, calls.count == 1,
+      let key = calls[0].extremeOrder, case .column(let id, _, let type) = key.expression,
+      select.from.filterable.contains(id), isIndexed(key.expression),
+      query.ownRelations.count > 1 || subquery(id) != nil,
+      !query.isVolatile(rewriter.rangeTable)
+    else { return nil }
+    let others = select.outputs(query).map { $0.replacing([.aggregate(calls[0]): .constant(.null, type)]) }
+    guard others.allSatisfy({ named(by: $0).isDisjoint(with: query.ownRelations) }) else { return nil }
+    var first = Query(Select(targets: [key.expression], from: select.from, condition: select.condition))
+    (first.orderBy, first.limit) = ([key], .constant(.integer(1), .int8))
+    _ = LimitBranches(rewriter: rewriter, shared: []).apply(to: first)
+    let source = rewriter.rangeTable.add(first, name: "")
+    (select.from, select.condition) = ([.relation(source)], nil)
+    return query.with(select).mapExpressions {
+      $0.replacing([key.expression: .column(relation: source, index: 0, type)])
+    }
+  }
+
+  private func isIndexed(_ value: TypedExpression) -> Bool {
+    guard case .column(let id, let index, _) = value else { return false }
+    if let branches = subquery(id)?.plainBranches {
+      return branches.contains {
+        if case .select(let select) = $0.body { isIndexed(select.targets[index]) } else { false }
+      }
+    }
+    return TableEstimates(id, rewriter.rangeTable, rewriter.image)?.indexes.contains { $0.parts[0].column - 1 == index }
+      == true
+  }
+
+  /// The query, and those whose rows it passes on one by one.
+  private func streamed(into query: Query) -> [Query] {
+    guard query.orderBy.isEmpty else { return [query] }
+    if case .setOperation(.union, isAll: true, let left, let right) = query.body {
+      return streamed(into: left) + streamed(into: right)
+    }
+    guard case .select(let select) = query.body, !select.isGrouped, let id = query.ownRelations.first,
+      let source = subquery(id), select.targets.flatMap(\.windows).allSatisfy({ $0.ignoresLaterRows(by: []) }),
+      select.from.filterable.allSatisfy({ predicates[$0] == nil }),
+      !(select.condition?.conjuncts ?? []).contains(where: { bringsKeys($0, into: query) })
+    else { return [query] }
+    return [query] + streamed(into: source)
+  }
+
+  private func bringsKeys(_ conjunct: TypedExpression, into query: Query) -> Bool {
+    guard case .call(let call) = conjunct, call.signature.isNativeEquality else { return conjunct.hasSubquery }
+    return conjunct.hasSubquery || !named(by: conjunct).isSubset(of: query.ownRelations)
+  }
+
+  /// Whether `FetchSchedule` can fetch the first rows. It needs no dry runs for that.
+  private func hasPrefix(_ root: Query) -> Bool {
+    guard case .select(let select) = root.body, !select.hasWindows else { return false }
+    return [root.limit, root.offset].allSatisfy { $0 == nil || $0?.planParameter != nil }
+      && !root.isVolatile(rewriter.rangeTable)
+  }
+
+  private func subquery(_ id: Int) -> Query? {
+    if case .subquery(let query) = rewriter.rangeTable[id].source, !rewriter.rangeTable[id].isLateral {
+      query
+    } else {
+      nil
+    }
+  }
+
+  private func named(by value: TypedExpression) -> Set<Int> {
+    QueryWalker.outerRelations(of: value, rewriter.rangeTable)
+  }
+}
+
+extension TypedExpression.AggregateCall {
+  /// For `min` and `max`: the order in which the first row has the result.
+  var extremeOrder: SortKey? {
+    guard ["min", "max"].contains(signature.name), signature.parts != nil, !signature.hasLanguage, filter == nil,
+      orderBy.isEmpty, let value = arguments.first
+    else { return nil }
+    return SortKey(expression: value, isDescending: signature.name == "max", nullsFirst: false)
+  }
+}

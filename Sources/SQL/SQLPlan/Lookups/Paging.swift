@@ -1,0 +1,106 @@
+import SQLTypes
+
+/// How the first rows of one table, a page, give the first rows of a SELECT.
+///
+/// The SELECT runs over the page, and an end marker follows its result. A dry run that reaches the marker asks for a larger page.
+/// So the planner need not know how many rows are read, or by what.
+struct Paging {
+  /// Columns of the table; empty if any rows will do.
+  let order: [SortKey]
+  /// Whether a page must have either all or none of the rows that are equal in `order`.
+  let keepsTies: Bool
+
+  /// nil if later rows of the table could change or precede the first rows of the result.
+  init?(_ query: Query, _ select: Select, table id: Int, _ estimates: TableEstimates, _ rangeTable: RangeTable) {
+    if case .on = select.distinct { return nil }
+    let outputs = select.outputs(query)
+    // They would be computed for the whole page.
+    guard !outputs.contains(where: { $0.isVolatile(rangeTable) || $0.mustStayLocal }) else { return nil }
+    let windows = outputs.flatMap(\.windows)
+    func ascending(_ value: TypedExpression) -> SortKey {
+      SortKey(expression: value, isDescending: false, nullsFirst: true)
+    }
+    let orders: [[SortKey]] =
+      [query.orderBy.filter { !$0.expression.isRowIndependent }, select.groupBy.map(ascending)]
+      + windows.map { $0.partitionBy.map(ascending) + $0.orderBy } + [rangeTable[id].scanOrder]
+    let wanted = orders.first { !$0.isEmpty } ?? []
+    var keys = Array(
+      wanted.prefix { key in
+        guard case .column(id, _, _) = key.expression, key.type.isMergedAsStored else { return false }
+        return (!select.isGrouped || select.groupBy.contains(key.expression))
+          && (select.distinct == .no || select.targets.contains(key.expression))
+      })
+    while !windows.allSatisfy({ $0.ignoresLaterRows(by: keys) }) {
+      guard keys.popLast() != nil else { return nil }
+    }
+    guard !keys.isEmpty || wanted.isEmpty else { return nil }
+    if select.isGrouped {
+      // Shards should aggregate large groups themselves.
+      let groups = keys.compactMap { estimates.column($0.expression) }.map(estimates.distinctValues).reduce(1, *)
+      guard !keys.isEmpty, select.having == nil, estimates.isAnalyzed, estimates.rows <= groups * NestedLoops.fewRows
+      else { return nil }
+    }
+    order = keys
+    keepsTies = keys.count < wanted.count || select.isGrouped || !windows.isEmpty || !rangeTable[id].scanOrder.isEmpty
+  }
+
+  /// `(query) UNION ALL SELECT NULL WHERE pg_page_ended(lookup) LIMIT …`. OFFSET keeps outer conditions away from the marker.
+  static func marking(_ query: Query, lookup: Int, _ rangeTable: inout RangeTable) -> Query {
+    guard case .select(var select) = query.body else { preconditionFailure("only a SELECT has pages") }
+    var rows = query
+    (rows.commonTables, rows.limit, rows.offset) = ([], nil, nil)
+    if rows.columns.isEmpty {
+      select.targets = [.constant(.null, .int8)]
+      (rows.body, rows.columns) = (.select(select), Query(select).columns)
+    }
+    func marker(_ name: String) -> Query {
+      let signature = FunctionSignature(
+        kind: .function, name: name, argumentTypes: [.int8], resultType: .bool, isStrict: false,
+        implementation: .sqlite(name))
+      let call = TypedExpression.Call(
+        signature: signature, arguments: [.constant(.integer(Int64(lookup)), .int8)], type: .bool)
+      return Query(Select(targets: rows.columns.map { .constant(.null, $0.type) }, from: [], condition: .call(call)))
+    }
+    let output = rangeTable.addOutput(rows.columns)
+    func union(_ left: Query, _ right: Query) -> Query {
+      Query(
+        body: .setOperation(.union, isAll: true, left: left, right: right), columns: rows.columns,
+        outputRelation: output)
+    }
+    // Each outer row has its own pages. SQLite may compute an uncorrelated join only once, so its pages stay open.
+    let join = Query(Select(targets: [], from: select.from, condition: select.condition))
+    let isCorrelated = !QueryWalker.outerRelations(of: join, rangeTable).isEmpty
+    var marked = union(
+      isCorrelated ? union(marker("pg_page_began"), rows.fenced) : rows.fenced, marker("pg_page_ended"))
+    (marked.commonTables, marked.limit, marked.offset) = (query.commonTables, query.limit, query.offset)
+    return marked.fenced
+  }
+}
+
+extension TypedExpression {
+  /// The window functions of its own query.
+  var windows: [WindowCall] { if case .window(let call) = self { [call] } else { children.flatMap(\.windows) } }
+}
+
+extension TypedExpression.WindowCall {
+  /// Whether a row's value is the same without the rows that follow it and its ties in this order. No keys: the order of the scan.
+  func ignoresLaterRows(by keys: [SortKey]) -> Bool {
+    let withinPartition = keys.filter { !partitionBy.contains($0.expression) }
+    if keys.isEmpty {
+      guard partitionBy.isEmpty, orderBy.isEmpty else { return false }
+    } else if withinPartition.isEmpty {
+      return true
+    }
+    guard orderBy.starts(with: withinPartition) else { return false }
+    switch signature.name {
+    case "row_number", "rank", "dense_rank": return true
+    case "lag": return arguments.count == 1 || arguments[1].isPositive
+    case "lead", "ntile", "percent_rank", "cume_dist": return false
+    default:
+      switch frame?.end {
+      case .following?, .unboundedFollowing?: return false
+      default: return !keys.isEmpty || frame?.unit == .rows
+      }
+    }
+  }
+}
