@@ -205,6 +205,18 @@ extension DefinitionCommands {
       }
       type = translated.type
     }
+    if !part.collation.isEmpty {
+      let key: Expression =
+        switch part.key {
+        case .column(let name): .column([name], isStar: false, location: -1)
+        case .expression(let expression): expression
+        }
+      let collated = try planner.indexExpression(
+        .collate(key, part.collation, location: -1), .key, of: table, text: text,
+        allowsRoutines: statement.operators.isEmpty)
+      // No index has a language's order, so the collation matters only if it finds other texts equal.
+      if collated.type.folding != type.withoutDomain.folding { (result.column, result.expression) = (0, collated) }
+    }
     result.operatorClass = try OperatorClasses.checked(
       part.operatorClass, for: type, method: statement.method,
       takesScalars: session.image.hasExtension("btree_" + statement.method))

@@ -292,7 +292,13 @@ extension SessionState {
   }
 
   /// The catalog as the session's statements read it.
-  package var catalogView: CatalogView { CatalogView(image: image, session: info, parse: CatalogText.parse) }
+  package var catalogView: CatalogView {
+    var view = CatalogView(image: image, session: info, parse: CatalogText.parse)
+    view.settingColumns = { [defaults = settings.defaults] in
+      SettingTable.definitions[$0]?.catalogColumns(value: $1, resetValue: defaults[ExactText($0)]) ?? [:]
+    }
+    return view
+  }
 
   /// The session's state for functions that run in the compute node's SQLite.
   package var localContext: LocalContext {

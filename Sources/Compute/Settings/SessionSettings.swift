@@ -9,7 +9,7 @@ package struct SessionSettings {
   /// Values set by SET, by lower-case name.
   private var values: [ExactText: String] = [:]
   /// Defaults from the startup packet, to which RESET returns.
-  private var defaults: [ExactText: String] = [:]
+  package private(set) var defaults: [ExactText: String] = [:]
   /// Values set by SET LOCAL.
   private var local: [ExactText: String] = [:]
   /// `values` before the transaction's first SET.

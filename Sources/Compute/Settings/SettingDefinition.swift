@@ -3,7 +3,7 @@ import SessionModel
 
 /// A session setting ("configuration parameter") and the values that it accepts.
 package struct SettingDefinition: Sendable {
-  enum Unit: Sendable { case none, milliseconds, kilobytes, megabytes }
+  enum Unit: Sendable { case none, milliseconds, kilobytes, blocks, megabytes }
   enum Kind: Sendable {
     case boolean
     case integer(minimum: Int64, maximum: Int64, unit: Unit)
@@ -154,11 +154,12 @@ package struct SettingDefinition: Sendable {
     ("TB", 1 << 30), ("GB", 1 << 20), ("MB", 1 << 10), ("kB", 1),
   ]
 
-  private static func factors(_ unit: Unit) -> [(name: String, factor: Int64)] {
+  static func factors(_ unit: Unit) -> [(name: String, factor: Int64)] {
     switch unit {
     case .none: []
     case .milliseconds: milliseconds
     case .kilobytes: kilobytes
+    case .blocks: [("GB", 1 << 17), ("MB", 1 << 7), ("8kB", 1)]
     case .megabytes: [("TB", 1 << 20), ("GB", 1 << 10), ("MB", 1)]
     }
   }

@@ -32,6 +32,7 @@ package enum SettingTable {
     "debug5", "debug4", "debug3", "debug2", "debug1", "log", "notice", "warning", "error",
   ]
   private static let noLimit = Int64(Int32.max)
+  private static let count = SettingDefinition.Kind.integer(minimum: 0, maximum: noLimit, unit: .none)
 
   private static let reported = [
     SettingDefinition(name: "application_name", kind: .text, standard: "", summary: "Sets the application name."),
@@ -157,22 +158,24 @@ package enum SettingTable {
   ]
 
   private static let shown = [
-    SettingDefinition(name: "block_size", kind: .text, standard: "8192", isReadOnly: true),
+    SettingDefinition(name: "block_size", kind: count, standard: "8192", isReadOnly: true),
     SettingDefinition(name: "data_checksums", kind: .boolean, standard: "on", isReadOnly: true),
     SettingDefinition(name: "lc_collate", kind: .text, standard: "C", isReadOnly: true),
     SettingDefinition(name: "lc_ctype", kind: .text, standard: "C.UTF-8", isReadOnly: true),
     SettingDefinition(name: "listen_addresses", kind: .text, standard: "*", isReadOnly: true),
-    SettingDefinition(name: "max_connections", kind: .text, standard: "1000", isReadOnly: true),
-    SettingDefinition(name: "max_identifier_length", kind: .text, standard: "63", isReadOnly: true),
-    SettingDefinition(name: "max_index_keys", kind: .text, standard: "32", isReadOnly: true),
+    SettingDefinition(name: "max_connections", kind: count, standard: "1000", isReadOnly: true),
+    SettingDefinition(name: "max_identifier_length", kind: count, standard: "63", isReadOnly: true),
+    SettingDefinition(name: "max_index_keys", kind: count, standard: "32", isReadOnly: true),
     SettingDefinition(name: "password_encryption", kind: .text, standard: "scram-sha-256", isReadOnly: true),
-    SettingDefinition(name: "port", kind: .text, standard: "5432", isReadOnly: true),
-    SettingDefinition(name: "server_version_num", kind: .text, standard: "150008", isReadOnly: true),
-    SettingDefinition(name: "shared_buffers", kind: .text, standard: "128MB", isReadOnly: true),
+    SettingDefinition(name: "port", kind: count, standard: "5432", isReadOnly: true),
+    SettingDefinition(name: "server_version_num", kind: count, standard: "150008", isReadOnly: true),
+    SettingDefinition(
+      name: "shared_buffers", kind: .integer(minimum: 16, maximum: noLimit, unit: .blocks), standard: "128MB",
+      isReadOnly: true),
     SettingDefinition(name: "ssl", kind: .boolean, standard: "on", isReadOnly: true),
     SettingDefinition(name: "wal_level", kind: .text, standard: "logical", isReadOnly: true),
-    SettingDefinition(name: "max_replication_slots", kind: .text, standard: "100", isReadOnly: true),
-    SettingDefinition(name: "max_wal_senders", kind: .text, standard: "100", isReadOnly: true),
+    SettingDefinition(name: "max_replication_slots", kind: count, standard: "100", isReadOnly: true),
+    SettingDefinition(name: "max_wal_senders", kind: count, standard: "100", isReadOnly: true),
     SettingDefinition(name: "data_directory_mode", kind: .text, standard: "0700", isReadOnly: true),
   ]
 }

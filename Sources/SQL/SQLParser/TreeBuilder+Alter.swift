@@ -10,7 +10,9 @@ extension TreeBuilder {
     if body.string("objtype") == "OBJECT_TYPE" { return try alterAttributes(name, commands) }
     let setsIndexOptions =
       body.string("objtype") == "OBJECT_INDEX"
-      && commands.allSatisfy { ["AT_SetRelOptions", "AT_ResetRelOptions"].contains($0.string("subtype")) }
+      && commands.allSatisfy {
+        ["AT_SetRelOptions", "AT_ResetRelOptions", "AT_SetStatistics"].contains($0.string("subtype"))
+      }
     guard
       body.string("objtype") == "OBJECT_TABLE" || setsIndexOptions
         || commands.first?.string("subtype") == "AT_AttachPartition"
@@ -37,6 +39,7 @@ extension TreeBuilder {
       switch command.string("subtype") {
       case "AT_SetRelOptions": statement.set += options(list)
       case "AT_ResetRelOptions": statement.reset += options(list)
+      case "AT_SetStatistics" where setsIndexOptions: break
       default: statement.actions.append(try tableAction(command))
       }
     }

@@ -137,13 +137,13 @@ extension TreeBuilder {
 
   private func indexPart(_ value: JSONValue) throws(SQLError) -> CreateIndexStatement.Part {
     let element = value["IndexElem"] ?? value
-    // Indexes are ordered by code point, whatever it says.
-    if let collation = element.names("collation").last { _ = try TextCollation(named: collation) }
     let key: CreateIndexStatement.Key =
       if let name = element.optionalString("name") { .column(name) } else { .expression(try required(element["expr"])) }
-    return CreateIndexStatement.Part(
+    var part = CreateIndexStatement.Part(
       key: key, isDescending: element.string("ordering") == "SORTBY_DESC",
       nulls: nullsOrder(element.string("nulls_ordering")), operatorClass: element.names("opclass").last)
+    part.collation = element.names("collation")
+    return part
   }
 
   func createIndex(_ body: JSONValue) throws(SQLError) -> Statement {

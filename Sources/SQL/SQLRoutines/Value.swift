@@ -8,7 +8,11 @@ package struct Value: Sendable {
 
   package init(_ stored: StoredValue, _ type: SQLType) {
     self.type = type
-    if !stored.isNull, let form = type.withoutDomain.composite { fields = form.fields(stored) } else { scalar = stored }
+    if !stored.isNull, let form = type.withoutDomain.composite {
+      fields = form.fields(stored, keepsNames: true)
+    } else {
+      scalar = stored
+    }
   }
 
   init(row: [StoredValue]?, _ type: SQLType) { (fields, self.type) = (row, type) }

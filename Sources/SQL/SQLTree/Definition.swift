@@ -151,6 +151,8 @@ package struct CreateIndexStatement: Sendable, Hashable {
     package var isDescending: Bool
     package var nulls: SortItem.Nulls
     package var operatorClass: String?
+    /// Empty without COLLATE.
+    package var collation: QualifiedName = []
     package init(
       key: Key, isDescending: Bool = false, nulls: SortItem.Nulls = .byDirection, operatorClass: String? = nil
     ) {

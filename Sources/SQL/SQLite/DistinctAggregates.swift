@@ -32,7 +32,7 @@ private final class DistinctState: AggregateState {
     let direction = (separatorIndex ?? 1) + 1
     isDescending = arguments.integer(direction) != 0
     if collation == nil, arguments.count > direction + 1 {
-      collation = NeededCollations.collation(named: arguments.text(direction + 1))
+      collation = NeededCollations.collation(named: arguments.text(direction + 1), context: context)
     }
     if let separatorIndex {
       if arguments.isNull(1) { return }

@@ -4,15 +4,18 @@ import SQLTypes
 
 /// Collations that are made when a statement names them, because there are too many: those of languages and of records.
 enum NeededCollations {
-  static func install(on database: SQLiteDatabase) {
-    sqlite3_collation_needed(database.handle.pointer, nil) { _, handle, _, name in
-      guard let handle, let name else { return }
+  /// The connection's functions keep the context alive.
+  static func install(on database: SQLiteDatabase, context: SessionContext) {
+    sqlite3_collation_needed(database.handle.pointer, Unmanaged.passUnretained(context).toOpaque()) {
+      context, handle, _, name in
+      guard let context, let handle, let name else { return }
+      let session = Unmanaged<SessionContext>.fromOpaque(context).takeUnretainedValue()
       // If there is none, SQLite reports the name.
-      _ = NeededCollations.collation(named: String(cString: name))?.register(at: handle)
+      _ = NeededCollations.collation(named: String(cString: name), context: session)?.register(at: handle)
     }
   }
 
-  static func collation(named name: String) -> Collation? {
+  static func collation(named name: String, context: SessionContext? = nil) -> Collation? {
     if let compare = TextCollation(sqliteName: name)?.comparison { return Collation(name) { compare($0, $1) } }
     if name.hasPrefix(SQLType.localeCollationPrefix) {
       guard let oid = UInt16(name.dropFirst(SQLType.localeCollationPrefix.count)),
@@ -20,14 +23,26 @@ enum NeededCollations {
       else { return nil }
       return Collation(name) { collator.compare($0, $1) }
     }
-    guard name.hasPrefix(SQLType.recordCollationPrefix),
-      let bytes = try? ByteaText.parseHexadecimal(Array(name.utf8).dropFirst(SQLType.recordCollationPrefix.count)),
-      let type = SQLType(argument: bytes)
-    else { return nil }
+    guard let type = comparedType(name) else { return nil }
+    // Unsafe: only the connection's running statement uses its context.
+    nonisolated(unsafe) let session = type.holdsNames ? context : nil
     return Collation(name) {
-      ValueOrder.compare(
-        .text(String(decoding: $0, as: UTF8.self)), .text(String(decoding: $1, as: UTF8.self)), as: type)
+      let (left, right) = (
+        StoredValue.text(String(decoding: $0, as: UTF8.self)), StoredValue.text(String(decoding: $1, as: UTF8.self))
+      )
+      guard let session else { return ValueOrder.compare(left, right, as: type) }
+      return ValueOrder.compareByValue(left, right, as: type, in: session.conversion)
     }
+  }
+
+  private static func comparedType(_ name: String) -> SQLType? {
+    if name.hasPrefix(SQLType.namesCollationPrefix) {
+      return UInt32(name.dropFirst(SQLType.namesCollationPrefix.count)).map { SQLType(oid: $0) }
+    }
+    guard name.hasPrefix(SQLType.recordCollationPrefix),
+      let bytes = try? ByteaText.parseHexadecimal(Array(name.utf8).dropFirst(SQLType.recordCollationPrefix.count))
+    else { return nil }
+    return SQLType(argument: bytes)
   }
 }
 

@@ -24,7 +24,7 @@ package enum PostgresFunctions {
 
   private static func connect(_ database: SQLiteDatabase, to context: SessionContext) throws(SQLiteError) {
     for collation in collations { try database.register(collation) }
-    NeededCollations.install(on: database)
+    NeededCollations.install(on: database, context: context)
     context.connection = database
   }
 

@@ -109,6 +109,8 @@ extension CatalogView {
       "pg_ts_config_map": { PostgresCatalog($0).searchMappings() },
       "pg_get_keywords": { PostgresCatalog($0).keywords() },
       "pg_settings": { PostgresCatalog($0).settings() },
+      "pg_stat_archiver": { _ in [PostgresCatalog.zeroCounters(of: "pg_stat_archiver")] },
+      "pg_stat_bgwriter": { _ in [PostgresCatalog.zeroCounters(of: "pg_stat_bgwriter")] },
       "pg_tables": { PostgresCatalog($0).tablesView() },
       "pg_views": { PostgresCatalog($0).viewsView() },
       "pg_matviews": { PostgresCatalog($0).materializedViewsView() },

@@ -11,6 +11,8 @@ package struct CatalogView: Sendable {
   var only: Set<ObjectID>?
   /// If set, only objects on which this role has a privilege are listed; see `limited`.
   var reader: ObjectID?
+  /// The columns of `pg_settings` that follow from a setting's definition, by their names.
+  package var settingColumns: @Sendable (_ name: String, _ value: String) -> [String: String] = { _, _ in [:] }
   package init(image: Image, session: SessionInfo, parse: @escaping Planner.Parse) {
     names = SessionNames(image: image, session: session)
     self.parse = parse
@@ -83,11 +85,6 @@ package struct CatalogView: Sendable {
       return CatalogOID.catalogs["pg_" + function.kind] ?? 0
     }
     return image.extensions[id] != nil ? CatalogOID.extensionCatalog : CatalogOID.functionCatalog
-  }
-
-  func isValidated(_ check: CheckDefinition, of table: TableDefinition) -> Bool {
-    guard !image.properties(of: table.id).contains(.unvalidatedCheck(check.name)) else { return false }
-    return table.partition.flatMap { image.tables[$0.parentID] }.map { isValidated(check, of: $0) } ?? true
   }
 
   var foreignKeys: [(table: TableDefinition, key: ForeignKeyDefinition)] {

@@ -96,7 +96,9 @@ package final class TextAnalyzer {
   }
 
   /// `websearch_to_tsquery`: words, phrases in double quotes, `or` and `-`. It has no syntax errors.
-  package func webQuery(_ text: String) throws(SQLError) -> TextQuery? {
+  ///
+  /// - Parameter digitEndsOr: reads `or77` as `or 77`, as indexes and checks from before feature level 22 do.
+  package func webQuery(_ text: String, digitEndsOr: Bool = false) throws(SQLError) -> TextQuery? {
     func isSeparator(_ scalar: Unicode.Scalar) -> Bool {
       scalar.properties.isWhitespace || "!&|()<".unicodeScalars.contains(scalar)
     }
@@ -105,7 +107,8 @@ package final class TextAnalyzer {
     while case let start = rest.drop(while: isSeparator), let first = start.first {
       rest = start.dropFirst()
       if followsOperand, String(start.prefix(2)).lowercased() == "or", let next = start.dropFirst(2).first,
-        next != "-", next != "_", Tokenizer.classify(next) == .other || Tokenizer.classify(next) == .digit,
+        next != "-", next != "_",
+        Tokenizer.classify(next) == .other || digitEndsOr && Tokenizer.classify(next) == .digit,
         start.dropFirst(3).contains(where: { !$0.properties.isWhitespace })
       {
         try alternatives.append(.or, exchange(&all, with: PartialQuery(nil)))

@@ -72,6 +72,8 @@ extension SQLType {
   package static let weightedCollationPrefix = "FOLDED_"
   package static let localeCollationPrefix = "PG_LOCALE_"
   package static let recordCollationPrefix = "PG_RECORD_"
+  /// Followed by the oid of an array type that `holdsNames`. Only compute nodes use these.
+  package static let namesCollationPrefix = "PG_NAMES_"
 
   /// The array types whose literals are not ordered like the arrays: all of them.
   package static let orderedArrays: [SQLType] =
@@ -99,8 +101,28 @@ extension SQLType {
       return true
     // Arrays of the types with a form of their own.
     case 651, 775, 1040, 1041, 3735, 3770, 3905, 3907, 3909, 3911, 3913, 3927: return true
-    case 791, 1010, 1017, 2210, 2211, 6150...6157, 14006: return true
-    default: return oid >= SQLType.firstUserOID || definition != nil
+    case 791, 1010, 1017, 6150...6157, 14006: return true
+    case SQLType.bpcharArray.oid: return modifier >= 0
+    default: return oid >= SQLType.firstUserOID || definition != nil || holdsNames
+    }
+  }
+
+  /// Whether the type, or a type that it is made of, passes the test.
+  package func hasPart(where test: (SQLType) -> Bool) -> Bool {
+    if test(self) { return true }
+    if let element = elementType { return element.hasPart(where: test) }
+    if let range = entry?.form as? RangeForm ?? (entry?.form as? MultirangeForm)?.range {
+      return range.subtype.hasPart(where: test)
+    }
+    return definition?.parts.contains { $0.hasPart(where: test) } ?? false
+  }
+
+  /// Whether it is an array or a composite type with `regclass` or a similar type in it. Its stored values may hold names, which
+  /// only a compute node can look up.
+  package var holdsNames: Bool {
+    switch oid {
+    case 1008, 2207...2211, 4090, 4097, 4192: true
+    default: definition != nil && !withoutDomain.isRegistered && hasPart(where: \.isRegistered)
     }
   }
 

@@ -105,6 +105,8 @@ package enum FeatureLevel {
   package static let computedEntries: UInt32 = 21
   /// MySQL's MATCH ranks rows, its JSON functions read `\u0000`, and its new checks and generated columns name their level.
   package static let mysqlExpressions: UInt32 = 22
+  /// Casts between `integer` and `oid` wrap around; SIMILAR patterns and web searches are read as in PostgreSQL.
+  package static let revisedFunctions: UInt32 = 22
   /// Aggregates with DISTINCT compare texts by their collation.
   package static let collatedAggregates: UInt32 = 21
   /// MySQL's new views list the columns of USING and NATURAL in MySQL's order.

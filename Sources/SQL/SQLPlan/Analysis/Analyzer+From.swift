@@ -511,7 +511,7 @@ extension Analyzer {
       if index < alias.columnNames.count { copy.name = alias.columnNames[index] }
       return copy
     }
-    return (node, [Scope.Item(name: alias.name, columns: named, visibleColumns: named)])
+    return (node, [Scope.Item(name: alias.name, columns: named, visibleColumns: named, isJoin: true)])
   }
 
   private func usingColumn(

@@ -53,6 +53,11 @@ extension Analyzer {
         .groupingError, "aggregate functions are not allowed in GROUP BY",
         at: core.groupBy.first.map { location($0) } ?? -1)
     }
+    if groupBy.contains(where: { $0.contains(intoQueries: false) { if case .window = $0 { true } else { false } } }) {
+      throw failure(
+        .windowingError, "window functions are not allowed in GROUP BY",
+        at: core.groupBy.first.map { location($0) } ?? -1)
+    }
     if mysql != nil, sets.count > 1 {
       targets = targets.map { typing.roundingKeys(groupBy, in: $0) }
       having = having.map { typing.roundingKeys(groupBy, in: $0) }

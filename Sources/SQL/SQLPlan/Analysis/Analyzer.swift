@@ -49,6 +49,8 @@ final class Analyzer: AnalyzerPart {
   /// Whether the query being analysed contains aggregates and window calls.
   var hasAggregates = false
   var hasWindows = false
+  /// Whether a cast may have changed the sign of an oid. See `findingSignedOIDs`.
+  var wrapsOIDs = false
   /// The first location of each column in the clause, for messages; not in aggregates' arguments.
   var columnLocations: [TypedExpression: SourceLocation] = [:]
   /// The last location of a quoted literal: it is only parsed as a value when its type is known.

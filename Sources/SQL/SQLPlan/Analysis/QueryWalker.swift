@@ -126,8 +126,22 @@ extension TypedExpression {
     }
   }
 
-  /// Whether only the compute node can evaluate it: it reads the catalog for each row or advances a sequence.
+  /// Whether a statement must evaluate it on the compute node.
   var mustStayLocal: Bool {
+    if case .column = self { return false }
+    return needsComputeNode || holdsNames
+  }
+
+  /// Whether it depends on rows, and a part of it has a type that `holdsNames`.
+  var holdsNames: Bool {
+    contains(intoQueries: false) {
+      // A row's type takes long to make.
+      if case .row(let fields) = $0 { fields.contains { $0.type.isRegistered } } else { $0.type.holdsNames }
+    } && !relations.isEmpty
+  }
+
+  /// Whether only the compute node can evaluate it: it reads the catalog for each row or advances a sequence.
+  var needsComputeNode: Bool {
     contains(intoQueries: false) { part in
       switch part {
       case .nextValue: return true

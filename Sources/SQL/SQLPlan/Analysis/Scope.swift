@@ -30,6 +30,8 @@ final class Scope {
     var joinCondition: TypedExpression?
     /// Whether it is a function of a plain type. Its name then stands for the value, not for a row.
     var isScalar = false
+    /// Whether it is a join with an alias. In PostgreSQL 15, its missing row is a row of NULLs rather than NULL.
+    var isJoin = false
   }
 
   let parent: Scope?

@@ -23,16 +23,6 @@ extension SessionInfo {
 }
 
 extension SQLType {
-  /// Whether the type, or a type that it is made of, passes the test.
-  func hasPart(where test: (SQLType) -> Bool) -> Bool {
-    if test(self) { return true }
-    if let element = elementType { return element.hasPart(where: test) }
-    if let range = entry?.form as? RangeForm ?? (entry?.form as? MultirangeForm)?.range {
-      return range.subtype.hasPart(where: test)
-    }
-    return definition?.parts.contains { $0.hasPart(where: test) } ?? false
-  }
-
   /// The collation with which GROUP BY, DISTINCT and UNION find equal values; nil if their bytes tell.
   var equalityCollation: String? {
     guard isArray || composite != nil else { return sqliteCollation }
@@ -43,6 +33,9 @@ extension SQLType {
     }
     return hasSeveralForms ? sqliteOrderCollation : nil
   }
+
+  /// The collation for a type that `holdsNames`.
+  var namesCollation: String { sqliteOrderCollation ?? Self.namesCollationPrefix + String(stored.oid) }
 
   /// The function that gives equal values the same bytes for GROUP BY and DISTINCT, if no collation can compare them.
   var groupingFunction: String? {

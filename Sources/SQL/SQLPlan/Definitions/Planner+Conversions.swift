@@ -54,7 +54,7 @@ extension Planner {
       return conversion
     }
     let value = try analyzer.typing.coerce(typed, to: type, .assignment, at: -1)
-    guard !value.mustStayLocal, !value.isVolatile else {
+    guard !value.needsComputeNode, !value.isVolatile else {
       throw analyzer.unsupported("a volatile function, or one of the catalog, in ALTER COLUMN TYPE")
     }
     // Columns under names that no later change of the table takes from them.

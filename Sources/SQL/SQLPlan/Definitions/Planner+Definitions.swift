@@ -28,7 +28,7 @@ extension Planner {
     guard analyzer.parameterTypes.isEmpty else {
       throw analyzer.failure(.undefinedParameter, "there is no parameter $1", at: analyzer.location(expression))
     }
-    guard !typed.mustStayLocal else {
+    guard !typed.needsComputeNode else {
       throw analyzer.unsupported("a function that only compute nodes can run in CHECK")
     }
     // Tablets get the values that the stored text has: `'today'` is the day of the definition.

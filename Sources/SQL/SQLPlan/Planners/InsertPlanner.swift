@@ -545,7 +545,7 @@ struct InsertPlanner {
     try checkRunsOnTablet(values.map(\.value), filter, at: conflict.location)
     var updated = SQLWriter(copying: writer, rangeTable: analyzer.rangeTable)
     updated.tables[excluded] = .excluded
-    var sets: [SQLText] = []
+    var sets: [(column: Int, value: SQLText)] = []
     for (column, value) in values {
       var new = try updated.expression(value)
       // An equal key may have another text, as 1.0 and 1.00 have. ON UPDATE would then write the referring rows.
@@ -554,9 +554,10 @@ struct InsertPlanner {
         let (old, message) = (try updated.column(id, column), SQLText(value: .text(changeOfKey(column).message)))
         new = "(CASE WHEN \(old) COLLATE BINARY IS \(new) THEN \(old) ELSE pg_raise('0A000', \(message)) END)"
       }
-      sets.append("\(name: table.columns[column].name) = \(new)")
+      sets.append((column, new))
     }
-    let action: SQLText = " DO UPDATE SET " + sets.joined(separator: ", ")
+    let action: SQLText =
+      " DO UPDATE SET " + UnvalidatedChecks.sets(sets, of: table, analyzer.planner).joined(separator: ", ")
     text = index == nil ? clauses(forEachKey: action) : text + action
     if let filter { text += " WHERE \(try updated.expression(filter))" }
     writer = updated

@@ -183,16 +183,18 @@ struct ModifyPlanner {
       analyzer.writes.staysAtTablet(computed + rows.returning.values), TypedExpression.sharedSites(computed).isEmpty
     else { return nil }
     var writer = SQLWriter(rangeTable: analyzer.rangeTable, place: .storage, tables: [target: .written(0)])
-    var sets: [SQLText] = []
+    var sets: [(column: Int, value: SQLText)] = []
     // Only a client's statement is repeated to get its warnings, not that of a trigger or function.
     let mayProbe = image.featureLevel >= FeatureLevel.applications && analyzer.variables == nil
     for (column, value) in values {
       let probes = mayProbe && action.values[column] != nil
-      sets.append("\(name: table.columns[column].name) = \(try writer.expression(probes ? value.probingFits : value))")
+      sets.append((column, try writer.expression(probes ? value.probingFits : value)))
     }
     var text: SQLText =
       action.event == .delete
-      ? "DELETE FROM \(slot: .table(0))" : "UPDATE \(slot: .table(0)) SET " + sets.joined(separator: ", ")
+      ? "DELETE FROM \(slot: .table(0))"
+      : "UPDATE \(slot: .table(0)) SET "
+        + UnvalidatedChecks.sets(sets, of: table, analyzer.planner).joined(separator: ", ")
     if let condition { text += " WHERE \(try writer.filter(condition))" }
     let returned = rows.returning.values + writer.writtenColumns(checks?.written ?? [], of: table, target)
     text += try writer.returning(returned)

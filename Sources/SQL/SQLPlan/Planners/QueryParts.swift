@@ -29,7 +29,7 @@ struct QueryParts {
       }
     }
     walker.onExpression = { expression in
-      if expression.mustStayLocal { parts.mustStayLocal = true }
+      if expression.needsComputeNode || expression.holdsNames { parts.mustStayLocal = true }
       if expression.isVolatile { parts.isVolatile = true }
       expression.visit(intoQueries: false) {
         if case .column(let relation, let index, _) = $0 { parts.usedColumns[relation, default: []].insert(index) }

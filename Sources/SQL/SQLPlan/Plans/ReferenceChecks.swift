@@ -252,7 +252,8 @@ package struct KeyLookup: Sendable {
   ) -> SQLTemplate {
     // Writing a value to its own place locks the row and changes nothing. Indexed columns cost more.
     let indexed = Set(image.indexes(of: table.id).flatMap(\.parts).map { $0.column - 1 })
-    let touched = TabletSchema.quoted(table.columns[table.columns.indices.first { !indexed.contains($0) } ?? 0].name)
+    let unchecked = Set(table.columns.indices).subtracting(UnvalidatedChecks(of: table, in: image).columns)
+    let touched = TabletSchema.quoted(table.columns[unchecked.subtracting(indexed).min() ?? unchecked.min() ?? 0].name)
     let tests = names.enumerated().map { place, name in
       let function = table.columnNumber(name).flatMap { table.columns[$0 - 1].type.sqliteKeyFunction }
       return [TabletSchema.quoted(name), "?\(place + 1)"].map { side in function.map { "\($0)(\(side))" } ?? side }

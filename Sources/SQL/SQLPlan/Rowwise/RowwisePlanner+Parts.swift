@@ -262,9 +262,10 @@ extension RowwisePlanner {
       for (place, index) in named.enumerated() {
         overNew.replacements[row[index]] = "\(parameter: keys.count + compared.count + place + 1)"
       }
-      var sets: [SQLText] = try assigned.map { (index) throws(SQLError) in
-        "\(name: table.columns[index].name) = \(try overNew.expression(generated[index] ?? row[index]))"
+      let values = try assigned.map { (index) throws(SQLError) in
+        (column: index, value: try overNew.expression(generated[index] ?? row[index]))
       }
+      var sets = UnvalidatedChecks.sets(values, of: table, analyzer.planner)
       for (place, name) in computed.indexColumns.enumerated() {
         sets.append("\(name) = \(parameter: firstIndexValue + place)")
       }

@@ -357,6 +357,11 @@ extension SQLWriter {
     guard isAll else {
       return "\(try operand(left, isLeft: true)) \(trusted: operation.name) \(try operand(right, isLeft: false))"
     }
+    guard !columns.isEmpty else {
+      let numbered: SQLText = "SELECT row_number() OVER () FROM"
+      return
+        "SELECT NULL FROM (\(numbered) (\(try query(left))) \(trusted: operation.name) \(numbered) (\(try query(right))))"
+    }
     // Equal rows are numbered, so that SQLite's set operators count them.
     let list = columns.enumerated().map { key("c\($0 + 1)", $1.type) + " AS c\($0 + 1)" }.joined(separator: ", ")
     let keys = columns.enumerated().map { key("c\($0 + 1)", $1.type) }.joined(separator: ", ")

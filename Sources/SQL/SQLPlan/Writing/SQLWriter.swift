@@ -291,7 +291,10 @@ struct SQLWriter {
 
   /// The SQL with the collation or key function that makes SQLite compare values of this type as PostgreSQL does.
   func key(_ text: SQLText, _ type: SQLType) -> SQLText {
-    type.equalityCollation.map { "\(text) COLLATE \(trusted: $0)" } ?? indexKey(text, type)
+    if place == .compute, type.holdsNames {
+      return "\(text) COLLATE \(trusted: type.namesCollation)"
+    }
+    return type.equalityCollation.map { "\(text) COLLATE \(trusted: $0)" } ?? indexKey(text, type)
   }
 
   /// The same for finding groups of equal values.

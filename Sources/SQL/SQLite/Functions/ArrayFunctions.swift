@@ -31,29 +31,31 @@ enum ArrayFunctions {
   ]
 
   private static func compare(_ name: String, _ test: @escaping @Sendable (Int) -> Bool) -> ScalarFunction {
-    ScalarFunction("pg_array_\(name)", 4) { a, _ throws(SQLError) in
-      .boolean(test(ValueOrder.compareByValue(a[1], a[3], as: a.type(0))))
+    ScalarFunction("pg_array_\(name)", 4) { a, context throws(SQLError) in
+      .boolean(test(ValueOrder.compareByValue(a[1], a[3], as: a.type(0), in: context.conversion)))
     }
   }
 
-  private static func contains(_ values: [StoredValue], _ value: StoredValue, _ type: SQLType) -> Bool {
+  private static func contains(
+    _ values: [StoredValue], _ value: StoredValue, _ type: SQLType, _ context: SessionContext
+  ) -> Bool {
     !value.isNull && !Interruption.isRequested
-      && values.contains { !$0.isNull && ValueOrder.compareByValue($0, value, as: type) == 0 }
+      && values.contains { matches($0, value, type, context) }
   }
 
   private static let sets: [ScalarFunction] = [
     ScalarFunction("pg_array_contains", 4) { a, context throws(SQLError) in
       let (type, outer, _) = try elements(a, 0, context)
-      return .boolean(try elements(a, 2, context).values.allSatisfy { contains(outer, $0, type) })
+      return .boolean(try elements(a, 2, context).values.allSatisfy { contains(outer, $0, type, context) })
     },
     ScalarFunction("pg_array_contained", 4) { a, context throws(SQLError) in
       let (type, inner, _) = try elements(a, 0, context)
       let outer = try elements(a, 2, context).values
-      return .boolean(inner.allSatisfy { contains(outer, $0, type) })
+      return .boolean(inner.allSatisfy { contains(outer, $0, type, context) })
     },
     ScalarFunction("pg_array_overlaps", 4) { a, context throws(SQLError) in
       let (type, left, _) = try elements(a, 0, context)
-      return .boolean(try elements(a, 2, context).values.contains { contains(left, $0, type) })
+      return .boolean(try elements(a, 2, context).values.contains { contains(left, $0, type, context) })
     },
   ]
 
@@ -82,6 +84,12 @@ enum ArrayFunctions {
     ScalarFunction("pg_cardinality", 1) { a, _ throws(SQLError) in .int(try a.array(0).texts.count) },
     ScalarFunction("pg_vector_to_array", 1) { a, _ throws(SQLError) in
       .text(ArrayText.text(ArrayText.parseVector(a.text(0))))
+    },
+    ScalarFunction("pg_oids_to_int4", 1) { a, _ throws(SQLError) in
+      let signed = try a.array(0).mapped { text throws(SQLError) in
+        Int64(text).map { String(Int32(truncatingIfNeeded: $0)) }
+      }
+      return .text(ArrayText.text(signed))
     },
     ScalarFunction("pg_cast_array", 3) { a, context throws(SQLError) in
       .text(ArrayText.text(try convert(a.array(2), a.type(0), a.type(1), context)))
@@ -199,14 +207,14 @@ enum ArrayFunctions {
         throw SQLError(
           .featureNotSupported, "removing elements from multidimensional arrays is not supported")
       }
-      let kept = values.indices.filter { !matches(values[$0], a[3], type) }
+      let kept = values.indices.filter { !matches(values[$0], a[3], type, context) }
       return stored(kept.map { literal.texts[$0] }, literal)
     },
     ScalarFunction("pg_array_replace", 6, isStrict: false) { a, context throws(SQLError) in
       if a.isNull(1) { return .null }
       let (type, values, literal) = try elements(a, 0, context)
       let new = text(a, 4, context)
-      let texts = values.indices.map { matches(values[$0], a[3], type) ? new : literal.texts[$0] }
+      let texts = values.indices.map { matches(values[$0], a[3], type, context) ? new : literal.texts[$0] }
       return .text(
         ArrayText.text(
           ArrayText.Elements(dimensions: literal.dimensions, lowerBounds: literal.lowerBounds, texts: texts)))
@@ -283,8 +291,9 @@ enum ArrayFunctions {
       texts: left.texts + right.texts)
   }
 
-  static func matches(_ left: StoredValue, _ right: StoredValue, _ type: SQLType) -> Bool {
-    left.isNull || right.isNull ? left.isNull && right.isNull : ValueOrder.compareByValue(left, right, as: type) == 0
+  static func matches(_ left: StoredValue, _ right: StoredValue, _ type: SQLType, _ context: SessionContext) -> Bool {
+    left.isNull || right.isNull
+      ? left.isNull && right.isNull : ValueOrder.compareByValue(left, right, as: type, in: context.conversion) == 0
   }
 
   // MARK: Searches
@@ -298,7 +307,7 @@ enum ArrayFunctions {
     }
     let wanted = a[3]
     let first = literal.lowerBounds.first ?? 1
-    return values.indices.filter { matches(values[$0], wanted, type) }.map { $0 + first }
+    return values.indices.filter { matches(values[$0], wanted, type, context) }.map { $0 + first }
   }
 
   private static let searches: [ScalarFunction] = [

@@ -32,7 +32,9 @@ enum ArrayQuantifiers {
   private static func predicate(
     _ name: String, _ type: SQLType, _ context: SessionContext
   ) throws(SQLError) -> (StoredValue, StoredValue) throws(SQLError) -> Bool {
-    let order: (StoredValue, StoredValue) -> Int = { ValueOrder.compareByValue($0, $1, as: type) }
+    let order: (StoredValue, StoredValue) -> Int = {
+      ValueOrder.compareByValue($0, $1, as: type, in: context.conversion)
+    }
     switch name {
     case "=": return { a, b throws(SQLError) in order(a, b) == 0 }
     case "<>", "!=": return { a, b throws(SQLError) in order(a, b) != 0 }

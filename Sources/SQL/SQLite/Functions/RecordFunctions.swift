@@ -20,7 +20,7 @@ enum RecordFunctions {
     // Each field is preceded by its type.
     ScalarFunction("pg_record_make", -1, isStrict: false) { a, context throws(SQLError) in
       let storing = context.elements
-      return .text(RecordText.text(a.typed().map { TypeOutput.text($0.value, as: $0.type, context: storing) }))
+      return .text(RecordText.text(a.typed().map { CompositeForm.text(ofField: $0.value, $0.type, storing: storing) }))
     },
     // One record with the fields of several.
     ScalarFunction("pg_record_join", -1) { a, _ in

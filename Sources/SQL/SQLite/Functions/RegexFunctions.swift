@@ -16,12 +16,15 @@ enum RegexFunctions {
       try refuseGlobal(flags, "regexp_like")
       return .boolean(try context.regularExpression(a.text(1), flags: flags).matches(a.text(0)))
     },
+    ScalarFunction("pg_similar_regex", 2) { a, _ throws(SQLError) in
+      .text(try SimilarPattern.regularExpression(a.text(0), escape: a.text(1)))
+    },
     ScalarFunction("pg_similar_to_escape", -1) { a, _ throws(SQLError) in
-      .text(try SimilarPattern.regularExpression(a.text(0), escape: a.count > 1 ? a.text(1) : "\\"))
+      .text(try SimilarPattern.formerExpression(a.text(0), escape: a.count > 1 ? a.text(1) : "\\"))
     },
     ScalarFunction("pg_similar_escape", 2, isStrict: false) { a, _ throws(SQLError) in
       a.isNull(0)
-        ? .null : .text(try SimilarPattern.regularExpression(a.text(0), escape: a.isNull(1) ? "\\" : a.text(1)))
+        ? .null : .text(try SimilarPattern.formerExpression(a.text(0), escape: a.isNull(1) ? "\\" : a.text(1)))
     },
   ]
 
@@ -72,7 +75,7 @@ enum RegexFunctions {
     },
     ScalarFunction("pg_substring_similar", 3) { a, context throws(SQLError) in
       try first(
-        a.text(0), context.regularExpression(SimilarPattern.substringExpression(a.text(1), escape: a.text(2))))
+        a.text(0), context.regularExpression(SimilarPattern.formerSubstringExpression(a.text(1), escape: a.text(2))))
     },
     ScalarFunction("pg_regexp_match", -1) { a, context throws(SQLError) in
       let flags = a.count > 2 ? a.text(2) : ""

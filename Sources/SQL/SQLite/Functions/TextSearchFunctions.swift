@@ -24,6 +24,9 @@ enum TextSearchFunctions {
       .query(try context.analyzer(a).query(a.text(1), joinedBy: .phrase(1)).query)
     },
     ScalarFunction("pg_websearch_to_tsquery", 2) { a, context throws(SQLError) in
+      .query(try context.analyzer(a).webQuery(a.text(1), digitEndsOr: true))
+    },
+    ScalarFunction("pg_websearch_query", 2) { a, context throws(SQLError) in
       .query(try context.analyzer(a).webQuery(a.text(1)))
     },
     ScalarFunction("pg_ts_headline", -1) { a, context throws(SQLError) in .text(try headline(a.text(1), a, context)) },

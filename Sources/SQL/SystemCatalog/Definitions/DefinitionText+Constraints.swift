@@ -26,7 +26,7 @@ extension DefinitionText {
     let text =
       "CHECK (\(condition(check.expression, of: table, isPretty: isPretty)))"
       + (image.properties(of: table.id).contains(.inheritance(.ownCheck(check.name))) ? " NO INHERIT" : "")
-    return objects.isValidated(check, of: table) ? text : text + " NOT VALID"
+    return objects.image.isValidated(check, of: table) ? text : text + " NOT VALID"
   }
 
   /// The index of a constraint.

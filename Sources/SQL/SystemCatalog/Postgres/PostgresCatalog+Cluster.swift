@@ -45,11 +45,17 @@ extension PostgresCatalog {
     image.properties(of: role.id).validUntil.map(StoredValue.integer) ?? .null
   }
 
+  private func configuration(of role: ObjectID) -> StoredValue {
+    let settings = image.properties(of: role).settings
+    return settings.isEmpty ? .null : CatalogRow.list(settings)
+  }
+
   /// pg_roles: like pg_authid, without the password.
   func roles() -> [CatalogRow] {
     authorizationIdentifiers().map { row in
       var row = row
       row["rolpassword"] = .text("********")
+      row["rolconfig"] = row["oid"]?.integerValue.map { configuration(of: ObjectID(rawValue: UInt32($0))) }
       return row
     }
   }
@@ -61,7 +67,7 @@ extension PostgresCatalog {
         "usename": .name($0.name), "usesysid": .oid($0.id.rawValue), "usecreatedb": .boolean($0.canCreateDatabase),
         "usesuper": .boolean($0.isSuperuser), "usebypassrls": .boolean(RoleStanding($0.id, image).bypasses),
         "valuntil": validUntil($0), "userepl": .boolean(image.properties(of: $0.id).contains(.role(.replicates))),
-        "passwd": withVerifiers ? verifier($0) : .text("********"),
+        "passwd": withVerifiers ? verifier($0) : .text("********"), "useconfig": configuration(of: $0.id),
       ]
     }
   }
@@ -140,12 +146,23 @@ extension PostgresCatalog {
 
   func settings() -> [CatalogRow] {
     session.settings.sorted { $0.key < $1.key }.map {
-      [
+      var row: CatalogRow = [
         "name": .text($0.key.text), "setting": .text($0.value), "category": .text("Session"), "context": .text("user"),
         "vartype": .text("string"), "source": .text("session"), "reset_val": .text($0.value),
         "boot_val": .text($0.value),
       ]
+      for (column, text) in objects.settingColumns($0.key.text, $0.value) { row[column] = .text(text) }
+      return row
     }
+  }
+
+  /// The row of a view that counts the work of a process which Kunlog does not have.
+  static func zeroCounters(of view: String) -> CatalogRow {
+    var row: CatalogRow = [:]
+    for column in SystemRelations.relation(schema: "pg_catalog", name: view)?.columns ?? [] {
+      row[column.name] = column.type == .int8 ? .integer(0) : column.type == .float8 ? .real(0) : .null
+    }
+    return row
   }
 
   /// Keywords that cannot be used as any name, and those that can name columns and tables.

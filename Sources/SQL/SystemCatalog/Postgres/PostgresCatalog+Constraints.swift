@@ -31,7 +31,7 @@ extension PostgresCatalog {
           oid: CatalogOID.check(table, position), name: check.name, schema: table.schemaID.rawValue, kind: "c",
           table: table.id.rawValue, columns: DefinitionText(objects).columns(of: check, table))
         row["conbin"] = .text(check.expression)
-        row["convalidated"] = .boolean(objects.isValidated(check, of: table))
+        row["convalidated"] = .boolean(objects.image.isValidated(check, of: table))
         let parents = image.inheritance.inheritanceCount(ofCheck: check.name, in: table.id)
         (row["conislocal"], row["coninhcount"]) = (.boolean(parents == 0), .number(parents))
         row["connoinherit"] = .boolean(image.properties(of: table.id).contains(.inheritance(.ownCheck(check.name))))

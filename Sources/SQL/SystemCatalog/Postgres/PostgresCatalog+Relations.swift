@@ -138,8 +138,10 @@ extension PostgresCatalog {
       for (position, column) in table.columns.enumerated() {
         let number = table.attributeNumber(ofColumn: position + 1)
         var row = attributeRow(table.id.rawValue, number, column.name, column.type, isNotNull: column.isNotNull)
-        row["attislocal"] = .boolean(image.inheritance.isLocal(column: column.name, of: table))
-        row["attinhcount"] = .number(image.inheritance.inheritanceCount(ofColumn: column.name, in: table.id))
+        row["attislocal"] = .boolean(
+          table.partition == nil && image.inheritance.isLocal(column: column.name, of: table))
+        row["attinhcount"] = .number(
+          table.partition != nil ? 1 : image.inheritance.inheritanceCount(ofColumn: column.name, in: table.id))
         row["atthasmissing"] = .boolean(column.missingValue != nil)
         row["atthasdef"] = .boolean(column.defaultExpression != nil && column.identity == nil)
         row["attgenerated"] = .text(column.isGenerated ? "s" : "")

@@ -50,7 +50,7 @@ package struct TableSelection: Sendable {
   package mutating func markViolatedChecks(hasRows: (String) throws -> Bool) throws -> [String] {
     var names: [String] = []
     for table in tables {
-      for check in table.checks where objects.isValidated(check, of: table) {
+      for check in table.checks where objects.image.isValidated(check, of: table) {
         let (name, condition) = (CreateStatements(objects).name(table.id), StoredExpression.enclosed(check.expression))
         let only = image.properties(of: table.id).contains(.inheritance(.ownCheck(check.name))) ? "ONLY " : ""
         guard objects.planner.references(of: check.expression, on: table, rows: [table.name])?.calls.isEmpty == false,
@@ -89,7 +89,7 @@ package struct TableSelection: Sendable {
     if let parent = table.partition?.parentID, !ids.contains(parent) {
       changed.tables[table.id]?.partition = nil
       for index in image.indexes(of: table.id) { changed.indexes[index.id]?.parentID = nil }
-      attachments += table.checks.filter { !objects.isValidated($0, of: table) }.map {
+      attachments += table.checks.filter { !objects.image.isValidated($0, of: table) }.map {
         Attachment(of: table.id, .unvalidatedCheck($0.name))
       }
     }

@@ -79,7 +79,8 @@ struct TableStatements: CatalogPart {
   /// The table's own checks that `creation` leaves out.
   func addedChecks(of table: TableDefinition, areValidated: Bool) -> [String] {
     let checks = table.checks.filter {
-      !isInline($0, of: table) && source(of: $0, table) == nil && objects.isValidated($0, of: table) == areValidated
+      !isInline($0, of: table) && source(of: $0, table) == nil
+        && objects.image.isValidated($0, of: table) == areValidated
     }
     return altering(table, checks.map { "ADD " + check($0, of: table) })
   }
@@ -176,7 +177,7 @@ struct TableStatements: CatalogPart {
     let condition = expression(check.expression) { text.condition(check.expression, of: table) }
     return "CONSTRAINT \(Quoting.name(check.name)) CHECK (\(condition))"
       + (image.properties(of: table.id).contains(.inheritance(.ownCheck(check.name))) ? " NO INHERIT" : "")
-      + (objects.isValidated(check, of: table) ? "" : " NOT VALID")
+      + (objects.image.isValidated(check, of: table) ? "" : " NOT VALID")
   }
 
   /// The parent from which the table has the check.
@@ -187,7 +188,8 @@ struct TableStatements: CatalogPart {
   /// Whether the table has the check from its creation on.
   private func isInline(_ check: CheckDefinition, of table: TableDefinition) -> Bool {
     if let parent = source(of: check, table) { return isInline(check, of: parent) }
-    return table.partition == nil && !create.incomplete.contains(table.id) && objects.isValidated(check, of: table)
+    return table.partition == nil && !create.incomplete.contains(table.id)
+      && objects.image.isValidated(check, of: table)
   }
 
   // MARK: Indexes

@@ -53,6 +53,12 @@ enum ComparisonOperators {
     for name in ["=", "<>"] {
       for (left, right) in nativeEquality { all.append(comparison(name, left, right, "($1 \(name) $2)")) }
     }
+    // The operators of `text_pattern_ops` compare bytes, whatever the collation.
+    for name in ["<", "<=", ">", ">="] {
+      for type in [SQLType.text, .bpchar] {
+        all.append(comparison("~\(name)~", type, type, "(($1) COLLATE BINARY \(name) $2)"))
+      }
+    }
     return all
   }
 

@@ -30,6 +30,7 @@ package struct ConversionContext: Sendable {
       var findType: @Sendable (UInt32) -> SQLType? = { _ in nil }
       var warn: (@Sendable (SQLError) -> Void)?
       var search = SearchSettings("")
+      var hasCatalog = false
     }
 
     static let standard = Lookups(Fields())
@@ -55,8 +56,10 @@ package struct ConversionContext: Sendable {
   /// - Throws: 42P01, 42704… if there is none.
   package var findObject: @Sendable (SQLType, String) throws(SQLError) -> UInt32 {
     get { lookups.fields.findObject }
-    set { change { $0.findObject = newValue } }
+    set { change { ($0.findObject, $0.hasCatalog) = (newValue, true) } }
   }
+  /// Whether `findObject` is set. On a shard it is not.
+  package var hasCatalog: Bool { lookups.fields.hasCatalog }
   /// The name printed for an oid in `regclass` and similar types; nil if there is none (then the number is printed).
   package var nameObject: @Sendable (SQLType, UInt32) -> String? {
     get { lookups.fields.nameObject }

@@ -29,26 +29,45 @@ package struct CompositeForm: TypeForm {
         continue
       }
       let value = try TypeInput.parse(field, as: attribute.type, context: context)
-      stored.append(TypeOutput.text(value, as: attribute.type, context: storing))
+      stored.append(Self.text(ofField: value, attribute.type, storing: storing))
     }
     return .text(RecordText.text(stored))
   }
 
   package func text(_ value: StoredValue, _ context: ConversionContext) -> String {
-    let texts = zip(fields(value), attributes).map { field, attribute in
+    let texts = zip(fields(value, context), attributes).map { field, attribute in
       TypeOutput.text(field, as: attribute.type, context: context)
     }
     return RecordText.text(texts)
   }
 
   /// The fields of a stored value; those that were added since it was stored are null.
-  package func fields(_ value: StoredValue) -> [StoredValue] {
-    let storing = ConversionContext.stored
+  ///
+  /// - Parameter keepsNames: whether a field with the name of an unknown object stays a text. Otherwise it is null.
+  package func fields(_ value: StoredValue, keepsNames: Bool = false) -> [StoredValue] {
+    fields(value, storing: .stored, keepsNames: keepsNames)
+  }
+
+  /// The same, with the names that the session's catalog knows.
+  func fields(_ value: StoredValue, _ context: ConversionContext) -> [StoredValue] {
+    guard context.hasCatalog, attributes.contains(where: { $0.type.hasPart(where: \.isRegistered) }) else {
+      return fields(value)
+    }
+    return fields(value, storing: context.forElements, keepsNames: true)
+  }
+
+  /// The stored text of a field. An object is stored as its oid, which follows renames.
+  package static func text(ofField value: StoredValue, _ type: SQLType, storing: ConversionContext) -> String? {
+    TypeOutput.text(value, as: type, context: type.withoutDomain.isRegistered ? .stored : storing)
+  }
+
+  private func fields(_ value: StoredValue, storing: ConversionContext, keepsNames: Bool) -> [StoredValue] {
     let texts = (try? RecordText.parse(value.textValue ?? "()")) ?? []
     return attributes.enumerated().map { place, attribute in
       guard place < texts.count, let text = texts[place] else { return .null }
 
-      return (try? TypeInput.parse(text, as: attribute.type, context: storing)) ?? .null
+      return (try? TypeInput.parse(text, as: attribute.type, context: storing))
+        ?? (keepsNames && attribute.type.hasPart(where: \.isRegistered) ? .text(text) : .null)
     }
   }
 
@@ -64,7 +83,7 @@ package struct CompositeForm: TypeForm {
   /// The number of fields, then for each its type's oid, its length and its bytes.
   package func encode(_ value: StoredValue, _ context: ConversionContext) throws(SQLError) -> [UInt8] {
     var bytes = BinaryFormat.bigEndian(Int32(attributes.count))
-    for (field, attribute) in zip(fields(value), attributes) {
+    for (field, attribute) in zip(fields(value, context), attributes) {
       bytes += BinaryFormat.bigEndian(attribute.type.oid)
       bytes += BinaryFields.counted(try BinaryFormat.encode(field, as: attribute.type, context: context))
     }
@@ -86,7 +105,7 @@ package struct CompositeForm: TypeForm {
         continue
       }
       let value = try BinaryFormat.decode(field, as: attribute.type, context: context)
-      texts.append(TypeOutput.text(value, as: attribute.type, context: context.forElements))
+      texts.append(Self.text(ofField: value, attribute.type, storing: context.forElements))
     }
     guard reader.rest.isEmpty else { throw BinaryFormat.invalid }
     return .text(RecordText.text(texts))

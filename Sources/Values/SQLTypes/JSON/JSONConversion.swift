@@ -34,7 +34,7 @@ package enum JSONConversion {
     if type.oid == SQLType.hstore.oid { return try self.value(value, type, context).text }
     if let form = type.composite {
       var members: [String] = []
-      for (field, attribute) in zip(form.fields(value), form.attributes) {
+      for (field, attribute) in zip(form.fields(value, context), form.attributes) {
         members.append(try JSONValue.quoted(attribute.name) + ":" + jsonText(field, attribute.type, context))
       }
       return "{" + members.joined(separator: breaksLines ? ",\n " : ",") + "}"

@@ -8,12 +8,12 @@ package enum JSONPopulation {
       throw SQLError(.invalidParameterValue, "cannot make a record of a JSON value that is not an object")
     }
     var texts: [String?] = []
-    for (attribute, old) in zip(form.attributes, form.fields(base)) {
+    for (attribute, old) in zip(form.attributes, form.fields(base, context)) {
       var field = old
       if let member = try document.member(attribute.name) {
         field = try value(member, attribute.type, base: old, key: attribute.name, context)
       }
-      texts.append(TypeOutput.text(field, as: attribute.type, context: context.forElements))
+      texts.append(CompositeForm.text(ofField: field, attribute.type, storing: context.forElements))
     }
     return .text(RecordText.text(texts))
   }

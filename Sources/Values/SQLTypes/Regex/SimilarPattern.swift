@@ -1,22 +1,31 @@
 /// Converts SQL's `SIMILAR TO` patterns to advanced regular expressions (manual, 9.7.2).
 package enum SimilarPattern {
-  /// A regular expression that matches the same texts as a whole.
-  /// - Throws: 22025 for an escape longer than one character.
+  /// A regular expression that matches the same texts as a whole. It captures the part after an escaped double quote, up to a
+  /// second one.
+  /// - Throws: 22025 for an escape longer than one character, 2200C for a third such quote.
   package static func regularExpression(_ pattern: String, escape: String) throws(SQLError) -> String {
+    let parts = convert(Array(pattern.unicodeScalars), try character(escape))
+    switch parts.count {
+    case 1: return "^(?:\(parts[0]))$"
+    case 2: return "^(?:\(parts[0])){1,1}?(\(parts[1]))$"
+    case 3: return "^(?:\(parts[0])){1,1}?(\(parts[1])){1,1}(?:\(parts[2]))$"
+    default:
+      throw SQLError(
+        SQLState(rawValue: "2200C"),
+        "SQL regular expression may not contain more than two escape-double-quote separators")
+    }
+  }
+
+  /// The conversion before feature level 22, which stored indexes and checks keep. It ignores escaped double quotes.
+  package static func formerExpression(_ pattern: String, escape: String) throws(SQLError) -> String {
     let escape = try character(escape)
     return "^(?:" + convert(Array(pattern.unicodeScalars), escape).joined() + ")$"
   }
 
-  /// `substring(text similar pattern escape …)`: captures the part between two escaped double quotes.
-  package static func substringExpression(_ pattern: String, escape: String) throws(SQLError) -> String {
-    let escape = try character(escape)
-    let parts = convert(Array(pattern.unicodeScalars), escape)
-    if parts.count == 3 { return "^(?:\(parts[0])){1,1}?(\(parts[1])){1,1}(?:\(parts[2]))$" }
-    if parts.count > 3 {
-      throw SQLError(
-        .invalidEscapeSequence, "SQL regular expression may not contain more than two escape-double-quote separators")
-    }
-    return "^(?:" + parts.joined() + ")$"
+  /// The same for `substring`, which ignored only a single one.
+  package static func formerSubstringExpression(_ pattern: String, escape: String) throws(SQLError) -> String {
+    try convert(Array(pattern.unicodeScalars), character(escape)).count == 2
+      ? formerExpression(pattern, escape: escape) : regularExpression(pattern, escape: escape)
   }
 
   private static func character(_ escape: String) throws(SQLError) -> Unicode.Scalar? {

@@ -14,7 +14,7 @@ extension ExpressionAnalyzer {
     }
     let (values, type) = try common(items, "ARRAY", scope, at: location)
     // Nested arrays are the rows of one array: the type is the same.
-    guard let arrayType = type.isArray ? type.base : type.base.arrayType else {
+    guard let arrayType = type.isArray ? type.paddedBase : type.paddedBase.arrayType else {
       throw failure(
         .undefinedObject, "could not find array type for data type \(type.displayName)", at: location)
     }
@@ -145,13 +145,14 @@ extension ExpressionAnalyzer {
         .programLimitExceeded,
         "number of array dimensions (\(subscripts.count)) exceeds the maximum allowed (6)", at: location)
     }
-    if subscripts.count == 1 { return .element(operand, index: subscripts[0], element.base) }
+    if subscripts.count == 1 { return .element(operand, index: subscripts[0], element.paddedBase) }
     let places = subscripts.indices.map { "$\($0 + 2)" }.joined(separator: ", ")
     let signature = FunctionSignature(
       kind: .function, name: "array_subscript", argumentTypes: [operand.type] + subscripts.map(\.type),
       resultType: element.base, implementation: .inline("pg_in(\(element.stored.oid), pg_array_get($1, \(places)), -1)")
     )
-    return .call(TypedExpression.Call(signature: signature, arguments: [operand] + subscripts, type: element.base))
+    return .call(
+      TypedExpression.Call(signature: signature, arguments: [operand] + subscripts, type: element.paddedBase))
   }
 
   /// The catalog's vectors become arrays with subscripts from 0; other values stay as they are.

@@ -277,6 +277,7 @@ extension ExpressionAnalyzer {
 
   /// SQLite's name of the collation for an aggregate that sorts texts itself; nil if they sort by code point.
   func aggregateCollation(of value: TypedExpression) -> String? {
+    if value.type.holdsNames { return value.type.namesCollation }
     guard planner.image.featureLevel >= FeatureLevel.collatedAggregates, !value.type.isArray else { return nil }
     let collation = typing.language(of: [value]) ?? value.type.collation ?? value.type.withoutDomain.collation
     return collation?.isByCodePoint == false ? SQLType.text.with(collation: collation).sqliteOrderCollation : nil
@@ -375,6 +376,15 @@ extension ExpressionAnalyzer {
 
   func sortKey(_ item: SortItem, _ expression: TypedExpression) throws(SQLError) -> SortKey {
     var isDescending = item.isDescending
+    if let name = item.usingOperator?.last, name == "~<~" || name == "~>~", expression.type.category == .string,
+      expression.type.sqliteCollation == nil
+    {
+      var plain = item
+      plain.usingOperator = [name == "~<~" ? "<" : ">"]
+      var key = try sortKey(plain, expression)
+      key.language = .binary
+      return key
+    }
     if let name = item.usingOperator?.last {
       guard name == "<" || name == ">" else {
         throw failure(

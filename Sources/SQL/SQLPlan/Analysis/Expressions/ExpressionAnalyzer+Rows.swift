@@ -13,7 +13,7 @@ extension ExpressionAnalyzer {
     if item.isScalar { return fields[0] }
     let type = SQLType.record(of: item.columns.map { .init(name: $0.name, type: $0.expression.type) })
     let value = typing.call(TypeResolver.rowFunction, [try typing.row(fields)], type, .inline("($1)"))
-    guard item.mayBeMissing, !fields.isEmpty else { return value }
+    guard item.mayBeMissing, !item.isJoin, !fields.isEmpty else { return value }
     return typing.unless(
       typing.conjunction((fields + presenceMarks(of: item)).map { .isNull($0, isNegated: false) }), value)
   }

@@ -161,7 +161,11 @@ struct ExpressionAnalyzer: AnalyzerPart {
       return isAll ? typing.conjunction(tests) : typing.disjunction(tests)
     }
     if array.type.oid == SQLType.unknown.oid {
-      let element = value.type.oid == SQLType.unknown.oid ? SQLType.text : value.type.base
+      var element = value.type.oid == SQLType.unknown.oid ? SQLType.text : value.type.base
+      // The operator may take another type on its right, as `jsonb ? text` does.
+      if (try? typing.operatorCandidate(symbol, element, element, at: location)) == nil, element.composite == nil {
+        element = try typing.operatorCandidate(symbol, element, .unknown, at: location).types[1]
+      }
       array = try typing.coerce(
         array, to: element.arrayType ?? .textArray, .implicit, at: self.location(right, location))
     }

@@ -170,7 +170,12 @@ extension TypeResolver {
     if result == .int8, candidate.signature.name != "count", coerced.contains(where: { $0.type == .unsignedBigint }) {
       result = .unsignedBigint
     }
-    var signature = candidate.signature
+    if result == .bpcharArray, case let lengths = Set(coerced.map(\.type).filter(\.isPadded).map(\.modifier)),
+      lengths.count == 1
+    {
+      result = result.with(modifier: lengths.first ?? -1)
+    }
+    var signature = revised(candidate.signature, for: coerced)
     // `id || '-'` is as immutable as the cast of `id` to text.
     if signature.name == "||", signature.argumentTypes.contains(.anynonarray),
       coerced.allSatisfy({ castVolatility($0.type, .text) == .immutable })

@@ -85,7 +85,7 @@ struct TypeResolver: AnalyzerPart {
         .datatypeMismatch, "argument of \(clause) must be type boolean, not type \(expression.type.displayName)",
         at: location)
     }
-    return try coerce(expression, to: .bool, .assignment, at: location)
+    return findingSignedOIDs(try coerce(expression, to: .bool, .assignment, at: location))
   }
 
   private func coerceBase(
@@ -129,6 +129,7 @@ struct TypeResolver: AnalyzerPart {
       throw failure(
         .cannotCoerce, "cannot cast type \(source.displayName) to \(target.base.displayName)", at: location)
     }
+    if let wrapped = oidCast(expression, to: target.base) { return wrapped }
     if case .constant(let value, _) = expression,
       let folded = try ConstantFolder.cast(value, from: source, to: target)
     {

@@ -33,7 +33,9 @@ final class OrderedSetState: AggregateState {
       fraction = arguments[1]
       isDescending = arguments.integer(3) != 0
       type = arguments.type(4)
-      if collation == nil, arguments.count > 7 { collation = NeededCollations.collation(named: arguments.text(7)) }
+      if collation == nil, arguments.count > 7 {
+        collation = NeededCollations.collation(named: arguments.text(7), context: context)
+      }
     }
     if !arguments.isNull(5) { values.append(arguments[5]) }
   }

@@ -1,0 +1,111 @@
+import Metadata
+import SQLTypes
+
+// Functions and casts whose results changed at `FeatureLevel.revisedFunctions`. The catalog's tables name the former
+// implementations, which older nodes run, and on which stored indexes, checks and partition keys depend.
+extension TypeResolver {
+  private var usesRevisions: Bool { planner.image.featureLevel >= FeatureLevel.revisedFunctions }
+
+  /// The signature with its newest implementation.
+  func revised(_ signature: FunctionSignature, for arguments: [TypedExpression]) -> FunctionSignature {
+    guard usesRevisions, signature.kind == .function, let sql = Self.revision(of: signature, arguments) else {
+      return signature
+    }
+    return FunctionSignature(
+      kind: .function, name: signature.name, argumentTypes: signature.argumentTypes, resultType: signature.resultType,
+      isStrict: signature.isStrict, volatility: signature.volatility, implementation: .inline(sql))
+  }
+
+  /// nil also for constants that both implementations read alike, so that older indexes still serve the statement.
+  private static func revision(of signature: FunctionSignature, _ arguments: [TypedExpression]) -> String? {
+    func literal(_ place: Int) -> String? {
+      if case .constant(.text(let text), _) = arguments[place].unwrapped { text } else { nil }
+    }
+    switch signature.implementation {
+    case .sqlite("pg_similar_to_escape"):
+      guard literal(0)?.utf8.contains(UInt8(ascii: "\"")) != false else { return nil }
+      return arguments.count == 1 ? #"pg_similar_regex($1, '\')"# : "pg_similar_regex($1, $2)"
+    case .sqlite("pg_similar_escape"): return #"pg_similar_regex($1, ifnull($2, '\'))"#
+    case .sqlite("pg_substring_similar"):
+      if let pattern = literal(1), let escape = literal(2),
+        (try? SimilarPattern.regularExpression(pattern, escape: escape))
+          == (try? SimilarPattern.formerSubstringExpression(pattern, escape: escape))
+      {
+        return nil
+      }
+      return "pg_substring_regex($1, pg_similar_regex($2, $3))"
+    case .sqlite("pg_websearch_to_tsquery"):
+      return literal(1)?.contains(where: \.isNumber) == false ? nil : "pg_websearch_query($1, $2)"
+    case .inline("pg_websearch_to_tsquery(pg_ts_configuration(), $1)"):
+      return "pg_websearch_query(pg_ts_configuration(), $1)"
+    default: return nil
+    }
+  }
+
+  // MARK: - The sign of an oid
+
+  /// A cast between an oid and an integer, which reads the same 32 bits with or without a sign; nil for other casts.
+  func oidCast(_ value: TypedExpression, to target: SQLType) -> TypedExpression? {
+    guard usesRevisions else { return nil }
+    let (source, isSigned) = (value.type, target == .int4)
+    var implementation = isSigned ? Self.toSigned : Self.toUnsigned
+    if source == .oidArray, target == .int4Array {
+      implementation = .sqlite("pg_oids_to_int4")
+    } else if source == .int4Array, target == .oidArray {
+      implementation = .inline("pg_cast_array(\(SQLType.int4.oid), \(SQLType.oid.oid), $1)")
+    } else if !(source == .int4 && target.isOID || source.isOID && isSigned || target == .int8 && mayBeSigned(value)) {
+      return nil
+    }
+    if case .constant(.integer(let number), _) = value {
+      if number < 0 { analyzer.wrapsOIDs = true }
+      let bits = UInt32(truncatingIfNeeded: number)
+      return .constant(.integer(isSigned ? Int64(Int32(bitPattern: bits)) : Int64(bits)), target)
+    }
+    analyzer.wrapsOIDs = true
+    return Self.converted(value, to: target, by: implementation)
+  }
+
+  /// Older versions stored a negative integer in an oid column with its sign. This lets a condition still find such rows.
+  func findingSignedOIDs(_ condition: TypedExpression) -> TypedExpression {
+    guard analyzer.wrapsOIDs else { return condition }
+    let (test, operands) = (condition.mapChildren(findingSignedOIDs), condition.children)
+    guard test.type == .bool, operands.contains(where: Self.isWrapped),
+      let place = operands.firstIndex(where: mayBeSigned)
+    else { return test }
+    if case .call(let call) = test, call.signature.name == "=", operands.count == 2, !test.isVolatile {
+      // An index can search for both forms.
+      let other = operands[1 - place]
+      return .inList(operands[place], [other, Self.converted(other, to: .oid, by: Self.toSigned)], isNegated: false)
+    }
+    return test.mapChildren { mayBeSigned($0) ? Self.converted($0, to: $0.type, by: Self.toUnsigned) : $0 }
+  }
+
+  private func mayBeSigned(_ value: TypedExpression) -> Bool {
+    value.type.isOID && !Self.isWrapped(value)
+      && value.relations.contains { if case .virtual = analyzer.rangeTable[$0].source { false } else { true } }
+  }
+
+  private static func isWrapped(_ value: TypedExpression) -> Bool {
+    switch value.unwrapped {
+    case .constant(.integer(let number), _): number > Int32.max
+    case .call(let call): call.signature.implementation == toUnsigned
+    default: false
+    }
+  }
+
+  private static let toUnsigned = FunctionImplementation.sqlite("pg_int4_to_oid")
+  private static let toSigned = FunctionImplementation.inline("(($1 << 32) >> 32)")
+
+  private static func converted(_ value: TypedExpression, to type: SQLType, by implementation: FunctionImplementation)
+    -> TypedExpression
+  {
+    let signature = FunctionSignature(
+      kind: .function, name: type.entry?.name ?? "cast", argumentTypes: [value.type], resultType: type,
+      implementation: implementation)
+    return .call(TypedExpression.Call(signature: signature, arguments: [value], type: type))
+  }
+}
+
+extension SQLType {
+  fileprivate var isOID: Bool { self == .oid || isRegistered }
+}
