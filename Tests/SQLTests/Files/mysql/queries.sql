@@ -334,11 +334,6 @@ SELECT MATCH (title, body) AGAINST ('gardens') FROM article;
 --> 0
 --> 0
 --> 0.22764469683170319
--- differs: full text
---< [MATCH (title, body) AGAINST ('gardens') double]
---< 0
---< 0
---< 1
 SELECT * FROM JSON_TABLE('[1]', '$[*]' COLUMNS (a int PATH '$')) j;
 --> [a int]
 --> 1
