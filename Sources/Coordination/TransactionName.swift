@@ -2,9 +2,15 @@ import SQLTypes
 
 /// The shards' name for a transaction. A compute node's names consist of its id, its start time and a counter, 8 bytes
 /// each, and are never reused. Others are local to a shard, for reads outside of transactions.
-package struct TransactionName: Hashable, Comparable, Sendable, CustomStringConvertible {
-  package var bytes: [UInt8]
-  package init(_ bytes: [UInt8]) { self.bytes = bytes }
+@usableFromInline package struct TransactionName: Hashable, Comparable, Sendable, CustomStringConvertible {
+  package let bytes: [UInt8]
+  /// The hash of the bytes. Each request looks its transaction up about ten times.
+  private let digest: UInt64
+
+  package init(_ bytes: [UInt8]) {
+    self.bytes = bytes
+    digest = bytes.isEmpty ? 0 : UInt64(truncatingIfNeeded: bytes.withUnsafeBytes { QuickHash.of($0, seed: 0) })
+  }
 
   /// Whether it is a compute node's, and thus valid on all shards.
   package var isComputeNodes: Bool { bytes.count >= 24 }
@@ -17,19 +23,20 @@ package struct TransactionName: Hashable, Comparable, Sendable, CustomStringConv
   package func hasLoop(of other: TransactionName) -> Bool { bytes.prefix(16) == other.bytes.prefix(16) }
 
   /// For a compute node's: `node:start:number`.
-  package var description: String {
+  @usableFromInline package var description: String {
     guard isComputeNodes else { return String(decoding: bytes, as: UTF8.self) }
     return stride(from: 0, to: 24, by: 8).map { start in
       "\(bytes[start..<(start + 8)].reduce(UInt64(0)) { $0 << 8 | UInt64($1) })"
     }.joined(separator: ":")
   }
 
-  package func hash(into hasher: inout Hasher) { bytes.withUnsafeBytes { hasher.combine(bytes: $0) } }
+  @usableFromInline package func hash(into hasher: inout Hasher) { hasher.combine(digest) }
 
-  package func _rawHashValue(seed: Int) -> Int { bytes.withUnsafeBytes { QuickHash.of($0, seed: seed) } }
+  @usableFromInline package func _rawHashValue(seed: Int) -> Int { QuickHash.of(digest, seed: seed) }
 
-  /// Arrays compare byte by byte, and each request looks its transaction up about ten times.
-  package static func == (left: Self, right: Self) -> Bool {
+  /// Arrays would compare byte by byte.
+  @usableFromInline package static func == (left: Self, right: Self) -> Bool {
+    guard left.digest == right.digest else { return false }
     let count = left.bytes.count
     guard count == right.bytes.count, count.isMultiple(of: 8) else { return left.bytes == right.bytes }
     for place in 0..<count / 8 where left.word(place) != right.word(place) { return false }
@@ -40,5 +47,7 @@ package struct TransactionName: Hashable, Comparable, Sendable, CustomStringConv
     bytes.withUnsafeBytes { $0.loadUnaligned(fromByteOffset: place &* 8, as: UInt64.self) }
   }
 
-  package static func < (left: Self, right: Self) -> Bool { left.bytes.lexicographicallyPrecedes(right.bytes) }
+  @usableFromInline package static func < (left: Self, right: Self) -> Bool {
+    left.bytes.lexicographicallyPrecedes(right.bytes)
+  }
 }

@@ -67,7 +67,9 @@ extension LockTable {
     }
     var (areNew, journal) = (false, journals.isEmpty ? nil : journals.removeValue(forKey: owner))
     defer { if let journal { journals[owner] = journal } }
-    for (row, former) in zip(wanted, rows[tablet, default: TabletRowLocks()].take(wanted, for: owner)) {
+    for (row, former) in zip(
+      wanted, rows[tablet, default: spareRows.take() ?? TabletRowLocks()].take(wanted, for: owner))
+    {
       journal?.note(row, of: tablet, former: former)
       // Beside a key share lock, others may have changed all but the key.
       if former.map({ $0 < min(row.strength, .share) }) ?? true { areNew = true }

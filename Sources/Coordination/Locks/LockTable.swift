@@ -80,6 +80,11 @@ package struct LockTable: Sendable {
       }
     }
 
+    mutating func removeAll() {
+      modes.removeAll(keepingCapacity: modes.capacity <= 64)
+      (strongest, queue) = (nil, [])
+    }
+
     mutating func hold(_ mode: Mode, _ owner: Owner) {
       modes[owner] = mode
       if mode > .shared { strongest = owner }
@@ -89,6 +94,9 @@ package struct LockTable: Sendable {
   private var locks: [TabletID: Lock] = [:]
   /// Of the tablets in `locks`, once a row is locked.
   var rows: [TabletID: TabletRowLocks] = [:]
+  /// Empty. They keep the memory of the last released tablet for the next one.
+  private var spareLock: Lock?
+  var spareRows: TabletRowLocks?
   /// For owners that have asked for a `mark`: the row locks that they have taken or made stronger since.
   var journals: [Owner: Journal] = [:]
   private(set) var waits: [Ticket: Wait] = [:]
@@ -131,7 +139,7 @@ package struct LockTable: Sendable {
     }
     let blockers = locks[tablet].map { self.blockers(of: mode, owner, $0, ahead: queue[..<place]) } ?? []
     guard !blockers.isEmpty else {
-      locks[tablet, default: Lock()].hold(mode, owner)
+      locks[tablet, default: spareLock.take() ?? Lock()].hold(mode, owner)
       return .granted
     }
     guard !closesCircle(owner, blockers) else { return .deadlock }
@@ -144,8 +152,10 @@ package struct LockTable: Sendable {
   package mutating func release(_ tablet: TabletID, by owner: Owner) -> [Ticket] {
     guard let place = locks.index(forKey: tablet), locks.values[place].modes[owner] != nil else { return [] }
     if waits.isEmpty, locks.values[place].modes.count == 1 {
-      locks.remove(at: place)
-      rows[tablet] = nil
+      spareLock = locks.remove(at: place).value
+      spareLock?.removeAll()
+      spareRows = rows.removeValue(forKey: tablet)
+      spareRows?.removeAll()
       return []
     }
     locks.values[place].modes[owner] = nil

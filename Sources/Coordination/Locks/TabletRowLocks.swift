@@ -40,6 +40,13 @@ struct TabletRowLocks: Sendable {
   /// `single` when somebody waits for it.
   var many: [Owner: ManyRows] = [:]
 
+  /// Keeps the memory if it is small.
+  mutating func removeAll() {
+    single.removeAll(keepingCapacity: single.capacity <= Self.fewRows)
+    names.removeAll(keepingCapacity: names.capacity <= Self.fewRows)
+    many = [:]
+  }
+
   /// True if all locks are among this owner's many.
   func areAll(of owner: Owner) -> Bool { single.isEmpty && many.keys.allSatisfy { $0 == owner } }
 

@@ -240,15 +240,19 @@ private struct StatementCache {
   private let capacity: Int
   private var statements: [ExactText: (statement: SQLiteStatement, lastUse: UInt64)] = [:]
   private var clock: UInt64 = 0
+  /// The most recently used one. Comparing its text is quicker than hashing.
+  private var last: SQLiteStatement?
 
   init(capacity: Int) { self.capacity = capacity }
 
   subscript(sql: String) -> SQLiteStatement? {
     mutating get {
+      if let last, ExactText(last.sql) == ExactText(sql) { return last }
       clock += 1
       guard let index = statements.index(forKey: ExactText(sql)) else { return nil }
       statements.values[index].lastUse = clock
-      return statements.values[index].statement
+      last = statements.values[index].statement
+      return last
     }
   }
 
@@ -259,7 +263,8 @@ private struct StatementCache {
     }
     clock += 1
     statements[statement.sql] = (statement, clock)
+    last = statement
   }
 
-  mutating func removeAll() { statements.removeAll() }
+  mutating func removeAll() { (statements, last) = ([:], nil) }
 }

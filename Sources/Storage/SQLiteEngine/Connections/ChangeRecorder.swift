@@ -252,7 +252,7 @@ final class ChangeRecorder {
     changes.append(ChangeFormat.Kind.update.rawValue)
     for place in places.indices {
       if isRecorded[place] || withWholeRow && place < columnCount {
-        changes += values[places[place]]
+        values.withUnsafeBufferPointer { changes += UnsafeBufferPointer(rebasing: $0[places[place]]) }
       } else {
         changes.append(ChangeFormat.unchangedTag)
       }

@@ -3,18 +3,29 @@ import Metadata
 import SQLTypes
 import StorageEngine
 
+/// `Fork.schema` of each fork of a connection. For a single fork it allocates nothing.
+struct ForkSchemas: Hashable {
+  /// 0: the connection has the tablet's file.
+  fileprivate let main: UInt64
+  private let attached: [UInt64]?
+
+  init(_ forks: [Fork]) {
+    main = forks.isEmpty ? 0 : forks[0].schema
+    attached = forks.count > 1 ? forks.dropFirst().map(\.schema) : nil
+  }
+}
+
 /// Opens connections to tablets and keeps idle ones for reuse.
 @LoopActor
 final class ConnectionPool {
   private struct Key: Hashable {
     var purpose: TabletConnection.Purpose
     var tablet: TabletID
-    /// `Fork.schema` of each fork; empty: the tablet's file.
-    var schemas: [UInt64]
+    var schemas: ForkSchemas
 
     /// Each statement hashes a key twice.
     func _rawHashValue(seed: Int) -> Int {
-      QuickHash.of(schemas.reduce(tablet.rawValue) { $0 &* 1_000_003 &+ $1 }, seed: seed)
+      tablet._rawHashValue(seed: seed ^ Int(truncatingIfNeeded: schemas.main << 20))
     }
   }
 
@@ -59,7 +70,7 @@ final class ConnectionPool {
 
   /// The same if there is an idle one.
   func takeIdle(_ purpose: TabletConnection.Purpose, _ tablet: TabletID) -> TabletConnection? {
-    takeIdle(Key(purpose: purpose, tablet: tablet, schemas: []))
+    takeIdle(Key(purpose: purpose, tablet: tablet, schemas: ForkSchemas([])))
   }
 
   /// An idle or new connection to the first fork, with the others attached.
@@ -76,7 +87,7 @@ final class ConnectionPool {
   /// The same if there is an idle one.
   func takeIdle(_ purpose: TabletConnection.Purpose, _ forks: [Fork]) -> TabletConnection? {
     if purpose == .writer, openForks.count >= Self.maximumOpenForks { openForks[0].commit() }
-    let key = Key(purpose: purpose, tablet: forks[0].tablet, schemas: forks.map(\.schema))
+    let key = Key(purpose: purpose, tablet: forks[0].tablet, schemas: ForkSchemas(forks))
     guard let connection = takeIdle(key) ?? takeFromOpenFork(key) else { return nil }
     for (handle, fork) in zip(connection.handles, forks) { handle.file = fork.file }
     return connection

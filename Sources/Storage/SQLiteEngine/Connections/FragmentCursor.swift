@@ -9,8 +9,21 @@ import TabletSQL
 ///
 /// Unchecked: confined like its connection.
 final class FragmentCursor: @unchecked Sendable {
+  /// What it needs of a `ShardFragment`, which is costly to copy.
+  private struct Fragment {
+    let sql: String
+    let parameters: [UInt8]
+    let parameterColumns: Int
+    let parameterRows: Int
+    let resultColumns: Int
+    let isWrite: Bool
+    let counting: RowCounting?
+    let lockWait: LockWait
+    let heldRows: HeldRows?
+  }
+
   private let connection: TabletConnection
-  private let fragment: ShardFragment
+  private let fragment: Fragment
   private var statement: SQLiteStatement?
   /// Offset of the next run's parameters.
   private var offset = 0
@@ -25,7 +38,10 @@ final class FragmentCursor: @unchecked Sendable {
   private(set) var isDone = false
 
   init(_ fragment: borrowing ShardFragment, on connection: TabletConnection) {
-    self.fragment = copy fragment
+    self.fragment = Fragment(
+      sql: fragment.sql, parameters: fragment.parameters, parameterColumns: fragment.parameterColumns,
+      parameterRows: fragment.parameterRows, resultColumns: fragment.resultColumns, isWrite: fragment.isWrite,
+      counting: fragment.counting, lockWait: fragment.lockWait, heldRows: fragment.heldRows)
     self.connection = connection
     runsLeft = max(1, fragment.parameterRows)
     mark = connection.recorder?.mark ?? 0

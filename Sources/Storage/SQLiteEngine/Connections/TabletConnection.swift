@@ -34,8 +34,9 @@ package final class TabletConnection: @unchecked Sendable {
   let recorder: ChangeRecorder?
   /// What shows it its forks, the main one first; empty if it has the tablet's file.
   let handles: [ForkHandle]
-  /// `Fork.schema` of each.
-  let schemas: [UInt64]
+  let schemas: ForkSchemas
+  /// Every write runs them, so they stay outside of the cache.
+  private var control: (begin: SQLiteStatement, commit: SQLiteStatement)?
   private var columns: TabletColumns?
   private var locking: RowLocking?
   /// The definitions that changes which are applied name by place.
@@ -82,7 +83,7 @@ package final class TabletConnection: @unchecked Sendable {
     {
       throw EngineFailure(error, tablet: tablet)
     }
-    try self.init(database, tablet, purpose, hasFunctions: hasFunctions, nil, handles: [], schemas: [])
+    try self.init(database, tablet, purpose, hasFunctions: hasFunctions, nil, handles: [], schemas: ForkSchemas([]))
   }
 
   /// Opens the first fork and attaches the others. Blocks.
@@ -108,7 +109,7 @@ package final class TabletConnection: @unchecked Sendable {
     try self.init(
       opened.mapError { EngineFailure($0, tablet: forks[0].tablet) }.get(), forks[0].tablet, purpose,
       hasFunctions: true,
-      spill, handles: handles, schemas: forks.map(\.schema))
+      spill, handles: handles, schemas: ForkSchemas(forks))
   }
 
   static let cacheKilobytes = 256
@@ -123,7 +124,7 @@ package final class TabletConnection: @unchecked Sendable {
 
   private init(
     _ database: SQLiteDatabase, _ tablet: TabletID, _ purpose: Purpose, hasFunctions: Bool, _ spill: SpillStore?,
-    handles: [ForkHandle], schemas: [UInt64]
+    handles: [ForkHandle], schemas: ForkSchemas
   ) throws(EngineFailure) {
     (self.handles, self.schemas) = (handles, schemas)
     do throws(SQLiteError) {
@@ -158,7 +159,7 @@ package final class TabletConnection: @unchecked Sendable {
   deinit { close() }
 
   /// Closes it. Blocks: closing the last connection of a file checkpoints its write-ahead log.
-  package func close() { (log, openDatabase) = (nil, nil) }
+  package func close() { (log, control, openDatabase) = (nil, nil, nil) }
 
   /// Forgets the prepared statements.
   func forgetStatements() { openDatabase?.forgetStatements() }
@@ -268,15 +269,25 @@ package final class TabletConnection: @unchecked Sendable {
     }
     var staysOpen = false
     defer { if staysOpen { recorder?.reset() } else { rollBack() } }
-    if commits || !isInTransaction { try run("BEGIN") }
+    if commits || !isInTransaction { try run(controlStatements().begin) }
     let value = try body()
     staysOpen = !commits
     if staysOpen { return value }
-    do throws(EngineFailure) { try run("COMMIT") } catch {
+    do throws(EngineFailure) { try run(controlStatements().commit) } catch {
       // The progress handler is also called after the last step.
       guard error.error.sqlState == .queryCanceled, !isInTransaction else { throw error }
     }
     return value
+  }
+
+  private func controlStatements() throws(EngineFailure) -> (begin: SQLiteStatement, commit: SQLiteStatement) {
+    if let control { return control }
+    let database = try database()
+    let prepared = try checked { () throws(SQLiteError) in
+      (try database.prepare("BEGIN"), try database.prepare("COMMIT"))
+    }
+    control = prepared
+    return prepared
   }
 
   /// Ends the open transaction, if any, and resets the connection for its next user.
@@ -329,9 +340,10 @@ package final class TabletConnection: @unchecked Sendable {
   }
 
   /// Runs a statement without parameters and ignores its rows.
-  package func run(_ sql: String) throws(EngineFailure) {
-    let statement = try prepare(sql)
-    defer { statement.release() }
+  package func run(_ sql: String) throws(EngineFailure) { try run(prepare(sql)) }
+
+  private func run(_ statement: SQLiteStatement) throws(EngineFailure) {
+    defer { statement.reset() }
     try checked { () throws(SQLiteError) in while try statement.step() {} }
   }
 

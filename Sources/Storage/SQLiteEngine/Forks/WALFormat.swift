@@ -15,6 +15,22 @@ enum WALFormat {
       }
       (self.first, self.second) = (first, second)
     }
+
+    /// The same for a page. It skips free space, which is nearly all of the `DescriptionPage`.
+    mutating func add(page: UnsafeRawPointer) {
+      for number in 0..<PageStore.pageBytes / 256 {
+        let block = page + number * 256
+        var bits = block.loadUnaligned(as: UInt64.self)
+        if bits == 0 { for word in 0..<32 { bits |= block.loadUnaligned(fromByteOffset: word &* 8, as: UInt64.self) } }
+        if bits == 0 {
+          // Over zeros, the sums follow Fibonacci's rule. These are his numbers 63 to 65, modulo 2^32.
+          let (low, middle, high): (UInt32, UInt32, UInt32) = (3_350_226_146, 1_640_636_603, 695_895_453)
+          (first, second) = (low &* first &+ middle &* second, middle &* first &+ high &* second)
+        } else {
+          add(block, count: 256)
+        }
+      }
+    }
   }
 
   static let headerBytes = 32

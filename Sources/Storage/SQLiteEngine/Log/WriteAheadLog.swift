@@ -70,7 +70,7 @@ final class WriteAheadLog {
         frame.storeBytes(of: place == pages.count - 1 ? pageCount.bigEndian : 0, toByteOffset: 4, as: UInt32.self)
         frame.storeBytes(of: start.salt, toByteOffset: 8, as: UInt64.self)
         checksum.add(frame, count: 8)
-        checksum.add(frame + WALFormat.frameHeaderBytes, count: PageStore.pageBytes)
+        checksum.add(page: frame + WALFormat.frameHeaderBytes)
         frame.storeBytes(of: checksum.first.bigEndian, toByteOffset: 16, as: UInt32.self)
         frame.storeBytes(of: checksum.second.bigEndian, toByteOffset: 20, as: UInt32.self)
         guard batch.endFrame() == SQLITE_OK else { return false }

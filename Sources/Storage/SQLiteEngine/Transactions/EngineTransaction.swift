@@ -87,7 +87,10 @@ final class EngineTransaction {
   }
 
   /// The `definitionIndex` of the definition that it has given to the tablet; nil: none.
-  func definitionIndex(of tablet: TabletID) -> UInt64? { views[tablet]?.own.definition?.table.definitionIndex }
+  func definitionIndex(of tablet: TabletID) -> UInt64? {
+    guard let view = views[tablet], view.own.redefines(after: 0) else { return nil }
+    return view.own.definition?.table.definitionIndex
+  }
 
   init(id: TransactionName, options: TransactionOptions) {
     self.id = id
@@ -100,7 +103,7 @@ final class EngineTransaction {
     for (tablet, view) in views where view.own.mark > 0 {
       changed.append(
         TabletChangeset(
-          tabletID: tablet, bytes: view.own.all, definitions: view.own.definition == nil ? [] : view.own.definitions,
+          tabletID: tablet, bytes: view.own.all, definitions: view.own.redefines(after: 0) ? view.own.definitions : [],
           marks: view.own.labels))
     }
     if changed.count > 1 { changed.sort { $0.tabletID < $1.tabletID } }

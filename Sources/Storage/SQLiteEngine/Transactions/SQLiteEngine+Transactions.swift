@@ -205,7 +205,7 @@ extension SQLiteEngine {
   }
 
   package func lockMode(of id: TransactionName, on tablet: TabletID) -> LockTable.Mode? {
-    tabletLocks.table.mode(of: .transaction(id), on: tablet)
+    tabletLocks.mode(of: .transaction(id), on: tablet)
   }
 
   func hasLockedWhole(_ tablet: TabletID, _ transaction: EngineTransaction) -> Bool {
@@ -297,10 +297,10 @@ extension SQLiteEngine {
   func endViews(of transaction: EngineTransaction) {
     tabletLocks.forgetMarks(.transaction(transaction.id))
     gapLocks.removeAll(of: transaction.id)
-    for (tablet, view) in transaction.views where !view.footprint.isEmpty {
-      history[tablet]?.endedWrites.add(view.footprint)
+    for (tablet, view) in transaction.views {
+      if !view.footprint.isEmpty { history[tablet]?.endedWrites.add(view.footprint) }
+      view.openFork?.commit()
     }
-    for view in transaction.views.values { view.openFork?.commit() }
     transaction.views = [:]
   }
 

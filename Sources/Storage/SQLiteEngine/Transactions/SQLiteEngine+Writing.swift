@@ -16,7 +16,7 @@ extension SQLiteEngine {
       throw EngineFailure(
         error: SQLError(.readOnlySQLTransaction, "cannot execute a statement that writes in a read-only transaction"))
     }
-    let held = tabletLocks.table.mode(of: .transaction(transaction.id), on: tablet)
+    let held = tabletLocks.mode(of: .transaction(transaction.id), on: tablet)
     let mode = fragment.lockMode(whileHolding: held)
     if mode <= .shared, fragment.kind != .valueLocks, transaction.memoryBytes <= spill.thresholdBytes,
       held == mode && !transaction.isInterrupted || tryLock(tablet, mode, transaction)

@@ -27,6 +27,11 @@ final class TabletLocks {
   private(set) var table = Table()
   private var waiters: [Table.Ticket: Waiter] = [:]
 
+  /// Reading `table` would copy it, which costs more than most questions.
+  private func inPlace<Value>(_ ask: (inout Table) -> Value) -> Value { ask(&table) }
+
+  func mode(of owner: Owner, on tablet: TabletID) -> Mode? { inPlace { $0.mode(of: owner, on: tablet) } }
+
   /// Takes a tablet's lock, waiting for its turn. `timeoutMilliseconds` 0: no limit. Throws 40P01, 55P03, or the error
   /// given to `cancel`.
   func acquire(
@@ -90,7 +95,9 @@ final class TabletLocks {
   }
 
   func mustSpillRows(of tablets: Set<TabletID>, _ owner: Owner, to store: SpillStore) -> Bool {
-    tablets.reduce(0) { $0 + table.freezableRows(of: $1, owner) } * 8 > store.thresholdBytes
+    var count = 0
+    for tablet in tablets { count += inPlace { $0.freezableRows(of: tablet, owner) } }
+    return count * 8 > store.thresholdBytes
   }
 
   /// Moves the owner's row locks in these tablets to the disk, if it has many in memory.

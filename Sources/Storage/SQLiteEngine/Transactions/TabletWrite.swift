@@ -17,6 +17,21 @@ struct TabletWrite {
     let outcome: Eventual<ForkWriter.Outcome>
   }
 
+  /// What a write must pass before its changes are kept, in this order.
+  private enum Check: CaseIterable {
+    /// A row that was in the way may be about to go.
+    case obstacles
+    case hiddenKeys
+    /// A gap's holder may want to write the same rows, so they wait before they are locked.
+    case othersGaps
+    case rows, ownGaps
+    /// Gaps that others have locked meanwhile.
+    case laterGaps
+  }
+
+  /// What a check takes for one write.
+  private enum Effort { case nothing, brief, task }
+
   private let engine: SQLiteEngine
   private let transaction: EngineTransaction
   private let view: TabletView
@@ -42,12 +57,17 @@ struct TabletWrite {
     {
       return .done(affected: written.affected, rows: written.rows.first)
     }
-    let first = try startRun(of: fragment, session)
-    if case .ready(.success(let written)) = first.outcome,
-      let unseen = UnseenCommits(afterSnapshotOf: transaction, history, engine),
-      tryKeep(written, of: fragment, session, unseen)
-    {
-      return .done(affected: written.affected, rows: written.rows.first)
+    let first: Run
+    switch try runInFork(fragment, session) {
+    case .ready(.success(let written)):
+      if let unseen = UnseenCommits(afterSnapshotOf: transaction, history, engine),
+        tryKeep(written, of: fragment, session, unseen)
+      {
+        return .done(affected: written.affected, rows: written.rows.first)
+      }
+      first = started(fragment, .ready(.success(written)))
+    case .ready(.failure(let failure)): first = started(fragment, .ready(.failure(failure)))
+    case .waits(let rest): first = started(fragment, .waits(rest))
     }
     waits = true
     return .waits { (rows) async throws(EngineFailure) in
@@ -56,13 +76,33 @@ struct TabletWrite {
     }
   }
 
-  private func startRun(of fragment: ShardFragment, _ session: ShardSession) throws(EngineFailure) -> Run {
+  private func runInFork(_ fragment: ShardFragment, _ session: ShardSession) throws(EngineFailure) -> Eventual<
+    ForkWriter.Outcome
+  > {
     // Most transactions write a tablet only once.
     let staysOpen =
       view.own.mark > 0 && fragment.tablets.count == 1 && transaction.snapshot == nil && view.own.definitions.isEmpty
-    return Run(
+    return try ForkWriter(engine, transaction, view).run(fragment, session, openFor: staysOpen ? history : nil)
+  }
+
+  /// Must follow `runInFork` without a wait.
+  private func started(_ fragment: ShardFragment, _ outcome: Eventual<ForkWriter.Outcome>) -> Run {
+    Run(
       endedWrites: GapLocking(engine: engine, transaction: transaction).endedWrites(fragment), seen: history.applied,
-      outcome: try ForkWriter(engine, transaction, view).run(fragment, session, openFor: staysOpen ? history : nil))
+      outcome: outcome)
+  }
+
+  @inline(__always)
+  private func effort(of check: Check, _ written: ForkWrite, _ fragment: ShardFragment) -> Effort {
+    switch check {
+    case .obstacles: written.obstacles.isEmpty ? .nothing : .task
+    case .hiddenKeys:
+      written.newHiddenKeys == nil ? .nothing : written.changes.count <= SQLiteEngine.briefChangeBytes ? .brief : .task
+    case .othersGaps, .laterGaps:
+      engine.gapLocks.locks(on: tablet, watching: written.footprint, against: transaction.id).isEmpty ? .nothing : .task
+    case .rows: written.pieces.isEmpty ? .brief : .task
+    case .ownGaps: written.leavesGaps(fragment) ? .brief : .nothing
+    }
   }
 
   /// Locks the rows that were just written on the loop, and makes the changes the transaction's. False: `finish` has
@@ -70,11 +110,8 @@ struct TabletWrite {
   private func tryKeep(
     _ written: ForkWrite, of fragment: ShardFragment, _ session: ShardSession, _ unseen: UnseenCommits
   ) -> Bool {
-    guard !fragment.followsRows,
-      written.obstacles.isEmpty, written.pieces.isEmpty, written.rows.count <= 1,
-      engine.gapLocks.locks(on: tablet, watching: written.footprint, against: transaction.id).isEmpty,
-      written.newHiddenKeys == nil || written.changes.count <= SQLiteEngine.briefChangeBytes
-    else { return false }
+    guard !fragment.followsRows, written.rows.count <= 1 else { return false }
+    for check in Check.allCases where effort(of: check, written, fragment) == .task { return false }
     func keep(_ written: ForkWrite, areAsRun: Bool) -> Bool {
       func claim() -> Bool { engine.tryClaim(written.locks, tablet, transaction, unseen) }
       let isLocked =
@@ -113,11 +150,10 @@ struct TabletWrite {
   {
     let ownsRows = !view.holdsLocks && transaction.savepoints.isEmpty
     let gaps = GapLocking(engine: engine, transaction: transaction, ownsRowsOf: ownsRows ? tablet : nil)
-    let obstacles = Obstacles(engine: engine, transaction: transaction)
     var isRepeated = false
-    while true {
+    runs: while true {
       defer { isRepeated = true }
-      let run = isRepeated ? try startRun(of: fragment, session) : first
+      let run = isRepeated ? try started(fragment, runInFork(fragment, session)) : first
       let (outcome, seen) = (try await run.outcome.value(), run.seen)
       if let stop = transaction.stop { throw EngineFailure(error: stop) }
       var written: ForkWrite
@@ -127,35 +163,31 @@ struct TabletWrite {
         try await waitForCause(of: failure, in: fragment, session)
         continue
       }
-      var areAsRun = true
-      if !engine.hasLockedWhole(tablet, transaction) {
-        // The row that was in the way may be about to go.
-        if !written.obstacles.isEmpty {
-          if try await obstacles.waitForWriter(of: written.obstacles, tablet) { continue }
+      var (areAsRun, lastGap) = (true, 0)
+      let checks = engine.hasLockedWhole(tablet, transaction) ? [] : Check.allCases
+      for check in checks where effort(of: check, written, fragment) != .nothing {
+        switch check {
+        case .obstacles:
+          let obstacles = Obstacles(engine: engine, transaction: transaction)
+          if try await obstacles.waitForWriter(of: written.obstacles, tablet) { continue runs }
           if try await engine.hasChanged(written.obstacles, history, seen: seen, transaction, mindsMoves: false) {
-            continue
+            continue runs
           }
-        }
-        if written.newHiddenKeys != nil { areAsRun = try await written.number(history, transaction, engine) }
-        // A gap's holder may want to write the same rows, so they wait before they are locked. An update does so only once, or it
-        // might never get a contended row.
-        var lastGap = 0
-        if written.footprint.inserts || !isRepeated,
-          try await gaps.waitForGap(of: written, by: fragment, after: &lastGap)
-        {
-          continue
-        }
-        do throws(EngineFailure) {
-          guard try await claim(written, by: fragment, seen: seen, isRepeated: isRepeated, ownsRows: ownsRows) else {
-            continue
+        case .hiddenKeys: areAsRun = try await written.number(history, transaction, engine)
+        // An update waits here only once, or it might never get a contended row.
+        case .othersGaps where isRepeated && !written.footprint.inserts: break
+        case .othersGaps, .laterGaps:
+          if try await gaps.waitForGap(of: written, by: fragment, after: &lastGap) { continue runs }
+        case .rows:
+          do throws(EngineFailure) {
+            if try await !claim(written, by: fragment, seen: seen, isRepeated: isRepeated, ownsRows: ownsRows) {
+              continue runs
+            }
+          } catch {
+            throw await violation(by: fragment, written, session, insteadOf: error)
           }
-        } catch {
-          throw await violation(by: fragment, written, session, insteadOf: error)
+        case .ownGaps: if try await !gaps.lock(fragment, session, readAfter: run.endedWrites) { continue runs }
         }
-        if written.leavesGaps(fragment), try await !gaps.lock(fragment, session, readAfter: run.endedWrites) {
-          continue
-        }
-        if try await gaps.waitForGap(of: written, by: fragment, after: &lastGap) { continue }
       }
       view.keep(written, label: session.logsWholeRows ? fragment.label : nil, areAsRun: areAsRun, seen: history.last)
       return written

@@ -49,7 +49,7 @@ final class TabletHistory {
     let changes: LargeBytes
     /// The rows that it has deleted because they went to another tablet, by `Row.name`.
     let movedRows: [Int: RowMove]
-    fileprivate let appliedAt = Loop.now
+    fileprivate let appliedAt = Loop.roughlyNow
     /// Read from the changes when they are first needed.
     var rows: ChangedRows?
 
@@ -209,6 +209,7 @@ final class TabletHistory {
   /// The commits that the moment does not cover, in the order in which they were applied; nil if some are forgotten.
   func commits(after moment: Moment) -> [Commit]? {
     guard moment.covers(horizon) else { return nil }
+    guard !moment.covers(last) else { return [] }
     var later: [Commit] = []
     for case let commit? in commits[first...].reversed() {
       guard !moment.covers(commit.highest) else { break }

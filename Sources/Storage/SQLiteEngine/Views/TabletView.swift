@@ -253,13 +253,15 @@ final class TabletView {
   /// Frees the changes, once the log has a copy. Their definitions are no longer needed either.
   func dropChanges() {
     openFork.take()?.commit()
-    func isComplete(_ cache: Cache?) -> Bool {
-      guard let cache, own.mark > 0, own.definition == nil else { return false }
-      return cache.mark == own.mark && cache.surplus.isEmpty && !cache.fork.file.isDamaged
-        && (!cache.hasForeignChanges || cache.fork.file.changedPageCount <= Self.mostShownPages)
+    let mark = own.redefines(after: 0) ? 0 : own.mark
+    func ifComplete(_ cache: Cache?) -> Cache? {
+      guard let cache, mark > 0, cache.mark == mark, cache.surplus.isEmpty, !cache.fork.file.isDamaged,
+        !cache.hasForeignChanges || cache.fork.file.changedPageCount <= Self.mostShownPages
+      else { return nil }
+      return cache
     }
-    sealed = isComplete(newest) ? newest : isComplete(past) ? past : nil
-    (own, newest, past, earlier) = (OwnChanges(), nil, nil, nil)
+    sealed = ifComplete(newest.take()) ?? ifComplete(past)
+    (own, past, earlier) = (OwnChanges(), nil, nil)
   }
 
   /// After `dropChanges`: the tablet as it is if the transaction commits next; nil if no fork has that.

@@ -35,15 +35,22 @@ struct DecodedRequest {
     preparation = message.hasPrepare ? PrepareMessage(wire: message.prepare) : nil
   }
 
-  /// Fills a plan with the values of one use.
-  mutating func fill(with use: SeriesUse) {
+  /// The request for one use of this plan. The plan keeps short parameters, so that both can share the fragments.
+  mutating func request(for use: SeriesUse, lengthBytes: Int) -> DecodedRequest {
+    if !fragments.isEmpty { fragments[0].parameters = use.parameters }
+    for place in fragments.indices.dropFirst() { fragments[place].parameters = use.furtherParameters[place - 1] }
+    var request = self
+    request.fill(with: use)
+    if lengthBytes > 256 { for place in fragments.indices { fragments[place].parameters = [] } }
+    return request
+  }
+
+  private mutating func fill(with use: SeriesUse) {
     metadataIndex = use.metadataIndex
     (slot, sequence) = (use.slot, use.sequence)
     transaction = TransactionName(use.transactionID)
     session.transactionTimeMicroseconds = use.transactionTimeMicroseconds
     session.statementTimeMicroseconds = use.statementTimeMicroseconds
-    if !fragments.isEmpty { fragments[0].parameters = use.parameters }
-    for place in fragments.indices.dropFirst() { fragments[place].parameters = use.furtherParameters[place - 1] }
     for (place, label) in zip(fragments.indices, use.labels) where label.sequence > 0 {
       fragments[place].label = label
     }

@@ -30,11 +30,14 @@ final class SeriesCall {
       guard !isBusy else { throw RPCError(.failedPrecondition, "the previous request has not been answered") }
       guard use.method == .execute else { return try startPhase(use) }
       if !use.definition.isEmpty { try define(use) }
-      guard var request = plans[use.plan] else { throw RPCError(.invalidArgument, "plan \(use.plan) is not defined") }
-      guard use.furtherParameters.count == max(0, request.fragments.count - 1) else {
-        throw RPCError(.invalidArgument, "plan \(use.plan) has \(request.fragments.count) fragments")
+      guard let place = plans.index(forKey: use.plan) else {
+        throw RPCError(.invalidArgument, "plan \(use.plan) is not defined")
       }
-      request.fill(with: use)
+      let count = plans.values[place].fragments.count
+      guard use.furtherParameters.count == max(0, count - 1) else {
+        throw RPCError(.invalidArgument, "plan \(use.plan) has \(count) fragments")
+      }
+      let request = plans.values[place].request(for: use, lengthBytes: bytes.count)
       let call = ExecuteCall(service: service, request, writer: writer, context: context, isInSeries: true)
       isBusy = true
       try service.start(call) { [self] in
