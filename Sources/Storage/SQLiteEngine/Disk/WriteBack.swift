@@ -25,7 +25,9 @@ package enum WriteBack {
   package static func check(_ path: String) throws(FileError) {
     var (database, file): (OpaquePointer?, UnsafeMutableRawPointer?)
     defer { sqlite3_close(database) }
-    guard let syncFileRange, sqlite3_open_v2(path, &database, SQLITE_OPEN_READWRITE, "unix-excl") == SQLITE_OK,
+    // After a restart this is the first use of SQLite, which `system` configures. Otherwise statements have no `MemoryBudget`.
+    let fileSystem = WatchedFiles.system.pointee.zName
+    guard let syncFileRange, sqlite3_open_v2(path, &database, SQLITE_OPEN_READWRITE, fileSystem) == SQLITE_OK,
       sqlite3_file_control(database, "main", SQLITE_FCNTL_FILE_POINTER, &file) == SQLITE_OK,
       let descriptor = file?.load(as: UnixFile.self).descriptor, syncFileRange(descriptor, 0, 0, waitBefore) != 0
     else { return }
