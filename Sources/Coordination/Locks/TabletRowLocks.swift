@@ -55,14 +55,15 @@ struct TabletRowLocks: Sendable {
     return many.contains { $0 != owner && $1[name]?.conflicts(with: strength) == true }
   }
 
-  /// Locks rows that are free. Returns the strengths of the owner's former locks.
-  mutating func take(_ rows: [Row], for owner: Owner) -> [RowLockStrength?] {
+  /// Locks rows that are free. Passes each with the strength of the owner's former lock.
+  mutating func take(_ rows: [Row], for owner: Owner, _ taken: (Row, RowLockStrength?) -> Void) {
     guard rows.count + (names[owner]?.count ?? 0) > Self.fewRows || !many.isEmpty && many[owner] != nil else {
-      return rows.map { hold($0, owner) }
+      for row in rows { taken(row, hold(row, owner)) }
+      return
     }
     var own = many.removeValue(forKey: owner) ?? ManyRows()
     defer { many[owner] = own }
-    return rows.map { single[$0.name] == nil ? own.hold($0.name, $0.strength) : hold($0, owner) }
+    for row in rows { taken(row, single[row.name] == nil ? own.hold(row.name, row.strength) : hold(row, owner)) }
   }
 
   /// Locks a free row in `single`. Returns the strength of the owner's former lock.

@@ -240,19 +240,20 @@ private struct StatementCache {
   private let capacity: Int
   private var statements: [ExactText: (statement: SQLiteStatement, lastUse: UInt64)] = [:]
   private var clock: UInt64 = 0
-  /// The most recently used one. Comparing its text is quicker than hashing.
-  private var last: SQLiteStatement?
+  /// The most recently used one, with the caller's copy of its text, which is compared in constant time.
+  private var last: (sql: String, statement: SQLiteStatement)?
 
   init(capacity: Int) { self.capacity = capacity }
 
   subscript(sql: String) -> SQLiteStatement? {
     mutating get {
-      if let last, ExactText(last.sql) == ExactText(sql) { return last }
+      if let last, last.sql._isIdentical(to: sql) { return last.statement }
       clock += 1
       guard let index = statements.index(forKey: ExactText(sql)) else { return nil }
       statements.values[index].lastUse = clock
-      last = statements.values[index].statement
-      return last
+      let statement = statements.values[index].statement
+      last = (sql, statement)
+      return statement
     }
   }
 
@@ -263,7 +264,7 @@ private struct StatementCache {
     }
     clock += 1
     statements[statement.sql] = (statement, clock)
-    last = statement
+    last = nil
   }
 
   mutating func removeAll() { (statements, last) = ([:], nil) }

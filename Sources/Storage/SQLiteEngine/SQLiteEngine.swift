@@ -62,6 +62,8 @@ package final class SQLiteEngine: StorageEngine {
   var transactions: [TransactionName: EngineTransaction] = [:]
   /// Names the queries outside of transactions that have had to wait.
   var waitedQueries: UInt64 = 0
+  /// The transaction of the last such query that did not wait, if it is still as new.
+  var spareQuery: EngineTransaction?
   /// Why the engine ended transactions that their owners have not rolled back yet.
   var endReasons: [TransactionName: SQLError] = [:]
   package internal(set) var tablets: [TabletID: TabletSummary] = [:]

@@ -39,6 +39,7 @@ package final class TabletConnection: @unchecked Sendable {
   private var control: (begin: SQLiteStatement, commit: SQLiteStatement)?
   private var columns: TabletColumns?
   private var locking: RowLocking?
+  let places = RowLocking.Places()
   /// The definitions that changes which are applied name by place.
   var definitions: [TabletRedefinition] = []
   /// Whether a transaction has altered a table here: then the connection is not reused.

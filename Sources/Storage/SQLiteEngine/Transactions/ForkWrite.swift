@@ -90,11 +90,11 @@ struct ForkWrite: Sendable {
     let (changed, unchangedRows) = (try changes.loaded(), try unchanged.loaded())
     otherLocks += try locking.computedValues(of: changed, on: connection)
     do throws(ChangeReader.Failure) {
-      for var row in try locking.rows(of: unchangedRows) {
+      for var row in try locking.rows(of: unchangedRows, reusing: connection.places) {
         row.strength = fragment.unchangedStrength
         otherLocks.append(row)
       }
-      locks = try locking.rows(of: changed)
+      locks = try locking.rows(of: changed, reusing: connection.places)
       if !otherLocks.isEmpty { locks += otherLocks }
       newHiddenKeys = try locking.newHiddenKeys(in: changed)
     } catch {

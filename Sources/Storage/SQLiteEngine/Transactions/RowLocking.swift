@@ -11,6 +11,12 @@ final class RowLocking: Sendable {
   typealias Row = TabletLocks.Row
   typealias RowKey = TabletLocks.RowKey
 
+  /// The places of a change's values. A caller that keeps it saves two allocations for each changeset.
+  final class Places {
+    fileprivate var old: [Range<Int>] = []
+    fileprivate var new: [Range<Int>] = []
+  }
+
   private let columnNames: [String]
   /// Indexes of the key's columns in the order of PRIMARY KEY, in which locking queries name rows too.
   private let key: [Int]
@@ -45,11 +51,11 @@ final class RowLocking: Sendable {
   // MARK: Changes
 
   /// What a changeset locks, except for `computedValues`. A row may come several times.
-  func rows(of changeset: [UInt8]) throws(ChangeReader.Failure) -> [Row] {
+  func rows(of changeset: [UInt8], reusing places: Places = Places()) throws(ChangeReader.Failure) -> [Row] {
     guard !changeset.isEmpty else { return [] }
     var rows: [Row] = []
     func add(_ key: RowKey, _ strength: RowLockStrength) { rows.append(Row(key, strength)) }
-    try Self.read(changeset) { kind, bytes, old, new in
+    try Self.read(changeset, reusing: places) { kind, bytes, old, new in
       guard kind == .update else {
         rows.append(lock(of: old, bytes, .update))
         for index in uniqueIndexes { if let value = name(of: index, old, bytes) { add(value, .update) } }
@@ -120,21 +126,19 @@ final class RowLocking: Sendable {
 
   /// Passes each change: its kind, the bytes, and the places of the values in its first and second row.
   static func read(
-    _ changeset: [UInt8],
+    _ changeset: [UInt8], reusing places: Places = Places(),
     _ body: (ChangeFormat.Kind, UnsafeRawBufferPointer, [Range<Int>], [Range<Int>]) -> Void
   ) throws(ChangeReader.Failure) {
     var failure: ChangeReader.Failure?
     changeset.withUnsafeBytes { bytes in
       do throws(ChangeReader.Failure) {
         var reader = try ChangeReader(bytes)
-        var old: [Range<Int>] = []
-        var new: [Range<Int>] = []
         while let kind = try reader.nextKind() {
           // Who alters a table has locked the whole tablet.
           guard kind != .definition else { throw .damaged(offset: reader.offset) }
-          try reader.nextRow(into: &old)
-          if kind == .update { try reader.nextRow(into: &new) }
-          body(kind, bytes, old, new)
+          try reader.nextRow(into: &places.old)
+          if kind == .update { try reader.nextRow(into: &places.new) }
+          body(kind, bytes, places.old, places.new)
         }
       } catch {
         failure = error

@@ -24,10 +24,16 @@ extension SQLiteEngine {
   package func start(_ query: ShardFragment, at snapshot: EngineSnapshot?, session: ShardSession) throws(EngineFailure)
     -> FragmentProgress
   {
-    let transaction = EngineTransaction(id: TransactionName([]), options: TransactionOptions(isReadOnly: true))
+    let transaction =
+      spareQuery.take() ?? EngineTransaction(id: TransactionName([]), options: TransactionOptions(isReadOnly: true))
     if snapshot != nil { setSnapshot(snapshot, readsNewest: false, of: transaction) }
     let progress = try start(query, transaction, session)
-    guard case .waits(let rest) = progress else { return progress }
+    guard case .waits(let rest) = progress else {
+      if snapshot == nil, transaction.views.isEmpty, transaction.locked.isEmpty, transaction.formerTablets.isEmpty {
+        spareQuery = transaction
+      }
+      return progress
+    }
     return .waits { [self] (rows) async throws(EngineFailure) in
       waitedQueries += 1
       transaction.id = TransactionName(Array("query \(waitedQueries)".utf8))

@@ -5,7 +5,7 @@ import StorageModel
 struct OwnChanges {
   /// One changeset, in `ChangeFormat`.
   private(set) var all = LargeBytes()
-  private var header: [UInt8] = []
+  private var firstColumnCount = 0
   /// The length of `all` at each mark after 0.
   private var ends: [Int] = []
   private var savepoints = SavepointMarks()
@@ -35,7 +35,7 @@ struct OwnChanges {
     let range = sizeBytes(before: marks.lowerBound)..<sizeBytes(before: marks.upperBound)
     guard marks.lowerBound > 0, !marks.isEmpty else { return all[range] }
     let columnCount = redefinitions.last { $0.mark < marks.lowerBound }?.columnCount
-    return ChangeFormat.changeset(columnCount.map(ChangeFormat.header) ?? header, all[range])
+    return ChangeFormat.changeset(ChangeFormat.header(columnCount: columnCount ?? firstColumnCount), all[range])
   }
 
   /// All changes, if searching them for a key costs less than running a statement.
@@ -46,8 +46,12 @@ struct OwnChanges {
 
   mutating func append(_ changeset: LargeBytes, columnCount: Int, label: ChangeLabel? = nil) {
     if let label { labels.append(ChangeMark(offset: max(all.count, ChangeFormat.headerBytes), label)) }
-    if mark == 0 { header = ChangeFormat.header(columnCount: columnCount) }
-    all.append(mark == 0 ? changeset : changeset[ChangeFormat.headerBytes..<changeset.count])
+    if mark == 0 {
+      (all, firstColumnCount) = (changeset, columnCount)
+      ends.reserveCapacity(8)
+    } else {
+      all.append(changeset, from: ChangeFormat.headerBytes)
+    }
     ends.append(all.count)
     memoryBytes += changeset.memoryBytes
   }

@@ -69,6 +69,12 @@ package struct LargeBytes: Sendable {
     if diskBytes > 0, other.tail.count >= Self.sharedBytes { add(.memory(other.tail[...])) } else { tail += other.tail }
   }
 
+  /// The same without the other's first bytes.
+  package mutating func append(_ other: LargeBytes, from start: Int) {
+    guard segments.isEmpty, other.segments.isEmpty else { return append(other[start..<other.count]) }
+    tail += other.tail[start...]
+  }
+
   private mutating func add(_ segment: Segment) {
     guard segment.count > 0 else { return }
     if !tail.isEmpty {
