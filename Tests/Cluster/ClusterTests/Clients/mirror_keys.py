@@ -3,14 +3,30 @@
 import sys
 from concurrent.futures import ThreadPoolExecutor
 
-from operating import connect, eventually, refused
+from operating import connect, eventually, processes, refused, run, suspend
 
 holder, other, observer = (connect(int(sys.argv[3])) for _ in range(3))
 other.execute("create sequence calls")
 other.execute("create function raised(n int) returns int language plpgsql as 'begin return n + 100 * min(id) from mirror; end'")
+
+# A prepared join keeps its route to a copy.
+PRICE = "select price from lines join mirror m on m.id = item where lines.id = %s"
+assert [observer.execute(PRICE, [line], prepare=True).fetchone() for line in range(97, 105)] == [(1,)] * 4 + [(2,)] * 4
+
 holder.execute("begin")
 for line in range(201, 205):
     holder.execute(f"insert into lines values ({line}, {line - 190})")
+
+# The first write waits for the meta nodes, until its statement is stopped.
+meta = [process["pid"] for process in processes(*sys.argv[1:3]) if process["name"].startswith("meta")]
+with connect(int(sys.argv[3])) as writer:
+    writer.execute("set statement_timeout = 200")
+    try:
+        suspend(*meta)
+        assert refused(writer, "update mirror set price = 0") == "57014"
+    finally:
+        run("kill", "-CONT", *meta)
+
 other.execute("set lock_timeout = '10s'")
 for item in range(11, 15):
     assert refused(other, f"select 1 from mirror where id = {item} for update nowait") == "55P03"
@@ -34,3 +50,8 @@ with ThreadPoolExecutor(4) as pool:
     finally:
         holder.execute("rollback")
     assert [update.result() for update in updates] == [None] * 4
+
+# The join gives that route up with the copy.
+for price in 7, 2:
+    other.execute(f"update mirror set price = {price} where id = 2")
+    assert [observer.execute(PRICE, [line], prepare=True).fetchone() for line in range(101, 105)] == [(price,)] * 4

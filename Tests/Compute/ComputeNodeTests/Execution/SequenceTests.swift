@@ -32,6 +32,17 @@ import Testing
     #expect(try await own.next(ids[1], principal: "abc") == 12)
   }
 
+  @Test func `Sessions that wait for a reservation get each value once`() async throws {
+    let cluster = try await SQLCluster()
+    try await cluster.run("create sequence burst")
+    let id = try #require(cluster.metadata.image.sequences.keys.first)
+    let cache = SequenceCache(metadata: cluster.metadata)
+    let sessions = (0..<9).map { _ in Task { @LoopActor in try await cache.next(id, principal: "abc") } }
+    var values: [Int64] = []
+    for session in sessions { values.append(try await session.value) }
+    #expect(values.sorted() == [1, 2, 3, 4, 5, 6, 7, 8, 9])
+  }
+
   @Test func `Columns may be arrays`() async throws {
     let cluster = try await SQLCluster()
     try await cluster.run(
