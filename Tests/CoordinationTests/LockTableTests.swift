@@ -34,6 +34,21 @@ struct LockTableTests {
     #expect(table.isEmpty)
   }
 
+  @Test("The next tablet inherits no locks from a released one", arguments: [1, 200] as [UInt8])
+  func reuse(rowCount: UInt8) {
+    var table = Table()
+    let rows = (0..<rowCount).map { Row([$0], .update) }
+    for (id, mode) in [(1, Table.Mode.exclusive), (2, .shared)] {
+      let tablet = TabletID(rawValue: UInt64(id))
+      #expect(table.acquire(tablet, mode, for: .transaction(id), now: 0) == .granted)
+      #expect(table.acquire(tablet, .exclusive, for: .transaction(id), now: 0) == .granted)
+      #expect(table.settle(tablet, rows, for: .transaction(id), seen: 3, applied: 3) == .stands)
+      #expect(table.holders(of: tablet) == [.transaction(id)])
+      #expect(!table.isHeld(tablet, rows[0], againstOwner: .transaction(id)))
+      #expect(table.release(tablet, by: .transaction(id)) == [])
+    }
+  }
+
   @Test("A wait that closes a circle is refused, over rows and tablets")
   func circle() {
     var table = Table()
