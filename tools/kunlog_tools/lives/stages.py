@@ -1,7 +1,9 @@
-"""What a batch of lives must survive: other replicas as leaders, a restart, a move, a restore and a dump."""
+"""What a batch of lives must survive: other replicas as leaders, failovers, a restart, a move, a restore and a dump."""
 
 import contextlib
 import json
+import os
+import signal
 import tempfile
 from collections.abc import Callable, Generator
 from typing import Any
@@ -9,6 +11,7 @@ from typing import Any
 from kunlog_tools.bench.common import Failure, consecutive_ports, run
 from kunlog_tools.compat.comparison import Difference
 from kunlog_tools.compat.connection import Answer
+from kunlog_tools.streams.site import wait_until
 
 from .exclusions import MAY_KEEP_NULL, loadable
 from .pair import Finding, Pair, Run
@@ -38,6 +41,18 @@ class Cluster:
 
     def stop(self) -> None:
         self.command("quickstart", "stop")
+
+    def leader_pids(self) -> list[int]:
+        """Those of the shards' leaders, once all nodes are healthy."""
+        shards: list[dict[str, Any]] = []
+
+        def is_healthy() -> bool:
+            shards[:] = self.document("cluster", "status")["shards"]
+            return all(shard.get("leader") for shard in shards)
+
+        wait_until("the cluster is healthy", is_healthy, 120)
+        pids = {one["name"]: one.get("pid") for one in self.document("quickstart", "status")["processes"]}
+        return [pids[shard["leader"]] for shard in shards]
 
     def renew(self) -> int:
         """Erases the data and starts again. Returns the first port of PostgreSQL's protocol."""
@@ -108,6 +123,19 @@ class Stages:
                 cluster.command("shard", "transfer", name.split("-")[1], "--to", name)
             yield f"with the leaders {' and '.join(leaders)}"
 
+    def failovers(self, _: list[str]) -> Moments:
+        cluster = self.operator()
+        for pid in cluster.leader_pids():
+            os.kill(pid, signal.SIGKILL)
+        yield "after the leaders were killed"
+        with contextlib.ExitStack() as paused:
+            for pid in cluster.leader_pids():
+                os.kill(pid, signal.SIGSTOP)
+                paused.callback(os.kill, pid, signal.SIGCONT)
+            yield "while the former leaders are paused"
+        cluster.leader_pids()
+        yield "after the former leaders have returned"
+
     def restart(self, _: list[str]) -> Moments:
         self.pair.kunlog.close()
         self.operator().stop()
@@ -155,5 +183,5 @@ class Stages:
 
 
 STAGES: dict[str, Callable[[Stages, list[str]], Moments]] = {
-    "checksums": Stages.checksums, "replicas": Stages.replicas, "restart": Stages.restart, "move": Stages.move,
-    "restore": Stages.restore, "dump": Stages.dump}
+    "checksums": Stages.checksums, "replicas": Stages.replicas, "failovers": Stages.failovers, "restart": Stages.restart,
+    "move": Stages.move, "restore": Stages.restore, "dump": Stages.dump}
