@@ -13,6 +13,8 @@ extension DefinitionCommands {
     for option in statement.set + statement.reset where option.name != "global" {
       throw SQLError(.featureNotSupported, "changing parameter \"\(option.name)\" of an index is not supported")
     }
+    // SET STATISTICS has no effect.
+    guard !statement.set.isEmpty || !statement.reset.isEmpty else { return }
     var set: [String: String] = [:]
     for option in statement.set { set[option.name] = try indexParameter(option) }
     try await session.append([.setTableOptions(index.id, set: set, reset: Set(statement.reset.map(\.name)))])

@@ -33,7 +33,8 @@ extension TableAlteration {
         column == newName
         ? keepingMeaning(old.expression, in: index.tableID)
         : StoredExpression(old.expression).renaming(column, to: newName)
-      return try planner.forStoredText.indexExpression(StoredExpression(text).tree(), place, of: table, replacing: old)
+      return try planner.keepingFunctions(of: index, on: before.tables[index.tableID] ?? table).forStoredText
+        .indexExpression(StoredExpression(text).tree(), place, of: table, replacing: old)
     }
     for index in indexes {
       var parts = index.parts

@@ -36,6 +36,8 @@ package struct KeyStatement: Sendable, Hashable {
   }
 
   let subject: Subject
+  /// The index that it searches; nil for a foreign key.
+  package var indexID: ObjectID? { if case .index(let id, _) = subject { id } else { nil } }
   let keyCount: Int
   /// For each part of the keys, whether it is null in all of them. Such parts have no parameters.
   let isNull: [Bool]

@@ -257,9 +257,11 @@ final class LocalConnection {
         guard let context = current.context else { throw noSession }
         let image = context.image
         let name = arguments[0].textValue ?? image.databases[ObjectID(rawValue: oid(arguments[0]))]?.name
-        // The tables of other databases are not in the session's catalog.
-        guard name == context.session.database else { return .null }
-        return try current.size(of: image.tables.values.filter { image.schemas[$0.schemaID] != nil }.map(\.id))
+        guard let name else { return .null }
+        guard let database = image.databases.values.first(where: { $0.name == name }) else {
+          throw SQLError(.invalidCatalogName, "database \"\(name)\" does not exist")
+        }
+        return try current.size(of: context.functions?.tables(in: database.id) ?? [])
       },
       ScalarFunction("pg_routine", -1, isStrict: false, isDeterministic: false) {
         (arguments, session) throws(SQLError) in

@@ -127,6 +127,8 @@ package protocol LocalSessionFunctions: Sendable {
   func setSetting(_ name: String, to value: String?, isLocal: Bool) throws(SQLError) -> String
   /// A function of MySQL's dialect; the first argument is its name.
   func mysqlCall(_ arguments: [StoredValue]) throws(SQLError) -> StoredValue
+  /// The tables of any database. The session's catalog lacks the schemas of other databases.
+  func tables(in database: ObjectID) throws(SQLError) -> [ObjectID]
   /// The sizes of tablets in bytes, for each shard that answers.
   func tabletSizes() throws(SQLError) -> [ShardID: [TabletID: UInt64]]
   /// Also returns the context if its stamp is another now.

@@ -15,7 +15,10 @@ extension SessionState {
     info.transactionMicroseconds = transactionMicroseconds
     var planner = Planner(image: image, session: info, parse: CatalogText.parse)
     planner.evaluate = KeyExpressions.evaluate
-    return planner
+    guard case .key(let key)? = own?.source, let index = key.indexID.flatMap({ image.indexes[$0] }),
+      let table = image.tables[index.tableID]
+    else { return planner }
+    return planner.keepingFunctions(of: index, on: table)
   }
 
   /// The planner for an image that is not recorded yet, or not any more.

@@ -180,6 +180,14 @@ final class SessionFunctions: LocalSessionFunctions {
     }
   }
 
+  func tables(in database: ObjectID) throws(SQLError) -> [ObjectID] {
+    try ask { (session) throws(SQLError) in
+      if database != session.state.databaseID { try session.catalog.check(.connect, on: database) }
+      let image = session.services.metadata.image.seen(from: database, temporarySchema: nil)
+      return image.tables.values.filter { image.schemas[$0.schemaID] != nil }.map(\.id)
+    }
+  }
+
   func tabletSizes() throws(SQLError) -> [ShardID: [TabletID: UInt64]] {
     try ask { (session) throws(SQLError) in await session.services.shards.tabletSizes() }
   }

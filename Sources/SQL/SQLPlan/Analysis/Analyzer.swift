@@ -51,6 +51,8 @@ final class Analyzer: AnalyzerPart {
   var hasWindows = false
   /// Whether a cast may have changed the sign of an oid. See `findingSignedOIDs`.
   var wrapsOIDs = false
+  /// See `Planner.keepsFormerFunctions`; also set within the expressions of an older index.
+  lazy var keepsFormerFunctions = planner.keepsFormerFunctions
   /// The first location of each column in the clause, for messages; not in aggregates' arguments.
   var columnLocations: [TypedExpression: SourceLocation] = [:]
   /// The last location of a quoted literal: it is only parsed as a value when its type is known.

@@ -89,9 +89,7 @@ extension WriteAnalyzer {
       Scope.Item(name: table.name, columns: analyzer.scopeColumns(id), visibleColumns: analyzer.scopeColumns(id))
     ]
     func analyzed(_ text: String) throws(SQLError) -> TypedExpression {
-      try expressions.inStoredText { () throws(SQLError) in
-        try expressions.analyze(analyzer.parseExpression(text), scope)
-      }
+      try expressions.indexed(text, by: index, on: table, scope)
     }
     var parts: [TypedExpression] = []
     for part in index.parts {

@@ -253,7 +253,7 @@ final class RowwisePlanner {
         var tests = try index.parts.map { (part) throws(SQLError) -> TypedExpression in
           let key =
             if let text = part.expression?.expression {
-              try analyzer.expressions.analyze(analyzer.parseExpression(text), own)
+              try analyzer.expressions.indexed(text, by: index, on: table, own)
             } else { row[part.column - 1] }
           let other = key.replacingColumns(of: target.relation, proposed)
           let isEqual = try analyzer.typing.operatorCall(["="], key, other, at: -1)
@@ -262,7 +262,8 @@ final class RowwisePlanner {
         }
         if let text = index.options.condition?.expression {
           // A scan must test this first: a key's expression may fail for rows outside the index.
-          tests.insert(try test(analyzer.parseExpression(text), own), at: 0)
+          let condition = try analyzer.expressions.indexed(text, by: index, on: table, own)
+          tests.insert(try analyzer.typing.coerce(condition, to: .bool, .assignment), at: 0)
         }
         return analyzer.typing.conjunction(tests)
       }

@@ -221,6 +221,10 @@ struct SQLWriter {
   /// false, and a bigint behind a float becomes a float. Wrapping the column in a call avoids this.
   mutating func returning(_ items: [TypedExpression]) throws(SQLError) -> SQLText {
     guard !items.isEmpty else { return "" }
+    // The write is then planned row by row, and the compute node computes the items.
+    guard !items.contains(where: \.needsPieces) else {
+      throw SQLError(.featureNotSupported, "an expression that is nested this deeply is not supported in RETURNING")
+    }
     isReturning = true
     defer { isReturning = false }
     return " RETURNING " + (try list(items).joined(separator: ", "))

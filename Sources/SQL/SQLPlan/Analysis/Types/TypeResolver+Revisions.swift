@@ -1,10 +1,13 @@
 import Metadata
+import SQLTree
 import SQLTypes
 
 // Functions and casts whose results changed at `FeatureLevel.revisedFunctions`. The catalog's tables name the former
 // implementations, which older nodes run, and on which stored indexes, checks and partition keys depend.
 extension TypeResolver {
-  private var usesRevisions: Bool { planner.image.featureLevel >= FeatureLevel.revisedFunctions }
+  private var usesRevisions: Bool {
+    planner.image.featureLevel >= FeatureLevel.revisedFunctions && !analyzer.keepsFormerFunctions
+  }
 
   /// The signature with its newest implementation.
   func revised(_ signature: FunctionSignature, for arguments: [TypedExpression]) -> FunctionSignature {
@@ -103,6 +106,45 @@ extension TypeResolver {
       kind: .function, name: type.entry?.name ?? "cast", argumentTypes: [value.type], resultType: type,
       implementation: implementation)
     return .call(TypedExpression.Call(signature: signature, arguments: [value], type: type))
+  }
+}
+
+extension Planner {
+  /// A planner that translates the index's expressions with the functions that its stored keys were computed with.
+  package func keepingFunctions(of index: IndexDefinition, on table: TableDefinition) -> Planner {
+    guard index.options.condition != nil || index.parts.contains(where: { $0.expression != nil }) else { return self }
+    var former = self
+    former.keepsFormerFunctions = true
+    func isFormer(_ stored: IndexExpression?, _ place: IndexPlace) -> Bool {
+      guard let stored else { return true }
+      guard let tree = try? StoredExpression(stored.expression, parse: parse).enclosedTree() else { return false }
+      return (try? former.forStoredText.indexExpression(tree, place, of: table, text: nil))?.storageExpression
+        == stored.storageExpression
+    }
+    return isFormer(index.options.condition, .condition) && index.parts.allSatisfy { isFormer($0.expression, .key) }
+      ? former : self
+  }
+
+  /// The same for a check, which the table's rows have passed.
+  package func keepingFunctions(of check: CheckDefinition, on table: TableDefinition) -> Planner {
+    var former = self
+    former.keepsFormerFunctions = true
+    let translated = try? former.check(
+      StoredExpression(check.expression, parse: parse).enclosedTree(), table: table.name, columns: table.columns,
+      text: check.expression)
+    return translated?.storageExpression == check.storageExpression ? former : self
+  }
+}
+
+extension ExpressionAnalyzer {
+  /// A key or the condition of an index, with the values that the index has.
+  func indexed(_ text: String, by index: IndexDefinition, on table: TableDefinition, _ scope: Scope) throws(SQLError)
+    -> TypedExpression
+  {
+    let outer = analyzer.keepsFormerFunctions
+    analyzer.keepsFormerFunctions = planner.keepingFunctions(of: index, on: table).keepsFormerFunctions
+    defer { analyzer.keepsFormerFunctions = outer }
+    return try inStoredText { () throws(SQLError) in try analyze(analyzer.parseExpression(text), scope) }
   }
 }
 
