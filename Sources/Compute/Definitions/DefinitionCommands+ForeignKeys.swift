@@ -81,7 +81,7 @@ extension DefinitionCommands {
 }
 
 extension ForeignKeyDeclaration.Action {
-  fileprivate var definition: ForeignKeyDefinition.Action {
+  package var definition: ForeignKeyDefinition.Action {
     switch self {
     case .noAction: .noAction
     case .restrict: .restrict

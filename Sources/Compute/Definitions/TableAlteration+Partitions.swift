@@ -27,6 +27,9 @@ extension TableAlteration {
       throw SQLError(.wrongObjectType, "table \"\(table.name)\" is not partitioned")
     }
     let bound = try await definitions.partitionBound(bound, of: table, text: text)
+    guard after.tables[partition.id]?.partition == nil else {
+      throw SQLError(.wrongObjectType, "\"\(partition.name)\" is already a partition")
+    }
     let standard = before.standardPartition(of: id, besides: bound)
     try await session.catalogWriter.lockForDefinition([partition.id] + (standard.map { [$0.id] } ?? []))
     try await session.lockCommands.take(

@@ -5,6 +5,7 @@ import MySQLValues
 import SQLPlan
 import SQLTree
 import SQLTypes
+import SystemCatalog
 
 extension MySQLDefinitionCommands {
   /// Translates MySQL's GRANT or REVOKE into PostgreSQL's, and runs it.
@@ -141,8 +142,7 @@ extension Image {
     where grant.grantee == role?.id && grant.scope.creator == nil && grant.scope != .closed {
       let (id, containers) = (grant.objectID, containers(of: grant.objectID))
       guard containers.last == WellKnown.firstDatabase, let target = privilegeTarget(id) else { continue }
-      var words = grant.privileges.subtracting([.usage, .truncate, .connect, .temporary]).words
-      if grant.scope == .contents, grant.privileges.contains(.create) { words += ["DROP", "ALTER"] }
+      var words = grant.mysqlWords
       let further = grant.scope == .contents ? creations.removeValue(forKey: id) ?? [] : []
       words += further
       let columns = tables[id]?.columns.map(\.name) ?? views[id]?.columns.map(\.name) ?? []

@@ -8,20 +8,6 @@ import SQLTypes
 
 // MySQL's views know their tables by name. The catalog's views know them by id, and follow a table that is renamed.
 extension MySQLDefinitionCommands {
-  /// A view that is out of the catalog while a table that it names is missing.
-  struct SavedView {
-    var name: RelationName
-    var definition: ViewDefinition
-    var grants: [PrivilegeGrant]
-    var securityInvoker: String?
-
-    init(_ view: ViewDefinition, _ image: Image) {
-      name = RelationName(schema: image.schemas[view.schemaID]?.name, name: view.name)
-      (definition, grants) = (view, image.grants[view.id] ?? [])
-      securityInvoker = image.properties(of: view.id).option("security_invoker")
-    }
-  }
-
   func create(_ written: CreateViewStatement, definer: String?, isInvoker: Bool?, isAlter: Bool) async throws(SQLError)
   {
     let (image, schema) = (session.image, try session.catalog.allowedSchema(written.name))
@@ -60,24 +46,26 @@ extension MySQLDefinitionCommands {
     try await session.atomically { () throws(SQLError) in
       let before = session.image
       try await body()
-      var unbound: [ObjectID: String] = [:]
+      var unbound: [ObjectID] = []
       for old in before.views.values.sorted(by: { $0.id < $1.id }) where MySQLParser.isView(old.query) {
         guard var view = session.image.views[old.id], view.query != old.query else { continue }
         view.query = keepingColumns(of: old, before)
         if let draft = draft(of: view), draft.columns == view.columns {
           try await session.append([.createView(draft, orReplace: true)])
         } else {
-          unbound[view.id] = view.query
+          unbound.append(view.id)
         }
       }
       guard !unbound.isEmpty else { return }
       // Their columns change or a table is missing, so they are made anew, with the views that read them.
       let image = session.image
-      try await session.append([.dropViews(unbound.keys.sorted(), isCascade: true)])
+      try await session.append([.dropViews(unbound, isCascade: true)])
       for var view in image.views.values.sorted(by: { $0.id < $1.id }) where session.image.views[view.id] == nil {
-        view.query = unbound[view.id] ?? view.query
-        let saved = SavedView(view, image)
-        if try await !restore(saved) { postpone(.view(saved)) }
+        // A view of PostgreSQL's dialect has followed the rename.
+        let source = MySQLParser.isView(view.query) ? before : image
+        if let old = source.views[view.id] { (view.query, view.dependencies) = (old.query, old.dependencies) }
+        let saved = PostponedView(view, session.state.alterationPlanner(source))
+        if try await !restore(saved) { try await postpone(saved) }
       }
     }
   }
@@ -102,27 +90,40 @@ extension MySQLDefinitionCommands {
   private func draft(of view: ViewDefinition) -> ViewDraft? {
     guard session.image.schemas[view.schemaID] != nil,
       case .select(let query)? = try? CatalogText.parse(view.query).first?.statement,
-      let planned = try? session.state.planner().view(query, columnNames: view.columns.map(\.name), text: "")
+      let planned = try? session.state.planner().view(query, columnNames: view.columns.map(\.name), text: ""),
+      planned.dependencies.allSatisfy({ session.image.tables[$0] == nil || session.image.isShared($0) })
     else { return nil }
     return ViewDraft(
       schemaID: view.schemaID, name: view.name, ownerID: view.ownerID, query: view.query, columns: planned.columns,
       dependencies: planned.dependencies)
   }
 
-  func canRestore(_ saved: SavedView) -> Bool { draft(of: saved.definition) != nil }
+  private func draft(of saved: PostponedView) -> ViewDraft? {
+    draft(of: saved.rebound(by: session.state.alterationPlanner(session.image)))
+  }
+
+  private func isNameTaken(_ view: ViewDefinition) -> Bool {
+    session.image.relation(named: view.name, in: view.schemaID) != nil
+  }
+
+  func canRestore(_ saved: PostponedView) -> Bool {
+    isNameTaken(saved.definition) || draft(of: saved) != nil
+  }
 
   /// Creates the view again with its owner and its privileges, unless its name is taken.
   ///
   /// - Returns: false if it cannot be created yet.
   @discardableResult
-  func restore(_ saved: SavedView) async throws(SQLError) -> Bool {
-    guard let draft = draft(of: saved.definition) else { return false }
-    guard session.image.relation(named: draft.name, in: draft.schemaID) == nil else { return true }
-    try await session.state.stating(text) { () throws(SQLError) in
-      try await session.append([.createView(draft, orReplace: false)])
+  func restore(_ saved: PostponedView) async throws(SQLError) -> Bool {
+    guard !isNameTaken(saved.definition) else {
+      try await record(saved.removal(in: session.image))
+      return true
     }
+    guard let draft = draft(of: saved) else { return false }
+    try await record(saved.removal(in: session.image) + [.createView(draft, orReplace: false)])
     guard let id = session.image.relation(named: draft.name, in: draft.schemaID)?.id else { return true }
     var commands = session.image.properties(of: id).setting(option: "security_invoker", to: saved.securityInvoker)
+    commands += session.image.properties(of: id).setting(option: "check_option", to: saved.checkOption)
     commands += saved.grants.filter { $0.grantee.map { session.image.roles[$0] != nil } != false }.flatMap {
       $0.commands(on: id)
     }

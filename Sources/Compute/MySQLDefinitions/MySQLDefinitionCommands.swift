@@ -15,13 +15,6 @@ import TableLocking
 /// Carries out a definition of MySQL's dialect by those of PostgreSQL's. Several of them run in one transaction.
 @LoopActor
 struct MySQLDefinitionCommands {
-  /// MySQL lets a view or foreign key name a table that is not there, and dumps rely on it. The catalog does not. So the
-  /// session keeps such a definition until it has created the table.
-  enum Postponed {
-    case foreignKey(RelationName, name: String?, ForeignKeyDeclaration)
-    case view(SavedView)
-  }
-
   let runner: MySQLSessionDefinitions
   let backend: MySQLBackend
   /// For the history in the metadata log.
@@ -34,7 +27,7 @@ struct MySQLDefinitionCommands {
     case .dropTables(_, _, isTemporary: true): break
     default: try await backend.end(.commit)
     }
-    let former = runner.postponed
+    let before = session.image
     runner.hasCommittedStep = false
     do {
       try await backend.asStatement(usesTables: false) { () throws(SQLError) in
@@ -45,12 +38,12 @@ struct MySQLDefinitionCommands {
         session.catalogWriter.confirmsCatalogAtCommit()
       }
     } catch {
-      runner.postponed = former
       throw runner.hasCommittedStep ? error.afterCommittedSteps : error
     }
     switch definition {
+    case .createTable(let table) where table.isTemporary: break
     case .createTable, .createView, .renameTables, .alterTable:
-      do { try await catchUp() } catch { throw error.afterCommittedSteps }
+      do { try await restorePostponed(since: before) } catch { throw error.afterCommittedSteps }
     default: break
     }
   }
@@ -237,17 +230,19 @@ struct MySQLDefinitionCommands {
       return try refuse(
         SQLError(mysql: 1008, "Can't drop database '\(name)'; database doesn't exist"), onlyWarns: ifExists)
     }
-    backend.completion.affectedRows = session.image.tables.values.count {
-      $0.schemaID == schema.id && $0.partition == nil
-    }
-    try await quietly(.drop(DropStatement(kind: .schema, names: [[name]], ifExists: false, isCascade: true)))
-    runner.postponed.removeAll { $0.relation.schema == name }
+    let tables = session.image.tables.values.filter { $0.schemaID == schema.id }
+    let views = session.image.views.values.filter { $0.schemaID == schema.id }
+    let postponed = (session.image.attachments[schema.id] ?? []).compactMap { PostponedView($0, session.image) }
+    backend.completion.affectedRows = tables.count { $0.partition == nil } + views.count + postponed.count
+    try await keepingDependents(
+      of: Set(tables.map(\.id) + views.map(\.id)),
+      DropStatement(kind: .schema, names: [[name]], ifExists: false, isCascade: true))
     if backend.variables.database == name { backend.variables.database = nil }
     try backend.applyVariables()
   }
 
   private func existing(_ names: [RelationName], ifExists: Bool, error: Int, where isMeant: (Relation) -> Bool)
-    throws(SQLError) -> [Relation]
+    async throws(SQLError) -> [Relation]
   {
     var found: [Relation] = []
     for name in names {
@@ -258,10 +253,11 @@ struct MySQLDefinitionCommands {
       guard let schema = name.schema ?? backend.variables.database else {
         throw SQLError(mysql: 1046, "No database selected")
       }
-      let isPostponed =
-        error != 1051 && runner.postponed.contains { $0.relation == RelationName(schema: schema, name: name.name) }
-      if isPostponed {
-        runner.postponed.removeAll { $0.relation == RelationName(schema: schema, name: name.name) }
+      if error != 1051, let id = session.image.schema(named: schema)?.id,
+        let view = PostponedView(named: name.name, in: id, session.image)
+      {
+        try session.catalog.checkOwner(of: .view(view.definition))
+        try await record(view.removal(in: session.image))
       } else {
         try refuse(
           SQLError(mysql: error, "Unknown \(error == 1051 ? "table" : "view") '\(schema).\(name.name)'"),
@@ -283,80 +279,15 @@ struct MySQLDefinitionCommands {
   func drop(_ kind: DropStatement.Kind, _ relations: [Relation]) async throws(SQLError) {
     guard !relations.isEmpty else { return }
     let (image, ids, names) = (session.image, Set(relations.map(\.id)), relations.map(name))
-    runner.postponed.removeAll { names.contains($0.relation) }
-    for (parent, parentName) in zip(relations, names) {
-      for (child, key) in image.references(to: parent.id) where !ids.contains(child.id) {
-        guard !session.writes.checksForeignKeys else {
-          throw SQLError(
-            mysql: 1451, "Cannot delete or update a parent row: a foreign key constraint fails (`\(key.name)`)")
-        }
-        var declaration = ForeignKeyDeclaration(
-          columns: child.names(of: key.columns), table: parentName,
-          referencedColumns: image.tables[parent.id]?.names(of: key.referencedColumns) ?? [])
-        (declaration.onDelete, declaration.onUpdate) = (key.options.onDelete.declared, key.options.onUpdate.declared)
-        postpone(.foreignKey(name(of: .table(child)), name: key.name, declaration))
-      }
+    if session.writes.checksForeignKeys,
+      let (_, key) = relations.flatMap({ image.references(to: $0.id) }).first(where: { !ids.contains($0.table.id) })
+    {
+      throw SQLError(
+        mysql: 1451, "Cannot delete or update a parent row: a foreign key constraint fails (`\(key.name)`)")
     }
-    try await quietly(
-      .drop(
-        DropStatement(kind: kind, names: names.map { [$0.schema ?? "", $0.name] }, ifExists: false, isCascade: true)))
+    try await keepingDependents(
+      of: ids,
+      DropStatement(kind: kind, names: names.map { [$0.schema ?? "", $0.name] }, ifExists: false, isCascade: true))
     try await MySQLProgramCommands(definitions: self).dropUnused(relations.flatMap { image.attachments[$0.id] ?? [] })
-    for view in image.views.values.sorted(by: { $0.id < $1.id })
-    where !ids.contains(view.id) && session.image.views[view.id] == nil {
-      postpone(.view(SavedView(view, image)))
-    }
-  }
-
-  func postpone(_ definition: Postponed) {
-    runner.postponed.append(definition)
-    let what = if case .view = definition { "View" } else { "A foreign key of" }
-    backend.warn(
-      SQLError(
-        mysql: 1105,
-        "\(what) '\(definition.relation.name)' names a missing table. It exists only once this session has created that table"
-      ), level: "Warning")
-  }
-
-  /// Defines what has waited for a table.
-  private func catchUp() async throws(SQLError) {
-    var place = 0
-    while place < runner.postponed.count {
-      let definition = runner.postponed[place]
-      guard isPossible(definition) else {
-        place += 1
-        continue
-      }
-      runner.postponed.remove(at: exchange(&place, with: 0))
-      try await backend.asStatement(usesTables: false) { () throws(SQLError) in
-        switch definition {
-        case .view(let view): try await session.atomically { () throws(SQLError) in try await restore(view) }
-        case .foreignKey(let table, let name, let key):
-          try await define(.alterTable(table, ifExists: true, [.addForeignKey(name: name, key)]))
-        }
-      }
-    }
-  }
-
-  private func isPossible(_ definition: Postponed) -> Bool {
-    switch definition {
-    case .view(let view): canRestore(view)
-    case .foreignKey(_, _, let key): (try? session.catalog.table(key.table)) != nil
-    }
-  }
-}
-
-extension MySQLDefinitionCommands.Postponed {
-  /// The view, or the table that has the foreign key.
-  fileprivate var relation: RelationName {
-    switch self {
-    case .foreignKey(let table, _, _): table
-    case .view(let view): view.name
-    }
-  }
-}
-
-extension ForeignKeyDefinition.Action {
-  fileprivate var declared: ForeignKeyDeclaration.Action {
-    self == .cascade ? .cascade : self == .setNull ? .setNull : self == .setDefault ? .setDefault : .noAction
   }
 }

@@ -4,10 +4,9 @@ import MySQLSessions
 import RowStreams
 import SQLTypes
 
-/// Runs the definitions of one session, and keeps those that wait for a table.
+/// Runs the definitions of one session.
 @LoopActor
 package final class MySQLSessionDefinitions: MySQLDefinitionRunner {
-  var postponed: [MySQLDefinitionCommands.Postponed] = []
   /// Those of the open transaction, in their order.
   var temporaryChanges: [MySQLDefinitionCommands.TemporaryChange] = []
   /// The first rows of the temporary table that is being created within a transaction.

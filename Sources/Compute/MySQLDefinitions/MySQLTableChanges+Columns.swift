@@ -113,7 +113,20 @@ extension MySQLTableChanges {
     }
     try await alter(actions)
     try await note(column)
-    if column.isAutoIncrement, old.identity == nil { try await restartCounter(at: 1) }
+    guard column.isAutoIncrement, old.identity == nil else { return }
+    try await refuseZeros(in: old.name)
+    try await restartCounter(at: 1)
+  }
+
+  /// MySQL gives such rows generated values when their column becomes AUTO_INCREMENT.
+  private func refuseZeros(in column: String) async throws(SQLError) {
+    let isZero = Expression.not(.column([column], isStar: false, location: -1), location: -1)
+    guard !definitions.backend.variables.mode.contains(.noAutoValueOnZero), !session.catalogWriter.isNew(table.id),
+      try await aggregate(.call("max", isZero)) == 1
+    else { return }
+    throw SQLError(
+      .featureNotSupported, "generating AUTO_INCREMENT values for the zeros in column '\(column)' is not supported",
+      hint: "Update these rows first, or add NO_AUTO_VALUE_ON_ZERO to sql_mode to keep them.")
   }
 
   /// Outside strict mode, a column that becomes NOT NULL gets another value where it has NULL: see `defaultForNull`.

@@ -83,11 +83,35 @@ extension MySQLTableChanges {
     guard table.partitioning?.strategy != .hash else {
       throw SQLError(mysql: 1512, "DROP PARTITION can only be used on RANGE/LIST partitions")
     }
-    try await definitions.run(
-      .drop(
-        DropStatement(
-          kind: .table, names: names.map { [name.schema ?? "", partition($0).name] }, ifExists: false, isCascade: false)
-      ))
+    try await session.atomically { () throws(SQLError) in
+      try await session.catalogWriter.lockForDefinition([table.id])
+      let former = seen.orderedPartitions
+      try await definitions.run(
+        .drop(
+          DropStatement(
+            kind: .table, names: names.map { [name.schema ?? "", partition($0).name] }, ifExists: false,
+            isCascade: false)))
+      try await definitions.record(closingGaps(among: former))
+    }
+  }
+
+  /// The commands that give the range of each dropped partition to the next one.
+  private func closingGaps(among former: [TableDefinition]) -> [Command] {
+    let image = session.image
+    // The tables of a group must keep equal bounds, and a default partition may have rows between two ranges.
+    guard image.featureLevel >= FeatureLevel.widenedPartitions, image.tableGroup(of: table) == nil,
+      former.allSatisfy({ $0.upperBound != nil })
+    else { return [] }
+    var (commands, gap): ([Command], [PartitionBound.Datum]?) = ([], nil)
+    for partition in former {
+      guard case .range(let lower, let upper)? = partition.partition?.bound else { continue }
+      if image.tables[partition.id] == nil {
+        gap = gap ?? lower
+      } else if let start = gap.take() {
+        commands.append(.alterTable(table.id, [.attachPartition(partition.id, .range(from: start, to: upper))]))
+      }
+    }
+    return commands
   }
 
   // MARK: Moving rows

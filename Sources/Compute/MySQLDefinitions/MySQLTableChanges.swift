@@ -1,3 +1,4 @@
+import Definitions
 import EventLoop
 import Execution
 import Metadata
@@ -70,6 +71,8 @@ struct MySQLTableChanges {
       }
       if let own {
         try await alter(.dropConstraint(own, ifExists: false, isCascade: false))
+      } else if let key = postponedKeys.first(where: { $0.name.lowercased() == name.lowercased() }) {
+        try await definitions.record(key.removal(in: session.image))
       } else {
         try await drop(index(name))
       }
@@ -290,30 +293,35 @@ struct MySQLTableChanges {
     try await setOptions([MySQLTable.indexOption(own): nil])
   }
 
+  private var postponedKeys: [PostponedForeignKey] { PostponedForeignKey.all(of: table.id, session.image) }
+
   /// As in MySQL, its columns get an index if they have none.
   private func add(_ written: ForeignKeyDeclaration, named given: String?) async throws(SQLError) {
     var key = written
     key.columns = try MySQLDefinitionCommands.spelled(key.columns, as: table.columns.map(\.name))
     key.table.schema = key.table.schema ?? name.schema
-    guard !table.foreignKeys.contains(where: { $0.name == given }) else {
-      throw SQLError(mysql: 1826, "Duplicate FOREIGN KEY constraint name '\(given ?? "")'")
+    let taken = table.foreignKeys.map(\.name) + postponedKeys.map(\.name)
+    let own = given ?? Self.numbered("\(String(table.name.unicodeScalars.prefix(54)))_ibfk_", besides: taken)
+    guard !taken.contains(own) else {
+      throw SQLError(mysql: 1826, "Duplicate FOREIGN KEY constraint name '\(own)'")
     }
     if let parent = try? session.catalog.table(key.table) {
       key.referencedColumns = try MySQLDefinitionCommands.spelled(key.referencedColumns, as: parent.columns.map(\.name))
-      var constraint = ConstraintDeclaration(
-        name: given
-          ?? Self.numbered(
-            "\(String(table.name.unicodeScalars.prefix(54)))_ibfk_", besides: table.foreignKeys.map(\.name)),
-        kind: .foreignKey(key))
+      var constraint = ConstraintDeclaration(name: own, kind: .foreignKey(key))
       constraint.isNotValid = !session.writes.checksForeignKeys
       try await alter(.addConstraint(constraint))
     } else {
-      guard !session.writes.checksForeignKeys else {
+      guard !session.writes.checksForeignKeys, session.image.isShared(table.id) else {
         throw SQLError(
           .invalidForeignKey,
           "A foreign key of '\(table.name)' refers to table '\(key.table.name)', which doesn't exist")
       }
-      definitions.postpone(.foreignKey(name, name: given, key))
+      var draft = ForeignKeyDraft(
+        name: own, columns: key.columns, referencedTableID: nil, referencedColumns: key.referencedColumns)
+      (draft.options.onDelete, draft.options.onUpdate) = (key.onDelete.definition, key.onUpdate.definition)
+      try await definitions.postpone(
+        PostponedForeignKey(
+          of: table.id, draft, parent: (key.table.schema ?? "", key.table.name), declarerID: session.roleID))
     }
     guard
       !seen.indexes.contains(where: {

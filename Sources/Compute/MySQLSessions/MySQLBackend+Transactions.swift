@@ -129,29 +129,10 @@ extension MySQLBackend {
     if usesTables, completion.warnings == 0 { warnings = [] }
     try checkTableLocks(command)
     try checkSystemTables(command)
+    try checkReferencedTablesExist(command)
     if variables.refusesUnsafeUpdates { try checkIsSafe(command) }
     _ = session.state.valueWarnings?.take()
     return try openStatement(usesTables: usesTables)
-  }
-
-  /// `sql_safe_updates`: UPDATE and DELETE need a LIMIT, or a condition and the first column of an index.
-  private func checkIsSafe(_ command: PreparedCommand) throws(SQLError) {
-    let (condition, limit): (Expression?, Expression?)
-    switch command.tree {
-    case .update(let update)?: (condition, limit) = (update.condition, update.mysql?.limit)
-    case .delete(let delete)?: (condition, limit) = (delete.condition, delete.mysql?.limit)
-    default: return
-    }
-    let usesKey = command.analyzed?.dependencies.access.contains { access in
-      guard access.isWrite, let table = session.image.tables[access.relation] else { return false }
-      return session.image.indexes(of: table.id).contains {
-        $0.parts[0].expression == nil && access.reads(attribute: table.attributeNumber(ofColumn: $0.parts[0].column))
-      }
-    }
-    guard limit != nil || condition != nil && usesKey == true else {
-      throw SQLError(
-        mysql: 1175, "sql_safe_updates is on: the statement needs a LIMIT, or a WHERE with a column of a key")
-    }
   }
 
   func note(_ outcome: StatementOutcome) {

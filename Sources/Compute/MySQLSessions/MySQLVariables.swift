@@ -58,6 +58,7 @@ package struct MySQLVariables: Sendable {
   mutating func set(_ written: Substring, to given: MySQLValue?, _ context: ConversionContext) throws(SQLError) {
     let name = Self.canonical(written)
     guard let standard = Self.defaults[name] else { throw SQLError(mysql: 1193, "Unknown system variable '\(name)'") }
+    if Self.restatable.contains(name), (given ?? standard).text().lowercased() == standard.text() { return }
     guard Self.fixed[name] == nil else { throw SQLError(mysql: 1238, "Variable '\(name)' is a read only variable") }
     var value = given ?? standard
     let text = value.text()
@@ -131,6 +132,12 @@ package struct MySQLVariables: Sendable {
     ],
   ]
 
+  /// The fixed variables that MySQL's sessions can set. Here they accept only the value that they have.
+  private static let restatable: Set<String> = [
+    "auto_increment_increment", "auto_increment_offset", "character_set_server", "collation_server",
+    "div_precision_increment",
+  ]
+
   private static let fixed = table(
     """
     auto_increment_increment=1 auto_increment_offset=1 character_set_database=utf8mb4 character_set_server=utf8mb4
@@ -140,6 +147,7 @@ package struct MySQLVariables: Sendable {
     lower_case_table_names=0 max_allowed_packet=\(PacketStream.maximumMessageBytes) max_connections=0 max_prepared_stmt_count=\(MySQLBackend.maximumPrepared)
     net_buffer_length=16384 performance_schema=OFF port=0 protocol_version=10 query_cache_size=0 read_only=OFF server_id=1 socket=
     system_time_zone=UTC version=\(Greeting.version) version_comment=Kunlog version_compile_os=Linux warning_count=0
+    have_profiling=NO innodb_stats_persistent=ON
     long_query_time=10 max_error_count=\(ValueWarnings.maximumKept) binlog_format=ROW innodb_autoinc_lock_mode=2 innodb_page_size=16384 innodb_ft_min_token_size=3 innodb_file_per_table=ON
     """)
 

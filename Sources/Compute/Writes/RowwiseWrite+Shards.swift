@@ -271,14 +271,14 @@ extension RowwiseWrite {
   }
 
   /// ON CONFLICT DO UPDATE, and REPLACE. Others may delete the row in the way before it is locked.
-  func upsert(_ proposed: Change) async throws {
+  func upsert(_ proposed: Change, source: ArraySlice<StoredValue> = []) async throws {
     guard let (search, count) = plan.conflict, let new = proposed.new else { return }
     var (misses, tries) = (0, ConflictTries())
     while misses < 20 {
       let inserted = try await write([proposed])
       guard inserted.isEmpty else { return try await record(inserted) }
       var first: Change?
-      let values = Array(parameters.prefix(count)) + new
+      let values = Array(parameters.prefix(count)) + new + source
       try await forEachSlice(of: lockedRows(search, values), search) { first = first ?? $0.first }
       first?.parameters = values
       guard let found = first else {

@@ -206,9 +206,10 @@ package final class RowwiseWrite {
     return true
   }
 
-  /// Inserts complete rows.
+  /// Inserts complete rows. Those of an upsert may be followed by the values of `SourceColumns`.
   package func insert(_ given: [[StoredValue]]) async throws {
-    var rows = given
+    let width = plan.table.columns.count
+    var rows = plan.conflict == nil ? given : given.map { Array($0.prefix(width)) }
     if case .rows(_, let automatic?) = plan.source {
       if !hasMySQLTriggers { try await writes.number(&rows, automatic) }
       for place in rows.indices where automatic.replacesZero && rows[place][automatic.column].isNull {
@@ -225,8 +226,8 @@ package final class RowwiseWrite {
     {
       return
     }
-    for change in changes {
-      for proposed in try await admit([change]) { try await upsert(proposed) }
+    for (change, row) in zip(changes, given) {
+      for proposed in try await admit([change]) { try await upsert(proposed, source: row.dropFirst(width)) }
       try await finishRowForMySQL()
     }
   }

@@ -188,6 +188,11 @@ package final class WriteExecution {
         try writes[0].refuseTransitionTables()
       }
     } catch {
+      if let replay = plan.replay.first, writes[0].begunCount == 0, case .failed(let cause) = AttemptFailure(error),
+        ["21", "22", "M"].contains(where: cause.sqlState.rawValue.hasPrefix)
+      {
+        _ = try await write(replay, parameters, columnCount, end)
+      }
       throw AttemptFailure(error)
     }
     writes[0].finish(with: writes.dropFirst())

@@ -141,6 +141,7 @@ extension MySQLParser {
     case .hexadecimal: return .bytes(try take(.hexadecimal, "").content)
     case .variable: return try variable()
     case .symbol where key == "?": return try placeholder()
+    case .symbol where key == "{": return try odbcEscape()
     case .symbol where isAtSubquery: return try subquery(.scalar)
     case .symbol where key == "(":
       let items = try enclosed { try $0.expression() }
@@ -174,6 +175,14 @@ extension MySQLParser {
     }
     if parts.count == 2, parts[0] == rowAlias { parts[0] = "excluded" }
     return .column(parts, isStar: false, location: start)
+  }
+
+  /// `{d '2020-01-02'}`, `{t …}` and `{ts …}` are literals. Any other word, as in `{fn ucase(s)}`, is ignored.
+  private mutating func odbcEscape() throws(SQLError) -> Expression {
+    try expect("{")
+    let (type, value) = (["d": "date", "t": "time", "ts": "timestamp"][try word().lowercased()], try expression())
+    try expect("}")
+    return type.map { .call($0, value) } ?? value
   }
 
   private mutating func keywordOperand() throws(SQLError) -> Expression? {

@@ -209,6 +209,11 @@ extension MySQLParser {
   }
 
   private mutating func table() throws(SQLError) -> FromItem {
+    if take("{", "oj") {
+      let item = try joins()
+      try expect("}")
+      return item
+    }
     let isLateral = peek().key == "(" && take("lateral")
     if isAtSubquery || key == "(" && peek().key == "values" {
       let (start, query) = (location, try enclosedQuery())

@@ -48,26 +48,10 @@ final class SessionFunctions: LocalSessionFunctions {
 
   func setValue(_ sequence: UInt32, to value: Int64, isCalled: Bool) throws(SQLError) -> Int64 {
     try ask { (session) throws(SQLError) in
-      try await Self.set(sequence, to: value, isCalled: isCalled, in: session)
+      try await session.setSequence(session.settableSequence(sequence), to: value, isCalled: isCalled)
       if isCalled { session.state.sequences.set(value, ObjectID(rawValue: sequence)) }
       return value
     }
-  }
-
-  @LoopActor
-  private static func set(_ sequence: UInt32, to value: Int64, isCalled: Bool, in session: ComputeSession)
-    async throws(SQLError)
-  {
-    try session.transactions.checkWritable("setval()", on: ObjectID(rawValue: sequence))
-    let sequence = try await session.lockCommands.take(session.expressions.sequence(sequence))
-    try session.catalog.check(.update, on: sequence.id)
-    // It is no part of the transaction, whose commit is not sent yet.
-    let progress = session.commitProgress
-    defer { session.commitProgress = progress }
-    try await session.state.appendAtOnce([.setSequenceValue(sequence.id, value: value, isCalled: isCalled)])
-    session.services.sequences.discard(sequence.id)
-    // Other nodes must drop the values that they have reserved, so they hear of it as of a definition.
-    session.transaction?.definitionCount += 1
   }
 
   func advisoryLock(_ function: String, _ key: [StoredValue]) throws(SQLError) -> Bool {
@@ -149,22 +133,8 @@ final class SessionFunctions: LocalSessionFunctions {
   /// MariaDB's SETVAL, which leaves LASTVAL unchanged. It returns NULL if the sequence is already further on.
   private func advance(_ id: UInt32, to value: Int64, isCalled: Bool) throws(SQLError) -> StoredValue {
     try ask { (session) throws(SQLError) in
-      let metadata = session.services.metadata
-      try await session.state.waiting { () throws(SQLError) in try await metadata.catchUp() }
-      let sequence = try session.expressions.sequence(id)
-      let own = session.services.sequences.firstUnusedOfAll(sequence)
-      let present = (
-        value: own ?? sequence.lastReserved ?? sequence.resumesAt, isCalled: own == nil && sequence.lastReserved != nil
-      )
-      func next(_ value: Int64, _ isCalled: Bool) -> Int128 {
-        Int128(value) + Int128(isCalled ? sequence.increment : 0)
-      }
-      let distance = next(value, isCalled) - next(present.value, present.isCalled)
-      let isBehind = sequence.increment > 0 ? distance < 0 : distance > 0
-      // Even then, other loops must drop their reserved values, which may lie before the given one.
-      let new = isBehind ? present : (value: value, isCalled: isCalled)
-      try await Self.set(id, to: new.value, isCalled: new.isCalled, in: session)
-      return isBehind ? .null : .integer(value)
+      let sequence = try await session.settableSequence(id)
+      return try await session.advanceSequence(sequence, to: value, isCalled: isCalled) ? .integer(value) : .null
     }
   }
 

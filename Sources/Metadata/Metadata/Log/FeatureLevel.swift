@@ -79,6 +79,8 @@ package enum FeatureLevel {
   package static let epochs: UInt32 = 18
   /// Compute nodes send the new texts of stored expressions at a rename (`TableAction.replaceExpression`).
   package static let replacedExpressions: UInt32 = 19
+  /// The range of a partition can grow downwards, as after MySQL's DROP PARTITION.
+  package static let widenedPartitions: UInt32 = 22
   /// Foreign keys, as parts of tables.
   package static let foreignKeys: UInt32 = 4
   /// Definitions that take effect with the commit of a transaction (`TransactionDefinitions`).

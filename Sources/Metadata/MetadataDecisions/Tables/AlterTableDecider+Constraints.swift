@@ -138,6 +138,20 @@ extension AlterTableDecider {
     guard let partitioning = parent.partitioning else {
       throw Rejection(.wrongObjectType, "table \"\(parent.name)\" is not partitioned")
     }
+    let rules = PartitionRules(
+      parentName: parent.name, strategy: partitioning.strategy,
+      types: parent.partitionKey.map { decision.image.described($0.type) },
+      existing: decision.image.partitions(of: parent.id).filter { $0.id != id }.compactMap { partition in
+        partition.partition.map { PartitionRules.Existing(name: partition.name, bound: $0.bound) }
+      })
+    // A range partition that is attached again gets a new lower bound. As for any bound, the caller knows that the rows fit.
+    if table.partition?.parentID == parent.id, case .range(let lower, let upper)? = table.partition?.bound,
+      case .range(let newLower, upper) = bound, newLower != lower,
+      decision.image.featureLevel >= FeatureLevel.widenedPartitions, decision.image.tableGroup(of: parent) == nil
+    {
+      let checked = try rules.checked(bound, name: table.name)
+      return try decision.alter(id, changesTablets: false) { $0.partition?.bound = checked }
+    }
     guard table.partition == nil else {
       throw Rejection(.wrongObjectType, "\"\(table.name)\" is already a partition")
     }
@@ -154,12 +168,6 @@ extension AlterTableDecider {
     }
     try ForeignKeyDecider(decision).checkForeignKeys(of: table, attachedTo: parent)
     try checkColumns(of: table, fit: parent)
-    let rules = PartitionRules(
-      parentName: parent.name, strategy: partitioning.strategy,
-      types: parent.partitionKey.map { decision.image.described($0.type) },
-      existing: decision.image.partitions(of: parent.id).compactMap { partition in
-        partition.partition.map { PartitionRules.Existing(name: partition.name, bound: $0.bound) }
-      })
     let checked = try rules.checked(bound, name: table.name)
     // Those of the partitioned table hold for it now.
     let inherited = decision.image.foreignKeys(of: parent.id).map(\.key)

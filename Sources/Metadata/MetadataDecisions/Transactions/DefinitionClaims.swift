@@ -91,8 +91,17 @@ struct DefinitionClaims {
       needed.formUnion(function.typeObjects)
     case .function(.dropped(let id)): changed.insert(id)
     case .attachment(let change):
-      changed.insert(change.parentID)
-      if case .set(let attachment) = change { needed.formUnion(attachment.dependencies) }
+      let given: Attachment? = if case .set(let attachment) = change { attachment } else { nil }
+      let isOption = (given ?? image.attachments[change.parentID]?.first { $0.id == change.id }).map {
+        $0.option != nil
+      }
+      // The options of a schema are MySQL's postponed views, which concern none of its other objects.
+      if isOption != false, image.schemas[change.parentID] != nil {
+        needed.insert(change.parentID)
+      } else {
+        changed.insert(change.parentID)
+      }
+      needed.formUnion(given?.dependencies ?? [])
     case .type(let event): changed.insert(event.objectID)
     case .clusterCreated, .featureLevelRaised, .settingChanged, .clusterRestored, .nodeRegistered, .nodeAddressChanged,
       .nodeRemoved, .node, .shardCreated, .replicaAdded, .replicaRemoved, .shard, .databaseCreated, .databaseAltered,

@@ -4,7 +4,7 @@ extension Expression {
   /// The WHERE of a SELECT that reads these user variables for each row. MariaDB computes a part without columns only once,
   /// such as `@n + 1`, unless it is a bare variable.
   func rereading(_ variables: Set<String>) -> Expression {
-    guard namesColumn else { return self }
+    guard !columnNames.isEmpty else { return self }
     return mapOperands { operand in
       guard case .function(let call) = operand, call.name == ["_value"], call.arguments.count >= 2,
         case .constant(.string(let name), _) = call.arguments[1], variables.contains(name)
@@ -24,11 +24,12 @@ extension Expression {
       operand: nil, branches: [CaseBranch(condition: isSet, result: present)], otherwise: nil, location: -1)
   }
 
-  private var namesColumn: Bool {
-    if case .column = self { return true }
-    var found = false
+  /// The qualified names of the columns outside of subqueries and the lists of IN.
+  var columnNames: [[String]] {
+    if case .column(let name, _, _) = self { return [name] }
+    var found: [[String]] = []
     _ = mapOperands {
-      found = found || $0.namesColumn
+      found += $0.columnNames
       return $0
     }
     return found

@@ -28,6 +28,7 @@ enum MySQLSchema {
     character_sets character_set_name default_collate_name description maxlen#
     check_constraints constraint_catalog constraint_schema table_name constraint_name level check_clause
     collations collation_name character_set_name id# is_default is_compiled sortlen#
+    column_privileges grantee table_catalog table_schema table_name column_name privilege_type is_grantable
     columns table_catalog table_schema table_name column_name ordinal_position# column_default is_nullable data_type \
     character_maximum_length# character_octet_length# numeric_precision# numeric_scale# datetime_precision# \
     character_set_name collation_name column_type column_key extra privileges column_comment is_generated \
@@ -41,6 +42,8 @@ enum MySQLSchema {
     initial_size# maximum_size# autoextend_size# creation_time last_update_time last_access_time recover_time# \
     transaction_counter# version# row_format table_rows# avg_row_length# data_length# max_data_length# index_length# \
     data_free# create_time update_time check_time checksum# status extra
+    innodb_cmp page_size# compress_ops# compress_ops_ok# compress_time# uncompress_ops# uncompress_time#
+    innodb_cmpmem page_size# buffer_pool_instance# pages_used# pages_free# relocation_ops# relocation_time#
     key_column_usage constraint_catalog constraint_schema constraint_name table_catalog table_schema table_name \
     column_name ordinal_position# position_in_unique_constraint# referenced_table_schema referenced_table_name \
     referenced_column_name
@@ -59,6 +62,7 @@ enum MySQLSchema {
     character_set_name collation_name dtd_identifier routine_body routine_definition external_name external_language \
     parameter_style is_deterministic sql_data_access sql_path security_type created last_altered sql_mode \
     routine_comment definer character_set_client collation_connection database_collation
+    schema_privileges grantee table_catalog table_schema privilege_type is_grantable
     schemata catalog_name schema_name default_character_set_name default_collation_name sql_path schema_comment
     statistics table_catalog table_schema table_name non_unique# index_schema index_name seq_in_index# column_name \
     collation cardinality# sub_part# packed nullable index_type comment index_comment ignored
@@ -66,10 +70,12 @@ enum MySQLSchema {
     data_length# max_data_length# index_length# data_free# auto_increment# create_time update_time check_time \
     table_collation checksum# create_options table_comment max_index_length# temporary
     table_constraints constraint_catalog constraint_schema constraint_name table_schema table_name constraint_type
+    table_privileges grantee table_catalog table_schema table_name privilege_type is_grantable
     triggers trigger_catalog trigger_schema trigger_name event_manipulation event_object_catalog event_object_schema \
     event_object_table action_order# action_condition action_statement action_orientation action_timing \
     action_reference_old_table action_reference_new_table action_reference_old_row action_reference_new_row created \
     sql_mode definer character_set_client collation_connection database_collation
+    user_privileges grantee table_catalog privilege_type is_grantable
     views table_catalog table_schema table_name view_definition check_option is_updatable definer security_type \
     character_set_client collation_connection algorithm
     mysql.user Host User Password Super_priv Create_user_priv max_user_connections# plugin authentication_string \

@@ -43,6 +43,8 @@ struct ReadLockPlanner {
   private let barriers: Set<Int>
   /// The relation that an UPDATE or DELETE changes.
   private let target: Int?
+  /// The table that an INSERT writes.
+  private var insertedTable: ObjectID?
   private var commonTables: [CommonTableQuery] = []
   /// The relations that have their lock, or need none.
   private var locked: Set<Int>
@@ -51,13 +53,16 @@ struct ReadLockPlanner {
   /// The locks in the order in which to take them; none in PostgreSQL's dialect.
   ///
   /// - Parameter locked: the relations whose rows the query locks itself.
-  static func plan(_ query: Query, _ analyzer: Analyzer, locked: [Int] = [], target: Int? = nil) throws(SQLError)
+  static func plan(
+    _ query: Query, _ analyzer: Analyzer, locked: [Int] = [], target: Int? = nil, insertingInto table: ObjectID? = nil
+  ) throws(SQLError)
     -> [ReadLock]
   {
     guard analyzer.mysql != nil, analyzer.planner.image.featureLevel >= FeatureLevel.rowLocks,
       !QueryParts(of: query, analyzer.rangeTable).tables.allSatisfy(locked.contains)
     else { return [] }
     var own = ReadLockPlanner(analyzer, locked: Set(locked), target: target)
+    own.insertedTable = table
     try own.visit(query, within: [:])
     return own.locks
   }
@@ -118,7 +123,9 @@ struct ReadLockPlanner {
       } else if let table = table(id), planner.image.schemas[table.schemaID]?.session == nil, locked.insert(id).inserted
       {
         let first = found.isUnique ? nil : firstRows(of: query, select)
-        try lock(id, first, keys: found.keys, guards: own.filter { relations($0).isEmpty })
+        // Each `INSERT … SELECT max(k) + 1` would wait for the other's predicate lock, so they take turns.
+        let takesTurns = table.id == insertedTable && (select.isGrouped || first?.orderBy.isEmpty == false)
+        try lock(id, first, keys: found.keys, guards: own.filter { relations($0).isEmpty }, isExclusive: takesTurns)
       }
       let whole = Self.exists(rows(of: id, []))
       if canRepeat(whole), relations(whole).isEmpty { loops[id] = found.keys + found.filters }
@@ -277,11 +284,13 @@ struct ReadLockPlanner {
   }
 
   /// - Parameter guards: conditions without columns. If one is false, no row is read.
-  private mutating func lock(_ id: Int, _ first: Query?, keys: [TypedExpression], guards: [TypedExpression])
+  private mutating func lock(
+    _ id: Int, _ first: Query?, keys: [TypedExpression], guards: [TypedExpression], isExclusive: Bool
+  )
     throws(SQLError)
   {
     var query = first ?? rows(of: id, keys + guards)
-    var lock = ReadLock(rows: try locking(id, query))
+    var lock = ReadLock(rows: try locking(id, query, isExclusive: isExclusive))
     if first == nil, keys.isEmpty {
       query.commonTables = commonTables
       query.limit = .constant(.integer(1), .int8)
@@ -291,14 +300,14 @@ struct ReadLockPlanner {
     locks.append(lock)
   }
 
-  private func locking(_ id: Int, _ rows: Query) throws(SQLError) -> QueryPlan {
+  private func locking(_ id: Int, _ rows: Query, isExclusive: Bool = false) throws(SQLError) -> QueryPlan {
     // Another analyzer: these locks need no privilege, and their hidden columns are not the statement's.
     let analyzer = Analyzer(planner: planner, text: nil)
     (analyzer.rangeTable, analyzer.mysql) = (rangeTable, [])
     var query = rows
     query.commonTables = commonTables
     // Two statements that each share a row which they are about to change would deadlock.
-    let strength: RowLockStrength = table(id)?.id == target.flatMap(table)?.id ? .noKeyUpdate : .share
+    let strength: RowLockStrength = isExclusive || table(id)?.id == target.flatMap(table)?.id ? .noKeyUpdate : .share
     return try LockPlanner(analyzer: analyzer).plan(
       query, locking: [LockingClause(strength: strength, wait: .block, relations: [])])
   }

@@ -16,6 +16,7 @@ struct InsertPlanner {
   let isRowwise: Bool
   /// Whether it plans `RowwisePlan.upsert`.
   var isForPieces = false
+  var sourceColumns: SourceColumns?
   /// Columns whose values are sent as unchanged parameters: the tablet applies the column's type modifier.
   private let fittedAtTablet = FittedColumns()
 
@@ -162,7 +163,7 @@ struct InsertPlanner {
       outputRelation: -1)
     analyzer.noteFrozenReads(of: query, insertedInto: table)
     return .query(
-      try LockPlanner(analyzer: analyzer).planWithReadLocks(query, locking: []),
+      try LockPlanner(analyzer: analyzer).planWithReadLocks(query, locking: [], insertingInto: table.id),
       slots: table.columns.indices.map { .source($0) })
   }
 
@@ -271,13 +272,17 @@ struct InsertPlanner {
     }
     var plain = select
     if case .select(let core) = select.body, core.distinct == .no { plain.locking = [] }
-    var query = try analyzer.analyzeQuery(plain, parent: scope, keepsUnknown: true)
+    var query =
+      if let sourceColumns { try sourceColumns.query(plain, scope, analyzer) } else {
+        try analyzer.analyzeQuery(plain, parent: scope, keepsUnknown: true)
+      }
     query.commonTables = common + query.commonTables
     var place: SourceLocation = -1
     if case .select(let core) = select.body, core.targets.count > given.count {
       place = analyzer.location(core.targets[given.count].expression)
     }
-    try checkCount(query.columns.count, extra: place)
+    let width = query.columns.count - (sourceColumns?.count ?? 0)
+    try checkCount(width, extra: place)
     let targets = given.prefix(query.columns.count).map { table.columns[$0] }
     let locations = targetLocations(select)
     if case .select(var body) = query.body, body.distinct == .no {
@@ -312,10 +317,11 @@ struct InsertPlanner {
       try checkIdentity(column, at: -1)
       slots.append(.source(source))
     }
+    slots += query.columns.indices.dropFirst(width).map { .source($0) }
     if slots.contains(where: \.mayUseSequence), query.usesSequence(analyzer.rangeTable) { analyzer.needsSteps = true }
     return .query(
       try LockPlanner(analyzer: analyzer).planWithReadLocks(
-        query, locking: plain.locking.isEmpty ? select.locking : []),
+        query, locking: plain.locking.isEmpty ? select.locking : [], insertingInto: table.id),
       slots: slots)
   }
 

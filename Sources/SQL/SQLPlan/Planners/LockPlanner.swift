@@ -31,8 +31,11 @@ struct LockPlanner {
   }
 
   /// Like `plan`, with `QueryPlan.readLocks`.
-  func planWithReadLocks(_ query: Query, locking clauses: [LockingClause]) throws(SQLError) -> QueryPlan {
-    let readLocks = try ReadLockPlanner.plan(query, analyzer, locked: clauses.isEmpty ? [] : query.ownRelations)
+  func planWithReadLocks(_ query: Query, locking clauses: [LockingClause], insertingInto table: ObjectID? = nil)
+    throws(SQLError) -> QueryPlan
+  {
+    let readLocks = try ReadLockPlanner.plan(
+      query, analyzer, locked: clauses.isEmpty ? [] : query.ownRelations, insertingInto: table)
     var plan = try plan(query, locking: clauses)
     plan.readLocks = readLocks
     return plan

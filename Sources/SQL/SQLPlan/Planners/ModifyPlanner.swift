@@ -68,7 +68,9 @@ struct ModifyPlanner {
   func plan(byRow: Bool) throws(SQLError) -> WritePlan {
     guard !byRow, !isWatched, !cascadesToItself, analyzer.mysql?.contains(.warns) != true, var plan = try direct()
     else {
-      return .rowwise(try rowwise())
+      var plan = try rowwise()
+      plan.replay = replay()
+      return .rowwise(plan)
     }
     if shiftsKeys { plan.reinsertion = .rowwise(try rowwise()) }
     if plan.relation.tablets.count > 1, !givesKey { plan.lockOrder = try lockOrder() }
@@ -126,6 +128,16 @@ struct ModifyPlanner {
       let value = action.values[column], value.unwrapped != analyzer.writes.column(column, of: target)
     else { return nil }
     return (column, sequence.id)
+  }
+
+  /// See `RowwisePlan.replay`.
+  private func replay() -> [RowwisePlan] {
+    guard counter != nil, !givesKey, !isVolatile(where: condition ?? .constant(.null, .bool)) else { return [] }
+    rows.postponesAllValues = true
+    defer { rows.postponesAllValues = false }
+    guard var plan = try? rowwise() else { return [] }
+    plan.isStepwise = true
+    return [plan]
   }
 
   private var movesRows: Bool { !analyzer.writes.partitionColumns(table).isDisjoint(with: action.values.keys) }
@@ -217,7 +229,7 @@ struct ModifyPlanner {
       plan.template.entryEffect = .unchanged
     }
     if let counter, let value = assigned[counter.column] {
-      guard value.relations.isEmpty, !value.isVolatile,
+      guard givesKey, value.relations.isEmpty, !value.isVolatile,
         let parameter = try analyzer.writes.rowParameter(value.probingFits)
       else { return nil }
       plan.counter = (counter.sequence, parameter)
@@ -338,7 +350,8 @@ struct ModifyPlanner {
     action.values = action.values.mapValues(\.warningOfFits)
     // With triggers, keys are checked row by row. MySQL shifts them, and cascades, in the order of the primary key.
     let isInKeyOrder =
-      analyzer.mysql != nil && (isWatched && rows.reinsertsRows || cascadesToItself || lateLimit != nil)
+      analyzer.mysql != nil
+      && (isWatched && rows.reinsertsRows || rows.postponesAllValues || cascadesToItself || lateLimit != nil)
       && orderBy.isEmpty || limitsTableScan && condition == nil && table.partitioning == nil
     let order =
       isInKeyOrder

@@ -89,7 +89,9 @@ package struct Planner: Sendable {
     func usualPlan() throws(SQLError) -> AnalyzedStatement {
       do { return try attempt(byRow: false) } catch {
         // The compute node can do much of what tablets cannot, such as a subquery in RETURNING or ON CONFLICT.
-        guard mayGoByRow, error.sqlState == .featureNotSupported || error.sqlState == .undefinedTable,
+        guard mayGoByRow,
+          [.featureNotSupported, .undefinedTable].contains(error.sqlState)
+            || error.sqlState == .undefinedColumn && statement.mysqlMode != nil,
           let plan = try? attempt(byRow: true)
         else { throw error }
         return plan

@@ -132,6 +132,9 @@ package struct RowwisePlan: Sendable {
   package var isHeir = false
   /// The other tables of MySQL's UPDATE or DELETE, those that inherit from this one, or the later rows of `separatingRows`.
   package var companions: [RowwisePlan] = []
+  /// For an UPDATE of an AUTO_INCREMENT column: one plan that computes each row just before its write. It runs if a value of
+  /// the search fails, because in MySQL the rows before the failing one still advance the counter.
+  package var replay: [RowwisePlan] = []
   /// Such a statement can name a row twice. If the first change is in the way of the second, that one is skipped.
   package var isOneOfSeveral = false
   /// It does nothing but change the rows that it locks, so a try can be undone without a trace.

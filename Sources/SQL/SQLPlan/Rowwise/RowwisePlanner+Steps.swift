@@ -44,7 +44,7 @@ extension RowwisePlanner {
 
   /// The search of ON CONFLICT runs for each row, and sees the earlier ones. Its subqueries must not.
   private func isLate(_ value: TypedExpression) -> Bool {
-    if findsHiddenRows { return true }
+    if findsHiddenRows || postponesAllValues { return true }
     guard conflictClause != nil else {
       return analyzer.isStepwise && (callsVolatileRoutine(value) || readsSettings(value))
     }

@@ -37,6 +37,9 @@ final class RowwisePlanner {
   let isHeir: Bool
   /// Whether the search also returns rows that a view or policy hides. It must compute none of the statement's values for them.
   var findsHiddenRows = false
+  /// Set for `RowwisePlan.replay`.
+  var postponesAllValues = false
+  private var sourceColumns: SourceColumns?
 
   private(set) var refill: IndexRefill?
 
@@ -182,7 +185,9 @@ final class RowwisePlanner {
         statement.onConflict?.target = .columns(try keys.map(baseName), condition: condition)
       }
     }
-    let inserter = try InsertPlanner(statement, analyzer, isCopy: isCopy, into: table)
+    var inserter = try InsertPlanner(statement, analyzer, isCopy: isCopy, into: table)
+    sourceColumns = SourceColumns(insert, scope, analyzer)
+    inserter.sourceColumns = sourceColumns
     require(.insert, inserter.given)
     let conflict = inserter.statement.onConflict
     guard !target.isView || conflict == nil else {
@@ -205,7 +210,9 @@ final class RowwisePlanner {
     // This finds the statement's last parameters.
     _ = try conflictAction(assignments, condition)
     var plan = try complete(rows, conflict: self.conflict(assignments, condition, indexes), checksOldRows: true)
-    if !deletesReplaced, target.named.id == table.id { plan.upsert = inserter.upsertOnPieces(of: plan, source) }
+    if !deletesReplaced, sourceColumns == nil, target.named.id == table.id {
+      plan.upsert = inserter.upsertOnPieces(of: plan, source)
+    }
     return plan
   }
 
@@ -231,6 +238,7 @@ final class RowwisePlanner {
         access: analyzer.mysql == nil ? $0.access : nil)
     }
     seen.items = scope.items + [Scope.Item(name: "excluded", columns: excluded, visibleColumns: [])]
+    seen.items += sourceColumns?.items(firstParameter: count + row.count + 1, analyzer) ?? []
     var action = deletesReplaced ? delete() : try update(assignments, seen)
     action.condition = try test(condition, seen)
     return (action, proposed)

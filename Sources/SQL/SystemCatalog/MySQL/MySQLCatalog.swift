@@ -38,9 +38,8 @@ struct MySQLCatalog: CatalogPart {
       ]
     case "collations", "character_sets":
       MySQLCollation.all.filter { relation == "collations" || $0.isDefault }.map(collationRow)
-    case "user":
-      image.roles.values.filter { role in objects.reader.map { $0 == role.id || image.readsMySQLUsers($0) } ?? true }
-        .sorted { $0.name < $1.name }.map(userRow)
+    case "user": visibleUsers.map(userRow)
+    case "user_privileges", "schema_privileges", "table_privileges", "column_privileges": privilegeRows(relation)
     default: []
     }
   }
@@ -259,7 +258,7 @@ struct MySQLCatalog: CatalogPart {
 }
 
 extension StoredValue {
-  fileprivate static func yes(_ truth: Bool) -> StoredValue { .text(truth ? "YES" : "NO") }
+  static func yes(_ truth: Bool) -> StoredValue { .text(truth ? "YES" : "NO") }
 }
 
 extension ViewDefinition {

@@ -119,8 +119,6 @@ SELECT v FROM shown ORDER BY v;
 --> 2
 DROP DATABASE fault_f;
 --> OK, 2 affected
--- differs: affected rows
---< OK, 1 affected
 
 -- Beside a YEAR column, two digits mean the year that it would store for them.
 CREATE DATABASE years;

@@ -105,8 +105,6 @@ INSERT INTO stock SELECT id, 1 FROM item WHERE id < 6 ON DUPLICATE KEY UPDATE am
 --> OK, 7 affected
 INSERT INTO stock SELECT id, 1 FROM item WHERE id < 0 ON DUPLICATE KEY UPDATE amount = item.n;
 --> OK
--- differs: not supported
---< ERROR 1054 42S22: Unknown column of table 'item', which is not in FROM under this name
 REPLACE INTO stock VALUES (2, 2), (99, 99);
 --> OK, 3 affected
 UPDATE item JOIN stock ON item_id = id SET n = amount;
