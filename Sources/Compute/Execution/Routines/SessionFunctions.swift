@@ -152,7 +152,8 @@ final class SessionFunctions: LocalSessionFunctions {
 
   func tables(in database: ObjectID) throws(SQLError) -> [ObjectID] {
     try ask { (session) throws(SQLError) in
-      if database != session.state.databaseID { try session.catalog.check(.connect, on: database) }
+      let monitors = session.image.acts(session.state.roleID, as: PredefinedRole.readAllStatistics.id)
+      if database != session.state.databaseID, !monitors { try session.catalog.check(.connect, on: database) }
       let image = session.services.metadata.image.seen(from: database, temporarySchema: nil)
       return image.tables.values.filter { image.schemas[$0.schemaID] != nil }.map(\.id)
     }

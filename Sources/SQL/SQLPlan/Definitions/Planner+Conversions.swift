@@ -54,6 +54,7 @@ extension Planner {
       return conversion
     }
     let value = try analyzer.typing.coerce(typed, to: type, .assignment, at: -1)
+    try analyzer.refuseUseOfNames(in: value)
     guard !value.needsComputeNode, !value.isVolatile else {
       throw analyzer.unsupported("a volatile function, or one of the catalog, in ALTER COLUMN TYPE")
     }

@@ -28,6 +28,7 @@ extension Planner {
     guard analyzer.parameterTypes.isEmpty else {
       throw analyzer.failure(.undefinedParameter, "there is no parameter $1", at: analyzer.location(expression))
     }
+    try analyzer.refuseUseOfNames(in: typed)
     guard !typed.needsComputeNode else {
       throw analyzer.unsupported("a function that only compute nodes can run in CHECK")
     }
@@ -206,5 +207,23 @@ extension Expression {
     case .function(let call): return call.arguments.lazy.compactMap(\.firstColumn).first
     default: return nil
     }
+  }
+}
+
+extension Analyzer {
+  /// Refuses a new definition that shards would compute wrongly, because they cannot look up the names in a value.
+  func refuseUseOfNames(in expression: TypedExpression) throws(SQLError) {
+    let usesNames = expression.contains {
+      guard case .call(let call) = $0, let value = call.arguments.first(where: \.type.holdsNames) else { return false }
+      if ["=", "<>", "<", "<=", ">", ">="].contains(call.signature.name) {
+        return !$0.contains { $0.planParameter == .constant(.text("{}")) }
+      }
+      return value.type.definition != nil && PlannerFunctions.looksUpNames(call.signature, [], .regclass)
+        && (call.isCast || call.type == .json || call.type == .jsonb)
+    }
+    guard usesNames, !keepsFormerFunctions else { return }
+    throw unsupported(
+      "comparing or printing an array or a composite value with object names in a table's definition",
+      hint: "Use the type oid.")
   }
 }

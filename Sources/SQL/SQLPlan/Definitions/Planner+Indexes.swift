@@ -36,6 +36,7 @@ extension Planner {
       throw analyzer.failure(
         .invalidObjectDefinition, "functions in \(place.words) must be marked IMMUTABLE", at: location)
     }
+    try analyzer.refuseUseOfNames(in: typed)
     if typed.callsRoutine {
       guard allowsRoutines else {
         throw analyzer.unsupported(
