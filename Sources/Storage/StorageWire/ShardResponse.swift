@@ -52,11 +52,6 @@ package struct ShardResponse: Sendable, Equatable {
 
   package init(_ bytes: UnsafeRawBufferPointer) throws(RPCError) {
     var fields = FieldReader(bytes)
-    let usual = Self(&fields)
-    self = fields.isComplete ? usual : try Self(unusual: bytes)
-  }
-
-  @inline(__always) private init(_ fields: inout FieldReader) {
     rows = fields.repeated(1) {
       Rows(fragment: Int($0.uint32(1)), count: Int($0.uint32(2)), values: $0.array(3), isReport: $0.flag(4))
     }
@@ -68,6 +63,7 @@ package struct ShardResponse: Sendable, Equatable {
     if fields.isComplete { return }
     (term, appliedIndex) = (fields.integer(11), fields.integer(12))
     (takesFragments, isPrepared) = (fields.flag(13), fields.flag(14))
+    if !fields.isComplete { self = try Self(unusual: bytes) }
   }
 
   @inline(never) private init(unusual bytes: UnsafeRawBufferPointer) throws(RPCError) {
