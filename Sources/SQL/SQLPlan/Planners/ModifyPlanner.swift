@@ -136,7 +136,7 @@ struct ModifyPlanner {
     rows.postponesAllValues = true
     defer { rows.postponesAllValues = false }
     guard var plan = try? rowwise() else { return [] }
-    plan.isStepwise = true
+    (plan.isStepwise, plan.reinsertsRows) = (true, false)
     return [plan]
   }
 
