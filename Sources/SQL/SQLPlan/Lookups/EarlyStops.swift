@@ -59,11 +59,20 @@ struct EarlyStops {
       return streamed(into: left) + streamed(into: right)
     }
     guard case .select(let select) = query.body, !select.isGrouped, let id = query.ownRelations.first,
-      let source = subquery(id), select.targets.flatMap(\.windows).allSatisfy({ $0.ignoresLaterRows(by: []) }),
+      let source = subquery(id) ?? onlyCommonTable(of: query),
+      select.targets.flatMap(\.windows).allSatisfy({ $0.ignoresLaterRows(by: []) }),
       select.from.filterable.allSatisfy({ predicates[$0] == nil }),
       !(select.condition?.conjuncts ?? []).contains(where: { bringsKeys($0, into: query) })
     else { return [query] }
     return [query] + streamed(into: source)
+  }
+
+  /// The entry of its own WITH that is all that the query reads.
+  private func onlyCommonTable(of query: Query) -> Query? {
+    guard query.ownRelations.count == 1, !query.ownExpressions.contains(where: \.hasSubquery),
+      case .commonTable(let id) = rewriter.rangeTable[query.ownRelations[0]].source
+    else { return nil }
+    return query.commonTables.first { $0.id == id && !$0.isRecursive }?.query
   }
 
   private func bringsKeys(_ conjunct: TypedExpression, into query: Query) -> Bool {

@@ -194,7 +194,8 @@ struct NestedLoops {
   }
 
   private func hasOneRow(_ id: Int) -> Bool {
-    indexes[id]?.best(own(id) + (searches.first { $0.relation == id }?.conditions ?? []))?.rows == 1
+    let match = indexes[id]?.best(own(id) + (searches.first { $0.relation == id }?.conditions ?? []))
+    return match?.rows == 1 && match?.conditions.allSatisfy { if case .call = $0 { true } else { false } } == true
   }
 
   // MARK: Conditions

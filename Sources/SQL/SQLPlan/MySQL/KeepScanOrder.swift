@@ -231,14 +231,16 @@ struct KeepScanOrder {
     let order = joins.order(of: unread, in: select, sortedBy: sorted.first, rangeTable)
     let unindexed = unindexedTables(order, conditions)
     var keys: [SortKey] = []
-    for (place, id) in order.enumerated() {
-      guard let scan = ScanOrder(id, conditions, unread: Set(order[place...]), rangeTable, rewriter.image) else {
-        break
-      }
+    let scans = order.indices.map {
+      ScanOrder(order[$0], conditions, unread: Set(order[$0...]), rangeTable, rewriter.image)
+    }
+    let fansOut = scans.dropFirst().contains { $0?.findsOneRow == false }
+    for (id, scan) in zip(order, scans) {
+      guard let scan else { break }
       let used = usedColumns[id] ?? []
       let own =
         scan.keysOfBranches(after: isWhole ? Array(sorted.prefix(1)) : sorted)
-        ?? scan.keys(after: sorted, reading: used, isWhole: isWhole)
+        ?? scan.keys(after: sorted, reading: used, isWhole: isWhole, fansOut: fansOut && id == order[0])
       keys +=
         unindexed.contains(id) && !own.isEmpty ? (scan.keysOfAutomaticIndex(reading: used) + own).withoutRepeats : own
     }

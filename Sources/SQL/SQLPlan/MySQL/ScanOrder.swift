@@ -106,7 +106,9 @@ struct ScanOrder {
   /// - Parameters:
   ///   - used: the columns that the query reads; nil: whole rows.
   ///   - isWhole: returns the order of all rows before they are sorted.
-  func keys(after sorted: [SortKey], reading used: Set<Int>?, isWhole: Bool = false) -> [SortKey] {
+  ///   - fansOut: a join multiplies the rows, so that SQLite would rather avoid the sort than search a range.
+  func keys(after sorted: [SortKey], reading used: Set<Int>?, isWhole: Bool = false, fansOut: Bool = false) -> [SortKey]
+  {
     let wanted = sorted.filter { estimates.column($0.expression).map(isConstant) != true }
     let columns = wanted.map { estimates.column($0.expression) }
     let known = isWhole ? [] : columns.compactMap(\.self)
@@ -127,7 +129,7 @@ struct ScanOrder {
       let first = index.parts[0].column - 1
       let values = estimates.isAnalyzed && fixed.contains(first) ? estimates.distinctValues(first) : 0
       let isSorted = isReversed(index) == nil ? 0 : 1
-      return (max(selectivity(index), isSorted), values, isSorted, covers)
+      return (max(selectivity(index), isSorted * (fansOut ? 2 : 1)), values, isSorted, covers)
     }
     let index = indexes.max { merit($0) < merit($1) } ?? key
     return varying(index).filter { !known.contains($0.column - 1) }.map { part in

@@ -52,7 +52,9 @@ struct LimitBranches {
         (select.condition?.conjuncts ?? []) + conjuncts.map { $0.substituting(id, select.targets) })
       var first = branch.with(select)
       (first.orderBy, first.limit) = (keys.map { $0.by($0.expression.substituting(id, select.targets)) }, count)
-      return rewriter.colocation(of: first) == nil ? branch : first
+      // `Paging` shortens a sorted join across shards.
+      let isSortedJoin = !keys.isEmpty && branch.ownRelations.count > 1 && shared.isDisjoint(with: branch.ownRelations)
+      return isSortedJoin || rewriter.colocation(of: first) != nil ? first : branch
     }
     var result = union
     result.body = .setOperation(.union, isAll: true, left: limited(left), right: limited(right))

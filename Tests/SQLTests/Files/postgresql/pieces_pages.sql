@@ -1,0 +1,83 @@
+-- Queries that stop early fetch pages of a table.
+CREATE TABLE post (id int PRIMARY KEY, topic int, author int);
+--> CREATE TABLE
+CREATE INDEX ON post (topic);
+--> CREATE INDEX
+CREATE TABLE author (id int PRIMARY KEY, karma int);
+--> CREATE TABLE
+CREATE TABLE pick (id int PRIMARY KEY, n int);
+--> CREATE TABLE
+INSERT INTO post SELECT i, nullif(i / 50, 3), i * 7 % 400 FROM generate_series(1, 400) i;
+--> INSERT 0 400
+INSERT INTO author SELECT i, i % 40 FROM generate_series(1, 400) i;
+--> INSERT 0 400
+INSERT INTO pick VALUES (1, 2), (2, 395), (3, NULL), (4, 150);
+--> INSERT 0 4
+-- Reading post 300 through this view fails.
+CREATE VIEW early AS SELECT * FROM post WHERE 1 / (300 - id) < 9;
+--> CREATE VIEW
+SELECT * FROM (SELECT p.id FROM early p JOIN author a ON a.id = p.author ORDER BY p.id LIMIT 2) s;
+--> [id int4]
+--> 1
+--> 2
+SELECT id, sum(author) OVER (ORDER BY id) FROM early ORDER BY id LIMIT 2;
+--> [id int4 | sum int8]
+--> 1 | 7
+--> 2 | 21
+SELECT id FROM early ORDER BY id LIMIT (SELECT min(n) FROM pick);
+--> [id int4]
+--> 1
+--> 2
+SELECT EXISTS (SELECT id FROM early UNION ALL SELECT id FROM author);
+--> [exists bool]
+--> t
+-- The first page is too short, or ends among ties.
+SELECT * FROM (SELECT p.id FROM post p JOIN author a ON a.id = p.author WHERE karma = 1 ORDER BY p.id LIMIT 2 OFFSET 3) s;
+--> [id int4]
+--> 143
+--> 183
+SELECT * FROM (SELECT p.id FROM post p JOIN author a ON a.id = p.author ORDER BY topic DESC, a.id DESC LIMIT 2) s;
+--> [id int4]
+--> 170
+--> 171
+SELECT id, count(*) OVER (ORDER BY topic), max(id) OVER (PARTITION BY topic) FROM post ORDER BY topic, id LIMIT 2;
+--> [id int4 | count int8 | max int4]
+--> 1 | 49 | 49
+--> 2 | 49 | 49
+SELECT id, count(*) OVER (), lead(id, 90) OVER (ORDER BY id) FROM post ORDER BY id LIMIT 1;
+--> [id int4 | count int8 | lead int4]
+--> 1 | 400 | 91
+SELECT id, EXISTS (SELECT FROM post p JOIN author a ON a.id = p.author WHERE p.id > n AND karma + p.id % 2 = 2) FROM pick;
+--> [id int4 | exists bool]
+--> 1 | t
+--> 2 | f
+--> 3 | f
+--> 4 | t
+SELECT max(topic) FROM post p JOIN author a ON a.id = p.author WHERE karma + p.id < 120;
+--> [max int4]
+--> 2
+SELECT min(id) FROM (SELECT id FROM post UNION ALL SELECT id FROM author) s WHERE id > 7;
+--> [min int4]
+--> 8
+SELECT pick.id, karma FROM pick LEFT JOIN (post p JOIN author a ON a.id = p.author) ON p.id = n + 1;
+--> [id int4 | karma int4]
+--> 1 | 21
+--> 2 | 12
+--> 3 | NULL
+--> 4 | 17
+SELECT id FROM post WHERE id IN (SELECT author + 1 FROM post WHERE id IN (SELECT author + 1 FROM post WHERE id IN (SELECT n + 1 FROM pick)));
+--> [id int4]
+--> 155
+--> 207
+--> 212
+-- An outer condition sees only the result of a materialized query.
+CREATE VIEW picked AS WITH w AS MATERIALIZED (SELECT post.id FROM post JOIN pick ON n = author) SELECT id FROM w WHERE 1 / (id - 7) = 0;
+--> CREATE VIEW
+SELECT * FROM picked;
+--> [id int4]
+--> 250
+--> 285
+--> 286
+SELECT pg_get_viewdef('picked') LIKE '%w AS MATERIALIZED (%' AS is_kept;
+--> [is_kept bool]
+--> t
