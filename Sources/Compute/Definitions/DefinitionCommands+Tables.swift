@@ -414,7 +414,8 @@ extension DefinitionCommands {
         throw SQLError(
           .invalidTableDefinition, "cannot add NO INHERIT constraint to partitioned table \"\(draft.name)\"")
       }
-      let check = try session.state.planner().check(expression, table: draft.name, columns: columns, text: text)
+      let check = try session.state.planner().check(
+        expression, table: draft.name, columns: columns, declared: MySQLTable.declaredTypes(in: draft), text: text)
       draft.checks.append(
         CheckDraft(
           name: constraint.name, column: check.column, expression: check.expression,

@@ -90,7 +90,7 @@ struct InlinedFunctions {
     for (table, check) in callers {
       let tree = try StoredExpression(check.expression).enclosedTree()
       let texts = planners.map {
-        try? $0.check(tree, table: table.name, columns: table.columns, text: "").storageExpression
+        try? $0.check(tree, on: table, text: "").storageExpression
       }
       guard texts[0] != texts[1] else { continue }
       if let text = texts[1] {

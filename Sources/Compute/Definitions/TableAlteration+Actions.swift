@@ -251,7 +251,7 @@ extension TableAlteration {
         let text = newName.map { StoredExpression(kept).renaming(column, to: $0) } ?? kept
         let expression = try StoredExpression(text).enclosedTree()
         let translated = try planner.keepingFunctions(of: check, on: before.tables[member.id] ?? member).check(
-          expression, table: member.name, columns: member.columns, text: text)
+          expression, on: member, text: text)
         let renewed = CheckDefinition(
           name: check.name, expression: translated.expression, storageExpression: translated.storageExpression)
         try add(.alterTable(member.id, [.replaceCheck(renewed)]))

@@ -21,7 +21,7 @@ extension TableAlteration {
         throw SQLError(
           .invalidTableDefinition, "cannot add NO INHERIT constraint to partitioned table \"\(table.name)\"")
       }
-      let check = try planner.check(expression, table: table.name, columns: table.columns, text: text)
+      let check = try planner.check(expression, on: table, text: text)
       let known = Set(texts: table.checks.map(\.name))
       try add(
         .addCheck(

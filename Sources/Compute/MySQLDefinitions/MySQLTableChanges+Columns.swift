@@ -72,9 +72,40 @@ extension MySQLTableChanges {
     guard keys.isEmpty else {
       return try await apply([.changeColumn(old.name, column)] + keys.flatMap { [.dropKey($0.name!), .addKey($0)] })
     }
+    let checks = try checksDepending(onTypeOf: index, becoming: column)
     // A new counter needs the table locked until it is above all rows.
-    guard column.isAutoIncrement, old.identity == nil else { return try await redefine(index, as: column) }
-    try await session.atomically { () throws(SQLError) in try await redefine(index, as: column) }
+    guard column.isAutoIncrement && old.identity == nil || !checks.isEmpty else {
+      return try await redefine(index, as: column)
+    }
+    try await session.atomically { () throws(SQLError) in
+      for check in checks { try await alter(.dropConstraint(check.name, ifExists: false, isCascade: false)) }
+      try await redefine(index, as: column)
+      for check in checks {
+        try await alter(.addConstraint(ConstraintDeclaration(name: check.name, kind: .check(check.tree))))
+      }
+    }
+  }
+
+  /// The checks whose meaning depends on the column's old or new declaration, such as its sign or its labels.
+  private func checksDepending(onTypeOf index: Int, becoming column: MySQLDefinition.Column) throws(SQLError)
+    -> [(name: String, tree: Expression)]
+  {
+    let (planner, name) = (session.state.planner(), table.columns[index].name)
+    guard seen.type(index) != column.type else { return [] }
+    func depends(_ tree: Expression, on type: MySQLType) -> Bool {
+      var columns = table.columns
+      columns[index].type = type.stored
+      let texts = [[], columns.indices.map { $0 == index ? type : nil }].map {
+        try? planner.check(tree, table: table.name, columns: columns, declared: $0, text: "").storageExpression
+      }
+      return texts[0] != texts[1]
+    }
+    var found: [(name: String, tree: Expression)] = []
+    for check in table.checks where check.name != name || !seen.isColumnCheck(name) {
+      let tree = try StoredExpression(check.expression).enclosedTree()
+      if depends(tree, on: seen.type(index)) || depends(tree, on: column.type) { found.append((check.name, tree)) }
+    }
+    return found
   }
 
   private func redefine(_ index: Int, as column: MySQLDefinition.Column) async throws(SQLError) {

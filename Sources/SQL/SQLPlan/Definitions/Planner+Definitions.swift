@@ -1,4 +1,5 @@
 import Metadata
+import MySQLValues
 import SQLTree
 import SQLTypes
 
@@ -9,19 +10,34 @@ extension Planner {
     try Analyzer(planner: self, text: text).typing.type(name)
   }
 
+  /// Translates a CHECK of an existing table.
+  package func check(_ expression: Expression, on table: TableDefinition, text: String) throws(SQLError)
+    -> CheckTranslation
+  {
+    let declared = table.columns.indices.map(MySQLTable(table, image).declared)
+    return try check(expression, table: table.name, columns: table.columns, declared: declared, text: text)
+  }
+
   /// Translates a CHECK over a table's columns for the catalog and for the storage engine.
+  ///
+  /// - Parameter declared: the columns' types in MySQL's dialect. Checks from before feature level 22 ignore them.
   package func check(
-    _ expression: Expression, table: String, columns: [ColumnDefinition], text: String
+    _ expression: Expression, table: String, columns: [ColumnDefinition], declared: [MySQLType?] = [], text: String
   ) throws(SQLError) -> CheckTranslation {
     if let stored = expression.storedContent {
-      return try forStoredText.check(stored, table: table, columns: columns, text: "")
+      return try forStoredText.check(stored, table: table, columns: columns, declared: declared, text: "")
     }
     let analyzer = Analyzer(planner: self, text: text)
     analyzer.clause = .check
     let scope = Scope(parent: nil)
-    let definition = TableDefinition(
+    var definition = TableDefinition(
       id: ObjectID(rawValue: 0), schemaID: ObjectID(rawValue: 0), name: table, ownerID: ObjectID(rawValue: 0),
       columns: columns)
+    if case .function(let call) = expression, call.name == ["mysql", "expression"], call.arguments.count > 3 {
+      for (index, type) in declared.enumerated() {
+        definition.options[MySQLTable.columnOption(index + 1)] = type?.encoded
+      }
+    }
     let id = analyzer.writes.addWritten(definition, alias: nil, scope)
     let typed = try analyzer.typing.coerceToBoolean(
       analyzer.expressions.analyze(expression, scope), clause: "CHECK", at: analyzer.location(expression))

@@ -42,10 +42,17 @@ struct MatchRanks: AnalyzerPart {
   /// Without ORDER BY, a search returns the best match first.
   func order(of select: Select) -> [SortKey] {
     guard applies, !select.isGrouped, !select.hasWindows,
+      !select.from.flatMap(\.relations).contains(where: isRecursive),
       let match = select.condition?.conjuncts.lazy.compactMap(\.testedMatch).first
     else { return [] }
     let shown = select.targets.first { $0.arguments(of: "_match_rank")?.dropFirst() == match.matchArguments?[...] }
     return [SortKey(expression: shown ?? ranked(match), isDescending: true, nullsFirst: false)]
+  }
+
+  /// The terms of a recursion cannot be sorted.
+  private func isRecursive(_ relation: Int) -> Bool {
+    guard case .commonTable = analyzer.rangeTable[relation].source else { return false }
+    return analyzer.query(ofRelation: relation) == nil
   }
 
   private func ranked(_ match: TypedExpression) -> TypedExpression {

@@ -31,6 +31,11 @@ package struct MySQLTable {
 
   package static func checkOption(_ name: String) -> String { TableDefinition.mysqlOptionPrefix + "check." + name }
 
+  /// The types of a new table's columns, as when a dump is loaded.
+  package static func declaredTypes(in draft: TableDraft) -> [MySQLType?] {
+    draft.columns.indices.map { draft.options[columnOption($0 + 1)].flatMap(MySQLType.init(encoded:)) }
+  }
+
   /// A partition's name within its table.
   package static func name(ofPartition partition: TableDefinition) -> String {
     String(partition.name.split(separator: "#").last ?? "")

@@ -105,7 +105,7 @@ extension TypeResolver {
   func numberCall(_ name: String, _ a: [TypedExpression]) throws(SQLError) -> TypedExpression? {
     switch (name, a.count) {
     case ("_number", 1): return try a[0].type == .int4 ? a[0] : number(a[0])
-    case ("_without_sign", 1): return declaring(retyped(a[0], .int8), as: .unsigned)
+    case ("_without_sign", 1): return declaring(a[0], as: .unsigned)
     case ("_bit_number", 1): return isBit(a[0]) ? retyped(a[0], a[0].type) : a[0]
     case ("abs", 1):
       let value = try number(a[0])

@@ -24,7 +24,9 @@ extension TypeResolver {
     guard case .subquery(var subquery) = value, subquery.kind == .scalar || subquery.kind == .exists,
       let column = scope.items.last(where: { !$0.columns.isEmpty })?.columns[0].expression, draws(subquery.query)
     else { return value }
-    let always = TypedExpression.or([.isNull(column, isNegated: false), .isNull(column, isNegated: true)])
+    // SQLite would remove IS NOT NULL for a NOT NULL column.
+    let isPresent = call("present", [column], .bool, .inline("(pg_num_nulls($1) = 0)"))
+    let always = TypedExpression.or([.isNull(column, isNegated: false), isPresent])
     func correlated(_ query: Query) -> Query {
       var query = query
       switch query.body {

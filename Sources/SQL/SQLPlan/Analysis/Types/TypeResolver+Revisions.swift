@@ -130,7 +130,7 @@ extension Planner {
     var former = self
     former.keepsFormerFunctions = true
     let translated = try? former.check(
-      StoredExpression(check.expression, parse: parse).enclosedTree(), table: table.name, columns: table.columns,
+      StoredExpression(check.expression, parse: parse).enclosedTree(), on: table,
       text: check.expression)
     return translated?.storageExpression == check.storageExpression ? former : self
   }
