@@ -85,18 +85,16 @@ final class TLSSession {
       return .failed(
         "the peer's certificate is not accepted: \(String(cString: X509_verify_cert_error_string(verification)))")
     }
-    return outcome(result, failure: openSSLError("handshake failed"))
+    return outcome(result, "handshake failed")
   }
 
   /// Reads decrypted bytes.
   func read(into buffer: UnsafeMutableRawBufferPointer) -> Outcome {
     guard hasInput else { return .wantsMore }
+    // `SSL_get_error` needs an empty queue of errors. Looking at it is much cheaper than clearing it.
+    if ERR_peek_error() != 0 { ERR_clear_error() }
     let result = SSL_read(ssl, buffer.baseAddress, Int32(buffer.count))
-    if result > 0 { return .done(Int(result)) }
-    // Errors of earlier calls would mislead `SSL_get_error`. Without any, it goes by the connection's state.
-    let code = ERR_peek_last_error()
-    ERR_clear_error()
-    return outcome(result, failure: openSSLError("cannot read", code: code))
+    return result > 0 ? .done(Int(result)) : outcome(result, "cannot read")
   }
 
   /// Encrypts all bytes; returns nil or an error text.
@@ -136,11 +134,11 @@ final class TLSSession {
     return String(decoding: UnsafeBufferPointer(start: bytes, count: Int(count)), as: UTF8.self)
   }
 
-  private func outcome(_ result: Int32, failure: @autoclosure () -> String) -> Outcome {
+  private func outcome(_ result: Int32, _ what: String) -> Outcome {
     switch SSL_get_error(ssl, result) {
     case SSL_ERROR_WANT_READ, SSL_ERROR_WANT_WRITE: return .wantsMore
     case SSL_ERROR_ZERO_RETURN: return .ended
-    default: return .failed(failure())
+    default: return .failed(openSSLError(what))
     }
   }
 }
