@@ -35,6 +35,8 @@ package final class StorageClient: ShardAccess {
   package var imageIndex: (@LoopActor () -> UInt64)?
   private var links: [NodeID: StorageLink] = [:]
   private var contacts: [ShardID: ShardContact] = [:]
+  /// The one that was looked up last. Contacts are never removed.
+  private var recent: (shardID: ShardID, contact: ShardContact)?
   private var keepAliveTimer: LoopTimer?
   /// Shards whose leader is being looked up in advance.
   private var meeting: Set<ShardID> = []
@@ -80,7 +82,11 @@ package final class StorageClient: ShardAccess {
   }
 
   func contact(with shardID: ShardID) -> ShardContact {
-    if let known = contacts[shardID] { return known }
+    if let recent, recent.shardID == shardID { return recent.contact }
+    if let known = contacts[shardID] {
+      recent = (shardID, known)
+      return known
+    }
     let contact = ShardContact()
     contacts[shardID] = contact
     return contact
