@@ -93,6 +93,19 @@ struct GapLocking {
     if let ownsRowsOf { engine.tabletLocks.releaseRows(of: ownsRowsOf, by: .transaction(transaction.id)) }
   }
 
+  /// Releases the gaps of a query's earlier run before it waits for a row, whose holder may want to write into them. Those who
+  /// already wait for this transaction look again.
+  func giveWayToRowHolder(_ fragment: ShardFragment) {
+    giveWay()
+    for tablet in fragment.distinctTablets {
+      engine.tabletLocks.release([Self.endKey(of: transaction.id)], of: tablet, by: .transaction(transaction.id))
+    }
+  }
+
+  private static func endKey(of transaction: TransactionName) -> TabletLocks.RowKey {
+    UniqueIndex.noValue + transaction.bytes
+  }
+
   private func writers(of watched: WriteFootprint, in tablet: TabletID) -> [EngineTransaction] {
     engine.tabletLocks.table.holders(of: tablet).compactMap { $0.transaction.flatMap { engine.transactions[$0] } }
       .filter { $0 !== transaction && $0.views[tablet]?.footprint.overlaps(watched) == true }
@@ -144,7 +157,7 @@ struct GapLocking {
   /// that one returns to a savepoint.
   private func waitForEnd(of other: TransactionName, _ tablet: TabletID) async throws(EngineFailure) {
     guard engine.transactions[other]?.locked.contains(tablet) == true else { return }
-    let key = UniqueIndex.noValue + other.bytes
+    let key = Self.endKey(of: other)
     _ = engine.tabletLocks.takeRows(tablet, [TabletLocks.Row(key, .update)], for: .transaction(other))
     try await engine.wait(for: TabletLocks.Row(key, .keyShare), tablet, transaction)
     engine.tabletLocks.release([key], of: tablet, by: .transaction(transaction.id))

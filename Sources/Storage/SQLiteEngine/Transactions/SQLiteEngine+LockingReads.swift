@@ -108,13 +108,13 @@ extension SQLiteEngine {
       var areStable = true
       for (history, seen) in zip(histories, run.seen) where areStable {
         let (tablet, rows) = (history.tablet, wanted[history.tablet] ?? [])
-        if fragment.lockWait != .block,
-          rows.contains(where: { tabletLocks.table.isHeld(tablet, $0, againstOwner: owner) })
-        {
+        func isAnyHeld() -> Bool { rows.contains { tabletLocks.table.isHeld(tablet, $0, againstOwner: owner) } }
+        if fragment.lockWait != .block, isAnyHeld() {
           if fragment.lockWait == .noWait { throw EngineFailure(error: .rowNotFree, tabletID: tablet) }
           areStable = false
           continue
         }
+        if isRepeated, fragment.locksGaps, isAnyHeld() { gaps.giveWayToRowHolder(fragment) }
         let new = rows.count > Self.releasedRows ? [] : rows.filter { !tabletLocks.table.hasLocked(tablet, $0, owner) }
         former[tablet, default: []].formUnion(new.map(\.key))
         areStable = try await claim(
