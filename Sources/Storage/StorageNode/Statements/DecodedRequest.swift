@@ -35,25 +35,28 @@ struct DecodedRequest {
     preparation = message.hasPrepare ? PrepareMessage(wire: message.prepare) : nil
   }
 
-  /// The request for one use of this plan. The plan keeps short parameters, so that both can share the fragments.
-  mutating func request(for use: SeriesUse, lengthBytes: Int) -> DecodedRequest {
+  mutating func setParameters(of use: SeriesUse) {
     if !fragments.isEmpty { fragments[0].parameters = use.parameters }
     for place in fragments.indices.dropFirst() { fragments[place].parameters = use.furtherParameters[place - 1] }
-    var request = self
-    request.fill(with: use)
-    if lengthBytes > 256 { for place in fragments.indices { fragments[place].parameters = [] } }
-    return request
   }
 
-  private mutating func fill(with use: SeriesUse) {
+  mutating func forgetParameters() { for place in fragments.indices { fragments[place].parameters = [] } }
+
+  /// Apart from `fill`, where the optimizer would copy the fragments even if there are no labels.
+  @inline(never) private mutating func setLabels(of use: SeriesUse) {
+    for (place, label) in zip(fragments.indices, use.labels) where label.sequence > 0 {
+      fragments[place].label = label
+    }
+  }
+
+  /// Fills a plan with the other values of one use.
+  mutating func fill(with use: SeriesUse) {
     metadataIndex = use.metadataIndex
     (slot, sequence) = (use.slot, use.sequence)
     transaction = TransactionName(use.transactionID)
     session.transactionTimeMicroseconds = use.transactionTimeMicroseconds
     session.statementTimeMicroseconds = use.statementTimeMicroseconds
-    for (place, label) in zip(fragments.indices, use.labels) where label.sequence > 0 {
-      fragments[place].label = label
-    }
+    if !use.labels.isEmpty { setLabels(of: use) }
     if !use.savepoints.isEmpty { savepoints = use.savepoints }
     if let time = use.readAt { readAt = time }
     if let given = use.preparation { preparation = given }

@@ -6,11 +6,20 @@ import StorageWire
 /// Serves one call of `ExecuteSeries`: keeps its plans, and starts an `ExecuteCall` for each request.
 @LoopActor
 final class SeriesCall {
+  /// It keeps the parameters of a short request, so that the two can share their fragments.
+  private final class Plan {
+    static let shortRequestBytes = 256
+
+    var request: DecodedRequest
+
+    init(_ request: DecodedRequest) { self.request = request }
+  }
+
   private let service: StorageService
   private let writer: RPCWriter<Kunlog_Storage_V1_ExecuteResponse>
   private let context: RPCContext
   private let end: RPCStreamEnd
-  private var plans: [UInt32: DecodedRequest] = [:]
+  private var plans: [UInt32: Plan] = [:]
   private var isBusy = false
 
   init(
@@ -30,14 +39,17 @@ final class SeriesCall {
       guard !isBusy else { throw RPCError(.failedPrecondition, "the previous request has not been answered") }
       guard use.method == .execute else { return try startPhase(use) }
       if !use.definition.isEmpty { try define(use) }
-      guard let place = plans.index(forKey: use.plan) else {
+      guard let plan = plans[use.plan] else {
         throw RPCError(.invalidArgument, "plan \(use.plan) is not defined")
       }
-      let count = plans.values[place].fragments.count
+      let count = plan.request.fragments.count
       guard use.furtherParameters.count == max(0, count - 1) else {
         throw RPCError(.invalidArgument, "plan \(use.plan) has \(count) fragments")
       }
-      let request = plans.values[place].request(for: use, lengthBytes: bytes.count)
+      plan.request.setParameters(of: use)
+      var request = plan.request
+      request.fill(with: use)
+      if bytes.count > Plan.shortRequestBytes { plan.request.forgetParameters() }
       let call = ExecuteCall(service: service, request, writer: writer, context: context, isInSeries: true)
       isBusy = true
       try service.start(call) { [self] in
@@ -93,6 +105,6 @@ final class SeriesCall {
       )
     }
     try service.check(message.clusterID, message.shardID)
-    plans[use.plan] = DecodedRequest(message)
+    plans[use.plan] = Plan(DecodedRequest(message))
   }
 }
