@@ -50,9 +50,6 @@ SET statement_timeout = '1min';
 SELECT name, setting, unit FROM pg_settings WHERE name = 'statement_timeout';
 --> [name text | setting text | unit text]
 --> statement_timeout | 60000 | ms
--- differs: pg_settings shows values as SHOW does
---< [name text | setting text | unit text]
---< statement_timeout | 1min | NULL
 CREATE ROLE reader LOGIN PASSWORD 'abc';
 --> CREATE ROLE
 ALTER ROLE reader SET search_path = reports, public;
@@ -70,9 +67,6 @@ ALTER ROLE reader SET no_such_setting = 1;
 SELECT rolconfig FROM pg_roles WHERE rolname = 'reader';
 --> [rolconfig text[]]
 --> {"search_path=reports, public",DateStyle=German}
--- differs: rolconfig is always NULL
---< [rolconfig text[]]
---< NULL
 -- session: reader as reader
 SELECT current_setting('search_path'), current_setting('lock_timeout'), date '2020-01-02';
 --> [current_setting text | current_setting text | date date]
@@ -113,3 +107,16 @@ UNLISTEN *;
 --> UNLISTEN
 SELECT pg_notify('', 'nameless');
 --> ERROR 22023: channel name cannot be empty
+-- What monitoring agents read.
+SELECT name, vartype, unit FROM pg_settings WHERE name IN ('max_connections', 'shared_buffers', 'TimeZone', 'jit', 'bytea_output');
+--> [name text | vartype text | unit text]
+--> TimeZone | string | NULL
+--> bytea_output | enum | NULL
+--> jit | bool | NULL
+--> max_connections | integer | NULL
+--> shared_buffers | integer | 8kB
+SELECT archived_count, buffers_clean >= 0 FROM pg_stat_archiver, pg_stat_bgwriter;
+--> [archived_count int8 | ?column? bool]
+--> 0 | t
+SELECT pg_database_size('no such database');
+--> ERROR 3D000: database "no such database" does not exist

@@ -105,3 +105,69 @@ SELECT percentile_disc(0) WITHIN GROUP (ORDER BY name), mode() WITHIN GROUP (ORD
 SELECT substring('"ref-2041.' SIMILAR '[#"]ref-#"[0-9]+#".' ESCAPE '#');
 --> [substring text]
 --> 2041
+SELECT substring('ref-2041' SIMILAR 'ref-#"%' ESCAPE '#'), 'ac' SIMILAR TO 'a#"b|c' ESCAPE '#', 'ac' SIMILAR TO 'a\"b|c';
+--> [substring text | ?column? bool | ?column? bool]
+--> 2041 | t | t
+SELECT 'a' SIMILAR TO 'a#"#"#"' ESCAPE '#';
+--> ERROR 2200C: SQL regular expression may not contain more than two escape-double-quote separators
+SELECT websearch_to_tsquery('simple', 'flight OR77 or 7')::text, websearch_to_tsquery('flight OR77')::text;
+--> [websearch_to_tsquery text | websearch_to_tsquery text]
+--> "'flight' & 'or77' | '7'" | 'flight' & 'or77'
+-- The missing row of a join with an alias is a row of NULLs.
+SELECT n, j::text, to_json(j) FROM (VALUES (1), (2)) v (n) LEFT JOIN ((SELECT 1 AS a) x CROSS JOIN (SELECT 2 AS b) y) j ON n = a;
+--> [n int4 | j text | to_json json]
+--> 1 | (1,2) | {"a":1,"b":2}
+--> 2 | (,) | {"a":null,"b":null}
+-- Elements of char(n)[] are padded.
+CREATE TABLE padded (id int PRIMARY KEY, many char(3)[], one char(3));
+--> CREATE TABLE
+INSERT INTO padded VALUES (1, '{a}', 'b');
+--> INSERT 0 1
+SELECT many, many::text, many[1], to_json(many), ARRAY[one], array_to_string(many, '/'), many || one, many = '{a}', unnest(many) FROM padded;
+--> [many char(3)[] | many text | many char(3) | to_json json | array char(3)[] | array_to_string text | ?column? char[] | ?column? bool | unnest char]
+--> {"a  "} | {"a  "} | "a  " | ["a  "] | {"b  "} | "a  " | {"a  ","b  "} | t | "a  "
+SELECT array_agg(one) FROM padded;
+--> [array_agg char[]]
+--> {"b  "}
+-- COLLATE decides what a unique index finds equal.
+CREATE COLLATION caseless (provider = icu, locale = 'und-u-ks-level2', deterministic = false);
+--> CREATE COLLATION
+-- unpartitioned: its unique indexes lack the first column
+CREATE TABLE login (id int PRIMARY KEY, name text, code text COLLATE caseless);
+--> CREATE TABLE
+CREATE UNIQUE INDEX ON login (name COLLATE caseless);
+--> CREATE INDEX
+CREATE UNIQUE INDEX login_code ON login (code COLLATE "C");
+--> CREATE INDEX
+INSERT INTO login VALUES (1, 'ada', 'x'), (2, 'Bob', 'X');
+--> INSERT 0 2
+INSERT INTO login VALUES (3, 'ADA', 'y');
+--> ERROR 23505: duplicate key value violates unique constraint "login_name_idx"
+-- The operators of text_pattern_ops compare bytes.
+SELECT name FROM login WHERE name ~>~ 'A' AND name ~<=~ 'b' ORDER BY name COLLATE "en-x-icu" USING ~<~;
+--> [name text]
+--> Bob
+--> ada
+CREATE INDEX login_folded ON login (lower(name));
+--> CREATE INDEX
+ALTER INDEX login_folded ALTER COLUMN 1 SET STATISTICS 500;
+--> ALTER INDEX
+-- Rows without columns are equal.
+SELECT count(*) FROM (SELECT FROM login INTERSECT ALL SELECT FROM padded) x;
+--> [count int8]
+--> 1
+SELECT count(*) FROM (SELECT FROM login EXCEPT ALL SELECT FROM padded) x;
+--> [count int8]
+--> 1
+SELECT rank() OVER (ORDER BY id) FROM login GROUP BY 1;
+--> ERROR 42P20: window functions are not allowed in GROUP BY
+-- The operator gives an untyped array its type.
+SELECT '{"a": 1}'::jsonb ? ANY ('{a,c}');
+--> [?column? bool]
+--> t
+-- A sum that is too deep for SQLite's RETURNING.
+UPDATE padded SET one = 'c' RETURNING id + id + id + id + id + id + id + id + id + id + id + id + id + id + id + id + id + id + id + id
+  + id + id + id + id + id + id + id + id + id + id + id + id + id + id + id + id + id + id + id + id;
+--> [?column? int4]
+--> 40
+--> UPDATE 1
