@@ -91,6 +91,7 @@ enum OperatorClasses {
   static func checked(_ name: String?, for type: SQLType, method: String, takesScalars: Bool = false) throws(SQLError)
     -> String?
   {
+    let type = method == "gin" && type.withoutDomain == .jsonb ? .jsonb : type
     let scalar = takesScalars ? orderedClass(type).map { method == "gist" ? "gist_" + $0 : $0 } : nil
     let standard = standard(type, method: method) ?? scalar
     guard let name else {

@@ -1,5 +1,6 @@
 import EventLoop
 import Metadata
+import SQLPlan
 import SQLTypes
 
 /// Words a shard's report of a violated constraint as PostgreSQL does, with the names from the catalog.
@@ -42,7 +43,8 @@ package final class ConstraintErrors {
     guard !columns.isEmpty else { return nil }
     // The engine names an index with expressions.
     return unique.first { index in
-      index.parts.allSatisfy { $0.expression == nil } && Set(texts: index.parts.map { table.name(of: $0) }) == columns
+      let numbers = index.parts.compactMap { $0.bareColumn(in: table) }
+      return numbers.count == index.parts.count && Set(texts: numbers.map { table.columns[$0 - 1].name }) == columns
     }
   }
 }

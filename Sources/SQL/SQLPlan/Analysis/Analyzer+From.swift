@@ -346,7 +346,7 @@ extension Analyzer {
         return setFunction(.elements(ranges), of: range)
       }
       let array = try arrayArgument(call, scope)
-      return setFunction(.elements(array), of: array.type.elementType?.withoutDomain.base ?? .text)
+      return setFunction(.elements(array), of: array.type.elementType?.withoutDomain.paddedBase ?? .text)
     case "generate_subscripts":
       let array = try arrayArgument(call, scope)
       if call.arguments.count > 1 {

@@ -51,6 +51,8 @@ final class Analyzer: AnalyzerPart {
   var hasWindows = false
   /// Whether a cast may have changed the sign of an oid. See `findingSignedOIDs`.
   var wrapsOIDs = false
+  /// Whether the result is printed as a definition, and never runs.
+  var isForDisplay = false
   /// See `Planner.keepsFormerFunctions`; also set within the expressions of an older index.
   lazy var keepsFormerFunctions = planner.keepsFormerFunctions
   /// The first location of each column in the clause, for messages; not in aggregates' arguments.

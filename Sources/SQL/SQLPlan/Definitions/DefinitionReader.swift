@@ -46,6 +46,7 @@ package struct DefinitionReader {
     }
     let analyzer = Analyzer(
       planner: Planner(image: names.image, session: session, parse: parse).forStoredText, text: nil)
+    analyzer.isForDisplay = true
     return (analyzer, try analyzer.analyzeQuery(select, parent: Scope(parent: nil)))
   }
 

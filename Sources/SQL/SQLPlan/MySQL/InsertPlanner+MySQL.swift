@@ -1,7 +1,6 @@
 import Metadata
 import MySQLValues
 import SQLTypes
-import TabletSQL
 
 // The parts of a tablet's INSERT that only MySQL's dialect has.
 extension InsertPlanner {
@@ -55,7 +54,7 @@ extension InsertPlanner {
     var targets: [String] = []
     var keys: Set<Set<ExactText>> = []
     for index in MySQLTable(table, analyzer.planner.image).uniqueKeys.dropLast() {
-      let parts = index.parts.map { TabletSchema.keyText($0, table) }
+      let parts = index.parts.map { $0.conflictText(in: table) }
       // Keys of the same columns, in any order, mean one index to SQLite, which is damaged by two clauses for it.
       guard keys.insert(Set(texts: parts)).inserted else { continue }
       let condition = index.options.condition.map { " WHERE \($0.storageExpression)" } ?? ""

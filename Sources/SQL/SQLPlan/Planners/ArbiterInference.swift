@@ -90,6 +90,7 @@ struct ArbiterInference {
     let ownColumns = Set(index.parts.filter { $0.expression == nil }.map(\.column))
     let ownKeys = Set(texts: index.parts.compactMap { $0.expression.map { translated($0, .key, among: keys) } })
     guard ownKeys != keys else { return ownColumns == columns }
+    if keys.isEmpty, Set(index.parts.map { $0.bareColumn(in: table) ?? 0 }) == columns { return true }
     // An expression may be just a column, such as a cast to the column's own type.
     func asKeys(_ numbers: Set<Int>) -> Set<ExactText> {
       Set(

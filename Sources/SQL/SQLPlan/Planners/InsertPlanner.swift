@@ -2,7 +2,6 @@ import MySQLValues
 import Metadata
 import SQLTree
 import SQLTypes
-import TabletSQL
 
 /// Plans INSERT and COPY FROM.
 struct InsertPlanner {
@@ -497,7 +496,7 @@ struct InsertPlanner {
     var text: SQLText = " ON CONFLICT"
     if let index {
       // SQLite wants a key's expression and the condition as the index has them.
-      let names = index.parts.map { SQLText(trusted: TabletSchema.keyText($0, table)) }
+      let names = index.parts.map { SQLText(trusted: $0.conflictText(in: table)) }
       text += " (\(names.joined(separator: ", ")))"
       if let condition = index.options.condition { text += " WHERE \(trusted: condition.storageExpression)" }
     }

@@ -10,6 +10,8 @@ package struct PlanDependencies: Sendable, Hashable {
   package var tableOptions: [ObjectID: [String: String]] = [:]
   /// Direct partitions of the partitioned tables used.
   package var partitions: [ObjectID: [ObjectID]] = [:]
+  /// A higher feature level may choose other functions.
+  var featureLevel: UInt32?
   /// Routes.
   package var tablets: [TabletID: TabletDefinition] = [:]
   package var views: [ObjectID: ViewDefinition] = [:]
@@ -73,6 +75,7 @@ package struct PlanDependencies: Sendable, Hashable {
   /// The same with the indexes of the tables.
   func withIndexes(in image: Image) -> PlanDependencies {
     var all = self
+    all.featureLevel = image.featureLevel
     for table in tables.keys {
       all.tableIndexes[table] = image.indexesOfTable[table] ?? []
       all.tableOptions[table] = image.tables[table]?.options
@@ -133,7 +136,8 @@ package struct PlanDependencies: Sendable, Hashable {
 
   /// Whether all of these are unchanged in the image.
   package func hold(in image: Image) -> Bool {
-    guard attachments.allSatisfy({ image.attachments[$0.key] ?? [] == $0.value }),
+    guard featureLevel ?? image.featureLevel == image.featureLevel,
+      attachments.allSatisfy({ image.attachments[$0.key] ?? [] == $0.value }),
       functions.allSatisfy({ image.functions(named: $0.key.text) == $0.value }),
       grants.allSatisfy({ image.grants[$0.key] ?? [] == $0.value }),
       roles.allSatisfy({ RoleStanding($0.key, image) == $0.value })

@@ -13,6 +13,14 @@ extension SQLWriter {
     zip(try list(values), values).map { padded($0, $1.type, for: signature) }
   }
 
+  /// Their types. A padded array is passed as `text[]`, whose elements keep their blanks.
+  func types(of values: [TypedExpression], for signature: FunctionSignature) -> [SQLType] {
+    values.map(\.type).map {
+      $0.oid == SQLType.bpcharArray.oid && $0.modifier >= 0 && Self.seeingPadding.contains(signature.name)
+        ? .textArray : $0
+    }
+  }
+
   func padded(_ text: SQLText, _ type: SQLType, for signature: FunctionSignature) -> SQLText {
     if type.oid == SQLType.bpcharArray.oid, type.modifier >= 0,
       Self.seeingPadding.contains(signature.name) || signature.implementation == .inline("pg_out(\(type.oid), $1, -1)")

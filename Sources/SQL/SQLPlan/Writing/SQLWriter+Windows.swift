@@ -8,7 +8,10 @@ extension SQLWriter {
       try (call.filter.map { (test) throws(SQLError) in " FILTER (WHERE \(try expression(test)))" } ?? "") + over(call)
     let (name, place) = (call.signature.name, call.signature.name == "ntile" ? 0 : 1)
     guard ["ntile", "nth_value", "lag", "lead"].contains(name), place < values.count, !call.arguments[place].isPositive
-    else { return call.signature.implementation.sql(arguments: values, types: call.arguments.map(\.type)) + over }
+    else {
+      return call.signature.implementation.sql(arguments: values, types: types(of: call.arguments, for: call.signature))
+        + over
+    }
     // SQLite refuses NULL here, and it does not look in the other direction for a negative offset.
     let number = values[place]
     func text(_ function: String, _ count: SQLText) -> SQLText {

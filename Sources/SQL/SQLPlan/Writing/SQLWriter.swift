@@ -266,7 +266,7 @@ struct SQLWriter {
     }
     let arguments = try arguments(call.arguments, of: call.signature)
     return call.signature.implementation.sql(
-      arguments: arguments, types: call.argumentTypes, isStored: inlinesConstants)
+      arguments: arguments, types: types(of: call.arguments, for: call.signature), isStored: inlinesConstants)
   }
 
   /// The expression for the compute node to evaluate; it must not depend on rows.
@@ -463,10 +463,10 @@ struct SQLWriter {
         text = sorted
       } else {
         arguments[0] = "DISTINCT " + groupingKey(arguments[0], first.type)
-        text = implementation.sql(arguments: arguments, types: call.arguments.map(\.type))
+        text = implementation.sql(arguments: arguments, types: types(of: call.arguments, for: call.signature))
       }
     } else {
-      text = implementation.sql(arguments: arguments, types: call.arguments.map(\.type))
+      text = implementation.sql(arguments: arguments, types: types(of: call.arguments, for: call.signature))
     }
     if let filter = call.filter { text += " FILTER (WHERE \(try expression(filter)))" }
     return text

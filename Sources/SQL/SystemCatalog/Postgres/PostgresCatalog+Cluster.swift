@@ -46,8 +46,7 @@ extension PostgresCatalog {
   }
 
   private func configuration(of role: ObjectID) -> StoredValue {
-    let settings = image.properties(of: role).settings
-    return settings.isEmpty ? .null : CatalogRow.list(settings)
+    CatalogRow.list(image.properties(of: role).settings.map { (objects.settingColumns($0, $1)["name"] ?? $0, $1) })
   }
 
   /// pg_roles: like pg_authid, without the password.

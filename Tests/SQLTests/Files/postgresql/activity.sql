@@ -64,9 +64,10 @@ ALTER ROLE reader IN DATABASE postgres SET lock_timeout = '9s';
 --< ERROR 0A000: a role's setting IN DATABASE is not supported
 ALTER ROLE reader SET no_such_setting = 1;
 --> ERROR 42704: unrecognized configuration parameter "no_such_setting"
-SELECT rolconfig FROM pg_roles WHERE rolname = 'reader';
---> [rolconfig text[]]
---> {"search_path=reports, public",DateStyle=German}
+SELECT unnest(rolconfig) FROM pg_roles WHERE rolname = 'reader';
+--> [unnest text]
+--> DateStyle=German
+--> search_path=reports, public
 -- session: reader as reader
 SELECT current_setting('search_path'), current_setting('lock_timeout'), date '2020-01-02';
 --> [current_setting text | current_setting text | date date]

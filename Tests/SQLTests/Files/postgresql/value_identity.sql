@@ -123,12 +123,12 @@ CREATE TABLE padded (id int PRIMARY KEY, many char(3)[], one char(3));
 --> CREATE TABLE
 INSERT INTO padded VALUES (1, '{a}', 'b');
 --> INSERT 0 1
-SELECT many, many::text, many[1], to_json(many), ARRAY[one], array_to_string(many, '/'), many || one, many = '{a}', unnest(many) FROM padded;
---> [many char(3)[] | many text | many char(3) | to_json json | array char(3)[] | array_to_string text | ?column? char[] | ?column? bool | unnest char]
---> {"a  "} | {"a  "} | "a  " | ["a  "] | {"b  "} | "a  " | {"a  ","b  "} | t | "a  "
-SELECT array_agg(one) FROM padded;
---> [array_agg char[]]
---> {"b  "}
+SELECT many, many::text, many[1], to_json(many), ARRAY[one], array_to_string(many, '/'), (many || one)::text, many = '{a}' FROM padded;
+--> [many char(3)[] | many text | many char(3) | to_json json | array char(3)[] | array_to_string text | text text | ?column? bool]
+--> {"a  "} | {"a  "} | "a  " | ["a  "] | {"b  "} | "a  " | {"a  ","b  "} | t
+SELECT array_agg(one)::text, json_agg(many), max(octet_length(item)) FROM padded, unnest(many) item;
+--> [array_agg text | json_agg json | max int4]
+--> {"b  "} | [["a  "]] | 3
 -- COLLATE decides what a unique index finds equal.
 CREATE COLLATION caseless (provider = icu, locale = 'und-u-ks-level2', deterministic = false);
 --> CREATE COLLATION
@@ -143,6 +143,12 @@ INSERT INTO login VALUES (1, 'ada', 'x'), (2, 'Bob', 'X');
 --> INSERT 0 2
 INSERT INTO login VALUES (3, 'ADA', 'y');
 --> ERROR 23505: duplicate key value violates unique constraint "login_name_idx"
+INSERT INTO login VALUES (3, 'ADA', 'y') ON CONFLICT (name) DO UPDATE SET code = excluded.code RETURNING id, code;
+--> [id int4 | code text]
+--> 1 | y
+--> INSERT 0 1
+INSERT INTO login VALUES (3, 'Cy', 'X') ON CONFLICT (code) DO NOTHING;
+--> INSERT 0 0
 -- The operators of text_pattern_ops compare bytes.
 SELECT name FROM login WHERE name ~>~ 'A' AND name ~<=~ 'b' ORDER BY name COLLATE "en-x-icu" USING ~<~;
 --> [name text]
@@ -152,6 +158,17 @@ CREATE INDEX login_folded ON login (lower(name));
 --> CREATE INDEX
 ALTER INDEX login_folded ALTER COLUMN 1 SET STATISTICS 500;
 --> ALTER INDEX
+CREATE DOMAIN document AS jsonb;
+--> CREATE DOMAIN
+CREATE TABLE filed (id int PRIMARY KEY, body document);
+--> CREATE TABLE
+CREATE INDEX ON filed USING gin (body);
+--> CREATE INDEX
+INSERT INTO filed VALUES (1, '{"a": 1}'), (2, '{}');
+--> INSERT 0 2
+SELECT id FROM filed WHERE body @> '{"a": 1}';
+--> [id int4]
+--> 1
 -- Rows without columns are equal.
 SELECT count(*) FROM (SELECT FROM login INTERSECT ALL SELECT FROM padded) x;
 --> [count int8]

@@ -55,7 +55,7 @@ extension TypeResolver {
     if source == .oidArray, target == .int4Array {
       implementation = .sqlite("pg_oids_to_int4")
     } else if source == .int4Array, target == .oidArray {
-      implementation = .inline("pg_cast_array(\(SQLType.int4.oid), \(SQLType.oid.oid), $1)")
+      implementation = Self.toUnsignedArray
     } else if !(source == .int4 && target.isOID || source.isOID && isSigned || target == .int8 && mayBeSigned(value)) {
       return nil
     }
@@ -70,9 +70,9 @@ extension TypeResolver {
 
   /// Older versions stored a negative integer in an oid column with its sign. This lets a condition still find such rows.
   func findingSignedOIDs(_ condition: TypedExpression) -> TypedExpression {
-    guard analyzer.wrapsOIDs else { return condition }
+    guard analyzer.wrapsOIDs, !analyzer.isForDisplay else { return condition }
     let (test, operands) = (condition.mapChildren(findingSignedOIDs), condition.children)
-    guard test.type == .bool, operands.contains(where: Self.isWrapped),
+    guard test.type == .bool, (operands + Self.results(of: condition)).contains(where: Self.isWrapped),
       let place = operands.firstIndex(where: mayBeSigned)
     else { return test }
     if case .call(let call) = test, call.signature.name == "=", operands.count == 2, !test.isVolatile {
@@ -83,6 +83,12 @@ extension TypeResolver {
     return test.mapChildren { mayBeSigned($0) ? Self.converted($0, to: $0.type, by: Self.toUnsigned) : $0 }
   }
 
+  /// The select list of a subquery.
+  private static func results(of value: TypedExpression) -> [TypedExpression] {
+    guard case .subquery(let subquery) = value, case .select(let select) = subquery.query.body else { return [] }
+    return select.targets
+  }
+
   private func mayBeSigned(_ value: TypedExpression) -> Bool {
     value.type.isOID && !Self.isWrapped(value)
       && value.relations.contains { if case .virtual = analyzer.rangeTable[$0].source { false } else { true } }
@@ -91,12 +97,14 @@ extension TypeResolver {
   private static func isWrapped(_ value: TypedExpression) -> Bool {
     switch value.unwrapped {
     case .constant(.integer(let number), _): number > Int32.max
-    case .call(let call): call.signature.implementation == toUnsigned
+    case .call(let call): [toUnsigned, toUnsignedArray].contains(call.signature.implementation)
     default: false
     }
   }
 
   private static let toUnsigned = FunctionImplementation.sqlite("pg_int4_to_oid")
+  private static let toUnsignedArray = FunctionImplementation.inline(
+    "pg_cast_array(\(SQLType.int4.oid), \(SQLType.oid.oid), $1)")
   private static let toSigned = FunctionImplementation.inline("(($1 << 32) >> 32)")
 
   private static func converted(_ value: TypedExpression, to type: SQLType, by implementation: FunctionImplementation)
