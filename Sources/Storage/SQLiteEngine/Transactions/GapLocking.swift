@@ -81,7 +81,7 @@ struct GapLocking {
         }
       }
     } catch {
-      engine.gapLocks.removeAll(of: transaction.id, after: start)
+      unlock()
       throw error
     }
     return endedWrites(fragment) == ended
@@ -89,21 +89,22 @@ struct GapLocking {
 
   /// Releases what the statement has locked, before it waits and runs again.
   private func giveWay() {
-    engine.gapLocks.removeAll(of: transaction.id, after: start)
+    unlock()
     if let ownsRowsOf { engine.tabletLocks.releaseRows(of: ownsRowsOf, by: .transaction(transaction.id)) }
   }
 
-  /// Releases the gaps of a query's earlier run before it waits for a row, whose holder may want to write into them. Those who
-  /// already wait for this transaction look again.
-  func giveWayToRowHolder(_ fragment: ShardFragment) {
-    giveWay()
-    for tablet in fragment.distinctTablets {
-      engine.tabletLocks.release([Self.endKey(of: transaction.id)], of: tablet, by: .transaction(transaction.id))
+  /// Releases the statement's gaps, and wakes the writes that wait for them. A repeated run does so before it waits for a row, whose
+  /// holder may want to write into them.
+  func unlock() {
+    let keys = Set(
+      engine.gapLocks.removeAll(of: transaction.id, after: start).map { Self.key(of: transaction.id, gap: $0) })
+    for tablet in transaction.locked.sorted() where !keys.isEmpty {
+      engine.tabletLocks.release(keys, of: tablet, by: .transaction(transaction.id))
     }
   }
 
-  private static func endKey(of transaction: TransactionName) -> TabletLocks.RowKey {
-    UniqueIndex.noValue + transaction.bytes
+  private static func key(of transaction: TransactionName, gap: Int) -> TabletLocks.RowKey {
+    UniqueIndex.noValue + transaction.bytes + RowCodec.encode([.integer(Int64(gap))])
   }
 
   private func writers(of watched: WriteFootprint, in tablet: TabletID) -> [EngineTransaction] {
@@ -142,22 +143,22 @@ struct GapLocking {
       // If they do not fit the newest rows, a commit has come between, and the statement runs again.
       guard let found else { return true }
       // Of two statements that fall into each other's gaps, only the first to get here waits.
-      guard let holder = found.first(where: { engine.gapLocks.isHeld($0, on: tablet) })?.owner else { continue }
+      guard let gap = found.first(where: { engine.gapLocks.isHeld($0, on: tablet) }) else { continue }
       giveWay()
       guard fragment.lockWait == .block || footprint.inserts else {
         throw EngineFailure(error: .rowNotFree, tabletID: tablet)
       }
-      try await waitForEnd(of: holder, tablet)
+      try await waitForEnd(of: gap.owner, gap: gap.number, tablet)
       return true
     }
     return false
   }
 
   /// Waits for a row that stands for the other transaction, so that deadlocks are found and timeouts apply. It also ends when
-  /// that one returns to a savepoint.
-  private func waitForEnd(of other: TransactionName, _ tablet: TabletID) async throws(EngineFailure) {
+  /// that one returns to a savepoint, or releases the gap with this number.
+  private func waitForEnd(of other: TransactionName, gap: Int = 0, _ tablet: TabletID) async throws(EngineFailure) {
     guard engine.transactions[other]?.locked.contains(tablet) == true else { return }
-    let key = Self.endKey(of: other)
+    let key = Self.key(of: other, gap: gap)
     _ = engine.tabletLocks.takeRows(tablet, [TabletLocks.Row(key, .update)], for: .transaction(other))
     try await engine.wait(for: TabletLocks.Row(key, .keyShare), tablet, transaction)
     engine.tabletLocks.release([key], of: tablet, by: .transaction(transaction.id))

@@ -54,8 +54,15 @@ struct GapLocks {
     locks[tablet]?.contains { $0.number == lock.number } == true
   }
 
-  mutating func removeAll(of owner: TransactionName, after number: Int) {
-    remove { $0.owner == owner && $0.number > number }
+  /// Returns the numbers of the removed locks.
+  mutating func removeAll(of owner: TransactionName, after number: Int) -> Set<Int> {
+    var removed: Set<Int> = []
+    remove {
+      guard $0.owner == owner, $0.number > number else { return false }
+      removed.insert($0.number)
+      return true
+    }
+    return removed
   }
 
   mutating func removeAll(of owner: TransactionName) { if !locks.isEmpty { remove { $0.owner == owner } } }

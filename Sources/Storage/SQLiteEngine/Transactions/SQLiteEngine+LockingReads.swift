@@ -114,7 +114,13 @@ extension SQLiteEngine {
           areStable = false
           continue
         }
-        if isRepeated, fragment.locksGaps, isAnyHeld() { gaps.giveWayToRowHolder(fragment) }
+        if isRepeated, fragment.locksGaps, isAnyHeld() {
+          gaps.unlock()
+          // Another search may need the rows that no longer match, while the holder waits for that search.
+          let stale = former[tablet]?.subtracting(rows.map(\.key)) ?? []
+          former[tablet]?.subtract(stale)
+          tabletLocks.release(stale, of: tablet, by: owner)
+        }
         let new = rows.count > Self.releasedRows ? [] : rows.filter { !tabletLocks.table.hasLocked(tablet, $0, owner) }
         former[tablet, default: []].formUnion(new.map(\.key))
         areStable = try await claim(

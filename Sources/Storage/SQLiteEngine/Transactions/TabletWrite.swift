@@ -179,6 +179,7 @@ struct TabletWrite {
         case .othersGaps, .laterGaps:
           if try await gaps.waitForGap(of: written, by: fragment, after: &lastGap) { continue runs }
         case .rows:
+          if isRepeated, fragment.takesGapLock, isAnyHeld(written.locks) { gaps.unlock() }
           do throws(EngineFailure) {
             if try await !claim(written, by: fragment, seen: seen, isRepeated: isRepeated, ownsRows: ownsRows) {
               continue runs
@@ -194,16 +195,16 @@ struct TabletWrite {
     }
   }
 
+  private func isAnyHeld(_ rows: [TabletLocks.Row]) -> Bool {
+    rows.contains { engine.tabletLocks.table.isHeld(tablet, $0, againstOwner: .transaction(transaction.id)) }
+  }
+
   /// Locks the rows that a statement has written. False: it must run again.
   private func claim(_ written: ForkWrite, by fragment: ShardFragment, seen: Moment, isRepeated: Bool, ownsRows: Bool)
     async throws(EngineFailure) -> Bool
   {
     func claimRows(_ rows: [TabletLocks.Row]) async throws(EngineFailure) -> Bool {
-      if fragment.lockWait != .block,
-        rows.contains(where: {
-          engine.tabletLocks.table.isHeld(tablet, $0, againstOwner: .transaction(transaction.id))
-        })
-      {
+      if fragment.lockWait != .block, isAnyHeld(rows) {
         throw EngineFailure(error: .rowNotFree, tabletID: tablet)
       }
       let stands = try await lock(
