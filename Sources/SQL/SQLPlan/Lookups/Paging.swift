@@ -14,9 +14,12 @@ struct Paging {
   init?(_ query: Query, _ select: Select, table id: Int, _ estimates: TableEstimates, _ rangeTable: RangeTable) {
     if case .on = select.distinct { return nil }
     let outputs = select.outputs(query)
-    // They would be computed for the whole page.
-    guard !outputs.contains(where: { $0.isVolatile(rangeTable) || $0.mustStayLocal }) else { return nil }
+    // Result columns are computed for the whole page, so they must have no effects.
+    guard !outputs.contains(where: { RepeatableQuery.isGuarded($0) || $0.mustStayLocal }) else { return nil }
     let windows = outputs.flatMap(\.windows)
+    let isPlain = select.distinct == .no && !select.isGrouped && windows.isEmpty
+    let deciding = isPlain ? query.orderBy.map(\.expression) : outputs
+    guard !deciding.contains(where: { $0.isVolatile(rangeTable) }) else { return nil }
     func ascending(_ value: TypedExpression) -> SortKey {
       SortKey(expression: value, isDescending: false, nullsFirst: true)
     }

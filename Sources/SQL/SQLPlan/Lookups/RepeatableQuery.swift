@@ -53,6 +53,11 @@ struct RepeatableQuery {
     readsSettings = readsSettings || readsClock
   }
 
+  /// Whether only the last run computes this result column.
+  static func isGuarded(_ target: TypedExpression) -> Bool {
+    target.contains { if case .call(let call) = $0 { call.signature.name == isFinal.name } else { false } }
+  }
+
   /// - Returns: also the query with only the parts that dry runs compute.
   private static func guardingColumns(of query: Query) -> (guarded: Query, dry: Query) {
     // Shared values are computed in FROM, beyond any guard.
