@@ -180,6 +180,7 @@ final class QueryPlanner {
     }
     if rules.contains(.splitLimit), parts.tables.count > 1 {
       let rule = LimitBranches(rewriter: rewriter, shared: collector.shared)
+      query = CommonTableMoves(rewriter: rewriter).storingCounts(in: query, where: rule.passesComputedCount)
       query = rewriter.rewrite(query) { query, _ in rule.apply(to: query) }
     }
     query = scanOrder(rewriter)?.apply(to: query) ?? query

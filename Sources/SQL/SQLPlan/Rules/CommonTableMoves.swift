@@ -37,11 +37,9 @@ struct CommonTableMoves {
       else { return mapped }
       let site = ObjectIdentifier(subquery.site)
       if readers[site] == nil {
-        let (common, id) = (firstID + tables.count, rewriter.rangeTable.add(rows, name: ""))
-        rewriter.rangeTable.replace(id, .commonTable(common))
-        tables.append(CommonTableQuery(id: common, name: "", query: rows, isRecursive: false))
-        let columns = rows.columns.enumerated().map { TypedExpression.column(relation: id, index: $0, $1.type) }
-        readers[site] = Query(Select(targets: columns, from: [.relation(id)]))
+        let table = CommonTableQuery(id: firstID + tables.count, name: "", query: rows, isRecursive: false)
+        tables.append(table)
+        readers[site] = reader(of: table)
       }
       return .subquery(TypedSubquery(kind: subquery.kind, query: readers[site] ?? rows))
     }
@@ -55,6 +53,33 @@ struct CommonTableMoves {
     }
     result.commonTables += tables
     return result
+  }
+
+  /// Moves a LIMIT or OFFSET with a subquery into WITH, so that all its copies have one value.
+  func storingCounts(in root: Query, where isCopied: (Query) -> Bool) -> Query {
+    var lastID: Int?
+    return rewriter.rewrite(root) { query, _ in
+      guard isCopied(query) else { return nil }
+      var result = query
+      for clause in [\Query.limit, \Query.offset] {
+        guard let count = query[keyPath: clause], count.hasSubquery else { continue }
+        let id = (lastID ?? entries(of: root).tables.map(\.id).max() ?? 0) + 1
+        lastID = id
+        var table = CommonTableQuery(id: id, name: "", query: Query(Select(targets: [count])), isRecursive: false)
+        table.isMaterialized = true
+        result.commonTables.append(table)
+        result[keyPath: clause] = .subquery(TypedSubquery(kind: .scalar, query: reader(of: table)))
+      }
+      return result
+    }
+  }
+
+  /// `SELECT * FROM table`.
+  private func reader(of table: CommonTableQuery) -> Query {
+    let id = rewriter.rangeTable.add(table.query, name: "")
+    rewriter.rangeTable.replace(id, .commonTable(table.id))
+    let columns = table.query.columns.enumerated().map { TypedExpression.column(relation: id, index: $0, $1.type) }
+    return Query(Select(targets: columns, from: [.relation(id)]))
   }
 
   /// All entries of WITH, and the relations that name each.

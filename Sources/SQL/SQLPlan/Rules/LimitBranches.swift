@@ -2,12 +2,19 @@ import SQLTypes
 
 /// The first rows of a UNION ALL are among the first rows of its branches. `SplitLimit` then passes their LIMIT to the partitions.
 struct LimitBranches {
+  /// NULL, which is no limit, if a count is negative or the sum could overflow.
+  private static let sum = FunctionSignature(
+    kind: .function, name: "row_count", argumentTypes: [.int8, .int8], resultType: .int8,
+    implementation: .inline("(CASE WHEN min($1, $2) >= 0 AND max($1, $2) < (1 << 62) THEN $1 + $2 END)"))
+
   let rewriter: Rewriter
   /// See `MergeSubqueries`.
   let shared: Set<Int>
 
   func apply(to query: Query) -> Query? {
-    guard let count = rowCount(query), query.orderBy.allSatisfy(\.expression.isPushable) else { return nil }
+    guard let count = rowCount(query) ?? computedCount(query), query.orderBy.allSatisfy(\.expression.isPushable) else {
+      return nil
+    }
     guard case .select(let select) = query.body else {
       return limiting(query, as: query.outputRelation, where: [], by: query.orderBy, to: count)
     }
@@ -20,7 +27,27 @@ struct LimitBranches {
     return nil
   }
 
-  /// LIMIT plus OFFSET.
+  /// Whether the branches of a sorted union get a count that is only known when the query runs. An unsorted union stops by itself.
+  func passesComputedCount(_ query: Query) -> Bool {
+    guard query.limit != nil, !query.orderBy.isEmpty, rowCount(query) == nil else { return false }
+    var union = query
+    if query.ownRelations.count == 1, case .subquery(let source) = rewriter.rangeTable[query.ownRelations[0]].source {
+      union = source
+    }
+    guard case .setOperation(.union, isAll: true, _, _) = union.body else { return false }
+    let counts = Query(Select(targets: [query.limit, query.offset].compactMap(\.self)))
+    let parts = QueryParts(of: counts, rewriter.rangeTable)
+    return !parts.isVolatile && !parts.mustStayLocal && rewriter.readsPieces(union)
+      && shared.isDisjoint(with: query.ownRelations)
+      && QueryWalker.outerRelations(of: query, rewriter.rangeTable).isEmpty
+  }
+
+  private func computedCount(_ query: Query) -> TypedExpression? {
+    guard let limit = query.limit, passesComputedCount(query) else { return nil }
+    return query.offset.map { .call(.init(signature: Self.sum, arguments: [limit, $0], type: .int8)) } ?? limit
+  }
+
+  /// LIMIT plus OFFSET, as a constant or a parameter.
   private func rowCount(_ query: Query) -> TypedExpression? {
     guard let limit = query.limit?.planParameter else { return nil }
     guard let offset = query.offset else { return query.limit }
@@ -52,9 +79,11 @@ struct LimitBranches {
         (select.condition?.conjuncts ?? []) + conjuncts.map { $0.substituting(id, select.targets) })
       var first = branch.with(select)
       (first.orderBy, first.limit) = (keys.map { $0.by($0.expression.substituting(id, select.targets)) }, count)
-      // `Paging` shortens a sorted join across shards.
-      let isSortedJoin = !keys.isEmpty && branch.ownRelations.count > 1 && shared.isDisjoint(with: branch.ownRelations)
-      return isSortedJoin || rewriter.colocation(of: first) != nil ? first : branch
+      // `Paging` shortens a sorted join across shards, and a branch with a computed count.
+      let isPaged =
+        !keys.isEmpty && (branch.ownRelations.count > 1 || count.planParameter == nil)
+        && shared.isDisjoint(with: branch.ownRelations)
+      return isPaged || rewriter.colocation(of: first) != nil ? first : branch
     }
     var result = union
     result.body = .setOperation(.union, isAll: true, left: limited(left), right: limited(right))

@@ -38,6 +38,13 @@ final class Rewriter {
     return below(rule(root, true) ?? root)
   }
 
+  /// Whether the query reads a split table.
+  func readsPieces(_ query: Query) -> Bool {
+    QueryParts(of: query, rangeTable).tables.contains {
+      if case .table(let table) = rangeTable[$0].source { image.hasPieces(table) } else { false }
+    }
+  }
+
   func columns(of node: FromNode, among used: [Int: Set<Int>]) -> [TypedExpression] {
     node.relations.flatMap { id in
       (used[id] ?? []).sorted().map { TypedExpression.column(relation: id, index: $0, rangeTable[id].columns[$0].type) }
