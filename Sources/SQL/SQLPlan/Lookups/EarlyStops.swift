@@ -41,7 +41,8 @@ struct EarlyStops {
     }
   }
 
-  private func isIndexed(_ value: TypedExpression) -> Bool {
+  /// Whether an index begins with the column, in its table or in a branch of its subquery.
+  func isIndexed(_ value: TypedExpression) -> Bool {
     guard case .column(let id, let index, _) = value else { return false }
     if let branches = subquery(id)?.plainBranches {
       return branches.contains {

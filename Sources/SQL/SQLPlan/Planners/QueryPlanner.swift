@@ -35,6 +35,11 @@ final class QueryPlanner {
     if rules.contains(.turnRightJoins) {
       query = rewriter.rewrite(query) { query, _ in TurnRightJoins(rewriter: rewriter).apply(to: query) }
     }
+    // MySQL reads all of a union before it joins it, and `KeepScanOrder` needs the join as it was written.
+    if !isMySQL, written.entries.count > 3, rules.contains(.splitLimit), rules.contains(.lookUpRows) {
+      let rule = JoinBranches(rewriter: rewriter, root: query)
+      query = rewriter.rewrite(query) { query, _ in rule.apply(to: query) }
+    }
     if ReadIndexValues.applies(to: written) {
       let rule = ReadIndexValues(rewriter: rewriter, planner: planner)
       query = rewriter.rewrite(query) { query, _ in rule.apply(to: query) }
