@@ -61,7 +61,7 @@ extension MySQLDefinitionCommands {
   ///
   /// - Parameter before: the image at the start of the statement.
   func restorePostponed(since before: Image) async throws(SQLError) {
-    let options = session.image.attachments.values.joined().filter { $0.option != nil }.sorted { $0.id < $1.id }
+    let options = session.image.postponedDefinitions
     var views = options.compactMap { PostponedView($0, session.image) }
     while let place = views.firstIndex(where: canRestore) {
       let view = views.remove(at: place)

@@ -6,7 +6,7 @@ import SQLTypes
 
 /// A foreign key whose referenced table is missing. It is attached to its own table.
 package struct PostponedForeignKey {
-  private static let prefix = "mysql foreign key "
+  fileprivate static let prefix = "mysql foreign key "
   /// Stored by position.
   private static let actions: [ForeignKeyDefinition.Action] = [.noAction, .restrict, .cascade, .setNull, .setDefault]
 
@@ -56,8 +56,9 @@ package struct PostponedForeignKey {
 
 /// A view that reads a missing table or column. It is attached to its schema, in numbered parts that each fit into an option.
 package struct PostponedView {
+  fileprivate static let prefix = "mysql view "
   private static let scalarsPerPart = 2000
-  private static func option(_ name: String, part: Int) -> String { "mysql view \(part) \(name)" }
+  private static func option(_ name: String, part: Int) -> String { "\(prefix)\(part) \(name)" }
 
   /// Without the types of its columns and its dependencies, which follow from the new table.
   package let definition: ViewDefinition
@@ -143,6 +144,15 @@ package struct PostponedView {
     return Self.parts(of: definition.name, properties).indices.flatMap {
       properties.setting(option: Self.option(definition.name, part: $0), to: nil)
     }
+  }
+}
+
+extension Image {
+  /// The options that hold postponed foreign keys and views, the oldest first.
+  package var postponedDefinitions: [Attachment] {
+    attachments.values.joined().filter {
+      $0.name.hasPrefix(PostponedForeignKey.prefix) || $0.name.hasPrefix(PostponedView.prefix)
+    }.sorted { $0.id < $1.id }
   }
 }
 
