@@ -3,6 +3,11 @@ import SQLTypes
 // EXISTS: conditions that only use the enclosing queries are tested once, first; SQLite would test them for each row.
 extension SQLWriter {
   mutating func exists(_ query: Query) throws(SQLError) -> SQLText {
+    if case .select(let select) = query.body, select.distinct == .all, query.offset != nil {
+      // SQLite ignores DISTINCT directly under EXISTS, so OFFSET would count duplicates.
+      defer { heaviest += Self.queryWeight }
+      return "EXISTS (SELECT 1 FROM (\(try self.query(query))))"
+    }
     guard case .select(var select) = query.body, !select.isGrouped, query.limit == nil, query.offset == nil,
       query.commonTables.isEmpty, let condition = select.condition
     else { return "EXISTS (\(try self.query(query)))" }

@@ -90,8 +90,10 @@ extension SQLWriter {
       targets.append("\(text) AS c\(index + 1)")
     }
     if targets.isEmpty { targets = ["1 AS c1"] }
-    if select.having != nil, select.groupBy.isEmpty, !select.targets.contains(where: \.hasAggregate) {
-      // SQLite requires an aggregate with HAVING if there is no GROUP BY.
+    if select.having != nil || select.isGrouped && query.orderBy.contains(where: \.expression.hasAggregate),
+      select.groupBy.isEmpty, !select.targets.contains(where: \.hasAggregate)
+    {
+      // Without GROUP BY, SQLite forms a group only if the select list has an aggregate.
       targets[0] =
         "CASE WHEN count(*) >= 0 THEN \(try select.targets.first.map { target throws(SQLError) in try expression(target) } ?? "1") END AS c1"
     }
