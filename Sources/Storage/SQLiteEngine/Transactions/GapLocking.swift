@@ -11,7 +11,7 @@ import StorageModel
 @LoopActor
 struct GapLocking {
   /// A statement waits, without looking, for an open transaction that has made a watched write and has more changes than this.
-  private static let examinedBytes = 4 << 20
+  static let examinedBytes = 4 << 20
 
   private let engine: SQLiteEngine
   private let transaction: EngineTransaction
@@ -41,7 +41,7 @@ struct GapLocking {
     else { return false }
     transaction.view(of: tablet).holdsLocks = true
     if !engine.gapLocks.covers(fragment, transaction.id) {
-      engine.gapLocks.add(fragment, session, for: transaction.id, savepoint: transaction.savepoints.last)
+      engine.gapLocks.add(fragment, session, for: transaction)
     }
     return true
   }
@@ -64,7 +64,7 @@ struct GapLocking {
       try await engine.lock(tablet, .shared, transaction)
       transaction.view(of: tablet).holdsLocks = true
     }
-    var gap = engine.gapLocks.add(fragment, session, for: transaction.id, savepoint: transaction.savepoints.last)
+    var gap = engine.gapLocks.add(fragment, session, for: transaction)
     do throws(EngineFailure) {
       for tablet in tablets {
         gap.watched = fragment.watchedWrites(in: tablet)

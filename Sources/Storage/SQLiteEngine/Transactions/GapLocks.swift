@@ -1,4 +1,5 @@
 import Coordination
+import EventLoop
 import Metadata
 import StorageEngine
 import StorageModel
@@ -34,15 +35,18 @@ struct GapLocks {
   }
 
   /// Locks the gaps in all tablets of the fragment.
-  @discardableResult
-  mutating func add(_ fragment: ShardFragment, _ session: ShardSession, for owner: TransactionName, savepoint: UInt32?)
-    -> Lock
-  {
+  @LoopActor @discardableResult
+  mutating func add(_ fragment: ShardFragment, _ session: ShardSession, for transaction: EngineTransaction) -> Lock {
+    let owner = transaction.id
+    var marks: [TabletID: Int] = [:]
+    for tablet in fragment.tablets {
+      if let mark = transaction.views[tablet.id]?.own.mark, mark > 0 { marks[tablet.id] = mark }
+    }
     lastNumber += 1
     let isFull = fragment.tabletIDs.contains { locks[$0]?.count { $0.owner == owner } ?? 0 >= Self.maximumPerTablet }
     var lock = Lock(
-      number: lastNumber, owner: owner, savepoint: savepoint,
-      statement: isFull ? nil : TransactionReads.Statement(fragment: fragment, session: session, marks: [:]))
+      number: lastNumber, owner: owner, savepoint: transaction.savepoints.last,
+      statement: isFull ? nil : TransactionReads.Statement(fragment: fragment, session: session, marks: marks))
     for tablet in fragment.distinctTablets {
       lock.watched = fragment.watchedWrites(in: tablet)
       locks[tablet, default: []].append(lock)

@@ -19,7 +19,7 @@ struct GapTrial {
 
   private let engine: SQLiteEngine
   private let tablet: TabletID
-  private let changes: LargeBytes
+  private var changes: LargeBytes
   private let footprint: WriteFootprint
   /// Transactions that nobody else knows. Both see the same commits.
   private let before: EngineTransaction
@@ -44,9 +44,22 @@ struct GapTrial {
     guard (try? await engine.forks(of: [tablet], after).value()) != nil else { return nil }
     var found: [GapLocks.Lock] = []
     for gap in gaps where engine.gapLocks.isHeld(gap, on: tablet) {
-      if (try? await disturbs(gap)) != false { found.append(gap) }
+      var isDisturbed = try? await disturbs(gap)
+      if isDisturbed == nil, let trial = withEarlierChanges(of: gap) { isDisturbed = try? await trial.disturbs(gap) }
+      if isDisturbed != false { found.append(gap) }
     }
     return found
+  }
+
+  /// For a statement that fails without its transaction's earlier changes, such as one that takes a unique value which they freed.
+  private func withEarlierChanges(of gap: GapLocks.Lock) -> GapTrial? {
+    guard let mark = gap.statement?.marks[tablet], let earlier = engine.transactions[gap.owner]?.views[tablet]?.own,
+      mark <= earlier.mark, earlier.definitions.isEmpty, earlier.sizeBytes(before: mark) <= GapLocking.examinedBytes
+    else { return nil }
+    var trial = GapTrial(earlier.prefix(mark, followedBy: changes), footprint, in: tablet, engine)
+    trial.before.views[tablet] = TabletView(earlier.prefix(mark))
+    trial.changes = changes
+    return trial
   }
 
   private func disturbs(_ gap: GapLocks.Lock) async throws(EngineFailure) -> Bool {

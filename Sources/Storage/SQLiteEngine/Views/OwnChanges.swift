@@ -38,6 +38,14 @@ struct OwnChanges {
     return ChangeFormat.changeset(ChangeFormat.header(columnCount: columnCount ?? firstColumnCount), all[range])
   }
 
+  /// The changes up to a mark above 0, and then others. None of them may alter the table.
+  func prefix(_ mark: Int, followedBy others: LargeBytes = LargeBytes()) -> OwnChanges {
+    var joined = OwnChanges()
+    joined.append(self[0..<mark], columnCount: firstColumnCount)
+    if !others.isEmpty { joined.append(others, columnCount: firstColumnCount) }
+    return joined
+  }
+
   /// All changes, if searching them for a key costs less than running a statement.
   var searchable: [UInt8]? { mark > 0 && all.count <= 2 << 10 && definitions.isEmpty ? all.inMemory : nil }
 

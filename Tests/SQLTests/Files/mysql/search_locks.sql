@@ -57,3 +57,25 @@ SELECT number FROM tag WHERE state = 10 FOR UPDATE NOWAIT;
 -- session: b
 COMMIT;
 --> OK
+
+-- A search that needs its transaction's earlier changes blocks only the rows that match it.
+CREATE TABLE seat (id int PRIMARY KEY, place int UNIQUE, team int, credit int unsigned, KEY (team));
+--> OK
+INSERT INTO seat VALUES (1, 1, 10, 0), (2, 2, 20, 0), (3, 3, 30, 0), (4, 4, 40, 0), (5, 5, 50, 9);
+--> OK, 5 affected
+BEGIN;
+--> OK
+UPDATE seat SET place = 0, credit = 10 WHERE id = 1;
+--> OK, 1 affected
+UPDATE seat SET place = 1 WHERE place = 2;
+--> OK, 1 affected
+UPDATE seat SET credit = credit - 5 WHERE team = 10;
+--> OK, 1 affected
+-- session: main
+UPDATE seat SET place = 6, team = 60 WHERE id = 5;
+--> OK, 1 affected
+UPDATE seat SET team = 10 WHERE id = 5;
+--> ERROR 1205 HY000: Lock wait timeout exceeded; try restarting transaction
+-- session: b
+COMMIT;
+--> OK
