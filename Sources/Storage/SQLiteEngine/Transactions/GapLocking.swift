@@ -121,8 +121,10 @@ struct GapLocking {
   /// Waits for the first transaction into whose gaps a statement's rows fall. False if there is none; no turn of the
   /// loop has then passed since the last gap was looked at.
   ///
-  /// - Parameter lastGap: the number of the last lock that was looked at.
-  func waitForGap(of written: ForkWrite, by fragment: ShardFragment, after lastGap: inout Int)
+  /// - Parameters:
+  ///   - lastGap: the number of the last lock that was looked at.
+  ///   - rowMark: the row locks after it are released before a wait, because the gap's holder may want those rows.
+  func waitForGap(of written: ForkWrite, by fragment: ShardFragment, after lastGap: inout Int, rowMark: inout Int?)
     async throws(EngineFailure)
     -> Bool
   {
@@ -145,6 +147,8 @@ struct GapLocking {
       // Of two statements that fall into each other's gaps, only the first to get here waits.
       guard let gap = found.first(where: { engine.gapLocks.isHeld($0, on: tablet) }) else { continue }
       giveWay()
+      // A mark is used once. Restoring also wakes those who wait for this transaction, and would hide a deadlock for ever.
+      if let mark = rowMark.take() { engine.tabletLocks.restoreRows(to: mark, of: .transaction(transaction.id)) }
       guard fragment.lockWait == .block || footprint.inserts else {
         throw EngineFailure(error: .rowNotFree, tabletID: tablet)
       }

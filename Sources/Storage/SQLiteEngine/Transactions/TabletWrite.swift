@@ -151,6 +151,7 @@ struct TabletWrite {
     let ownsRows = !view.holdsLocks && transaction.savepoints.isEmpty
     let gaps = GapLocking(engine: engine, transaction: transaction, ownsRowsOf: ownsRows ? tablet : nil)
     var isRepeated = false
+    var rowMark: Int?
     runs: while true {
       defer { isRepeated = true }
       let run = isRepeated ? try started(fragment, runInFork(fragment, session)) : first
@@ -177,9 +178,12 @@ struct TabletWrite {
         // An update waits here only once, or it might never get a contended row.
         case .othersGaps where isRepeated && !written.footprint.inserts: break
         case .othersGaps, .laterGaps:
-          if try await gaps.waitForGap(of: written, by: fragment, after: &lastGap) { continue runs }
+          if try await gaps.waitForGap(of: written, by: fragment, after: &lastGap, rowMark: &rowMark) { continue runs }
         case .rows:
           if isRepeated, fragment.takesGapLock, isAnyHeld(written.locks) { gaps.unlock() }
+          if rowMark == nil, !ownsRows, fragment.locksGaps {
+            rowMark = engine.tabletLocks.mark(.transaction(transaction.id))
+          }
           do throws(EngineFailure) {
             if try await !claim(written, by: fragment, seen: seen, isRepeated: isRepeated, ownsRows: ownsRows) {
               continue runs
