@@ -146,6 +146,22 @@ def a_mysql_statement_that_has_waited_takes_effect_as_a_whole_and_once():
     assert found[0] == [(1, 1), (2, 2), (3, 3)], found
 
 
+def a_mysql_update_that_waits_for_a_gap_leaves_its_row_free():
+    first.execute("create table flag (id int primary key, state int, n int); insert into flag values (1, 0, 0)")
+    first.execute("begin; update flag set n = 1 where id = 1")
+    options = {"host": "127.0.0.1", "port": port + 4, "user": "abc", "password": "abc", "database": "conflicts"}
+    with pymysql.connect(**options) as setter, pymysql.connect(**options) as clearer:
+        future = pool.submit(setter.cursor().execute, "update flag set state = 1 where id = 1 and state = 0")
+        eventually("the update waits", lambda: rows(observer, "select 1 from pg_locks where not granted"))
+        assert clearer.cursor().execute("update flag set state = 0 where id = 1 and state = 1") == 0
+        first.execute("commit")
+        assert clearer.cursor().execute("update flag set n = n + 1 where id = 1") == 1
+        clearer.commit()
+        assert future.result() == 1
+        setter.commit()
+    assert rows(first, "table flag") == [(1, 1, 2)]
+
+
 def rows_that_exclude_each_other_wait():
     first.execute("""
         create extension if not exists btree_gist;
@@ -170,4 +186,5 @@ writers_of_a_mirror_table_wait_only_for_their_rows()
 copies_of_a_mirror_table_stay_alike()
 rows_that_exclude_each_other_wait()
 a_mysql_statement_that_has_waited_takes_effect_as_a_whole_and_once()
+a_mysql_update_that_waits_for_a_gap_leaves_its_row_free()
 first.execute("drop schema conflicts cascade")
