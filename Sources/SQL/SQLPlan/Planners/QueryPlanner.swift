@@ -183,6 +183,10 @@ final class QueryPlanner {
           .map { reducingOuterJoins(of: $0, rewriter) }
       }
     }
+    if !isMySQL, parts.tables.count > 1, !parts.identifiesRows(rangeTable), isRepeatable {
+      let rule = BreakTies(rewriter: rewriter, predicates: collector.predicates)
+      query = rewriter.rewrite(query) { query, isRoot in rule.apply(to: query, isRoot: isRoot) }
+    }
     if rules.contains(.splitLimit), parts.tables.count > 1 {
       let rule = LimitBranches(rewriter: rewriter, shared: collector.shared)
       query = CommonTableMoves(rewriter: rewriter).storingCounts(in: query, where: rule.passesComputedCount)

@@ -140,3 +140,15 @@ SELECT id FROM sale WHERE id IN (SELECT n + 1 FROM pick) OR buyer = 25 ORDER BY 
 SELECT count(*) FROM mixed WHERE buyer IN (SELECT n + 1 FROM pick);
 --> [count int8]
 --> 11
+-- The pages of a join neither repeat nor skip rows, even without a unique order.
+CREATE FUNCTION paged(query text) RETURNS bigint LANGUAGE plpgsql AS $$
+  DECLARE seen int[] := '{}'; item int; BEGIN FOR page IN 0..5 LOOP
+  FOR item IN EXECUTE format(query, page * 10) LOOP seen := seen || item; END LOOP; END LOOP; RETURN
+  (SELECT count(DISTINCT n) FROM unnest(seen) n); END $$;
+--> CREATE FUNCTION
+SELECT paged('SELECT a.id FROM sale a JOIN sale b ON b.id = a.buyer LIMIT 10 OFFSET %s');
+--> [paged int8]
+--> 60
+SELECT paged('SELECT * FROM (SELECT a.id FROM sale a JOIN sale b ON b.id = a.buyer ORDER BY a.kind LIMIT 10 OFFSET %s) s');
+--> [paged int8]
+--> 60
