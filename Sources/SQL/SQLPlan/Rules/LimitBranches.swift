@@ -44,7 +44,9 @@ struct LimitBranches {
 
   private func computedCount(_ query: Query) -> TypedExpression? {
     guard let limit = query.limit, passesComputedCount(query) else { return nil }
-    return query.offset.map { .call(.init(signature: Self.sum, arguments: [limit, $0], type: .int8)) } ?? limit
+    guard let offset = query.offset else { return limit }
+    let skipped = TypedExpression.coalesce([offset, .constant(.integer(0), .int8)], .int8)
+    return .call(.init(signature: Self.sum, arguments: [limit, skipped], type: .int8))
   }
 
   /// LIMIT plus OFFSET, as a constant or a parameter.
