@@ -31,6 +31,38 @@ SELECT id FROM early ORDER BY id LIMIT (SELECT min(n) FROM pick);
 SELECT EXISTS (SELECT id FROM early UNION ALL SELECT id FROM author);
 --> [exists bool]
 --> t
+SELECT * FROM (SELECT p.id, random() < 2 AS drawn FROM early p JOIN author a ON a.id = p.author ORDER BY p.id LIMIT 2) s;
+--> [id int4 | drawn bool]
+--> 1 | t
+--> 2 | t
+-- A sorted UNION ALL with a computed LIMIT, or in a join.
+CREATE VIEW mixed AS SELECT id, author FROM post UNION ALL SELECT id, karma FROM author;
+--> CREATE VIEW
+SELECT * FROM mixed ORDER BY id, author LIMIT (SELECT min(n) FROM pick) OFFSET (SELECT 41);
+--> [id int4 | author int4]
+--> 21 | 147
+--> 22 | 22
+SELECT id FROM mixed ORDER BY id LIMIT (SELECT n FROM pick WHERE id = 3) OFFSET 799;
+--> [id int4]
+--> 400
+SELECT m.id, karma FROM mixed m JOIN author a ON a.id = m.author WHERE karma > 37 ORDER BY m.id, karma LIMIT 3;
+--> [id int4 | karma int4]
+--> 17 | 39
+--> 34 | 38
+--> 38 | 38
+SELECT m.id, karma FROM mixed m LEFT JOIN author a ON a.id = m.author ORDER BY m.id DESC, karma LIMIT 2 OFFSET 1;
+--> [id int4 | karma int4]
+--> 400 | NULL
+--> 399 | 33
+-- The rows that shards return; 0 unless tables are split.
+CREATE FUNCTION fetched(query text) RETURNS int LANGUAGE plpgsql AS $$ DECLARE line text; total int := 0; BEGIN IF to_regclass('kunlog.pieces') IS NULL THEN RETURN 0; END IF; IF NOT EXISTS (SELECT FROM kunlog.pieces) THEN RETURN 0; END IF; FOR line IN EXECUTE 'EXPLAIN ANALYZE ' || query LOOP total := total + coalesce(substring(line FROM '^Shard .* rows=([0-9]+)')::int, 0); END LOOP; RETURN total; END $$;
+--> CREATE FUNCTION
+SELECT fetched('SELECT * FROM mixed ORDER BY id LIMIT (SELECT 2) OFFSET 1') < 200 AS is_short;
+--> [is_short bool]
+--> t
+SELECT fetched('SELECT * FROM mixed m JOIN author a ON a.id = m.author ORDER BY m.id LIMIT 2') < 200 AS is_short;
+--> [is_short bool]
+--> t
 -- The first page is too short, or ends among ties.
 SELECT * FROM (SELECT p.id FROM post p JOIN author a ON a.id = p.author WHERE karma = 1 ORDER BY p.id LIMIT 2 OFFSET 3) s;
 --> [id int4]
