@@ -45,13 +45,15 @@ struct GapTrial {
     var found: [GapLocks.Lock] = []
     for gap in gaps where engine.gapLocks.isHeld(gap, on: tablet) {
       var isDisturbed = try? await disturbs(gap)
-      if isDisturbed == nil, let trial = withEarlierChanges(of: gap) { isDisturbed = try? await trial.disturbs(gap) }
+      if isDisturbed != true, let trial = withEarlierChanges(of: gap), let result = try? await trial.disturbs(gap) {
+        isDisturbed = result
+      }
       if isDisturbed != false { found.append(gap) }
     }
     return found
   }
 
-  /// For a statement that fails without its transaction's earlier changes, such as one that takes a unique value which they freed.
+  /// Without its transaction's earlier changes, a statement may find other rows, as with LIMIT, or fail on a unique value that they freed.
   private func withEarlierChanges(of gap: GapLocks.Lock) -> GapTrial? {
     guard let mark = gap.statement?.marks[tablet], let earlier = engine.transactions[gap.owner]?.views[tablet]?.own,
       mark <= earlier.mark, earlier.definitions.isEmpty, earlier.sizeBytes(before: mark) <= GapLocking.examinedBytes
