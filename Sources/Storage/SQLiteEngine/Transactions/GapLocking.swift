@@ -10,7 +10,7 @@ import StorageModel
 /// `GapTrial` tells whether changes fall into a statement's gaps. Whoever comes second waits: the change, or the statement.
 @LoopActor
 struct GapLocking {
-  /// A statement waits, without looking, for an open transaction that has made a watched write and has more changes than this.
+  /// A statement waits, without looking, for an open transaction that has made a watched insert and has more changes than this.
   static let examinedBytes = 4 << 20
 
   private let engine: SQLiteEngine
@@ -114,7 +114,7 @@ struct GapLocking {
 
   private func disturbs(_ gap: GapLocks.Lock, _ other: EngineTransaction, _ tablet: TabletID) async -> Bool {
     guard let view = other.views[tablet], view.own.mark > 0 else { return false }
-    guard view.own.all.count <= Self.examinedBytes else { return true }
+    if view.footprint.inserts, gap.watched.inserts, view.own.all.count > Self.examinedBytes { return true }
     return await GapTrial(view.own, view.footprint, in: tablet, engine).disturbed([gap])?.isEmpty != true
   }
 
