@@ -215,7 +215,7 @@ struct ModifyPlanner {
       relation: RelationAccess(table: table, image: image, relation: target, conditions: condition?.conjuncts ?? []),
       template: writer.template(text, columnCount: returned.count), isKeyed: givesKey, checks: checks)
     plan.template.counting = analyzer.writes.updateCounting
-    plan.relation.noteSearch(by: condition?.conjuncts ?? [], analyzer.rangeTable, image)
+    plan.relation.noteSearch(by: condition?.conjuncts ?? [], where: condition, analyzer.rangeTable, image)
     let fixed = plan.template.columns(of: target, fixedBy: condition)
     plan.template.findWrittenKey(of: table, on: plan.relation.tablets, image) { fixed[$0] }
     // MySQL does not count a row that keeps its values, so a second run may compute them again.

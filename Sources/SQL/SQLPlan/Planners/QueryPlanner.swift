@@ -133,7 +133,9 @@ final class QueryPlanner {
     guard case .table(let table) = rangeTable[id].source else { preconditionFailure("no table") }
     var access = RelationAccess(table: table, image: image, relation: id, conditions: collector.predicates[id] ?? [])
     access.searches = entries(id)?.searches(isRepeatable: !parts.isVolatile, evaluate: evaluate) ?? []
-    if parts.identifiesRows(of: id, rangeTable) { access.noteSearch(by: query.search(of: id), rangeTable, image) }
+    if parts.identifiesRows(of: id, rangeTable) {
+      access.noteSearch(by: query.search(of: id), where: query.conditionWithoutJoins, rangeTable, image)
+    }
     return access
   }
 

@@ -3,8 +3,16 @@ import TabletSQL
 
 // Tells shards which updates can change the rows that a statement finds, so that predicate locks need not examine the others.
 extension RelationAccess {
-  /// - Parameter expressions: those that select the rows; nil: any column may.
-  mutating func noteSearch(by expressions: [TypedExpression]?, _ rangeTable: RangeTable, _ image: Image) {
+  /// See `ShardFragment.searchesByUniqueKey`.
+  private static var uniqueKeyBit: UInt64 { 1 << 63 }
+
+  /// - Parameters:
+  ///   - expressions: those that select the rows; nil: any column may.
+  ///   - condition: the WHERE of a statement without joins.
+  mutating func noteSearch(
+    by expressions: [TypedExpression]?, where condition: TypedExpression?, _ rangeTable: RangeTable, _ image: Image
+  ) {
+    let isByUniqueKey = fixesUniqueKey(condition, rangeTable, image)
     var names: [String] = []
     for case .column(_, let index, _) in rangeTable.columns(in: expressions ?? [], of: [rangeID]) {
       names.append(rangeTable[rangeID].columns[index].name)
@@ -17,11 +25,35 @@ extension RelationAccess {
       tablets[place].searchedColumns = names.reduce(0) { (bits: UInt64, name) in
         stored.firstIndex(of: name).map { bits | 1 &<< UInt64($0) } ?? .max
       }
+      if tablets[place].searchedColumns & Self.uniqueKeyBit != 0 { tablets[place].searchedColumns = .max }
+      if isByUniqueKey { tablets[place].searchedColumns |= Self.uniqueKeyBit }
     }
+  }
+
+  private func fixesUniqueKey(_ condition: TypedExpression?, _ rangeTable: RangeTable, _ image: Image) -> Bool {
+    guard let condition, !condition.hasSubquery, case .table(let table) = rangeTable[rangeID].source else {
+      return false
+    }
+    var fixed: Set<Int> = []
+    for case .call(let call) in condition.conjuncts where call.signature.name == "=" && call.arguments.count == 2 {
+      for (side, other) in zip(call.arguments, call.arguments.reversed()) where SQLWriter.isFixed(other) {
+        guard case .column(rangeID, let index, _) = side.unwrapped else { continue }
+        // As another type, several of the key's values may be equal.
+        let types = [side.unwrapped.type, side.type, other.type]
+        if types.allSatisfy(\.isEqualOnlyToItself) || types.allSatisfy({ $0 == side.type }) { fixed.insert(index) }
+      }
+    }
+    return TableEstimates(table, rangeID, image).hasUniqueKey(within: fixed)
   }
 }
 
 extension Query {
+  /// Its WHERE, if its FROM has only one relation.
+  var conditionWithoutJoins: TypedExpression? {
+    guard case .select(let select) = body, select.from.count == 1, case .relation = select.from[0] else { return nil }
+    return select.condition
+  }
+
   /// The expressions that select the rows of a relation; nil if it is not in the query's own FROM.
   func search(of relation: Int) -> [TypedExpression]? {
     guard case .select(let select) = body, select.from.contains(where: { $0.relations.contains(relation) }) else {

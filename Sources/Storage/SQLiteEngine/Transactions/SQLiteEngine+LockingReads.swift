@@ -127,7 +127,8 @@ extension SQLiteEngine {
           rows, history, seen: seen, transaction, waitsForAll: isRepeated, isInOrder: true)
       }
       guard areStable else { continue }
-      if fragment.locksGaps, try await !gaps.lock(fragment, session, readAfter: run.endedWrites) { continue }
+      let leavesGaps = fragment.locksGaps && (!fragment.searchesByUniqueKey || wanted.values.allSatisfy(\.isEmpty))
+      if leavesGaps, try await !gaps.lock(fragment, session, readAfter: run.endedWrites) { continue }
       for (tablet, rows) in wanted {
         transaction.view(of: tablet).holdsLocks = true
         if isRepeated { for row in rows { former[tablet]?.remove(row.key) } }

@@ -310,9 +310,9 @@ extension ShardFragment {
 }
 
 extension ForkWrite {
-  /// Whether it has gaps to lock. A row that was found by its key leaves none.
+  /// Whether it has gaps to lock. A row that was found by a unique key leaves none.
   fileprivate func leavesGaps(_ fragment: ShardFragment) -> Bool {
-    fragment.takesGapLock && (fragment.locking != .keyedRows || !hasLocks)
+    fragment.takesGapLock && !(hasLocks && (fragment.locking == .keyedRows || fragment.searchesByUniqueKey))
   }
 }
 
