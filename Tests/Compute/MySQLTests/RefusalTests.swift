@@ -48,7 +48,7 @@ private let statements = """
   settings | SET GLOBAL a = 1 | SET GLOBAL
   load | LOAD DATA INFILE 'f' INTO TABLE t | reading a file on the server, without LOCAL,
   load | LOAD DATA LOCAL INFILE 'f' INTO TABLE t FIELDS TERMINATED BY '' | a file with fields of fixed width
-  parse | SELECT 1 | FUNCTION, PROCEDURE, TRIGGER or EVENT
+  head | SELECT 1 | FUNCTION, PROCEDURE, TRIGGER or EVENT
   expect | SELECT a BETWEEN 1 | AND is expected
   take | LOAD DATA LOCAL INFILE 1 | a string is expected
   descend | SELECT \(String(repeating: "- ", count: 401))a | the statement is nested deeper than 400 levels
@@ -68,8 +68,8 @@ private let statements = """
   body | CREATE PROCEDURE p() CREATE PROCEDURE p() SELECT 1 | Can't create a stored program from within another one
   body | CREATE FUNCTION f() RETURNS int BEGIN END | No RETURN found in FUNCTION f
   body | CREATE PROCEDURE p(a int, A int) SELECT 1 | Duplicate parameter
-  program | CREATE TRIGGER g DURING | BEFORE or AFTER, and INSERT, UPDATE or DELETE
-  program | CREATE EVENT e DO SELECT 1 | ON SCHEDULE
+  head | CREATE TRIGGER g DURING | BEFORE or AFTER, and INSERT, UPDATE or DELETE
+  head | CREATE EVENT e DO SELECT 1 | ON SCHEDULE
   handler | CREATE PROCEDURE p() BEGIN DECLARE EXIT HANDLER FOR 1 BEGIN END; DECLARE EXIT HANDLER FOR 1 BEGIN END; END | Duplicate handler declared in the same block
   handler | CREATE PROCEDURE p() BEGIN DECLARE UNDO HANDLER FOR 1 BEGIN END; END | CONTINUE or EXIT
   result | CREATE PROCEDURE p() RETURN 1 | RETURN is only allowed in a FUNCTION
@@ -103,7 +103,7 @@ func refusedMySQLStatements() {
   for line in statements.split(separator: "\n") {
     let parts = line.split(separator: " | ")
     let error = #expect(throws: SQLError.self, "\(line.prefix(100))") {
-      if parts[0] == "parse" { _ = try MySQLParser.parse(stored: String(parts[1])) }
+      if parts[0] == "head", !parts[1].hasPrefix("CREATE") { _ = try MySQLParser.parse(stored: String(parts[1])) }
       if ["footprint", "skip"].contains(parts[0]) {
         _ = try MySQLFootprint(logged: String(parts[1]), mode: [])
         return
