@@ -47,17 +47,7 @@ extension Analyzer {
     for key in sets.joined() where !groupBy.contains(key) { groupBy.append(key) }
     // GROUP BY () creates one group, like an aggregate or HAVING alone.
     if groupBy.isEmpty, !core.groupBy.isEmpty, having == nil { having = .constant(.boolean(true), .bool) }
-    if groupBy.contains(where: { $0.contains(intoQueries: false) { if case .aggregate = $0 { true } else { false } } })
-    {
-      throw failure(
-        .groupingError, "aggregate functions are not allowed in GROUP BY",
-        at: core.groupBy.first.map { location($0) } ?? -1)
-    }
-    if groupBy.contains(where: { $0.contains(intoQueries: false) { if case .window = $0 { true } else { false } } }) {
-      throw failure(
-        .windowingError, "window functions are not allowed in GROUP BY",
-        at: core.groupBy.first.map { location($0) } ?? -1)
-    }
+    try checkGroupingKeys(groupBy, at: core.groupBy.first.map { location($0) } ?? -1)
     if mysql != nil, sets.count > 1 {
       targets = targets.map { typing.roundingKeys(groupBy, in: $0) }
       having = having.map { typing.roundingKeys(groupBy, in: $0) }
@@ -95,6 +85,15 @@ extension Analyzer {
       query.orderBy = MatchRanks(analyzer: self).order(of: select)
     }
     return try afterPasses(query, select, scope, sets: sets, functions: functions, isExpandedLate: isExpandedLate)
+  }
+
+  private func checkGroupingKeys(_ keys: [TypedExpression], at location: SourceLocation) throws(SQLError) {
+    if keys.contains(where: { $0.contains(intoQueries: false) { if case .aggregate = $0 { true } else { false } } }) {
+      throw failure(.groupingError, "aggregate functions are not allowed in GROUP BY", at: location)
+    }
+    if keys.contains(where: { !$0.windows.isEmpty }) {
+      throw failure(.windowingError, "window functions are not allowed in GROUP BY", at: location)
+    }
   }
 
   private func afterPasses(
