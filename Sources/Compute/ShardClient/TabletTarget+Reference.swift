@@ -6,6 +6,7 @@ extension TabletTarget {
   package var reference: ShardFragment.Tablet {
     var tablet = ShardFragment.Tablet(id: tabletID, epoch: epoch, definitionIndex: definitionIndex, isFormer: isFormer)
     tablet.searchedColumns = ColumnMask(bits: searchedColumns)
+    tablet.isSearchedByUniqueKey = isSearchedByUniqueKey
     return tablet
   }
 }

@@ -14,6 +14,8 @@ package struct ShardFragment: Sendable, Equatable {
     package var definitionIndex: UInt64
     /// It has moved to another shard after the snapshot, and is read as this shard had it.
     package var isFormer: Bool
+    /// The fragment's condition fixes all columns of a unique key.
+    package var isSearchedByUniqueKey = false
     /// The columns that decide which of its rows the fragment changes or locks.
     package var searchedColumns = ColumnMask()
     package init(id: TabletID, epoch: UInt64, definitionIndex: UInt64 = 0, isFormer: Bool = false) {

@@ -117,6 +117,7 @@ extension ShardFragment.Tablet {
       id: TabletID(rawValue: wire.tabletID), epoch: wire.epoch, definitionIndex: wire.definitionIndex,
       isFormer: wire.isFormer)
     searchedColumns = ColumnMask(bits: wire.searchedColumns)
+    isSearchedByUniqueKey = wire.isSearchedByUniqueKey
   }
 
   package var wire: Kunlog_Storage_V1_TabletReference {
@@ -126,6 +127,7 @@ extension ShardFragment.Tablet {
       $0.definitionIndex = definitionIndex
       $0.isFormer = isFormer
       $0.searchedColumns = searchedColumns.bits
+      $0.isSearchedByUniqueKey = isSearchedByUniqueKey
     }
   }
 }

@@ -3,9 +3,6 @@ import TabletSQL
 
 // Tells shards which updates can change the rows that a statement finds, so that predicate locks need not examine the others.
 extension RelationAccess {
-  /// See `ShardFragment.searchesByUniqueKey`.
-  private static var uniqueKeyBit: UInt64 { 1 << 63 }
-
   /// - Parameters:
   ///   - expressions: those that select the rows; nil: any column may.
   ///   - condition: the WHERE of a statement without joins.
@@ -25,8 +22,7 @@ extension RelationAccess {
       tablets[place].searchedColumns = names.reduce(0) { (bits: UInt64, name) in
         stored.firstIndex(of: name).map { bits | 1 &<< UInt64($0) } ?? .max
       }
-      if tablets[place].searchedColumns & Self.uniqueKeyBit != 0 { tablets[place].searchedColumns = .max }
-      if isByUniqueKey { tablets[place].searchedColumns |= Self.uniqueKeyBit }
+      tablets[place].isSearchedByUniqueKey = isByUniqueKey
     }
   }
 

@@ -304,6 +304,9 @@ package nonisolated struct Kunlog_Storage_V1_TabletReference: Sendable {
   /// `Fragment.locks_search`.
   package var searchedColumns: UInt64 = 0
 
+  /// The fragment's condition fixes all columns of a unique key.
+  package var isSearchedByUniqueKey: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -2260,7 +2263,7 @@ nonisolated extension Kunlog_Storage_V1_SeriesMethod: SwiftProtobuf._ProtoNamePr
 
 nonisolated extension Kunlog_Storage_V1_TabletReference: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".TabletReference"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}tablet_id\0\u{1}epoch\0\u{3}definition_index\0\u{3}is_former\0\u{3}searched_columns\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}tablet_id\0\u{1}epoch\0\u{3}definition_index\0\u{3}is_former\0\u{3}searched_columns\0\u{3}is_searched_by_unique_key\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2273,6 +2276,7 @@ nonisolated extension Kunlog_Storage_V1_TabletReference: SwiftProtobuf.Message, 
       case 3: try { try decoder.decodeSingularUInt64Field(value: &self.definitionIndex) }()
       case 4: try { try decoder.decodeSingularBoolField(value: &self.isFormer) }()
       case 5: try { try decoder.decodeSingularUInt64Field(value: &self.searchedColumns) }()
+      case 6: try { try decoder.decodeSingularBoolField(value: &self.isSearchedByUniqueKey) }()
       default: break
       }
     }
@@ -2294,6 +2298,9 @@ nonisolated extension Kunlog_Storage_V1_TabletReference: SwiftProtobuf.Message, 
     if self.searchedColumns != 0 {
       try visitor.visitSingularUInt64Field(value: self.searchedColumns, fieldNumber: 5)
     }
+    if self.isSearchedByUniqueKey != false {
+      try visitor.visitSingularBoolField(value: self.isSearchedByUniqueKey, fieldNumber: 6)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -2303,6 +2310,7 @@ nonisolated extension Kunlog_Storage_V1_TabletReference: SwiftProtobuf.Message, 
     if lhs.definitionIndex != rhs.definitionIndex {return false}
     if lhs.isFormer != rhs.isFormer {return false}
     if lhs.searchedColumns != rhs.searchedColumns {return false}
+    if lhs.isSearchedByUniqueKey != rhs.isSearchedByUniqueKey {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

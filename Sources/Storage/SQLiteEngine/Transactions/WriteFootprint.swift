@@ -46,12 +46,9 @@ struct WriteFootprint: Sendable {
 extension ShardFragment {
   var takesGapLock: Bool { locksGaps || locksSearch }
 
-  /// Whether it can find only one row, whose lock then makes a gap lock needless. The planner says so by the highest bit of
-  /// `searchedColumns`, which it otherwise sets only together with all others.
+  /// Whether it can find only one row, whose lock then makes a gap lock needless.
   var searchesByUniqueKey: Bool {
-    guard tablets.count == 1, parameterRows <= 1, rowLocks.count <= 1 else { return false }
-    let bits = tablets[0].searchedColumns.bits
-    return bits.leadingZeroBitCount == 0 && bits != .max
+    tablets.count == 1 && parameterRows <= 1 && rowLocks.count <= 1 && tablets[0].isSearchedByUniqueKey
   }
 
   /// The changes that its gap lock has to examine.
