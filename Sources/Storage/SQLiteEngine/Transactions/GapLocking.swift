@@ -109,11 +109,22 @@ struct GapLocking {
 
   private func writers(of watched: WriteFootprint, in tablet: TabletID) -> [EngineTransaction] {
     engine.tabletLocks.table.holders(of: tablet).compactMap { $0.transaction.flatMap { engine.transactions[$0] } }
-      .filter { $0 !== transaction && $0.views[tablet]?.footprint.overlaps(watched) == true }
+      .filter {
+        guard $0 !== transaction, let view = $0.views[tablet] else { return false }
+        return view.footprint.overlaps(watched) || view.overtakenUpdate?.footprint.overlaps(watched) == true
+      }
   }
 
   private func disturbs(_ gap: GapLocks.Lock, _ other: EngineTransaction, _ tablet: TabletID) async -> Bool {
-    guard let view = other.views[tablet], view.own.mark > 0 else { return false }
+    guard let view = other.views[tablet] else { return false }
+    // The update may be waiting for this transaction's earlier gaps.
+    if let update = view.overtakenUpdate, !engine.gapLocks.hasLock(before: gap, on: tablet),
+      await GapTrial(update.changes, update.footprint, in: tablet, engine).disturbed([gap])?.isEmpty == false
+    {
+      return true
+    }
+    if other.isSealed { return true }
+    guard view.own.mark > 0 else { return false }
     if view.footprint.inserts, gap.watched.inserts, view.own.all.count > Self.examinedBytes { return true }
     return await GapTrial(view.own, view.footprint, in: tablet, engine).disturbed([gap])?.isEmpty != true
   }
@@ -151,6 +162,11 @@ struct GapLocking {
       if let mark = rowMark.take() { engine.tabletLocks.restoreRows(to: mark, of: .transaction(transaction.id)) }
       guard fragment.lockWait == .block || footprint.inserts else {
         throw EngineFailure(error: .rowNotFree, tabletID: tablet)
+      }
+      if gap.number > start, !footprint.inserts {
+        var changes = own
+        changes.append(written.changes, columnCount: written.columnCount)
+        transaction.view(of: tablet).overtakenUpdate = (changes, footprint)
       }
       try await waitForEnd(of: gap.owner, gap: gap.number, tablet)
       return true

@@ -58,6 +58,11 @@ struct GapLocks {
     locks[tablet]?.contains { $0.number == lock.number } == true
   }
 
+  /// Whether its owner has an older one.
+  func hasLock(before lock: Lock, on tablet: TabletID) -> Bool {
+    locks[tablet]?.contains { $0.owner == lock.owner && $0.number < lock.number } == true
+  }
+
   /// Returns the numbers of the removed locks.
   mutating func removeAll(of owner: TransactionName, after number: Int) -> Set<Int> {
     var removed: Set<Int> = []

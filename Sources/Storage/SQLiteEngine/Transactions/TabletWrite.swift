@@ -152,6 +152,7 @@ struct TabletWrite {
     let gaps = GapLocking(engine: engine, transaction: transaction, ownsRowsOf: ownsRows ? tablet : nil)
     var isRepeated = false
     var rowMark: Int?
+    defer { view.overtakenUpdate = nil }
     runs: while true {
       defer { isRepeated = true }
       let run = isRepeated ? try started(fragment, runInFork(fragment, session)) : first

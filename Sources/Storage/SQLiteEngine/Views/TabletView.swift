@@ -64,6 +64,9 @@ final class TabletView {
   var holdsLocks = false
   /// Of all its changes, even undone ones.
   private(set) var footprint = WriteFootprint()
+  /// A running update that has had to wait for a gap lock younger than itself. Further searches wait behind it. Otherwise the
+  /// victims of deadlocks, which start again, could keep it waiting for ever.
+  var overtakenUpdate: (changes: OwnChanges, footprint: WriteFootprint)?
   /// Covers the commits that its writes have seen.
   private(set) var writtenAfter = Moment.zero
   /// The rows that it has written although they had changed since a snapshot, by `Row.name`, among its changes up to the
