@@ -11,7 +11,7 @@ import signal
 import sys
 import tempfile
 import time
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 from kunlog_tools.bench.clusters import find_kunlog
@@ -23,6 +23,7 @@ from kunlog_tools.compat.mysql import scratch_mariadb
 from kunlog_tools.streams.site import Site
 
 from . import replication
+from .network import Network
 from .pair import Finding, Pair, Run
 from .seeds import GRAPH_EVERY, life_of
 from .servers import MySQLServer, PostgreSQLServer, Server
@@ -46,6 +47,7 @@ def parse() -> argparse.Namespace:
     parser.add_argument("--lives", type=int, metavar="N", help="so many lives")
     parser.add_argument("--graphs", action="store_true", help="only the seeds that give graphs of foreign keys")
     parser.add_argument("--split", action="store_true", help="splits the tables, with families and global indexes")
+    parser.add_argument("--cut-leaders", action="store_true", help="with --split: a network partition in each life; needs root")
     parser.add_argument("--import", action="store_true", dest="imports", help="runs the lives at a source that Kunlog imports")
     parser.add_argument("--mysqld", metavar="FILE", help="with --import --mysql: this MySQL 8.4 server instead of MariaDB")
     parser.add_argument("--subscriber", action="store_true", help="runs the lives on split tables to which PostgreSQL subscribes")
@@ -75,6 +77,8 @@ def parse() -> argparse.Namespace:
         parser.error("--data needs --port")
     if given.split and given.port and not given.data:
         parser.error("--split needs --data")
+    if given.cut_leaders and (not given.split or given.port or given.reference_port):
+        parser.error("--cut-leaders needs --split, and works with neither --port nor --reference-port")
     if given.seconds is None:
         given.seconds = float("inf") if given.lives else 60
     return given
@@ -123,10 +127,10 @@ def check_replication(given: argparse.Namespace) -> int:
 
 
 class Check:
-    def __init__(self, given: argparse.Namespace, pair: Pair, cluster: Cluster | None) -> None:
+    def __init__(self, given: argparse.Namespace, pair: Pair, cluster: Cluster | None, network: Network | None) -> None:
         self.given, self.pair, self.cluster = given, pair, cluster
         self.stages = Stages(pair, cluster, given.scratch)
-        pair.splitter = Splitter(pair, cluster) if given.split and cluster else None
+        self.splitter = pair.splitter = Splitter(pair, cluster, network) if given.split and cluster else None
         self.began = self.last_progress = time.monotonic()
         self.lives = self.findings = 0
         # The seed with which each error was first reported.
@@ -140,7 +144,7 @@ class Check:
             if self.findings >= given.findings or time.monotonic() - self.began > given.seconds:
                 break
             life = life_of(seed, self.pair.reference)
-            run = self.pair.live(parse_script(given.script.read_text(encoding="utf-8")) if given.script else life)
+            run = self.live(parse_script(given.script.read_text(encoding="utf-8")) if given.script else life)
             self.lives += 1
             if run.finding:
                 self.report(run.finding, [seed], [run])
@@ -152,6 +156,13 @@ class Check:
                 self.last_progress = time.monotonic()
                 progress(self.summary())
         self.end_batch()
+
+    def live(self, steps: Iterable[Step]) -> Run:
+        try:
+            return self.pair.live(steps)
+        finally:
+            if self.splitter:
+                self.splitter.heal()
 
     def end_batch(self) -> None:
         batch, self.batch = self.batch, {}
@@ -184,7 +195,7 @@ class Check:
                 self.pair.reference.drop(self.batch.popitem()[1].schema)
 
     def attempt(self, steps: list[Step], stage: str) -> Finding | None:
-        run = self.pair.live(steps)
+        run = self.live(steps)
         if stage and not run.finding and (outcome := self.stages.check(stage, [run])):
             run.finding = outcome[1]
         self.clean_up([run])
@@ -215,15 +226,16 @@ class Check:
             lives = f"--seed {seeds[0]} --lives {seeds[-1] - seeds[0] + 1}"
             source = f"--script {self.given.script}" if self.given.script else lives
             stages = ",".join(self.given.stages[:self.given.stages.index(stage) + 1]) if stage else "none"
-            flags = " --mysql" * self.given.mysql + " --split" * self.given.split
+            flags = " --mysql" * self.given.mysql + " --split" * self.given.split + " --cut-leaders" * self.given.cut_leaders
             print(f"-- Repeat it: tools/check-lives{flags} {source} --stages {stages}\n", flush=True)
 
     def summary(self) -> str:
         counts = self.pair.counts
         splits = f"{counts['split tables']} split tables, {counts['global indexes']} global indexes, " * self.given.split
+        cuts = f"{counts['network partitions']} network partitions, " * self.given.cut_leaders
         return (
             f"{time.monotonic() - self.began:.0f} s: {self.lives} lives, {counts['steps']} steps ({counts['errors']} errors,"
-            f" {counts['listed']} listed differences), {splits}{self.findings} findings")
+            f" {counts['listed']} listed differences), {splits}{cuts}{self.findings} findings")
 
 
 def main() -> int:
@@ -234,8 +246,9 @@ def main() -> int:
     try:
         if given.imports or given.subscriber:
             return 1 if check_replication(given) else 0
+        network = Network() if given.cut_leaders else None
         with servers(given) as (pair, cluster):
-            check = Check(given, pair, cluster)
+            check = Check(given, pair, cluster, network)
             check.run()
             print(f"check-lives: {check.summary()}")
     except (Failure, Lost, OSError) as failure:

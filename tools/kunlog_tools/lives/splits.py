@@ -1,14 +1,19 @@
 """Splits the tables of a life while it runs, as a plain `kunlog table split` does: with their families and global indexes."""
 
+import contextlib
+
 from kunlog_tools.bench.common import Failure
 
+from .network import Network
 from .pair import Pair, Run
 from .stages import Cluster
 
 
 class Splitter:
-    def __init__(self, pair: Pair, cluster: Cluster) -> None:
-        self.pair, self.cluster = pair, cluster
+    def __init__(self, pair: Pair, cluster: Cluster, network: Network | None = None) -> None:
+        self.pair, self.cluster, self.network = pair, cluster, network
+        # With a network, a partition lasts from a life's first splits until `heal`.
+        self.partition: contextlib.ExitStack | None = None
         self.is_due = False
 
     def __call__(self, run: Run) -> None:
@@ -20,6 +25,16 @@ class Splitter:
         for table in self.cluster.document("table", "list")["tables"]:
             if table["name"].split(".")[-2] == run.schema and table["kind"] in ("table", "partition") and len(table["shards"]) == 1:
                 self.split(str(table["id"]))
+        if self.network and not self.partition:
+            self.partition = contextlib.ExitStack()
+            # The last write determines the kind, so that a seed or a script repeats it.
+            self.partition.enter_context(self.network.partition(self.cluster, is_full=len(run.steps[-1].sql) % 2 == 0))
+            self.pair.counts["network partitions"] += 1
+
+    def heal(self) -> None:
+        partition, self.partition = self.partition, None
+        if partition:
+            partition.close()
 
     def split(self, table: str) -> None:
         try:
