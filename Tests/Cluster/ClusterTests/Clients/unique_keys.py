@@ -3,7 +3,7 @@
 import sys
 
 import psycopg
-from operating import connect, run
+from operating import connect, eventually, run
 
 kunlog, data, db = sys.argv[1], sys.argv[2], connect(int(sys.argv[3]))
 
@@ -23,7 +23,8 @@ def violation(sql: str) -> tuple[str | None, str | None] | None:
 db.execute("create table seat (hall int, number int unique initially deferred, tag int unique nulls not distinct)")
 db.execute("insert into seat select g % 4, g, nullif(g, 12) from generate_series(1, 12) g")
 split("seat", 2)
-assert db.execute("select state from kunlog.global_indexes").fetchall() == [("readable",)] * 2
+# The command waits for the log, not for this compute node.
+eventually("both are readable", lambda: db.execute("select state from kunlog.global_indexes").fetchall() == [("readable",)] * 2)
 # From now on, the entries name former tablets.
 split("seat", 4)
 # Of two equal rows, first the new one goes, then the old one.
