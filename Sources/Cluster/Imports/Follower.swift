@@ -4,6 +4,8 @@ import Metadata
 final class Follower {
   /// While changes keep coming, it commits this often.
   private static let commitMilliseconds: UInt64 = 250
+  /// Behind a backlog it commits less often, because a row that changes several times in one batch is written only once.
+  private static let backlogMilliseconds: UInt64 = 2000
   /// How often it asks for the end of the log.
   private static let markMilliseconds: UInt64 = 500
 
@@ -59,8 +61,12 @@ final class Follower {
   @discardableResult
   private func step(before limit: UInt64) throws -> Bool {
     let began = nowMilliseconds
-    var isBetweenTransactions = true
-    while !isBetweenTransactions || nowMilliseconds - began < Self.commitMilliseconds && reached.value < limit {
+    var (isBetweenTransactions, isDrained) = (true, false)
+    var isBatchOpen: Bool {
+      let isBehind = !isDrained && reached.value < marks.last?.position ?? 0
+      return nowMilliseconds - began < (isBehind ? Self.backlogMilliseconds : Self.commitMilliseconds)
+    }
+    while !isBetweenTransactions || isBatchOpen && reached.value < limit {
       switch try feed.next(before: limit) {
       case .change(let table, let change)?:
         isBetweenTransactions = false
@@ -83,7 +89,7 @@ final class Follower {
         isBetweenTransactions = true
         if position.value >= reached.value { reached = position }
       case .marker(let text)?: marker = text
-      case nil: break
+      case nil: isDrained = true
       }
     }
     let hasChanges = writer.hasChanges

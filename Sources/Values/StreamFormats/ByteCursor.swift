@@ -12,8 +12,9 @@ struct ByteCursor {
 
   mutating func take(_ count: Int) throws(FormatError) -> ArraySlice<UInt8> {
     guard count >= 0, count <= rest.count else { throw FormatError("a message ends early") }
-    defer { rest = rest.dropFirst(count) }
-    return rest.prefix(count)
+    let end = rest.startIndex + count
+    defer { rest = rest[end..<rest.endIndex] }
+    return rest[rest.startIndex..<end]
   }
 
   mutating func byte() throws(FormatError) -> UInt8 { UInt8(try bigEndian(1)) }

@@ -111,8 +111,10 @@ def catching_up(site: Site, seconds: int) -> None:
     count = int(re.findall(r"transactions:\s*(\d+)", run([*sysbench, "run"]))[0])
     query(site.mariadb.port, "sbtest", "INSERT INTO sbtest1 (id) VALUES (-1)")
     site.kunlog("import", "resume", "sbtest")
-    needed = timed(
-        lambda: wait_until("the last row", lambda: query(site.port + 3, "sbtest", "SELECT id FROM sbtest1 WHERE id = -1"), 600))
+    # The server waits, because a new client for each question would take a quarter of the processors.
+    needed = timed(lambda: site.cluster.psql("""
+        SET statement_timeout = '600s';
+        DO $$BEGIN WHILE NOT EXISTS (SELECT FROM sbtest.sbtest1 WHERE id = -1) LOOP PERFORM pg_sleep(0.05); END LOOP; END$$"""))
     print(f"transactions a second: {count / seconds:.0f} made, {count / needed:.0f} applied: {seconds / needed:.2f} times")
     site.kunlog("import", "abort", "sbtest")
 

@@ -7,7 +7,7 @@ extension ImportedTable.Column {
   enum Kind { case integer, float, bits, binary, time, text, label, uuid }
 
   /// `int` for `int(10) unsigned`.
-  var baseType: String { String(type.prefix { $0.isLetter || $0.isNumber }) }
+  var baseType: String { String(decoding: type.utf8.prefix { $0 >= UInt8(ascii: "0") }, as: UTF8.self) }
 
   /// nil if the import cannot read the type.
   var kind: Kind? { Self.kinds[baseType] }
@@ -130,6 +130,8 @@ final class CharacterSets {
     guard let name = Self.names[column.characterSet], !value.isEmpty, column.kind != .label else {
       return value
     }
+    // All but the wide encodings contain ASCII.
+    if !name.hasPrefix("U"), !value.hasByte(where: { $0 > 127 }) { return value }
     guard let converter = converters[name] ?? iconv_open("UTF-8", name), Int(bitPattern: converter) != -1 else {
       throw ImportFailure("this machine's iconv lacks \(name)")
     }
@@ -145,7 +147,7 @@ final class CharacterSets {
           iconv(converter, &source, &left, &target, &room)
         }
       }
-      guard left > 0 else { return output.dropLast(room).map(UInt8.init(bitPattern:)) }
+      guard left > 0 else { return output[..<(output.count - room)].map(UInt8.init(bitPattern:)) }
       // The five bytes that Windows leaves free are control characters in MySQL's latin1.
       guard column.characterSet == "latin1" else { return nil }
       (output[output.count - room], output[output.count - room + 1]) = (
