@@ -27,7 +27,7 @@ struct Cut {
     _ = try Bookmark(plan, in: target).position(of: sources.reader.tables(plan))
     let definitions = sources.primary.definitions(plan, tables)
     let unlogged = try UnloggedWrites(replication)
-    let (proof, follower) = try Proof.beginCutover(replication) {
+    let proof = try Proof.beginCutover(replication) {
       guard !definitions.copiesGrantsAgain else { return }
       do { try PrivilegeComparison(run, source: sources.primary, target: target).check(since: .copy) } catch {
         // The operator's GRANT may need a role that is new at the source.
@@ -51,6 +51,7 @@ struct Cut {
     }
     try sources.primary.prepareStop(plan, tables)
     let counters = try ClusterCounters(run, target)
+    let follower = try replication.follower()
     try run.follow(follower, in: .cutting) { true }
     try Self.limited(run, spare: spare, tables) {
       try staged?.lock() ?? sources.primary.stopWrites(plan, tables)

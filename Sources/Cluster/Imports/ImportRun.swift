@@ -198,9 +198,12 @@ final class ImportRun {
       _ = try dropTarget()
       try RoleCopies.drop(plan, in: admin.connect(sockets))
     } else if try targetExists() {
-      try PostgresDatabase(streamAddress, sockets).unpublish(plan)
+      let cluster = try PostgresDatabase(streamAddress, sockets)
+      try cluster.unpublish(plan)
       try SchemaBaselines(plan, in: writer()).drop()
-      try dropOwn(in: writer(), keepsStop: phase == .reversed)
+      try dropBookmark(in: writer())
+      // The side that the application has left must stay closed to writes.
+      if phase != .reversed { try cluster.dropStop(plan) }
     }
     try CopiedVersions.drop(plan, in: (targetExists() ? streamAddress : admin).connect(sockets))
     try handOver()
@@ -213,12 +216,11 @@ final class ImportRun {
     guard control.state.phase != .planned else { return }
     let source = try Sources(plan, sockets).primary
     try source.unpublish(plan)
-    try dropOwn(in: source, keepsStop: phase == .completed)
+    try dropBookmark(in: source)
+    if phase != .completed { try source.dropStop(plan) }
   }
 
-  /// - Parameter keepsStop: the application has left this side, so it must stay closed to writes.
-  private func dropOwn(in database: any Database, keepsStop: Bool) throws {
+  private func dropBookmark(in database: any Database) throws {
     if try Bookmark(plan, in: database).exists() { try Bookmark(plan, in: database).drop() }
-    if !keepsStop { try database.dropStop(plan) }
   }
 }

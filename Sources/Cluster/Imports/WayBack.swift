@@ -79,32 +79,31 @@ struct WayBack {
     )
     try publishNewTables(replication)
     var details = try DetailComparison(run, source.definitions(plan, tables))
-    let (proof, follower) = try Proof.beginCutover(replication) {
+    let proof = try Proof.beginCutover(replication) {
       try PrivilegeComparison(run, source: source, target: target).check(since: .cutover)
       try details.check()
     }
-    let spare = try run.targetAddress.connect(Sockets())
+    let (spare, streamed) = (try run.streamAddress.connect(Sockets()), run.streamed(tables))
     try run.takeOver(source, in: .reversing)
-    try run.takeOver(target, spare: spare, in: .reversing)
+    try takeOver(cluster, spare: spare)
+    try cluster.prepareStop(plan, streamed)
+    let version = try run.control.definitionsVersion()
+    // Its DDL and its lock bring the catalogs of all sessions up to that version.
+    try cluster.prepareStop(plan, Array(streamed.prefix(1)))
     var privileges = try PrivilegeComparison(run, source: source, target: target)
-    // MySQL's views are gone while writes are stopped.
-    try privileges.check(since: .cutover)
     func checkDefinitions() throws {
       try proof.checkSchemaAgain()
       try privileges.checkAgain(since: .cutover)
       try details.checkAgain()
     }
-    // The DDL of `prepareStop` brings the session's catalog up to this version. MySQL's stop always changes the version.
-    let version = try run.control.definitionsVersion()
-    try target.prepareStop(plan, tables)
     try checkDefinitions()
     let counters = try ClusterCounters(run, target)
     // Then only the counters that are in use are left for the time in which writes are stopped.
     try counters.copy(to: source, tables)
+    let follower = try replication.follower()
     try run.follow(follower, in: .reversing) { true }
-    try Cut.limited(run, spare: spare, tables) {
-      try (target.resumesOnlyOwnStop ? spare : target).stopWrites(plan, tables)
-      try target.findTables(tables)
+    try Cut.limited(run, spare: spare, streamed) {
+      try cluster.stopWrites(plan, streamed)
       try follower.finish(at: cluster.endOfLog())
       if try version == nil || run.control.definitionsVersion() != version { try checkDefinitions() }
       try counters.copy(to: source, tables)
@@ -116,20 +115,30 @@ struct WayBack {
     run.control.change { $0.stopMilliseconds += nowMilliseconds - decidedAt }
   }
 
+  /// Managers before feature level 22 stop the cluster's writes in the source's dialect, and hold their locks there.
+  private func takeOver(_ cluster: PostgresDatabase, spare: (any Database)? = nil, problem: String = "") throws {
+    try run.takeOver(run.targetAddress.connect(run.sockets), in: .reversing, problem: problem)
+    try run.takeOver(cluster, spare: spare, in: .reversing, problem: problem)
+  }
+
   /// Goes on after `follow` has ended or failed in the phase `reversing`. The source's bookmark says on which side the
   /// writes belong.
   func settle(problem: String) throws {
     let source = try Sources(plan, run.sockets).primary
     let (tables, target) = (try source.tables(plan), try run.targetAddress.connect(run.sockets))
+    let cluster = try cluster()
     try run.takeOver(source, in: .reversing, problem: problem)
     guard try !Bookmark(plan, in: source).exists() else {
-      try run.takeOver(target, in: .reversing, problem: problem)
+      try takeOver(cluster, problem: problem)
+      try cluster.resumeWrites(plan, tables)
+      // An older manager may have renamed the tables.
       try target.resumeWrites(plan, tables)
-      try target.undoPrepareStop(plan)
+      try cluster.undoPrepareStop(plan)
       return try run.control.report(.cut, problem: Cut.givenUp(problem))
     }
     try source.resumeWrites(plan, tables)
     try source.undoPrepareStop(plan)
+    try target.replaceStop(of: cluster, plan, tables)
     try run.end(.reversed)
   }
 }

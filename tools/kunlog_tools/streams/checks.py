@@ -15,6 +15,7 @@ CHECKS: dict[str, Callable[[Site], None]] = {
     "postgresql-same-rights": rights.postgresql, "mariadb-same-rights": rights.mysql,
     "postgresql-definitions": rights.postgresql_definitions, "mariadb-definitions": rights.mysql_definitions,
     "postgresql-proof": proofs.postgresql, "mariadb-proof": proofs.mariadb, "mariadb-many-tables": proofs.many_tables,
+    "mariadb-reader-stays": proofs.reader_stays,
     "postgresql-resumed": resumed_copies.postgresql, "mariadb-resumed": resumed_copies.mysql,
     "postgresql-odd-rows": odd_rows.postgresql, "mariadb-odd-rows": odd_rows.mysql, "orders": orders.statements,
     "mydumper": mysql_imports.dump, "mariadb-standby": mysql_imports.standby,

@@ -1,5 +1,9 @@
 """The proof before a cutover finds what has bypassed the log, and `import resync` mends it."""
 
+from functools import partial
+
+import pymysql
+
 from . import mysql_imports, postgresql_imports
 from .site import Site, expect, expect_failure, wait_until
 
@@ -84,3 +88,22 @@ def many_tables(site: Site) -> None:
     target("INSERT INTO t99 VALUES ()")
     site.kunlog("import", "reverse", "many")
     expect("the next id", source("SELECT id FROM t99"), "42")
+    expect_failure("doesn't exist", lambda: target("INSERT INTO t99 VALUES ()"))
+    expect("a write after the rename is undone", target("RENAME TABLE t1__moved TO t1; INSERT INTO t1 VALUES (); SELECT id FROM t1"), "1")
+
+
+def reader_stays(site: Site) -> None:
+    """A reader prevents the renames in the cluster, so triggers must stop each kind of write."""
+    source, target, url = mysql_imports.pair(site, "stays")
+    source("CREATE TABLE p (id int PRIMARY KEY, v int) PARTITION BY HASH (id) PARTITIONS 2; INSERT INTO p VALUES (1, 1)")
+    site.start_import(url, "--keep-source")
+    site.hand_over("cut", "stays")
+    target("UPDATE p SET v = 2")
+    with pymysql.connect(host="127.0.0.1", port=site.port + 4, user="abc", password="abc", database="stays") as reader:
+        reader.cursor().execute("SELECT * FROM p")
+        site.hand_over("reverse", "stays")
+    for write in (
+            "REPLACE INTO p VALUES (1, 3)", "UPDATE IGNORE p SET v = 3", "UPDATE p PARTITION (p1) SET v = 3", "TRUNCATE p",
+            "DELETE a FROM p a, p b", "ALTER TABLE p TRUNCATE PARTITION p1"):
+        expect_failure("this database has moved", partial(target, write))
+    expect("both sides", [side("SELECT v FROM p") for side in (source, target)], ["2", "2"])

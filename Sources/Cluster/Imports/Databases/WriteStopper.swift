@@ -10,8 +10,8 @@ protocol WriteStopper: SQLSession {
   func resumeWrites(_ plan: ImportPlan, _ tables: [ImportedTable]) throws
   /// Call it after `resumeWrites`. It takes time, and skips tables that are busy.
   func undoPrepareStop(_ plan: ImportPlan) throws
-  /// Whether only the same connection can undo all of `stopWrites`, which then ends within the limit of a cutover by itself.
-  var resumesOnlyOwnStop: Bool { get }
+  /// For the cluster, whose writes are always stopped in PostgreSQL's dialect: leaves it stopped as a source of this dialect is.
+  func replaceStop(of cluster: PostgresDatabase, _ plan: ImportPlan, _ tables: [ImportedTable]) throws
   /// nil if `stopWrites` is quick enough.
   func stagedStop(of tables: [ImportedTable]) throws -> (any StagedStop)?
   /// Does what an earlier run's `StagedStop` has left undone.

@@ -87,14 +87,13 @@ package struct Rehearsal: Sendable {
   }
 
   private func rehearseWayBack(_ tables: [ImportedTable], _ destination: Destination) throws {
-    let (cluster, target) = (try destination.connect(), try destination.home.target.connect(destination.sockets))
+    let cluster = try destination.connect()
     let streamed = destination.home.streamed(tables)
     let position = try cluster.snapshot(plan, streamed, readers: 0, isFirst: true).position
-    let feed = try cluster.feed(plan, streamed, from: position)
-    try target.prepareStop(plan, tables)
-    try target.stopWrites(plan, tables)
-    try target.resumeWrites(plan, tables)
-    _ = try feed.next(before: .max)
+    try cluster.prepareStop(plan, streamed)
+    try cluster.stopWrites(plan, streamed)
+    try cluster.resumeWrites(plan, streamed)
+    _ = try cluster.feed(plan, streamed, from: position).next(before: .max)
   }
 
   private func dropAll(_ cluster: PostgresDatabase) throws {

@@ -168,7 +168,7 @@ final class MySQLDatabase: Database {
   }
 
   func load(_ lines: [UInt8], into table: ImportedTable) throws {
-    try run(Array("INSERT INTO \(name(of: table)) (\(columnList(table))) VALUES ".utf8) + lines.dropLast())
+    try run(Array("INSERT INTO \(name(of: table)) (\(columnList(table))) VALUES ".utf8) + lines[..<(lines.count - 1)])
     try checkValuesWereKept(in: table)
   }
 
@@ -246,8 +246,19 @@ final class MySQLDatabase: Database {
     return false
   }
 
-  /// The cluster keeps the views of a renamed table only in the session that has renamed it.
-  var resumesOnlyOwnStop: Bool { !address.isSource }
+  /// If an open transaction or a name prevents the renames, the triggers stay.
+  func replaceStop(of cluster: PostgresDatabase, _ plan: ImportPlan, _ tables: [ImportedTable]) throws {
+    do { try stopRemaining(plan, tables) } catch let failure as ImportFailure {
+      guard failure.cause == .lock || failure.remedy != .retry else { throw failure }
+      return
+    }
+    try cluster.run("DROP SCHEMA IF EXISTS \(plan.ownName) CASCADE")
+  }
+
+  func stopRemaining(_ plan: ImportPlan, _ tables: [ImportedTable]) throws {
+    let names = Set(try texts("SHOW TABLES").joined())
+    try stopWrites(plan, tables.filter { names.contains($0.name) })
+  }
 
   func stopWrites(_ plan: ImportPlan, _ tables: [ImportedTable]) throws {
     // It may time out, or lose a deadlock with a writer of two tables.

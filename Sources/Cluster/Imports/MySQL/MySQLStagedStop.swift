@@ -65,7 +65,6 @@ extension MySQLDatabase {
     let lock = "\(plan.ownName) 2"
     let busy = "SELECT 1 FROM information_schema.processlist WHERE id = IS_USED_LOCK('\(lock)') AND command <> 'Sleep'"
     while try !texts(busy).isEmpty || !seizeLock(lock) { try sockets.sleep(milliseconds: 100) }
-    let names = Set(try texts("SHOW TABLES").joined())
-    try stopWrites(plan, tables(plan).filter { names.contains($0.name) })
+    try stopRemaining(plan, tables(plan))
   }
 }

@@ -235,9 +235,11 @@ final class PostgresDatabase: Database {
     try setTrigger(plan, refuses: false)
     // A statement fires only the triggers of the table that it names.
     let parents = try texts(
-      "SELECT inhrelid::regclass::text, inhparent::regclass::text FROM pg_inherits JOIN pg_class c ON c.oid = inhparent WHERE relkind IN ('p', 'r')"
+      "SELECT inhrelid::regclass::text, inhparent::regclass::text, relkind FROM pg_inherits JOIN pg_class c ON c.oid = inhparent WHERE relkind IN ('p', 'r')"
     )
     var names = try tables.flatMap(\.leaves).map { try text("SELECT \(literal(name(of: $0)))::regclass::text") }
+    // A table of MySQL's dialect is a leaf even if it has partitions.
+    names += parents.filter { $0[2] == "p" && names.contains($0[1]) }.map { $0[0] }
     while let row = parents.first(where: { names.contains($0[0]) && !names.contains($0[1]) }) { names.append(row[1]) }
     for name in names {
       // Otherwise it would not fire under session_replication_role = replica. A parent may have another owner.
@@ -316,7 +318,7 @@ final class PostgresDatabase: Database {
     try run("DROP SCHEMA IF EXISTS \(plan.ownName) CASCADE")
   }
 
-  var resumesOnlyOwnStop: Bool { false }
+  func replaceStop(of cluster: PostgresDatabase, _ plan: ImportPlan, _ tables: [ImportedTable]) {}
 
   func stagedStop(of tables: [ImportedTable]) -> (any StagedStop)? { nil }
 

@@ -17,11 +17,11 @@ struct DefinitionsVersion {
     switch event {
     case .transaction(.definitionsAdded(_, let events)): events.allSatisfy { isHarmless($0, image) }
     case .transaction, .stream, .noteRecorded, .schemaChange(.stated), .sequenceReserved, .sequenceValueSet: true
-    case .schemaCreated(let schema): schema.name.hasPrefix(ImportPlan.ownPrefix)
-    case .attachment(.set(let attachment)): attachment.trigger != nil && attachment.name.hasPrefix(ImportPlan.ownPrefix)
-    // The image lacks a schema that the same transaction has created. That creation is judged above.
-    case .function(.created(let function)), .function(.replaced(let function)):
-      function.name == "stop" && image.schemas[function.schemaID]?.name.hasPrefix(ImportPlan.ownPrefix) != false
+    case .node, .migration: true
+    case .attachment(.set(let attachment)):
+      attachment.isStatistics || attachment.trigger != nil && attachment.name.hasPrefix(ImportPlan.ownPrefix)
+    case .function(.replaced(let function)):
+      function.name == "stop" && image.schemas[function.schemaID]?.name.hasPrefix(ImportPlan.ownPrefix) == true
     default: false
     }
   }

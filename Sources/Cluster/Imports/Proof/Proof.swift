@@ -45,9 +45,7 @@ struct Proof {
   /// Proves all, catches up again, and records the proof, which begins the phase `cutting` or `reversing`.
   ///
   /// A difference pauses the import. Any other failure gives the cutover up.
-  static func beginCutover(_ replication: any Replication, comparePrivileges: () throws -> Void) throws -> (
-    Proof, Follower
-  ) {
+  static func beginCutover(_ replication: any Replication, comparePrivileges: () throws -> Void) throws -> Proof {
     let run = replication.run
     var proof: Proof
     let record: Import.Proof
@@ -58,10 +56,9 @@ struct Proof {
     } catch let failure as ImportFailure where failure.remedy == .retry {
       throw ImportFailure(failure.description, .askAgain)
     }
-    let follower = try replication.follower()
-    try run.follow(follower, in: replication.isBack ? .cut : .ready) { true }
+    try run.follow(replication.follower(), in: replication.isBack ? .cut : .ready) { true }
     try run.control.report(replication.isBack ? .reversing : .cutting, outcome: .proved(record))
-    return (proof, follower)
+    return proof
   }
 
   private mutating func compareRowsAfterMarker() throws -> Import.Proof {
@@ -107,10 +104,7 @@ struct Proof {
   func checkSchemaAgain() throws {
     let sender = replication.sender
     let now = try sender.schema(replication.plan, replication.tables)
-    // In MySQL's dialect, the cluster drops the views of the tables that it has stopped.
-    let changes = now.changes(since: schema).filter {
-      !(replication.isBack && $0.hasPrefix("view ") && now.objects[$0] == nil)
-    }
+    let changes = now.changes(since: schema)
     guard changes.isEmpty else { throw ImportFailure(Self.list(changes.map { "\($0) has changed since the proof" })) }
     if let table = try sender.unpublished(replication.plan, among: replication.tables) {
       throw failure(unpublished: table)

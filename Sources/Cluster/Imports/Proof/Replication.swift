@@ -13,7 +13,7 @@ protocol Replication {
 
   /// Opens another connection that writes rows as they are given.
   func connectReceiver() throws -> any Database
-  /// Only one can exist at a time.
+  /// Only one can exist at a time. Do not keep it across other work, because a server ends a stream that is not read.
   func follower() throws -> Follower
   func unpublishedTable() throws -> ImportedTable?
   /// Writes the marker into the sender's log, and then takes a snapshot there.
