@@ -119,7 +119,9 @@ extension MySQLDatabase: Provable {
       var row = row
       // MySQL writes a document in its own way, and the cluster as it was given.
       for place in documents {
-        guard let bytes = row[place], let value = try? JSONParser.parse(String(decoding: bytes, as: UTF8.self)) else {
+        guard let bytes = row[place],
+          let value = try? JSONParser.parseAcceptingZero(String(decoding: bytes, as: UTF8.self))
+        else {
           continue
         }
         row[place] = Array(value.asMySQLKeepsIt.text.utf8)
@@ -192,16 +194,18 @@ extension MySQLDatabase: Provable {
 }
 
 extension JSONValue {
-  /// MySQL keeps a number as a 64-bit integer or as a double. Numbers become strings that no document has.
+  /// MySQL keeps a number as a 64-bit integer or as a double. Numbers and strings become strings with different prefixes.
   fileprivate var asMySQLKeepsIt: JSONValue {
     switch self {
     case .number:
       let (digits, nearest) = (text, Double(text) ?? 0)
       let isInteger = Int64(digits) != nil || UInt64(digits) != nil
-      return .string("\0" + (isInteger ? digits : Int64(exactly: nearest).map { "\($0)" } ?? "\(nearest)"))
+      return .string("n" + (isInteger ? digits : Int64(exactly: nearest).map { "\($0)" } ?? "\(nearest)"))
     case .array(let elements): return .array(elements.map(\.asMySQLKeepsIt))
-    case .object(let members): return .object(members.map { Member(key: $0.key, value: $0.value.asMySQLKeepsIt) })
-    case .null, .boolean, .string: return self
+    case .object(let members):
+      return .object(normalizing: members.map { Member(key: $0.key, value: $0.value.asMySQLKeepsIt) })
+    case .string(let text): return .string("s" + text)
+    case .null, .boolean: return self
     }
   }
 }

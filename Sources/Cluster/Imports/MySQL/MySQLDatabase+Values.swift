@@ -13,8 +13,7 @@ extension MySQLDatabase {
       let lastDay = "coalesce(day(last_day(concat(left(\(name), 8), '01'))), 0)"
       return ("\(name) + 0 <> 0 AND mid(\(name), 9, 2) + 0 NOT BETWEEN 1 AND \(lastDay)", "an invalid date", .refused)
     case .label where column.hasEmptyLabel: return ("\(name) + 0 = 0", column.invalidValueText, .disguised)
-    case .text where column.type == "json":
-      return (#"instr(replace(\#(name), '\\\\', ''), '\\u0000') > 0"#, #"\u0000 in JSON"#, .refused)
+    case .text where column.type == "json": return nil
     case .text where column.characterSet.hasPrefix("utf8"):
       // The server accepts surrogates: ED, then A0 to BF.
       let bytes = "CAST(\(name) AS BINARY)"
