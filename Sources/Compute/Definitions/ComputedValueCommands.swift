@@ -55,7 +55,7 @@ struct ComputedValueCommands {
     }
     let image = session.image
     for index in image.leaves(of: id).flatMap({ image.indexes(of: $0.id) })
-    where image.isGuarded(index) && !Set(index.computedValues.map(\.number)).isDisjoint(with: values.map(\.number)) {
+    where image.needsGuard(index) && !Set(index.computedValues.map(\.number)).isDisjoint(with: values.map(\.number)) {
       try await checkIsUnique(index)
     }
   }

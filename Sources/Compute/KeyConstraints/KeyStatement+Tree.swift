@@ -24,7 +24,12 @@ extension KeyStatement {
       // New values have the types of the referenced columns, whose range may be larger.
       return (tree, key.columns.map { _ in 0 } + key.referencedColumns.map { parent.columns[$0 - 1].type.oid })
     case .index(let id, let purpose):
-      guard let index = image.indexes[id], let table = image.tables[index.tableID] else { break }
+      guard var index = image.indexes[id] else { break }
+      // A name and its oid may hash to different partitions.
+      while image.mixesNamesAndOIDs(index), let parent = index.parentID.flatMap({ image.indexes[$0] }) {
+        index = parent
+      }
+      guard let table = image.tables[index.tableID] else { break }
       return (try tree(purpose, index, table, image, parse), [])
     }
     throw SQLError(.undefinedObject, "the constraint was dropped").caused(by: .droppedConstraint)

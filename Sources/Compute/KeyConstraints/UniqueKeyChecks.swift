@@ -66,7 +66,7 @@ package struct UniqueKeyChecks {
     for part in BoundKeyStatement.batches(suspects, of: access.batchSize) {
       let query = index.statement(.findViolation, keys: part)
       var found = try await access.newestRows(of: query).first
-      if found != nil, access.image.isGuarded(index), !access.isRepeatableRead {
+      if found != nil, access.image.needsGuard(index), !access.isRepeatableRead {
         _ = try await lockRows(part, index)
         found = try await access.newestRows(of: query).first
       }
@@ -99,12 +99,16 @@ package struct UniqueKeyChecks {
     }
     guard key.nullsAreEqual else { return values.filter { !$0.contains(.null) } }
     if key.parts != nil { values = values.filter { $0.last != .null }.map { Array($0.dropLast()) } }
+    if access.image.mixesNamesAndOIDs(index) { return values }
     return index.isAlwaysUnique && !access.image.spansPieces(index) ? values.filter { $0.contains(.null) } : values
   }
 
   /// Those of the values that have at least this many entries; nil if no global index can tell.
   func values(_ values: [Value], withEntries count: Int, _ index: IndexDefinition) async throws(SQLError) -> [Value]? {
-    try await access.splitKeys(of: values, in: index).map { zip(values, $0).filter { $1.count >= count }.map(\.0) }
+    if access.image.mixesNamesAndOIDs(index) { return nil }
+    return try await access.splitKeys(of: values, in: index).map {
+      zip(values, $0).filter { $1.count >= count }.map(\.0)
+    }
   }
 
   /// The same number for values that can conflict. Others that share one only wait for each other.
@@ -114,13 +118,14 @@ package struct UniqueKeyChecks {
       (value[$0], types[$0])
     }
     .filter { PartitionHash.isReliable(for: $1) && $1.stored.oid != SQLType.timetz.oid }
+    .filter { !$1.holdsNames || !access.image.mixesNamesAndOIDs(index) }
     return PartitionHash.hash(
       hashed.map(\.0) + [.integer(Int64(index.id.rawValue))], types: hashed.map(\.1) + [.int8])
   }
 
   /// Locks values at their homes, if the index is guarded.
   func lock(_ values: [Value], _ index: IndexDefinition) async throws(SQLError) {
-    guard let table = access.image.tables[index.tableID], access.image.isGuarded(index) else { return }
+    guard let table = access.image.tables[index.tableID], access.image.needsGuard(index) else { return }
     try await access.lockValues(values.map { name(of: $0, index, table) }.sorted(), in: table)
   }
 

@@ -31,7 +31,17 @@ extension ClusterDecider {
     }
     guard level > decision.image.featureLevel else { return }
     let bringsEpochs = decision.image.featureLevel < FeatureLevel.epochs && level >= FeatureLevel.epochs
+    if decision.image.featureLevel < FeatureLevel.revisedFunctions, level >= FeatureLevel.revisedFunctions, storesOIDs {
+      // The planner reads it: see `Image.hasFormerOIDs`.
+      decision.emit(.settingChanged(name: "sql.former_oids", value: "on"))
+    }
     decision.emit(.featureLevelRaised(level))
     if bringsEpochs { try EpochDecider(decision).beginAll() }
+  }
+
+  private var storesOIDs: Bool {
+    decision.image.tables.values.contains { table in
+      table.columns.contains { $0.type.hasPart { $0 == .oid || $0.isRegistered } }
+    }
   }
 }

@@ -49,8 +49,6 @@ final class Analyzer: AnalyzerPart {
   /// Whether the query being analysed contains aggregates and window calls.
   var hasAggregates = false
   var hasWindows = false
-  /// Whether a cast may have changed the sign of an oid. See `findingSignedOIDs`.
-  var wrapsOIDs = false
   /// Whether the result is printed as a definition, and never runs.
   var isForDisplay = false
   /// See `Planner.keepsFormerFunctions`; also set within the expressions of an older index.

@@ -14,7 +14,7 @@ extension InsertPlanner {
   var indexedColumns: Set<Int> { EntryLayout.columns(below: table, analyzer.planner.image) }
 
   var hasGuardedKeys: Bool {
-    analyzer.planner.image.indexes(ofFamily: table.id).contains(where: analyzer.planner.image.isGuarded)
+    analyzer.planner.image.indexes(ofFamily: table.id).contains(where: analyzer.planner.image.needsGuard)
   }
 
   /// See `InsertPlan.guardedKeys`.

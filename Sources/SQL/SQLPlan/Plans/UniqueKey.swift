@@ -20,7 +20,7 @@ package struct UniqueKey: Sendable, Hashable {
   init(_ index: IndexDefinition, _ table: TableDefinition, isWritten: Bool, _ planner: Planner) throws(SQLError) {
     indexID = index.id
     nullsAreEqual = index.options.nullsAreEqual
-    if index.isAlwaysUnique, !index.options.hasOwnConflicts {
+    if index.isAlwaysUnique, !index.options.hasOwnConflicts, !planner.image.mixesNamesAndOIDs(index) {
       pieceColumn = planner.image.pieceKey(of: table.id).map { $0.column - 1 }
     }
     columns = index.parts.map { $0.column - 1 }
@@ -51,7 +51,7 @@ package struct UniqueKey: Sendable, Hashable {
     parts = try analyzer.writes.keyParameters(values + mark, condition, id: id, row: row)
   }
 
-  /// The keys of the table and its partitions that compute nodes guard (`Image.isGuarded`).
+  /// The keys of the table and its partitions that compute nodes guard (`Image.needsGuard`).
   ///
   /// - Parameter arbiter: only this index, and those of partitions that belong to it.
   static func guarded(of table: TableDefinition, arbiter: IndexDefinition? = nil, isWritten: Bool, _ planner: Planner)
@@ -60,7 +60,7 @@ package struct UniqueKey: Sendable, Hashable {
     let image = planner.image
     var keys: [UniqueKey] = []
     for leaf in image.leaves(of: table.id) {
-      for index in image.indexes(of: leaf.id) where image.isGuarded(index) {
+      for index in image.indexes(of: leaf.id) where image.needsGuard(index) {
         let ancestry = sequence(first: index) { $0.parentID.flatMap { image.indexes[$0] } }
         if arbiter == nil || ancestry.contains(where: { $0.id == arbiter?.id }) {
           keys.append(try UniqueKey(index, leaf, isWritten: isWritten, planner))

@@ -48,58 +48,23 @@ extension TypeResolver {
   // MARK: - The sign of an oid
 
   /// A cast between an oid and an integer, which reads the same 32 bits with or without a sign; nil for other casts.
+  /// A cluster with older oid columns keeps the sign, so that new values match the stored ones in keys, joins and groups.
   func oidCast(_ value: TypedExpression, to target: SQLType) -> TypedExpression? {
-    guard usesRevisions else { return nil }
+    guard usesRevisions, !planner.image.hasFormerOIDs else { return nil }
     let (source, isSigned) = (value.type, target == .int4)
     var implementation = isSigned ? Self.toSigned : Self.toUnsigned
     if source == .oidArray, target == .int4Array {
       implementation = .sqlite("pg_oids_to_int4")
     } else if source == .int4Array, target == .oidArray {
       implementation = Self.toUnsignedArray
-    } else if !(source == .int4 && target.isOID || source.isOID && isSigned || target == .int8 && mayBeSigned(value)) {
+    } else if !(source == .int4 && target.isOID || source.isOID && isSigned) {
       return nil
     }
     if case .constant(.integer(let number), _) = value {
-      if number < 0 { analyzer.wrapsOIDs = true }
       let bits = UInt32(truncatingIfNeeded: number)
       return .constant(.integer(isSigned ? Int64(Int32(bitPattern: bits)) : Int64(bits)), target)
     }
-    analyzer.wrapsOIDs = true
     return Self.converted(value, to: target, by: implementation)
-  }
-
-  /// Older versions stored a negative integer in an oid column with its sign. This lets a condition still find such rows.
-  func findingSignedOIDs(_ condition: TypedExpression) -> TypedExpression {
-    guard analyzer.wrapsOIDs, !analyzer.isForDisplay else { return condition }
-    let (test, operands) = (condition.mapChildren(findingSignedOIDs), condition.children)
-    guard test.type == .bool, (operands + Self.results(of: condition)).contains(where: Self.isWrapped),
-      let place = operands.firstIndex(where: mayBeSigned)
-    else { return test }
-    if case .call(let call) = test, call.signature.name == "=", operands.count == 2, !test.isVolatile {
-      // An index can search for both forms.
-      let other = operands[1 - place]
-      return .inList(operands[place], [other, Self.converted(other, to: .oid, by: Self.toSigned)], isNegated: false)
-    }
-    return test.mapChildren { mayBeSigned($0) ? Self.converted($0, to: $0.type, by: Self.toUnsigned) : $0 }
-  }
-
-  /// The select list of a subquery.
-  private static func results(of value: TypedExpression) -> [TypedExpression] {
-    guard case .subquery(let subquery) = value, case .select(let select) = subquery.query.body else { return [] }
-    return select.targets
-  }
-
-  private func mayBeSigned(_ value: TypedExpression) -> Bool {
-    value.type.isOID && !Self.isWrapped(value)
-      && value.relations.contains { if case .virtual = analyzer.rangeTable[$0].source { false } else { true } }
-  }
-
-  private static func isWrapped(_ value: TypedExpression) -> Bool {
-    switch value.unwrapped {
-    case .constant(.integer(let number), _): number > Int32.max
-    case .call(let call): [toUnsigned, toUnsignedArray].contains(call.signature.implementation)
-    default: false
-    }
   }
 
   private static let toUnsigned = FunctionImplementation.sqlite("pg_int4_to_oid")

@@ -85,7 +85,7 @@ struct TypeResolver: AnalyzerPart {
         .datatypeMismatch, "argument of \(clause) must be type boolean, not type \(expression.type.displayName)",
         at: location)
     }
-    return findingSignedOIDs(try coerce(expression, to: .bool, .assignment, at: location))
+    return try coerce(expression, to: .bool, .assignment, at: location)
   }
 
   private func coerceBase(

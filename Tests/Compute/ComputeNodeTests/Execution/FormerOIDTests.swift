@@ -1,0 +1,35 @@
+import EventLoop
+import Metadata
+import SQLTypes
+import Testing
+
+/// A cluster that had oid columns before feature level 22. Parameters supply the values as older versions stored them.
+@Suite(.stopsClusters) @LoopActor struct FormerOIDTests {
+  private func cluster() async throws -> SQLCluster {
+    let cluster = try await SQLCluster()
+    _ = try await cluster.metadata.append(
+      AppendRequest(principal: "test", commands: [.setSetting(name: "sql.former_oids", value: "on")]))
+    return cluster
+  }
+
+  @Test func `New oids match those that were stored with a sign`() async throws {
+    let cluster = try await cluster()
+    try await cluster.run("create table old (o oid primary key); create table new (o oid references old)")
+    try await cluster.run("insert into old values ($1)", [.integer(-1)])
+    #expect(await cluster.failure("insert into old values (-1)")?.sqlState == .uniqueViolation)
+    try await cluster.run("insert into new values (-1)")
+    #expect(try await cluster.query("select o from old join new using (o)") == [["4294967295"]])
+  }
+
+  @Test func `A key finds a composite value that was stored with a name`() async throws {
+    let cluster = try await cluster()
+    try await cluster.run("create type pair as (r regclass, n int)")
+    try await cluster.run("create table t (p pair primary key, v int)")
+    try await cluster.run("insert into t values ($1, 1)", [.text("(t,1)")])
+    try await cluster.run("insert into t values ('(t,2)', 2)")
+    #expect(await cluster.failure("insert into t values ('(t,1)', 3)")?.sqlState == .uniqueViolation)
+    #expect(await cluster.failure("update t set p = '(t,1)' where v = 2")?.sqlState == .uniqueViolation)
+    try await cluster.run("insert into t values ('(t,1)', 4) on conflict (p) do update set v = excluded.v")
+    #expect(try await cluster.query("select p::text, v from t order by v") == [["(t,2)", "2"], ["(t,1)", "4"]])
+  }
+}
