@@ -21,6 +21,7 @@ extension Query {
       select.from = select.from.map { $0.mapConditions { condition, _ in change(condition) } }
       (select.condition, select.having) = (select.condition.map(change), select.having.map(change))
       select.groupBy = select.groupBy.map(change)
+      select.rowOrder = select.rowOrder.map { $0.by(change($0.expression)) }
       query.body = .select(select)
     case .values(let rows): query.body = .values(rows.map { $0.map(change) })
     case .setOperation: break

@@ -16,6 +16,10 @@ struct ShardQueries {
   /// The tables in the order of `QueryPlan.relations`.
   let planned: [Int]
 
+  func with(_ rangeTable: RangeTable) -> ShardQueries {
+    ShardQueries(rangeTable: rangeTable, image: image, rules: rules, predicates: predicates, planned: planned)
+  }
+
   func placement(_ colocation: Colocation) -> Placement {
     Placement(
       relations: colocation.tables.compactMap(planned.firstIndex),

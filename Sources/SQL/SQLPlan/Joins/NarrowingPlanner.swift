@@ -114,11 +114,10 @@ struct NarrowingPlanner {
   /// The input whose first rows give the query's first rows. Each row of the result must come from one of its rows, whatever
   /// its other rows are.
   private func prefix() -> (input: Int, Narrowing.Prefix)? {
-    guard case .select(let select) = query.body, !select.hasWindows, let limit = query.limit?.planParameter,
-      query.offset == nil || query.offset?.planParameter != nil
+    guard case .select(let select) = query.body, query.allowsPrefix, let limit = query.limit?.planParameter
     else { return nil }
     if case .on = select.distinct { return nil }
-    let keys = query.orderBy.filter { !$0.expression.isRowIndependent }
+    let keys = (select.rowOrder.isEmpty ? query.orderBy : select.rowOrder).filter { !$0.expression.isRowIndependent }
     let preserved = select.from.filterable
     for (place, input) in inputs.enumerated() where preserved.contains(input.relation) {
       let (id, columns) = (input.relation, input.columns)
@@ -147,6 +146,14 @@ struct NarrowingPlanner {
 
   private func identifiesRow(_ columns: [Int], _ id: Int) -> Bool {
     estimates(id)?.hasUniqueKey(within: Set(columns.filter { rangeTable[id].columns[$0].isNotNull })) == true
+  }
+}
+
+extension Query {
+  /// Whether `FetchSchedule` can tell from the number of result rows that it has fetched enough.
+  var allowsPrefix: Bool {
+    guard case .select(let select) = body, !select.hasWindows else { return false }
+    return [limit, offset].allSatisfy { $0 == nil || $0?.planParameter != nil }
   }
 }
 

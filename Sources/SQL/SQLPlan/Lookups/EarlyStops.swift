@@ -8,7 +8,7 @@ struct EarlyStops {
   func queries(in root: Query) -> Set<Query> {
     var found: Set<Query> = []
     _ = rewriter.rewrite(root) { query, _ in
-      if let limit = query.limit, named(by: limit).isEmpty { found.formUnion(streamed(into: query)) }
+      found.formUnion(limited(by: query))
       query.forEachOwnExpression { value in
         value.visit(intoQueries: false) {
           if case .subquery(let test) = $0, test.kind == .exists { found.formUnion(streamed(into: test.query)) }
@@ -16,8 +16,21 @@ struct EarlyStops {
       }
       return nil
     }
-    if hasPrefix(root) { found.remove(root) }
+    // `FetchSchedule` needs no dry runs to fetch the first rows.
+    if root.allowsPrefix, !root.isVolatile(rewriter.rangeTable) { found.remove(root) }
     return found
+  }
+
+  /// The queries whose first rows a LIMIT takes.
+  func queriesUnderLimit(in root: Query) -> Set<Query> {
+    var (walker, found) = (QueryWalker(rangeTable: rewriter.rangeTable), Set<Query>())
+    walker.onQuery = { found.formUnion(limited(by: $0)) }
+    walker.walk(root)
+    return found
+  }
+
+  private func limited(by query: Query) -> [Query] {
+    if let limit = query.limit, named(by: limit).isEmpty { streamed(into: query) } else { [] }
   }
 
   /// Makes `min` or `max` over a join or a subquery read only the first row in the order of its column.
@@ -79,13 +92,6 @@ struct EarlyStops {
   private func bringsKeys(_ conjunct: TypedExpression, into query: Query) -> Bool {
     guard case .call(let call) = conjunct, call.signature.isNativeEquality else { return conjunct.hasSubquery }
     return conjunct.hasSubquery || !named(by: conjunct).isSubset(of: query.ownRelations)
-  }
-
-  /// Whether `FetchSchedule` can fetch the first rows. It needs no dry runs for that.
-  private func hasPrefix(_ root: Query) -> Bool {
-    guard case .select(let select) = root.body, !select.hasWindows else { return false }
-    return [root.limit, root.offset].allSatisfy { $0 == nil || $0?.planParameter != nil }
-      && !root.isVolatile(rewriter.rangeTable)
   }
 
   private func subquery(_ id: Int) -> Query? {

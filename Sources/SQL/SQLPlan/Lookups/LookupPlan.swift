@@ -25,6 +25,8 @@ struct TableLookup: Sendable {
   struct Page {
     var order: [MergeKey]
     var keepsTies: Bool
+    /// If so, even an unsorted page must be the beginning of each larger one. EXISTS takes any rows.
+    var isUnderLimit = false
   }
 
   /// For EXPLAIN.

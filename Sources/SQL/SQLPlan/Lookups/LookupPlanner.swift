@@ -50,12 +50,14 @@ struct LookupPlanner {
       .map { $0.isAnalyzed ? $0.rows : Self.assumedRows }
     guard sizes.contains(where: { $0 > Double(FetchSchedule.fewRows) }) else { return nil }
     let used = QueryParts(of: root, rewriter.rangeTable).usedColumns
+    let limited = Set(earlyStops.queriesUnderLimit(in: root).flatMap(\.ownRelations))
     var lookups: [TableLookup] = []
     var sources: [RangeTable.Source] = []
     for search in searches {
       let columns = used[search.relation]?.sorted() ?? []
       var arguments = LookupArguments(relation: search.relation, rangeTable: rewriter.rangeTable)
       lookups.append(try lookup(search, "l\(lookups.count)", columns, &arguments))
+      lookups[lookups.count - 1].page?.isUnderLimit = limited.contains(search.relation)
       guard arguments.values.count <= Self.maximumArguments else { return nil }
       sources.append(.lookup(sources.count, columns: columns, arguments: arguments.values))
     }

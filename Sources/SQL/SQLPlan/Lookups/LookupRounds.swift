@@ -193,21 +193,27 @@ package struct LookupRounds: Sendable {
         found[key] = merge(fetches, full: full, into: page)
         if !full.isEmpty { incomplete.insert(key) }
       } else {
-        found[key] = fetches.flatMap(\.rows)
+        let hasLimit = lookups.firstRows(key.lookup) != nil
+        found[key] = hasLimit ? Self.rowsAsReceived(fetches) : fetches.flatMap(\.rows)
       }
     }
     if missed.allSatisfy({ found[$0.key] == nil }) { budget = -1 }
   }
 
+  /// The ordinary plan has them in this order too, so OFFSET skips the same rows in both.
+  private static func rowsAsReceived(_ fetches: [Fetch]) -> [Int] { fetches.flatMap(\.rows).sorted() }
+
   /// The rows that no unfetched row precedes. A full fetch may have left out any row after its last one.
   private func merge(_ fetches: [Fetch], full: [Fetch], into page: TableLookup.Page) -> [Int] {
-    guard !page.order.isEmpty else { return fetches.flatMap(\.rows) }
+    guard page.isUnderLimit || !page.order.isEmpty else { return Self.rowsAsReceived(fetches) }
     func row(_ start: Int) -> [StoredValue] { Array(values[start..<start + fetches[0].columnCount]) }
     let precedes = page.order.isOrderedBefore
-    var rows = fetches.flatMap(\.rows).map { (start: $0, values: row($0)) }
-    if let end = full.compactMap(\.rows.last).map(row).min(by: precedes) {
-      rows.removeAll { page.keepsTies ? !precedes($0.values, end) : precedes(end, $0.values) }
+    let rows = Self.rowsAsReceived(fetches).map { (start: $0, values: row($0)) }.sorted {
+      precedes($0.values, $1.values)
     }
-    return rows.sorted { precedes($0.values, $1.values) }.map(\.start)
+    let lasts = Set(full.compactMap(\.rows.last))
+    guard let end = rows.firstIndex(where: { lasts.contains($0.start) }) else { return rows.map(\.start) }
+    let dropsTies = page.keepsTies && !page.order.isEmpty
+    return rows[...end].filter { !dropsTies || precedes($0.values, rows[end].values) }.map(\.start)
   }
 }

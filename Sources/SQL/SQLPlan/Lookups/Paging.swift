@@ -23,14 +23,16 @@ struct Paging {
     func ascending(_ value: TypedExpression) -> SortKey {
       SortKey(expression: value, isDescending: false, nullsFirst: true)
     }
+    func isMerged(_ key: SortKey) -> Bool {
+      if case .column(id, _, _) = key.expression { key.type.isMergedAsStored } else { false }
+    }
     let orders: [[SortKey]] =
       [query.orderBy.filter { !$0.expression.isRowIndependent }, select.groupBy.map(ascending)]
       + windows.map { $0.partitionBy.map(ascending) + $0.orderBy } + [rangeTable[id].scanOrder]
     let wanted = orders.first { !$0.isEmpty } ?? []
     var keys = Array(
       wanted.prefix { key in
-        guard case .column(id, _, _) = key.expression, key.type.isMergedAsStored else { return false }
-        return (!select.isGrouped || select.groupBy.contains(key.expression))
+        isMerged(key) && (!select.isGrouped || select.groupBy.contains(key.expression))
           && (select.distinct == .no || select.targets.contains(key.expression))
       })
     while !windows.allSatisfy({ $0.ignoresLaterRows(by: keys) }) {
@@ -43,8 +45,13 @@ struct Paging {
       guard !keys.isEmpty, select.having == nil, estimates.isAnalyzed, estimates.rows <= groups * NestedLoops.fewRows
       else { return nil }
     }
-    order = keys
-    keepsTies = keys.count < wanted.count || select.isGrouped || !windows.isEmpty || !rangeTable[id].scanOrder.isEmpty
+    // A window needs all peers of a row. Otherwise a page may end wherever the order of the rows allows.
+    let finer = Array(select.rowOrder.prefix(while: isMerged))
+    let isRefined = !finer.isEmpty && finer.starts(with: wanted) && (windows.isEmpty || wanted.isEmpty)
+    order = isRefined ? finer : keys
+    keepsTies =
+      keys.count < wanted.count || order.count < select.rowOrder.count || select.isGrouped || !windows.isEmpty
+      || !rangeTable[id].scanOrder.isEmpty
   }
 
   /// `(query) UNION ALL SELECT NULL WHERE pg_page_ended(lookup) LIMIT …`. OFFSET keeps outer conditions away from the marker.

@@ -39,10 +39,7 @@ struct JoinOrders {
   func order(of relations: [Int], in select: Select, sortedBy key: SortKey?, _ rangeTable: RangeTable) -> [Int] {
     guard relations.count > 1 else { return relations }
     if let fixed = order(of: select) { return fixed.filter(relations.contains) }
-    let current = ShardQueries(
-      rangeTable: rangeTable, image: shards.image, rules: shards.rules, predicates: shards.predicates,
-      planned: shards.planned)
-    return JoinCosts(select, joining: relations, current).cheapestOrder(
+    return JoinCosts(select, joining: relations, shards.with(rangeTable)).cheapestOrder(
       from: relations.first { key?.expression.relations == [$0] })
   }
 

@@ -66,7 +66,7 @@ struct KeepScanOrder {
     if select.isGrouped { return orderingGroups(query, select) }
     if sortsByFirstRows(query, select), case let keys = keys(select, after: query.orderBy, isWhole: true), !keys.isEmpty
     {
-      return overSortedRows(query, select, by: keys)
+      return rewriter.overSortedRows(query, select, by: keys)
     }
     let draws = query.ownExpressions.contains(where: \.drawsFromSeries)
     let needsSortedRows = select.hasWindows || draws
@@ -84,14 +84,14 @@ struct KeepScanOrder {
     {
       // ORDER BY has a whole key. If it has only columns, the scan follows it.
       let isScanned = query.orderBy.allSatisfy { if case .column = $0.expression { true } else { false } }
-      return overSortedRows(query, select, by: isScanned ? query.orderBy : scan)
+      return rewriter.overSortedRows(query, select, by: isScanned ? query.orderBy : scan)
     }
     guard !keys.isEmpty else { return query }
     guard select.distinct == .no else { return byFirstRows(query, select, keys) }
     if needsSortedRows || isComputedInOrder && query.orderBy.isEmpty,
       shared.isDisjoint(with: query.ownRelations)
     {
-      return overSortedRows(query, select, by: self.keys(select, after: []))
+      return rewriter.overSortedRows(query, select, by: self.keys(select, after: []))
     }
     query.orderBy += keys
     return query
@@ -132,7 +132,7 @@ struct KeepScanOrder {
       }
     }
     return select.outputs(query).contains(where: varies) || query.ownExpressions.contains(where: \.drawsFromSeries)
-      ? overSortedRows(query, select, by: keys) : query
+      ? rewriter.overSortedRows(query, select, by: keys) : query
   }
 
   /// What GROUP BY determines by equalities and primary keys. Shards can still group by these.
@@ -178,11 +178,21 @@ struct KeepScanOrder {
 
   /// DISTINCT returns each row where the scan first meets it.
   private func byFirstRows(_ query: Query, _ select: Select, _ keys: [SortKey]) -> Query {
-    guard query.orderBy.isEmpty, !select.hasWindows, !select.targets.contains(where: \.isVolatile),
+    guard !select.hasWindows, !select.targets.contains(where: \.isVolatile),
       shared.isDisjoint(with: query.ownRelations)
     else { return query }
+    if let first = query.orderBy.first {
+      // Ties must not depend on the number of fetched rows: see `BreakTies`.
+      guard query.limit != nil, query.ownRelations.count > 1, case .column = first.expression,
+        query.orderBy.allSatisfy(\.expression.isPushable),
+        !Set(select.targets).isSubset(of: query.orderBy.map(\.expression))
+      else { return query }
+      var sorted = select
+      sorted.rowOrder = query.orderBy + keys
+      return query.with(sorted)
+    }
     // The branch of an OR is too coarse to order groups by.
-    if case .caseWhen = keys[0].expression { return overSortedRows(query, select, by: keys) }
+    if case .caseWhen = keys[0].expression { return rewriter.overSortedRows(query, select, by: keys) }
     var grouped = select
     (grouped.groupBy, grouped.distinct) = (select.targets.filter { !$0.isRowIndependent }, .no)
     guard !grouped.groupBy.isEmpty else { return query }
@@ -198,24 +208,6 @@ struct KeepScanOrder {
     var result = query.with(grouped)
     result.orderBy = order
     return result
-  }
-
-  /// Groups, windows, variables and functions get their rows from a sorted subquery.
-  func overSortedRows(_ query: Query, _ select: Select, by keys: [SortKey]) -> Query {
-    let conjuncts = select.condition?.conjuncts ?? []
-    var outer = select
-    (outer.from, outer.condition) = ([], .all(conjuncts.filter(\.isVolatile)))
-    let columns = rangeTable.columns(in: query.with(outer).ownExpressions, of: Set(query.ownRelations))
-    guard !columns.isEmpty else { return query }
-    var rows = Query(Select(targets: columns, from: select.from, condition: .all(conjuncts.filter { !$0.isVolatile })))
-    rows.orderBy = keys
-    let id = rewriter.rangeTable.add(rows.fenced, name: "")
-    let result = rewriter.rangeTable.replace(in: query.with(outer)) { part in
-      columns.firstIndex(of: part).map { .column(relation: id, index: $0, part.type) }
-    }
-    guard case .select(var replaced) = result.body else { return query }
-    replaced.from = [.relation(id)]
-    return result.with(replaced)
   }
 
   /// The order of nested loops over the tables of FROM. Empty if none of them is split.

@@ -33,9 +33,7 @@ struct KeepSpelling {
     let shown = (extremes + lists).flatMap(\.arguments).filter(varies)
     guard !shown.isEmpty || select.groupBy.contains(where: varies) else { return nil }
     // The order for which SQLite looks for an index.
-    var wanted = select.groupBy.enumerated().map {
-      Self.key($1, isDescending: query.orderBy.count == select.groupBy.count && query.orderBy[$0].isDescending)
-    }
+    var wanted = select.groupOrder(in: query)
     if isDistinct, !query.orderBy.isEmpty { wanted = query.orderBy }
     if wanted.isEmpty, calls.count == 1, let call = extremes.first {
       wanted = call.arguments.map { Self.key($0, isDescending: call.signature.name == "max") }
@@ -52,7 +50,8 @@ struct KeepSpelling {
     guard case .select(let select) = query.body,
       order.shared.isDisjoint(with: query.ownRelations) || !select.outputs(query).contains(where: \.hasSubquery)
     else { return nil }
-    return order.overSortedRows(query, select, by: position.map { $0.by(columns[$0.expression] ?? $0.expression) })
+    return order.rewriter.overSortedRows(
+      query, select, by: position.map { $0.by(columns[$0.expression] ?? $0.expression) })
   }
 
   private static func key(_ value: TypedExpression, isDescending: Bool) -> SortKey {

@@ -25,9 +25,7 @@ struct LocalPlanner {
     }
     query = rewriter.rewrite(cut) { query, _ in Self.withoutPushedConditions(query, shards) }
     parts = QueryParts(of: query, rewriter.rangeTable)
-    self.shards = ShardQueries(
-      rangeTable: rewriter.rangeTable, image: shards.image, rules: shards.rules, predicates: shards.predicates,
-      planned: shards.planned)
+    self.shards = shards.with(rewriter.rangeTable)
   }
 
   /// The columns of such conditions then need not be fetched.
@@ -76,13 +74,23 @@ struct LocalPlanner {
           source: .virtual(relation, columns: shown, key: key)))
     }
     let tables = Dictionary(uniqueKeysWithValues: zip(order, inputs.map { SQLWriter.TableName.local($0.table) }))
-    var written = query
-    var writer = shards.writer(for: &written, at: .compute, tables: tables, usedColumns: parts.usedColumns)
+    var written = sortingRows()
+    var writer = shards.with(rangeTable).writer(
+      for: &written, at: .compute, tables: tables, usedColumns: parts.usedColumns)
     writer.replayedSites = replayedSites
     let text = try writer.query(written)
     var plan = LocalPlan(inputs: inputs, sql: text.plain, parameters: writer.parameters(of: text))
     if !shards.planned.isEmpty { plan.steps = LocalSteps(query, QueryEstimates(shards: shards)) }
     return plan
+  }
+
+  /// Writes out each `rowOrder`. This comes last, because the subquery hides the join from `Paging` and `NarrowingPlanner`.
+  private func sortingRows() -> Query {
+    guard parts.hasRowOrder else { return query }
+    return rewriter.rewrite(query) { query, _ in
+      guard case .select(let select) = query.body, !select.rowOrder.isEmpty else { return nil }
+      return rewriter.overSortedRows(query, select, by: select.rowOrder)
+    }
   }
 
   /// If no column of a relation is used, its rows still count.

@@ -11,10 +11,17 @@ struct QueryParts {
   private(set) var isVolatile = false
   /// Whether FROM has a function that returns one row.
   private(set) var hasSingleRows = false
+  private(set) var hasRowOrder = false
+  private(set) var hasWindows = false
 
   init(of query: Query, _ rangeTable: RangeTable) {
     var parts = self
     var walker = QueryWalker(rangeTable: rangeTable, entersIslands: false)
+    walker.onQuery = {
+      guard case .select(let select) = $0.body else { return }
+      if !select.rowOrder.isEmpty { parts.hasRowOrder = true }
+      if select.hasWindows { parts.hasWindows = true }
+    }
     walker.onRelation = { id in
       for key in rangeTable[id].scanOrder {
         if case .column(_, let index, _) = key.expression { parts.usedColumns[id, default: []].insert(index) }

@@ -37,8 +37,7 @@ final class QueryPlanner {
     }
     // MySQL reads all of a union before it joins it, and `KeepScanOrder` needs the join as it was written.
     if !isMySQL, written.entries.count > 3, rules.contains(.splitLimit), rules.contains(.lookUpRows) {
-      let rule = JoinBranches(rewriter: rewriter, root: query)
-      query = rewriter.rewrite(query) { query, _ in rule.apply(to: query) }
+      query = JoinBranches.apply(to: query, rewriter)
     }
     if ReadIndexValues.applies(to: written) {
       let rule = ReadIndexValues(rewriter: rewriter, planner: planner)
@@ -185,16 +184,17 @@ final class QueryPlanner {
           .map { reducingOuterJoins(of: $0, rewriter) }
       }
     }
-    if !isMySQL, parts.tables.count > 1, !parts.identifiesRows(rangeTable), isRepeatable {
-      let rule = BreakTies(rewriter: rewriter, predicates: collector.predicates)
-      query = rewriter.rewrite(query) { query, isRoot in rule.apply(to: query, isRoot: isRoot) }
-    }
     if rules.contains(.splitLimit), parts.tables.count > 1 {
       let rule = LimitBranches(rewriter: rewriter, shared: collector.shared)
       query = CommonTableMoves(rewriter: rewriter).storingCounts(in: query, where: rule.passesComputedCount)
       query = rewriter.rewrite(query) { query, _ in rule.apply(to: query) }
     }
     query = scanOrder(rewriter)?.apply(to: query) ?? query
+    if parts.tables.count > 1 || parts.hasWindows, !parts.identifiesRows(rangeTable), isRepeatable {
+      query = BreakTies(
+        rewriter: rewriter, predicates: collector.predicates, shared: collector.shared, isMySQL: isMySQL
+      ).apply(to: query)
+    }
     let merged = shards(rewriter.rangeTable)
     if let colocation = rewriter.colocation(of: query),
       let merge = try MergePlanner(

@@ -55,14 +55,14 @@ struct CommonTableMoves {
     return result
   }
 
-  /// Moves a LIMIT or OFFSET with a subquery into WITH, so that all its copies have one value.
+  /// Moves a LIMIT or OFFSET with a subquery or a volatile call into WITH, so that all its copies have one value.
   func storingCounts(in root: Query, where isCopied: (Query) -> Bool) -> Query {
     var lastID: Int?
     return rewriter.rewrite(root) { query, _ in
       guard isCopied(query) else { return nil }
       var result = query
       for clause in [\Query.limit, \Query.offset] {
-        guard let count = query[keyPath: clause], count.hasSubquery else { continue }
+        guard let count = query[keyPath: clause], count.hasSubquery || count.isVolatile else { continue }
         let id = (lastID ?? entries(of: root).tables.map(\.id).max() ?? 0) + 1
         lastID = id
         var table = CommonTableQuery(id: id, name: "", query: Query(Select(targets: [count])), isRecursive: false)

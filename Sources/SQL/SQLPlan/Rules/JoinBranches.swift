@@ -9,12 +9,25 @@ struct JoinBranches {
   let rewriter: Rewriter
   let root: Query
 
-  func apply(to query: Query) -> Query? {
+  static func apply(to root: Query, _ rewriter: Rewriter) -> Query {
+    let original = rewriter.rangeTable
+    let inlines = root.limit != nil && !root.commonTables.isEmpty && rewriter.rules.contains(.mergeSubqueries)
+    let rule = JoinBranches(
+      rewriter: rewriter, root: inlines ? CommonTableMoves(rewriter: rewriter).inlining(in: root) : root)
+    let joined = rewriter.rewrite(rule.root) { query, _ in rule.apply(to: query) }
+    guard rewriter.rangeTable.entries.count == original.entries.count else { return joined }
+    // No join was copied, so WITH stays as it was written.
+    rewriter.rangeTable = original
+    return root
+  }
+
+  private func apply(to query: Query) -> Query? {
     guard query.limit != nil, query.ownRelations.count > 1, case .select(let select) = query.body,
       let key = query.orderBy.first?.expression, case .column(let id, _, _) = key, select.from.filterable.contains(id),
       case .subquery(let union) = rewriter.rangeTable[id].source, !rewriter.rangeTable[id].isLateral,
       let branches = union.plainBranches, (2...Self.maximumBranches).contains(branches.count),
-      rewriter.readsPieces(union), !hasWith(union), isPlainJoin(query, select, union: id),
+      rewriter.readsPieces(union), !hasWith(union), !union.isVolatile(rewriter.rangeTable),
+      isPlainJoin(query, select, union: id),
       EarlyStops(rewriter: rewriter, predicates: [:]).isIndexed(key),
       branches.allSatisfy({ $0.columns.map(\.type) == union.columns.map(\.type) })
     else { return nil }
@@ -25,11 +38,7 @@ struct JoinBranches {
     let all = joins.dropFirst().reduce(joins[0]) {
       Query(body: .setOperation(.union, isAll: true, left: $0, right: $1), columns: $0.columns, outputRelation: output)
     }
-    let source = rewriter.rangeTable.add(all, name: "")
-    let moved = columns.enumerated().map { ($1, TypedExpression.column(relation: source, index: $0, $1.type)) }
-    return query.with(Select(targets: select.targets, from: [.relation(source)])).mapExpressions {
-      $0.replacing(Dictionary(uniqueKeysWithValues: moved))
-    }
+    return rewriter.reading(columns, from: all, in: query.with(Select(targets: select.targets)))
   }
 
   private func hasWith(_ query: Query) -> Bool {
@@ -43,7 +52,8 @@ struct JoinBranches {
     let conditions = select.from.flatMap(\.conditions) + (select.condition?.conjuncts ?? [])
     return select.distinct == .no && !select.isGrouped && !select.hasWindows && !query.hasRightOrFullJoin
       && query.ownRelations.allSatisfy { if case .table = rangeTable[$0].source { true } else { $0 == union } }
-      && (conditions + select.outputs(query)).allSatisfy(\.isPushable) && !query.isVolatile(rangeTable)
+      && (conditions + query.orderBy.map(\.expression)).allSatisfy(\.isPushable)
+      && (select.targets.allSatisfy(\.isPushable) || RepeatableQuery(root, rangeTable, pushed: []) != nil)
       && QueryWalker.outerRelations(of: query, rangeTable).isEmpty
       && !QueryParts(of: root, rangeTable).identifiesRows(rangeTable)
       && PredicateCollector(rangeTable: rangeTable, query: root, rules: []).shared.isDisjoint(with: query.ownRelations)

@@ -36,14 +36,15 @@ struct LimitBranches {
     }
     guard case .setOperation(.union, isAll: true, _, _) = union.body else { return false }
     let counts = Query(Select(targets: [query.limit, query.offset].compactMap(\.self)))
-    let parts = QueryParts(of: counts, rewriter.rangeTable)
-    return !parts.isVolatile && !parts.mustStayLocal && rewriter.readsPieces(union)
+    return !QueryParts(of: counts, rewriter.rangeTable).mustStayLocal && rewriter.readsPieces(union)
       && shared.isDisjoint(with: query.ownRelations)
       && QueryWalker.outerRelations(of: query, rewriter.rangeTable).isEmpty
   }
 
   private func computedCount(_ query: Query) -> TypedExpression? {
-    guard let limit = query.limit, passesComputedCount(query) else { return nil }
+    guard let limit = query.limit, passesComputedCount(query),
+      [limit, query.offset].allSatisfy({ $0?.isVolatile(rewriter.rangeTable) != true })
+    else { return nil }
     guard let offset = query.offset else { return limit }
     let skipped = TypedExpression.coalesce([offset, .constant(.integer(0), .int8)], .int8)
     return .call(.init(signature: Self.sum, arguments: [limit, skipped], type: .int8))

@@ -66,6 +66,29 @@ final class Rewriter {
     }
   }
 
+  /// Groups, windows, variables and functions get their rows from a sorted subquery.
+  func overSortedRows(_ query: Query, _ select: Select, by keys: [SortKey]) -> Query {
+    let conjuncts = select.condition?.conjuncts ?? []
+    var outer = select
+    (outer.from, outer.rowOrder, outer.condition) = ([], [], .all(conjuncts.filter(\.isVolatile)))
+    let columns = rangeTable.columns(in: query.with(outer).ownExpressions, of: Set(query.ownRelations))
+    guard !columns.isEmpty else { return query }
+    var rows = Query(Select(targets: columns, from: select.from, condition: .all(conjuncts.filter { !$0.isVolatile })))
+    rows.orderBy = keys
+    return reading(columns, from: rows.fenced, in: query.with(outer))
+  }
+
+  /// Gives a SELECT without FROM a subquery that returns the columns which it names.
+  func reading(_ columns: [TypedExpression], from rows: Query, in query: Query) -> Query {
+    let id = rangeTable.add(rows, name: "")
+    let result = rangeTable.replace(in: query) { part in
+      columns.firstIndex(of: part).map { .column(relation: id, index: $0, part.type) }
+    }
+    guard case .select(var replaced) = result.body else { return query }
+    replaced.from = [.relation(id)]
+    return result.with(replaced)
+  }
+
   /// Adds a query that shards run, and returns its columns.
   func addIsland(_ query: Query) -> (node: FromNode, columns: [TypedExpression]) {
     let id = rangeTable.add(query, name: "", isIsland: true)

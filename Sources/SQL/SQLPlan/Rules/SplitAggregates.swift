@@ -16,6 +16,7 @@ struct SplitAggregates {
     }
     if select.distinct == .all, !select.isGrouped, !select.hasWindows, !select.targets.contains(where: \.isVolatile) {
       (select.groupBy, select.distinct) = (select.targets.filter { !$0.isRowIndependent }, .no)
+      select.rowOrder = []
     }
     let grouped = query.with(select)
     let aggregates = grouped.ownExpressions.flatMap(\.aggregates).withoutRepeats

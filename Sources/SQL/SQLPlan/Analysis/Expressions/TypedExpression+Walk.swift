@@ -156,6 +156,7 @@ extension Query {
       if let condition = select.condition { action(condition) }
       if let having = select.having { action(having) }
       for key in select.groupBy { action(key) }
+      for key in select.rowOrder { action(key.expression) }
     case .values(let rows): for row in rows { for value in row { action(value) } }
     case .setOperation: break
     }
