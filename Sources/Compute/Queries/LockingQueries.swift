@@ -17,6 +17,8 @@ import WriteRequests
 extension QueryExecution {
   /// How long NOWAIT and SKIP LOCKED wait for a whole tablet, whose holder may be a single statement.
   private static let patienceMilliseconds = 200
+  /// A statement that waits in one tablet while it holds another's gaps can deadlock, so it first tries this often without waiting.
+  private static let triesWithGaps = 4
 
   /// A query that calls routines runs to its end at once: they must not run while the session does something else. Only a
   /// cursor can compute its rows later.
@@ -234,9 +236,7 @@ extension QueryExecution {
         guard case .merge(let fragments, _) = query, fragments.count > 1, locks.wait == .block else {
           return try await read()
         }
-        if let rows = try await engine.writer.ifRowsAreFree(read) { return rows }
-        try await lockInOrder(plan, parameters, scope)
-        return try await read()
+        return try await lockingInOrder(of: plan, parameters, scope, read)
       } catch {
         // A shard keeps the rows that it locks in memory. If they are too many, they are read first and locked in slices.
         guard case .failed(let failure) = error, failure.sqlState == .programLimitExceeded, !skips else { throw error }
@@ -253,8 +253,20 @@ extension QueryExecution {
     return try await reading.readUntilLocked(query, plan, locks, write: write, scope)
   }
 
+  /// Runs a body that locks the query's rows in several tablets. If one is not free, it first waits for them in the query's order.
+  package func lockingInOrder<Value>(
+    of plan: QueryPlan, _ parameters: [StoredValue], _ scope: StatementScope,
+    _ body: () async throws(AttemptFailure) -> Value
+  ) async throws(AttemptFailure) -> Value {
+    for _ in 0..<(session.transaction?.mayLockGaps == true ? Self.triesWithGaps : 1) {
+      if let value = try await engine.writer.ifRowsAreFree(body) { return value }
+      try await lockInOrder(plan, parameters, scope)
+    }
+    return try await body()
+  }
+
   /// Locks the rows that the query finds now, in its order. Others may have changed them by then.
-  package func lockInOrder(_ plan: QueryPlan, _ parameters: [StoredValue], _ scope: StatementScope)
+  private func lockInOrder(_ plan: QueryPlan, _ parameters: [StoredValue], _ scope: StatementScope)
     async throws(AttemptFailure)
   {
     var unlocked = plan

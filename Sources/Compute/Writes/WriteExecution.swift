@@ -138,16 +138,16 @@ package final class WriteExecution {
     let (bound, beginning) = try await finder.needed(among: all, probes)
     defer { extendLifetime(beginning) }
     let fragments = try await failingAsync { () throws(SQLError) in try await self.fragments(bound, beginning) }
+    var isRepeated = false
     func send() async throws(AttemptFailure) {
+      if exchange(&isRepeated, with: true) {
+        outcome = WriteOutcome(returning: outcome.rows?.columnCount ?? 0, checks: plan.checks, session)
+      }
       try await writer.shards(scope).send(
         fragments, &outcome, mayCommit: mayCommit && plan.checks == nil && bound.count == all.count)
     }
-    if fragments.count > 1, let search = plan.lockOrder.first {
-      if try await writer.ifRowsAreFree(send) != nil { return }
-      outcome = WriteOutcome(returning: outcome.rows?.columnCount ?? 0, checks: plan.checks, session)
-      try await queries.lockInOrder(search, parameters, scope)
-    }
-    try await send()
+    guard fragments.count > 1, let search = plan.lockOrder.first else { return try await send() }
+    try await queries.lockingInOrder(of: search, parameters, scope, send)
   }
 
   /// The fragments of an UPDATE or DELETE, with the values of their parameters.
