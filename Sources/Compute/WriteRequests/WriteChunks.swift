@@ -15,8 +15,8 @@ package struct WriteFragment {
   var isInsert: Bool
   /// See `InsertPlan.numbersRows`.
   var isNumbered: Bool
-  /// The rows that it deletes go to another partition or piece.
-  var movesRows: Bool
+  /// The rows that it deletes go to another partition or piece, or an update has deleted the rows that it inserts.
+  package var movesRows: Bool
   /// See `ShardFragment.leavesPartition`.
   package var leavesPartition = false
   /// See `ShardFragment.locksGaps`.

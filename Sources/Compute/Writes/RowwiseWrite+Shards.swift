@@ -192,7 +192,13 @@ extension RowwiseWrite {
   {
     guard let insertion = plan.insertion else { return [] }
     var fragments = try await writes.routed(insertion, changes.compactMap(\.new), parameters, indexValues: indexValues)
-    if changes.first?.event == .update { fragments = fragments.map { $0.moving(changes, at: $0.positions) } }
+    if changes.first?.event == .update {
+      fragments = fragments.map { $0.moving(changes, at: $0.positions) }
+      // Older shards would take these rows for departed ones.
+      for place in fragments.indices where session.image.featureLevel >= FeatureLevel.mysqlExpressions {
+        fragments[place].movesRows = true
+      }
+    }
     var sent = WriteOutcome(columnCount: plan.table.columns.count, checks: insertion.checks)
     if isChecked, let known = keys.removeValue(forKey: .insert) { sent.keys = known }
     try await send(fragments, &sent)

@@ -57,6 +57,31 @@ struct SearchLockTests {
     await fixture.finish()
   }
 
+  @Test("Searches wait behind an update that a younger search has overtaken")
+  func overtakenUpdate() async throws {
+    try await start()
+    let (older, younger, updater) = (try fixture.begin(), try fixture.begin(), try fixture.begin())
+    func awaitBlocker(_ id: TransactionName) async throws {
+      while fixture.engine.locks[updater]?.wait?.blockers.contains(id) != true { try await loopSleep(milliseconds: 1) }
+    }
+    #expect(try await search("DELETE FROM t1", amount: 5, in: older) == 0)
+    let update = Task {
+      try await fixture.write("UPDATE t1 SET amount = 5 WHERE id = 1", 1, in: updater, locksRows: true)
+    }
+    try await awaitBlocker(older)
+    #expect(try await search("DELETE FROM t1", amount: 5, in: younger) == 0)
+    await fixture.engine.rollback(older)
+    try await awaitBlocker(younger)
+    let late = try fixture.begin(TransactionOptions(lockTimeoutMilliseconds: -1))
+    let failure = await #expect(throws: EngineFailure.self) { try await search("DELETE FROM t1", amount: 5, in: late) }
+    #expect(failure?.error.sqlState == .lockNotAvailable)
+    #expect(try await searchAlone("DELETE FROM t1", amount: 7) == 1)
+    #expect(try await search("UPDATE t1 SET name = 'x'", amount: 5, in: younger) == 0)
+    await fixture.engine.rollback(younger)
+    #expect(try await update.value == 1)
+    await fixture.finish()
+  }
+
   @Test("Only an update that makes a row match waits for a search")
   func laterWrites() async throws {
     try await start()

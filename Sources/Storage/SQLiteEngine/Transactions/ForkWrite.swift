@@ -71,6 +71,9 @@ struct ForkWrite: Sendable {
     }
   }
 
+  /// For rows that an update moves here. Any of their columns may have changed.
+  mutating func countInsertsAsUpdates() { if footprint.inserts { footprint.updatedColumns = ColumnMask(bits: .max) } }
+
   private mutating func findLocks(_ fragment: ShardFragment, on connection: TabletConnection) throws(EngineFailure) {
     let locking = try connection.rowLocking()
     self.locking = locking

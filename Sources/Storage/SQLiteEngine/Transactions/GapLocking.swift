@@ -10,7 +10,7 @@ import StorageModel
 /// `GapTrial` tells whether changes fall into a statement's gaps. Whoever comes second waits: the change, or the statement.
 @LoopActor
 struct GapLocking {
-  /// A statement waits, without looking, for an open transaction that has made a watched insert and has more changes than this.
+  /// A transaction with more changes than this in a tablet is assumed to conflict, where a trial would have to apply them all.
   static let examinedBytes = 4 << 20
 
   private let engine: SQLiteEngine
@@ -40,7 +40,7 @@ struct GapLocking {
     guard fragment.tablets.count == 1, writers(of: fragment.watchedWrites(in: tablet), in: tablet).isEmpty, claim()
     else { return false }
     transaction.view(of: tablet).holdsLocks = true
-    if !engine.gapLocks.covers(fragment, transaction.id) {
+    if !engine.gapLocks.covers(fragment, session, transaction) {
       engine.gapLocks.add(fragment, session, for: transaction)
     }
     return true
@@ -57,7 +57,7 @@ struct GapLocking {
   func lock(_ fragment: ShardFragment, _ session: ShardSession, readAfter ended: Int) async throws(EngineFailure)
     -> Bool
   {
-    guard !engine.gapLocks.covers(fragment, transaction.id) else { return true }
+    guard !engine.gapLocks.covers(fragment, session, transaction) else { return true }
     let tablets = fragment.distinctTablets
     for tablet in tablets {
       // This also keeps out writes that lock the whole tablet, which look at no gaps.
@@ -119,14 +119,14 @@ struct GapLocking {
     guard let view = other.views[tablet] else { return false }
     // The update may be waiting for this transaction's earlier gaps.
     if let update = view.overtakenUpdate, !engine.gapLocks.hasLock(before: gap, on: tablet),
-      await GapTrial(update.changes, update.footprint, in: tablet, engine).disturbed([gap])?.isEmpty == false
+      await GapTrial(update.changes, update.footprint, in: tablet, by: other, engine).disturbed([gap])?.isEmpty == false
     {
       return true
     }
     if other.isSealed { return true }
     guard view.own.mark > 0 else { return false }
     if view.footprint.inserts, gap.watched.inserts, view.own.all.count > Self.examinedBytes { return true }
-    return await GapTrial(view.own, view.footprint, in: tablet, engine).disturbed([gap])?.isEmpty != true
+    return await GapTrial(view.own, view.footprint, in: tablet, by: other, engine).disturbed([gap])?.isEmpty != true
   }
 
   /// Waits for the first transaction into whose gaps a statement's rows fall. False if there is none; no turn of the
@@ -148,9 +148,11 @@ struct GapLocking {
       // New rows seldom need the transaction's earlier changes, which may be many.
       let own = transaction.view(of: tablet).own
       var found: [GapLocks.Lock]?
-      for var changes in footprint.updatedColumns.isEmpty ? [OwnChanges(), own] : [own] where found == nil {
+      let hasSelfJoin = gaps.contains { $0.statement?.fragment.tablets.count { $0.id == tablet } ?? 0 > 1 }
+      for var changes in footprint.updatedColumns.isEmpty && !hasSelfJoin ? [OwnChanges(), own] : [own]
+      where found == nil {
         changes.append(written.changes, columnCount: written.columnCount)
-        found = await GapTrial(changes, footprint, in: tablet, engine).disturbed(gaps)
+        found = await GapTrial(changes, footprint, in: tablet, by: transaction, engine).disturbed(gaps)
       }
       if let stop = transaction.stop { throw EngineFailure(error: stop) }
       // If they do not fit the newest rows, a commit has come between, and the statement runs again.

@@ -16,6 +16,8 @@ struct GapLocks {
     let statement: TransactionReads.Statement?
     /// In the tablet under which it is listed.
     var watched = WriteFootprint()
+    /// Changes that the statement has seen were rolled back, so its marks may now stand for other changes.
+    fileprivate var hasStaleMarks = false
   }
 
   /// Each watched write of another transaction runs them all twice. Beyond this number, one lock on all gaps takes their place.
@@ -24,24 +26,35 @@ struct GapLocks {
   private var locks: [TabletID: [Lock]] = [:]
   private(set) var lastNumber = 0
 
-  /// Whether the owner's locks cover the fragment.
-  func covers(_ fragment: ShardFragment, _ owner: TransactionName) -> Bool {
-    fragment.tabletIDs.allSatisfy { tablet in
-      locks[tablet]?.contains {
+  /// Whether the transaction's locks cover the fragment.
+  @LoopActor
+  func covers(_ fragment: ShardFragment, _ session: ShardSession, _ transaction: EngineTransaction) -> Bool {
+    let owner = transaction.id
+    return fragment.tabletIDs.allSatisfy { tablet in
+      let last = locks[tablet]?.last {
         $0.owner == owner
           && ($0.statement.map { $0.fragment == fragment } ?? $0.watched.contains(fragment.watchedWrites(in: tablet)))
-      } == true
+      }
+      guard let last, let statement = last.statement else { return last != nil }
+      guard fragment.isSameSearch(in: session, as: statement.session) else { return false }
+      return fragment.testsRowsIndependently
+        || !last.hasStaleMarks && statement.marks == Self.marks(of: transaction, for: fragment)
     }
+  }
+
+  @LoopActor
+  private static func marks(of transaction: EngineTransaction, for fragment: ShardFragment) -> [TabletID: Int] {
+    var marks: [TabletID: Int] = [:]
+    for tablet in fragment.tablets {
+      if let mark = transaction.views[tablet.id]?.own.mark, mark > 0 { marks[tablet.id] = mark }
+    }
+    return marks
   }
 
   /// Locks the gaps in all tablets of the fragment.
   @LoopActor @discardableResult
   mutating func add(_ fragment: ShardFragment, _ session: ShardSession, for transaction: EngineTransaction) -> Lock {
-    let owner = transaction.id
-    var marks: [TabletID: Int] = [:]
-    for tablet in fragment.tablets {
-      if let mark = transaction.views[tablet.id]?.own.mark, mark > 0 { marks[tablet.id] = mark }
-    }
+    let (owner, marks) = (transaction.id, Self.marks(of: transaction, for: fragment))
     lastNumber += 1
     let isFull = fragment.tabletIDs.contains { locks[$0]?.count { $0.owner == owner } ?? 0 >= Self.maximumPerTablet }
     var lock = Lock(
@@ -79,6 +92,14 @@ struct GapLocks {
   /// For a statement, or a try of one, that is undone. Gaps outlast a client's ROLLBACK TO, as each statement has a savepoint.
   mutating func removeAll(of owner: TransactionName, at savepoint: UInt32) {
     remove { $0.owner == owner && $0.savepoint == savepoint }
+  }
+
+  /// The owner has rolled its changes in the tablet back to the mark.
+  mutating func noteRollback(by owner: TransactionName, in tablet: TabletID, to mark: Int) {
+    for (place, lock) in (locks[tablet] ?? []).enumerated()
+    where lock.owner == owner && lock.statement?.marks[tablet] ?? 0 > mark {
+      locks[tablet]![place].hasStaleMarks = true
+    }
   }
 
   private mutating func remove(where isGone: (Lock) -> Bool) {

@@ -1,6 +1,7 @@
 import Coordination
 import EventLoop
 import Metadata
+import SQLTypes
 import StorageEngine
 import StorageModel
 
@@ -13,20 +14,25 @@ struct GapTrial {
   /// The rows that a statement finds.
   private struct Found {
     var count: UInt64 = 0
-    /// Their locks' names. Empty if they are very many, or if the compute node locks them.
+    /// Their locks' names. Empty if they are very many, or if it locks only rows of other tablets.
     var names: [Int] = []
   }
 
   private let engine: SQLiteEngine
   private let tablet: TabletID
-  private var changes: LargeBytes
+  private let writer: EngineTransaction
+  private let changes: OwnChanges
   private let footprint: WriteFootprint
   /// Transactions that nobody else knows. Both see the same commits.
   private let before: EngineTransaction
   private let after: EngineTransaction
 
-  init(_ changes: OwnChanges, _ footprint: WriteFootprint, in tablet: TabletID, _ engine: SQLiteEngine) {
-    (self.engine, self.tablet, self.changes, self.footprint) = (engine, tablet, changes.all, footprint)
+  init(
+    _ changes: OwnChanges, _ footprint: WriteFootprint, in tablet: TabletID, by writer: EngineTransaction,
+    _ engine: SQLiteEngine
+  ) {
+    (self.engine, self.tablet, self.changes, self.footprint) = (engine, tablet, changes, footprint)
+    self.writer = writer
     before = EngineTransaction(id: TransactionName([]), options: TransactionOptions(isRepeatableRead: true))
     after = EngineTransaction(id: before.id, options: before.options)
     before.snapshot = engine.history.present
@@ -44,43 +50,93 @@ struct GapTrial {
     guard (try? await engine.forks(of: [tablet], after).value()) != nil else { return nil }
     var found: [GapLocks.Lock] = []
     for gap in gaps where engine.gapLocks.isHeld(gap, on: tablet) {
-      var isDisturbed = try? await disturbs(gap)
-      if isDisturbed != true, let trial = withEarlierChanges(of: gap), let result = try? await trial.disturbs(gap) {
-        isDisturbed = result
-      }
-      if isDisturbed != false { found.append(gap) }
+      if await disturbs(gap) { found.append(gap) }
     }
     return found
   }
 
-  /// Without its transaction's earlier changes, a statement may find other rows, as with LIMIT, or fail on a unique value that they freed.
-  private func withEarlierChanges(of gap: GapLocks.Lock) -> GapTrial? {
-    guard let mark = gap.statement?.marks[tablet], let earlier = engine.transactions[gap.owner]?.views[tablet]?.own,
-      mark <= earlier.mark, earlier.definitions.isEmpty, earlier.sizeBytes(before: mark) <= GapLocking.examinedBytes
-    else { return nil }
-    var trial = GapTrial(earlier.prefix(mark, followedBy: changes), footprint, in: tablet, engine)
-    trial.before.views[tablet] = TabletView(earlier.prefix(mark))
-    trial.changes = changes
-    return trial
+  /// In doubt, true.
+  private func disturbs(_ gap: GapLocks.Lock) async -> Bool {
+    guard let statement = gap.statement else { return true }
+    // It can fail without its transaction's earlier changes, for example on a unique value that they freed.
+    let plain = try? await changesResult(of: statement, watching: gap.watched)
+    if let plain, plain || statement.fragment.testsRowsIndependently { return plain }
+    guard let trial = withEarlierChanges(for: statement, of: gap.owner) else { return true }
+    guard trial.before !== before else { return plain ?? true }
+    do throws(EngineFailure) { return try await trial.changesResult(of: statement, watching: gap.watched) } catch {
+      // If both transactions have changed the same row, its lock makes the writer wait.
+      return error.error.sqlState == .serializationFailure ? plain ?? true : true
+    }
   }
 
-  private func disturbs(_ gap: GapLocks.Lock) async throws(EngineFailure) -> Bool {
-    guard let statement = gap.statement else { return true }
-    if footprint.inserts, gap.watched.inserts {
-      let former = try await engine.digest(of: statement, in: before)
-      if try await engine.digest(of: statement, in: after) != former { return true }
+  /// Adds the changes that the statement has seen, and the writer's changes in the statement's other tablets. Returns this trial if
+  /// there are none, and nil if they are too large or alter a table.
+  private func withEarlierChanges(for statement: TransactionReads.Statement, of owner: TransactionName) -> GapTrial? {
+    let trial = GapTrial(changes, footprint, in: tablet, by: writer, engine)
+    var hasAny = false
+    for id in statement.fragment.distinctTablets {
+      var written = id == tablet ? changes : OwnChanges()
+      if id != tablet, let view = writer.views[id], view.footprint.overlaps(statement.fragment.watchedWrites(in: id)) {
+        guard !writer.isSealed, view.own.canBeTried(upTo: view.own.mark) else { return nil }
+        (written, hasAny) = (view.own, true)
+      }
+      // The owner has fewer changes than the mark if it has undone the statement, or is committing.
+      if let seen = engine.transactions[owner]?.views[id]?.own,
+        case let mark = min(seen.mark, statement.marks[id] ?? 0), mark > 0
+      {
+        guard seen.canBeTried(upTo: mark) else { return nil }
+        trial.before.views[id] = TabletView(seen.prefix(mark))
+        (written, hasAny) = (seen.prefix(mark, followedBy: written.all), true)
+      }
+      trial.after.views[id] = TabletView(written)
     }
-    guard footprint.updatedColumns.overlaps(gap.watched.updatedColumns) else { return false }
+    return hasAny ? trial : self
+  }
+
+  private func changesResult(of statement: TransactionReads.Statement, watching watched: WriteFootprint)
+    async throws(EngineFailure) -> Bool
+  {
+    if footprint.inserts, watched.inserts, try await changesDigest(of: statement) { return true }
+    guard footprint.updatedColumns.overlaps(watched.updatedColumns) else { return false }
+    guard statement.fragment.isWrite || !statement.fragment.rowLocks.isEmpty else {
+      return try await addsRows(toUnlocked: statement)
+    }
     let found = try await rows(of: statement, in: after)
     guard found.count > 0 else { return false }
     guard !found.names.isEmpty else { return try await rows(of: statement, in: before).count < found.count }
     var names = Set(found.names)
     // With LIMIT, it may also find an unchanged row in place of one that no longer matches.
-    if changes.count <= ChangeFormat.pieceBytes {
-      names.formIntersection(try await engine.locks(of: changes, in: tablet).rows.map(\.name))
-    }
+    if let changed = try await changedRows() { names.formIntersection(changed.map(\.name)) }
     guard !names.isEmpty else { return false }
     return try await !names.isSubset(of: rows(of: statement, in: before).names)
+  }
+
+  private func changesDigest(of statement: TransactionReads.Statement) async throws(EngineFailure) -> Bool {
+    let former = try await engine.digest(of: statement, in: before)
+    return try await engine.digest(of: statement, in: after) != former
+  }
+
+  /// nil if they are very many.
+  private func changedRows() async throws(EngineFailure) -> [TabletLocks.Row]? {
+    changes.all.count <= ChangeFormat.pieceBytes ? try await engine.locks(of: changes.all, in: tablet).rows : nil
+  }
+
+  /// For a query whose rows the compute node locks. With LIMIT, a changed row can displace another, and leave the count as it was.
+  private func addsRows(toUnlocked query: TransactionReads.Statement) async throws(EngineFailure) -> Bool {
+    guard let keys = try await changedRows().map({ KeyMatches($0) }) else { return try await changesDigest(of: query) }
+    func run(in trial: EngineTransaction) async throws(EngineFailure) -> (count: Int, matches: KeyMatches) {
+      var (count, matches) = (0, keys)
+      try await engine.read(query.fragment, trial, query.session).finish {
+        count += $0.count
+        matches.add($0, columnCount: query.fragment.resultColumns)
+        return true
+      }
+      return (count, matches)
+    }
+    let found = try await run(in: after)
+    guard found.count > 0 else { return false }
+    let former = try await run(in: before)
+    return found.count > former.count || !found.matches.isSubset(of: former.matches)
   }
 
   private func rows(of statement: TransactionReads.Statement, in trial: EngineTransaction) async throws(EngineFailure)
@@ -96,10 +152,17 @@ struct GapTrial {
     var (found, batches) = (Found(), [EncodedRows]())
     try await engine.read(fragment, trial, statement.session).finish {
       found.count += UInt64($0.count)
-      if !fragment.rowLocks.isEmpty { batches.append($0) }
+      batches.append($0)
       return true
     }
     found.names = try await engine.locks(for: batches, fragment)[tablet]?.map(\.name) ?? []
     return found
+  }
+}
+
+extension OwnChanges {
+  @LoopActor
+  fileprivate func canBeTried(upTo mark: Int) -> Bool {
+    definitions.isEmpty && sizeBytes(before: mark) <= GapLocking.examinedBytes
   }
 }

@@ -36,8 +36,10 @@ extension SQLiteEngine {
     for (tablet, view) in transaction.views {
       let mark = view.own.mark
       view.rollback(toSavepoint: savepoint)
+      guard view.own.mark < mark else { continue }
+      gapLocks.noteRollback(by: id, in: tablet, to: view.own.mark)
       // Its statements have seen the changes that are gone now, and rows that are no longer locked.
-      if transaction.options.isSerializable, view.own.mark < mark { transaction.reads.add(nil, of: [tablet]) }
+      if transaction.options.isSerializable { transaction.reads.add(nil, of: [tablet]) }
     }
     gapLocks.removeAll(of: id, at: savepoint)
     if let mark = transaction.lockMarks.returnTo(savepoint) { tabletLocks.restoreRows(to: mark, of: .transaction(id)) }

@@ -165,6 +165,7 @@ struct TabletWrite {
         try await waitForCause(of: failure, in: fragment, session)
         continue
       }
+      if fragment.movesRows { written.countInsertsAsUpdates() }
       var (areAsRun, lastGap) = (true, 0)
       let checks = engine.hasLockedWhole(tablet, transaction) ? [] : Check.allCases
       for check in checks where effort(of: check, written, fragment) != .nothing {
@@ -214,7 +215,7 @@ struct TabletWrite {
       }
       let stands = try await lock(
         rows, fragment, seen: seen, isRepeated: isRepeated, areAll: ownsRows && written.pieces.isEmpty)
-      if stands, fragment.movesRows {
+      if stands, fragment.movesRows, !written.footprint.inserts {
         let move: RowMove = fragment.leavesPartition ? .toPartition : .toPiece
         view.movedRows.merge(rows.map { ($0.name, move) }) { $1 }
       }

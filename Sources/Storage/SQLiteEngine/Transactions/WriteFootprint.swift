@@ -51,6 +51,15 @@ extension ShardFragment {
     tablets.count == 1 && parameterRows <= 1 && rowLocks.count <= 1 && tablets[0].isSearchedByUniqueKey
   }
 
+  /// Whether it finds a row regardless of all other rows. A query may have a join or LIMIT, but a write has neither.
+  var testsRowsIndependently: Bool { isWrite && tablets.count == 1 || searchesByUniqueKey }
+
+  /// Whether it finds the same rows in both sessions. MySQL's NOW() changes with each statement.
+  func isSameSearch(in session: ShardSession, as other: ShardSession) -> Bool {
+    session.settings == other.settings
+      && (session.statementTimeMicroseconds == other.statementTimeMicroseconds || !sql.contains("_timestamp("))
+  }
+
   /// The changes that its gap lock has to examine.
   func watchedWrites(in id: TabletID) -> WriteFootprint {
     var watched = WriteFootprint(inserts: locksGaps)

@@ -162,6 +162,16 @@ def a_mysql_update_that_waits_for_a_gap_leaves_its_row_free():
     assert rows(first, "table flag") == [(1, 1, 2)]
 
 
+def mysql_inserts_of_the_next_number_take_turns():
+    first.execute("create table ticket (k int primary key); insert into ticket values (1)")
+
+    def insert(_):
+        with pymysql.connect(host="127.0.0.1", port=port + 4, user="abc", password="abc", database="conflicts", autocommit=True) as db:
+            return sum(db.cursor().execute("insert into ticket select max(k) + 1 from ticket") for _ in range(10))
+    assert list(pool.map(insert, range(4))) == [10, 10, 10, 10]
+    assert rows(first, "select count(*), max(k) from ticket") == [(41, 41)]
+
+
 def rows_that_exclude_each_other_wait():
     first.execute("""
         create extension if not exists btree_gist;
@@ -187,4 +197,5 @@ copies_of_a_mirror_table_stay_alike()
 rows_that_exclude_each_other_wait()
 a_mysql_statement_that_has_waited_takes_effect_as_a_whole_and_once()
 a_mysql_update_that_waits_for_a_gap_leaves_its_row_free()
+mysql_inserts_of_the_next_number_take_turns()
 first.execute("drop schema conflicts cascade")
