@@ -164,9 +164,10 @@ def a_mysql_update_that_waits_for_a_gap_leaves_its_row_free():
 
 def mysql_inserts_of_the_next_number_take_turns():
     first.execute("create table ticket (k int primary key); insert into ticket values (1)")
+    options = {"host": "127.0.0.1", "port": port + 4, "user": "abc", "password": "abc", "database": "conflicts"}
 
     def insert(_):
-        with pymysql.connect(host="127.0.0.1", port=port + 4, user="abc", password="abc", database="conflicts", autocommit=True) as db:
+        with pymysql.connect(**options, autocommit=True) as db:
             return sum(db.cursor().execute("insert into ticket select max(k) + 1 from ticket") for _ in range(10))
     assert list(pool.map(insert, range(4))) == [10, 10, 10, 10]
     assert rows(first, "select count(*), max(k) from ticket") == [(41, 41)]
