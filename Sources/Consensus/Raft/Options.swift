@@ -7,6 +7,9 @@ package struct Options: Sendable, Equatable {
   package var electionTimeoutMilliseconds: UInt64 = 250
   /// The election timeout grows with the measured round trip (`Latency`) up to this; 0: nothing is measured.
   package var maximumElectionTimeoutMilliseconds: UInt64 = 0
+  /// If this exceeds the election timeout: how long followers keep a silent leader, and a leader its silent followers,
+  /// while their connections stay open. It does not delay elections after a start or a crash.
+  package var failoverTimeoutMilliseconds: UInt64 = 0
   /// How long a voter must reach more members than the leader before the leader hands over to it (`Reach`); 0: never.
   package var partialPartitionMilliseconds: UInt64 = 0
   /// When there is a reason not to wait for the timeout (the connection to the leader broke, an election was lost), the

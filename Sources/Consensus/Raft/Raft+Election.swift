@@ -12,7 +12,7 @@ extension Raft {
   var hasLiveLeader: Bool {
     if role == .leader { return true }
     guard let leaderID, let contact = lastLeaderContact else { return false }
-    let patience = leaderID == brokenLeaderID ? silenceOfBroken : electionTimeoutMilliseconds
+    let patience = leaderID == brokenLeaderID ? silenceOfBroken : failoverTimeoutMilliseconds
     return now < max(contact + patience, rest.trustedUntil)
   }
 
@@ -22,7 +22,8 @@ extension Raft {
   /// Resets the election timeout after hearing from the leader.
   mutating func expectLeader() {
     (lastLeaderContact, rest) = (now, Rest())
-    electionDeadline = now + (leaderID == brokenLeaderID ? silenceOfBroken + promptWait() : electionWait())
+    let grace = failoverTimeoutMilliseconds - electionTimeoutMilliseconds
+    electionDeadline = now + (leaderID == brokenLeaderID ? silenceOfBroken + promptWait() : grace + electionWait())
   }
 
   /// When this node last had contact with the quorum: a follower with its leader, a leader with a majority. nil: never
@@ -144,7 +145,12 @@ extension Raft {
   }
 
   mutating func becomeFollower(term: UInt64, leader: NodeID?) {
-    if role == .leader { abandonLeadership() }
+    if role == .leader {
+      if term > hardState.term {
+        leadershipLoss = transfer?.reason ?? .newerTerm(lateMilliseconds: recentStallMilliseconds)
+      }
+      abandonLeadership()
+    }
     if role != .follower { electionDeadline = now + electionWait() }
     if term > hardState.term { setHardState(HardState(term: term)) }
     (role, rest) = (.follower, Rest())

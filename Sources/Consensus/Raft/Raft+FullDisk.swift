@@ -9,7 +9,7 @@ extension Raft {
     isDiskFull = isFull
     if isFull {
       if role == .leader {
-        handOver()
+        handOver(.fullDisk)
       } else if role != .follower {
         becomeFollower(term: hardState.term, leader: nil)
       }

@@ -27,6 +27,8 @@ struct Stopwatch: Sendable {
   var round: (number: UInt64, start: UInt64)?
   /// The election that this node times.
   var election: (term: UInt64, start: UInt64)?
+  /// How late a leader's heartbeat last was, and when it was sent.
+  var stall: (milliseconds: UInt64, end: UInt64) = (0, 0)
   /// When the peak is next lowered.
   var decayDeadline: UInt64 = 0
 }
@@ -39,6 +41,11 @@ extension Raft {
       min(3 * UInt64(latency.peakMilliseconds), options.maximumElectionTimeoutMilliseconds))
   }
 
+  /// How long followers keep a leader that is silent but connected.
+  @inline(__always) var failoverTimeoutMilliseconds: UInt64 {
+    max(electionTimeoutMilliseconds, options.failoverTimeoutMilliseconds)
+  }
+
   /// How long a due write may make no progress before the disk counts as stalled. A leader without a disk serves nobody
   /// and steps down; another one leads within two election timeouts.
   var stalledWriteMilliseconds: UInt64 { electionTimeoutMilliseconds * 3 / 2 }
@@ -49,6 +56,22 @@ extension Raft {
   }
 
   private var measuresLatency: Bool { options.maximumElectionTimeoutMilliseconds > 0 }
+
+  /// A leader that was stalled has asked nothing meanwhile, so its followers get a whole timeout to answer. Followers that
+  /// were already silent get none, or an overloaded leader would never notice that it is cut off.
+  mutating func noteLateHeartbeat() {
+    guard measuresLatency, now >= heartbeatDeadline + options.heartbeatMilliseconds else { return }
+    stopwatch.stall = (now - heartbeatDeadline, now)
+    if isFollowed(at: heartbeatDeadline) { quorumCheckDeadline = now + electionTimeoutMilliseconds }
+  }
+
+  /// The length of a leader's stall that may have caused an election just now; 0: there was none.
+  var recentStallMilliseconds: UInt64 {
+    let (noted, end) = stopwatch.stall
+    let longest = max(
+      now - min(now, heartbeatDeadline), now < end + options.maximumElectionTimeoutMilliseconds ? noted : 0)
+    return longest >= options.heartbeatMilliseconds ? longest : 0
+  }
 
   /// Times the round that starts now, unless an earlier one is being timed. A late heartbeat counts from when it was due.
   mutating func timeRound() {

@@ -20,6 +20,11 @@ extension Raft {
     recordDisks()
   }
 
+  mutating func stepDown(_ reason: LeadershipLoss) {
+    becomeFollower(term: hardState.term, leader: nil)
+    leadershipLoss = reason
+  }
+
   /// Steps down: appended entries stay and must be written, requests that need leadership are refused.
   mutating func abandonLeadership() {
     writeUnflushed()
@@ -36,7 +41,10 @@ extension Raft {
     let isReckless = options.mutants.contains(.leadsWithHungDisk)
     let stalled =
       max(writes.stalledMilliseconds(at: now), options.diskGraceMilliseconds) - options.diskGraceMilliseconds
-    if stalled >= stalledWriteMilliseconds, !isReckless { return handOver() }
+    if stalled >= stalledWriteMilliseconds, !isReckless {
+      return handOver(.stalledDisk(milliseconds: writes.stalledMilliseconds(at: now)))
+    }
+    noteLateHeartbeat()
     if now >= quorumCheckDeadline + options.heartbeatMilliseconds, !isLateTickExcused {
       // This node itself was delayed: process messages that arrived meanwhile first.
       isLateTickExcused = true
@@ -44,11 +52,7 @@ extension Raft {
     } else if now >= quorumCheckDeadline {
       isLateTickExcused = false
       quorumCheckDeadline = now + electionTimeoutMilliseconds
-      let oldest = now - min(now, electionTimeoutMilliseconds)
-      let isFollowed = configuration.hasQuorum { member in
-        member == id || (slot(of: member).map { progress[$0].lastContactMilliseconds >= oldest } ?? false)
-      }
-      if !isFollowed { return becomeFollower(term: hardState.term, leader: nil) }
+      if !isFollowed(at: now) { return stepDown(.noQuorum(silentMilliseconds: now - (contactMilliseconds ?? now))) }
     }
     if let transfer, now >= transfer.deadline {
       abandonTransfer()
@@ -58,6 +62,16 @@ extension Raft {
       heartbeatDeadline = now + options.heartbeatMilliseconds
       // A leader whose disk hangs must not prevent an election (etcd #13527).
       if stalled < electionTimeoutMilliseconds || isReckless { startRound() }
+    }
+  }
+
+  /// Whether a quorum had answered recently enough at that time.
+  func isFollowed(at time: UInt64) -> Bool {
+    configuration.hasQuorum { member in
+      guard let slot = slot(of: member) else { return member == id }
+      let contact = progress[slot].lastContactMilliseconds
+      return contact + electionTimeoutMilliseconds >= time
+        || (progress[slot].isConnected && max(contact, rest.endedAt) + options.failoverTimeoutMilliseconds > time)
     }
   }
 

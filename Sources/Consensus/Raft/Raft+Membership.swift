@@ -6,6 +6,7 @@
 struct Transfer: Sendable {
   var target: NodeID
   var deadline: UInt64
+  var reason: LeadershipLoss
 }
 
 extension Raft {
@@ -48,13 +49,13 @@ extension Raft {
       // The others must learn from this leader that the change is committed, before it steps down.
       writeUnflushed()
       for slot in progress.indices { replicate(to: slot) }
-      guard let target = furthestVoter else { return becomeFollower(term: hardState.term, leader: nil) }
-      startTransfer(to: target)
+      guard let target = furthestVoter else { return stepDown(.removed) }
+      startTransfer(to: target, .removed)
     }
   }
 
-  mutating func startTransfer(to target: NodeID) {
-    transfer = Transfer(target: target, deadline: now + electionTimeoutMilliseconds)
+  mutating func startTransfer(to target: NodeID, _ reason: LeadershipLoss) {
+    transfer = Transfer(target: target, deadline: now + electionTimeoutMilliseconds, reason: reason)
     lease.isGivenUp = true
     isReplicationDue = true
     continueTransfer()
@@ -66,7 +67,7 @@ extension Raft {
       return
     }
     send(.timeoutNow, to: transfer.target)
-    if !configuration.isVoter(id) { becomeFollower(term: hardState.term, leader: nil) }
+    if !configuration.isVoter(id) { stepDown(.removed) }
   }
 
   /// The target did not take over in time.
@@ -74,7 +75,7 @@ extension Raft {
     if let transfer { effects.append(.transferAbandoned(to: transfer.target)) }
     transfer = nil
     if !configuration.isVoter(id), configurationIndex <= commitIndex {
-      becomeFollower(term: hardState.term, leader: nil)
+      stepDown(.removed)
     }
   }
 
@@ -84,13 +85,13 @@ extension Raft {
     guard let target, target != id, configuration.voters.contains(target), slot(of: target) != nil else {
       return effects.append(.refused(.membership(.notMember(wanted))))
     }
-    startTransfer(to: target)
+    startTransfer(to: target, .transfer)
   }
 
   /// Steps down at once; tells the most up-to-date voter to take over without waiting for a timeout.
-  mutating func handOver() {
+  mutating func handOver(_ reason: LeadershipLoss) {
     if let target = furthestVoter { send(.timeoutNow, to: target) }
-    becomeFollower(term: hardState.term, leader: nil)
+    stepDown(reason)
   }
 
   private var furthestVoter: NodeID? {

@@ -45,6 +45,6 @@ extension Raft {
     guard now - since >= max(options.partialPartitionMilliseconds, 3 * electionTimeoutMilliseconds),
       progress[slot].matchIndex + options.promotionLagEntries >= commitIndex
     else { return }
-    startTransfer(to: follower)
+    startTransfer(to: follower, .partialPartition)
   }
 }

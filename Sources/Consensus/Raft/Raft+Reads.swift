@@ -54,6 +54,7 @@ extension Raft {
   /// Asks all members for confirmation; also serves as the heartbeat.
   mutating func startRound() {
     reads.round += 1
+    noteLateHeartbeat()
     timeRound()
     (roundMilliseconds, heartbeatDeadline) = (now, now + options.heartbeatMilliseconds)
     if options.spareIntervalMilliseconds > 0, progress.contains(where: { $0.nextIndex <= terms.lastIndex }) {

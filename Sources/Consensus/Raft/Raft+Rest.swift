@@ -32,8 +32,8 @@ extension Raft {
       return endRest()
     }
     guard rest.isResting, let leaderID, let contact = lastLeaderContact else { return }
-    let timeout = electionTimeoutMilliseconds
-    // A third of the configured timeout, and all that slow round trips have added to it.
+    let timeout = failoverTimeoutMilliseconds
+    // A third of the shortest timeout, and all that slow round trips or the operator have added to it.
     let patience = options.electionTimeoutMilliseconds / 3 + timeout - options.electionTimeoutMilliseconds
     rest.isResting = false
     rest.trustedUntil = min(
@@ -62,7 +62,7 @@ extension Raft {
     guard milliseconds <= options.restMilliseconds, leaderID != brokenLeaderID, promised == nil else {
       return .heartbeatResponse(round: round)
     }
-    (rest.isResting, rest.trustedUntil) = (true, now + milliseconds + electionTimeoutMilliseconds)
+    (rest.isResting, rest.trustedUntil) = (true, now + milliseconds + failoverTimeoutMilliseconds)
     electionDeadline += milliseconds
     return .restAgreed(round: round)
   }

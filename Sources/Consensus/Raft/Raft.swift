@@ -33,6 +33,8 @@ package struct Raft: Sendable, ~Copyable {
   package internal(set) var hardState: HardState
   /// The term's leader, if known.
   package internal(set) var leaderID: NodeID?
+  /// Why this node last stopped leading.
+  package internal(set) var leadershipLoss: LeadershipLoss?
   /// The last entry known to be committed.
   package internal(set) var commitIndex: UInt64
   /// The last entry that the shell was told to apply.

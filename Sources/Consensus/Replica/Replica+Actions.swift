@@ -54,6 +54,9 @@ extension Replica {
     case .readFailed(let token, let failure), .changeFailed(let token, let failure):
       waiters.take(token)(error(of: failure))
     case .roleChanged(let role, let term, let leader):
+      if statistics.role == .leader, let loss = core.raft.leadershipLoss {
+        logger.warning("this member no longer leads: \(loss)")
+      }
       statistics.roleChanged(role, term: term, leader: leader)
       logger.info(
         "\(role.rawValue) in term \(term), leader \(leader.map { "\($0)" } ?? "unknown")",

@@ -23,7 +23,7 @@ package struct ReplicaStatistics: Sendable {
   /// Start time: wall clock, microseconds.
   package let startedMicroseconds = Loop.wallClockMicroseconds()
 
-  private var role = Role.follower
+  private(set) var role = Role.follower
   private var term: UInt64 = 0
   private var leader: NodeID?
 

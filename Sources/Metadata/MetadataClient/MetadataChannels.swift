@@ -7,6 +7,8 @@ import RPC
 final class MetadataChannels {
   private let configured: [MetadataEndpoint]
   private let file: String?
+  /// A storage node's loop must not wait for the disk, because it sends heartbeats. Commands write the file before they exit.
+  private let fileWriter: WorkerThread?
   private let tls: TLSConfiguration?
   private var channels: [MetadataEndpoint: RPCChannel] = [:]
   // Those in the image, then those configured.
@@ -21,6 +23,7 @@ final class MetadataChannels {
     let remembered = configuration.endpointsFile.map(EndpointFile.read) ?? []
     configured = remembered + configuration.endpoints.filter { !remembered.contains($0) }
     file = configuration.endpointsFile
+    fileWriter = if case .replica? = configuration.summaryReader { WorkerThread(name: "meta-nodes") } else { nil }
     known = configured
     // The nodes in the file belonged to the group when it was written.
     current = remembered.isEmpty ? known.count : remembered.count
@@ -86,7 +89,10 @@ final class MetadataChannels {
     guard all != known || (!named.isEmpty && current != named.count) else { return }
     known = all
     current = named.isEmpty ? all.count : named.count
-    if let file, !named.isEmpty { EndpointFile.write(named, to: file) }
+    if let file, !named.isEmpty {
+      let write: @Sendable () -> Void = { EndpointFile.write(named, to: file) }
+      if let fileWriter { fileWriter.post(write) } else { write() }
+    }
     for (endpoint, channel) in channels where !all.contains(endpoint) && endpoint != leader {
       channel.close()
       channels[endpoint] = nil

@@ -61,6 +61,8 @@ package struct ClusterLayout: Codable, Hashable, Sendable {
   /// Per compute node; nil: the default.
   package var maxConnections: Int?
   package var computeLoops: Int?
+  /// For the storage nodes of a quick start; nil: the default.
+  package var failoverTimeoutMilliseconds: UInt64?
   /// These come from a description: where supervisors listen, the classes of shards by their numbers, and the highest
   /// number that a node has had.
   package var name: String?
@@ -74,6 +76,7 @@ package struct ClusterLayout: Codable, Hashable, Sendable {
     case lastNodeID = "last_node_id"
     case maxConnections = "max_connections"
     case computeLoops = "compute_loops"
+    case failoverTimeoutMilliseconds = "failover_timeout_ms"
     case clusterID = "cluster_id"
   }
 

@@ -30,6 +30,7 @@ package struct NodeCommandLine {
     case "storage":
       line += ["--data", directory.dataDirectory(process.name), "--shard", "\(process.shard ?? 0)"] + metadata
       line += members(of: process)
+      if let timeout = layout.failoverTimeoutMilliseconds { line += ["--failover-timeout-ms", "\(timeout)"] }
     case "compute":
       line += ["--data", directory.dataDirectory(process.name)] + metadata
       line += ["--postgres", "\(process.host):\(process.postgresPort ?? 0)"]

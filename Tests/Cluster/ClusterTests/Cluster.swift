@@ -14,10 +14,15 @@ final class Cluster {
   let data = temporaryPath("cluster")
   let ports: Ports
   private var isRunning = false
+  /// A busy machine stalls processes for longer than the default timeout, and a failover rolls transactions back.
+  private var failoverOptions = ["--failover-timeout-ms", "3000"]
 
   /// Starts 13 nodes and returns when psql can connect. Compute nodes have two loops, as on a machine with several cores.
-  init() throws {
+  ///
+  /// - Parameter failsOverQuickly: for tests that pause a shard's leader or its majority.
+  init(failsOverQuickly: Bool = false) throws {
     ports = try .free()
+    if failsOverQuickly { failoverOptions = [] }
     try start()
   }
 
@@ -65,7 +70,7 @@ final class Cluster {
 
   func start() throws {
     showWarningsOnFailure()
-    try kunlog(["quickstart", "--data", data, "--detach", "--compute-loops", "2"] + portOptions)
+    try kunlog(["quickstart", "--data", data, "--detach", "--compute-loops", "2"] + failoverOptions + portOptions)
     isRunning = true
   }
 

@@ -48,7 +48,7 @@ extension SecondLane {
 
     @Test("What was acknowledged survives kill -9 of one process of each role in turn, and each comes back")
     func killOne() throws {
-      let cluster = try Cluster()
+      let cluster = try Cluster(failsOverQuickly: true)
       _ = try cluster.query("CREATE TABLE t (id int PRIMARY KEY, v text) WITH (shard = 1)")
       var acknowledged = 0
       for victim in ["meta-1", "storage-1-1", "compute-1", "manager-1", "meta-2", "storage-1-2"] {

@@ -69,7 +69,7 @@ extension FirstLane {
       "A replica whose disk is lost is made anew from the others; what would lose the majority is refused, with what to do"
     )
     func rebuild() throws {
-      let cluster = try Cluster()
+      let cluster = try Cluster(failsOverQuickly: true)
       let data = ["--data", cluster.data]
       _ = try cluster.query(
         "CREATE TABLE t (id int PRIMARY KEY, v text) WITH (shard = 1); CREATE INDEX t_v ON t (v); "

@@ -148,7 +148,7 @@ final class ShardFixture {
       },
       dataDirectory: "\(directory)/\(place)", host: TestAddress.host, port: ports[place])
     configuration.tune = { [snapshotLogBytes] replica in
-
+      replica.raft.failoverTimeoutMilliseconds = 3000
       replica.seed = UInt64(place)
       replica.snapshotLogBytes = snapshotLogBytes
       replica.keptEntries = 10

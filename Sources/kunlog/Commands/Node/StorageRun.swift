@@ -40,6 +40,8 @@ struct StorageRun: RoleCommand {
 
   @OptionGroup var memory: MemoryOption
 
+  @OptionGroup var failover: FailoverOption
+
   func validate() throws {
     guard join != !member.isEmpty else {
       throw ValidationError(
@@ -73,7 +75,10 @@ struct StorageRun: RoleCommand {
       clusterID: try node.cluster(), shardID: ShardID(rawValue: shard), nodeID: NodeID(rawValue: node.nodeID),
       members: member.map { .init(id: NodeID(rawValue: $0.id), host: $0.endpoint.host, port: $0.endpoint.port) },
       dataDirectory: data, host: listen.host, port: listen.port, name: node.name, tls: node.tls,
-      tune: { [mayBegin = !node.existing] in $0.mayBegin = mayBegin })
+      tune: { [mayBegin = !node.existing, timeout = failover.milliseconds] in
+        $0.mayBegin = mayBegin
+        $0.raft.failoverTimeoutMilliseconds = timeout ?? 0
+      })
     let endpoints = try MetadataEndpoint.list(metadata)
     let name = node.name
     try await NodeProcess.run(node, role: "storage") { [tls = node.tls] fail in

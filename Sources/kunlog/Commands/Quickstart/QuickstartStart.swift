@@ -48,6 +48,8 @@ struct QuickstartStart: AsyncParsableCommand {
     help: "Port of the web console (default: 5400, or a free port if 5400 is in use); 0 disables the console.")
   var consolePort: UInt16?
 
+  @OptionGroup var failover: FailoverOption
+
   @Flag(name: .long, help: .hidden)
   var supervise = false
 
@@ -57,7 +59,8 @@ struct QuickstartStart: AsyncParsableCommand {
       try await QuickstartPreparation(
         directory: directory, nodePort: nodePort, postgresPort: postgresPort, mysqlPort: mysqlPort,
         metricsPort: metricsPort,
-        maxConnections: maxConnections, computeLoops: computeLoops, fresh: fresh
+        maxConnections: maxConnections, computeLoops: computeLoops, failoverTimeoutMilliseconds: failover.milliseconds,
+        fresh: fresh
       )
       .prepare()
     }
@@ -82,6 +85,7 @@ struct QuickstartPreparation {
   var metricsPort: Int?
   var maxConnections: Int?
   var computeLoops: Int?
+  var failoverTimeoutMilliseconds: UInt64?
   var fresh: Bool
 
   func prepare() async throws {
@@ -124,6 +128,10 @@ struct QuickstartPreparation {
         throw ValidationError("--compute-loops must be between 1 and \(NodeID.maximumLoops).")
       }
       layout.computeLoops = computeLoops
+      try directory.save(layout)
+    }
+    if let failoverTimeoutMilliseconds {
+      layout.failoverTimeoutMilliseconds = failoverTimeoutMilliseconds
       try directory.save(layout)
     }
     for process in layout.processes {

@@ -1,0 +1,16 @@
+import ArgumentParser
+
+/// `--failover-timeout-ms`, for storage nodes.
+struct FailoverOption: ParsableArguments {
+  @Option(
+    name: .customLong("failover-timeout-ms"),
+    help: "How long a shard keeps a leader that hangs or is cut off: 300 (the default) to 3000.")
+  var milliseconds: UInt64?
+
+  func validate() throws {
+    // Replicas close a connection after 3 s without an answer to a ping, so a longer timeout would not hold.
+    guard (300...3000).contains(milliseconds ?? 300) else {
+      throw ValidationError("--failover-timeout-ms must be between 300 and 3000.")
+    }
+  }
+}
