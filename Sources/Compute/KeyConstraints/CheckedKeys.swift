@@ -31,6 +31,8 @@ package struct CheckedKeys {
   private(set) var changes: [[Change]]
   /// The place of a check with MATCH FULL that found a row with some nulls.
   private(set) var halfNull: Int?
+  /// The place of a check in `checks.postponed` that a row has violated.
+  private(set) var violatedPostponed: Int?
   /// By foreign key: the references that their rows did not have before. Only for `NewReferences`.
   package private(set) var newReferences: [ObjectID: KeySet] = [:]
   package private(set) var rowCount = 0
@@ -60,6 +62,7 @@ package struct CheckedKeys {
       }
       if check.reference.key.options.isMatchFull, key.contains(where: { !$0.isNull }) { halfNull = place }
     }
+    if let place = checks.postponed.firstIndex(where: { $0.isViolated(by: values) }) { violatedPostponed = place }
     for (place, check) in checks.distinct.enumerated() {
       let inputs = check.values.map { values[first + $0] }
       if check.key.parts != nil || check.key.nullsAreEqual || !inputs.contains(.null) { distinct[place].insert(inputs) }
@@ -76,6 +79,7 @@ package struct CheckedKeys {
   /// Adds the keys of further inserted rows.
   package mutating func add(inserted other: CheckedKeys) {
     (rowCount, halfNull) = (rowCount + other.rowCount, other.halfNull ?? halfNull)
+    violatedPostponed = other.violatedPostponed ?? violatedPostponed
     for place in needed.indices { for key in other.needed[place].keys { needed[place].insert(key) } }
     for place in distinct.indices { for key in other.distinct[place].keys { distinct[place].insert(key) } }
   }
@@ -126,7 +130,7 @@ package struct CheckedKeys {
   /// Only these of the keys that must exist.
   func needing(_ keys: [[[StoredValue]]]) -> CheckedKeys {
     var rest = CheckedKeys(checks)
-    rest.halfNull = halfNull
+    (rest.halfNull, rest.violatedPostponed) = (halfNull, violatedPostponed)
     for (place, all) in keys.enumerated() { for key in all { rest.needed[place].insert(key) } }
     return rest
   }

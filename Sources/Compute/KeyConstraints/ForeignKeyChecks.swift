@@ -19,6 +19,7 @@ package struct ForeignKeyChecks {
   package func check(_ keys: CheckedKeys) async throws(SQLError) {
     guard access.deferred != nil, access.checksReferences(of: keys.checks.tableID) else { return }
     if let place = keys.halfNull { throw halfNull(keys.checks.referencing[place].reference) }
+    if let place = keys.violatedPostponed { throw missingTable(keys.checks.postponed[place].key) }
     for (reference, changes) in groups(of: keys) where reference.action(for: changes) == .noAction {
       if access.deferred?.defers(reference.key) == true {
         access.changeDeferred { $0.addGone(changes.map(\.old), for: reference.key) }
@@ -237,6 +238,15 @@ package struct ForeignKeyChecks {
       },
       reference
     ).caused(by: .stillReferenced)
+  }
+
+  private func missingTable(_ key: PostponedForeignKey) -> SQLError {
+    let table = access.image.tables[key.tableID]
+    return SQLError(
+      .foreignKeyViolation,
+      "insert or update on table \"\(table?.name ?? "")\" violates foreign key constraint \"\(key.name)\"",
+      detail: "The foreign key waits until a MySQL client creates table \"\(key.parent.name)\" with a matching key.",
+      schema: table.flatMap { access.image.schemas[$0.schemaID]?.name }, table: table?.name, constraint: key.name)
   }
 
   private func halfNull(_ reference: Reference) -> SQLError {

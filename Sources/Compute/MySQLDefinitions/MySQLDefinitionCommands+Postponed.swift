@@ -36,19 +36,15 @@ extension MySQLDefinitionCommands {
 
   func postpone(_ key: PostponedForeignKey) async throws(SQLError) {
     try await record([key.creation])
-    warnOfMissingTable("A foreign key of '\(session.image.tables[key.tableID]?.name ?? "")'")
+    warn("A foreign key of '\(session.image.tables[key.tableID]?.name ?? "")' names a missing table")
   }
 
   func postpone(_ view: PostponedView) async throws(SQLError) {
     try await record(view.creation(in: session.image))
-    warnOfMissingTable("View '\(view.definition.name)'")
+    warn("View '\(view.definition.name)' names a missing table. It is hidden until that table is created")
   }
 
-  private func warnOfMissingTable(_ subject: String) {
-    backend.warn(
-      SQLError(mysql: 1105, "\(subject) names a missing table. It is hidden until that table is created"),
-      level: "Warning")
-  }
+  private func warn(_ message: String) { backend.warn(SQLError(mysql: 1105, message), level: "Warning") }
 
   func record(_ commands: [Command]) async throws(SQLError) {
     guard !commands.isEmpty else { return }

@@ -289,9 +289,10 @@ extension MySQLTableChanges {
     guard let index = seen.column(named: name) else {
       throw SQLError(mysql: 1091, "Can't DROP COLUMN `\(name)`; check that it exists")
     }
-    if let key = table.foreignKeys.first(where: { $0.columns.contains(index + 1) }) {
+    let postponed = postponedKeys.first { $0.columns(in: table).contains(index + 1) }
+    if let key = table.foreignKeys.first(where: { $0.columns.contains(index + 1) })?.name ?? postponed?.name {
       throw SQLError(
-        mysql: 1828, "Cannot drop column '\(name)': the foreign key '\(key.name)' needs it; drop that first")
+        mysql: 1828, "Cannot drop column '\(name)': the foreign key '\(key)' needs it; drop that first")
     }
     for check in table.checks where !seen.isColumnCheck(check.name) {
       let expression = StoredExpression(check.expression)

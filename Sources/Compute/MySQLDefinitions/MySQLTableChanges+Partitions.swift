@@ -170,7 +170,7 @@ extension MySQLTableChanges {
     if partitioning == nil { _ = try key() }
     try await session.catalogWriter.lockForDefinition([table.id])
     let (old, own, image) = (table, name, session.image)
-    guard old.foreignKeys.isEmpty, image.references(to: old.id).isEmpty else {
+    guard old.foreignKeys.isEmpty, postponedKeys.isEmpty, image.references(to: old.id).isEmpty else {
       throw SQLError(
         mysql: 1506, "A table with foreign keys, or to which others refer, cannot be partitioned anew; drop them first")
     }

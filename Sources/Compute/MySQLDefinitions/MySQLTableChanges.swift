@@ -293,7 +293,7 @@ struct MySQLTableChanges {
     try await setOptions([MySQLTable.indexOption(own): nil])
   }
 
-  private var postponedKeys: [PostponedForeignKey] { PostponedForeignKey.all(of: table.id, session.image) }
+  var postponedKeys: [PostponedForeignKey] { PostponedForeignKey.all(of: table.id, session.image) }
 
   /// As in MySQL, its columns get an index if they have none.
   private func add(_ written: ForeignKeyDeclaration, named given: String?) async throws(SQLError) {

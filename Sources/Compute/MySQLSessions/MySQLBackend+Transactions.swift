@@ -129,7 +129,6 @@ extension MySQLBackend {
     if usesTables, completion.warnings == 0 { warnings = [] }
     try checkTableLocks(command)
     try checkSystemTables(command)
-    try checkReferencedTablesExist(command)
     if variables.refusesUnsafeUpdates { try checkIsSafe(command) }
     _ = session.state.valueWarnings?.take()
     return try openStatement(usesTables: usesTables)

@@ -8,18 +8,6 @@ import SQLTypes
 
 // Writes that the session's variables forbid.
 extension MySQLBackend {
-  /// `foreign_key_checks`: no row can refer to a missing table.
-  func checkReferencedTablesExist(_ command: PreparedCommand) throws(SQLError) {
-    guard command.kind == .insert || command.kind == .update, session.writes.checksForeignKeys else { return }
-    for access in command.analyzed?.dependencies.access ?? [] {
-      guard let key = access.postponedForeignKey(in: session.image) else { continue }
-      throw SQLError(
-        mysql: 1452,
-        "Cannot add or update a child row: the foreign key `\(key.name)` needs table `\(key.parent.name)` with a matching key"
-      )
-    }
-  }
-
   /// `sql_safe_updates`: UPDATE and DELETE need a LIMIT, or a condition on the first column of an index.
   func checkIsSafe(_ command: PreparedCommand) throws(SQLError) {
     let (condition, modification): (Expression?, MySQLModification?)

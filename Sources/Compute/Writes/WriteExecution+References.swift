@@ -74,7 +74,8 @@ extension WriteExecution {
   private func lookups(
     _ fragments: [WriteFragment], _ rows: [[StoredValue]], _ plan: InsertPlan, for purposes: [KeyLookup.Purpose]
   ) -> [WriteFragment]? {
-    guard let checks = plan.checks, checks.distinct.isEmpty, plan.givesReferences, rows.count <= Self.maximumRows,
+    guard let checks = plan.checks, checks.distinct.isEmpty, checks.postponed.isEmpty, plan.givesReferences,
+      rows.count <= Self.maximumRows,
       rows.joined().reduce(0, { $0 + $1.memoryBytes }) <= Self.maximumBytes,
       let shard = fragments.first?.fragment.shardID, fragments.allSatisfy({ $0.fragment.shardID == shard })
     else { return nil }

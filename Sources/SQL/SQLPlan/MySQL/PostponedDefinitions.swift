@@ -5,7 +5,7 @@ import SQLTypes
 // the table exists, it keeps such a definition in attached options, which SQL cannot set.
 
 /// A foreign key whose referenced table is missing. It is attached to its own table.
-package struct PostponedForeignKey {
+package struct PostponedForeignKey: Sendable {
   fileprivate static let prefix = "mysql foreign key "
   /// Stored by position.
   private static let actions: [ForeignKeyDefinition.Action] = [.noAction, .restrict, .cascade, .setNull, .setDefault]
@@ -37,9 +37,15 @@ package struct PostponedForeignKey {
     self.init(of: attachment.parentID, draft, parent: (fields[0], fields[1]), declarerID: objectID(fields[2]))
   }
 
+  /// Those of a table, and of the partitioned tables above it.
   package static func all(of table: ObjectID, _ image: Image) -> [PostponedForeignKey] {
-    image.attachments[table]?.compactMap(Self.init) ?? []
+    guard !image.attachments.isEmpty else { return [] }
+    let inherited = image.tables[table]?.partition.map { all(of: $0.parentID, image) } ?? []
+    return (image.attachments[table]?.compactMap(Self.init) ?? []) + inherited
   }
+
+  /// The numbers of its columns, from 1.
+  package func columns(in table: TableDefinition) -> [Int] { draft.columns.compactMap { table.columnNumber($0) } }
 
   package var creation: Command {
     let actions = [draft.options.onDelete, draft.options.onUpdate].map { "\(Self.actions.firstIndex(of: $0) ?? 0)" }
@@ -153,19 +159,6 @@ extension Image {
     attachments.values.joined().filter {
       $0.name.hasPrefix(PostponedForeignKey.prefix) || $0.name.hasPrefix(PostponedView.prefix)
     }.sorted { $0.id < $1.id }
-  }
-}
-
-extension RequiredAccess {
-  /// A postponed foreign key to whose columns the statement gives values.
-  package func postponedForeignKey(in image: Image) -> PostponedForeignKey? {
-    PostponedForeignKey.all(of: relation, image).first { key in
-      guard let table = image.tables[relation] else { return false }
-      return key.draft.columns.compactMap { table.columnNumber($0) }.contains {
-        columns[table.attributeNumber(ofColumn: $0)]?.isDisjoint(with: [.insert, .update]) == false
-          || privileges.contains(.insert) && table.columns[$0 - 1].defaultExpression != nil
-      }
-    }
   }
 }
 

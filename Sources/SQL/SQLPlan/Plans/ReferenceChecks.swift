@@ -20,6 +20,18 @@ package struct ReferenceChecks: Sendable {
     package var reference: Reference
     package var values: [Int]
   }
+  /// The referenced table is missing, so no row may get a new reference. `new` and `old` are places among the returned values.
+  package struct Postponed: Sendable {
+    package var key: PostponedForeignKey
+    var new: [Int]
+    /// Empty for INSERT.
+    var old: [Int]
+
+    package func isViolated(by values: ArraySlice<StoredValue>) -> Bool {
+      let reference = new.map { values[values.startIndex + $0] }
+      return !reference.contains(.null) && reference != old.map { values[values.startIndex + $0] }
+    }
+  }
   /// Rows may refer to a key that is deleted or changed.
   package struct Referenced: Sendable {
     package var reference: Reference
@@ -54,6 +66,7 @@ package struct ReferenceChecks: Sendable {
   package private(set) var distinct: [Distinct] = []
   package private(set) var referencing: [Referencing] = []
   package private(set) var referenced: [Referenced] = []
+  package private(set) var postponed: [Postponed] = []
   /// Indexes of the returned columns, from 0. Hidden ones follow the table's own: see `position(ofValue:)`.
   package private(set) var written: [Int] = []
   private(set) var former: [Int] = []
@@ -76,6 +89,8 @@ package struct ReferenceChecks: Sendable {
       ? []
       : image.references(to: table.id).filter { isAssigned($0.key.referencedColumns) }
         + ofPartitions.filter { isAssigned($0.key.referencedColumns + routed) }
+    let waiting = PostponedForeignKey.all(of: table.id, image).filter { isAssigned($0.columns(in: table)) }
+    let waitingColumns = waiting.flatMap { $0.columns(in: table) }
     let changed = others.isEmpty ? [] : others.flatMap(\.key.referencedColumns) + routed
     // A partition's index that belongs to one of the table is checked with that one.
     let deferrable = image.indexes(ofFamily: table.id).filter { $0.options.deferral != nil }
@@ -92,15 +107,19 @@ package struct ReferenceChecks: Sendable {
     for index in deferrable where !keys.contains(where: { $0.indexID == index.id }) {
       keys.append(try UniqueKey(index, image.tables[index.tableID] ?? table, isWritten: true, planner))
     }
-    guard !own.isEmpty || !others.isEmpty || !keys.isEmpty else { return nil }
-    let referring = own.flatMap(\.key.columns) + changed
+    guard !own.isEmpty || !others.isEmpty || !keys.isEmpty || !waiting.isEmpty else { return nil }
+    let referring = own.flatMap(\.key.columns) + changed + waitingColumns
     written = Self.columns(referring + keys.flatMap(\.columns).map { $0 + 1 })
     distinct = keys.map { key in
       let isCounted =
         image.indexes[key.indexID]?.options.deferral == nil || deferrable.contains { $0.id == key.indexID }
       return Distinct(key: key, values: places(key.columns.map { $0 + 1 }), isCounted: isCounted)
     }
-    former = Self.columns(changed)
+    former = assigned == nil ? [] : Self.columns(changed + waitingColumns)
+    postponed = waiting.map { key in
+      let columns = key.columns(in: table)
+      return Postponed(key: key, new: places(columns), old: assigned == nil ? [] : formerPlaces(columns))
+    }
     referencing = own.map { table, key in
       Referencing(reference: Reference(tableID: table.id, key: key), values: places(key.columns))
     }
@@ -130,9 +149,7 @@ package struct ReferenceChecks: Sendable {
     isDelete: Bool,
     _ planner: Planner
   ) -> Referenced {
-    func old(_ numbers: [Int]) -> [Int] {
-      isDelete ? places(numbers) : numbers.map { written.count + (former.firstIndex(of: $0 - 1) ?? 0) }
-    }
+    func old(_ numbers: [Int]) -> [Int] { isDelete ? places(numbers) : formerPlaces(numbers) }
     let columns = other.key.referencedColumns
     var check = Referenced(
       reference: Reference(tableID: other.table.id, key: other.key), old: old(columns),
@@ -158,6 +175,10 @@ package struct ReferenceChecks: Sendable {
   }
 
   private static func columns(_ numbers: [Int]) -> [Int] { Set(numbers).sorted().map { $0 - 1 } }
+
+  private func formerPlaces(_ numbers: [Int]) -> [Int] {
+    numbers.map { written.count + (former.firstIndex(of: $0 - 1) ?? 0) }
+  }
 
   private func places(_ numbers: [Int]) -> [Int] {
     numbers.map { number in written.firstIndex(of: number - 1) ?? 0 }

@@ -36,6 +36,8 @@ extension WriteAnalyzer {
     }
     if events.contains(.insert), try !ComputedValues(.all, of: table, analyzer).isEmpty { return true }
     guard !image.attachments.isEmpty else { return false }
+    // An upsert may keep a reference to a missing table, which only the old row can tell.
+    if events.contains([.insert, .update]), !PostponedForeignKey.all(of: table.id, image).isEmpty { return true }
     // A row that moves to another partition is deleted and inserted.
     let events = table.partitioning != nil && events.contains(.update) ? events.union([.insert, .delete]) : events
     return analyzer.policies(of: table) != nil

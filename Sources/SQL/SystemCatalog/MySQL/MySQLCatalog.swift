@@ -186,15 +186,13 @@ struct MySQLCatalog: CatalogPart {
         "check_clause": .text(objects.planner.mysqlText(check.expression)),
       ]
     }
-    let references = seen.table.foreignKeys.compactMap { key -> CatalogRow? in
-      guard let parent = image.tables[key.referencedTableID] else { return nil }
-      let index = MySQLTable(parent, image).indexes.first { $0.definition == image.index(for: key) }
-      return [
+    let references = mysqlForeignKeys(of: seen).map { key -> CatalogRow in
+      [
         "constraint_name": .text(key.name), "constraint_type": .text("FOREIGN KEY"),
-        "unique_constraint_schema": .text(names.schemaName(parent.schemaID)),
-        "unique_constraint_name": .text(index?.name ?? ""),
+        "unique_constraint_schema": .text(key.parent.schema),
+        "unique_constraint_name": key.referencedIndex.map { .text($0) } ?? .null,
         "match_option": .text("NONE"), "update_rule": .text(key.options.onUpdate.mysqlText),
-        "delete_rule": .text(key.options.onDelete.mysqlText), "referenced_table_name": .text(parent.name),
+        "delete_rule": .text(key.options.onDelete.mysqlText), "referenced_table_name": .text(key.parent.name),
       ]
     }
     return relation == "check_constraints"
@@ -209,13 +207,12 @@ struct MySQLCatalog: CatalogPart {
       }
     }
     var all = seen.indexes.flatMap { rows($0.name, $0.definition.keyColumns ?? []) }
-    for key in seen.table.foreignKeys {
-      guard let parent = image.tables[key.referencedTableID] else { continue }
-      for (var row, column) in zip(rows(key.name, key.columns), parent.names(of: key.referencedColumns)) {
+    for key in mysqlForeignKeys(of: seen) {
+      for (var row, column) in zip(rows(key.name, key.columns), key.referencedColumns) {
         row["position_in_unique_constraint"] = row["ordinal_position"]
         row.add([
-          "referenced_table_schema": .text(names.schemaName(parent.schemaID)),
-          "referenced_table_name": .text(parent.name),
+          "referenced_table_schema": .text(key.parent.schema),
+          "referenced_table_name": .text(key.parent.name),
           "referenced_column_name": .text(column),
         ])
         all.append(row)

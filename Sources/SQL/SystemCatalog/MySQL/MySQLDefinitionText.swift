@@ -23,16 +23,16 @@ package struct MySQLDefinitionText: CatalogPart {
         (index.name == "PRIMARY" ? "PRIMARY KEY" : "\(kind)KEY \(MySQLQuoting.name(index.name))")
           + " (\(parts.joined(separator: ",")))")
     }
-    for key in table.foreignKeys.sorted(by: { $0.name < $1.name }) {
-      guard let parent = image.tables[key.referencedTableID] else { continue }
-      let name =
-        (parent.schemaID == table.schemaID ? "" : MySQLQuoting.name(names.schemaName(parent.schemaID)) + ".")
-        + MySQLQuoting.name(parent.name)
+    for key in mysqlForeignKeys(of: seen).sorted(by: { $0.name < $1.name }) {
+      let schema =
+        key.parent.schema == names.schemaName(table.schemaID) ? "" : MySQLQuoting.name(key.parent.schema) + "."
+      let columns = key.referencedColumns.isEmpty ? "" : " " + list(key.referencedColumns)
+      let parent = schema + MySQLQuoting.name(key.parent.name) + columns
       let actions = [("DELETE", key.options.onDelete), ("UPDATE", key.options.onUpdate)].filter {
         $1.mysqlText != "RESTRICT"
       }.map { " ON \($0) \($1.mysqlText)" }
       lines.append(
-        "CONSTRAINT \(MySQLQuoting.name(key.name)) FOREIGN KEY \(list(table.names(of: key.columns))) REFERENCES \(name) \(list(parent.names(of: key.referencedColumns)))"
+        "CONSTRAINT \(MySQLQuoting.name(key.name)) FOREIGN KEY \(list(table.names(of: key.columns))) REFERENCES \(parent)"
           + actions.joined())
     }
     lines += table.checks.filter { !seen.isColumnCheck($0.name) }.map {
