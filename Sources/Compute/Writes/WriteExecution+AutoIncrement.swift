@@ -110,6 +110,22 @@ extension WriteExecution {
     }
   }
 
+  /// Runs the searches of an UPDATE. If a value fails, it undoes their effects and replays the rows: see `RowwisePlan.replay`.
+  func begin(_ writes: [RowwiseWrite], orReplay replay: () async throws -> Void) async throws {
+    let (transaction, restoreVariables) = (session.transaction, session.dialect.saveVariables())
+    let savepoint = transaction.map { transactions.setSavepoint(in: $0) }
+    defer { if let savepoint { transaction?.machine.release(savepoint) } }
+    do { for write in writes { try await write.begin() } } catch {
+      guard writes[0].begunCount == 0, case .failed(let cause) = AttemptFailure(error),
+        cause.signalNumber != nil || ["21", "22", "23", "M"].contains(where: cause.sqlState.rawValue.hasPrefix)
+      else { throw error }
+      if let transaction, let savepoint { try await transactions.rollBack(transaction, to: savepoint) }
+      restoreVariables()
+      try await replay()
+      throw error
+    }
+  }
+
   /// The highest value of an integer column, whatever the role may read; 0 without rows.
   ///
   /// - Parameter values: consecutive ones, to which it is limited.

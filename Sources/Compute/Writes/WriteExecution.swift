@@ -182,17 +182,16 @@ package final class WriteExecution {
       RowwiseWrite($0, parameters, columnCount: columnCount, self, end)
     }
     do {
-      for write in writes { try await write.begin() }
+      if let replay = plan.replay.first {
+        try await begin(writes) { _ = try await write(replay, parameters, columnCount, end) }
+      } else {
+        for write in writes { try await write.begin() }
+      }
       for write in writes { try await write.run() }
       if writes.contains(where: { $0.plan.isHeir && $0.outcome.affected > 0 }) {
         try writes[0].refuseTransitionTables()
       }
     } catch {
-      if let replay = plan.replay.first, writes[0].begunCount == 0, case .failed(let cause) = AttemptFailure(error),
-        ["21", "22", "M"].contains(where: cause.sqlState.rawValue.hasPrefix)
-      {
-        _ = try await write(replay, parameters, columnCount, end)
-      }
       throw AttemptFailure(error)
     }
     writes[0].finish(with: writes.dropFirst())

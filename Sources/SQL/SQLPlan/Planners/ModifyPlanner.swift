@@ -131,11 +131,14 @@ struct ModifyPlanner {
   }
 
   /// See `RowwisePlan.replay`.
-  private func replay() -> [RowwisePlan] {
-    guard counter != nil, !givesKey, !isVolatile(where: condition ?? .constant(.null, .bool)) else { return [] }
+  func replay(isOneOfSeveral: Bool = false) -> [RowwisePlan] {
+    guard counter != nil, !givesKey else { return [] }
+    let frozenReads = analyzer.frozenReads
     rows.postponesAllValues = true
-    defer { rows.postponesAllValues = false }
-    guard var plan = try? rowwise() else { return [] }
+    defer { (rows.postponesAllValues, analyzer.frozenReads) = (false, frozenReads) }
+    // Only a stepwise analysis continues the series of RAND(seed) from one row's query to the next.
+    if from.isEmpty, action.values.values.contains(where: \.drawsFromSeries) { analyzer.needsSteps = true }
+    guard var plan = try? rowwise(isOneOfSeveral: isOneOfSeveral) else { return [] }
     (plan.isStepwise, plan.reinsertsRows) = (true, false)
     return [plan]
   }
