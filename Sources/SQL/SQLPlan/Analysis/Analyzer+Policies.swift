@@ -46,6 +46,9 @@ extension Analyzer {
   /// A table that is read: itself, or a subquery with the rows that policies let the role see.
   func addReadTable(_ table: TableDefinition, with heirs: [TableDefinition], name: String) throws(SQLError) -> Int {
     var id = heirs.isEmpty ? addTable(table, name: name) : addUnion(of: [table] + heirs, name: name)
+    defer {
+      if heirs.isEmpty, planner.image.properties(of: table.id).contains(.rowSecurity(.enabled)) { securedReads[id] = (table, viewOwner) }
+    }
     guard let policies = policies(of: table) else { return id }
     if viewDepth == 0, variables?.ruleOwner != nil, variables?.tables[VirtualRelation.given] == table.id {
       // `PastRowSecurity` applies the policies to rows that it supplies.
@@ -71,7 +74,8 @@ extension Analyzer {
     query.columns = columns.map {
       Query.Column(name: $0.name, type: $0.expression.type, tableOID: $0.tableOID, columnNumber: $0.columnNumber)
     }
-    return addBarrier(query, name: name)
+    id = addBarrier(query, name: name)
+    return id
   }
 
   /// A subquery whose hidden rows no expression of the statement may see, as its errors would show them.

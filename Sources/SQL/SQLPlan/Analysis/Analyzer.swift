@@ -92,6 +92,8 @@ final class Analyzer: AnalyzerPart {
   var policyTables: [ObjectID] = []
   /// Subqueries that keep rows secret.
   var barriers: Set<Int> = []
+  /// The entries that read a table with row security, and the `viewOwner` whose policies apply to each.
+  var securedReads: [Int: (table: TableDefinition, viewOwner: ObjectID?)] = [:]
   /// Entries for a table with those that inherit from it. Their last column is hidden.
   var unions: Set<Int> = []
   /// See `AnalyzedStatement.warnings`.

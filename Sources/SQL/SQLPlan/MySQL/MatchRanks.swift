@@ -66,29 +66,39 @@ struct MatchRanks: AnalyzerPart {
     guard search[0].relations.isEmpty, !search[0].isVolatile, origins.count == arguments.count - 2,
       let table = origins.first?.table, origins.allSatisfy({ $0.table.id == table.id })
     else { return nil }
-    let id = analyzer.addTable(table, name: table.name)
+    // Only the rows that row security shows count, because the weights would give away the words of the others.
+    let outer = exchange(&analyzer.viewOwner, with: origins[0].viewOwner)
+    defer { analyzer.viewOwner = outer }
+    guard let id = visibleRows(of: table), let rowCount = rowCount(table) else { return nil }
     let columns = origins.map { typing.retyped(analyzer.writes.column($0.index, of: id), .text) }
     let words = (try? typing.apply("_match_words", search, .text)) ?? search[0]
     let condition = try? typing.truth(function("match", [words, .integer(1)] + columns, .float8))
     let hits = aggregate(
       "string_agg", [function("_match_hits", search + columns, .text), .text(" ")], of: id, where: condition)
-    return scalar(Select(targets: [function("_match_weights", search + [hits, rowCount(table)], .text)]))
+    return scalar(Select(targets: [function("_match_weights", search + [hits, rowCount], .text)]))
   }
 
-  private func rowCount(_ table: TableDefinition) -> TypedExpression {
-    if let rows = planner.image.statistics(of: table.id)?.rowCount, rows >= Self.estimatedRows {
+  private func visibleRows(of table: TableDefinition) -> Int? {
+    try? analyzer.addReadTable(table, with: [], name: table.name)
+  }
+
+  private func rowCount(_ table: TableDefinition) -> TypedExpression? {
+    if let rows = planner.image.statistics(of: table.id)?.rowCount, rows >= Self.estimatedRows,
+      analyzer.policies(of: table) == nil
+    {
       return .integer(Int(rows))
     }
-    return aggregate("count", [], of: analyzer.addTable(table, name: table.name), where: nil)
+    return visibleRows(of: table).map { aggregate("count", [], of: $0, where: nil) }
   }
 
-  /// The table's column that a value shows; nil if row security hides rows, whose words the weights would give away.
-  private func origin(_ value: TypedExpression) -> (table: TableDefinition, index: Int)? {
+  /// The table's column that a value shows, and the owner of the view whose policies apply to it.
+  private func origin(_ value: TypedExpression) -> (table: TableDefinition, index: Int, viewOwner: ObjectID?)? {
     guard case .column(let relation, let index, _) = value.unwrapped else { return nil }
+    if let read = analyzer.securedReads[relation] { return (read.table, index, read.viewOwner) }
     guard case .table(let table) = analyzer.rangeTable[relation].source else {
       return analyzer.query(ofRelation: relation)?.mergedSelect?.targets.dropFirst(index).first.flatMap(origin)
     }
-    return planner.image.properties(of: table.id).contains(.rowSecurity(.enabled)) ? nil : (table, index)
+    return (table, index, analyzer.viewOwner)
   }
 
   private func aggregate(_ name: String, _ arguments: [TypedExpression], of id: Int, where condition: TypedExpression?)
