@@ -1,7 +1,6 @@
 import Metadata
 import SQLTree
 import SQLTypes
-import TabletSQL
 
 /// Plans UPDATE and DELETE of one table: on its tablets if they can do all of it, else as a `RowwisePlan`.
 struct ModifyPlanner {
@@ -154,7 +153,7 @@ struct ModifyPlanner {
     return analyzer.planner.image.indexes(of: table.id).filter(\.isAlwaysUnique).flatMap(\.parts).contains { part in
       guard let expression = part.expression else { return shifted.contains(part.column - 1) }
       if expression.isComputed { return shifted.contains { expression.expression.contains(table.columns[$0].name) } }
-      return shifted.contains { expression.storageExpression.contains(TabletSchema.quoted(table.columns[$0].name)) }
+      return !table.columns(readBy: expression.storageExpression).isDisjoint(with: shifted)
     }
   }
 

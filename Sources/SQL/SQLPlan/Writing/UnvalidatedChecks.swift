@@ -1,6 +1,5 @@
 import Metadata
 import SQLTypes
-import TabletSQL
 
 /// The NOT VALID checks of a table and its partitions. Existing rows may violate them, and SQLite tests a check only if an
 /// UPDATE assigns one of its columns.
@@ -15,9 +14,7 @@ struct UnvalidatedChecks {
     self.table = table
     for owner in table.partitioning == nil ? [table] : [table] + image.leaves(of: table.id) {
       for check in owner.checks where !image.isValidated(check, of: owner) {
-        let read = table.columns.indices.filter {
-          check.storageExpression.contains(TabletSchema.quoted(table.columns[$0].name))
-        }
+        let read = table.columns(readBy: check.storageExpression)
         columns.formUnion(read)
         if read.isEmpty, owner.id == table.id { constants.append(check) }
       }
