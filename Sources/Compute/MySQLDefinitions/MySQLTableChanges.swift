@@ -63,15 +63,13 @@ struct MySQLTableChanges {
     case .addForeignKey(let name, let key): try await add(key, named: name)
     case .addCheck(let name, let check):
       let name = name ?? Self.numbered("CONSTRAINT_", besides: table.checks.map(\.name))
-      try await add(check, named: name, isOfColumn: false)
+      try await add(check, named: CharacterLength.name(name), isOfColumn: false)
+      try await keepWholeName(name)
     case .addColumnCheck(let name, let check): try await add(check, named: name, isOfColumn: true)
     case .dropConstraint(let name):
-      let own = (table.checks.map(\.name) + table.foreignKeys.map(\.name)).first {
-        $0.lowercased() == name.lowercased()
-      }
-      if let own {
+      if let own = (table.checks.map(\.name) + table.foreignKeys.map(\.name)).first(where: { isNamed($0, name) }) {
         try await alter(.dropConstraint(own, ifExists: false, isCascade: false))
-      } else if let key = postponedKeys.first(where: { $0.name.lowercased() == name.lowercased() }) {
+      } else if let key = postponedKeys.first(where: { isNamed($0.name, name) }) {
         try await definitions.record(key.removal(in: session.image))
       } else {
         try await drop(index(name))
@@ -129,6 +127,18 @@ struct MySQLTableChanges {
     }!
   }
 
+  /// Frameworks give constraints names of 64 characters, which is more than the catalog stores.
+  private func keepWholeName(_ name: String) async throws(SQLError) {
+    let stored = CharacterLength.name(name)
+    try await setOptions([MySQLTable.wholeNameOption(stored): stored == name ? nil : name])
+  }
+
+  /// A constraint of an older release has only the first 63 bytes of its name.
+  private func isNamed(_ stored: String, _ name: String) -> Bool {
+    let whole = seen.wholeName(ofConstraint: stored)
+    return whole.lowercased() == (whole == stored ? CharacterLength.name(name) : name).lowercased()
+  }
+
   // MARK: Checks
 
   private func add(_ check: MySQLDefinition.Written, named name: String, isOfColumn: Bool) async throws(SQLError) {
@@ -150,12 +160,8 @@ struct MySQLTableChanges {
 
   // MARK: Keys
 
-  /// Names of constraints are cut to 63 bytes.
   private func index(_ name: String) throws(SQLError) -> MySQLTable.Index {
-    guard
-      let index = seen.indexes.first(where: {
-        [$0.name, CharacterLength.name($0.name)].contains { $0.lowercased() == name.lowercased() }
-      })
+    guard let index = seen.indexes.first(where: { $0.name.lowercased() == name.lowercased() })
     else { throw SQLError(mysql: 1091, "Can't DROP '\(name)'; check that it exists") }
     return index
   }
@@ -301,7 +307,7 @@ struct MySQLTableChanges {
     key.columns = try MySQLDefinitionCommands.spelled(key.columns, as: table.columns.map(\.name))
     key.table.schema = key.table.schema ?? name.schema
     let taken = table.foreignKeys.map(\.name) + postponedKeys.map(\.name)
-    let own = given ?? Self.numbered("\(String(table.name.unicodeScalars.prefix(54)))_ibfk_", besides: taken)
+    let own = given.map(CharacterLength.name) ?? Self.numbered("\(String(table.name.unicodeScalars.prefix(54)))_ibfk_", besides: taken)
     guard !taken.contains(own) else {
       throw SQLError(mysql: 1826, "Duplicate FOREIGN KEY constraint name '\(own)'")
     }
@@ -323,6 +329,7 @@ struct MySQLTableChanges {
         PostponedForeignKey(
           of: table.id, draft, parent: (key.table.schema ?? "", key.table.name), declarerID: session.roleID))
     }
+    if let given { try await keepWholeName(given) }
     guard
       !seen.indexes.contains(where: {
         !$0.isFulltext && table.names(of: $0.definition.parts.map(\.column).prefix { $0 > 0 }).starts(with: key.columns)

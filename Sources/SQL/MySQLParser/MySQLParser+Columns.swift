@@ -8,10 +8,10 @@ extension MySQLParser {
   mutating func element() throws(SQLError) -> [Change] {
     var name = take("constraint") && isAtName ? try word() : nil
     guard let word = take(any: "primary", "unique", "key", "index", "fulltext", "spatial", "foreign", "check") else {
-      let (column, others) = try column()
+      let (column, others) = try column(named: newName())
       return [.addColumn(column)] + others
     }
-    if word == "check" { return [.addCheck(name: name.map(CharacterLength.name), try written())] }
+    if word == "check" { return [.addCheck(name: name, try written())] }
     guard word != "spatial" else { throw unsupported("a spatial index") }
     take(any: "key", "index")
     let isOptional = takeCondition()
@@ -22,7 +22,7 @@ extension MySQLParser {
     let kinds: [String: MySQLDefinition.Key.Kind] = ["primary": .primary, "unique": .unique, "fulltext": .fulltext]
     let change: Change =
       word == "foreign"
-      ? .addForeignKey(name: name.map(CharacterLength.name), try references(try names()))
+      ? .addForeignKey(name: name, try references(try names()))
       : .addKey(try index(kinds[word] ?? .plain, name: name))
     return [isOptional ? .ifPossible(change) : change]
   }
@@ -81,8 +81,7 @@ extension MySQLParser {
   }
 
   /// A column, and the keys and constraints that stand at it.
-  mutating func column() throws(SQLError) -> (MySQLDefinition.Column, [Change]) {
-    let name = try name()
+  mutating func column(named name: String) throws(SQLError) -> (MySQLDefinition.Column, [Change]) {
     let isSerial = take("serial")
     var column = MySQLDefinition.Column(
       name: name, type: isSerial ? MySQLType(.bigint, isUnsigned: true) : try type(isOfColumn: true))
@@ -90,7 +89,7 @@ extension MySQLParser {
     column.isAutoIncrement = isSerial
     while true {
       if key == "references" { others.append(.addForeignKey(name: nil, try references([name]))) }
-      let constraint = take("constraint") && isAtName ? try self.name() : nil
+      let constraint = take("constraint") && isAtName ? try wholeName() : nil
       take("generated", "always")
       switch take(
         any: "not", "null", "default", "on", "auto_increment", "primary", "unique", "key", "comment", "collate",

@@ -29,7 +29,7 @@ extension MySQLParser {
     switch (verb, ["tables": "table", "schema": "database"][noun] ?? noun) {
     case ("create", "table"):
       return try createTable(
-        .init(name: try relation(), ifNotExists: isOptional, orReplace: orReplace, isTemporary: modifier == "temporary")
+        .init(name: try relation(isNew: true), ifNotExists: isOptional, orReplace: orReplace, isTemporary: modifier == "temporary")
       )
     case ("alter", "table"):
       let name = try relation()
@@ -40,7 +40,7 @@ extension MySQLParser {
       let pairs = try list { parser in
         let old = try parser.relation()
         try parser.expect("to")
-        return (old, try parser.relation())
+        return (old, try parser.relation(isNew: true))
       }
       return .renameTables(from: pairs.map(\.0), to: pairs.map(\.1))
     case ("drop", "table"), ("drop", "view"):
@@ -65,9 +65,9 @@ extension MySQLParser {
         (orReplace ? [.ifPossible(.dropKey(name))] : []) + [isOptional ? .ifPossible(change) : change])
     case ("create", "view"), ("alter", "view"):
       return .createView(
-        try view(orReplace: orReplace || verb == "alter"), ifNotExists: isOptional,
+        try view(orReplace: orReplace || verb == "alter", isNew: verb == "create"), ifNotExists: isOptional,
         definer: hasDefiner ? definer ?? "" : nil, isInvoker: isInvoker, isAlter: verb == "alter")
-    case ("create", "database"): return .createDatabase(try name(), ifNotExists: isOptional, try collation())
+    case ("create", "database"): return .createDatabase(try newName(), ifNotExists: isOptional, try collation())
     case ("alter", "database"):
       return .alterDatabase(isAtName && key != "character" && key != "charset" ? try name() : nil, try collation())
     case ("drop", "database"): return .dropDatabase(try name(), ifExists: isOptional)
@@ -133,8 +133,8 @@ extension MySQLParser {
     return try string()
   }
 
-  private mutating func view(orReplace: Bool) throws(SQLError) -> CreateViewStatement {
-    let (name, columns) = (try relation(), key == "(" ? try names() : [])
+  private mutating func view(orReplace: Bool, isNew: Bool) throws(SQLError) -> CreateViewStatement {
+    let (name, columns) = (try relation(isNew: isNew), key == "(" ? try enclosed { try $0.newName() } : [])
     try expect("as")
     session = nil
     let (start, query) = (place, try query())
@@ -226,14 +226,16 @@ extension MySQLParser {
     switch (verb, noun) {
     case ("add", _): return key == "(" ? try enclosed { try $0.element() }.flatMap { $0 } : try element()
     case ("drop", "index"), ("drop", "key"): return [.dropKey(try word())]
-    case ("drop", "constraint"), ("drop", "check"): return [.dropConstraint(try name())]
+    case ("drop", "constraint"), ("drop", "check"): return [.dropConstraint(try wholeName())]
     case ("drop", _):
       defer { take(any: "cascade", "restrict") }
       return [.dropColumn(try name())]
     case ("change", _), ("modify", _):
-      let old = verb == "change" ? try name() : nil
-      let (column, others) = try column()
-      return [.changeColumn(old ?? column.name, column)] + others
+      let old = try wholeName()
+      let new = verb == "change" ? try wholeName() : old
+      if new != old, programScope == nil { _ = try Self.storable(new) }
+      let (column, others) = try column(named: CharacterLength.name(new))
+      return [.changeColumn(CharacterLength.name(old), column)] + others
     case ("alter", _):
       let name = try name()
       if take("drop", "default") { return [.setDefault(name, nil)] }
@@ -241,12 +243,12 @@ extension MySQLParser {
       return [.setDefault(name, try written())]
     case ("rename", nil):
       take(any: "to", "as")
-      return [.rename(try relation())]
+      return [.rename(try relation(isNew: true))]
     case ("rename", _):
       let old = try word()
       try expect("to")
       return [
-        noun == "column" ? .renameColumn(CharacterLength.name(old), to: try name()) : .renameKey(old, to: try word())
+        noun == "column" ? .renameColumn(CharacterLength.name(old), to: try newName()) : .renameKey(old, to: try word())
       ]
     default: throw unexpected()
     }
@@ -280,7 +282,7 @@ extension MySQLParser {
 
   private mutating func partition() throws(SQLError) -> MySQLDefinition.Partition {
     try expect("partition")
-    var partition = MySQLDefinition.Partition(name: try name())
+    var partition = MySQLDefinition.Partition(name: try newName())
     if take("values", "less", "than") || take("values", "in") {
       partition.values = take("maxvalue") ? [nil] : try enclosed { $0.take("maxvalue") ? nil : try $0.expression() }
     }

@@ -10,7 +10,7 @@ extension MySQLParser {
       let names = try list { try $0.relation() }.map { [$0.schema, $0.name].compactMap { $0 } }
       return .drop(DropStatement(kind: .sequence, names: names, ifExists: isOptional, isCascade: false))
     }
-    let name = try relation()
+    let name = try relation(isNew: verb == "create")
     var options: [DefinitionOption] = []
     while token.kind != .end {
       let isOff = take("no") || key.hasPrefix("no")

@@ -28,14 +28,14 @@ extension MySQLParser {
     case "show": return .show(try show())
     case "describe", "desc", "explain": return try explain()
     case "prepare":
-      let name = try name().lowercased()
+      let name = try wholeName().lowercased()
       try expect("from")
       return .prepare(name: name, try expression())
     case "execute" where take("immediate"):
       return .executeImmediate(try expression(), take("using") ? try expressions() : [])
-    case "execute": return .execute(name: try name().lowercased(), take("using") ? try expressions() : [])
+    case "execute": return .execute(name: try wholeName().lowercased(), take("using") ? try expressions() : [])
     case "deallocate" where take("prepare"), "drop" where take("prepare"):
-      return .deallocate(name: try name().lowercased())
+      return .deallocate(name: try wholeName().lowercased())
     case "lock", "unlock": return try lockTables(word)
     case "kill":
       let onlyQuery = take(any: "query", "connection") == "query"
@@ -107,13 +107,13 @@ extension MySQLParser {
         ? [] : try list { $0.take("with", "consistent", "snapshot") ? nil : try $0.transactionOption() }
       statement.options = options.compactMap { $0 }
       return .transaction(statement, takesSnapshot: options.contains(nil))
-    case "savepoint": statement.kind = .savepoint(try name().lowercased())
+    case "savepoint": statement.kind = .savepoint(try wholeName().lowercased())
     case "release":
       try expect("savepoint")
-      statement.kind = .release(try name().lowercased())
+      statement.kind = .release(try wholeName().lowercased())
     case "rollback" where take("to"):
       take("savepoint")
-      statement.kind = .rollbackTo(try name().lowercased())
+      statement.kind = .rollbackTo(try wholeName().lowercased())
     default:
       statement.kind = word == "commit" ? .commit : .rollback
       statement.isChained = take("and", "chain")

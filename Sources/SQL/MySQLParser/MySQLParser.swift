@@ -187,20 +187,35 @@ package struct MySQLParser {
     return token.kind == .word ? lexer.text(token.start..<token.end) : token.text
   }
 
-  /// Names have at most 63 bytes, one less than MySQL allows. They are cut as in PostgreSQL's dialect.
-  mutating func name() throws(SQLError) -> String {
+  /// A name that the catalog need not store.
+  mutating func wholeName() throws(SQLError) -> String {
     guard isAtName || token.kind == .word && (peek().key == "." || place > 0 && peek(-1).key == ".") else {
       throw unexpected("a name")
     }
-    return CharacterLength.name(try word())
+    return try word()
+  }
+
+  /// Cut to 63 bytes, because older releases and PostgreSQL's dialect create objects under such names.
+  mutating func name() throws(SQLError) -> String { CharacterLength.name(try wholeName()) }
+
+  /// The name of a new object. The statements of a stored program are checked when they run, so that older programs still load.
+  mutating func newName() throws(SQLError) -> String {
+    try programScope == nil ? Self.storable(wholeName()) : name()
+  }
+
+  /// Throws 1235 unless the catalog can store the whole name.
+  package static func storable(_ name: String) throws(SQLError) -> String {
+    guard CharacterLength.name(name).utf8.count < name.utf8.count else { return name }
+    throw SQLError(.featureNotSupported, "Identifier name '\(name)' is too long: at most 63 bytes are supported")
   }
 
   mutating func names() throws(SQLError) -> [String] { try enclosed { try $0.name() } }
 
-  mutating func relation() throws(SQLError) -> RelationName {
-    let (start, first) = (location, try name())
-    guard peek().key != "*", take(".") else { return RelationName(name: first, location: start) }
-    return RelationName(schema: first, name: try name(), location: start)
+  mutating func relation(isNew: Bool = false) throws(SQLError) -> RelationName {
+    let start = location
+    let schema = peek().key == "." && peek(2).key != "*" ? try name() : nil
+    if schema != nil { place += 1 }
+    return RelationName(schema: schema, name: try isNew ? newName() : name(), location: start)
   }
 
   mutating func string() throws(SQLError) -> String {

@@ -26,7 +26,7 @@ extension MySQLParser {
       throw parser.unexpected("FUNCTION, PROCEDURE, TRIGGER or EVENT")
     }
     parser.place += 1
-    var definition = try parser.head(kind, definer: nil)
+    var definition = try parser.head(kind, definer: nil, isNew: false)
     definition.modeText = words.count > 2 ? String(words[2]) : ""
     return (parser, definition)
   }
@@ -64,13 +64,13 @@ extension MySQLParser {
   }
 
   private mutating func program(_ kind: MySQLProgram.Kind, definer: String?) throws(SQLError) -> MySQLProgram {
-    var definition = try head(kind, definer: definer)
+    var definition = try head(kind, definer: definer, isNew: true)
     definition.body = try body(of: definition).text
     return definition
   }
 
-  private mutating func head(_ kind: MySQLProgram.Kind, definer: String?) throws(SQLError) -> MySQLProgram {
-    var definition = MySQLProgram(kind: kind, name: try relation(), definer: definer, mode: mode)
+  private mutating func head(_ kind: MySQLProgram.Kind, definer: String?, isNew: Bool) throws(SQLError) -> MySQLProgram {
+    var definition = MySQLProgram(kind: kind, name: try relation(isNew: isNew), definer: definer, mode: mode)
     switch kind {
     case .function, .procedure:
       let start = token.end
@@ -145,7 +145,7 @@ extension MySQLParser {
     if take("on", "completion", "preserve") || take("on", "completion", "not", "preserve") {
       definition.isPreserved = peek(-2).key != "not"
     }
-    if take("rename", "to") { definition.newName = try relation() }
+    if take("rename", "to") { definition.newName = try relation(isNew: true) }
     if let state = take(any: "enable", "disable") { definition.isEnabled = state == "enable" }
     take("on", "slave")
     if take("comment") { definition.comment = try string() }

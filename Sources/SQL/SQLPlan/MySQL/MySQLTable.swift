@@ -8,6 +8,7 @@ import SQLTypes
 ///     mysql.order       attribute numbers, if FIRST or AFTER has changed the order of the columns
 ///     mysql.index.NAME  an index's name within its table, whether it is FULLTEXT, and the lengths of its prefixes
 ///     mysql.check.NAME  set if the check belongs to the table, although a column has its name
+///     mysql.name.HASH   the whole name of a check or foreign key, if the catalog has only its first 63 bytes
 ///     mysql.collation   the default of new columns
 ///     mysql.bounds      the function in which bounds of partitions are given, such as YEAR
 ///
@@ -30,6 +31,10 @@ package struct MySQLTable {
   package static func indexOption(_ name: String) -> String { TableDefinition.mysqlOptionPrefix + "index." + name }
 
   package static func checkOption(_ name: String) -> String { TableDefinition.mysqlOptionPrefix + "check." + name }
+
+  package static func wholeNameOption(_ stored: String) -> String {
+    TableDefinition.mysqlOptionPrefix + "name." + ByteaText.hexadecimal(Digest.md5(Array(stored.utf8)))
+  }
 
   /// The types of a new table's columns, as when a dump is loaded.
   package static func declaredTypes(in draft: TableDraft) -> [MySQLType?] {
@@ -71,6 +76,9 @@ package struct MySQLTable {
   package func column(named name: String) -> Int? {
     table.columns.firstIndex { $0.name.lowercased() == name.lowercased() }
   }
+
+  /// The name with which a check or foreign key was declared.
+  package func wholeName(ofConstraint stored: String) -> String { table.options[Self.wholeNameOption(stored)] ?? stored }
 
   /// Whether a check was declared with a column. It has that column's name then, and MODIFY replaces it.
   package func isColumnCheck(_ name: String) -> Bool {

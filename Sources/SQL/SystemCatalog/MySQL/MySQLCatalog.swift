@@ -181,7 +181,7 @@ struct MySQLCatalog: CatalogPart {
     }
     let checks = seen.table.checks.map { check -> CatalogRow in
       [
-        "constraint_name": .text(check.name), "constraint_type": .text("CHECK"),
+        "constraint_name": .text(seen.wholeName(ofConstraint: check.name)), "constraint_type": .text("CHECK"),
         "level": .text(seen.isColumnCheck(check.name) ? "Column" : "Table"),
         "check_clause": .text(objects.planner.mysqlText(check.expression)),
       ]

@@ -36,7 +36,7 @@ package struct MySQLDefinitionText: CatalogPart {
           + actions.joined())
     }
     lines += table.checks.filter { !seen.isColumnCheck($0.name) }.map {
-      "CONSTRAINT \(MySQLQuoting.name($0.name)) CHECK (\(objects.planner.mysqlText($0.expression)))"
+      "CONSTRAINT \(MySQLQuoting.name(seen.wholeName(ofConstraint: $0.name))) CHECK (\(objects.planner.mysqlText($0.expression)))"
     }
     let kind = image.schemas[table.schemaID]?.session == nil ? "" : "TEMPORARY "
     return "CREATE \(kind)TABLE \(MySQLQuoting.name(table.name)) (\n  \(lines.joined(separator: ",\n  "))\n) "

@@ -19,13 +19,13 @@ extension CatalogPart {
       guard let parent = image.tables[key.referencedTableID] else { return nil }
       let index = MySQLTable(parent, image).indexes.first { $0.definition == image.index(for: key) }
       return MySQLForeignKey(
-        name: key.name, columns: key.columns, parent: (names.schemaName(parent.schemaID), parent.name),
+        name: seen.wholeName(ofConstraint: key.name), columns: key.columns, parent: (names.schemaName(parent.schemaID), parent.name),
         referencedColumns: parent.names(of: key.referencedColumns), options: key.options,
         referencedIndex: index?.name ?? "")
     }
     let postponed = PostponedForeignKey.all(of: seen.table.id, image).map { key in
       MySQLForeignKey(
-        name: key.name, columns: key.columns(in: seen.table), parent: key.parent,
+        name: seen.wholeName(ofConstraint: key.name), columns: key.columns(in: seen.table), parent: key.parent,
         referencedColumns: key.draft.referencedColumns, options: key.draft.options)
     }
     return bound + postponed
