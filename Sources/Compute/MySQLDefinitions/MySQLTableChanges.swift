@@ -307,7 +307,9 @@ struct MySQLTableChanges {
     key.columns = try MySQLDefinitionCommands.spelled(key.columns, as: table.columns.map(\.name))
     key.table.schema = key.table.schema ?? name.schema
     let taken = table.foreignKeys.map(\.name) + postponedKeys.map(\.name)
-    let own = given.map(CharacterLength.name) ?? Self.numbered("\(String(table.name.unicodeScalars.prefix(54)))_ibfk_", besides: taken)
+    let own =
+      given.map(CharacterLength.name)
+      ?? Self.numbered("\(String(table.name.unicodeScalars.prefix(54)))_ibfk_", besides: taken)
     guard !taken.contains(own) else {
       throw SQLError(mysql: 1826, "Duplicate FOREIGN KEY constraint name '\(own)'")
     }

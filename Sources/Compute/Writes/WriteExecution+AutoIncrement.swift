@@ -117,7 +117,7 @@ extension WriteExecution {
     defer { if let savepoint { transaction?.machine.release(savepoint) } }
     do { for write in writes { try await write.begin() } } catch {
       guard writes[0].begunCount == 0, case .failed(let cause) = AttemptFailure(error),
-        cause.signalNumber != nil || ["21", "22", "23", "M"].contains(where: cause.sqlState.rawValue.hasPrefix)
+        ["21", "22", "23", "45", "M"].contains(where: cause.sqlState.rawValue.hasPrefix)
       else { throw error }
       if let transaction, let savepoint { try await transactions.rollBack(transaction, to: savepoint) }
       restoreVariables()

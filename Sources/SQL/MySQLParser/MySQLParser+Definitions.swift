@@ -29,7 +29,9 @@ extension MySQLParser {
     switch (verb, ["tables": "table", "schema": "database"][noun] ?? noun) {
     case ("create", "table"):
       return try createTable(
-        .init(name: try relation(isNew: true), ifNotExists: isOptional, orReplace: orReplace, isTemporary: modifier == "temporary")
+        .init(
+          name: try relation(isNew: true), ifNotExists: isOptional, orReplace: orReplace,
+          isTemporary: modifier == "temporary")
       )
     case ("alter", "table"):
       let name = try relation()

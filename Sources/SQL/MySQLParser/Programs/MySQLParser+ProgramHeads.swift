@@ -69,7 +69,8 @@ extension MySQLParser {
     return definition
   }
 
-  private mutating func head(_ kind: MySQLProgram.Kind, definer: String?, isNew: Bool) throws(SQLError) -> MySQLProgram {
+  private mutating func head(_ kind: MySQLProgram.Kind, definer: String?, isNew: Bool) throws(SQLError) -> MySQLProgram
+  {
     var definition = MySQLProgram(kind: kind, name: try relation(isNew: isNew), definer: definer, mode: mode)
     switch kind {
     case .function, .procedure:

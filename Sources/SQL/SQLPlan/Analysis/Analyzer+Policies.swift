@@ -47,7 +47,9 @@ extension Analyzer {
   func addReadTable(_ table: TableDefinition, with heirs: [TableDefinition], name: String) throws(SQLError) -> Int {
     var id = heirs.isEmpty ? addTable(table, name: name) : addUnion(of: [table] + heirs, name: name)
     defer {
-      if heirs.isEmpty, planner.image.properties(of: table.id).contains(.rowSecurity(.enabled)) { securedReads[id] = (table, viewOwner) }
+      if heirs.isEmpty, planner.image.properties(of: table.id).contains(.rowSecurity(.enabled)) {
+        securedReads[id] = (table, viewOwner)
+      }
     }
     guard let policies = policies(of: table) else { return id }
     if viewDepth == 0, variables?.ruleOwner != nil, variables?.tables[VirtualRelation.given] == table.id {

@@ -78,7 +78,9 @@ package struct MySQLTable {
   }
 
   /// The name with which a check or foreign key was declared.
-  package func wholeName(ofConstraint stored: String) -> String { table.options[Self.wholeNameOption(stored)] ?? stored }
+  package func wholeName(ofConstraint stored: String) -> String {
+    table.options[Self.wholeNameOption(stored)] ?? stored
+  }
 
   /// Whether a check was declared with a column. It has that column's name then, and MODIFY replaces it.
   package func isColumnCheck(_ name: String) -> Bool {

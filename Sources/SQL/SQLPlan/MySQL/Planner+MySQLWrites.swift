@@ -107,7 +107,6 @@ extension ModifyPlanner {
     guard planners.count > 1 else { return try planners[0].plan(byRow: byRow) }
     var plan = try planners[0].rowwise(isOneOfSeveral: true)
     for other in planners.dropFirst() { plan.companions.append(try other.rowwise(isOneOfSeveral: true)) }
-    plan.replay = Array(planners.flatMap { $0.replay(isOneOfSeveral: true) }.prefix(1))
     return .rowwise(plan)
   }
 }

@@ -78,10 +78,3 @@ extension TypedExpression {
     }
   }
 }
-
-extension TypedExpression {
-  /// Whether it calls a `RAND(seed)` whose series SQLite keeps.
-  var drawsFromSeries: Bool {
-    contains { if case .call(let call) = $0 { call.signature == .seededRandom } else { false } }
-  }
-}

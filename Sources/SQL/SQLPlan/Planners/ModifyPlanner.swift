@@ -130,14 +130,15 @@ struct ModifyPlanner {
   }
 
   /// See `RowwisePlan.replay`.
-  func replay(isOneOfSeveral: Bool = false) -> [RowwisePlan] {
-    guard counter != nil, !givesKey else { return [] }
+  private func replay() -> [RowwisePlan] {
+    // In a join, MariaDB computes all values before it writes a row.
+    guard counter != nil, !givesKey, from.isEmpty || from == [.relation(target)] else { return [] }
     let frozenReads = analyzer.frozenReads
     rows.postponesAllValues = true
     defer { (rows.postponesAllValues, analyzer.frozenReads) = (false, frozenReads) }
     // Only a stepwise analysis continues the series of RAND(seed) from one row's query to the next.
-    if from.isEmpty, action.values.values.contains(where: \.drawsFromSeries) { analyzer.needsSteps = true }
-    guard var plan = try? rowwise(isOneOfSeveral: isOneOfSeveral) else { return [] }
+    if action.values.values.contains(where: \.drawsFromSeries) { analyzer.needsSteps = true }
+    guard var plan = try? rowwise() else { return [] }
     (plan.isStepwise, plan.reinsertsRows) = (true, false)
     return [plan]
   }

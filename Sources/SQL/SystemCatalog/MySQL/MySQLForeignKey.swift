@@ -19,7 +19,8 @@ extension CatalogPart {
       guard let parent = image.tables[key.referencedTableID] else { return nil }
       let index = MySQLTable(parent, image).indexes.first { $0.definition == image.index(for: key) }
       return MySQLForeignKey(
-        name: seen.wholeName(ofConstraint: key.name), columns: key.columns, parent: (names.schemaName(parent.schemaID), parent.name),
+        name: seen.wholeName(ofConstraint: key.name), columns: key.columns,
+        parent: (names.schemaName(parent.schemaID), parent.name),
         referencedColumns: parent.names(of: key.referencedColumns), options: key.options,
         referencedIndex: index?.name ?? "")
     }

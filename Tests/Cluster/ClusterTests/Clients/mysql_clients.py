@@ -366,6 +366,34 @@ def stored_programs() -> None:
     ask(session, "DROP DATABASE programs")
 
 
+def missing_parent() -> None:
+    my, pg = connect(), psycopg.connect(f"postgresql://abc:abc@127.0.0.1:{PORT}/postgres", autocommit=True)
+    ask(my, "SET foreign_key_checks = 0")
+    ask(my, "CREATE TABLE orphan (id int PRIMARY KEY, parent int, FOREIGN KEY (parent) REFERENCES absent (id))")
+    ask(pg, "INSERT INTO orphan VALUES (1, NULL)")
+    for write in ("INSERT INTO orphan VALUES (2, 1)", "UPDATE orphan SET parent = 1"):
+        with fails("23503", "absent"):
+            ask(pg, write)
+    with fails("23503", "absent"), pg.cursor().copy("COPY orphan FROM STDIN") as copy:
+        copy.write_row((2, 1))
+    ask(my, "DROP TABLE orphan")
+
+
+def ranks_under_row_security() -> None:
+    my, pg = connect(), psycopg.connect(f"postgresql://abc:abc@127.0.0.1:{PORT}/postgres", autocommit=True)
+    ask(my, "CREATE TABLE fruit (id int PRIMARY KEY, body text, FULLTEXT (body))")
+    ask(my, "INSERT INTO fruit VALUES (1, 'apple pear'), (2, 'apple'), (3, 'plum'), (4, 'lime'), (5, 'pear')")
+    ask(pg, "ALTER TABLE fruit ENABLE ROW LEVEL SECURITY; CREATE POLICY early ON fruit USING (id < 5)")
+    ask(my, "CREATE VIEW all_fruit AS SELECT * FROM fruit")
+    for name in ("fruit", "all_fruit"):
+        ask(my, f"GRANT SELECT ON {name} TO picker IDENTIFIED BY 'abc'")
+    picker = connect(user="picker")
+    ranks = "SELECT round(MATCH (body) AGAINST ('apple pear'), 3) FROM {} WHERE id < 3 ORDER BY id"
+    same(ask(my, ranks.format("fruit")), [(0.317,), (0.158,)])
+    same(ask(picker, ranks.format("fruit")), [(0.453,), (0.091,)])
+    same(ask(picker, ranks.format("all_fruit")), [(0.317,), (0.158,)])
+
+
 def reflection() -> None:
     engine = sqlalchemy.create_engine(f"mysql+pymysql://abc:abc@127.0.0.1:{PORT + 3}/public")
     table = sqlalchemy.Table("hit", sqlalchemy.MetaData(), autoload_with=engine)
@@ -375,6 +403,6 @@ def reflection() -> None:
 
 for check in (both_protocols, logins, grants, texts, counters, status_flags, taken_ids, binary_parameters, definitions,
               referring_column, renaming_busy_tables, references_between_collations, packets, bad_input, stored_programs,
-              reflection):
+              missing_parent, ranks_under_row_security, reflection):
     check()
     print(check.__name__, flush=True)

@@ -13,6 +13,34 @@ SELECT * FROM counted;
 --> 103 | 0
 --> 2 | 1
 --> 3 | 100
+SET @n = 1000;
+--> OK
+UPDATE counted SET id = (@n := @n + 1), small = small * 2;
+--> ERROR 1264 22003: Out of range value for column 'small' at row 3
+INSERT INTO counted (small) VALUES (@n - 1000);
+--> OK, 1 affected, id 1003
+UPDATE counted SET id = id + 2000 + floor(rand()), small = small * 2;
+--> ERROR 1264 22003: Out of range value for column 'small' at row 3
+INSERT INTO counted (small) VALUES (0);
+--> OK, 1 affected, id 2003
+-- A join fails before it writes a row.
+CREATE TABLE partner (id int PRIMARY KEY, seen int);
+--> OK
+INSERT INTO partner VALUES (1, 0), (2, 0), (3, 0);
+--> OK, 3 affected
+UPDATE counted c STRAIGHT_JOIN partner p ON p.id = c.small % 97 SET c.id = c.id + 4000, c.small = c.small * 2;
+--> ERROR 1264 22003: Out of range value for column 'small' at row 3
+INSERT INTO counted (small) VALUES (0);
+--> OK, 1 affected, id 2004
+SELECT * FROM counted;
+--> [id int | small int]
+--> 1 | 1
+--> 1003 | 3
+--> 103 | 0
+--> 2 | 1
+--> 2003 | 0
+--> 2004 | 0
+--> 3 | 100
 
 -- ON DUPLICATE KEY UPDATE reads the columns of the SELECT.
 CREATE TABLE total (shop int PRIMARY KEY, amount int);

@@ -60,3 +60,52 @@ RENAME TABLE former TO country;
 SELECT * FROM total;
 --> [n int]
 --> 0
+
+-- While the table is missing, the foreign key is shown, and no write adds a reference.
+SET foreign_key_checks = 0;
+--> OK
+-- unpartitioned: its definition is shown
+CREATE TABLE dock (id int PRIMARY KEY, fleet int, CONSTRAINT serves FOREIGN KEY (fleet) REFERENCES fleet (id) ON DELETE CASCADE);
+--> OK
+CREATE TABLE ship (id int PRIMARY KEY, fleet int, crew int, FOREIGN KEY (fleet) REFERENCES fleet (id));
+--> OK
+INSERT INTO ship VALUES (1, 7, 0);
+--> OK, 1 affected
+SET foreign_key_checks = 1;
+--> OK
+SHOW CREATE TABLE dock;
+--> [Table text | Create Table text]
+--> dock | "CREATE TABLE `dock` (\n  `id` int(11) NOT NULL,\n  `fleet` int(11) DEFAULT NULL,\n  PRIMARY KEY (`id`),\n  KEY `serves` (`fleet`),\n  CONSTRAINT `serves` FOREIGN KEY (`fleet`) REFERENCES `fleet` (`id`) ON DELETE CASCADE\n) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_general_ci"
+SELECT constraint_name AS name, referenced_table_name AS parent, delete_rule AS action, unique_constraint_name IS NULL AS missing
+  FROM information_schema.referential_constraints WHERE constraint_schema = database() AND table_name = 'dock';
+--> [name text | parent text | action text | missing int]
+--> serves | fleet | CASCADE | 1
+INSERT INTO ship VALUES (2, NULL, 0);
+--> OK, 1 affected
+UPDATE ship SET fleet = 7 WHERE id = 2;
+--> ERROR 1452 23000: Cannot add or update a child row: a foreign key constraint fails (`compat`.`ship`, CONSTRAINT `ship_ibfk_1` FOREIGN KEY 
+UPDATE ship SET fleet = 7, crew = 1 WHERE id = 1;
+--> OK, 1 affected
+INSERT INTO ship (id) VALUES (1) ON DUPLICATE KEY UPDATE crew = 2;
+--> OK, 2 affected
+INSERT INTO ship (id) VALUES (1) ON DUPLICATE KEY UPDATE fleet = 8;
+--> ERROR 1452 23000: Cannot add or update a child row: a foreign key constraint fails (`compat`.`ship`, CONSTRAINT `ship_ibfk_1` FOREIGN KEY 
+CREATE TABLE launch (id int PRIMARY KEY, fleet int);
+--> OK
+CREATE TRIGGER launched AFTER INSERT ON launch FOR EACH ROW INSERT INTO ship VALUES (NEW.id, NEW.fleet, 0);
+--> OK
+INSERT INTO launch VALUES (3, 7);
+--> ERROR 1452 23000: Cannot add or update a child row: a foreign key constraint fails (`compat`.`ship`, CONSTRAINT `ship_ibfk_1` FOREIGN KEY 
+INSERT INTO launch VALUES (3, NULL);
+--> OK, 1 affected
+CREATE TRIGGER joins BEFORE UPDATE ON ship FOR EACH ROW SET NEW.fleet = 7;
+--> OK
+UPDATE ship SET crew = crew + 1 WHERE id = 1;
+--> OK, 1 affected
+UPDATE ship SET crew = crew + 1 WHERE id = 2;
+--> ERROR 1452 23000: Cannot add or update a child row: a foreign key constraint fails (`compat`.`ship`, CONSTRAINT `ship_ibfk_1` FOREIGN KEY 
+SELECT * FROM ship;
+--> [id int | fleet int | crew int]
+--> 1 | 7 | 3
+--> 2 | NULL | 0
+--> 3 | NULL | 0

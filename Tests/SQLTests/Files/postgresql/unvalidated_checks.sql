@@ -33,3 +33,8 @@ SELECT id, amount, note FROM stock;
 --> [id int4 | amount int4 | note text]
 --> 1 | 3 | bad
 --> 2 | 1 | seen
+-- A column's name in a string is not the column.
+ALTER TABLE sale ADD CONSTRAINT quoted CHECK (length('"stock"') = 0) NOT VALID;
+--> ALTER TABLE
+UPDATE sale SET stock = 2;
+--> ERROR 23514: new row for relation "sale" violates check constraint "quoted"
