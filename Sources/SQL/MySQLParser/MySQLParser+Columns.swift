@@ -89,7 +89,7 @@ extension MySQLParser {
     column.isAutoIncrement = isSerial
     while true {
       if key == "references" { others.append(.addForeignKey(name: nil, try references([name]))) }
-      let constraint = take("constraint") && isAtName ? try wholeName() : nil
+      let constraint = take("constraint") && isAtName ? try uncutName() : nil
       take("generated", "always")
       switch take(
         any: "not", "null", "default", "on", "auto_increment", "primary", "unique", "key", "comment", "collate",

@@ -228,13 +228,13 @@ extension MySQLParser {
     switch (verb, noun) {
     case ("add", _): return key == "(" ? try enclosed { try $0.element() }.flatMap { $0 } : try element()
     case ("drop", "index"), ("drop", "key"): return [.dropKey(try word())]
-    case ("drop", "constraint"), ("drop", "check"): return [.dropConstraint(try wholeName())]
+    case ("drop", "constraint"), ("drop", "check"): return [.dropConstraint(try uncutName())]
     case ("drop", _):
       defer { take(any: "cascade", "restrict") }
       return [.dropColumn(try name())]
     case ("change", _), ("modify", _):
-      let old = try wholeName()
-      let new = verb == "change" ? try wholeName() : old
+      let old = try uncutName()
+      let new = verb == "change" ? try uncutName() : old
       if new != old, programScope == nil { _ = try Self.storable(new) }
       let (column, others) = try column(named: CharacterLength.name(new))
       return [.changeColumn(CharacterLength.name(old), column)] + others

@@ -28,14 +28,14 @@ extension MySQLParser {
     case "show": return .show(try show())
     case "describe", "desc", "explain": return try explain()
     case "prepare":
-      let name = try wholeName().lowercased()
+      let name = try uncutName().lowercased()
       try expect("from")
       return .prepare(name: name, try expression())
     case "execute" where take("immediate"):
       return .executeImmediate(try expression(), take("using") ? try expressions() : [])
-    case "execute": return .execute(name: try wholeName().lowercased(), take("using") ? try expressions() : [])
+    case "execute": return .execute(name: try uncutName().lowercased(), take("using") ? try expressions() : [])
     case "deallocate" where take("prepare"), "drop" where take("prepare"):
-      return .deallocate(name: try wholeName().lowercased())
+      return .deallocate(name: try uncutName().lowercased())
     case "lock", "unlock": return try lockTables(word)
     case "kill":
       let onlyQuery = take(any: "query", "connection") == "query"
@@ -107,13 +107,13 @@ extension MySQLParser {
         ? [] : try list { $0.take("with", "consistent", "snapshot") ? nil : try $0.transactionOption() }
       statement.options = options.compactMap { $0 }
       return .transaction(statement, takesSnapshot: options.contains(nil))
-    case "savepoint": statement.kind = .savepoint(try wholeName().lowercased())
+    case "savepoint": statement.kind = .savepoint(try uncutName().lowercased())
     case "release":
       try expect("savepoint")
-      statement.kind = .release(try wholeName().lowercased())
+      statement.kind = .release(try uncutName().lowercased())
     case "rollback" where take("to"):
       take("savepoint")
-      statement.kind = .rollbackTo(try wholeName().lowercased())
+      statement.kind = .rollbackTo(try uncutName().lowercased())
     default:
       statement.kind = word == "commit" ? .commit : .rollback
       statement.isChained = take("and", "chain")

@@ -188,7 +188,7 @@ package struct MySQLParser {
   }
 
   /// A name that the catalog need not store.
-  mutating func wholeName() throws(SQLError) -> String {
+  mutating func uncutName() throws(SQLError) -> String {
     guard isAtName || token.kind == .word && (peek().key == "." || place > 0 && peek(-1).key == ".") else {
       throw unexpected("a name")
     }
@@ -196,11 +196,11 @@ package struct MySQLParser {
   }
 
   /// Cut to 63 bytes, because older releases and PostgreSQL's dialect create objects under such names.
-  mutating func name() throws(SQLError) -> String { CharacterLength.name(try wholeName()) }
+  mutating func name() throws(SQLError) -> String { CharacterLength.name(try uncutName()) }
 
   /// The name of a new object. The statements of a stored program are checked when they run, so that older programs still load.
   mutating func newName() throws(SQLError) -> String {
-    try programScope == nil ? Self.storable(wholeName()) : name()
+    try programScope == nil ? Self.storable(uncutName()) : name()
   }
 
   /// Throws 1235 unless the catalog can store the whole name.
