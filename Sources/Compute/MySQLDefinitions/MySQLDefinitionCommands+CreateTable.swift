@@ -44,7 +44,7 @@ extension MySQLDefinitionCommands {
         [ResultColumn]()
       }
     let added = selected.filter { result in !columns.contains { $0.name.lowercased() == result.name.lowercased() } }
-    columns += try added.map(column)
+    columns += added.map(column)
     try check(columns, table.changes)
     for (place, var column) in columns.enumerated() {
       column.type = completed(column.type, collation)
@@ -121,14 +121,15 @@ extension MySQLDefinitionCommands {
     return table
   }
 
-  private func column(_ result: ResultColumn) throws(SQLError) -> MySQLDefinition.Column {
+  private func column(_ result: ResultColumn) -> MySQLDefinition.Column {
     var type =
       result.origin(in: session.image).map { $0.type($1) }
       ?? result.declaredType ?? MySQLType(showing: result.type)
     // A computed double has a scale, but no length.
     if let scale = type.scale, type.length == nil { type.length = 17 + scale }
     type.followsUpdates = false
-    return MySQLDefinition.Column(name: try MySQLParser.storable(result.name), type: type)
+    for warning in MySQLParser.warnings(forNewName: result.name) { backend.warn(warning, level: "Warning") }
+    return MySQLDefinition.Column(name: CharacterLength.name(result.name), type: type)
   }
 
   // MARK: Columns

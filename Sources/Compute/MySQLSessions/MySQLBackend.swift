@@ -169,6 +169,7 @@ package final class MySQLBackend {
         try await runCountingAllRows(query, text.text)
       } else {
         try await run(parsed.statement, text.text)
+        for warning in parsed.warnings { warn(warning, level: "Warning") }
       }
     }
     variables.rowCount = client?.format == nil ? completion.affectedRows : -1

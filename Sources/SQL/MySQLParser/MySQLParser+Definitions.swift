@@ -228,16 +228,14 @@ extension MySQLParser {
     switch (verb, noun) {
     case ("add", _): return key == "(" ? try enclosed { try $0.element() }.flatMap { $0 } : try element()
     case ("drop", "index"), ("drop", "key"): return [.dropKey(try word())]
-    case ("drop", "constraint"), ("drop", "check"): return [.dropConstraint(try uncutName())]
+    case ("drop", "constraint"), ("drop", "check"): return [.dropConstraint(try wholeName())]
     case ("drop", _):
       defer { take(any: "cascade", "restrict") }
       return [.dropColumn(try name())]
     case ("change", _), ("modify", _):
-      let old = try uncutName()
-      let new = verb == "change" ? try uncutName() : old
-      if new != old, programScope == nil { _ = try Self.storable(new) }
-      let (column, others) = try column(named: CharacterLength.name(new))
-      return [.changeColumn(CharacterLength.name(old), column)] + others
+      let old = try name()
+      let (column, others) = try column(named: verb == "change" ? newName() : old)
+      return [.changeColumn(old, column)] + others
     case ("alter", _):
       let name = try name()
       if take("drop", "default") { return [.setDefault(name, nil)] }

@@ -12,6 +12,7 @@ package struct MySQLParser {
     package var readsSession = false
     /// SQL_CALC_FOUND_ROWS.
     package var countsAllRows = false
+    package var warnings: [SQLError] = []
   }
 
   /// The value of `@name`, `@@name` or a function such as `last_insert_id()`; nil if there is no such thing.
@@ -188,28 +189,28 @@ package struct MySQLParser {
   }
 
   /// A name that the catalog need not store.
-  mutating func uncutName() throws(SQLError) -> String {
+  mutating func wholeName() throws(SQLError) -> String {
     guard isAtName || token.kind == .word && (peek().key == "." || place > 0 && peek(-1).key == ".") else {
       throw unexpected("a name")
     }
     return try word()
   }
 
-  /// Cut to 63 bytes, because older releases and PostgreSQL's dialect create objects under such names.
-  mutating func name() throws(SQLError) -> String { CharacterLength.name(try uncutName()) }
+  /// Cut to 63 bytes, as the catalog stores it.
+  mutating func name() throws(SQLError) -> String { CharacterLength.name(try wholeName()) }
 
-  /// The name of a new object. The statements of a stored program are checked when they run, so that older programs still load.
+  /// The name of a new object.
   mutating func newName() throws(SQLError) -> String {
-    try programScope == nil ? Self.storable(uncutName()) : name()
+    let whole = try wholeName()
+    parsed.warnings += Self.warnings(forNewName: whole)
+    return CharacterLength.name(whole)
   }
 
-  /// Throws 1235 unless the catalog can store the whole name.
-  package static func storable(_ name: String) throws(SQLError) -> String {
-    guard CharacterLength.name(name).utf8.count < name.utf8.count else { return name }
-    throw SQLError(.featureNotSupported, "Identifier name '\(name)' is too long: at most 63 bytes are supported")
+  /// Empty if the catalog can store the whole name.
+  package static func warnings(forNewName name: String) -> [SQLError] {
+    guard case let stored = CharacterLength.name(name), stored.utf8.count < name.utf8.count else { return [] }
+    return [SQLError(mysql: 1059, "Identifier name '\(name)' exceeds 63 bytes, and is truncated to '\(stored)'")]
   }
-
-  mutating func names() throws(SQLError) -> [String] { try enclosed { try $0.name() } }
 
   mutating func relation(isNew: Bool = false) throws(SQLError) -> RelationName {
     let start = location

@@ -366,6 +366,13 @@ def stored_programs() -> None:
     ask(session, "DROP DATABASE programs")
 
 
+def truncated_names() -> None:
+    session, name = connect(), "é" * 32
+    ask(session, f"CREATE TABLE {name} (a int)")
+    same([row[1] for row in ask(session, "SHOW WARNINGS")], [1059])
+    ask(session, f"DROP TABLE {name}")
+
+
 def missing_parent() -> None:
     my, pg = connect(), psycopg.connect(f"postgresql://abc:abc@127.0.0.1:{PORT}/postgres", autocommit=True)
     ask(my, "SET foreign_key_checks = 0")
@@ -403,6 +410,6 @@ def reflection() -> None:
 
 for check in (both_protocols, logins, grants, texts, counters, status_flags, taken_ids, binary_parameters, definitions,
               referring_column, renaming_busy_tables, references_between_collations, packets, bad_input, stored_programs,
-              missing_parent, ranks_under_row_security, reflection):
+              truncated_names, missing_parent, ranks_under_row_security, reflection):
     check()
     print(check.__name__, flush=True)
