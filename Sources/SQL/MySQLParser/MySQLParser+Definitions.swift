@@ -228,7 +228,7 @@ extension MySQLParser {
     switch (verb, noun) {
     case ("add", _): return key == "(" ? try enclosed { try $0.element() }.flatMap { $0 } : try element()
     case ("drop", "index"), ("drop", "key"): return [.dropKey(try word())]
-    case ("drop", "constraint"), ("drop", "check"): return [.dropConstraint(try wholeName())]
+    case ("drop", "constraint"), ("drop", "check"): return [.dropConstraint(try uncutName())]
     case ("drop", _):
       defer { take(any: "cascade", "restrict") }
       return [.dropColumn(try name())]

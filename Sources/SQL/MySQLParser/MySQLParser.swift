@@ -189,7 +189,7 @@ package struct MySQLParser {
   }
 
   /// A name that the catalog need not store.
-  mutating func wholeName() throws(SQLError) -> String {
+  mutating func uncutName() throws(SQLError) -> String {
     guard isAtName || token.kind == .word && (peek().key == "." || place > 0 && peek(-1).key == ".") else {
       throw unexpected("a name")
     }
@@ -197,11 +197,11 @@ package struct MySQLParser {
   }
 
   /// Cut to 63 bytes, as the catalog stores it.
-  mutating func name() throws(SQLError) -> String { CharacterLength.name(try wholeName()) }
+  mutating func name() throws(SQLError) -> String { CharacterLength.name(try uncutName()) }
 
   /// The name of a new object.
   mutating func newName() throws(SQLError) -> String {
-    let whole = try wholeName()
+    let whole = try uncutName()
     parsed.warnings += Self.warnings(forNewName: whole)
     return CharacterLength.name(whole)
   }

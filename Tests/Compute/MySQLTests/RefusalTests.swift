@@ -53,7 +53,7 @@ private let statements = """
   take | LOAD DATA LOCAL INFILE 1 | a string is expected
   descend | SELECT \(String(repeating: "- ", count: 401))a | the statement is nested deeper than 400 levels
   word | CREATE TABLE t (a text COLLATE 1) | a name
-  wholeName | DROP TABLE 1 | a name
+  uncutName | DROP TABLE 1 | a name
   string | CREATE USER u IDENTIFIED BY x'ff' | Invalid utf8mb4 character string: 'FF'
   integer | CREATE TABLE t (a char(b)) | a whole number
   sqlStatement | CREATE FUNCTION f() RETURNS int COMMIT | Statements about transactions, and definitions, are not allowed in stored function or trigger
