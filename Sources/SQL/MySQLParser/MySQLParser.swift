@@ -212,6 +212,8 @@ package struct MySQLParser {
     return [SQLError(mysql: 1059, "Identifier name '\(name)' exceeds 63 bytes, and is truncated to '\(stored)'")]
   }
 
+  mutating func names() throws(SQLError) -> [String] { try enclosed { try $0.name() } }
+
   mutating func relation(isNew: Bool = false) throws(SQLError) -> RelationName {
     let start = location
     let schema = peek().key == "." && peek(2).key != "*" ? try name() : nil
