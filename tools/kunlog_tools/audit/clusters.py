@@ -17,7 +17,7 @@ PORT_COUNT = 150
 
 class SmallCluster(Cluster):
     def __init__(self, program: str, data: str, node_port: int) -> None:
-        super().__init__(program, data, loops=1)
+        super().__init__(program, data, loops=1, tolerates_stalls=True)
         self.node_port, self.port, self.mysql_port = node_port, node_port + 6, node_port + 7
         self.connections: dict[str, Connection] = {}
 
@@ -61,7 +61,7 @@ class Site:
 
     def __init__(self, program: str, directory: str) -> None:
         self.empty_backup, self.backup = f"{directory}/empty", f"{directory}/backup"
-        with quick_start(program, directory, loops=1) as (data, _):
+        with quick_start(program, directory, loops=1, tolerates_stalls=True) as (data, _):
             Cluster(program, data, 1).command("backup", "create", "--folder", self.empty_backup)
         shutil.rmtree(data)
         first = consecutive_ports(PORT_COUNT)

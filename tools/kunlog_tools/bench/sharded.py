@@ -127,14 +127,19 @@ class Spider(MySQLProtocol):
 # Kunlog.
 
 @contextlib.contextmanager
-def quick_start(program, directory, loops=None):
-    """A quick start of its own: 3 meta, 2 x 3 storage, 3 compute nodes, a manager. The first compute node's port."""
+def quick_start(program, directory, loops=None, tolerates_stalls=False):
+    """A quick start of its own: 3 meta, 2 x 3 storage, 3 compute nodes, a manager. The first compute node's port.
+
+    With `tolerates_stalls`, a busy machine causes no failover.
+    """
+    options = ["--compute-loops", str(loops)] if loops else []
+    options += ["--failover-timeout-ms", "3000"] if tolerates_stalls else []
     first, data = consecutive_ports(40), os.path.join(directory, "kunlog")
     progress("starting Kunlog …")
     try:
         run([
             program, "quickstart", "start", "--data", data, "--detach", "--node-port", str(first), "--metrics-port",
-            str(first + 13), "--postgres-port", str(first + 30), *(["--compute-loops", str(loops)] if loops else [])], timeout=120)
+            str(first + 13), "--postgres-port", str(first + 30), *options], timeout=120)
         yield data, first + 30
     finally:
         with contextlib.suppress(Failure):

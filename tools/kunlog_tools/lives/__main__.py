@@ -96,7 +96,8 @@ def servers(given: argparse.Namespace) -> Iterator[tuple[Pair, Cluster | None]]:
         loops = 1 if given.mysql else 2
         if not port:
             directory = stack.enter_context(tempfile.TemporaryDirectory(prefix="kunlog-lives-", dir=given.scratch))
-            data, port = stack.enter_context(quick_start(find_kunlog(given.kunlog, str(ROOT)), directory, loops))
+            program, fails_over = find_kunlog(given.kunlog, str(ROOT)), given.cut_leaders or "failovers" in given.stages
+            data, port = stack.enter_context(quick_start(program, directory, loops, tolerates_stalls=not fails_over))
             port += 3 if given.mysql else 0
         pair: tuple[Server, Server]
         if given.mysql:

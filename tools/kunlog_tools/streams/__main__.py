@@ -26,7 +26,7 @@ def main() -> int:
     # Ended from outside, it must still end its servers.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     failed = 0
-    with Site(find_kunlog(arguments.kunlog, ROOT), arguments.seconds, arguments.mysqld) as site:
+    with Site(find_kunlog(arguments.kunlog, ROOT), arguments.seconds, arguments.mysqld, tolerates_stalls=True) as site:
         for name in arguments.names or CHECKS:
             began = time.monotonic()
             try:

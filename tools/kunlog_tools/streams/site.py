@@ -71,12 +71,14 @@ def load(command: list[str], environment: dict[str, str] | None = None) -> Itera
 
 
 class Site(ExitStack):
-    def __init__(self, program: str, seconds: float, mysqld: str | None = None, loops: int = 2) -> None:
+    def __init__(
+        self, program: str, seconds: float, mysqld: str | None = None, loops: int = 2, tolerates_stalls: bool = False
+    ) -> None:
         super().__init__()
         self.program, self.seconds, self.mysqld = program, seconds, mysqld
         self.folder = Path(self.enter_context(tempfile.TemporaryDirectory(prefix="kunlog-streams-", dir="/var/tmp")))
         self.folder.chmod(0o755)
-        self.data, self.port = self.enter_context(quick_start(program, str(self.folder), loops))
+        self.data, self.port = self.enter_context(quick_start(program, str(self.folder), loops, tolerates_stalls))
         self.cluster = Database("kunlog", "127.0.0.1", self.port, "abc", "abc", "postgres")
         self.password_file = self.folder / "password"
         self.password_file.write_text("abc\n")
