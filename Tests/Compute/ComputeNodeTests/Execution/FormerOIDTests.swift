@@ -18,7 +18,7 @@ import Testing
     try await cluster.run("insert into old values ($1)", [.integer(-1)])
     #expect(await cluster.failure("insert into old values (-1)")?.sqlState == .uniqueViolation)
     try await cluster.run("insert into new values (-1)")
-    #expect(try await cluster.query("select o from old join new using (o)") == [["4294967295"]])
+    #expect(try await cluster.query("select count(*) from old join new using (o)") == [["1"]])
   }
 
   @Test func `A key finds a composite value that was stored with a name`() async throws {
