@@ -3,6 +3,7 @@ import Metadata
 import Planning
 import SQLPlan
 import SQLTypes
+import SessionCore
 import ShardClient
 import WriteRequests
 
@@ -112,7 +113,7 @@ extension WriteExecution {
 
   /// Runs the searches of an UPDATE. If a value fails, it undoes their effects and replays the rows: see `RowwisePlan.replay`.
   func begin(_ writes: [RowwiseWrite], orReplay replay: () async throws -> Void) async throws {
-    let (transaction, restoreVariables) = (session.transaction, session.dialect.saveVariables())
+    let (transaction, start) = (session.transaction, AttemptStart(session))
     let savepoint = transaction.map { transactions.setSavepoint(in: $0) }
     defer { if let savepoint { transaction?.machine.release(savepoint) } }
     do { for write in writes { try await write.begin() } } catch {
@@ -120,7 +121,7 @@ extension WriteExecution {
         ["21", "22", "23", "45", "M"].contains(where: cause.sqlState.rawValue.hasPrefix)
       else { throw error }
       if let transaction, let savepoint { try await transactions.rollBack(transaction, to: savepoint) }
-      restoreVariables()
+      try await start.restore()
       try await replay()
       throw error
     }
