@@ -248,6 +248,7 @@ final class MySQLDatabase: Database {
 
   /// If an open transaction or a name prevents the renames, the triggers stay.
   func replaceStop(of cluster: PostgresDatabase, _ plan: ImportPlan, _ tables: [ImportedTable]) throws {
+    try prepareStop(plan, tables)
     do { try stopRemaining(plan, tables) } catch let failure as ImportFailure {
       guard failure.cause == .lock || failure.remedy != .retry else { throw failure }
       return

@@ -3,8 +3,6 @@ import SQLTypes
 
 /// A database in PostgreSQL's dialect.
 final class PostgresDatabase: Database {
-  private static let tablesPerLock = 25
-
   let address: ServerAddress
   let sockets: Sockets
   var standby: PostgresStandby?
@@ -267,7 +265,7 @@ final class PostgresDatabase: Database {
   func stopWrites(_ plan: ImportPlan, _ tables: [ImportedTable]) throws {
     try setTrigger(plan, refuses: true)
     // One by one, so that it holds nothing for which a writer waits. Parents too: a writer may not have reached its partition yet.
-    for table in try possiblyWritten(stoppableTables(plan)) {
+    for table in try possiblyWritten(stoppableTables(plan)[...]) {
       try run(
         "LOCK TABLE ONLY \(table) IN SHARE MODE", locking: [table], beside: Self.readLocks,
         to: "let its writers finish",
@@ -277,18 +275,15 @@ final class PostgresDatabase: Database {
     try setTrigger(plan, refuses: true)
   }
 
-  /// Leaves out the groups of tables that have no writer. In the cluster, a transaction for each table takes too long.
-  private func possiblyWritten(_ tables: [String]) throws -> [String] {
-    guard !address.isSource else { return tables }
-    return try stride(from: 0, to: tables.count, by: Self.tablesPerLock).flatMap { start -> ArraySlice<String> in
-      let group = tables[start...].prefix(Self.tablesPerLock)
-      do {
-        try run("BEGIN; LOCK TABLE ONLY \(group.joined(separator: ", ONLY ")) IN SHARE MODE NOWAIT; COMMIT")
-        return []
-      } catch let failure as ImportFailure where failure.cause == .lock {
-        try run("ROLLBACK")
-        return group
-      }
+  /// Leaves out tables that have no writer, by halving. In the cluster, a transaction for each table takes too long.
+  private func possiblyWritten(_ tables: ArraySlice<String>) throws -> [String] {
+    guard !address.isSource, tables.count > 1 else { return Array(tables) }
+    do {
+      try run("BEGIN; LOCK TABLE ONLY \(tables.joined(separator: ", ONLY ")) IN SHARE MODE NOWAIT; COMMIT")
+      return []
+    } catch let failure as ImportFailure where failure.cause == .lock {
+      try run("ROLLBACK")
+      return try possiblyWritten(tables.prefix(tables.count / 2)) + possiblyWritten(tables.dropFirst(tables.count / 2))
     }
   }
 
