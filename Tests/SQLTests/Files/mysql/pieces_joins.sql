@@ -39,3 +39,9 @@ SELECT tag.id, name FROM leaf JOIN tag ON tag.leaf = leaf.id WHERE name <> 'b' L
 SELECT GROUP_CONCAT(name) AS names FROM leaf JOIN tag ON tag.leaf = leaf.id LEFT JOIN node ON node.id = leaf.node WHERE name <> 'b';
 --> [names text]
 --> c,a
+-- OFFSET counts the groups of a join in the order of their keys.
+SELECT a.id, COUNT(*) AS n FROM leaf a JOIN leaf b ON b.name = a.name GROUP BY a.id LIMIT 3 OFFSET 4;
+--> [id int | n int]
+--> 37074 | 81
+--> 37111 | 81
+--> 37148 | 81

@@ -113,3 +113,54 @@ SELECT * FROM picked;
 SELECT pg_get_viewdef('picked') LIKE '%w AS MATERIALIZED (%' AS is_kept;
 --> [is_kept bool]
 --> t
+-- Whether five pages of ten rows are the first fifty rows of a long page, although the order has ties.
+CREATE FUNCTION is_stable(query text) RETURNS bool LANGUAGE plpgsql AS $$
+  DECLARE pages text[] := '{}'; whole text[] := '{}'; item record; BEGIN FOR page IN 0..4 LOOP
+  FOR item IN EXECUTE format(query, '10 OFFSET ' || page * 10) LOOP pages := pages || item::text; END LOOP; END LOOP;
+  FOR item IN EXECUTE format(query, 400) LOOP whole := whole || item::text; END LOOP; RETURN pages = whole[1:50]; END $$;
+--> CREATE FUNCTION
+CREATE VIEW written AS SELECT p.*, karma FROM post p JOIN author a ON a.id = p.author;
+--> CREATE VIEW
+SELECT is_stable('SELECT id, sum(karma) FROM written GROUP BY id LIMIT %s');
+--> [is_stable bool]
+--> t
+SELECT is_stable('SELECT DISTINCT id, karma FROM written LIMIT %s');
+--> [is_stable bool]
+--> t
+SELECT is_stable('SELECT DISTINCT author FROM written LIMIT %s');
+--> [is_stable bool]
+--> t
+SELECT is_stable('SELECT * FROM (SELECT DISTINCT author FROM written) s LIMIT %s');
+--> [is_stable bool]
+--> t
+SELECT is_stable('SELECT id, row_number() OVER () FROM written LIMIT %s');
+--> [is_stable bool]
+--> t
+SELECT is_stable('SELECT id, row_number() OVER (ORDER BY topic) FROM written LIMIT %s');
+--> [is_stable bool]
+--> t
+SELECT fetched('SELECT DISTINCT author FROM written LIMIT 2') < 200 AS is_short;
+--> [is_short bool]
+--> t
+SELECT fetched('SELECT id, row_number() OVER () FROM written LIMIT 2') < 200 AS is_short;
+--> [is_short bool]
+--> t
+-- All branches of a union get the same value of a volatile LIMIT.
+SELECT count(*) = max(id) AS has_no_gap
+  FROM (SELECT id FROM post UNION ALL SELECT id + 1000 FROM author ORDER BY 1 LIMIT 1 + floor(random() * 50)::int) s;
+--> [has_no_gap bool]
+--> t
+SELECT fetched('SELECT * FROM mixed ORDER BY id LIMIT 1 + floor(random() * 3)::int') < 200 AS is_short;
+--> [is_short bool]
+--> t
+-- A joined union in WITH, and with subqueries or volatile calls in the result.
+WITH m AS (SELECT id, author FROM post UNION ALL SELECT id, karma FROM author)
+  SELECT m.id, (SELECT n FROM pick WHERE pick.id = karma), random() < 2 AS drawn FROM m JOIN author a ON a.id = m.author ORDER BY m.id, karma LIMIT 3;
+--> [id int4 | n int4 | drawn bool]
+--> 1 | 2 | t
+--> 1 | NULL | t
+--> 2 | 395 | t
+SELECT fetched('WITH m AS (SELECT id, author FROM post UNION ALL SELECT id, karma FROM author)
+  SELECT m.id, random() FROM m JOIN author a ON a.id = m.author ORDER BY m.id LIMIT 2') < 200 AS is_short;
+--> [is_short bool]
+--> t
