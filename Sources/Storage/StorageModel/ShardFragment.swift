@@ -79,7 +79,7 @@ package struct ShardFragment: Sendable, Equatable {
   /// Set if its statement uses several partitions, one after another. It fails with 40001 if a row that it would have found
   /// at this moment has gone to another partition since.
   package var beganAt: Timestamp?
-  /// The rows that it deletes go to another partition or piece.
+  /// The rows that it deletes go to another partition or piece, or those that it inserts come from one.
   package var movesRows = false
   /// They do not just change their piece.
   package var leavesPartition = false

@@ -89,7 +89,8 @@ def many_tables(site: Site) -> None:
     site.kunlog("import", "reverse", "many")
     expect("the next id", source("SELECT id FROM t99"), "42")
     expect_failure("doesn't exist", lambda: target("INSERT INTO t99 VALUES ()"))
-    expect("a write after the rename is undone", target("RENAME TABLE t1__moved TO t1; INSERT INTO t1 VALUES (); SELECT id FROM t1"), "1")
+    target("RENAME TABLE t1__moved TO t1")
+    expect("a write after the rename is undone", target("INSERT INTO t1 VALUES (); SELECT id FROM t1"), "1")
 
 
 def reader_stays(site: Site) -> None:
