@@ -17,7 +17,7 @@ PORT_COUNT = 150
 
 class SmallCluster(Cluster):
     def __init__(self, program: str, data: str, node_port: int) -> None:
-        super().__init__(program, data, loops=1, tolerates_stalls=True)
+        super().__init__(program, data, loops=1)
         self.node_port, self.port, self.mysql_port = node_port, node_port + 6, node_port + 7
         self.connections: dict[str, Connection] = {}
 
