@@ -10,6 +10,13 @@ final class ChangeWriter {
     /// Of a table without a key.
     var lines: [UInt8] = []
     var bytes = 0
+
+    /// Returns how much the memory has grown, which is little or nothing if the row is pending already.
+    mutating func set(_ key: [UInt8], to values: [Field]?) -> Int {
+      let former = rows[key]
+      rows[key] = (former?.existed ?? (values == nil), values)
+      return (former == nil ? 100 + key.count : 0) + (values?.memoryBytes ?? 0) - (former?.values?.memoryBytes ?? 0)
+    }
   }
 
   private static let pendingBytes = 8 << 20
@@ -37,6 +44,7 @@ final class ChangeWriter {
     }
     let new =
       change.unchanged.isEmpty ? change.new : try ImportFailure.about(table.text) { try wholeRow(change, place) }
+    var added = 0
     if table.key.isEmpty {
       if let old = change.old {
         // The row may be pending. Other tables can wait, because foreign keys are not checked.
@@ -44,13 +52,11 @@ final class ChangeWriter {
         try ImportFailure.about(table.text) { try write(SourceChange(old: old), to: place) }
       }
       if let new { pending[place, default: Pending()].lines += target.line(new, of: table) }
+      added = 100 + (new?.memoryBytes ?? 0)
     } else {
-      if let old = change.old {
-        pending[place, default: Pending()].rows[key(old, place), default: (true, nil)].values = nil
-      }
-      if let new { pending[place, default: Pending()].rows[key(new, place), default: (false, nil)].values = new }
+      if let old = change.old { added += pending[place, default: Pending()].set(key(old, place), to: nil) }
+      if let new { added += pending[place, default: Pending()].set(key(new, place), to: new) }
     }
-    let added = 100 + (new?.memoryBytes ?? 0)
     pending[place, default: Pending()].bytes += added
     bytes += added
     if bytes > Self.pendingBytes { try flush() }
