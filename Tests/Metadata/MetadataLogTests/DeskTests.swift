@@ -217,18 +217,18 @@ import Testing
     let raise = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(nil), note("a")])
     #expect(
       try decide(raise, image).get() == [
-        .featureLevelRaised(22), .noteRecorded(topic: "test", content: Array("a".utf8)),
+        .featureLevelRaised(23), .noteRecorded(topic: "test", content: Array("a".utf8)),
       ])
   }
 
   @Test func aLevelThatNobodyUnderstandsIsRefused() throws {
     let image = try LogFixture().leader.image
-    let request = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(23)])
+    let request = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(24)])
     #expect(
       decide(request, image)
         == .failure(
           Rejection(
-            .featureNotSupported, "the leader understands feature level 22, not 23",
+            .featureNotSupported, "the leader understands feature level 23, not 24",
             hint: "Run a newer version of kunlog.")))
   }
 
