@@ -248,7 +248,8 @@ class Session(ClientThread):
             step = self.client.step(action)
             transaction.steps.append(step)
             if step.error is not None:
-                if not savepoints or self.client.connection is None:
+                # A failed ROLLBACK TO may have destroyed the later savepoints.
+                if not savepoints or isinstance(action, RollBackTo) or self.client.connection is None:
                     return False
                 undone = self.client.step(RollBackTo(savepoints[-1]))
                 transaction.steps.append(undone)
