@@ -91,12 +91,9 @@ struct WayBack {
     // Its DDL and its lock bring the catalogs of all sessions up to that version.
     try cluster.prepareStop(plan, Array(streamed.prefix(1)))
     var privileges = try PrivilegeComparison(run, source: source, target: target)
-    func checkDefinitions() throws {
-      try proof.checkSchemaAgain()
-      try privileges.checkAgain(since: .cutover)
-      try details.checkAgain()
-    }
-    try checkDefinitions()
+    try proof.checkSchemaAgain()
+    try privileges.check(since: .cutover)
+    try details.checkAgain()
     let counters = try ClusterCounters(run, target)
     // Then only the counters that are in use are left for the time in which writes are stopped.
     try counters.copy(to: source, tables)
@@ -105,7 +102,11 @@ struct WayBack {
     try Cut.limited(run, spare: spare, streamed) {
       try cluster.stopWrites(plan, streamed)
       try follower.finish(at: cluster.endOfLog())
-      if try version == nil || run.control.definitionsVersion() != version { try checkDefinitions() }
+      if try version == nil || run.control.definitionsVersion() != version {
+        try proof.checkSchemaAgain()
+        try privileges.checkAgain(since: .cutover)
+        try details.checkAgain()
+      }
       try counters.copy(to: source, tables)
     }
     let decidedAt = nowMilliseconds
@@ -138,7 +139,6 @@ struct WayBack {
     }
     try source.resumeWrites(plan, tables)
     try source.undoPrepareStop(plan)
-    try target.replaceStop(of: cluster, plan, tables)
-    try run.end(.reversed)
+    try run.end(.reversed, problem: target.replaceStop(of: cluster, plan, tables) ?? "")
   }
 }

@@ -18,7 +18,7 @@ CHECKS: dict[str, Callable[[Site], None]] = {
     "mariadb-reader-stays": proofs.reader_stays,
     "postgresql-resumed": resumed_copies.postgresql, "mariadb-resumed": resumed_copies.mysql,
     "postgresql-odd-rows": odd_rows.postgresql, "mariadb-odd-rows": odd_rows.mysql, "orders": orders.statements,
-    "mydumper": mysql_imports.dump, "mariadb-standby": mysql_imports.standby,
+    "mariadb-way-back": mysql_imports.way_back, "mydumper": mysql_imports.dump, "mariadb-standby": mysql_imports.standby,
     "mariadb-failover": mysql_imports.failover, "postgresql-standby": postgresql_imports.standby}
 # These need more than the tests install.
 NAMED_ONLY: dict[str, Callable[[Site], None]] = {"debezium": subscribers.debezium}

@@ -12,7 +12,7 @@ import pymysql
 from kunlog_tools.bench.common import Failure, run
 from kunlog_tools.bench.sharded import MariaDBServer
 
-from .site import Site, expect, expect_failure, load, query, wait_until
+from .site import Site, expect, expect_failure, expect_words, load, query, wait_until
 
 Client = Callable[[str], str]
 
@@ -82,6 +82,33 @@ def under_load(site: Site) -> None:
             site.hand_over("reverse", "sbtest")
         expect_same(target, source, tables)
     expect("rows were written meanwhile", source("SELECT sum(k) FROM sbtest1") != before, True)
+
+
+def way_back(site: Site) -> None:
+    """Reverses split and partitioned tables beside a writer. The manager is killed, and a reader prevents the renames."""
+    source, target, url = pair(site, "back")
+    source("""
+        CREATE TABLE pieces (id int PRIMARY KEY, n int); INSERT INTO pieces VALUES (1, 0), (2, 0), (3, 0), (4, 0);
+        CREATE TABLE parts (id int PRIMARY KEY, n int) PARTITION BY HASH (id) PARTITIONS 3; INSERT INTO parts SELECT * FROM pieces""")
+    site.start_import(url, "--keep-source")
+    site.hand_over("cut", "back")
+    site.kunlog("table", "split", "pieces", "--database", "back")
+    writes = "UPDATE pieces SET n = n + 1; UPDATE parts SET n = n + 1"
+    writer = ["mariadb", "--no-defaults", "-h127.0.0.1", f"-P{site.port + 3}", "-uabc", "-pabc", "back", "-e", writes]
+    with (load(writer), pymysql.connect(host="127.0.0.1", port=site.port + 3, user="abc", password="abc", database="back") as reader):
+        reader.cursor().execute("SELECT * FROM pieces")
+        wait_until("a write reaches the source", lambda: source("SELECT min(n) > 0 FROM parts__moved") == "1")
+        with subprocess.Popen([site.program, "import", "reverse", "back", "--data", site.data]):
+            wait_until("the way back begins", lambda: site.state("back")["phase"] == "reversing")
+            site.kill("manager-1")
+        # The next manager gives up unless the switch was decided.
+        if site.state("back")["phase"] == "cut":
+            site.hand_over("reverse", "back")
+    expect_words(str(site.state("back")["problem"]), "were not renamed", "DROP SCHEMA kunlog_import_back")
+    for table in ("pieces", "parts"):
+        expect_failure("this database has moved", partial(target, f"DELETE FROM {table}"))
+        expect(f"rows of {table}", source(f"SELECT * FROM {table} ORDER BY id"), target(f"SELECT * FROM {table} ORDER BY id"))
+    source(writes)
 
 
 KINDS = """

@@ -11,7 +11,8 @@ protocol WriteStopper: SQLSession {
   /// Call it after `resumeWrites`. It takes time, and skips tables that are busy.
   func undoPrepareStop(_ plan: ImportPlan) throws
   /// For the cluster, whose writes are always stopped in PostgreSQL's dialect: leaves it stopped as a source of this dialect is.
-  func replaceStop(of cluster: PostgresDatabase, _ plan: ImportPlan, _ tables: [ImportedTable]) throws
+  /// Returns a message for the operator if it could not.
+  func replaceStop(of cluster: PostgresDatabase, _ plan: ImportPlan, _ tables: [ImportedTable]) throws -> String?
   /// nil if `stopWrites` is quick enough.
   func stagedStop(of tables: [ImportedTable]) throws -> (any StagedStop)?
   /// Does what an earlier run's `StagedStop` has left undone.

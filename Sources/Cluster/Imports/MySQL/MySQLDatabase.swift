@@ -247,13 +247,14 @@ final class MySQLDatabase: Database {
   }
 
   /// If an open transaction or a name prevents the renames, the triggers stay.
-  func replaceStop(of cluster: PostgresDatabase, _ plan: ImportPlan, _ tables: [ImportedTable]) throws {
-    try prepareStop(plan, tables)
+  func replaceStop(of cluster: PostgresDatabase, _ plan: ImportPlan, _ tables: [ImportedTable]) throws -> String? {
     do { try stopRemaining(plan, tables) } catch let failure as ImportFailure {
       guard failure.cause == .lock || failure.remedy != .retry else { throw failure }
-      return
+      return "the cluster's tables were not renamed: \(failure). Triggers reject writes to them until you run "
+        + "DROP SCHEMA \(plan.ownName) CASCADE over PostgreSQL's protocol"
     }
     try cluster.run("DROP SCHEMA IF EXISTS \(plan.ownName) CASCADE")
+    return nil
   }
 
   func stopRemaining(_ plan: ImportPlan, _ tables: [ImportedTable]) throws {

@@ -313,7 +313,7 @@ final class PostgresDatabase: Database {
     try run("DROP SCHEMA IF EXISTS \(plan.ownName) CASCADE")
   }
 
-  func replaceStop(of cluster: PostgresDatabase, _ plan: ImportPlan, _ tables: [ImportedTable]) {}
+  func replaceStop(of cluster: PostgresDatabase, _ plan: ImportPlan, _ tables: [ImportedTable]) -> String? { nil }
 
   func stagedStop(of tables: [ImportedTable]) -> (any StagedStop)? { nil }
 
