@@ -99,10 +99,10 @@ def way_back(site: Site) -> None:
         reader.cursor().execute("SELECT * FROM pieces")
         wait_until("a write reaches the source", lambda: source("SELECT min(n) > 0 FROM parts__moved") == "1")
         with subprocess.Popen([site.program, "import", "reverse", "back", "--data", site.data]):
-            wait_until("the way back begins", lambda: site.state("back")["phase"] == "reversing")
+            wait_until("the way back begins", lambda: site.state("back")["state"] == "reversing")
             site.kill("manager-1")
         # The next manager gives up unless the switch was decided.
-        if site.state("back")["phase"] == "cut":
+        if site.state("back")["state"] == "cut":
             site.hand_over("reverse", "back")
     expect_words(str(site.state("back")["problem"]), "were not renamed", "DROP SCHEMA kunlog_import_back")
     for table in ("pieces", "parts"):

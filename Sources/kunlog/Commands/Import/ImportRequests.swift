@@ -23,14 +23,13 @@ struct ImportChoice: ParsableArguments {
       return print("Import \(name) \(request == .pause ? "is paused" : "goes on").")
     }
     let state = try await ImportWatch.watch(name, client) { $0.request != request }
-    if request == .cut || request == .reverse, let proof = state.proof, state.problem.isEmpty {
-      print("Proof: \(proof.text).")
-    }
+    let hasSwitched = request == .cut && !state.phase.isBeforeCut || request == .reverse && state.phase == .reversed
+    if hasSwitched, let proof = state.proof { print("Proof: \(proof.text).") }
     let stood = "Writes stood for \(state.progress.stopMilliseconds) ms."
     switch request {
-    case .cut where !state.phase.isBeforeCut:
+    case .cut where hasSwitched:
       print("\(stood) Point the application at database \(state.plan.database) of the cluster.")
-    case .reverse where state.phase == .reversed: print("\(stood) Point the application at \(state.plan.source) again.")
+    case .reverse where hasSwitched: print("\(stood) Point the application at \(state.plan.source) again.")
     case .cut, .reverse: throw CommandFailure(description: "Writes stay where they were: \(state.problem)")
     default: break
     }
