@@ -53,17 +53,18 @@ struct UniqueKey {
   /// nil if the row conflicts with no other row.
   @LoopActor func hash(of row: [StoredValue], _ expressions: RowExpressions) async throws(SQLError) -> Int? {
     if let storedCondition, row[storedCondition - 1] != .boolean(true) { return nil }
-    var values = stored.map { KeyOrder.normalized(row[$0.attribute - 1], $0.type) }
+    var values = stored.map { (value: row[$0.attribute - 1], type: $0.type) }
     if let query {
       do throws(SQLError) {
         guard let found = try await expressions.values(query, of: row) else { return nil }
-        values += zip(found, queriedTypes).map { KeyOrder.normalized($0, $1) }
+        values += zip(found, queriedTypes).map { (value: $0, type: $1) }
       } catch {
         // It names a type or a label that has been dropped or renamed since. That must not stop the stream for good.
         guard ["22", "3F", "42"].contains(where: error.sqlState.rawValue.hasPrefix) else { throw error }
         return nil
       }
     }
-    return nullsAreEqual || !values.contains(.null) ? (values + [.integer(Int64(id.rawValue))]).hashValue : nil
+    guard nullsAreEqual || !values.contains(where: \.value.isNull) else { return nil }
+    return (values.flatMap { Spellings(of: $0, as: $1).identity } + [.integer(Int64(id.rawValue))]).hashValue
   }
 }

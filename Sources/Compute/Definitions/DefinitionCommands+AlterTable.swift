@@ -69,10 +69,12 @@ extension DefinitionCommands {
 
   private func needsQuietTable(_ action: AlterTableAction, _ table: TableDefinition) -> Bool {
     switch action {
-    case .addConstraint(let constraint): constraint.isCheckedByComputeNodes
-    case .addColumn(let column, _): column.constraints.contains(where: \.isCheckedByComputeNodes)
+    case .addConstraint(let constraint): constraint.isCheckedByComputeNodes(in: table)
+    case .addColumn(let column, _): column.constraints.contains { $0.isCheckedByComputeNodes(in: table) }
     case .setType:
-      session.image.indexes(ofFamily: table.id).contains { $0.options.deferral != nil || $0.options.hasOwnConflicts }
+      session.image.indexes(ofFamily: table.id).contains {
+        $0.options.deferral != nil || $0.options.hasOwnConflicts || session.image.comparesByValue($0)
+      }
     default: false
     }
   }
@@ -404,8 +406,13 @@ extension DefinitionCommands {
 }
 
 extension ConstraintDeclaration {
-  fileprivate var isCheckedByComputeNodes: Bool {
-    if case .exclusion = kind { true } else { isDeferrable || nullsAreEqual }
+  fileprivate func isCheckedByComputeNodes(in table: TableDefinition) -> Bool {
+    switch kind {
+    case .exclusion: true
+    case .primaryKey(let names), .unique(let names):
+      isDeferrable || nullsAreEqual || table.columns.contains { names.contains($0.name) && $0.type.hasSpellings }
+    default: isDeferrable
+    }
   }
 }
 

@@ -43,6 +43,10 @@ extension DefinitionCommands {
     guard IndexValue.all(draft.parts, draft.options.condition).isEmpty else {
       return try await createComputedIndex(statement, on: table.id, text: text, scope)
     }
+    // Tablets do not refuse another spelling of a value either.
+    if draft.isUnique, !session.state.isInBlock, draft.parts.contains(where: { table.type(of: $0).hasSpellings }) {
+      return try await createInBlock(statement, text: text, scope)
+    }
     try await checkRows(for: draft, in: table, scope)
     do {
       try await build(draft, on: table, text: text, scope)
@@ -51,17 +55,25 @@ extension DefinitionCommands {
       guard error.sqlState == .objectInUse else { throw error }
       return try await createIndex(statement, text: text, scope)
     }
+    warn(about: draft, statement, on: table, text: text)
+  }
+
+  private func warn(about draft: IndexDraft, _ statement: CreateIndexStatement, on table: TableDefinition, text: String)
+  {
     let drafted = IndexDefinition(
       id: table.id, schemaID: table.schemaID, name: "", tableID: table.id, parts: draft.parts, isUnique: false,
       options: draft.options)
     noteIfLocal(drafted)
-    if !draft.options.isOrdered, KeyTable.tables(of: drafted, in: table).isEmpty {
-      session.report(
-        SQLNotice(
-          severity: .notice,
-          fields: SQLError(
-            .successfulCompletion, "no query uses such an index of access method \"\(statement.method)\" yet")))
+    IndexWarning.unused(drafted, on: table, session.image).map(session.report)
+    guard statement.method == "btree" else { return }
+    let planner = session.state.alterationPlanner(session.image)
+    let sorted = zip(statement.parts, draft.parts).compactMap { written, part -> SQLType? in
+      // Such a key is usually there for = or LIKE.
+      if part.operatorClass != nil || draft.isUnique && written.collation.isEmpty { return nil }
+      guard let key = written.collatedKey else { return table.type(of: part) }
+      return try? planner.indexExpression(key, .key, of: table, text: text, allowsRoutines: true).type
     }
+    IndexWarning.unordered(sorted).map(session.report)
   }
 
   private func createInBlock(_ statement: CreateIndexStatement, text: String, _ scope: StatementScope)
@@ -97,6 +109,7 @@ extension DefinitionCommands {
     if draft.needsTrialBeforeFill { try await checkRows(for: draft, in: table, scope) }
     try await build(draft, on: table, text: text, scope)
     try await computedValues.fill(values, of: table.id)
+    warn(about: draft, statement, on: table, text: text)
   }
 
   private func draft(_ statement: CreateIndexStatement, on table: TableDefinition, _ planner: Planner, text: String)
@@ -205,15 +218,9 @@ extension DefinitionCommands {
       }
       type = translated.type
     }
-    if !part.collation.isEmpty {
-      let key: Expression =
-        switch part.key {
-        case .column(let name): .column([name], isStar: false, location: -1)
-        case .expression(let expression): expression
-        }
+    if let key = part.collatedKey {
       let collated = try planner.indexExpression(
-        .collate(key, part.collation, location: -1), .key, of: table, text: text,
-        allowsRoutines: statement.operators.isEmpty)
+        key, .key, of: table, text: text, allowsRoutines: statement.operators.isEmpty)
       // No index has a language's order, so the collation matters only if it finds other texts equal.
       if collated.type.folding != type.withoutDomain.folding { (result.column, result.expression) = (0, collated) }
     }
@@ -225,5 +232,16 @@ extension DefinitionCommands {
         .featureNotSupported, "unique indexes over type \(type.displayName) are not supported")
     }
     return result
+  }
+}
+
+extension CreateIndexStatement.Part {
+  /// The key with its COLLATE clause; nil if it has none.
+  fileprivate var collatedKey: Expression? {
+    guard !collation.isEmpty else { return nil }
+    switch key {
+    case .column(let name): return .collate(.column([name], isStar: false, location: -1), collation, location: -1)
+    case .expression(let expression): return .collate(expression, collation, location: -1)
+    }
   }
 }

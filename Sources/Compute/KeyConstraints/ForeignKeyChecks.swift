@@ -178,9 +178,27 @@ package struct ForeignKeyChecks {
       throw SQLError(.serializationFailure, "could not serialize access due to concurrent update")
     }
     let found = try await access.lockReferenced(keys, by: key)
-    let missing = keys.filter { !found.contains($0) }
+    var missing = keys.filter { !found.contains($0) }
+    if !missing.isEmpty { missing = try await missingByValue(missing, key) }
     guard !missing.isEmpty, try await wereOverlooked(missing, key) else { return missing }
     return try await self.missing(missing, key, tries: tries + 1)
+  }
+
+  /// Tablets look keys up by their bytes. This locks the rows that spell a key differently, and returns the other keys.
+  private func missingByValue(_ keys: [[StoredValue]], _ key: ForeignKeyDefinition) async throws(SQLError)
+    -> [[StoredValue]]
+  {
+    guard let index = access.image.index(for: key) else { return keys }
+    let places = index.parts.compactMap { key.referencedColumns.firstIndex(of: $0.column) }
+    var missing: [[StoredValue]] = []
+    for key in keys {
+      let value = places.map { key[$0] }
+      if access.image.hasOtherSpellings(value, in: index), try await UniqueKeyChecks(access).lockRows([value], index) {
+        continue
+      }
+      missing.append(key)
+    }
+    return missing
   }
 
   /// The pieces are asked at different moments, between which a row may go from one to another. A query sees one moment.

@@ -24,12 +24,9 @@ extension KeyStatement {
       // New values have the types of the referenced columns, whose range may be larger.
       return (tree, key.columns.map { _ in 0 } + key.referencedColumns.map { parent.columns[$0 - 1].type.oid })
     case .index(let id, let purpose):
-      guard var index = image.indexes[id] else { break }
-      // A name and its oid may hash to different partitions.
-      while image.mixesNamesAndOIDs(index), let parent = index.parentID.flatMap({ image.indexes[$0] }) {
-        index = parent
+      guard let index = image.indexes[id].map(image.indexOfEqualKeys), let table = image.tables[index.tableID] else {
+        break
       }
-      guard let table = image.tables[index.tableID] else { break }
       return (try tree(purpose, index, table, image, parse), [])
     }
     throw SQLError(.undefinedObject, "the constraint was dropped").caused(by: .droppedConstraint)
@@ -69,8 +66,10 @@ extension KeyStatement {
     }
     var partial: [Expression] = []
     if let stored = index.options.condition { partial = [try value(stored)] }
+    // An index finds the spellings of a value for `=`, but not for IN.
+    let operators = image.comparesByValue(index) ? operands.map { _ in "=" } : index.options.exclusion
     // The condition comes first, because a key may fail for rows outside the index, and a new index may not be built yet.
-    let tests = partial + (purpose == .findDuplicate ? [] : [matches(operands, by: index.options.exclusion)])
+    let tests = partial + (purpose == .findDuplicate ? [] : [matches(operands, by: operators)])
     let rows = TableRows(table, in: image, where: tests.isEmpty ? nil : .all(tests))
     switch purpose {
     case .findViolation where index.options.isExclusion:

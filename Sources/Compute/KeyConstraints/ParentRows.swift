@@ -18,7 +18,8 @@ package struct ParentRows {
     types = reference.key.referencedColumns.map { parent.columns[$0 - 1].type }
     for (column, type) in zip(columns, types) {
       let own = child.columns[column - 1].type
-      guard own == type || Self.compatibleTypes.contains(where: { $0.contains(own.oid) && $0.contains(type.oid) })
+      guard !image.mixesNamesAndOIDs(type),
+        own == type || Self.compatibleTypes.contains(where: { $0.contains(own.oid) && $0.contains(type.oid) })
       else { return nil }
     }
     for (check, changes) in keys.flatMap({ zip($0.checks.referenced, $0.changes) })
@@ -30,5 +31,7 @@ package struct ParentRows {
   /// The number of the parent row in its statement.
   package func number(of child: [StoredValue]) -> Int? { numbers[normalized(columns.map { child[$0 - 1] })] }
 
-  private func normalized(_ key: [StoredValue]) -> [StoredValue] { zip(key, types).map { KeyOrder.normalized($0, $1) } }
+  private func normalized(_ key: [StoredValue]) -> [StoredValue] {
+    zip(key, types).flatMap { Spellings(of: $0, as: $1).identity }
+  }
 }

@@ -4,9 +4,9 @@ import SQLPlan
 import SQLTypes
 
 /// Enforces what a tablet cannot: deferrable keys, those that span the pieces of a table without a global index, NULLS NOT
-/// DISTINCT, and exclusion constraints.
+/// DISTINCT, exclusion constraints, and keys whose values have several `Spellings`.
 ///
-/// Written values are locked: by the tablet that has the row, and for the last three also at the tablet that is the value's home.
+/// Written values are locked: by the tablet that has the row, and for the last four also at the tablet that is the value's home.
 /// So no other transaction can commit a row with one of them, and it is enough to count the newest rows.
 @LoopActor
 package struct UniqueKeyChecks {
@@ -97,15 +97,23 @@ package struct UniqueKeyChecks {
     if let parts = key.parts {
       values = try await access.evaluate(inputs.map { row in parts.map { $0.bound(row) } })
     }
-    guard key.nullsAreEqual else { return values.filter { !$0.contains(.null) } }
-    if key.parts != nil { values = values.filter { $0.last != .null }.map { Array($0.dropLast()) } }
-    if access.image.mixesNamesAndOIDs(index) { return values }
-    return index.isAlwaysUnique && !access.image.spansPieces(index) ? values.filter { $0.contains(.null) } : values
+    if !key.nullsAreEqual {
+      values.removeAll { $0.contains(.null) }
+    } else if key.parts != nil {
+      values = values.filter { $0.last != .null }.map { Array($0.dropLast()) }
+    }
+    let image = access.image
+    guard index.isAlwaysUnique, !image.spansPieces(index) else { return values }
+    if image.comparesByValue(index) {
+      return values.filter { $0.contains(.null) || image.hasOtherSpellings($0, in: index) }
+    }
+    return key.nullsAreEqual ? values.filter { $0.contains(.null) } : values
   }
 
   /// Those of the values that have at least this many entries; nil if no global index can tell.
   func values(_ values: [Value], withEntries count: Int, _ index: IndexDefinition) async throws(SQLError) -> [Value]? {
-    if access.image.mixesNamesAndOIDs(index) { return nil }
+    let image = access.image
+    if image.comparesByValue(index), values.contains(where: { image.hasOtherSpellings($0, in: index) }) { return nil }
     return try await access.splitKeys(of: values, in: index).map {
       zip(values, $0).filter { $1.count >= count }.map(\.0)
     }
@@ -113,19 +121,27 @@ package struct UniqueKeyChecks {
 
   /// The same number for values that can conflict. Others that share one only wait for each other.
   func name(of value: Value, _ index: IndexDefinition, _ table: TableDefinition) -> UInt64 {
-    let types = index.parts.map { ($0.expression?.type ?? table.columns[$0.column - 1].type).withoutDomain }
+    let types = index.parts.map { table.type(of: $0).withoutDomain }
     let hashed = types.indices.filter { !index.options.isExclusion || index.options.exclusion[$0] == "=" }.map {
       (value[$0], types[$0])
     }
+    .filter { !$1.holdsNames || !index.isUnique || !access.image.mixesNamesAndOIDs($1) }
+    .flatMap { value, type -> [(StoredValue, SQLType)] in
+      // The names of former keys must stay those that older nodes lock.
+      guard type.hasSpellings, index.isUnique, !access.image.isFormerKey(index) else { return [(value, type)] }
+      return Spellings(of: value, as: type).identity.map { ($0, .text) }
+    }
     .filter { PartitionHash.isReliable(for: $1) && $1.stored.oid != SQLType.timetz.oid }
-    .filter { !$1.holdsNames || !access.image.mixesNamesAndOIDs(index) }
     return PartitionHash.hash(
       hashed.map(\.0) + [.integer(Int64(index.id.rawValue))], types: hashed.map(\.1) + [.int8])
   }
 
   /// Locks values at their homes, if the index is guarded.
   func lock(_ values: [Value], _ index: IndexDefinition) async throws(SQLError) {
-    guard let table = access.image.tables[index.tableID], access.image.needsGuard(index) else { return }
+    let index = access.image.indexOfEqualKeys(index)
+    guard !values.isEmpty, let table = access.image.tables[index.tableID], access.image.needsGuard(index) else {
+      return
+    }
     try await access.lockValues(values.map { name(of: $0, index, table) }.sorted(), in: table)
   }
 

@@ -11,4 +11,16 @@ import Testing
     try fixture.append(.raiseFeatureLevel(22))
     #expect(fixture.image.settings["sql.former_oids"] == setting)
   }
+
+  @Test(arguments: [(SQLType.numeric, false), (.numrange, true)])
+  func `The rise to feature level 23 records the keys that compare bytes`(type: SQLType, isFormer: Bool) throws {
+    var fixture = try Fixture.cluster()
+    fixture.image.featureLevel = 22
+    var table = draft("t", [ColumnDraft(name: "c", type: type)])
+    table.keys = [KeyDraft(kind: .unique, columns: ["c"])]
+    try fixture.append(.createTable(table))
+    try fixture.append(.raiseFeatureLevel(23))
+    let index = try #require(fixture.image.indexes.values.first { $0.name == "t_c_key" })
+    #expect(fixture.image.settings["sql.former_keys"] == (isFormer ? String(index.id.rawValue) : nil))
+  }
 }

@@ -94,7 +94,16 @@ extension IndexDefinition.Part {
   fileprivate var isPlain: Bool { expression == nil && operatorClass == nil }
 }
 
+extension Image {
+  /// The types of an index's parts.
+  package func keyTypes(of index: IndexDefinition) -> [SQLType] {
+    tables[index.tableID].map { index.parts.map($0.type(of:)) } ?? []
+  }
+}
+
 extension TableDefinition {
+  package func type(of part: IndexDefinition.Part) -> SQLType { part.expression?.type ?? columns[part.column - 1].type }
+
   /// A key part's column name, or its expression as PostgreSQL shows it: `lower(name)`, `((a + b))`.
   package func name(of part: IndexDefinition.Part) -> String {
     if let expression = part.expression { return expression.shown }

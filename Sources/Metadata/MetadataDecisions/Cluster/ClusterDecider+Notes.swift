@@ -35,8 +35,18 @@ extension ClusterDecider {
       // The planner reads it: see `Image.hasFormerOIDs`.
       decision.emit(.settingChanged(name: "sql.former_oids", value: "on"))
     }
+    if decision.image.featureLevel < FeatureLevel.keysByValue, level >= FeatureLevel.keysByValue { noteFormerKeys() }
     decision.emit(.featureLevelRaised(level))
     if bringsEpochs { try EpochDecider(decision).beginAll() }
+  }
+
+  /// See `Image.isFormerKey`.
+  private func noteFormerKeys() {
+    let image = decision.image
+    let keys = image.indexes.values.filter { $0.isUnique && image.keyTypes(of: $0).contains(where: \.hasSpellings) }
+    guard !keys.isEmpty else { return }
+    let ids = keys.map(\.id.rawValue).sorted().map { String($0) }
+    decision.emit(.settingChanged(name: "sql.former_keys", value: ids.joined(separator: ",")))
   }
 
   private var storesOIDs: Bool {

@@ -100,7 +100,7 @@ package struct ReferenceChecks: Sendable {
     // A row that goes to another piece takes its values along.
     var keys = try UniqueKey.guarded(of: table, isWritten: true, planner).filter { key in
       let global = image.indexes[key.indexID].flatMap(GlobalIndexes(image).of(index:))
-      if let global, global.refusesDuplicates, !image.mixesNamesAndOIDs(global.index) { return false }
+      if let global, global.refusesDuplicates, !image.comparesByValue(global.index) { return false }
       let pieceKey = image.indexes[key.indexID].flatMap { image.pieceKey(of: $0.tableID) }
       return isAssigned(key.columns.map { $0 + 1 } + [pieceKey?.column].compactMap(\.self))
     }

@@ -20,7 +20,7 @@ package struct UniqueKey: Sendable, Hashable {
   init(_ index: IndexDefinition, _ table: TableDefinition, isWritten: Bool, _ planner: Planner) throws(SQLError) {
     indexID = index.id
     nullsAreEqual = index.options.nullsAreEqual
-    if index.isAlwaysUnique, !index.options.hasOwnConflicts, !planner.image.mixesNamesAndOIDs(index) {
+    if index.isAlwaysUnique, !index.options.hasOwnConflicts, !planner.image.comparesByValue(index) {
       pieceColumn = planner.image.pieceKey(of: table.id).map { $0.column - 1 }
     }
     columns = index.parts.map { $0.column - 1 }

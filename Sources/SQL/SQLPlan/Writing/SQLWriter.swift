@@ -157,6 +157,7 @@ struct SQLWriter {
     case .column(let relation, let index, _): return try columnValue(relation, index)
     case .call(let call):
       if let like = try likeWithRange(call) { return like }
+      if let equality = try equalityWithRange(call) { return equality }
       if let formula = try formula(expression) { return formula }
       guard let likelihood = likelihoods.isEmpty ? nil : likelihoods[expression] else { return try self.call(call) }
       return "likelihood(\(try self.call(call)), \(SQLText(value: .real(likelihood))))"

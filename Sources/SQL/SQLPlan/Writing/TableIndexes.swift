@@ -24,6 +24,8 @@ struct TableIndexes {
   var expressions: [String] = []
   /// Conditions of partial indexes, as SQLite has them.
   var conditions: [String] = []
+  /// Whether a B-tree has a part whose type `hasSpellings`, and tablets can compute their bounds.
+  var findsSpellings = false
 
   init() {}
 
@@ -31,6 +33,9 @@ struct TableIndexes {
     let indexes = image.indexes(of: table.id)
     for index in indexes where index.options.isOrdered {
       expressions += index.parts.compactMap { $0.expression?.storageExpression }
+      if index.parts.contains(where: { table.type(of: $0).hasSpellings }) {
+        findsSpellings = image.featureLevel >= FeatureLevel.keysByValue
+      }
       if let condition = index.options.condition, !conditions.contains(condition.storageExpression) {
         conditions.append(condition.storageExpression)
       }

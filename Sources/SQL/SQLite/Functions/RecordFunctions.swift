@@ -22,6 +22,9 @@ enum RecordFunctions {
       let storing = context.elements
       return .text(RecordText.text(a.typed().map { CompositeForm.text(ofField: $0.value, $0.type, storing: storing) }))
     },
+    // (type, value): see `Spellings.bounds`.
+    ScalarFunction("pg_spellings_start", 2) { a, _ in Spellings.bounds(of: a[1], as: a.type(0)).start },
+    ScalarFunction("pg_spellings_end", 2) { a, _ in Spellings.bounds(of: a[1], as: a.type(0)).end },
     // One record with the fields of several.
     ScalarFunction("pg_record_join", -1) { a, _ in
       let parts = (0..<a.count).map { String(a.text($0).unicodeScalars.dropFirst().dropLast()) }

@@ -102,7 +102,7 @@ package enum JSONConversion {
   /// Dates and timestamps in ISO 8601, whatever the session's style; other types as printed.
   private static func text(_ value: StoredValue, _ type: SQLType, _ context: ConversionContext) -> String {
     var context = context
-    context.dateStyle = .iso
+    if type.category != .range { context.dateStyle = .iso }
     let text = TypeOutput.text(value, as: type, context: context) ?? ""
     guard type.oid == SQLType.timestamp.oid || type.oid == SQLType.timestamptz.oid, let blank = text.firstIndex(of: " ")
     else { return text }

@@ -31,5 +31,19 @@ import Testing
     #expect(await cluster.failure("update t set p = '(t,1)' where v = 2")?.sqlState == .uniqueViolation)
     try await cluster.run("insert into t values ('(t,1)', 4) on conflict (p) do update set v = excluded.v")
     #expect(try await cluster.query("select p::text, v from t order by v") == [["(t,2)", "2"], ["(t,1)", "4"]])
+    try await cluster.run("create table child (p pair references t on delete cascade)")
+    try await cluster.run("insert into child values ('(t,1)'), ('(t,2)')")
+    #expect(await cluster.failure("insert into child values ('(t,3)')")?.sqlState == .foreignKeyViolation)
+    try await cluster.run("delete from t where v = 4")
+    #expect(try await cluster.query("select p::text from child") == [["(t,2)"]])
+  }
+
+  @Test func `A key finds an array that was stored with names`() async throws {
+    let cluster = try await SQLCluster()
+    try await cluster.run("create table t (a regclass[] primary key); create table child (a regclass[] references t)")
+    try await cluster.run("insert into t values ($1)", [.text("{t}")])
+    #expect(await cluster.failure("insert into t values ('{t}')")?.sqlState == .uniqueViolation)
+    try await cluster.run("insert into child values ('{t}')")
+    #expect(await cluster.failure("delete from t")?.sqlState == .foreignKeyViolation)
   }
 }

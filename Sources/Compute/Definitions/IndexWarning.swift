@@ -1,0 +1,39 @@
+import Metadata
+import SQLTypes
+import SessionModel
+import TabletSQL
+
+/// Tells which queries a new index will not speed up, although it would in PostgreSQL.
+enum IndexWarning {
+  /// For GIN, GiST and other methods without an order; nil if queries can use the index.
+  static func unused(_ index: IndexDefinition, on table: TableDefinition, _ image: Image) -> SQLNotice? {
+    guard !index.options.isOrdered else { return nil }
+    var whole = index
+    whole.options.condition = nil
+    let rowKeys = Set(image.family(of: table.id).map { TabletSchema.keyColumns($0, indexes: image.indexes(of: $0.id)) })
+    let reason: String
+    if KeyTable.tables(of: whole, in: table).isEmpty {
+      reason = "Queries use only GIN indexes on jsonb or arrays, and indexes for text search."
+    } else if index.options.condition != nil {
+      reason = "The index is partial."
+    } else if rowKeys.count > 1 {
+      reason = "A partition has a primary key of its own."
+    } else if rowKeys.contains(where: { $0.count > 1 }) {
+      reason = "The table's primary key has several columns."
+    } else {
+      return nil
+    }
+    return .warning(
+      .warning, "no query uses such an index of access method \"\(index.options.method)\" yet", detail: reason)
+  }
+
+  /// For a B-tree with keys of these types; nil unless one has a language's order.
+  static func unordered(_ types: [SQLType]) -> SQLNotice? {
+    guard let collation = types.compactMap(\.withoutDomain.collation).first(where: { $0.locale != nil }) else {
+      return nil
+    }
+    return .warning(
+      .warning, "the index does not speed up ORDER BY or ranges under collation \"\(collation.name)\"",
+      detail: "Indexes sort texts by code point. Searches with = can use the index.")
+  }
+}

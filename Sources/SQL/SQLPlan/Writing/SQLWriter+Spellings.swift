@@ -1,0 +1,26 @@
+import SQLTypes
+
+/// `=` for composite values and numeric ranges also as a range of their bytes, which an index can serve.
+extension SQLWriter {
+  /// The call with the range before it; nil if it is another call, or if the table has no such index.
+  mutating func equalityWithRange(_ call: TypedExpression.Call) throws(SQLError) -> SQLText? {
+    guard place == .storage, !inlinesConstants, call.signature.kind == .infixOperator, call.signature.name == "=",
+      case let type = call.arguments[0].type.withoutDomain, type.hasSpellings, !type.isArray, !type.holdsNames,
+      type.oid != SQLType.record.oid, let side = call.arguments.firstIndex(where: Self.isFixed),
+      mayBeIndexed(call.arguments[1 - side])
+    else { return nil }
+    let (key, value) = (try expression(call.arguments[1 - side]), try expression(call.arguments[side]))
+    let arguments: SQLText = "\(trusted: type.argument), \(value)"
+    // Without the likelihoods, SQLite would scan the table for a batch of keys.
+    let start: SQLText = "likelihood(\(key) >= pg_spellings_start(\(arguments)), 0.001)"
+    let end: SQLText = "likelihood(\(key) < pg_spellings_end(\(arguments)), 0.001)"
+    return "(\(start) AND \(end) AND \(try self.call(call)))"
+  }
+
+  private func mayBeIndexed(_ key: TypedExpression) -> Bool {
+    guard key.relations.count == 1, let relation = key.relations.first, rangeTable[relation].indexes.findsSpellings
+    else { return false }
+    if case .column = key.unwrapped { return true }
+    return definitionText(key, of: relation).map { rangeTable[relation].indexes.expressions.contains($0.plain) } == true
+  }
+}

@@ -1,0 +1,25 @@
+import EventLoop
+import SQLTypes
+import SessionModel
+import Testing
+
+@Suite(.stopsClusters) @LoopActor struct IndexWarningTests {
+  @Test func `CREATE INDEX warns about the queries that it will not serve`() async throws {
+    let cluster = try await SQLCluster()
+    try await cluster.run(#"create table t (a int[], r int4range, plain text, word text collate "sv-x-icu")"#)
+    try await cluster.run("create table pairs (x int, y int, a int[], primary key (x, y))")
+    let order = "Indexes sort texts by code point. Searches with = can use the index."
+    let cases: [(String, [String?])] = [
+      ("t using gin (a)", []), ("t (plain)", []), ("t (word text_pattern_ops)", []), (#"t (word collate "C")"#, []),
+      ("t using gin (a) where plain = ''", ["The index is partial."]),
+      ("pairs using gin (a)", ["The table's primary key has several columns."]),
+      ("t using gist (r)", ["Queries use only GIN indexes on jsonb or arrays, and indexes for text search."]),
+      ("t (word)", [order]), (#"t (plain collate "sv-x-icu")"#, [order]),
+    ]
+    for (index, details) in cases {
+      let known = cluster.client.notices.count
+      try await cluster.run("create index on \(index)")
+      #expect(cluster.client.notices.dropFirst(known).map(\.fields.detail) == details, "\(index)")
+    }
+  }
+}
