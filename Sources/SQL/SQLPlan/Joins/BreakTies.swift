@@ -2,20 +2,21 @@ import SQLTypes
 
 /// Completes the order of a query under LIMIT by the keys of its tables, so that pages read with OFFSET neither repeat nor skip rows.
 ///
-/// Otherwise the order depends on how many rows are fetched, and so on the LIMIT.
+/// Otherwise the order depends on how many rows are fetched, and so on the LIMIT. The joined rows are sorted if the query sorts
+/// anyway, or if that is cheap. Any other join reads sorted inputs in a fixed order, so that it can still stop early.
 struct BreakTies {
   let rewriter: Rewriter
   let predicates: [Int: [TypedExpression]]
   /// See `MergeSubqueries`.
   let shared: Set<Int>
-  /// If so, `KeepScanOrder` has already ordered everything but groups.
+  /// If so, groups must keep the order of GROUP BY.
   let isMySQL: Bool
   private var rangeTable: RangeTable { rewriter.rangeTable }
 
   func apply(to given: Query) -> Query {
     let root = orderingGroups(of: given) ?? given
     let stops = EarlyStops(rewriter: rewriter, predicates: predicates)
-    guard !isMySQL, case let limited = stops.queriesUnderLimit(in: root), !limited.isEmpty else { return root }
+    guard case let limited = stops.queriesUnderLimit(in: root), !limited.isEmpty else { return root }
     return rewriter.rewrite(root) { query, isRoot in
       limited.contains(query) ? orderingRows(of: query, hasPrefix: isRoot && query.allowsPrefix) : nil
     }
@@ -46,83 +47,150 @@ struct BreakTies {
   }
 
   private func orderingRows(of query: Query, hasPrefix: Bool) -> Query? {
-    guard case .select(var select) = query.body, !select.isGrouped, [.no, .all].contains(select.distinct),
-      query.ownRelations.count > (select.hasWindows ? 0 : 1), QueryWalker.outerRelations(of: query, rangeTable).isEmpty,
-      case let colocation = rewriter.colocation(of: query),
-      colocation == nil || !hasPrefix && colocation?.drivers != [],
-      let loops = NestedLoops(
-        query, demand: .result(isExistence: false, stopsEarly: !hasPrefix), rewriter, predicates: predicates)
-    else { return nil }
-    let paging = loops.searches.first?.first?.paging
-    let isPlain = select.distinct == .no && !select.hasWindows && query.limit != nil
-    let sorted = select.hasWindows ? paging?.order ?? [] : query.orderBy
-    guard paging != nil || hasPrefix || isPlain && colocation == nil,
-      sorted.allSatisfy({ Self.isColumn($0.expression) }),
-      let first = sorted.first?.expression.relations.first ?? leadingTable(loops, hasPrefix: hasPrefix),
-      isEquijoin(loops, from: first), let (leading, joined) = keys(of: loops, from: first, after: sorted)
-    else { return nil }
-    var result = query
-    if isPlain {
-      // Before left joins, a lookup fetches just the LIMIT, unless the order names the joined tables.
-      let fetchesLimit = !hasPrefix && loops.searches.contains { $0.first != nil && $0.first?.paging == nil }
-      result.orderBy += leading + (fetchesLimit ? [] : joined)
-      return result
+    guard case .select(let select) = query.body, needsOrder(query, select, hasPrefix: hasPrefix) else { return nil }
+    let loops = NestedLoops(
+      query, demand: .result(isExistence: false, stopsEarly: !hasPrefix), rewriter, predicates: predicates)
+    let cut = loops?.searches.first { $0.first != nil }
+    if select.distinct == .all, !select.hasWindows, isGroupedByShards(query) {
+      return cut == nil ? nil : sorting(query, by: select.targets)
+    }
+    let ties = TieKeys(rewriter: rewriter, select: select) { (predicates[$0] ?? []) + (loops?.conjuncts(on: $0) ?? []) }
+    let sorted = (select.hasWindows ? cut?.first?.paging?.order ?? [] : query.orderBy)
+      .filter { !$0.expression.isRowIndependent }
+    var first = cut?.relation ?? query.ownRelations[0]
+    if cut == nil, let key = sorted.first {
+      guard case .column(let id, _, _) = key.expression, isTable(id) else { return nil }
+      first = id
     }
     // Otherwise all rows are fetched, whatever the LIMIT.
     guard select.from.filterable.contains(first),
-      !hasPrefix || leading.isEmpty || sorted.allSatisfy({ $0.expression.relations == [first] })
+      cut != nil || hasPrefix || !select.hasWindows && select.distinct == .no || !isTable(first)
     else { return nil }
-    if select.distinct == .all, !select.hasWindows {
-      let unsorted = select.targets.filter { target in !sorted.contains { $0.expression == target } }
-      guard !unsorted.isEmpty else { return nil }
-      if leading.allSatisfy({ unsorted.contains($0.expression) }), unsorted.allSatisfy(\.isPushable) {
-        let others = unsorted.filter { !$0.relations.isSubset(of: [first]) }
-        result.orderBy += leading + others.map { SortKey(expression: $0, isDescending: false, nullsFirst: true) }
+    guard let loops else { return sorting(query, ties, order: query.ownRelations, from: first, after: sorted) }
+    if let cut, cut.first?.paging == nil, !hasPrefix {
+      // Before left joins, a lookup fetches just the LIMIT, unless the order names the joined tables.
+      var result = query
+      result.orderBy += ties.keys(first, unread: loops.order, after: sorted)
+      sortInputs(loops.order.dropFirst(), ties)
+      return result
+    }
+    if cut == nil, !hasPrefix, sorted.isEmpty { first = loops.order[0] }
+    if !sorted.isEmpty || isCheapToSort(loops, ties, from: first) && (hasPrefix || first == loops.order[0]),
+      let result = sorting(query, ties, order: loops.order, from: first, after: sorted)
+    {
+      return result
+    }
+    guard query.ownRelations.count > 1 else { return nil }
+    let order = joinOrder(loops, from: first == query.ownRelations[0] || !sorted.isEmpty ? first : loops.order[0])
+    if sorted.isEmpty { sortInput(order[0], by: ties.leading(order[0], after: []) ?? []) }
+    sortInputs(order.dropFirst(), ties)
+    return loops.fixed(in: order)
+  }
+
+  /// False if shards decide the order by themselves, or if the query needs all rows.
+  private func needsOrder(_ query: Query, _ select: Select, hasPrefix: Bool) -> Bool {
+    guard !select.isGrouped, [.no, .all].contains(select.distinct), select.rowOrder.isEmpty,
+      query.ownRelations.contains(where: isTable), shared.isDisjoint(with: query.ownRelations),
+      QueryWalker.outerRelations(of: query, rangeTable).isEmpty
+    else { return false }
+    let isScan =
+      query.ownRelations.count == 1 && query.orderBy.isEmpty && select.distinct == .no && !select.hasWindows
+      && select.condition?.hasSubquery != true
+    return !isScan && rewriter.colocation(of: query).map { !hasPrefix && !$0.drivers.isEmpty } ?? true
+  }
+
+  // MARK: Sorting the joined rows
+
+  /// Shards then return no key for a row, so only its values can order it.
+  private func isGroupedByShards(_ query: Query) -> Bool {
+    let copy = Rewriter(rangeTable: rangeTable, image: rewriter.image, rules: rewriter.rules)
+    return copy.rules.contains(.splitAggregates)
+      && SplitAggregates(rewriter: copy, spelling: nil).apply(to: query) != nil
+  }
+
+  private func sorting(_ query: Query, by values: [TypedExpression]) -> Query {
+    var result = query
+    result.orderBy += values.filter { !$0.isRowIndependent && !query.orderBy.map(\.expression).contains($0) }
+      .map(SortKey.init(ascending:))
+    return result
+  }
+
+  /// nil if the first table has no keys.
+  private func sorting(_ query: Query, _ ties: TieKeys, order: [Int], from first: Int, after sorted: [SortKey]) -> Query? {
+    guard isTable(first) else { return nil }
+    let others = order.filter { $0 != first }
+    let joined = others.indices.flatMap { ties.keys(others[$0], unread: others[$0...], after: sorted) }
+    guard !(ties.keys(first, unread: order, after: sorted) + joined).isEmpty else { return query }
+    guard let leading = ties.leading(first, after: sorted) else { return nil }
+    var (result, select) = (query, ties.select)
+    if !select.hasWindows {
+      if select.distinct == .no, query.limit != nil || !sorted.isEmpty {
+        result.orderBy += leading + joined
         return result
       }
+      if select.distinct == .all {
+        guard !Set(select.targets).isSubset(of: sorted.map(\.expression)) else { return query }
+        if leading.allSatisfy({ select.targets.contains($0.expression) }), select.targets.allSatisfy(\.isPushable) {
+          result.orderBy += leading
+          return sorting(result, by: select.targets.filter { !$0.relations.isSubset(of: [first]) })
+        }
+      }
     }
-    // No LIMIT bounds this sort, so the join must not multiply the rows of two tables.
-    let conditions = loops.order.flatMap { (predicates[$0] ?? []) + loops.conjuncts(on: $0) }
-    let scans = loops.order.map { ScanOrder($0, conditions, unread: [$0], rangeTable, rewriter.image) }
-    guard scans.count(where: { $0?.findsOneRow != true }) <= 1,
-      shared.isDisjoint(with: loops.order)
-    else { return nil }
     select.rowOrder = sorted + leading + joined
     return query.with(select)
   }
 
-  /// The table of which only the first rows are fetched. nil if an order would prevent that.
-  private func leadingTable(_ loops: NestedLoops, hasPrefix: Bool) -> Int? {
-    if hasPrefix { return loops.query.ownRelations.first }
-    return loops.searches.allSatisfy { $0.first == nil || $0.relation == loops.order[0] } ? loops.order[0] : nil
-  }
-
-  /// A product is too large to sort. An equality with an expression leads from one table to the other, but not back.
-  private func isEquijoin(_ loops: NestedLoops, from first: Int) -> Bool {
-    loops.order.dropFirst().allSatisfy { id in
-      loops.conjuncts(on: id).contains {
-        guard case .call(let call) = $0, call.signature.isNativeEquality else { return false }
-        return call.arguments.allSatisfy { Self.isColumn($0.unwrapped) }
-          || first == loops.order[0] && $0.relations.count > 1
+  /// Whether equalities lead from the table to all others, and do not multiply the rows of two tables.
+  private func isCheapToSort(_ loops: NestedLoops, _ ties: TieKeys, from first: Int) -> Bool {
+    let conditions = loops.order.flatMap(ties.conditions)
+    let multiplying = loops.order.count {
+      isTable($0) && ScanOrder($0, conditions, unread: [$0], rangeTable, rewriter.image)?.findsOneRow != true
+    }
+    return multiplying <= 1
+      && loops.order.dropFirst().allSatisfy { id in
+        // An equality with an expression leads from one table to the other, but not back.
+        loops.conjuncts(on: id).contains { first == loops.order[0] ? Self.isJoin($0) : Self.isJoinOfColumns($0) }
       }
+  }
+
+  // MARK: Joining sorted inputs
+
+  /// Begins with this relation unless a lookup needs another start. A table that an equality reaches precedes a product.
+  private func joinOrder(_ loops: NestedLoops, from first: Int) -> [Int] {
+    let isFree =
+      !loops.searches.contains { $0.relation == first && !$0.conjuncts.isEmpty }
+      || loops.searches.allSatisfy { search in
+        search.first == nil && search.conjuncts.allSatisfy { Self.isJoinOfColumns($0) && $0.relations.allSatisfy(isTable) }
+      }
+    var order = [isFree ? first : loops.order[0]]
+    while case let pending = loops.order.filter({ !order.contains($0) }), let next = pending.first {
+      let reached = pending.first { id in
+        (id == next || !loops.followsEarlierEntries(id))
+          && loops.conjuncts(on: id).contains { Self.isJoin($0) && $0.relations.isSubset(of: order + [id]) }
+      }
+      order.append(reached ?? next)
+    }
+    return order
+  }
+
+  private func sortInputs(_ joined: ArraySlice<Int>, _ ties: TieKeys) {
+    for place in joined.indices where isTable(joined[place]) {
+      sortInput(joined[place], by: ties.keys(joined[place], unread: joined[place...], after: []))
     }
   }
 
-  /// The keys of the first table and those of the others. nil if there are no ties, or no key can break them.
-  private func keys(of loops: NestedLoops, from first: Int, after sorted: [SortKey]) -> ([SortKey], [SortKey])? {
-    let order = [first] + loops.order.filter { $0 != first }
-    let keys = order.enumerated().map { place, id -> [SortKey] in
-      let conditions = (predicates[id] ?? []) + loops.conjuncts(on: id)
-      let scan = ScanOrder(id, conditions, unread: Set(order[place...]), rangeTable, rewriter.image)
-      return scan?.keys(after: sorted, reading: nil) ?? []
-    }
-    guard keys.contains(where: { !$0.isEmpty }),
-      let key = ScanOrder(first, [], unread: [first], rangeTable, rewriter.image)?.keys(after: [], reading: nil)
-    else { return nil }
-    // `ScanOrder` omits columns that have one value, but `NarrowingPlanner` needs a whole key.
-    let known = (sorted + keys[0]).map(\.expression)
-    let leading = keys[0] + key.filter { !known.contains($0.expression) }
-    return leading.allSatisfy(\.type.isMergedAsStored) ? (leading, Array(keys.dropFirst().joined())) : nil
+  private func sortInput(_ id: Int, by keys: [SortKey]) {
+    if rangeTable[id].scanOrder.isEmpty { rewriter.rangeTable.setScanOrder(keys, of: id) }
+  }
+
+  private func isTable(_ id: Int) -> Bool { if case .table = rangeTable[id].source { true } else { false } }
+
+  private static func isJoin(_ condition: TypedExpression) -> Bool {
+    if case .call(let call) = condition { call.signature.isNativeEquality && condition.relations.count > 1 } else { false }
+  }
+
+  private static func isJoinOfColumns(_ condition: TypedExpression) -> Bool {
+    isJoin(condition) && condition.children.allSatisfy { isColumn($0.unwrapped) }
   }
 
   private static func isColumn(_ value: TypedExpression) -> Bool { if case .column = value { true } else { false } }

@@ -121,7 +121,7 @@ struct NarrowingPlanner {
     let preserved = select.from.filterable
     for (place, input) in inputs.enumerated() where preserved.contains(input.relation) {
       let (id, columns) = (input.relation, input.columns)
-      guard !rangeTable[id].isIsland else { continue }
+      guard !rangeTable[id].isIsland, !select.isOrdered || id == query.ownRelations[0] else { continue }
       let keys = keys.isEmpty ? rangeTable[id].scanOrder : keys
       let own = keys.prefix { Self.column($0.expression, of: id) != nil }
       let sorted = own.compactMap { Self.column($0.expression, of: id) }
@@ -145,7 +145,9 @@ struct NarrowingPlanner {
   }
 
   private func identifiesRow(_ columns: [Int], _ id: Int) -> Bool {
-    estimates(id)?.hasUniqueKey(within: Set(columns.filter { rangeTable[id].columns[$0].isNotNull })) == true
+    // The tablet's id is only ever sorted by together with the row's key.
+    columns.contains { rangeTable[id].columns[$0].name == RangeTable.tabletColumn }
+      || estimates(id)?.hasUniqueKey(within: Set(columns.filter { rangeTable[id].columns[$0].isNotNull })) == true
   }
 }
 

@@ -25,6 +25,7 @@ struct TableLookup: Sendable {
   struct Page {
     var order: [MergeKey]
     var keepsTies: Bool
+    var isInnerLoop: Bool
     /// If so, even an unsorted page must be the beginning of each larger one. EXISTS takes any rows.
     var isUnderLimit = false
   }

@@ -61,7 +61,11 @@ struct LookupPlanner {
       guard arguments.values.count <= Self.maximumArguments else { return nil }
       sources.append(.lookup(sources.count, columns: columns, arguments: arguments.values))
     }
-    for (search, source) in zip(searches, sources) { rewriter.rangeTable.replace(search.relation, source) }
+    for (search, source) in zip(searches, sources) {
+      rewriter.rangeTable.replace(search.relation, source)
+      // Such a page is already sorted.
+      if search.first?.paging?.followsLoops == true { rewriter.rangeTable.setScanOrder([], of: search.relation) }
+    }
     guard let query = ordering(loops, for: searches, in: root) else { return nil }
     let (local, budget) = (try finish(query, rewriter, repeatable.replayedSites), sizes.reduce(0, +))
     // Next to a scan of that size, lookups would save little. Another branch of a union may be larger, as it causes no lookups.
@@ -264,7 +268,7 @@ struct LookupPlanner {
             preconditionFailure("a page is sorted by a column that the query does not use")
           }
           return MergeKey(key, column: place)
-        }, keepsTies: paging.keepsTies)
+        }, keepsTies: paging.keepsTies, isInnerLoop: paging.isInnerLoop)
     }
     return TableLookup(
       name: name, relation: shards.planned.firstIndex(of: id) ?? 0,

@@ -99,8 +99,13 @@ package struct LookupRounds: Sendable {
   package mutating func rows(of lookup: Int, _ arguments: [StoredValue]) throws(SQLError) -> String {
     let key = Key(lookup: lookup, arguments: RowCodec.encode(arguments))
     let rows = found[key]
+    let page = lookups.plan.lookups[lookup].page
+    if page?.isInnerLoop == true {
+      try pageEnded(of: lookup)
+      pageBegan(of: lookup)
+    }
     if rows == nil { lacksRows = true }
-    if let page = lookups.plan.lookups[lookup].page, openPages[lookup, default: OpenPages()].keys.insert(key).inserted {
+    if let page, openPages[lookup, default: OpenPages()].keys.insert(key).inserted {
       if incomplete.contains(key) { openPages[lookup]?.incomplete.append((key, arguments)) }
       // The rows of one page could be sorted after those that another one lacks.
       if !page.order.isEmpty, openPages[lookup]?.keys.count != 1 { try pageEnded(of: lookup) }

@@ -63,7 +63,7 @@ struct NestedLoops {
   private var ties: [Int: [Tie]] = [:]
 
   init?(_ query: Query, demand: Demand, _ rewriter: Rewriter, predicates: [Int: [TypedExpression]]) {
-    guard case .select(let select) = query.body, !select.isOrdered else { return nil }
+    guard case .select(let select) = query.body else { return nil }
     (self.query, self.select, self.rewriter, self.predicates) = (query, select, rewriter, predicates)
     for node in select.from where !flatten(node) { return nil }
     inner += select.condition?.conjuncts ?? []
@@ -75,7 +75,7 @@ struct NestedLoops {
     let first: FirstRows? =
       if case .result(let isExistence, _) = demand { firstRows(isExistence: isExistence) } else { nil }
     while !pending.isEmpty {
-      let ready = pending.filter { $0 == pending[0] || !followsEarlierEntries($0) }
+      let ready = pending.filter { $0 == pending[0] || !select.isOrdered && !followsEarlierEntries($0) }
       var next = ready.first(where: isStart)
       if next == nil {
         let found = ready.compactMap { search($0, without: Set(pending), first: order.isEmpty ? first : nil) }
@@ -105,8 +105,16 @@ struct NestedLoops {
       if left[lookup.relation] == nil { inner.removeAll(where: lookup.replaced.contains) }
       left[lookup.relation]?.removeAll(where: lookup.replaced.contains)
     }
-    (select.from, select.condition, select.isOrdered) = ([FromNode(joining: order, left: left)], .all(inner), isFixed)
+    (select.from, select.condition) = ([FromNode(joining: order, left: left)], .all(inner))
+    if isFixed { select.isOrdered = true }
     return query.with(select)
+  }
+
+  /// The query with FROM in another order, which all its plans must keep.
+  func fixed(in order: [Int]) -> Query {
+    var loops = self
+    loops.order = order
+    return loops.ordered(for: [], isFixed: true)
   }
 
   /// Reads a relation after these others. False if it cannot move, or a relation in between may need its values.
@@ -137,7 +145,7 @@ struct NestedLoops {
 
   // MARK: Choosing
 
-  private func followsEarlierEntries(_ id: Int) -> Bool {
+  func followsEarlierEntries(_ id: Int) -> Bool {
     if left[id] != nil || rewriter.rangeTable[id].isLateral { return true }
     switch rewriter.rangeTable[id].source {
     case .setFunction(let function): return function.isLateral
@@ -180,12 +188,13 @@ struct NestedLoops {
 
   private func pagedSearch(_ id: Int) -> Search? {
     guard !isStart(id), left[id] == nil, let estimates = indexes[id]?.estimates,
-      let paging = Paging(query, select, table: id, estimates, rewriter.rangeTable)
+      var paging = Paging(query, select, table: id, estimates, rewriter.rangeTable)
     else { return nil }
     let earlier = order.prefix { $0 != id }
-    guard earlier.isEmpty || estimates.isAnalyzed, paging.order.isEmpty || earlier.allSatisfy(hasOneRow) else {
-      return nil
-    }
+    paging.isInnerLoop = paging.followsLoops && !earlier.isEmpty
+    guard earlier.isEmpty || estimates.isAnalyzed || paging.isInnerLoop && conjuncts(on: id).isEmpty,
+      paging.order.isEmpty || paging.isInnerLoop || earlier.allSatisfy(hasOneRow)
+    else { return nil }
     let counts = [query.limit, query.offset].compactMap { $0?.planParameter }
     let found = search(
       id, without: Set(order).subtracting(earlier),

@@ -9,6 +9,10 @@ struct Paging {
   let order: [SortKey]
   /// Whether a page must have either all or none of the rows that are equal in `order`.
   let keepsTies: Bool
+  /// Whether the result has the order of the SELECT's nested loops.
+  let followsLoops: Bool
+  /// Whether each row of the earlier loops reads its page to the end before the next one begins.
+  var isInnerLoop = false
 
   /// nil if later rows of the table could change or precede the first rows of the result.
   init?(_ query: Query, _ select: Select, table id: Int, _ estimates: TableEstimates, _ rangeTable: RangeTable) {
@@ -28,7 +32,7 @@ struct Paging {
     }
     let orders: [[SortKey]] =
       [query.orderBy.filter { !$0.expression.isRowIndependent }, select.groupBy.map(ascending)]
-      + windows.map { $0.partitionBy.map(ascending) + $0.orderBy } + [rangeTable[id].scanOrder]
+      + windows.map { $0.partitionBy.map(ascending) + $0.orderBy } + [select.isOrdered ? [] : rangeTable[id].scanOrder]
     let wanted = orders.first { !$0.isEmpty } ?? []
     var keys = Array(
       wanted.prefix { key in
@@ -46,11 +50,14 @@ struct Paging {
       else { return nil }
     }
     // A window needs all peers of a row. Otherwise a page may end wherever the order of the rows allows.
-    let finer = Array(select.rowOrder.prefix(while: isMerged))
+    followsLoops = select.isOrdered && wanted.isEmpty
+    let rowOrder = followsLoops ? rangeTable[id].scanOrder : select.rowOrder
+    let finer = Array(rowOrder.prefix(while: isMerged))
+    guard !followsLoops || finer == rowOrder else { return nil }
     let isRefined = !finer.isEmpty && finer.starts(with: wanted) && (windows.isEmpty || wanted.isEmpty)
     order = isRefined ? finer : keys
     keepsTies =
-      keys.count < wanted.count || order.count < select.rowOrder.count || select.isGrouped || !windows.isEmpty
+      keys.count < wanted.count || order.count < rowOrder.count || select.isGrouped || !windows.isEmpty
       || !rangeTable[id].scanOrder.isEmpty
   }
 

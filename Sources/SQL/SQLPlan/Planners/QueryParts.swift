@@ -12,15 +12,15 @@ struct QueryParts {
   /// Whether FROM has a function that returns one row.
   private(set) var hasSingleRows = false
   private(set) var hasRowOrder = false
-  private(set) var hasWindows = false
+  private(set) var hasLimit = false
 
   init(of query: Query, _ rangeTable: RangeTable) {
     var parts = self
     var walker = QueryWalker(rangeTable: rangeTable, entersIslands: false)
     walker.onQuery = {
+      if $0.limit != nil { parts.hasLimit = true }
       guard case .select(let select) = $0.body else { return }
       if !select.rowOrder.isEmpty { parts.hasRowOrder = true }
-      if select.hasWindows { parts.hasWindows = true }
     }
     walker.onRelation = { id in
       for key in rangeTable[id].scanOrder {

@@ -190,7 +190,7 @@ final class QueryPlanner {
       query = rewriter.rewrite(query) { query, _ in rule.apply(to: query) }
     }
     query = scanOrder(rewriter)?.apply(to: query) ?? query
-    if parts.tables.count > 1 || parts.hasWindows, !parts.identifiesRows(rangeTable), isRepeatable {
+    if parts.hasLimit, !parts.tables.isEmpty, !parts.identifiesRows(rangeTable), isRepeatable {
       query = BreakTies(
         rewriter: rewriter, predicates: collector.predicates, shared: collector.shared, isMySQL: isMySQL
       ).apply(to: query)

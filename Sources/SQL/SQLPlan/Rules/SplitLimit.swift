@@ -4,7 +4,7 @@ struct SplitLimit {
 
   func apply(to query: Query) -> Query? {
     guard case .select(var select) = query.body, query.limit?.planParameter != nil, query.offset == nil,
-      !select.isGrouped, !select.hasWindows, select.distinct == .no, !query.columns.isEmpty,
+      !select.isOrdered, !select.isGrouped, !select.hasWindows, select.distinct == .no, !query.columns.isEmpty,
       !query.isVolatile(rewriter.rangeTable), rewriter.colocation(of: query)?.drivers.isEmpty == false
     else { return nil }
     let keys = query.orderBy.filter { !$0.expression.isRowIndependent }

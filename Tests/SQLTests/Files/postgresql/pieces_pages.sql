@@ -145,6 +145,30 @@ SELECT fetched('SELECT DISTINCT author FROM written LIMIT 2') < 200 AS is_short;
 SELECT fetched('SELECT id, row_number() OVER () FROM written LIMIT 2') < 200 AS is_short;
 --> [is_short bool]
 --> t
+-- A table without a primary key, DISTINCT on the shards, joins that multiply rows, and joined subqueries.
+CREATE TABLE visit AS SELECT * FROM post;
+--> SELECT 400
+SELECT is_stable('SELECT v.id FROM visit v JOIN author a ON a.id = v.author LIMIT %s');
+--> [is_stable bool]
+--> t
+SELECT is_stable('SELECT v.id, w.id AS other FROM visit v JOIN visit w ON w.topic = v.topic LIMIT %s');
+--> [is_stable bool]
+--> t
+SELECT is_stable('SELECT * FROM (SELECT DISTINCT author FROM post LIMIT %s) s');
+--> [is_stable bool]
+--> t
+SELECT is_stable('SELECT * FROM (SELECT p.id, row_number() OVER () FROM pick JOIN post p ON topic = pick.id) s LIMIT %s');
+--> [is_stable bool]
+--> t
+SELECT is_stable('SELECT * FROM (SELECT p.id, n FROM pick, post p WHERE author %% 20 = pick.id + 0 OR author = n LIMIT %s) s');
+--> [is_stable bool]
+--> t
+SELECT is_stable('SELECT p.id, m.author FROM post p JOIN mixed m ON m.id = p.author LIMIT %s');
+--> [is_stable bool]
+--> t
+SELECT fetched('SELECT v.id FROM visit v JOIN author a ON a.id = v.author LIMIT 2') < 200 AS is_short;
+--> [is_short bool]
+--> t
 -- All branches of a union get the same value of a volatile LIMIT.
 SELECT count(*) = max(id) AS has_no_gap
   FROM (SELECT id FROM post UNION ALL SELECT id + 1000 FROM author ORDER BY 1 LIMIT 1 + floor(random() * 50)::int) s;

@@ -1,0 +1,75 @@
+import Metadata
+import SQLTypes
+
+/// Sort keys that tell all rows of a relation apart. For a table they follow the index that a shard reads, so it need not sort.
+struct TieKeys {
+  /// Orders the values of any type.
+  private static let stored = FunctionSignature(
+    kind: .function, name: "stored", argumentTypes: [], isVariadic: true, resultType: .int8,
+    implementation: .inline("($1 COLLATE BINARY)"))
+
+  let rewriter: Rewriter
+  let select: Select
+  /// The conditions on a relation.
+  let conditions: (Int) -> [TypedExpression]
+
+  /// For the outermost loop. nil if it is no table, or the rows of its tablets cannot be merged by its key.
+  func leading(_ id: Int, after sorted: [SortKey]) -> [SortKey]? {
+    guard let (key, tablet) = identity(id) else { return nil }
+    let own = keys(id, unread: select.from.flatMap(\.relations), after: sorted)
+    // `ScanOrder` omits columns that have one value, but `NarrowingPlanner` needs a whole key.
+    let known = (sorted + own).map(\.expression)
+    let fixed = tablet == nil ? key.parts.map { column($0.column - 1, of: id) }.filter { !known.contains($0) } : []
+    let all = own + fixed.map(SortKey.init(ascending:))
+    return all.allSatisfy(\.type.isMergedAsStored) ? all : nil
+  }
+
+  /// For the rows that join one row of the earlier relations. Empty if there is at most one, or fetching cannot change their order.
+  ///
+  /// - Parameter unread: this relation and the later ones.
+  func keys(_ id: Int, unread: some Sequence<Int>, after sorted: [SortKey]) -> [SortKey] {
+    if let (key, tablet) = identity(id) {
+      let scan = ScanOrder(id, conditions(id), unread: Set(unread), rewriter.rangeTable, rewriter.image, key: key)
+      let keys = scan?.keys(after: sorted, reading: nil) ?? []
+      return keys.isEmpty ? [] : keys + [tablet].compactMap(\.self).map(SortKey.init(ascending:))
+    }
+    guard isUnsortedSubquery(id) else { return [] }
+    return rewriter.rangeTable.columns(in: select.targets, of: [id]).map {
+      SortKey(ascending: .call(.init(signature: Self.stored, arguments: [$0], type: .int8)))
+    }
+  }
+
+  /// Whether it passes on the rows of tables in the order in which they were fetched.
+  private func isUnsortedSubquery(_ id: Int) -> Bool {
+    guard case .subquery(let query) = rewriter.rangeTable[id].source, query.orderBy.isEmpty, !query.hasOneRowAtMost
+    else { return false }
+    return !QueryParts(of: query, rewriter.rangeTable).tables.isEmpty
+  }
+
+  /// The key by which a table's tablets store their rows, and the tablet's id if that key is unique only within a tablet.
+  private func identity(_ id: Int) -> (key: IndexDefinition, tablet: TypedExpression?)? {
+    guard case .table(let table) = rewriter.rangeTable[id].source else { return nil }
+    if let key = rewriter.image.rowKey(of: table.id) { return (key, nil) }
+    let keys = rewriter.image.leaves(of: table.id).map { rewriter.image.rowKey(of: $0.id)?.parts }
+    guard Set(keys).count == 1 else { return nil }
+    let parts = keys[0] ?? [.init(column: hidden(RangeTable.rowColumn, of: id) + 1)]
+    let key = IndexDefinition(
+      id: table.id, schemaID: table.schemaID, name: "", tableID: table.id, parts: parts, isUnique: true)
+    return (key, column(hidden(RangeTable.tabletColumn, of: id), of: id))
+  }
+
+  private func hidden(_ name: String, of id: Int) -> Int {
+    if let known = rewriter.rangeTable[id].columns.firstIndex(where: { $0.name == name }) { return known }
+    rewriter.rangeTable.extend(id, with: [RangeTable.Column(name: name, type: .int8, isNotNull: true)])
+    return rewriter.rangeTable[id].columns.count - 1
+  }
+
+  private func column(_ index: Int, of id: Int) -> TypedExpression {
+    .column(relation: id, index: index, rewriter.rangeTable[id].columns[index].type)
+  }
+}
+
+extension SortKey {
+  /// SQLite's own order.
+  init(ascending value: TypedExpression) { self.init(expression: value, isDescending: false, nullsFirst: true) }
+}
