@@ -13,6 +13,7 @@ private struct World {
   /// The column by which all statements search.
   var searched = 1
   var reasons: [String] = []
+  var indexReasons: [String] = []
   var isPinned = false
   var now: UInt64 = 0
   var shards = 1
@@ -49,6 +50,7 @@ private struct World {
         var measured = RebalanceCluster.Tablet(
           id: tablet.id, shard: tablet.shardID, sizeBytes: UInt64(Double(sizeBytes) * share(tablet)))
         measured.recentLoad = load * share(tablet)
+        measured.load = load * share(tablet)
         measured.isPinned = isPinned
         return measured
       }
@@ -57,7 +59,9 @@ private struct World {
       cluster.shards[0].processorUse = processorUse
       var use = TableUse(table)
       use.given = [searched]
-      for step in planner.steps(cluster, [MeasuredStatement([use], calls: load)], image, nowMilliseconds: now) {
+      let statements = [MeasuredStatement([use], calls: load)]
+      indexReasons += planner.indexRequests(cluster, statements, image, nowMilliseconds: now).map(\.reason)
+      for step in planner.steps(cluster, statements, image, nowMilliseconds: now) {
         reasons.append(step.reason)
         count += 1
         carryOut(step)
@@ -112,6 +116,23 @@ private struct World {
     #expect(world.run(seconds: 200) == 4 && world.shares == [0.25, 0.25, 0.25, 0.25])
     #expect(
       world.reasons.first?.hasPrefix("the leader of shard 1 is 75 % busy; estimated from 2000 calls: 400 %") == true)
+  }
+
+  @Test func aSplitTableGetsAGlobalIndexOnceThatPays() {
+    var world = World()
+    (world.shards, world.sizeBytes, world.load) = (4, 1 << 30, 2000)
+    world.run(seconds: 200)
+    let index = IndexDefinition(
+      id: ObjectID(rawValue: 20_002), schemaID: world.table, name: "u", tableID: world.table, parts: [.init(column: 2)],
+      isUnique: true)
+    world.image.apply(.featureLevelRaised(FeatureLevel.scaling), at: 1)
+    world.image.apply(.indexCreated(index), at: 1)
+    world.run(seconds: 100)
+    world.searched = 2
+    world.run(seconds: 30)
+    #expect(world.indexReasons == [])
+    world.run(seconds: 30)
+    #expect(world.indexReasons.first?.hasPrefix("global indexes for table t, estimated from 2000 calls") == true)
   }
 
   @Test func aPinnedTableStaysAndAHugeOneIsSplitOnOneShard() {

@@ -33,6 +33,9 @@ extension FirstLane {
     @Test("Entries follow equal rows through a split, and a duplicate names the first key that it violates")
     func uniqueKeys() throws { try Cluster().run(script: "unique_keys") }
 
+    @Test("A family's global indexes last through DDL and a restore, and show in no dump or stream", .long)
+    func families() throws { try Cluster().run(script: "families") }
+
     @Test("shard verify finds a row that differs from its entry, and its duplicate rolls the rebuild back", .long)
     func duplicate() throws {
       let cluster = try Cluster()
