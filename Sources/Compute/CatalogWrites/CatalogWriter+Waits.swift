@@ -1,6 +1,7 @@
 import EventLoop
 import Metadata
 import MetadataDecisions
+import PlanAdmission
 import SQLTypes
 import SessionCore
 
@@ -70,7 +71,7 @@ extension CatalogWriter {
     defer { if let own { session.services.definitionWaits.end(own) } }
     session.activity.awaitsDefinitions = true
     defer { session.activity.awaitsDefinitions = false }
-    let timeout = UInt64(session.statementSettings.lockTimeoutMilliseconds)
+    let timeout = lockCommands.timeoutMilliseconds
     repeat {
       try scope.check()
       let waited = (Loop.now - startedAt) / 1_000_000

@@ -31,8 +31,7 @@ extension MySQLBackend {
     try await end(.commit)
     await session.state.tableLocks.release()
     var (shared, exclusive) = ([TableLock](), [TableLock]())
-    try await session.lockCommands.take(timeoutMilliseconds: variables.seconds("lock_wait_timeout") * 1000) {
-      () throws(SQLError) in
+    try await session.lockCommands.take { () throws(SQLError) in
       (shared, exclusive) = (try tableLocks(on: read, .share), try tableLocks(on: write, .accessExclusive))
       return shared + exclusive
     }

@@ -11,6 +11,7 @@ struct MySQLDialect: Dialect {
   var chosenSchema: String? { backend?.variables.database }
   var generatedKeys: GeneratedKeys? { backend?.generatedKeys }
   var programHost: (any ProgramHost)? { backend }
+  var tableLockTimeoutMilliseconds: Int? { backend.map { $0.variables.seconds("lock_wait_timeout") * 1000 } }
   var upsertsRowTwice: Bool { true }
   var restrictsReturningActions: Bool { true }
   var letsKeysChangeRows: Bool { false }

@@ -31,14 +31,15 @@ package struct TableLockCommands {
     self.session = session
   }
 
+  /// How long a statement may wait for table locks; 0: no limit.
+  package var timeoutMilliseconds: UInt64 {
+    UInt64(session.dialect.tableLockTimeoutMilliseconds ?? session.statementSettings.lockTimeoutMilliseconds)
+  }
+
   /// Takes locks, with their partitions. Returns whether the catalog has changed meanwhile: names must then be resolved
   /// again.
-  ///
-  /// - Parameter timeoutMilliseconds: instead of `lock_timeout`.
   @discardableResult
-  package func take(_ locks: [TableLock], _ manner: Manner = .queued, timeoutMilliseconds: Int? = nil)
-    async throws(SQLError) -> Bool
-  {
+  package func take(_ locks: [TableLock], _ manner: Manner = .queued) async throws(SQLError) -> Bool {
     let image = session.image
     var seen: Set<TableLock> = []
     let missing = locks.flatMap { $0.withPartitions(in: image) }.filter { !own.holds($0) && seen.insert($0).inserted }
@@ -47,7 +48,7 @@ package struct TableLockCommands {
       if manner != .passive { for lock in missing { own.hold(lock) } }
       return false
     }
-    let timeout = UInt64(timeoutMilliseconds ?? session.statementSettings.lockTimeoutMilliseconds)
+    let timeout = timeoutMilliseconds
     let deadline = manner == .noWait ? 0 : timeout == 0 ? .max : Loop.now + timeout * 1_000_000
     let isGranted = try await session.inScope { (scope) throws(SQLError) in
       guard manner == .polite else {
@@ -75,10 +76,10 @@ package struct TableLockCommands {
 
   /// Takes the locks that `resolve` finds, and those that it finds afterwards if names have changed their meaning.
   package func take(
-    _ manner: Manner = .queued, timeoutMilliseconds: Int? = nil, resolving resolve: () throws(SQLError) -> [TableLock]
+    _ manner: Manner = .queued, resolving resolve: () throws(SQLError) -> [TableLock]
   ) async throws(SQLError) {
     var locks = try resolve()
-    while try await take(locks, manner, timeoutMilliseconds: timeoutMilliseconds) {
+    while try await take(locks, manner) {
       let former = exchange(&locks, with: try resolve())
       if manner == .passive, locks == former { return }
     }

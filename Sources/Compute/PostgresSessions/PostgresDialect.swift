@@ -12,6 +12,7 @@ package struct PostgresDialect: Dialect {
   package var letsKeysChangeRows: Bool { true }
   package var writesNewestRows: Bool { false }
   package var sendsWholeResults: Bool { false }
+  package var tableLockTimeoutMilliseconds: Int? { nil }
   package var readsOwnWrites: Bool { false }
   package var utilitiesTakeSnapshots: Bool { true }
   package var mergesEqualKeys: Bool { true }

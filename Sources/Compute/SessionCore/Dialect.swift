@@ -26,6 +26,8 @@ package protocol Dialect {
   var utilitiesTakeSnapshots: Bool { get }
   /// Whether a result is sent to its end before the next statement begins.
   var sendsWholeResults: Bool { get }
+  /// Limits waits for table locks and for other transactions' DDL; nil if `lock_timeout` limits them too.
+  var tableLockTimeoutMilliseconds: Int? { get }
 
   /// Whether CREATE TABLE makes one key of several equal ones.
   var mergesEqualKeys: Bool { get }
