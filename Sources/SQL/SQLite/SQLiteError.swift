@@ -110,7 +110,7 @@ enum SQLErrorText {
     // A message may quote values that contain the mark. A zero byte would end the C string.
     let fields = [
       error.sqlState.rawValue, error.message, error.cause?.rawValue, error.detail, error.hint, error.schema,
-      error.table, error.column, error.constraint, error.dataType, error.context, error.subject,
+      error.table, error.column, error.constraint, error.dataType, error.context, error.subject, error.routine,
     ]
     return fields.reduce(into: "") { $0 += mark + ($1 ?? "").replacing(mark, with: "").replacing("\0", with: "") }
   }
@@ -118,11 +118,11 @@ enum SQLErrorText {
   static func decode(_ message: String) -> SQLError? {
     guard message.hasPrefix(mark) else { return nil }
     let fields = message.split(separator: mark, omittingEmptySubsequences: false).dropFirst().map(String.init)
-    guard fields.count == 12 else { return nil }
+    guard fields.count == 13 else { return nil }
     let given = fields.map { $0.isEmpty ? nil : $0 }
     return SQLError(
       SQLState(rawValue: fields[0]), fields[1], detail: given[3], hint: given[4], schema: given[5], table: given[6],
-      column: given[7], constraint: given[8], dataType: given[9], context: given[10]
+      column: given[7], constraint: given[8], dataType: given[9], context: given[10], routine: given[12]
     ).caused(by: SQLError.Cause(rawValue: fields[2])).about(given[11])
   }
 }

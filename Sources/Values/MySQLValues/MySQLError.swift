@@ -56,6 +56,12 @@ package struct MySQLError: Sendable, Equatable {
     }
   }
 
+  /// Whether the cause only selects an error number. Other causes tell the session how to go on.
+  package static func hasNumber(for cause: SQLError.Cause) -> Bool {
+    numbersOfCauses[cause] != nil
+      || [.notInFromClause, .missingView, .noSchemaSelected, .stillReferenced, .keyLacksPartitionColumns].contains(cause)
+  }
+
   private static let numbersOfCauses: [SQLError.Cause: Int] = [
     .ungroupedColumn: 1055, .setOperationColumnCount: 1222, .subqueryColumnCount: 1241, .columnRange: 1264,
     .routinePrivilege: 1370, .roleName: 1396, .noPartition: 1526, .statementTimeout: 1969,

@@ -24,7 +24,8 @@ extension SQLError {
 
   private static let signalPrefix = "SIGNAL "
 
-  var signalNumber: Int? {
+  /// The MYSQL_ERRNO of an error that SIGNAL has raised.
+  package var signalNumber: Int? {
     routine.flatMap { $0.hasPrefix(Self.signalPrefix) ? Int($0.dropFirst(Self.signalPrefix.count)) : nil }
   }
 

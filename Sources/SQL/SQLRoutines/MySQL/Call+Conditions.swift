@@ -11,15 +11,21 @@ extension Call {
       if let savepoint { try ask(.endSavepoint(savepoint, keeps: true)) }
       return jump
     } catch {
-      // Within another statement, a conflict ends or repeats all of it.
-      let code = error.sqlState.rawValue
-      let endsStatement = code.hasPrefix("40") || error.sqlState == .generatedValueTaken || error.cause != nil
-      guard !mysql.isFailing, !code.hasPrefix("57"), mysql.isTopLevel || !endsStatement else { throw error }
+      guard !mysql.isFailing, canHandle(error) else { throw error }
       if let savepoint { try ask(.endSavepoint(savepoint, keeps: false)) }
       if let (level, handler) = handler(for: error, isWarning: false) { return try run(handler, at: level, for: error) }
       mysql.isFailing = true
       throw error
     }
+  }
+
+  private func canHandle(_ error: SQLError) -> Bool {
+    if error.signalNumber != nil { return true }
+    // Within another statement, a conflict ends or repeats all of it.
+    let code = error.sqlState.rawValue
+    let endsStatement =
+      code.hasPrefix("40") || error.sqlState == .generatedValueTaken || error.cause.map(MySQLError.hasNumber) == false
+    return !code.hasPrefix("57") && (mysql.isTopLevel || !endsStatement)
   }
 
   /// Blocks and CALL are not undone as a whole: their statements are, one by one.
