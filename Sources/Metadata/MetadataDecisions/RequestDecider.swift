@@ -9,9 +9,10 @@ import SQLTypes
 package func decide(
   _ request: AppendRequest, _ image: Image, understanding level: UInt32 = FeatureLevel.current
 ) -> Result<[Event], Rejection> {
-  if let notes = request.unconditionalNotes(in: image, understanding: level) { return .success(notes) }
-  let decision = Decision(image: image, understood: level)
   do throws(Rejection) {
+    try request.validate(in: image, understanding: level)
+    if let notes = try request.independentNotes(in: image) { return .success(notes) }
+    let decision = Decision(image: image, understood: level)
     let decider = RequestDecider(decision)
     try decider.check(request)
     try decider.decide(all: request.commands)
@@ -60,22 +61,6 @@ struct RequestDecider {
   }
 
   func check(_ request: AppendRequest) throws(Rejection) {
-    if let id = request.requestID {
-      guard id.isValid else {
-        throw Rejection(
-          .invalidParameterValue,
-          "a request id needs a client of 1 to \(RequestTable.maximumClientLength) bytes and a sequence above 0")
-      }
-    }
-    guard request.commands.count > 0 else {
-      throw Rejection(.invalidParameterValue, "the request holds no command")
-    }
-    guard decision.image.featureLevel <= decision.understood else {
-      throw Rejection(
-        .objectNotInPrerequisiteState,
-        "the cluster is at feature level \(decision.image.featureLevel), this program understands \(decision.understood)",
-        hint: "Run a newer version of kunlog.")
-    }
     try TransactionDecider(decision).checkTransactions(request)
     if let epoch = request.managerEpoch { try ClusterDecider(decision).checkManagerEpoch(epoch) }
     try EpochDecider(decision).check(request.loopEpoch)
@@ -109,7 +94,7 @@ struct RequestDecider {
     case .updateNodeAddress(let id, let host, let port, let postgresPort):
       try ClusterDecider(decision).updateNodeAddress(id, host, port, postgresPort)
     case .removeNode(let id): try ClusterDecider(decision).removeNode(id)
-    case .recordNote(let topic, let content): try ClusterDecider(decision).recordNote(topic, content)
+    case .recordNote(let topic, let content): decision.emit(try decision.image.note(content, on: topic))
     case .raiseFeatureLevel(let level): try ClusterDecider(decision).raiseFeatureLevel(level)
     case .createShard(let draft): try ClusterDecider(decision).createShard(draft)
     case .addReplica(let shard, let node): try ClusterDecider(decision).addReplica(shard, node)

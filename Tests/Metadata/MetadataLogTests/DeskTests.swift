@@ -107,18 +107,18 @@ import Testing
     }
   }
 
-  @Test func onlyValidNotesWithoutConditionsSkipTheFullDecision() throws {
+  @Test func notesOnExistingTopicsPassTheUsualChecks() throws {
     var image = try LogFixture().leader.image
     image.notes["t"] = NoteTopic()
     func events(level: UInt32 = .max, _ change: (inout AppendRequest) -> Void) -> [Event]? {
       var request = AppendRequest(principal: "tester", commands: [.recordNote(topic: "t", content: [1])])
       change(&request)
-      return request.unconditionalNotes(in: image, understanding: level)
+      return try? decide(request, image, understanding: level).get()
     }
     #expect(events { _ in } == [.noteRecorded(topic: "t", content: [1])])
     #expect(events(level: 0) { _ in } == nil)
     #expect(events { $0.commands = [] } == nil)
-    #expect(events { $0.commands.append(.recordNote(topic: "u", content: [])) } == nil)
+    #expect(events { $0.commands.append(.recordNote(topic: "", content: [])) } == nil)
     #expect(events { $0.commands = [.recordNote(topic: "t", content: Array(repeating: 1, count: 65_537))] } == nil)
     #expect(events { $0.requestID = RequestID(client: "c", sequence: 0) } == nil)
     #expect(events { $0.managerEpoch = 1 } == nil)

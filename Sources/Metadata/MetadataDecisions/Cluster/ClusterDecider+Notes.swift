@@ -3,25 +3,6 @@ import SQLTypes
 
 /// Notes, and the feature level.
 extension ClusterDecider {
-  func recordNote(_ topic: String, _ content: [UInt8]) throws(Rejection) {
-    guard !topic.isEmpty, topic.utf8.count <= NoteTopic.maximumNameBytes else {
-      throw Rejection(
-        .invalidParameterValue, "a note's topic has 1 to \(NoteTopic.maximumNameBytes) bytes")
-    }
-    guard content.count <= NoteTopic.maximumContentBytes else {
-      throw Rejection(
-        .programLimitExceeded,
-        "the note has \(content.count) bytes, at most \(NoteTopic.maximumContentBytes) are possible")
-    }
-    // Topics stay in the image forever.
-    guard decision.image.notes[topic] != nil || decision.image.notes.count < NoteTopic.maximumTopics else {
-      throw Rejection(
-        .programLimitExceeded, "there are \(NoteTopic.maximumTopics) topics of notes already",
-        hint: "Use one of them; details of a single note belong in its text.")
-    }
-    decision.emit(.noteRecorded(topic: topic, content: content))
-  }
-
   func raiseFeatureLevel(_ requested: UInt32?) throws(Rejection) {
     let level = requested ?? decision.understood
     guard level <= decision.understood else {

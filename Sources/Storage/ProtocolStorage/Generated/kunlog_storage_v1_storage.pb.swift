@@ -415,7 +415,8 @@ package nonisolated struct Kunlog_Storage_V1_Fragment: @unchecked Sendable {
   /// Clears the value of `counting`. Subsequent reads from it will return its default value.
   package mutating func clearCounting() {_uniqueStorage()._counting = nil}
 
-  /// The rows that it deletes go to another partition. Writers that have waited for them fail with 40001.
+  /// The rows that it deletes go to another partition or piece, and writers that have waited for them fail with 40001.
+  /// The rows that it inserts come from one, and gap locks treat them as updated in all columns.
   package var movesRows: Bool {
     get {_storage._movesRows}
     set {_uniqueStorage()._movesRows = newValue}
