@@ -320,7 +320,9 @@ extension QueryExecution {
     reading.note = SharedSnapshot()
     let rows = try await reading.allRows(of: query, plan, scope)
     if !held.isEmpty, try await identities(of: rows, locks, scope)?.isSubset(of: held) == true { return rows }
-    let isTrial = locks.wait == .block && locks.targets.contains { plan.relations[$0.relation].tablets.count > 1 }
+    // It must not wait with its gaps locked, because the holder of a row may write into them.
+    let isTrial =
+      locks.wait == .block && (locksGaps || locks.targets.contains { plan.relations[$0.relation].tablets.count > 1 })
     let needsUndo = session.routines.effects != effects || write != nil || isTrial
     if !needsUndo { transaction.machine.release(savepoint) }
     let lock: Claim = { (rows) throws(AttemptFailure) in try await self.lock(rows, plan, locks, scope) }

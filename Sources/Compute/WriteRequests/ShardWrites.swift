@@ -198,6 +198,12 @@ package struct ShardWrites {
       session: session.shardSession,
       lockTimeoutMilliseconds: lockTimeoutMilliseconds ?? session.statementSettings.lockTimeoutMilliseconds)
     request.parameters = chunk.parameters
+    // As in InnoDB, the rows that keep out those of INSERT IGNORE stay until the transaction ends.
+    if !commits, transaction.locksGaps {
+      for place in chunk.fragments.indices where chunk.fragments[place].kind == .insertOrSkip {
+        request.fragments[place].unchangedStrength = .keyShare
+      }
+    }
     if !commits || chunk.fragments.count > 1 { label(request, chunk, transaction) }
     transaction.address(request, transaction.machine.header(for: chunk.shardID))
     if commits { (request.transactionID, request.sender) = (session.transactionName(), session.epoch) }

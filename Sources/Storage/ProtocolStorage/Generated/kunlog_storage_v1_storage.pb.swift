@@ -372,6 +372,7 @@ package nonisolated struct Kunlog_Storage_V1_Fragment: @unchecked Sendable {
   }
 
   /// The lock on rows that a write updates to what they are already; unspecified: like any update.
+  /// With KEY SHARE, ON CONFLICT DO NOTHING locks the existing rows. Older nodes do not lock them.
   package var unchangedStrength: Kunlog_Storage_V1_RowLockStrength {
     get {_storage._unchangedStrength}
     set {_uniqueStorage()._unchangedStrength = newValue}

@@ -80,9 +80,11 @@ struct ForkWrite: Sendable {
     if let proposed = connection.recorder?.proposedRows, affected < max(1, fragment.parameterRows) {
       obstacles = try connection.locks(of: LargeBytes(proposed)).rows
       for place in obstacles.indices { obstacles[place].strength = .keyShare }
-      // DO UPDATE also locks the rows that its WHERE leaves alone.
-      if fragment.counting == nil, fragment.kind == .upsert {
-        otherLocks = try locking.rows(inTheWayOf: proposed, on: connection).map { TabletLocks.Row($0, .noKeyUpdate) }
+      // DO UPDATE also locks the rows that its WHERE leaves alone, and INSERT IGNORE the existing rows.
+      if fragment.kind == .upsert ? fragment.counting == nil : fragment.unchangedStrength == .keyShare {
+        otherLocks = try locking.rows(inTheWayOf: proposed, on: connection).map {
+          TabletLocks.Row($0, fragment.unchangedStrength)
+        }
         locks = otherLocks
       }
     }

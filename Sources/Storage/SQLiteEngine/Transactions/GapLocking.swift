@@ -135,18 +135,27 @@ struct GapLocking {
   /// - Parameters:
   ///   - lastGap: the number of the last lock that was looked at.
   ///   - rowMark: the row locks after it are released before a wait, because the gap's holder may want those rows.
-  func waitForGap(of written: ForkWrite, by fragment: ShardFragment, after lastGap: inout Int, rowMark: inout Int?)
-    async throws(EngineFailure)
-    -> Bool
-  {
+  ///   - holdsRows: the statement has locked its rows, and keeps its changes if this returns false.
+  func waitForGap(
+    of written: ForkWrite, by fragment: ShardFragment, after lastGap: inout Int, rowMark: inout Int?, holdsRows: Bool
+  ) async throws(EngineFailure) -> Bool {
     let (tablet, footprint) = (fragment.tablets[0].id, written.footprint)
+    let view = transaction.view(of: tablet)
+    defer { view.announced = nil }
+    // A partner for one of its rows may have been written since the last trial.
+    if holdsRows,
+      let join = engine.gapLocks.locks(on: tablet, watching: footprint, against: transaction.id).first(where: \.isOfJoin)
+    {
+      lastGap = min(lastGap, join.number - 1)
+    }
     while case let gaps = engine.gapLocks.locks(
       on: tablet, watching: footprint, after: lastGap, against: transaction.id),
       let last = gaps.last
     {
       lastGap = last.number
+      let own = view.own
+      if holdsRows, gaps.contains(where: \.isOfJoin) { view.announce(written) }
       // New rows seldom need the transaction's earlier changes, which may be many.
-      let own = transaction.view(of: tablet).own
       var found: [GapLocks.Lock]?
       let hasSelfJoin = gaps.contains { $0.statement?.fragment.tablets.count { $0.id == tablet } ?? 0 > 1 }
       for var changes in footprint.updatedColumns.isEmpty && !hasSelfJoin ? [OwnChanges(), own] : [own]
@@ -159,6 +168,7 @@ struct GapLocking {
       guard let found else { return true }
       // Of two statements that fall into each other's gaps, only the first to get here waits.
       guard let gap = found.first(where: { engine.gapLocks.isHeld($0, on: tablet) }) else { continue }
+      view.announced = nil
       giveWay()
       // A mark is used once. Restoring also wakes those who wait for this transaction, and would hide a deadlock for ever.
       if let mark = rowMark.take() { engine.tabletLocks.restoreRows(to: mark, of: .transaction(transaction.id)) }
@@ -168,7 +178,7 @@ struct GapLocking {
       if gap.number > start, !footprint.inserts {
         var changes = own
         changes.append(written.changes, columnCount: written.columnCount)
-        transaction.view(of: tablet).overtakenUpdate = (changes, footprint)
+        view.overtakenUpdate = (changes, footprint)
       }
       try await waitForEnd(of: gap.owner, gap: gap.number, tablet)
       return true
@@ -184,5 +194,15 @@ struct GapLocking {
     _ = engine.tabletLocks.takeRows(tablet, [TabletLocks.Row(key, .update)], for: .transaction(other))
     try await engine.wait(for: TabletLocks.Row(key, .keyShare), tablet, transaction)
     engine.tabletLocks.release([key], of: tablet, by: .transaction(transaction.id))
+  }
+}
+
+extension TabletView {
+  /// Of two statements that are tried at the same time, the later one then sees the rows of the earlier one.
+  fileprivate func announce(_ written: ForkWrite) {
+    var (changes, all) = (own, footprint)
+    changes.append(written.changes, columnCount: written.columnCount)
+    all.formUnion(written.footprint)
+    announced = (changes, all)
   }
 }

@@ -18,6 +18,8 @@ struct GapLocks {
     var watched = WriteFootprint()
     /// Changes that the statement has seen were rolled back, so its marks may now stand for other changes.
     fileprivate var hasStaleMarks = false
+
+    var isOfJoin: Bool { statement?.fragment.tablets.count ?? 0 > 1 }
   }
 
   /// Each watched write of another transaction runs them all twice. Beyond this number, one lock on all gaps takes their place.

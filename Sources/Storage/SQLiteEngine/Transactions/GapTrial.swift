@@ -18,6 +18,8 @@ struct GapTrial {
     var names: [Int] = []
   }
 
+  private typealias OtherChanges = (tablet: TabletID, changes: OwnChanges)
+
   private let engine: SQLiteEngine
   private let tablet: TabletID
   private let writer: EngineTransaction
@@ -61,7 +63,19 @@ struct GapTrial {
     // It can fail without its transaction's earlier changes, for example on a unique value that they freed.
     let plain = try? await changesResult(of: statement, watching: gap.watched)
     if let plain, plain || statement.fragment.testsRowsIndependently { return plain }
-    guard let trial = withEarlierChanges(for: statement, of: gap.owner) else { return true }
+    if await disturbs(gap, statement, beside: [], plain: plain) { return true }
+    guard gap.isOfJoin else { return false }
+    // Without other writers, this trial finds the partners that were committed meanwhile.
+    let others = otherWriters(for: statement.fragment, of: gap.owner)
+    guard !others.isEmpty || engine.history.present != before.snapshot else { return false }
+    return await disturbs(gap, statement, beside: others, plain: plain)
+  }
+
+  /// - Parameter plain: the result without any earlier changes; nil if that trial has failed.
+  private func disturbs(
+    _ gap: GapLocks.Lock, _ statement: TransactionReads.Statement, beside others: [OtherChanges], plain: Bool?
+  ) async -> Bool {
+    guard let trial = withEarlierChanges(for: statement, of: gap.owner, others) else { return true }
     guard trial.before !== before else { return plain ?? true }
     do throws(EngineFailure) { return try await trial.changesResult(of: statement, watching: gap.watched) } catch {
       // If both transactions have changed the same row, its lock makes the writer wait.
@@ -69,24 +83,47 @@ struct GapTrial {
     }
   }
 
-  /// Adds the changes that the statement has seen, and the writer's changes in the statement's other tablets. Returns this trial if
-  /// there are none, and nil if they are too large or alter a table.
-  private func withEarlierChanges(for statement: TransactionReads.Statement, of owner: TransactionName) -> GapTrial? {
+  /// The uncommitted changes of third transactions, whose rows may match a join together with the writer's.
+  private func otherWriters(for join: ShardFragment, of owner: TransactionName) -> [OtherChanges] {
+    var found: [OtherChanges] = []
+    for id in join.distinctTablets where id != tablet || join.tablets.count(where: { $0.id == id }) > 1 {
+      for case .transaction(let name) in engine.tabletLocks.table.holders(of: id)
+      where name != owner && name != writer.id {
+        guard let view = engine.transactions[name]?.views[id] else { continue }
+        let (changes, footprint) = view.announced ?? (view.own, view.footprint)
+        if changes.mark > 0, footprint.overlaps(join.watchedWrites(in: id)) { found.append((id, changes)) }
+      }
+    }
+    return found
+  }
+
+  /// Adds the changes that the statement has seen, those of others, and the writer's changes in the statement's other tablets. Returns
+  /// this trial if there is nothing to add, and nil if the changes are too large or alter a table.
+  private func withEarlierChanges(
+    for statement: TransactionReads.Statement, of owner: TransactionName, _ others: [OtherChanges]
+  ) -> GapTrial? {
     let trial = GapTrial(changes, footprint, in: tablet, by: writer, engine)
-    var hasAny = false
+    var hasAny = statement.fragment.tablets.count > 1 && trial.before.snapshot != before.snapshot
     for id in statement.fragment.distinctTablets {
       var written = id == tablet ? changes : OwnChanges()
       if id != tablet, let view = writer.views[id], view.footprint.overlaps(statement.fragment.watchedWrites(in: id)) {
         guard !writer.isSealed, view.own.canBeTried(upTo: view.own.mark) else { return nil }
         (written, hasAny) = (view.own, true)
       }
+      var parts = others.filter { $0.tablet == id }.map { ($0.changes, $0.changes.mark) }
       // The owner has fewer changes than the mark if it has undone the statement, or is committing.
-      if let seen = engine.transactions[owner]?.views[id]?.own,
-        case let mark = min(seen.mark, statement.marks[id] ?? 0), mark > 0
-      {
-        guard seen.canBeTried(upTo: mark) else { return nil }
-        trial.before.views[id] = TabletView(seen.prefix(mark))
-        (written, hasAny) = (seen.prefix(mark, followedBy: written.all), true)
+      if let seen = engine.transactions[owner]?.views[id]?.own {
+        parts.append((seen, min(seen.mark, statement.marks[id] ?? 0)))
+      }
+      var earlier = OwnChanges()
+      for (part, mark) in parts where mark > 0 {
+        guard part.canBeTried(upTo: mark) else { return nil }
+        earlier.append(part, upTo: mark)
+      }
+      if earlier.mark > 0 {
+        trial.before.views[id] = TabletView(earlier)
+        earlier.append(written, upTo: written.mark)
+        (written, hasAny) = (earlier, true)
       }
       trial.after.views[id] = TabletView(written)
     }
@@ -121,7 +158,8 @@ struct GapTrial {
     changes.all.count <= ChangeFormat.pieceBytes ? try await engine.locks(of: changes.all, in: tablet).rows : nil
   }
 
-  /// For a query whose rows the compute node locks. With LIMIT, a changed row can displace another, and leave the count as it was.
+  /// For a query of whose rows the compute node locks only some. With other values, any of them may get a partner in a join, or a
+  /// place within a LIMIT.
   private func addsRows(toUnlocked query: TransactionReads.Statement) async throws(EngineFailure) -> Bool {
     guard let keys = try await changedRows().map({ KeyMatches($0) }) else { return try await changesDigest(of: query) }
     func run(in trial: EngineTransaction) async throws(EngineFailure) -> (count: Int, matches: KeyMatches) {

@@ -8,14 +8,10 @@ import StorageModel
 /// That result contains the rows' keys, but the shard does not know in which columns. So a row matches if it has all values of a
 /// changed key in any columns. A match by chance causes a needless wait, but hides no row.
 struct KeyMatches {
-  private struct Cell: Hashable {
-    let column: Int
-    let valueHash: Int
-  }
-
   /// The hashes of each key's values, listed under one of them.
   private var keys: [Int: [[Int]]] = [:]
-  private var matches: Set<Set<Cell>> = []
+  /// The hashes of the values of each matching row.
+  private var matches: Set<[Int]> = []
 
   /// - Parameter changed: the locks of the changes. Those of unique values are skipped.
   init(_ changed: [TabletLocks.Row]) {
@@ -31,19 +27,13 @@ struct KeyMatches {
     var rest = Self.hashes(ofValues: batch.bytes)[...]
     while case let row = rest.prefix(columnCount), !row.isEmpty {
       rest = rest.dropFirst(columnCount)
-      for value in row {
-        for key in keys[value] ?? [] where key.allSatisfy({ row.contains($0) }) {
-          let cells = row.enumerated().map { Cell(column: $0.offset, valueHash: $0.element) }
-          matches.insert(Set(cells.filter { key.contains($0.valueHash) }))
-        }
-      }
+      let hasKey = row.contains { value in keys[value, default: []].contains { $0.allSatisfy { row.contains($0) } } }
+      if hasKey { matches.insert(Array(row)) }
     }
   }
 
-  /// Whether the other result has all changed rows that this one has.
-  func isSubset(of other: KeyMatches) -> Bool {
-    matches.subtracting(other.matches).allSatisfy { cells in other.matches.contains { cells.isSubset(of: $0) } }
-  }
+  /// Whether the other result has all changed rows that this one has, with the same values.
+  func isSubset(of other: KeyMatches) -> Bool { matches.isSubset(of: other.matches) }
 
   private static func hashes(ofValues encoded: [UInt8]) -> [Int] {
     encoded.withUnsafeBytes { bytes in

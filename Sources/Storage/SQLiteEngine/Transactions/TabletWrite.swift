@@ -180,10 +180,12 @@ struct TabletWrite {
         // An update waits here only once, or it might never get a contended row.
         case .othersGaps where isRepeated && !written.footprint.inserts: break
         case .othersGaps, .laterGaps:
-          if try await gaps.waitForGap(of: written, by: fragment, after: &lastGap, rowMark: &rowMark) { continue runs }
+          let hasWaited = try await gaps.waitForGap(
+            of: written, by: fragment, after: &lastGap, rowMark: &rowMark, holdsRows: check == .laterGaps)
+          if hasWaited { continue runs }
         case .rows:
           if isRepeated, fragment.takesGapLock, isAnyHeld(written.locks) { gaps.unlock() }
-          if rowMark == nil, !ownsRows, fragment.locksGaps {
+          if rowMark == nil, !ownsRows, fragment.takesGapLock {
             rowMark = engine.tabletLocks.mark(.transaction(transaction.id))
           }
           do throws(EngineFailure) {

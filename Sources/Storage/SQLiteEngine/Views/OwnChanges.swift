@@ -38,12 +38,9 @@ struct OwnChanges {
     return ChangeFormat.changeset(ChangeFormat.header(columnCount: columnCount ?? firstColumnCount), all[range])
   }
 
-  /// The changes up to a mark above 0, and then others. None of them may alter the table.
-  func prefix(_ mark: Int, followedBy others: LargeBytes = LargeBytes()) -> OwnChanges {
-    var joined = OwnChanges()
-    joined.append(self[0..<mark], columnCount: firstColumnCount)
-    if !others.isEmpty { joined.append(others, columnCount: firstColumnCount) }
-    return joined
+  /// Appends another transaction's changes up to a mark. None of them may alter the table.
+  mutating func append(_ other: OwnChanges, upTo mark: Int) {
+    if mark > 0 { append(other[0..<mark], columnCount: other.firstColumnCount) }
   }
 
   /// All changes, if searching them for a key costs less than running a statement.

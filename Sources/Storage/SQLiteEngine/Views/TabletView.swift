@@ -67,6 +67,9 @@ final class TabletView {
   /// A running update that has had to wait for a gap lock younger than itself. Further searches wait behind it. Otherwise the
   /// victims of deadlocks, which start again, could keep it waiting for ever.
   var overtakenUpdate: (changes: OwnChanges, footprint: WriteFootprint)?
+  /// Replaces `own` for the trials of other writers (`GapTrial`). It is set while a statement that has locked its rows is being tried
+  /// itself, and from the start of the commit.
+  var announced: (changes: OwnChanges, footprint: WriteFootprint)?
   /// Covers the commits that its writes have seen.
   private(set) var writtenAfter = Moment.zero
   /// The rows that it has written although they had changed since a snapshot, by `Row.name`, among its changes up to the
@@ -264,7 +267,8 @@ final class TabletView {
       return cache
     }
     sealed = ifComplete(newest.take()) ?? ifComplete(past)
-    (own, past, earlier) = (OwnChanges(), nil, nil)
+    announced = (exchange(&own, with: OwnChanges()), footprint)
+    (past, earlier) = (nil, nil)
   }
 
   /// After `dropChanges`: the tablet as it is if the transaction commits next; nil if no fork has that.
