@@ -17,8 +17,9 @@ import WriteRequests
 extension QueryExecution {
   /// How long NOWAIT and SKIP LOCKED wait for a whole tablet, whose holder may be a single statement.
   private static let patienceMilliseconds = 200
-  /// A statement that waits in one tablet while it holds another's gaps can deadlock, so it first tries this often without waiting.
-  private static let triesWithGaps = 4
+  /// A statement that waits in one tablet while it holds another's rows or gaps can deadlock. So it first tries this often without
+  /// waiting, or until those tries have locked this many rows. Then it keeps its locks, because it might otherwise never get them all.
+  private static let maximumTries = (count: 64, rows: 2000)
 
   /// A query that calls routines runs to its end at once: they must not run while the session does something else. Only a
   /// cursor can compute its rows later.
@@ -233,10 +234,13 @@ extension QueryExecution {
         func read() async throws(AttemptFailure) -> RowStore {
           try await reading.allRows(of: query, plan, mayWait: true, scope)
         }
-        guard case .merge(let fragments, _) = query, fragments.count > 1, locks.wait == .block else {
+        guard case .merge(let fragments, let merge) = query, fragments.count > 1, locks.wait == .block else {
           return try await read()
         }
-        return try await lockingInOrder(of: plan, parameters, scope, read)
+        return try await lockingInOrder(of: plan, parameters, fragments, scope, read) {
+          (fragment) throws(AttemptFailure) in
+          _ = try await reading.allRows(of: .merge([fragment], merge), plan, mayWait: true, scope)
+        }
       } catch {
         // A shard keeps the rows that it locks in memory. If they are too many, they are read first and locked in slices.
         guard case .failed(let failure) = error, failure.sqlState == .programLimitExceeded, !skips else { throw error }
@@ -254,25 +258,38 @@ extension QueryExecution {
   }
 
   /// Runs a body that locks the query's rows in several tablets. If one is not free, it first waits for them in the query's order.
-  package func lockingInOrder<Value>(
-    of plan: QueryPlan, _ parameters: [StoredValue], _ scope: StatementScope,
-    _ body: () async throws(AttemptFailure) -> Value
+  /// After each failed try it releases them: they may no longer match, and the holder of another row may want them.
+  ///
+  /// - Parameter runPart: does the body's work in one tablet.
+  package func lockingInOrder<Value, Part>(
+    of plan: QueryPlan, _ parameters: [StoredValue], _ parts: [Part], _ scope: StatementScope,
+    _ body: () async throws(AttemptFailure) -> Value, runPart: (Part) async throws(AttemptFailure) -> Void
   ) async throws(AttemptFailure) -> Value {
-    for _ in 0..<(session.transaction?.mayLockGaps == true ? Self.triesWithGaps : 1) {
-      if let value = try await engine.writer.ifRowsAreFree(body) { return value }
-      try await lockInOrder(plan, parameters, scope)
-    }
-    return try await body()
-  }
-
-  /// Locks the rows that the query finds now, in its order. Others may have changed them by then.
-  private func lockInOrder(_ plan: QueryPlan, _ parameters: [StoredValue], _ scope: StatementScope)
-    async throws(AttemptFailure)
-  {
+    if let value = try await engine.writer.ifRowsAreFree(body) { return value }
     var unlocked = plan
-    guard let locks = unlocked.rowLocks.take() else { return }
-    try await engine.transactions.takeSnapshot(scope, joins: true)
-    _ = try await lock(engine.queries.allRows(of: unlocked.bind(parameters), plan, scope), plan, locks, scope)
+    guard let locks = unlocked.rowLocks.take() else { return try await body() }
+    var left = Self.maximumTries
+    var former: Set<[StoredValue]>?
+    while true {
+      try await engine.transactions.takeSnapshot(scope, joins: true)
+      let rows = try await engine.queries.allRows(of: unlocked.bind(parameters), plan, scope)
+      func lockRows() async throws(AttemptFailure) { _ = try await lock(rows, plan, locks, scope) }
+      left = (left.count - 1, left.rows - rows.rowCount)
+      guard left.count > 0, left.rows > 0 else {
+        try await lockRows()
+        return try await body()
+      }
+      let found = try await identities(of: rows, locks, scope)
+      if exchange(&former, with: found) == found {
+        // The last try had all these rows. So a gap, a unique value or an uncommitted row was in its way.
+        for part in parts {
+          try await engine.writer.awaitLocks { () throws(AttemptFailure) in try await runPart(part) }
+        }
+        former = nil
+      } else if let value = try await engine.writer.ifRowsAreFree(after: lockRows, body) {
+        return value
+      }
+    }
   }
 
   /// Runs the query until it finds only rows that nobody has changed between the read and the lock.

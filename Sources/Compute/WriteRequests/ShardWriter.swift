@@ -42,18 +42,33 @@ package final class ShardWriter {
   }
 
   /// The same, but if a row is not free, undoes the body's requests and returns nil.
-  package func ifRowsAreFree<Value>(_ body: () async throws(AttemptFailure) -> Value) async throws(AttemptFailure)
-    -> Value?
-  {
+  ///
+  /// - Parameter prepare: runs first, and may wait. It is undone with the body.
+  package func ifRowsAreFree<Value>(
+    after prepare: () async throws(AttemptFailure) -> Void = {}, _ body: () async throws(AttemptFailure) -> Value
+  ) async throws(AttemptFailure) -> Value? {
     guard let transaction = session.transaction else { return try await body() }
     let (savepoint, progress) = (transactions.setSavepoint(in: transaction), session.commitProgress)
     defer { transaction.machine.release(savepoint) }
+    try await prepare()
     do { return try await withoutWaiting(body) } catch {
       guard case .failed(let failure) = error, failure.sqlState == .lockNotAvailable else { throw error }
     }
     session.commitProgress = progress
     try await failingAsync { () throws(SQLError) in try await transactions.rollBack(transaction, to: savepoint) }
     return nil
+  }
+
+  /// Runs a part of a statement only to wait for the locks in its way, and undoes it.
+  package func awaitLocks(of part: () async throws(AttemptFailure) -> Void) async throws(AttemptFailure) {
+    guard let transaction = session.transaction else { return }
+    let savepoint = transactions.setSavepoint(in: transaction)
+    defer { transaction.machine.release(savepoint) }
+    do { try await part() } catch {
+      // Another part of the statement may free the value.
+      guard case .failed(let failure) = error, failure.sqlState == .uniqueViolation else { throw error }
+    }
+    try await failingAsync { () throws(SQLError) in try await transactions.rollBack(transaction, to: savepoint) }
   }
 
   /// Runs a body that locks rows, and names their keys. If another transaction has checked one at the copy of an automatic mirror,

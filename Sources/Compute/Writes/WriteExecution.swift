@@ -147,7 +147,12 @@ package final class WriteExecution {
         fragments, &outcome, mayCommit: mayCommit && plan.checks == nil && bound.count == all.count)
     }
     guard fragments.count > 1, let search = plan.lockOrder.first else { return try await send() }
-    try await queries.lockingInOrder(of: search, parameters, scope, send)
+    let columnCount = outcome.rows?.columnCount ?? 0
+    try await queries.lockingInOrder(of: search, parameters, fragments, scope, send) {
+      (fragment) throws(AttemptFailure) in
+      var discarded = WriteOutcome(returning: columnCount, checks: plan.checks, session)
+      try await writer.shards(scope).send([fragment], &discarded)
+    }
   }
 
   /// The fragments of an UPDATE or DELETE, with the values of their parameters.
