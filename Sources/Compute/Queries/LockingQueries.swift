@@ -18,8 +18,8 @@ extension QueryExecution {
   /// How long NOWAIT and SKIP LOCKED wait for a whole tablet, whose holder may be a single statement.
   private static let patienceMilliseconds = 200
   /// A statement that waits in one tablet while it holds another's rows or gaps can deadlock. So it first tries this often without
-  /// waiting, or until those tries have locked this many rows. Then it keeps its locks, because it might otherwise never get them all.
-  private static let maximumTries = (count: 64, rows: 2000)
+  /// waiting. Then it keeps its locks while it waits, because it might otherwise never get them all.
+  private static func tries(forRows count: Int) -> Int { count <= 100 ? 64 : 4 }
 
   /// A query that calls routines runs to its end at once: they must not run while the session does something else. Only a
   /// cursor can compute its rows later.
@@ -268,14 +268,14 @@ extension QueryExecution {
     if let value = try await engine.writer.ifRowsAreFree(body) { return value }
     var unlocked = plan
     guard let locks = unlocked.rowLocks.take() else { return try await body() }
-    var left = Self.maximumTries
+    var tries = 0
     var former: Set<[StoredValue]>?
     while true {
       try await engine.transactions.takeSnapshot(scope, joins: true)
       let rows = try await engine.queries.allRows(of: unlocked.bind(parameters), plan, scope)
       func lockRows() async throws(AttemptFailure) { _ = try await lock(rows, plan, locks, scope) }
-      left = (left.count - 1, left.rows - rows.rowCount)
-      guard left.count > 0, left.rows > 0 else {
+      tries += 1
+      guard tries < Self.tries(forRows: rows.rowCount) else {
         try await lockRows()
         return try await body()
       }

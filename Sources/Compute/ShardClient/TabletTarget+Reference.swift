@@ -7,6 +7,7 @@ extension TabletTarget {
     var tablet = ShardFragment.Tablet(id: tabletID, epoch: epoch, definitionIndex: definitionIndex, isFormer: isFormer)
     tablet.searchedColumns = ColumnMask(bits: searchedColumns)
     tablet.isSearchedByUniqueKey = isSearchedByUniqueKey
+    tablet.isAntiJoined = isAntiJoined
     return tablet
   }
 }

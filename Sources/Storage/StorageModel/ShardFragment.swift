@@ -16,6 +16,8 @@ package struct ShardFragment: Sendable, Equatable {
     package var isFormer: Bool
     /// The fragment's condition fixes all columns of a unique key.
     package var isSearchedByUniqueKey = false
+    /// The statement may find more rows if this tablet loses one.
+    package var isAntiJoined = false
     /// The columns that decide which of its rows the fragment changes or locks.
     package var searchedColumns = ColumnMask()
     package init(id: TabletID, epoch: UInt64, definitionIndex: UInt64 = 0, isFormer: Bool = false) {

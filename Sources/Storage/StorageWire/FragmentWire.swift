@@ -118,6 +118,7 @@ extension ShardFragment.Tablet {
       isFormer: wire.isFormer)
     searchedColumns = ColumnMask(bits: wire.searchedColumns)
     isSearchedByUniqueKey = wire.isSearchedByUniqueKey
+    isAntiJoined = wire.isAntiJoined
   }
 
   package var wire: Kunlog_Storage_V1_TabletReference {
@@ -128,6 +129,7 @@ extension ShardFragment.Tablet {
       $0.isFormer = isFormer
       $0.searchedColumns = searchedColumns.bits
       $0.isSearchedByUniqueKey = isSearchedByUniqueKey
+      $0.isAntiJoined = isAntiJoined
     }
   }
 }

@@ -134,6 +134,9 @@ final class QueryPlanner {
     access.searches = entries(id)?.searches(isRepeatable: !parts.isVolatile, evaluate: evaluate) ?? []
     if parts.identifiesRows(of: id, rangeTable) {
       access.noteSearch(by: query.search(of: id), where: query.conditionWithoutJoins, rangeTable, image)
+      if query.mayAntiJoin(id, rangeTable) {
+        for place in access.tablets.indices { access.tablets[place].isAntiJoined = true }
+      }
     }
     return access
   }

@@ -50,6 +50,22 @@ extension Query {
     return select.condition
   }
 
+  /// Whether a condition may select rows because an outer join has found no partner in the relation.
+  ///
+  /// - Parameter isTested: an enclosing query has a condition on this one's columns.
+  func mayAntiJoin(_ relation: Int, _ rangeTable: RangeTable, isTested: Bool = false) -> Bool {
+    guard case .select(let select) = body else { return false }
+    let (conditions, nullable) = ([select.condition, select.having].compactMap { $0 }, select.from.flatMap(\.nullableRelations))
+    return ownRelations.contains { id in
+      let isTested = isTested || !rangeTable.columns(in: conditions, of: [id]).isEmpty
+      let isAntiJoined = isTested && nullable.contains(id)
+      guard case .subquery(let inner) = rangeTable[id].source else { return id == relation && isAntiJoined }
+      return isAntiJoined
+        ? QueryParts(of: inner, rangeTable).tables.contains(relation)
+        : inner.mayAntiJoin(relation, rangeTable, isTested: isTested)
+    }
+  }
+
   /// The expressions that select the rows of a relation; nil if it is not in the query's own FROM.
   func search(of relation: Int) -> [TypedExpression]? {
     guard case .select(let select) = body, select.from.contains(where: { $0.relations.contains(relation) }) else {

@@ -143,6 +143,7 @@ package struct TabletTarget: Sendable, Hashable {
   /// The bits of `ShardFragment.Tablet.searchedColumns`.
   package var searchedColumns: UInt64 = 0
   package var isSearchedByUniqueKey = false
+  package var isAntiJoined = false
   package init(
     tableID: ObjectID, tabletID: TabletID, shardID: ShardID, epoch: UInt64, definitionIndex: UInt64 = 0,
     copies: [ShardID] = []

@@ -195,7 +195,7 @@ final class ChangeRecorder {
     } else {
       changes.tail.append(kind.rawValue)
       changes.tail += values
-      if kind == .insert { footprint.inserts = true }
+      if kind == .insert { footprint.inserts = true } else { footprint.deletes = true }
     }
     guard let spill else { return }
     do throws(SQLError) {

@@ -85,6 +85,11 @@ struct ForkWrite: Sendable {
         otherLocks = try locking.rows(inTheWayOf: proposed, on: connection).map {
           TabletLocks.Row($0, fragment.unchangedStrength)
         }
+        if locking.hasHiddenKey, footprint.inserts {
+          // Its own new rows do not have their final keys yet.
+          let own = Set(try connection.locks(of: changes).rows.map(\.name))
+          otherLocks.removeAll { own.contains($0.name) }
+        }
         locks = otherLocks
       }
     }

@@ -8,7 +8,8 @@ import StorageModel
 /// Tells whether uncommitted changes fall into the gaps of statements, by running these with and without the changes. That needs no
 /// analysis of conditions, as for SERIALIZABLE.
 ///
-/// Inserts do if the result differs. Updates do if the statement finds a row only after its update: row locks guard the other rows.
+/// Inserts do if the result differs, and so do all changes of an anti-joined tablet. Other updates do if the statement finds a row only
+/// after its update: row locks guard the other rows.
 @LoopActor
 struct GapTrial {
   /// The rows that a statement finds.
@@ -86,7 +87,8 @@ struct GapTrial {
   /// The uncommitted changes of third transactions, whose rows may match a join together with the writer's.
   private func otherWriters(for join: ShardFragment, of owner: TransactionName) -> [OtherChanges] {
     var found: [OtherChanges] = []
-    for id in join.distinctTablets where id != tablet || join.tablets.count(where: { $0.id == id }) > 1 {
+    let rowsInteract = join.watchedWrites(in: tablet).deletes || join.tablets.count { $0.id == tablet } > 1
+    for id in join.distinctTablets where id != tablet || rowsInteract {
       for case .transaction(let name) in engine.tabletLocks.table.holders(of: id)
       where name != owner && name != writer.id {
         guard let view = engine.transactions[name]?.views[id] else { continue }
@@ -133,6 +135,7 @@ struct GapTrial {
   private func changesResult(of statement: TransactionReads.Statement, watching watched: WriteFootprint)
     async throws(EngineFailure) -> Bool
   {
+    if watched.deletes { return try await changesDigest(of: statement) }
     if footprint.inserts, watched.inserts, try await changesDigest(of: statement) { return true }
     guard footprint.updatedColumns.overlaps(watched.updatedColumns) else { return false }
     guard statement.fragment.isWrite || !statement.fragment.rowLocks.isEmpty else {

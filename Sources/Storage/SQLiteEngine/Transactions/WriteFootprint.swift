@@ -5,27 +5,31 @@ import StorageModel
 /// gap lock watches for.
 struct WriteFootprint: Sendable {
   var inserts = false
+  var deletes = false
   var updatedColumns = ColumnMask()
 
-  var isEmpty: Bool { !inserts && updatedColumns.isEmpty }
+  var isEmpty: Bool { !inserts && !deletes && updatedColumns.isEmpty }
 
   mutating func formUnion(_ other: Self) {
     if other.inserts { inserts = true }
+    if other.deletes { deletes = true }
     updatedColumns.formUnion(other.updatedColumns)
   }
 
-  func overlaps(_ other: Self) -> Bool { inserts && other.inserts || updatedColumns.overlaps(other.updatedColumns) }
+  func overlaps(_ other: Self) -> Bool { inserts && other.inserts || deletes && other.deletes || updatedColumns.overlaps(other.updatedColumns) }
 
-  func contains(_ other: Self) -> Bool { (inserts || !other.inserts) && updatedColumns.contains(other.updatedColumns) }
+  func contains(_ other: Self) -> Bool { (inserts || !other.inserts) && (deletes || !other.deletes) && updatedColumns.contains(other.updatedColumns) }
 
   /// Counts the footprints of ended transactions.
   struct Counter {
     private var inserts = 0
+    private var deletes = 0
     /// By the bit of the column.
     private var updates: [Int] = []
 
     mutating func add(_ footprint: WriteFootprint) {
       if footprint.inserts { inserts += 1 }
+      if footprint.deletes { deletes += 1 }
       var bits = footprint.updatedColumns.bits
       while bits != 0 {
         while updates.count <= bits.trailingZeroBitCount { updates.append(0) }
@@ -36,7 +40,7 @@ struct WriteFootprint: Sendable {
 
     /// Grows whenever an overlapping footprint is added.
     func count(overlapping watched: WriteFootprint) -> Int {
-      var count = watched.inserts ? inserts : 0
+      var count = (watched.inserts ? inserts : 0) + (watched.deletes ? deletes : 0)
       for bit in updates.indices where watched.updatedColumns.bits >> bit & 1 == 1 { count += updates[bit] }
       return count
     }
@@ -63,7 +67,10 @@ extension ShardFragment {
   /// The changes that its gap lock has to examine.
   func watchedWrites(in id: TabletID) -> WriteFootprint {
     var watched = WriteFootprint(inserts: locksGaps)
-    for tablet in tablets where tablet.id == id { watched.updatedColumns.formUnion(tablet.searchedColumns) }
+    for tablet in tablets where tablet.id == id {
+      watched.updatedColumns.formUnion(tablet.searchedColumns)
+      if tablet.isAntiJoined { watched.deletes = locksGaps }
+    }
     return watched
   }
 }

@@ -1,7 +1,6 @@
 import Metadata
 import SQLTypes
 
-/// Notes, and the feature level.
 extension ClusterDecider {
   func raiseFeatureLevel(_ requested: UInt32?) throws(Rejection) {
     let level = requested ?? decision.understood
