@@ -176,8 +176,8 @@ extension MySQLBackend {
     } catch {
       await session.transactionFailed()
       guard block != nil, session.transaction === block else { throw error }
-      // SIGNAL can raise the SQLSTATE of a deadlock with another number.
-      if MySQLError(error).number == Self.rolledBackNumber || error.endsSession {
+      // A SIGNAL with the number or SQLSTATE of a deadlock undoes only its statement.
+      if error.signalNumber == nil && MySQLError(error).number == Self.rolledBackNumber || error.endsSession {
         try await end(.rollback)
       } else {
         try await endTransactionUnless(undoStatement, after: error)

@@ -263,7 +263,8 @@ extension QueryExecution {
   /// - Parameter runPart: does the body's work in one tablet.
   package func lockingInOrder<Value, Part>(
     of plan: QueryPlan, _ parameters: [StoredValue], _ parts: [Part], _ scope: StatementScope,
-    _ body: () async throws(AttemptFailure) -> Value, runPart: (Part) async throws(AttemptFailure) -> Void
+    _ body: () async throws(AttemptFailure) -> Value,
+    runPart: @LoopActor (Part) async throws(AttemptFailure) -> Void
   ) async throws(AttemptFailure) -> Value {
     if let value = try await engine.writer.ifRowsAreFree(body) { return value }
     var unlocked = plan

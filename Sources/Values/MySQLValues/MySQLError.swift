@@ -59,7 +59,8 @@ package struct MySQLError: Sendable, Equatable {
   /// Whether the cause only selects an error number. Other causes tell the session how to go on.
   package static func hasNumber(for cause: SQLError.Cause) -> Bool {
     numbersOfCauses[cause] != nil
-      || [.notInFromClause, .missingView, .noSchemaSelected, .stillReferenced, .keyLacksPartitionColumns].contains(cause)
+      || [.notInFromClause, .missingView, .noSchemaSelected, .stillReferenced, .keyLacksPartitionColumns].contains(
+        cause)
   }
 
   private static let numbersOfCauses: [SQLError.Cause: Int] = [

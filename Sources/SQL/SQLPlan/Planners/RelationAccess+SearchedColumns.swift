@@ -55,7 +55,9 @@ extension Query {
   /// - Parameter isTested: an enclosing query has a condition on this one's columns.
   func mayAntiJoin(_ relation: Int, _ rangeTable: RangeTable, isTested: Bool = false) -> Bool {
     guard case .select(let select) = body else { return false }
-    let (conditions, nullable) = ([select.condition, select.having].compactMap { $0 }, select.from.flatMap(\.nullableRelations))
+    let (conditions, nullable) = (
+      [select.condition, select.having].compactMap { $0 }, select.from.flatMap(\.nullableRelations)
+    )
     return ownRelations.contains { id in
       let isTested = isTested || !rangeTable.columns(in: conditions, of: [id]).isEmpty
       let isAntiJoined = isTested && nullable.contains(id)

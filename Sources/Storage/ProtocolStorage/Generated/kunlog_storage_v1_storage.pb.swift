@@ -307,6 +307,10 @@ package nonisolated struct Kunlog_Storage_V1_TabletReference: Sendable {
   /// The fragment's condition fixes all columns of a unique key.
   package var isSearchedByUniqueKey: Bool = false
 
+  /// The statement may find more rows if this tablet loses one, as with LEFT JOIN … WHERE … IS NULL. `Fragment.locks_gaps` then
+  /// also makes deletes wait. Older nodes ignore it.
+  package var isAntiJoined: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -2265,7 +2269,7 @@ nonisolated extension Kunlog_Storage_V1_SeriesMethod: SwiftProtobuf._ProtoNamePr
 
 nonisolated extension Kunlog_Storage_V1_TabletReference: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".TabletReference"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}tablet_id\0\u{1}epoch\0\u{3}definition_index\0\u{3}is_former\0\u{3}searched_columns\0\u{3}is_searched_by_unique_key\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}tablet_id\0\u{1}epoch\0\u{3}definition_index\0\u{3}is_former\0\u{3}searched_columns\0\u{3}is_searched_by_unique_key\0\u{3}is_anti_joined\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2279,6 +2283,7 @@ nonisolated extension Kunlog_Storage_V1_TabletReference: SwiftProtobuf.Message, 
       case 4: try { try decoder.decodeSingularBoolField(value: &self.isFormer) }()
       case 5: try { try decoder.decodeSingularUInt64Field(value: &self.searchedColumns) }()
       case 6: try { try decoder.decodeSingularBoolField(value: &self.isSearchedByUniqueKey) }()
+      case 7: try { try decoder.decodeSingularBoolField(value: &self.isAntiJoined) }()
       default: break
       }
     }
@@ -2303,6 +2308,9 @@ nonisolated extension Kunlog_Storage_V1_TabletReference: SwiftProtobuf.Message, 
     if self.isSearchedByUniqueKey != false {
       try visitor.visitSingularBoolField(value: self.isSearchedByUniqueKey, fieldNumber: 6)
     }
+    if self.isAntiJoined != false {
+      try visitor.visitSingularBoolField(value: self.isAntiJoined, fieldNumber: 7)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -2313,6 +2321,7 @@ nonisolated extension Kunlog_Storage_V1_TabletReference: SwiftProtobuf.Message, 
     if lhs.isFormer != rhs.isFormer {return false}
     if lhs.searchedColumns != rhs.searchedColumns {return false}
     if lhs.isSearchedByUniqueKey != rhs.isSearchedByUniqueKey {return false}
+    if lhs.isAntiJoined != rhs.isAntiJoined {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -144,7 +144,8 @@ struct GapLocking {
     defer { view.announced = nil }
     // A partner for one of its rows may have been written since the last trial.
     if holdsRows,
-      let join = engine.gapLocks.locks(on: tablet, watching: footprint, against: transaction.id).first(where: \.isOfJoin)
+      let join = engine.gapLocks.locks(on: tablet, watching: footprint, against: transaction.id).first(
+        where: \.isOfJoin)
     {
       lastGap = min(lastGap, join.number - 1)
     }
@@ -158,7 +159,8 @@ struct GapLocking {
       // New rows seldom need the transaction's earlier changes, which may be many.
       var found: [GapLocks.Lock]?
       let hasSelfJoin = gaps.contains { $0.statement?.fragment.tablets.count { $0.id == tablet } ?? 0 > 1 }
-      for var changes in footprint.updatedColumns.isEmpty && !footprint.deletes && !hasSelfJoin ? [OwnChanges(), own] : [own]
+      for var changes in footprint.updatedColumns.isEmpty && !footprint.deletes && !hasSelfJoin
+        ? [OwnChanges(), own] : [own]
       where found == nil {
         changes.append(written.changes, columnCount: written.columnCount)
         found = await GapTrial(changes, footprint, in: tablet, by: transaction, engine).disturbed(gaps)

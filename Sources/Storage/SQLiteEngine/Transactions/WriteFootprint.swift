@@ -16,9 +16,13 @@ struct WriteFootprint: Sendable {
     updatedColumns.formUnion(other.updatedColumns)
   }
 
-  func overlaps(_ other: Self) -> Bool { inserts && other.inserts || deletes && other.deletes || updatedColumns.overlaps(other.updatedColumns) }
+  func overlaps(_ other: Self) -> Bool {
+    inserts && other.inserts || deletes && other.deletes || updatedColumns.overlaps(other.updatedColumns)
+  }
 
-  func contains(_ other: Self) -> Bool { (inserts || !other.inserts) && (deletes || !other.deletes) && updatedColumns.contains(other.updatedColumns) }
+  func contains(_ other: Self) -> Bool {
+    (inserts || !other.inserts) && (deletes || !other.deletes) && updatedColumns.contains(other.updatedColumns)
+  }
 
   /// Counts the footprints of ended transactions.
   struct Counter {

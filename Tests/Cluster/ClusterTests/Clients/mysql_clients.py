@@ -10,7 +10,7 @@ import sys
 import tempfile
 import time
 from collections.abc import Iterator
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import Future, ThreadPoolExecutor
 from typing import Any
 
 import mysql.connector
@@ -247,17 +247,40 @@ def definitions() -> None:
     same(ask(eve, "SELECT a FROM seen"), [(5000000000,)])
 
 
+def await_lock_wait(statement: Future[Any]) -> None:
+    with psycopg.connect(host="127.0.0.1", port=PORT, user="abc", password="abc", dbname="postgres", autocommit=True) as watcher:
+        while not statement.done() and not watcher.execute("SELECT 1 FROM pg_locks WHERE NOT granted").fetchall():
+            time.sleep(0.02)
+
+
+def searching_partitions() -> None:
+    """A search releases a row that no longer matches before it waits for a row in another partition."""
+    first, second, searcher = connect(), connect(), connect()
+    for sql in ("CREATE TABLE stage (id int PRIMARY KEY, state int) PARTITION BY HASH (id) PARTITIONS 2",
+                "INSERT INTO stage VALUES (1, 1), (2, 0)", "BEGIN", "UPDATE stage SET state = 0 WHERE id = 1"):
+        ask(first, sql)
+    with ThreadPoolExecutor() as pool:
+        searched = pool.submit(ask, searcher, "UPDATE stage SET state = 2 WHERE state = 1")
+        await_lock_wait(searched)
+        for sql in ("UPDATE stage SET state = 1 WHERE id = 2", "BEGIN", "SELECT 1 FROM stage WHERE id = 2 FOR UPDATE"):
+            ask(second, sql)
+        ask(first, "COMMIT")
+        await_lock_wait(searched)
+        ask(second, "UPDATE stage SET state = 9 WHERE id = 1")
+        ask(second, "COMMIT")
+        searched.result()
+    same(ask(first, "SELECT state FROM stage ORDER BY id"), [(9,), (2,)])
+
+
 def renaming_busy_tables() -> None:
     """RENAME TABLE holds none of its tables while it waits for one, so their writers do not deadlock with it."""
     writer, renamer = connect(), connect()
     for sql in ("CREATE TABLE inbox (id int PRIMARY KEY)", "CREATE TABLE outbox (id int PRIMARY KEY)", "BEGIN",
                 "INSERT INTO outbox VALUES (1)"):
         ask(writer, sql)
-    with ThreadPoolExecutor() as pool, psycopg.connect(
-            host="127.0.0.1", port=PORT, user="abc", password="abc", dbname="postgres", autocommit=True) as watcher:
+    with ThreadPoolExecutor() as pool:
         renamed = pool.submit(ask, renamer, "RENAME TABLE inbox TO old_inbox, outbox TO old_outbox")
-        while not renamed.done() and not watcher.execute("SELECT 1 FROM pg_locks WHERE NOT granted").fetchall():
-            time.sleep(0.02)
+        await_lock_wait(renamed)
         ask(writer, "INSERT INTO inbox VALUES (2)")
         ask(writer, "COMMIT")
         renamed.result()
@@ -410,6 +433,6 @@ def reflection() -> None:
 
 for check in (both_protocols, logins, grants, texts, counters, status_flags, taken_ids, binary_parameters, definitions,
               referring_column, renaming_busy_tables, references_between_collations, packets, bad_input, stored_programs,
-              truncated_names, missing_parent, ranks_under_row_security, reflection):
+              searching_partitions, truncated_names, missing_parent, ranks_under_row_security, reflection):
     check()
     print(check.__name__, flush=True)
