@@ -38,6 +38,13 @@ final class TableEstimates {
     indexes.contains { $0.isAlwaysUnique && $0.parts.allSatisfy { columns.contains($0.column - 1) } }
   }
 
+  /// Whether the values include all columns of a unique key that is never NULL.
+  func identifiesRow(_ values: [TypedExpression], _ rangeTable: RangeTable) -> Bool {
+    var known: Set<Int> = []
+    for case .column(id, let index, _) in values where rangeTable[id].columns[index].isNotNull { known.insert(index) }
+    return hasUniqueKey(within: known)
+  }
+
   func distinctValues(_ column: Int) -> Double {
     hasUniqueKey(within: [column]) ? rows : measured(column).map { max(1, Double($0.distinctCount)) } ?? min(rows, 200)
   }

@@ -111,17 +111,28 @@ struct NarrowingPlanner {
 
   // MARK: LIMIT
 
-  /// The input whose first rows give the query's first rows. Each row of the result must come from one of its rows, whatever
-  /// its other rows are.
   private func prefix() -> (input: Int, Narrowing.Prefix)? {
-    guard case .select(let select) = query.body, query.allowsPrefix, let limit = query.limit?.planParameter
+    guard let (id, keys) = prefixTable(), let place = inputs.firstIndex(where: { $0.relation == id }),
+      let limit = query.limit?.planParameter
     else { return nil }
+    let writer = SQLWriter(rangeTable: rangeTable, place: .storage, tables: [id: .slot(0)])
+    let places = keys.compactMap { Self.column($0.expression, of: id) }.compactMap(inputs[place].columns.firstIndex)
+    let items = zip(keys, places).map { writer.sortItem($0, "\($1 + 1)").plain }
+    let prefix = Narrowing.Prefix(
+      sql: items.isEmpty ? "" : " ORDER BY " + items.joined(separator: ", "),
+      order: zip(keys, places).map { MergeKey($0, column: $1) }, limit: limit, offset: query.offset?.planParameter)
+    return (place, prefix)
+  }
+
+  /// The table whose first rows give the query's first rows. Each row of the result must come from one of its rows, whatever
+  /// its other rows are.
+  func prefixTable() -> (id: Int, order: [SortKey])? {
+    guard case .select(let select) = query.body, query.allowsPrefix, query.limit != nil else { return nil }
     if case .on = select.distinct { return nil }
     let keys = (select.rowOrder.isEmpty ? query.orderBy : select.rowOrder).filter { !$0.expression.isRowIndependent }
     let preserved = select.from.filterable
-    for (place, input) in inputs.enumerated() where preserved.contains(input.relation) {
-      let (id, columns) = (input.relation, input.columns)
-      guard !rangeTable[id].isIsland, !select.isOrdered || id == query.ownRelations[0] else { continue }
+    for id in query.ownRelations where preserved.contains(id) {
+      guard case .table = rangeTable[id].source, !select.isOrdered || id == query.ownRelations[0] else { continue }
       let keys = keys.isEmpty ? rangeTable[id].scanOrder : keys
       let own = keys.prefix { Self.column($0.expression, of: id) != nil }
       let sorted = own.compactMap { Self.column($0.expression, of: id) }
@@ -129,13 +140,7 @@ struct NarrowingPlanner {
       guard own.count == keys.count || identifiesRow(sorted, id), !select.isGrouped || identifiesRow(grouped, id),
         own.allSatisfy({ $0.type.isMergedAsStored })
       else { continue }
-      let writer = SQLWriter(rangeTable: rangeTable, place: .storage, tables: [id: .slot(0)])
-      let places = sorted.compactMap(columns.firstIndex)
-      let items = zip(own, places).map { writer.sortItem($0, "\($1 + 1)").plain }
-      let prefix = Narrowing.Prefix(
-        sql: items.isEmpty ? "" : " ORDER BY " + items.joined(separator: ", "),
-        order: zip(own, places).map { MergeKey($0, column: $1) }, limit: limit, offset: query.offset?.planParameter)
-      return (place, prefix)
+      return (id, Array(own))
     }
     return nil
   }

@@ -16,15 +16,7 @@ struct EarlyStops {
       }
       return nil
     }
-    // `FetchSchedule` needs no dry runs to fetch the first rows.
-    if root.allowsPrefix, !root.isVolatile(rewriter.rangeTable), mayBeginWithTable(root) { found.remove(root) }
     return found
-  }
-
-  private func mayBeginWithTable(_ query: Query) -> Bool {
-    guard case .select(let select) = query.body, select.isOrdered else { return true }
-    if case .table = rewriter.rangeTable[query.ownRelations[0]].source { return true }
-    return false
   }
 
   /// The queries whose first rows a LIMIT takes.

@@ -44,14 +44,20 @@ struct IndexSearch {
     return matches.min { $0.rows < $1.rows }
   }
 
+  /// Whether the value is a part of an index, which may then give its order.
+  func isIndexed(_ value: TypedExpression) -> Bool {
+    indexes.contains { $0.parts.contains { isStored(value, in: $0) } }
+  }
+
+  private func isStored(_ value: TypedExpression, in part: IndexDefinition.Part) -> Bool {
+    guard let expression = part.expression else { return estimates.column(value) == part.column - 1 }
+    return writer.definitionText(value, of: id)?.plain == expression.storageExpression
+  }
+
   private func match(_ index: IndexDefinition, _ conditions: [TypedExpression]) -> Match? {
     var match = Match(conditions: [], rows: estimates.rows)
     for part in index.parts {
-      let found = conditions.filter { condition in
-        guard let value = compared(by: condition)?.value else { return false }
-        guard let expression = part.expression else { return estimates.column(value) == part.column - 1 }
-        return writer.definitionText(value, of: id)?.plain == expression.storageExpression
-      }
+      let found = conditions.filter { compared(by: $0).map { isStored($0.value, in: part) } == true }
       guard let equality = found.first(where: { compared(by: $0)?.isEquality == true }) else {
         match.conditions += found
         for _ in found.prefix(2) { match.rows *= Self.rangeShare }

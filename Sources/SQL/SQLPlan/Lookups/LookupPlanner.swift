@@ -7,6 +7,7 @@ import SQLTypes
 struct LookupPlanner {
   /// For a table that was never analysed.
   private static let assumedRows = 20_000.0
+  private static let fewGroups = 200.0
   /// Within SQLite's limit for a function.
   private static let maximumArguments = 100
 
@@ -16,16 +17,24 @@ struct LookupPlanner {
   private let shared: Set<Int>
   /// The islands of the ordinary plan: their tables and queries, and the conjuncts that they apply.
   private let islands: [(tables: [Int], query: Query?, conjuncts: [TypedExpression])]
+  /// The table of which the ordinary plan fetches only the first rows.
+  private let prefixTable: Int?
+  private let scanOrder: KeepScanOrder?
 
   /// - Parameters:
   ///   - shards: with the range table from before the query was cut.
   ///   - rules: those of the ordinary plan.
   ///   - ordinary: the query as the ordinary plan has cut it.
-  init(shards: ShardQueries, rules: Set<Rule>, shared: Set<Int>, ordinary: Query, _ rangeTable: RangeTable) {
+  init(
+    shards: ShardQueries, rules: Set<Rule>, shared: Set<Int>, ordinary: Query, _ rangeTable: RangeTable,
+    scanOrder: (Rewriter) -> KeepScanOrder?
+  ) {
     (self.shards, self.shared) = (shards, shared)
     // These rules would move the columns that the arguments of lookups name.
     let rules = rules.subtracting([.groupJoins, .joinSubqueries])
     rewriter = Rewriter(rangeTable: shards.rangeTable, image: shards.image, rules: rules)
+    self.scanOrder = scanOrder(rewriter)
+    prefixTable = NarrowingPlanner(shards: shards.with(rangeTable), query: ordinary, links: []).prefixTable()?.id
     islands = QueryParts(of: ordinary, rangeTable).islands.map { id in
       var (tables, conjuncts) = ([Int](), [TypedExpression]())
       var walker = QueryWalker(rangeTable: rangeTable)
@@ -49,7 +58,13 @@ struct LookupPlanner {
     let sizes = searches.compactMap { TableEstimates($0.relation, shards.rangeTable, shards.image) }
       .map { $0.isAnalyzed ? $0.rows : Self.assumedRows }
     guard sizes.contains(where: { $0 > Double(FetchSchedule.fewRows) }) else { return nil }
-    let used = QueryParts(of: root, rewriter.rangeTable).usedColumns
+    var used = QueryParts(of: root, rewriter.rangeTable).usedColumns
+    let rowOrders = spellingOrders(of: loops, for: searches)
+    let sorted = rowOrders.values.joined().map(\.expression)
+    for case .column(let id, let index, _) in rewriter.rangeTable.columns(in: sorted, of: Set(searches.map(\.relation)))
+    {
+      used[id, default: []].insert(index)
+    }
     let limited = Set(earlyStops.queriesUnderLimit(in: root).flatMap(\.ownRelations))
     var lookups: [TableLookup] = []
     var sources: [RangeTable.Source] = []
@@ -66,7 +81,7 @@ struct LookupPlanner {
       // Such a page is already sorted.
       if search.first?.paging?.followsLoops == true { rewriter.rangeTable.setScanOrder([], of: search.relation) }
     }
-    guard let query = ordering(loops, for: searches, in: root) else { return nil }
+    guard let query = ordering(loops, for: searches, rowOrders: rowOrders, in: root) else { return nil }
     let (local, budget) = (try finish(query, rewriter, repeatable.replayedSites), sizes.reduce(0, +))
     // Next to a scan of that size, lookups would save little. Another branch of a union may be larger, as it causes no lookups.
     let largest = searches.allSatisfy { isInUnion($0.relation, root) } ? budget * 2 : budget / 2
@@ -97,6 +112,17 @@ struct LookupPlanner {
     guard hasFullJoin else { return root }
     let full = IsolateJoins(rewriter, root: root)
     return rewriter.rewrite(root) { query, _ in full.apply(to: query) }
+  }
+
+  /// By paged table, the order that the rows of its SELECT need for `KeepSpelling`.
+  private func spellingOrders(of loops: [NestedLoops], for searches: [NestedLoops.Search]) -> [Int: [SortKey]] {
+    guard let scanOrder else { return [:] }
+    var orders: [Int: [SortKey]] = [:]
+    for search in searches where search.first?.paging != nil {
+      guard let loop = loops.first(where: { $0.order.contains(search.relation) }) else { continue }
+      orders[search.relation] = KeepSpelling(loop.query, scanOrder)?.position
+    }
+    return orders
   }
 
   private func isInUnion(_ relation: Int, _ root: Query) -> Bool {
@@ -135,7 +161,9 @@ struct LookupPlanner {
       let separate = subqueries.map(\.query) + queries.filter { $0.offset != nil }
       usable = queries.filter(Set(separate.flatMap(selectsApartFromRightJoins)).contains)
     }
-    let stopping = rewriter.rules.contains(.fetchFirstRows) ? earlyStops.queries(in: root) : []
+    var stopping = rewriter.rules.contains(.fetchFirstRows) ? earlyStops.queries(in: root) : []
+    // `FetchSchedule` needs no dry runs to fetch the first rows.
+    if prefixTable != nil, !root.isVolatile(rewriter.rangeTable) { stopping.remove(root) }
     return usable.compactMap { query in
       // Grouping sets read the same relations. One lookup serves them all if they ask for the same rows.
       let own = Set(query.ownRelations)
@@ -144,7 +172,10 @@ struct LookupPlanner {
       let demand = NestedLoops.Demand.result(
         isExistence: subqueries.contains { $0.kind == .exists && $0.query == query },
         stopsEarly: stopping.contains(query) && shared.isDisjoint(with: own))
-      return NestedLoops(query, demand: others.isEmpty ? demand : .allRows, rewriter, predicates: shards.predicates)
+      var loops = NestedLoops(
+        query, demand: others.isEmpty ? demand : .allRows, rewriter, predicates: shards.predicates)
+      if others.isEmpty, rewriter.rules.contains(.fetchFirstRows) { loops?.limitPartners(except: prefixTable) }
+      return loops
     }
   }
 
@@ -181,10 +212,16 @@ struct LookupPlanner {
     func isReplaced(_ search: NestedLoops.Search) -> Bool {
       let island = islands.first { $0.tables.contains(search.relation) && chosen.isDisjoint(with: $0.tables) }
       let open = search.conjuncts.filter { island?.conjuncts.contains($0) != true }
-      if open.isEmpty, search.first?.paging != nil {
+      if open.isEmpty, let paging = search.first?.paging {
+        if root.ownRelations.contains(search.relation), root.allowsPrefix, !root.isVolatile(rewriter.rangeTable),
+          !paging.isIndexed && !paging.followsLoops
+            || island?.query.map({ hasFewGroups($0, of: search.relation) }) == true
+        {
+          return true
+        }
         return island?.query?.returnsFewRows(of: search.relation) == true || hasFewKeys(search.relation, root)
       }
-      if open.isEmpty { return island != nil || root.ownRelations.first == search.relation }
+      if open.isEmpty { return island != nil || search.relation == prefixTable }
       if search.first != nil, search.rows ?? 0 > NestedLoops.fewRows { return false }
       return open.allSatisfy { !links.sources(of: $0, for: search.relation).isSubset(of: chosen) }
     }
@@ -192,6 +229,12 @@ struct LookupPlanner {
       chosen.insert(next.relation)
     }
     return searches.filter { chosen.contains($0.relation) }
+  }
+
+  /// Whether an island reduces the table to so few groups that pages would fetch more.
+  private func hasFewGroups(_ island: Query, of id: Int) -> Bool {
+    let rows = TableEstimates(id, shards.rangeTable, shards.image)?.rows ?? 0
+    return QueryEstimates(shards: shards).estimate(island).rows <= max(Self.fewGroups, rows / NestedLoops.fewRows)
   }
 
   /// Whether the keys of another table select a small part of this one.
@@ -208,7 +251,9 @@ struct LookupPlanner {
 
   /// Orders the joins that have lookups, and marks the ends of pages. nil if a join is out of the rewriter's reach, in the
   /// arguments of a function.
-  private func ordering(_ all: [NestedLoops], for searches: [NestedLoops.Search], in root: Query) -> Query? {
+  private func ordering(
+    _ all: [NestedLoops], for searches: [NestedLoops.Search], rowOrders: [Int: [SortKey]], in root: Query
+  ) -> Query? {
     let paged = Set(searches.filter { $0.first?.paging != nil }.map(\.relation))
     func beginsWithPages(_ loop: NestedLoops) -> Bool {
       guard !paged.isEmpty, case .subquery(let first) = rewriter.rangeTable[loop.order[0]].source, first.limit == nil
@@ -224,7 +269,7 @@ struct LookupPlanner {
         let lookup = searches.firstIndex(where: { $0.relation == id })
       else { return ordered }
       unmarked.remove(id)
-      return Paging.marking(ordered, lookup: lookup, &rewriter.rangeTable)
+      return Paging.marking(ordered, lookup: lookup, rowOrder: rowOrders[id] ?? [], &rewriter.rangeTable)
     }
     var isOrdered = unmarked.isEmpty
     var walker = QueryWalker(rangeTable: rewriter.rangeTable)
@@ -244,7 +289,14 @@ struct LookupPlanner {
     guard case .table(let table) = entry.source else { preconditionFailure("no table") }
     arguments.values = [search.tested].compactMap(\.self)
     let conditions = ((shards.predicates[id] ?? []) + search.conditions).map { arguments.extract(from: $0) }
-    let targets = columns.map { TypedExpression.column(relation: id, index: $0, entry.columns[$0].type) }
+    var targets = columns.map { TypedExpression.column(relation: id, index: $0, entry.columns[$0].type) }
+    let page = search.first?.paging.map { paging in
+      let order = paging.order.map { key in
+        if !targets.contains(key.expression) { targets.append(key.expression) }
+        return MergeKey(key, column: targets.firstIndex(of: key.expression) ?? 0)
+      }
+      return TableLookup.Page(order: order, keepsTies: paging.keepsTies, isInnerLoop: paging.isInnerLoop)
+    }
     let own = ShardQueries(
       rangeTable: shards.rangeTable, image: shards.image, rules: shards.rules, predicates: [id: conditions],
       planned: [id])
@@ -253,22 +305,13 @@ struct LookupPlanner {
       query.orderBy = order
       var writer = own.writer(for: &query, tables: [id])
       let text = try writer.query(query)
-      return writer.template(text, columnCount: max(1, columns.count))
+      return writer.template(text, columnCount: max(1, targets.count))
     }
     var templates: [SQLTemplate] = []
     for order in search.first?.orders ?? [[]] {
       let present: [TypedExpression] =
         search.first?.skipsNulls == true ? [.isNull(order[0].expression, isNegated: true)] : []
       templates.append(try template(conditions + present, order.map { $0.by(arguments.extract(from: $0.expression)) }))
-    }
-    let page = search.first?.paging.map { paging in
-      TableLookup.Page(
-        order: paging.order.map { key in
-          guard case .column(_, let index, _) = key.expression, let place = columns.firstIndex(of: index) else {
-            preconditionFailure("a page is sorted by a column that the query does not use")
-          }
-          return MergeKey(key, column: place)
-        }, keepsTies: paging.keepsTies, isInnerLoop: paging.isInnerLoop)
     }
     return TableLookup(
       name: name, relation: shards.planned.firstIndex(of: id) ?? 0,

@@ -73,7 +73,9 @@ struct NestedLoops {
       if indexes[id] != nil { ties[id] = conjuncts(on: id).flatMap { ties(of: $0, id) } }
     }
     let first: FirstRows? =
-      if case .result(let isExistence, _) = demand { firstRows(isExistence: isExistence) } else { nil }
+      if case .result(let isExistence, _) = demand {
+        pending.first.flatMap { firstRows(of: $0, before: pending.dropFirst(), isExistence: isExistence) }
+      } else { nil }
     while !pending.isEmpty {
       let ready = pending.filter { $0 == pending[0] || !select.isOrdered && !followsEarlierEntries($0) }
       var next = ready.first(where: isStart)
@@ -130,6 +132,23 @@ struct NestedLoops {
     return true
   }
 
+  /// Of many partners that one row has in the last table, at most LIMIT reach the result.
+  ///
+  /// - Parameter prefixTable: is limited already.
+  mutating func limitPartners(except prefixTable: Int?) {
+    guard query.limit != nil else { return }
+    for (place, id) in order.enumerated().dropFirst() where id != prefixTable {
+      guard let index = indexes[id], !searches.contains(where: { $0.relation == id && $0.first != nil }),
+        left[id] == nil || !inner.contains(where: { named(by: $0).contains(id) }),
+        let first = firstRows(of: id, before: order[(place + 1)...], isExistence: false),
+        var found = search(id, without: Set(order[place...]), first: first),
+        (found.rows ?? 0) * index.estimates.share(own(id)) > Self.fewRows
+      else { continue }
+      found.first?.orders[0] += rewriter.rangeTable[id].scanOrder
+      searches = searches.filter { $0.relation != id } + [found]
+    }
+  }
+
   private mutating func flatten(_ node: FromNode) -> Bool {
     switch node {
     case .relation: return true
@@ -165,7 +184,8 @@ struct NestedLoops {
   private func rank(_ id: Int) -> (Int, Double) {
     guard let index = indexes[id] else { return (0, 0) }
     if let match = index.best(own(id)) { return (0, match.rows) }
-    if query.limit != nil, query.orderBy.first?.expression.relations == [id] { return (1, 0) }
+    let sorted = query.orderBy.first?.expression ?? select.groupBy.first
+    if query.limit != nil, sorted?.relations == [id] { return (1, 0) }
     return (search(id, without: [], first: nil) == nil ? 2 : 3, index.estimates.estimate(own(id)).rows)
   }
 
@@ -187,12 +207,12 @@ struct NestedLoops {
   }
 
   private func pagedSearch(_ id: Int) -> Search? {
-    guard !isStart(id), left[id] == nil, let estimates = indexes[id]?.estimates,
-      var paging = Paging(query, select, table: id, estimates, rewriter.rangeTable)
+    guard !isStart(id), left[id] == nil, let index = indexes[id],
+      var paging = Paging(query, select, table: id, index, rewriter.rangeTable)
     else { return nil }
     let earlier = order.prefix { $0 != id }
     paging.isInnerLoop = paging.followsLoops && !earlier.isEmpty
-    guard earlier.isEmpty || estimates.isAnalyzed || paging.isInnerLoop && conjuncts(on: id).isEmpty,
+    guard earlier.isEmpty || index.estimates.isAnalyzed || paging.isInnerLoop && conjuncts(on: id).isEmpty,
       paging.order.isEmpty || paging.isInnerLoop || earlier.allSatisfy(hasOneRow)
     else { return nil }
     let counts = [query.limit, query.offset].compactMap { $0?.planParameter }
@@ -269,17 +289,17 @@ struct NestedLoops {
     return !value.hasAggregate && !value.isVolatile(rewriter.rangeTable) && arguments.extract(from: value).isPushable
   }
 
-  /// Those of the first table. nil unless shards can apply all conditions on it, and only left joins follow, which lose no row.
-  private func firstRows(isExistence: Bool) -> FirstRows? {
-    let joined = query.ownRelations.dropFirst()
-    guard let id = query.ownRelations.first, joined.allSatisfy({ left[$0] != nil }), let ties = ties[id],
+  /// For one row of the earlier tables. nil unless shards can apply all conditions on the table, and only left joins follow, which
+  /// lose no row.
+  private func firstRows(of id: Int, before joined: ArraySlice<Int>, isExistence: Bool) -> FirstRows? {
+    guard joined.allSatisfy({ left[$0] != nil }), let ties = ties[id],
       !select.hasWindows,
       ties.filter(\.isExact).map(\.conjunct) == conjuncts(on: id),
       (inner + query.orderBy.map(\.expression)).allSatisfy({
         !$0.isVolatile(rewriter.rangeTable) && named(by: $0).isDisjoint(with: joined)
       })
     else { return nil }
-    if select.isGrouped { return joined.isEmpty ? extremes(id) : nil }
+    if select.isGrouped { return query.ownRelations == [id] ? extremes(id) : nil }
     let keys = query.orderBy.filter { named(by: $0.expression).contains(id) }
     guard select.distinct == .no, let limit = isExistence ? .constant(.integer(1)) : query.limit?.planParameter,
       let offset = query.offset == nil ? .constant(.integer(0)) : query.offset?.planParameter,

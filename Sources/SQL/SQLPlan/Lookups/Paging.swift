@@ -5,17 +5,19 @@ import SQLTypes
 /// The SELECT runs over the page, and an end marker follows its result. A dry run that reaches the marker asks for a larger page.
 /// So the planner need not know how many rows are read, or by what.
 struct Paging {
-  /// Columns of the table; empty if any rows will do.
+  /// Columns or indexed expressions of the table; empty if any rows will do.
   let order: [SortKey]
   /// Whether a page must have either all or none of the rows that are equal in `order`.
   let keepsTies: Bool
+  /// Whether an index has the first key of `order`.
+  let isIndexed: Bool
   /// Whether the result has the order of the SELECT's nested loops.
   let followsLoops: Bool
   /// Whether each row of the earlier loops reads its page to the end before the next one begins.
   var isInnerLoop = false
 
   /// nil if later rows of the table could change or precede the first rows of the result.
-  init?(_ query: Query, _ select: Select, table id: Int, _ estimates: TableEstimates, _ rangeTable: RangeTable) {
+  init?(_ query: Query, _ select: Select, table id: Int, _ index: IndexSearch, _ rangeTable: RangeTable) {
     if case .on = select.distinct { return nil }
     let outputs = select.outputs(query)
     // Result columns are computed for the whole page, so they must have no effects.
@@ -28,17 +30,27 @@ struct Paging {
       SortKey(expression: value, isDescending: false, nullsFirst: true)
     }
     func isMerged(_ key: SortKey) -> Bool {
-      if case .column(id, _, _) = key.expression { key.type.isMergedAsStored } else { false }
+      guard key.expression.relations == [id], key.type.isMergedAsStored else { return false }
+      return if case .column = key.expression { true } else {
+        key.expression.isPushable && index.isIndexed(key.expression)
+      }
     }
     let orders: [[SortKey]] =
       [query.orderBy.filter { !$0.expression.isRowIndependent }, select.groupBy.map(ascending)]
       + windows.map { $0.partitionBy.map(ascending) + $0.orderBy } + [select.isOrdered ? [] : rangeTable[id].scanOrder]
     let wanted = orders.first { !$0.isEmpty } ?? []
+    let estimates = index.estimates
+    let hasOneRowPerGroup = estimates.identifiesRow(select.groupBy, rangeTable)
     var keys = Array(
       wanted.prefix { key in
-        isMerged(key) && (!select.isGrouped || select.groupBy.contains(key.expression))
+        isMerged(key) && (!select.isGrouped || hasOneRowPerGroup || select.groupBy.contains(key.expression))
           && (select.distinct == .no || select.targets.contains(key.expression))
       })
+    if let next = wanted.dropFirst(keys.count).first, let key = Self.firstRowOrder(next, query, select, rangeTable),
+      isMerged(key)
+    {
+      keys.append(key)
+    }
     while !windows.allSatisfy({ $0.ignoresLaterRows(by: keys) }) {
       guard keys.popLast() != nil else { return nil }
     }
@@ -46,8 +58,10 @@ struct Paging {
     if select.isGrouped {
       // Shards should aggregate large groups themselves.
       let groups = keys.compactMap { estimates.column($0.expression) }.map(estimates.distinctValues).reduce(1, *)
-      guard !keys.isEmpty, select.having == nil, estimates.isAnalyzed, estimates.rows <= groups * NestedLoops.fewRows
-      else { return nil }
+      let areSmall = hasOneRowPerGroup || estimates.rows <= groups * (estimates.isAnalyzed ? NestedLoops.fewRows : 1)
+      guard let first = keys.first, areSmall, select.having == nil || index.isIndexed(first.expression) else {
+        return nil
+      }
     }
     // A window needs all peers of a row. Otherwise a page may end wherever the order of the rows allows.
     followsLoops = select.isOrdered && wanted.isEmpty
@@ -56,15 +70,32 @@ struct Paging {
     guard !followsLoops || finer == rowOrder else { return nil }
     let isRefined = !finer.isEmpty && finer.starts(with: wanted) && (windows.isEmpty || wanted.isEmpty)
     order = isRefined ? finer : keys
+    isIndexed = order.first.map { index.isIndexed($0.expression) } ?? false
     keepsTies =
       keys.count < wanted.count || order.count < rowOrder.count || select.isGrouped || !windows.isEmpty
       || !rangeTable[id].scanOrder.isEmpty
   }
 
+  /// For `ORDER BY min(column)` without other aggregates: the order in which each group needs only its first row.
+  private static func firstRowOrder(_ key: SortKey, _ query: Query, _ select: Select, _ rangeTable: RangeTable)
+    -> SortKey?
+  {
+    guard case .aggregate(let call) = key.expression, let order = call.extremeOrder,
+      order.isDescending == key.isDescending,
+      case .column(let id, let index, _) = order.expression, rangeTable[id].columns[index].isNotNull,
+      !select.groupBy.isEmpty, select.distinct == .no, !select.hasWindows,
+      query.ownExpressions.flatMap(\.aggregates).allSatisfy({ $0 == call })
+    else { return nil }
+    return order
+  }
+
   /// `(query) UNION ALL SELECT NULL WHERE pg_page_ended(lookup) LIMIT …`. OFFSET keeps outer conditions away from the marker.
-  static func marking(_ query: Query, lookup: Int, _ rangeTable: inout RangeTable) -> Query {
+  ///
+  /// - Parameter rowOrder: applies unless the SELECT has its own.
+  static func marking(_ query: Query, lookup: Int, rowOrder: [SortKey], _ rangeTable: inout RangeTable) -> Query {
     guard case .select(var select) = query.body else { preconditionFailure("only a SELECT has pages") }
-    var rows = query
+    if select.rowOrder.isEmpty { select.rowOrder = rowOrder }
+    var rows = query.with(select)
     (rows.commonTables, rows.limit, rows.offset) = ([], nil, nil)
     if rows.columns.isEmpty {
       select.targets = [.constant(.null, .int8)]

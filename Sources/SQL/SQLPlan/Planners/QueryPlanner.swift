@@ -35,8 +35,7 @@ final class QueryPlanner {
     if rules.contains(.turnRightJoins) {
       query = rewriter.rewrite(query) { query, _ in TurnRightJoins(rewriter: rewriter).apply(to: query) }
     }
-    // MySQL reads all of a union before it joins it, and `KeepScanOrder` needs the join as it was written.
-    if !isMySQL, written.entries.count > 3, rules.contains(.splitLimit), rules.contains(.lookUpRows) {
+    if written.entries.count > 3, rules.contains(.splitLimit), rules.contains(.lookUpRows) {
       query = JoinBranches.apply(to: query, rewriter)
     }
     if ReadIndexValues.applies(to: written) {
@@ -187,6 +186,9 @@ final class QueryPlanner {
           .map { reducingOuterJoins(of: $0, rewriter) }
       }
     }
+    if rules.contains(.splitLimit), parts.hasLimit {
+      query = rewriter.rewrite(query) { query, _ in SplitLimit(rewriter: rewriter).droppingDistinct(of: query) }
+    }
     if rules.contains(.splitLimit), parts.tables.count > 1 {
       let rule = LimitBranches(rewriter: rewriter, shared: collector.shared)
       query = CommonTableMoves(rewriter: rewriter).storingCounts(in: query, where: rule.passesComputedCount)
@@ -212,7 +214,8 @@ final class QueryPlanner {
     var lookups: LookupPlan?
     if rules.contains(.lookUpRows) {
       let planner = LookupPlanner(
-        shards: merged, rules: rules, shared: collector.shared, ordinary: cut, rewriter.rangeTable)
+        shards: merged, rules: rules, shared: collector.shared, ordinary: cut, rewriter.rangeTable, scanOrder: scanOrder
+      )
       // The ordinary plan serves where this one cannot be written.
       lookups = try? planner.plan(query) { (query, rewriter, sites) throws(SQLError) in
         var isPlain = true

@@ -2,6 +2,7 @@ import Metadata
 import SQLTypes
 
 /// `(a UNION ALL b) JOIN c ORDER BY … LIMIT …` becomes `(a JOIN c) UNION ALL (b JOIN c)`, so that `LimitBranches` applies.
+/// A condition that shards cannot apply, such as EXISTS, moves into the branches in the same way.
 struct JoinBranches {
   /// Each branch reads the joined tables again.
   private static let maximumBranches = 16
@@ -12,28 +13,43 @@ struct JoinBranches {
   static func apply(to root: Query, _ rewriter: Rewriter) -> Query {
     let original = rewriter.rangeTable
     let inlines = root.limit != nil && !root.commonTables.isEmpty && rewriter.rules.contains(.mergeSubqueries)
-    let rule = JoinBranches(
-      rewriter: rewriter, root: inlines ? CommonTableMoves(rewriter: rewriter).inlining(in: root) : root)
-    let joined = rewriter.rewrite(rule.root) { query, _ in rule.apply(to: query) }
-    guard rewriter.rangeTable.entries.count == original.entries.count else { return joined }
-    // No join was copied, so WITH stays as it was written.
+    var query = inlines ? CommonTableMoves(rewriter: rewriter).inlining(in: root) : root
+    if rewriter.rangeTable.entries.contains(where: { splitUnion($0, rewriter) != nil }) {
+      if rewriter.rules.contains(.mergeSubqueries) {
+        let shared = PredicateCollector(rangeTable: rewriter.rangeTable, query: query, rules: []).shared
+        query = rewriter.rewrite(query) { query, _ in
+          MergeSubqueries(rewriter: rewriter, shared: shared).apply(to: query)
+        }
+      }
+      let rule = JoinBranches(rewriter: rewriter, root: query)
+      query = rewriter.rewrite(query) { query, _ in rule.apply(to: query) }
+    }
+    guard rewriter.rangeTable.entries.count == original.entries.count else { return query }
+    // No join was copied, so the query stays as it was written.
     rewriter.rangeTable = original
     return root
   }
 
-  private func apply(to query: Query) -> Query? {
-    guard query.limit != nil, query.ownRelations.count > 1, case .select(let select) = query.body,
-      let key = query.orderBy.first?.expression, case .column(let id, _, _) = key, select.from.filterable.contains(id),
-      case .subquery(let union) = rewriter.rangeTable[id].source, !rewriter.rangeTable[id].isLateral,
-      let branches = union.plainBranches, (2...Self.maximumBranches).contains(branches.count),
-      rewriter.readsPieces(union), !hasWith(union), !union.isVolatile(rewriter.rangeTable),
-      isPlainJoin(query, select, union: id),
-      EarlyStops(rewriter: rewriter, predicates: [:]).isIndexed(key),
+  /// The entry's query, if that is a UNION ALL over a split table.
+  private static func splitUnion(_ entry: RangeTable.Entry, _ rewriter: Rewriter) -> Query? {
+    guard case .subquery(let union) = entry.source, !entry.isLateral, let branches = union.plainBranches,
+      (2...maximumBranches).contains(branches.count), rewriter.readsPieces(union),
       branches.allSatisfy({ $0.columns.map(\.type) == union.columns.map(\.type) })
     else { return nil }
+    return union
+  }
+
+  private func apply(to query: Query) -> Query? {
+    guard query.limit != nil, case .select(let select) = query.body,
+      query.ownRelations.count > 1 || select.condition?.isPushable == false,
+      let key = query.orderBy.first?.expression, case .column(let id, _, _) = key, select.from.filterable.contains(id),
+      let union = Self.splitUnion(rewriter.rangeTable[id], rewriter), let branches = union.plainBranches,
+      !hasWith(union), !union.isVolatile(rewriter.rangeTable), isPlainJoin(query, select),
+      EarlyStops(rewriter: rewriter, predicates: [:]).isIndexed(key)
+    else { return nil }
     let columns = rewriter.rangeTable.columns(in: select.outputs(query), of: Set(query.ownRelations))
-    let join = Select(targets: columns, from: select.from, condition: select.condition)
-    let joins = branches.map { copy(of: join, reading: $0, for: id) }
+    let join = Query(Select(targets: columns, from: select.from, condition: select.condition))
+    guard let joins = copies(of: join, reading: branches, for: id) else { return nil }
     let output = rewriter.rangeTable.addOutput(joins[0].columns)
     let all = joins.dropFirst().reduce(joins[0]) {
       Query(body: .setOperation(.union, isAll: true, left: $0, right: $1), columns: $0.columns, outputRelation: output)
@@ -46,33 +62,31 @@ struct JoinBranches {
     return !query.commonTables.isEmpty
   }
 
-  /// Whether it only joins tables to the union, and nothing else names those tables.
-  private func isPlainJoin(_ query: Query, _ select: Select, union: Int) -> Bool {
+  /// Whether it only joins and filters, and nothing else names its tables.
+  private func isPlainJoin(_ query: Query, _ select: Select) -> Bool {
     let rangeTable = rewriter.rangeTable
-    let conditions = select.from.flatMap(\.conditions) + (select.condition?.conjuncts ?? [])
     return select.distinct == .no && !select.isGrouped && !select.hasWindows && !query.hasRightOrFullJoin
-      && query.ownRelations.allSatisfy { if case .table = rangeTable[$0].source { true } else { $0 == union } }
-      && (conditions + query.orderBy.map(\.expression)).allSatisfy(\.isPushable)
+      && query.ownRelations.allSatisfy {
+        if case .subquery(let inner) = rangeTable[$0].source { inner.plainBranches != nil } else { true }
+      }
+      && query.orderBy.allSatisfy(\.expression.isPushable)
       && (select.targets.allSatisfy(\.isPushable) || RepeatableQuery(root, rangeTable, pushed: []) != nil)
       && QueryWalker.outerRelations(of: query, rangeTable).isEmpty
       && !QueryParts(of: root, rangeTable).identifiesRows(rangeTable)
       && PredicateCollector(rangeTable: rangeTable, query: root, rules: []).shared.isDisjoint(with: query.ownRelations)
   }
 
-  /// The join with relations of its own, and with the branch in place of the union.
-  private func copy(of join: Select, reading branch: Query, for union: Int) -> Query {
-    var (select, copies) = (join, [Int: Int]())
-    for id in join.from.flatMap(\.relations) {
-      var entry = rewriter.rangeTable[id]
-      if id == union { entry.source = .subquery(branch) }
-      let copy = rewriter.rangeTable.add(entry)
-      copies[id] = copy
-      select.from = select.from.map { $0.replacing(.relation(id), by: .relation(copy)) }
+  /// One copy of the join for each branch, which takes the place of the union.
+  private func copies(of join: Query, reading branches: [Query], for union: Int) -> [Query]? {
+    // The branches move, so they need no copies.
+    let source = rewriter.rangeTable[union].source
+    rewriter.rangeTable.replace(union, .subquery(Query(Select(targets: []))))
+    defer { rewriter.rangeTable.replace(union, source) }
+    guard rewriter.rangeTable.canCopy(join), let place = join.ownRelations.firstIndex(of: union) else { return nil }
+    return branches.map { branch in
+      let copy = rewriter.rangeTable.copy(join)
+      rewriter.rangeTable.replace(copy.ownRelations[place], .subquery(branch))
+      return copy
     }
-    func renamed(_ value: TypedExpression) -> TypedExpression {
-      guard case .column(let id, let index, let type) = value else { return value.mapChildren(renamed) }
-      return .column(relation: copies[id] ?? id, index: index, type)
-    }
-    return Query(select).mapExpressions(renamed)
   }
 }

@@ -12,7 +12,8 @@ struct LimitBranches {
   let shared: Set<Int>
 
   func apply(to query: Query) -> Query? {
-    guard let count = rowCount(query) ?? computedCount(query), query.orderBy.allSatisfy(\.expression.isPushable) else {
+    guard let count = query.limitPlusOffset ?? computedCount(query), query.orderBy.allSatisfy(\.expression.isPushable)
+    else {
       return nil
     }
     guard case .select(let select) = query.body else {
@@ -29,7 +30,7 @@ struct LimitBranches {
 
   /// Whether the branches of a sorted union get a count that is only known when the query runs. An unsorted union stops by itself.
   func passesComputedCount(_ query: Query) -> Bool {
-    guard query.limit != nil, !query.orderBy.isEmpty, rowCount(query) == nil else { return false }
+    guard query.limit != nil, !query.orderBy.isEmpty, query.limitPlusOffset == nil else { return false }
     var union = query
     if query.ownRelations.count == 1, case .subquery(let source) = rewriter.rangeTable[query.ownRelations[0]].source {
       union = source
@@ -50,14 +51,9 @@ struct LimitBranches {
     return .call(.init(signature: Self.sum, arguments: [limit, skipped], type: .int8))
   }
 
-  /// LIMIT plus OFFSET, as a constant or a parameter.
-  private func rowCount(_ query: Query) -> TypedExpression? {
-    guard let limit = query.limit?.planParameter else { return nil }
-    guard let offset = query.offset else { return query.limit }
-    guard case .constant(.integer(let rows)) = limit, case .constant(.integer(let skipped))? = offset.planParameter,
-      min(rows, skipped) >= 0, max(rows, skipped) < Int64.max / 2
-    else { return nil }
-    return .constant(.integer(rows + skipped), .int8)
+  private func hasEffects(_ query: Query) -> Bool {
+    let parts = QueryParts(of: query, rewriter.rangeTable)
+    return parts.isVolatile && parts.mustStayLocal
   }
 
   /// - Parameter id: the relation by which the conditions and keys name the union's columns.
@@ -67,7 +63,7 @@ struct LimitBranches {
     guard case .setOperation(.union, isAll: true, let left, let right) = union.body else { return union }
     let columns = rewriter.rangeTable.columns(in: conjuncts + keys.map(\.expression), of: [id])
     func limited(_ branch: Query) -> Query {
-      guard branch.plainBranches != nil, branch.orderBy.isEmpty, !branch.isVolatile(rewriter.rangeTable) else {
+      guard branch.plainBranches != nil, branch.orderBy.isEmpty, !hasEffects(branch) else {
         return branch
       }
       guard case .select(var select) = branch.body else {
@@ -82,14 +78,26 @@ struct LimitBranches {
         (select.condition?.conjuncts ?? []) + conjuncts.map { $0.substituting(id, select.targets) })
       var first = branch.with(select)
       (first.orderBy, first.limit) = (keys.map { $0.by($0.expression.substituting(id, select.targets)) }, count)
-      // `Paging` shortens a sorted join across shards, and a branch with a computed count.
+      // `Paging` shortens a sorted join across shards, and a branch with a computed count or a subquery.
       let isPaged =
-        !keys.isEmpty && (branch.ownRelations.count > 1 || count.planParameter == nil)
+        !keys.isEmpty && (branch.ownRelations.count > 1 || count.planParameter == nil || rewriter.readsPieces(branch))
         && shared.isDisjoint(with: branch.ownRelations)
       return isPaged || rewriter.colocation(of: first) != nil ? first : branch
     }
     var result = union
     result.body = .setOperation(.union, isAll: true, left: limited(left), right: limited(right))
     return result
+  }
+}
+
+extension Query {
+  /// nil unless it is a constant or a parameter.
+  var limitPlusOffset: TypedExpression? {
+    guard let count = limit?.planParameter else { return nil }
+    guard let offset else { return limit }
+    guard case .constant(.integer(let rows)) = count, case .constant(.integer(let skipped))? = offset.planParameter,
+      min(rows, skipped) >= 0, max(rows, skipped) < Int64.max / 2
+    else { return nil }
+    return .constant(.integer(rows + skipped), .int8)
   }
 }

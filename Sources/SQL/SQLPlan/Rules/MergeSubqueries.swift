@@ -19,12 +19,16 @@ struct MergeSubqueries {
     guard case .select(var outer) = query.body, outer.from.filterable.contains(id),
       case .subquery(let inner) = entry.source,
       !entry.isLateral, !entry.isIsland, case .select(let select) = inner.body, isPlain(inner, select),
+      inner.orderBy.isEmpty || query.ownRelations.count == 1,
+      inner.orderBy.isEmpty && !select.targets.contains(where: \.hasSubquery) || takesFirstRows(query, outer),
       let first = select.from.first
     else { return nil }
     let joined = select.from.dropFirst().reduce(first) { .join(.inner, $0, $1, condition: nil) }
     outer.from = outer.from.flatMap { $0 == .relation(id) ? select.from : [$0.replacing(.relation(id), by: joined)] }
     outer.condition = .all([select.condition, outer.condition].flatMap { $0?.conjuncts ?? [] })
-    return rewriter.rangeTable.replace(in: query.with(outer)) { part in
+    var merged = query.with(outer)
+    if merged.orderBy.isEmpty { merged.orderBy = inner.orderBy }
+    return rewriter.rangeTable.replace(in: merged) { part in
       if case .column(id, let index, _) = part { select.targets[index] } else { nil }
     }
   }
@@ -54,16 +58,25 @@ struct MergeSubqueries {
     }
   }
 
+  /// Whether it only filters, joins and sorts under a LIMIT. Then it also takes over an ORDER BY, and columns with subqueries.
+  private func takesFirstRows(_ query: Query, _ select: Select) -> Bool {
+    query.limit != nil && !select.isGrouped && select.distinct == .no && !query.hasRightOrFullJoin
+      && query.ownExpressions.allSatisfy(\.isPushable)
+      && query.ownRelations.allSatisfy(isTableOrSubquery)
+  }
+
   private func isPlain(_ query: Query, _ select: Select) -> Bool {
     !select.isGrouped && !select.hasWindows && select.distinct == .no && query.commonTables.isEmpty
-      && query.orderBy.isEmpty
+      && query.orderBy.allSatisfy(\.expression.isPushable)
       && query.limit == nil && query.offset == nil && !select.from.contains(where: \.hasRightOrFullJoin)
-      && !select.targets.contains { $0.hasSubquery || $0.mustStayLocal } && !query.isVolatile(rewriter.rangeTable)
-      && query.ownRelations.allSatisfy { id in
-        switch rewriter.rangeTable[id].source {
-        case .table, .subquery: !rewriter.rangeTable[id].isLateral
-        default: false
-        }
-      }
+      && !select.targets.contains(where: \.mustStayLocal) && !query.isVolatile(rewriter.rangeTable)
+      && query.ownRelations.allSatisfy(isTableOrSubquery)
+  }
+
+  private func isTableOrSubquery(_ id: Int) -> Bool {
+    switch rewriter.rangeTable[id].source {
+    case .table, .subquery: !rewriter.rangeTable[id].isLateral
+    default: false
+    }
   }
 }

@@ -94,7 +94,10 @@ struct SplitAggregates {
     guard rewriter.colocation(of: Query(inner)) != nil else { return nil }
     var island = Query(inner)
     if let order = spelling?.backwardOrder, order.map(\.expression) == keys { island.orderBy = order }
-    if needsOnlyFirstGroups(query, outer, by: keys) { (island.orderBy, island.limit) = (query.orderBy, query.limit) }
+    var query = query
+    if let order = orderOfFirstGroups(query, outer, by: keys) {
+      (query.orderBy, island.orderBy, island.limit) = (order, order, query.limitPlusOffset)
+    }
     let (node, columns) = rewriter.addIsland(island)
     var replacements = Dictionary(uniqueKeysWithValues: zip(keys, columns))
     for (call, column) in zip(parts, columns.dropFirst(keys.count)) {
@@ -108,13 +111,18 @@ struct SplitAggregates {
   }
 
   /// If the keys alone order the groups, each of the first groups is also among the first ones of every partition that has it.
-  private func needsOnlyFirstGroups(_ query: Query, _ outer: Select, by keys: [TypedExpression]) -> Bool {
-    guard rewriter.rules.contains(.splitLimit), query.limit?.planParameter != nil, query.offset == nil, spelling == nil,
+  private func orderOfFirstGroups(_ query: Query, _ outer: Select, by keys: [TypedExpression]) -> [SortKey]? {
+    guard rewriter.rules.contains(.splitLimit), query.limitPlusOffset != nil, spelling == nil,
       query.ownRelations.count == 1, outer.condition == nil, outer.having == nil, !outer.hasWindows,
       outer.distinct == .no
-    else { return false }
-    return !keys.isEmpty && Set(keys) == Set(outer.groupBy) && Set(keys) == Set(query.orderBy.map(\.expression))
-      && keys.allSatisfy { $0.type.isEqualOnlyToItself && $0.type.sqliteOrderCollation == $0.type.sqliteCollation }
+    else { return nil }
+    let order = query.orderBy.isEmpty ? outer.groupOrder(in: query) : query.orderBy
+    let sortsAsItGroups = keys.map(\.type).allSatisfy {
+      $0.groupingFunction == nil && !$0.hasSpellings && $0.sqliteOrderCollation == $0.equalityCollation
+    }
+    return sortsAsItGroups && !keys.isEmpty && Set(keys) == Set(outer.groupBy)
+      && Set(keys) == Set(order.map(\.expression))
+      ? order : nil
   }
 
   /// What the island must group by; nil if the rest of the query could tell its groups from their rows.

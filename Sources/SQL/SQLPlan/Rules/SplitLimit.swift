@@ -2,6 +2,17 @@
 struct SplitLimit {
   let rewriter: Rewriter
 
+  /// Rows of one table that include its key are distinct already. Without DISTINCT, partitions can apply the LIMIT.
+  func droppingDistinct(of query: Query) -> Query? {
+    guard query.limit != nil, case .select(var select) = query.body, select.distinct == .all, !select.isGrouped,
+      query.ownRelations.count == 1,
+      let table = TableEstimates(query.ownRelations[0], rewriter.rangeTable, rewriter.image),
+      table.identifiesRow(select.targets, rewriter.rangeTable)
+    else { return nil }
+    select.distinct = .no
+    return query.with(select)
+  }
+
   func apply(to query: Query) -> Query? {
     guard case .select(var select) = query.body, query.limit?.planParameter != nil, query.offset == nil,
       !select.isOrdered, !select.isGrouped, !select.hasWindows, select.distinct == .no, !query.columns.isEmpty,
