@@ -112,6 +112,8 @@ final class CharacterSets {
     "koi8r": "KOI8-R", "koi8u": "KOI8-U", "gbk": "GBK", "gb2312": "GB2312", "gb18030": "GB18030", "cp932": "CP932",
     "euckr": "CP949", "ucs2": "UCS-2BE", "utf16": "UTF-16BE", "utf16le": "UTF-16LE", "utf32": "UTF-32BE",
   ]
+  /// Those in which an ASCII character has more than one byte.
+  private static let wide = ["ucs2", "utf16", "utf16le", "utf32"]
   private static let unicode = ["", "utf8", "utf8mb3", "utf8mb4", "ascii", "binary"]
 
   static func knows(_ name: String) -> Bool { unicode.contains(name) || names[name] != nil }
@@ -130,8 +132,7 @@ final class CharacterSets {
     guard let name = Self.names[column.characterSet], !value.isEmpty, column.kind != .label else {
       return value
     }
-    // All but the wide encodings contain ASCII.
-    if !name.hasPrefix("U"), !value.hasByte(where: { $0 > 127 }) { return value }
+    if !Self.wide.contains(column.characterSet), !value.hasByte(where: { $0 > 127 }) { return value }
     guard let converter = converters[name] ?? iconv_open("UTF-8", name), Int(bitPattern: converter) != -1 else {
       throw ImportFailure("this machine's iconv lacks \(name)")
     }
