@@ -138,9 +138,9 @@ extension MySQLDefinitionCommands {
   func stored(_ column: MySQLDefinition.Column, was old: (declared: MySQLType, stored: SQLType)? = nil) -> SQLType {
     let type = column.type.stored
     if let order = type.collation {
+      let kept = old.flatMap { $0.declared.collation == column.type.collation ? $0.stored : nil }
       return type.with(
-        collation: old.flatMap { $0.declared.collation == column.type.collation ? $0.stored.folding : nil }
-          ?? session.image.available(order))
+        collation: kept?.folding ?? (kept != nil && order == .padded ? .binary : session.image.available(order)))
     }
     let isLimited = old.map { $0.declared.stored == type && $0.stored != type } ?? false
     let level = column.type.name == .bit ? FeatureLevel.exactColumns : FeatureLevel.applications
@@ -215,7 +215,7 @@ extension MySQLDefinition.Written {
     var arguments = [
       expression, .string(text.replacing("\0", with: "\\0")), .cast(.null, TypeName(type), location: -1),
     ]
-    if level >= FeatureLevel.mysqlExpressions { arguments.append(.integer(Int(FeatureLevel.mysqlExpressions))) }
+    if level >= FeatureLevel.mysqlExpressions { arguments.append(.integer(Int(level))) }
     return .function(FunctionCall(name: ["mysql", "expression"], arguments: arguments))
   }
 }

@@ -123,7 +123,11 @@ extension MySQLParser {
       if arrow == "->>" { value = .call("json_unquote", value) }
     }
     guard take("collate") else { return value }
-    return .collate(value.cast(to: MySQLType(.longtext)), [try MySQLCollation.named(word()).order.name], location: -1)
+    let collation = try MySQLCollation.named(word())
+    var (type, order) = (MySQLType(.longtext), collation.order)
+    // The catalog may store this tree for nodes that lack `padded`. So the cast says whether trailing blanks count.
+    if order == .padded || order == .binary { (type.collation, order) = (collation, .binary) }
+    return .collate(value.cast(to: type), [order.name], location: -1)
   }
 
   mutating func number(sign: String = "") throws(SQLError) -> Expression {

@@ -259,8 +259,6 @@ def loadable(dump: bytes) -> bytes:
 
 def for_reference(sql: str) -> str:
     """The statement that gives the reference server the behaviour that Kunlog's docs describe."""
-    # mysql.md, collations: trailing blanks count.
-    sql = sql.replace("COLLATE utf8mb4_bin", "COLLATE utf8mb4_nopad_bin")
     # sql.md: JSON has the dates of a range in ISO's style.
     sql = sql.replace("LANGUAGE plpgsql AS $$ BEGIN INSERT", "LANGUAGE plpgsql SET DateStyle = 'ISO' AS $$ BEGIN INSERT")
     # sql.md: -0 is stored as 0. Lives spell it in only one way. A query stores nothing.

@@ -81,6 +81,10 @@ package enum FeatureLevel {
   package static let replacedExpressions: UInt32 = 19
   /// The range of a partition can grow downwards, as after MySQL's DROP PARTITION.
   package static let widenedPartitions: UInt32 = 22
+  /// In MySQL's new tables, `_bin` collations ignore trailing blanks, UUIDs have MariaDB's order, and a range partition takes NULL.
+  package static let mysqlOrders: UInt32 = 23
+  /// The catalog records the whole names that MySQL's dialect has truncated.
+  package static let wholeNames: UInt32 = 23
   /// Foreign keys, as parts of tables.
   package static let foreignKeys: UInt32 = 4
   /// Definitions that take effect with the commit of a transaction (`TransactionDefinitions`).
@@ -120,6 +124,7 @@ package enum FeatureLevel {
 extension Image {
   /// The collation, or the one that stands for it below its feature level.
   package func available(_ collation: TextCollation) -> TextCollation {
-    collation.isFolded && featureLevel < FeatureLevel.applications ? .folded : collation
+    if collation == .padded, featureLevel < FeatureLevel.mysqlOrders { return .binary }
+    return collation.isFolded && featureLevel < FeatureLevel.applications ? .folded : collation
   }
 }

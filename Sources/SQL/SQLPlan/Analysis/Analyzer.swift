@@ -11,8 +11,10 @@ final class Analyzer: AnalyzerPart {
   var text: String?
   /// The dialect of what is being analysed; nil: PostgreSQL's. MySQL's rules are in the folder `MySQL`.
   var mysql: MySQLMode?
-  /// Set within a stored expression of MySQL's dialect that names no feature level. It keeps the results that it had at level 21.
-  var isInOlderExpression = false
+  /// Within a stored expression of MySQL's dialect, the feature level whose results it keeps; 0 if it is older than level 22.
+  var expressionLevel: UInt32?
+  var isInOlderExpression: Bool { expressionLevel == 0 }
+  var hasMySQLOrders: Bool { min(expressionLevel ?? .max, planner.image.featureLevel) >= FeatureLevel.mysqlOrders }
   /// The column whose default is being analysed, and the calls of `RAND(seed)` so far. Together they name a series.
   var randomSeries = (column: "", count: 0)
   /// For each subquery that `drawingForEachRow` has correlated, the query as it was written.

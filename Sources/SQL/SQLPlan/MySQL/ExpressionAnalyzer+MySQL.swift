@@ -155,8 +155,9 @@ extension ExpressionAnalyzer {
     let others = try all(Array(call.arguments.dropFirst()), scope)
     return try analyzer.inDialect([]) { () throws(SQLError) in
       if call.name[1] == "expression", !others.isEmpty {
-        let wasOlder = exchange(&analyzer.isInOlderExpression, with: others.count < 3)
-        defer { analyzer.isInOlderExpression = wasOlder }
+        let level = UInt32(clamping: others.dropFirst(2).first?.literal?.integerValue ?? 0)
+        let outerLevel = exchange(&analyzer.expressionLevel, with: level)
+        defer { analyzer.expressionLevel = outerLevel }
         let value = try analyze(call.arguments[0], scope)
         return others.count == 1
           ? value
@@ -171,7 +172,7 @@ extension ExpressionAnalyzer {
       var value = try analyze(call.arguments[0], scope)
       // MODIFY keeps leading and trailing zeros, unlike an assignment.
       if type.isText || type.stored == .bytea, type.labels.isEmpty { value = try typing.formatted(value) ?? value }
-      value = try typing.fitted(value, type, type.stored, column: others[1].literal?.textValue ?? "", mode)
+      value = try typing.fitted(value, type, analyzer.available(type.stored), column: others[1].literal?.textValue ?? "", mode)
       return call.name[1] == "warning" ? value.warningOfFits : value
     }
   }

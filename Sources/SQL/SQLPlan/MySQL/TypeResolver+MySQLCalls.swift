@@ -65,7 +65,9 @@ extension TypeResolver {
     }
     let isBinary = areBinary(zip(letters, arguments).filter { $0.0 == "s" }.map(\.1))
     let collation = isBinary ? nil : try mysqlCollation(arguments)
-    var values: [TypedExpression] = function.needsCollation ? [.integer(collation?.argument ?? 0)] : []
+    // The functions in SQL ask only whether to ignore letter case.
+    let order = function.sql != nil && collation == .padded ? nil : collation
+    var values: [TypedExpression] = function.needsCollation ? [.integer(order?.argument ?? 0)] : []
     for (letter, argument) in zip(letters, arguments) {
       switch letter {
       case "s" where isBinary: values.append(try apply("_characters", [converted(argument, to: .bytea)], .text))
@@ -254,11 +256,11 @@ extension TypeResolver {
       return try apply("_signed", [number(value)], .int8)
     case .longtext:
       let text = try converted(value, to: .text)
-      guard let order = (type.collation?.order).map(planner.image.available) else { return text }
+      guard let order = analyzer.available(type.stored).collation else { return text }
       return text.type.folding ?? order != order ? .collate(text, order) : retyped(text, .text.with(collation: order))
     case .varchar, .binary, .json, .uuid:
       let string = try value.kind.isNumber ? converted(value, to: type.name == .binary ? .bytea : .text) : value
-      return try fitted(string, type, type.stored, column: "CAST", [])
+      return try fitted(string, type, analyzer.available(type.stored), column: "CAST", [])
     case .decimal, .year: return try fitted(numericText(value, for: .numeric), type, type.stored, column: "CAST", [])
     default:
       let result = try converted(value, to: type.stored.modifier < 0 ? type.stored.wide : type.stored)

@@ -129,11 +129,11 @@ extension TypeResolver {
   /// Whether a text gets a collation other than the default from a variable or a stored function.
   private func hasDeclaredCollation(_ value: TypedExpression) -> Bool {
     guard let order = value.type.collation, order != .folded else { return false }
-    return value.contains(intoQueries: false) { declaredType(of: $0)?.collation?.order == order }
+    return value.contains(intoQueries: false) { declaredType(of: $0).flatMap { analyzer.available($0.stored).collation } == order }
   }
 
   private static func rank(_ collation: TextCollation) -> Int {
-    collation == .folded ? 1 : collation.name.hasPrefix("latin1") ? 2 : 0
+    collation == .padded ? -1 : collation == .folded ? 1 : collation.name.hasPrefix("latin1") ? 2 : 0
   }
 
   /// The type of the branches of CASE, COALESCE or UNION.

@@ -114,7 +114,7 @@ extension ExpressionAnalyzer {
     )
     analyzer.dependencies.variables.insert(place)
     let type = field.flatMap { whole.composite?.attributes[$0].type.withoutDomain } ?? whole
-    return .parameter(place + 1, type.oid == SQLType.unknown.oid ? .text : type)
+    return .parameter(place + 1, type.oid == SQLType.unknown.oid ? .text : analyzer.available(type))
   }
 
   /// A name that may be a column's or a variable's.

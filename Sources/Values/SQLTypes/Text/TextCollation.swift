@@ -13,6 +13,8 @@ package struct TextCollation: Sendable, Hashable {
   package static let binary = TextCollation(oid: 950)
   /// Without letter case and accents: see `FoldedText`.
   package static let folded = TextCollation(oid: 12_342)
+  /// By code point, without trailing blanks: see `PaddedText`.
+  package static let padded = TextCollation(oid: 12_339)
 
   package static let all = names.keys.sorted().map(TextCollation.init(oid:))
 
@@ -36,8 +38,8 @@ package struct TextCollation: Sendable, Hashable {
 
   package var isByCodePoint: Bool { locale == nil && !isFolded }
 
-  /// Whether it ignores letter case. All but `folded` need feature level 15.
-  package var isFolded: Bool { self == .folded || weightsPlace != nil }
+  /// Whether different texts can be equal. `Image.available` has the feature levels.
+  package var isFolded: Bool { self == .folded || self == .padded || weightsPlace != nil }
 
   private var weightsPlace: Int? {
     oid >= Self.firstWeightedOID && oid < Self.firstLocaleOID
@@ -48,21 +50,25 @@ package struct TextCollation: Sendable, Hashable {
   private var weights: WeightedText? { weightsPlace.map { WeightedText.all[$0] } }
 
   /// The same text for all texts that are equal. Unless it has a `locale`, keys are ordered like their texts.
-  package func key(_ text: String) -> String { self == .folded ? FoldedText.key(text) : weights?.key(text) ?? text }
+  package func key(_ text: String) -> String {
+    self == .folded ? FoldedText.key(text) : self == .padded ? PaddedText.key(text) : weights?.key(text) ?? text
+  }
 
   /// The texts with one character for all that are equal.
   package func alike(_ texts: [String]) -> [String] {
     self == .folded ? texts.map(FoldedText.letters) : weights?.alike(texts) ?? texts
   }
 
-  /// The order of two texts in UTF-8; nil unless it is folded by weights.
+  /// The order of two texts in UTF-8; nil unless it is padded, or folded by weights.
   package var comparison: (@Sendable (UnsafeRawBufferPointer, UnsafeRawBufferPointer) -> Int)? {
+    if self == .padded { return { PaddedText.compare($0, $1) } }
     guard let weights else { return nil }
     return { weights.compare($0, $1) }
   }
 
   /// A range with all texts that LIKE finds by this prefix; nil if there is no simple one.
   package func range(beginningWith prefix: String) -> (from: String, to: String)? {
+    if self == .padded { return PaddedText.range(beginningWith: prefix) }
     if let weights { return weights.range(beginningWith: prefix) }
     let start = key(prefix)
     guard locale == nil, let end = LikePattern.successor(of: start), key(end) == end else { return nil }
@@ -73,7 +79,7 @@ package struct TextCollation: Sendable, Hashable {
 
   private static let firstLocaleOID: UInt16 = 12_400
   private static let names: [UInt16: String] = locales.enumerated().reduce(
-    into: [100: "default", 950: "C", 951: "POSIX", 12_340: "ucs_basic", 12_341: "C.utf8", 12_342: "utf8mb4_general_ci"]
+    into: [100: "default", 950: "C", 951: "POSIX", 12_339: "utf8mb4_pad_bin", 12_340: "ucs_basic", 12_341: "C.utf8", 12_342: "utf8mb4_general_ci"]
   ) { $0[firstLocaleOID + UInt16($1.offset)] = $1.element + "-x-icu" }
   .merging(WeightedText.names.enumerated().map { (firstWeightedOID + UInt16($0), $1) }) { $1 }
 
@@ -88,7 +94,7 @@ package struct TextCollation: Sendable, Hashable {
 }
 
 extension SQLType {
-  /// The collation of the type, if that ignores letter case.
+  /// The collation of the type, if different texts can be equal in it.
   package var folding: TextCollation? {
     (collation ?? definition?.domain?.base.collation).flatMap { $0.isFolded ? $0 : nil }
   }

@@ -374,8 +374,8 @@ struct ExpressionAnalyzer: AnalyzerPart {
   ) throws(SQLError) -> TypedExpression {
     let operand = try typing.resolveUnknown(analyze(value, scope))
     do {
-      return .collate(
-        operand, try operand.type.collated(by: self.collation(collation, at: location)).collation ?? .standard)
+      let order = try operand.type.collated(by: self.collation(collation, at: location)).collation ?? .standard
+      return .collate(operand, mysql != nil && order == .binary && operand.type.folding == .padded ? .padded : order)
     } catch {
       throw error.at(position(location))
     }

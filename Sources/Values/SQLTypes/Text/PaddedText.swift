@@ -1,0 +1,41 @@
+/// Texts in the order of their code points, as if endless blanks followed each: SQL's PAD SPACE, and MySQL's `_bin` collations.
+///
+/// Indexes and hash partitions depend on it, so it must never change.
+enum PaddedText {
+  private static let blank = UInt8(ascii: " ")
+
+  static func compare(_ left: UnsafeRawBufferPointer, _ right: UnsafeRawBufferPointer) -> Int {
+    for place in 0..<max(left.count, right.count) {
+      let (one, other) = (place < left.count ? left[place] : blank, place < right.count ? right[place] : blank)
+      if one != other { return one < other ? -1 : 1 }
+    }
+    return 0
+  }
+
+  /// A text whose bytes have that order. Each blank gets a sign that compares the rest of the text with endless blanks.
+  static func key(_ text: String) -> String {
+    var (bytes, blanks) = ([UInt8](), 0)
+    bytes.reserveCapacity(text.utf8.count + 2)
+    for byte in text.utf8 {
+      if byte == blank {
+        blanks += 1
+        continue
+      }
+      for _ in 0..<blanks { bytes += (byte < blank ? " <" : " >").utf8 }
+      bytes.append(byte)
+      blanks = 0
+    }
+    bytes += " =".utf8
+    return String(decoding: bytes, as: UTF8.self)
+  }
+
+  /// A range with all texts that have this prefix. It starts below the prefix, because `a\t` sorts before `a`.
+  static func range(beginningWith prefix: String) -> (from: String, to: String)? {
+    var start = prefix.unicodeScalars
+    guard let last = start.popLast(), let previous = Unicode.Scalar(last.value &- 1),
+      let end = LikePattern.successor(of: prefix)
+    else { return nil }
+    start.append(contentsOf: [previous, "\u{FFFD}"])
+    return (String(start), end)
+  }
+}
