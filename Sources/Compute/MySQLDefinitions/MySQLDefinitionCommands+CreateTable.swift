@@ -60,6 +60,9 @@ extension MySQLDefinitionCommands {
       if let function = partitioning.function {
         statement.options.append(.init(name: MySQLTable.partitionFunctionOption, value: .string(function)))
       }
+      if partitioning.strategy == .range, session.image.featureLevel >= FeatureLevel.mysqlOrders {
+        statement.options.append(.init(name: MySQLTable.nullsOption, value: .string("first")))
+      }
       others.insert(.addPartitions(partitioning.partitions), at: 0)
     }
     try await run(.createTable(statement))

@@ -230,12 +230,7 @@ extension MySQLParser {
       return items.dropFirst().reduce(items[0]) { .join(JoinedTable(kind: .inner, left: $0, right: $1)) }
     }
     var table = try relation()
-    var alias: String?
-    if take("partition") {
-      let partitions = try names()
-      guard partitions.count == 1 else { throw unsupported("naming several partitions") }
-      (alias, table.name) = (table.name, MySQLQuoting.table(ofPartition: partitions[0], in: table.name))
-    }
+    var alias = try selectPartition(of: &table)
     if take("as") || isAtAlias { alias = try name() }
     // SQLite chooses its indexes itself.
     while take(any: "use", "force", "ignore") != nil {
@@ -243,6 +238,15 @@ extension MySQLParser {
       _ = try enclosed(mayBeEmpty: true) { try $0.word() }
     }
     return .table(table, alias: alias.map { TableAlias(name: $0) })
+  }
+
+  /// If `PARTITION (p)` follows, replaces the table with that partition, and returns the table's name as its alias.
+  mutating func selectPartition(of table: inout RelationName) throws(SQLError) -> String? {
+    guard take("partition") else { return nil }
+    let (partitions, alias) = (try names(), table.name)
+    guard partitions.count == 1 else { throw unsupported("naming several partitions") }
+    table.name = MySQLQuoting.table(ofPartition: partitions[0], in: alias)
+    return alias
   }
 }
 

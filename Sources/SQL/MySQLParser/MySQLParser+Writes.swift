@@ -36,6 +36,7 @@ extension MySQLParser {
     if mode.contains(.strict) { mode.insert(.strictComparisons) }
     take("into")
     var insert = InsertStatement(table: try relation(), source: .defaultValues)
+    insert.alias = try selectPartition(of: &insert.table)
     (insert.mysql, insert.replaces, insert.overriding) = (mode, replaces, .systemValue)
     if key == "(", !isAtSubquery {
       insert.columns = try enclosed(mayBeEmpty: true) { try $0.assignmentTarget().target }
@@ -97,8 +98,9 @@ extension MySQLParser {
     if !hasFrom || targets.count > 1 || key == "using" {
       try expect(hasFrom ? "using" : "from")
       delete.using = try list { try $0.joins() }
-    } else if take("as") || isAtName {
-      delete.alias = try name()
+    } else {
+      delete.alias = try selectPartition(of: &delete.table)
+      if take("as") || isAtName { delete.alias = try name() }
     }
     if take("where") { delete.condition = try expression() }
     delete.mysql = try orderAndLimit()

@@ -65,7 +65,7 @@ package struct MySQLError: Sendable, Equatable {
 
   private static let numbersOfCauses: [SQLError.Cause: Int] = [
     .ungroupedColumn: 1055, .setOperationColumnCount: 1222, .subqueryColumnCount: 1241, .columnRange: 1264,
-    .routinePrivilege: 1370, .roleName: 1396, .noPartition: 1526, .statementTimeout: 1969,
+    .routinePrivilege: 1370, .roleName: 1396, .noPartition: 1526, .otherPartition: 1748, .statementTimeout: 1969,
   ]
 
   private static let numbers: [SQLState: Int] = [

@@ -18,7 +18,8 @@ package struct SQLError: Error, Sendable, Hashable {
     /// Definitions of another open transaction are in the way. A retry can succeed once it has ended.
     package static let openDefinitions = Cause("open_definitions")
     /// Bytes are not a value in a type's binary format.
-    package static let malformedBinary = Cause("malformed_binary")
+    package static let otherPartition = Cause("other_partition")
+  package static let malformedBinary = Cause("malformed_binary")
 
     // MySQL has an error number of its own for each of these.
     package static let notInFromClause = Cause("not_in_from_clause")

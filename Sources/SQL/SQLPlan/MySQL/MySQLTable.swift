@@ -11,6 +11,7 @@ import SQLTypes
 ///     mysql.name.HASH   the whole name of a check or foreign key, if the catalog has only its first 63 bytes
 ///     mysql.collation   the default of new columns
 ///     mysql.bounds      the function in which bounds of partitions are given, such as YEAR
+///     mysql.nulls       set if NULL is the lowest key of its range partitions; otherwise no range has it
 ///
 /// A unique key with prefixes is two indexes with the same name: one on the whole columns for searches and foreign keys, and one on
 /// expressions that enforces the prefixes.
@@ -25,6 +26,7 @@ package struct MySQLTable {
   package static let orderOption = TableDefinition.mysqlOptionPrefix + "order"
   package static let collationOption = TableDefinition.mysqlOptionPrefix + "collation"
   package static let partitionFunctionOption = TableDefinition.mysqlOptionPrefix + "bounds"
+  package static let nullsOption = TableDefinition.mysqlOptionPrefix + "nulls"
   package static func columnOption(_ attribute: Int) -> String {
     TableDefinition.mysqlOptionPrefix + "column.\(attribute)"
   }

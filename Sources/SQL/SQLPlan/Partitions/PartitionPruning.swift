@@ -178,7 +178,7 @@ package struct PartitionPruning: Sendable {
       return order > 0 || (order == 0 && isSingle)
     }
     if let values = known.values[column] {
-      return values.contains { !isBelowRange($0, orEqual: true) && !isAboveRange($0) }
+      return values.contains { $0.isNull ? from[0] == .minimum : !isBelowRange($0, orEqual: true) && !isAboveRange($0) }
     }
     return (known.bounds[column] ?? []).allSatisfy { comparison, value in
       switch comparison {

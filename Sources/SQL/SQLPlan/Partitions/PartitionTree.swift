@@ -19,6 +19,8 @@ package struct PartitionTree: Sendable {
     package var leaf: Int?
     /// Its children are pieces. Without key columns, a row may be in any of them.
     package var isSplit = false
+    /// Whether NULL lies between MINVALUE and all values of a range key, as in MySQL.
+    var hasNullsFirst = false
     /// How its pieces hash the key.
     package var hashing = PieceHashing.scattered
     /// For a key with expressions, which has no `keyColumns`: a query for its values, and the columns that are its parameters.
@@ -62,6 +64,7 @@ package struct PartitionTree: Sendable {
     let (columns, key) = (partitioning.columns.map { $0 - 1 }, table.partitionKey)
     node.keyNames = key.map { $0.isColumn ? quoteIdentifier($0.text) : $0.text }
     node.keyTypes = key.map { $0.isColumn ? $0.type : image.described($0.type) }
+    node.hasNullsFirst = table.options[MySQLTable.nullsOption] != nil
     if partitioning.expressions.isEmpty {
       node.keyColumns = columns
     } else {
@@ -125,7 +128,7 @@ extension PartitionTree.Node {
       }
     case .range:
       // The first piece has the rows whose key is NULL.
-      exact = key.contains(.null) ? (isSplit ? 0 : nil) : children.firstIndex { contains(key, $0.bound) }
+      exact = key.contains(.null) && !hasNullsFirst ? (isSplit ? 0 : nil) : children.firstIndex { contains(key, $0.bound) }
     case nil: exact = nil
     }
     return exact ?? children.firstIndex { $0.bound == .standard }
@@ -155,7 +158,7 @@ extension PartitionTree.Node {
       case .minimum: return 1
       case .maximum: return -1
       case .value(let value):
-        let order = ValueOrder.compare(key[index], value, as: keyTypes[index])
+        let order = key[index].isNull ? -1 : ValueOrder.compare(key[index], value, as: keyTypes[index])
         if order != 0 { return order }
       }
     }
@@ -238,7 +241,7 @@ package struct PartitionRouter: Sendable {
     if case .hash? = table.partition?.bound {
       error.hint = "Write to the partitioned table. For PostgreSQL's dumps: pg_dump --load-via-partition-root."
     }
-    return error
+    return error.caused(by: .otherPartition)
   }
 
   private func noPartition(_ node: PartitionTree.Node, _ key: [StoredValue]) -> SQLError {

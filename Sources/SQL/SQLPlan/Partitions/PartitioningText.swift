@@ -90,11 +90,14 @@ package struct PartitioningText {
       guard let column = columns.first else { return [] }
       return listConditions(values, names[0], column.type)
     case .range(let from, let to):
-      let present = names.map { "(\($0) IS NOT NULL)" }
       let types = columns.map(\.type)
-      return present
-        + [rangeCondition(from, names, types, isLower: true), rangeCondition(to, names, types, isLower: false)]
-        .compactMap { $0 }
+      let lower = rangeCondition(from, names, types, isLower: true)
+      let upper = rangeCondition(to, names, types, isLower: false)
+      if parent.options[MySQLTable.nullsOption] != nil {
+        // A comparison is unknown if NULL decides it, and the key is then below the bound.
+        return ["(\(lower ?? "true") IS TRUE)", "(\(upper ?? "true") IS NOT FALSE)"]
+      }
+      return names.map { "(\($0) IS NOT NULL)" } + [lower, upper].compactMap { $0 }
     case .standard:
       let others = image.partitions(of: parent.id).filter { $0.id != table.id }
       let taken = others.compactMap { other -> String? in
