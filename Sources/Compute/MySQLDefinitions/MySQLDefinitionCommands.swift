@@ -232,7 +232,7 @@ struct MySQLDefinitionCommands {
     }
     let tables = session.image.tables.values.filter { $0.schemaID == schema.id }
     let views = session.image.views.values.filter { $0.schemaID == schema.id }
-    let postponed = (session.image.attachments[schema.id] ?? []).compactMap { PostponedView($0, session.image) }
+    let postponed = PostponedView.all(in: schema.id, session.image)
     backend.completion.affectedRows = tables.count { $0.partition == nil } + views.count + postponed.count
     try await keepingDependents(
       of: Set(tables.map(\.id) + views.map(\.id)),

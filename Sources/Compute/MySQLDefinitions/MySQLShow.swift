@@ -169,6 +169,10 @@ struct MySQLShow {
   }
 
   private func definition() async throws(SQLError) {
+    if let view = backend.postponedView(RelationName(schema: show.database, name: show.name)) {
+      backend.warn(view.failure(session.image), level: "Warning")
+      return try await definition(of: view.definition, security: view.security)
+    }
     switch try relation(.anyOnRelation, command: "SHOW") {
     case .table(let table) where show.subject == "create table":
       try await backend.send(
@@ -187,6 +191,12 @@ struct MySQLShow {
       try await backend.send(["Table", "Create Table"], [[.text(sequence.name), .text(text)]])
     case .view(let view):
       try session.catalog.check(.select, on: view.id)
+      try await definition(of: view, security: session.image.mysqlSecurity(of: view.id))
+    default: throw SQLError(.wrongObjectType, "'\(show.name)' is not a \(show.subject.dropFirst(7))")
+    }
+  }
+
+  private func definition(of view: ViewDefinition, security: String) async throws(SQLError) {
       let schema = session.image.schemas[view.schemaID]?.name
       let owner = session.image.roles[view.ownerID]?.name ?? ""
       let isRenamed =
@@ -196,12 +206,10 @@ struct MySQLShow {
         isRenamed ? " (" + view.columns.map { MySQLQuoting.name($0.name) }.joined(separator: ", ") + ")" : ""
       let query = MySQLScript.shown(view: view.query, in: schema == backend.variables.database ? schema : nil)
       let text =
-        "CREATE ALGORITHM=UNDEFINED DEFINER=\(MySQLQuoting.name(owner))@`%` SQL SECURITY \(session.image.mysqlSecurity(of: view.id)) "
+        "CREATE ALGORITHM=UNDEFINED DEFINER=\(MySQLQuoting.name(owner))@`%` SQL SECURITY \(security) "
         + "VIEW \(MySQLQuoting.name(view.name))\(columns) AS \(query)"
       try await backend.send(
         ["View", "Create View", "character_set_client", "collation_connection"],
         [[view.name, text, "utf8mb4", MySQLCollation.standard.name].map(StoredValue.text)])
-    default: throw SQLError(.wrongObjectType, "'\(show.name)' is not a \(show.subject.dropFirst(7))")
-    }
   }
 }

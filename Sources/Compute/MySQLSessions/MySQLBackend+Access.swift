@@ -43,6 +43,16 @@ extension MySQLBackend {
     return relation
   }
 
+  /// The view with this name if its table is missing, and if the user may see it.
+  package func postponedView(_ name: RelationName) -> PostponedView? {
+    guard let schema = (name.schema ?? variables.database).flatMap({ session.image.schema(named: $0) }),
+      let view = PostponedView(named: name.name, in: schema.id, session.image),
+      (try? session.catalog.relation(name)) == nil,
+      session.isSuperuser || view.isShown(to: session.roleID, session.image)
+    else { return nil }
+    return view
+  }
+
   private func mayUse(_ schema: ObjectID) -> Bool {
     session.image.isOpen(schema) || (try? session.catalog.check(.usage, on: schema)) != nil
   }

@@ -1,4 +1,5 @@
 import Metadata
+import MySQLValues
 import SQLTypes
 
 // MySQL lets a foreign key or view name a missing table, and dumps rely on that. The catalog refers to tables by id. So until
@@ -110,6 +111,27 @@ package struct PostponedView {
     let prefix = Self.option("", part: 0)
     guard attachment.option != nil, attachment.name.hasPrefix(prefix) else { return nil }
     self.init(named: String(attachment.name.dropFirst(prefix.count)), in: attachment.parentID, image)
+  }
+
+  package static func all(in schemaID: ObjectID, _ image: Image) -> [PostponedView] {
+    (image.attachments[schemaID] ?? []).compactMap { PostponedView($0, image) }
+  }
+
+  /// Whether the role could read the view, and so may see its name and its query.
+  package func isShown(to role: ObjectID, _ image: Image) -> Bool {
+    image.isMember(role, of: definition.ownerID)
+      || image.privileges(of: role, on: definition.schemaID, scope: .contents).contains(.select)
+      || grants.contains { grant in
+        grant.scope == .object && grant.privileges.contains(.select) && grant.grantee.map { image.isMember(role, of: $0) } != false
+      }
+  }
+
+  package var security: String { securityInvoker == "true" ? "INVOKER" : "DEFINER" }
+
+  /// The error of a statement that uses the view.
+  package func failure(_ image: Image) -> SQLError {
+    let name = "\(image.schemas[definition.schemaID]?.name ?? "").\(definition.name)"
+    return SQLError(mysql: 1356, "View '\(name)' references invalid table(s) or column(s). Create them, or drop the view")
   }
 
   private static func parts(of name: String, _ properties: ObjectProperties) -> [String] {

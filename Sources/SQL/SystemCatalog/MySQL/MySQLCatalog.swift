@@ -13,7 +13,7 @@ struct MySQLCatalog: CatalogPart {
     case "schemata": schemata
     case "tables":
       rows { [tableRow($0)] }
-        + mysqlViews.map { named($0.schemaID, $0.name, ["table_type": .text("VIEW"), "table_comment": .text("VIEW")]) }
+        + allViews.map { named($0.schemaID, $0.name, ["table_type": .text("VIEW"), "table_comment": .text("VIEW")]) }
         + objects.sequences.filter { $0.ownerTableID == nil && isListed($0.schemaID) }.map {
           named($0.schemaID, $0.name, ["table_type": .text("SEQUENCE"), "engine": .text("InnoDB")])
         }
@@ -27,7 +27,7 @@ struct MySQLCatalog: CatalogPart {
       rows { held(on: $0.table.id).isEmpty ? [] : constraintRows($0, relation) }
     case "key_column_usage": rows(keyColumns)
     case "partitions": rows(partitionRows)
-    case "views": mysqlViews.map(viewRow)
+    case "views": viewRows
     case "routines", "parameters", "triggers", "events": programRows(relation)
     case "engines":
       [
@@ -60,6 +60,15 @@ struct MySQLCatalog: CatalogPart {
   private func isListed(_ schema: ObjectID) -> Bool { image.schemas[schema]?.session == nil || objects.only != nil }
 
   private var mysqlViews: [ViewDefinition] { objects.views.filter { isListed($0.schemaID) } }
+
+  /// They are listed so that a dump reports them instead of losing them.
+  private var postponedViews: [PostponedView] {
+    names.schemas.flatMap { PostponedView.all(in: $0.id, image) }.filter { view in
+      objects.reader.map { view.isShown(to: $0, image) } != false
+    }
+  }
+
+  private var allViews: [ViewDefinition] { mysqlViews + postponedViews.map(\.definition) }
 
   private func rows(_ each: (MySQLTable) -> [CatalogRow]) -> [CatalogRow] {
     objects.tables.filter { $0.partition == nil && isListed($0.schemaID) }.flatMap { table in
@@ -97,14 +106,19 @@ struct MySQLCatalog: CatalogPart {
     return row
   }
 
-  private func viewRow(_ view: ViewDefinition) -> CatalogRow {
+  private var viewRows: [CatalogRow] {
+    mysqlViews.map { viewRow($0, security: image.mysqlSecurity(of: $0.id), showsQuery: held(on: $0.id).contains(.select)) }
+      + postponedViews.map { viewRow($0.definition, security: $0.security, showsQuery: true) }
+  }
+
+  private func viewRow(_ view: ViewDefinition, security: String, showsQuery: Bool) -> CatalogRow {
     named(
       view.schemaID, view.name,
       [
-        "view_definition": .text(held(on: view.id).contains(.select) ? view.query : ""), "check_option": .text("NONE"),
+        "view_definition": .text(showsQuery ? view.query : ""), "check_option": .text("NONE"),
         "is_updatable": .yes(false),
         "definer": .text(names.roleName(view.ownerID.rawValue) + "@%"),
-        "security_type": .text(image.mysqlSecurity(of: view.id)), "character_set_client": .text("utf8mb4"),
+        "security_type": .text(security), "character_set_client": .text("utf8mb4"),
         "collation_connection": .text(MySQLCollation.standard.name), "algorithm": .text("UNDEFINED"),
       ])
   }
