@@ -48,11 +48,13 @@ extension MySQLBackend {
 
   func parse(_ text: String, arguments: [MySQLValue]?) async throws(SQLError) -> MySQLParser.Parsed {
     let (variables, isInBlock, levels, locals) = (variables, session.state.isInBlock, warnings.map(\.level), locals)
-    return try await session.plans.apart(bytes: text.utf8.count) { () throws(SQLError) in
+    let parsed = try await session.plans.apart(bytes: text.utf8.count) { () throws(SQLError) in
       try MySQLParser.parse(text, mode: variables.mode, arguments: arguments, locals: locals) { name in
         Self.value(name, variables, isInBlock: isInBlock, levels: levels)
       }
     }
+    try WholeNames(backend: self, parsed: parsed).check()
+    return parsed
   }
 
   /// - Parameter levels: those of the last statement's warnings.

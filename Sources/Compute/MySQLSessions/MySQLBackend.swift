@@ -173,7 +173,9 @@ package final class MySQLBackend {
       if parsed.countsAllRows, case .planned(.select(let query)) = parsed.statement, query.limit != nil {
         try await runCountingAllRows(query, text.text)
       } else {
-        try await run(parsed.statement, text.text)
+        try await WholeNames(backend: self, parsed: parsed).recording(text.text) { () throws(SQLError) in
+          try await run(parsed.statement, text.text)
+        }
         for warning in parsed.warnings { warn(warning, level: "Warning") }
       }
     }

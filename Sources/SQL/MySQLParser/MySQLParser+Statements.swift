@@ -24,7 +24,7 @@ extension MySQLParser {
     case "load": return try load()
     case "begin", "start", "commit", "rollback", "savepoint", "release": return try transaction(word)
     case "set": return try set()
-    case "use": return .use(try name())
+    case "use": return .use(try name(of: .database))
     case "show": return .show(try show())
     case "describe", "desc", "explain": return try explain()
     case "prepare":

@@ -12,7 +12,24 @@ package struct MySQLParser {
     package var readsSession = false
     /// SQL_CALC_FOUND_ROWS.
     package var countsAllRows = false
-    package var warnings: [SQLError] = []
+    package var longNames: [LongName] = []
+    /// The tables, views, sequences and stored programs that it names.
+    package var relations: [RelationName] = []
+
+    package var warnings: [SQLError] { longNames.filter(\.isNew).flatMap { MySQLParser.warnings(forNewName: $0.whole) } }
+  }
+
+  /// A name of which the tree has only the first 63 bytes.
+  package struct LongName: Sendable {
+    package enum Kind: Sendable {
+      case database
+      case relation(schema: String?)
+      case other
+    }
+
+    package let whole: String
+    package let kind: Kind
+    package let isNew: Bool
   }
 
   /// The value of `@name`, `@@name` or a function such as `last_insert_id()`; nil if there is no such thing.
@@ -197,14 +214,15 @@ package struct MySQLParser {
   }
 
   /// Cut to 63 bytes, as the catalog stores it.
-  mutating func name() throws(SQLError) -> String { CharacterLength.name(try uncutName()) }
+  mutating func name(of kind: LongName.Kind = .other, isNew: Bool = false) throws(SQLError) -> String {
+    let whole = try uncutName()
+    let stored = CharacterLength.name(whole)
+    if stored.utf8.count < whole.utf8.count { parsed.longNames.append(LongName(whole: whole, kind: kind, isNew: isNew)) }
+    return stored
+  }
 
   /// The name of a new object.
-  mutating func newName() throws(SQLError) -> String {
-    let whole = try uncutName()
-    parsed.warnings += Self.warnings(forNewName: whole)
-    return CharacterLength.name(whole)
-  }
+  mutating func newName() throws(SQLError) -> String { try name(isNew: true) }
 
   /// Empty if the catalog can store the whole name.
   package static func warnings(forNewName name: String) -> [SQLError] {
@@ -216,9 +234,11 @@ package struct MySQLParser {
 
   mutating func relation(isNew: Bool = false) throws(SQLError) -> RelationName {
     let start = location
-    let schema = peek().key == "." && peek(2).key != "*" ? try name() : nil
+    let schema = peek().key == "." && peek(2).key != "*" ? try name(of: .database) : nil
     if schema != nil { place += 1 }
-    return RelationName(schema: schema, name: try isNew ? newName() : name(), location: start)
+    let relation = RelationName(schema: schema, name: try name(of: .relation(schema: schema), isNew: isNew), location: start)
+    parsed.relations.append(relation)
+    return relation
   }
 
   mutating func string() throws(SQLError) -> String {

@@ -46,8 +46,11 @@ package struct ObjectProperties: Sendable {
 
   /// A view's `WITH (…)`, by name.
   package var options: [(name: String, value: String)] {
-    attachments.compactMap { part in part.option.map { (part.name, $0) } }
+    attachments.filter { !$0.name.hasPrefix(Self.wholeNamePrefix) }.compactMap { part in part.option.map { (part.name, $0) } }
   }
+
+  /// Begins the options that hold names which MySQL's dialect has truncated.
+  package static let wholeNamePrefix = "mysql name of "
 
   package func option(_ name: String) -> String? { attachments.first { $0.option != nil && $0.name == name }?.option }
 
