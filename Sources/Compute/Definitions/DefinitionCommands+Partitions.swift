@@ -44,7 +44,8 @@ extension DefinitionCommands {
     for (name, type) in expressions.isEmpty
       ? named.map({ ($0.name, $0.type) }) : expressions.map({ ($0.expression, $0.type) })
     {
-      guard clause.strategy != .range || type.folding == .padded || type.withoutDomain.collation?.isByCodePoint != false else {
+      guard clause.strategy != .range || type.folding == .padded || type.withoutDomain.collation?.isByCodePoint != false
+      else {
         throw SQLError(
           .featureNotSupported, "range partitions in the order of a language are not supported",
           hint: "Give column \"\(name)\" the collation \"C\", or utf8mb4_bin in MySQL's dialect.", position: place)

@@ -70,6 +70,7 @@ extension MySQLDefinitionCommands {
     for column in columns { try await changes.setComment(of: column) }
     if let primaryKey { try await changes.enforcePrefixes(ofPrimaryKey: primaryKey, on: key) }
     try await changes.apply(others)
+    try await changes.updateUUIDIndexes()
     if !written.isTemporary { try await disown(session.catalog.table(name), in: schema) }
     guard let query = table.query else { return }
     var insert = InsertStatement(
@@ -157,6 +158,8 @@ extension MySQLDefinitionCommands {
     var type = written.completed(standard)
     let staysOpen = old?.repertoire == .unicode && old?.collation?.characterSet == type.collation?.characterSet
     if session.image.featureLevel >= FeatureLevel.exactColumns, !staysOpen { type.enforceCharacterSet() }
+    let keepsByteOrder = old?.name == .uuid && old?.hasUUIDOrder == false
+    type.hasUUIDOrder = type.name == .uuid && !keepsByteOrder && session.image.featureLevel >= FeatureLevel.mysqlOrders
     return type
   }
 

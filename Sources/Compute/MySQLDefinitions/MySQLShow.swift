@@ -197,19 +197,19 @@ struct MySQLShow {
   }
 
   private func definition(of view: ViewDefinition, security: String) async throws(SQLError) {
-      let schema = session.image.schemas[view.schemaID]?.name
-      let owner = session.image.roles[view.ownerID]?.name ?? ""
-      let isRenamed =
-        session.state.alterationPlanner(session.image).columns(ofQuery: view.query)?.map(\.name)
-        != view.columns.map(\.name)
-      let columns =
-        isRenamed ? " (" + view.columns.map { MySQLQuoting.name($0.name) }.joined(separator: ", ") + ")" : ""
-      let query = MySQLScript.shown(view: view.query, in: schema == backend.variables.database ? schema : nil)
-      let text =
-        "CREATE ALGORITHM=UNDEFINED DEFINER=\(MySQLQuoting.name(owner))@`%` SQL SECURITY \(security) "
-        + "VIEW \(MySQLQuoting.name(view.name))\(columns) AS \(query)"
-      try await backend.send(
-        ["View", "Create View", "character_set_client", "collation_connection"],
-        [[view.name, text, "utf8mb4", MySQLCollation.standard.name].map(StoredValue.text)])
+    let schema = session.image.schemas[view.schemaID]?.name
+    let owner = session.image.roles[view.ownerID]?.name ?? ""
+    let isRenamed =
+      session.state.alterationPlanner(session.image).columns(ofQuery: view.query)?.map(\.name)
+      != view.columns.map(\.name)
+    let columns =
+      isRenamed ? " (" + view.columns.map { MySQLQuoting.name($0.name) }.joined(separator: ", ") + ")" : ""
+    let query = MySQLScript.shown(view: view.query, in: schema == backend.variables.database ? schema : nil)
+    let text =
+      "CREATE ALGORITHM=UNDEFINED DEFINER=\(MySQLQuoting.name(owner))@`%` SQL SECURITY \(security) "
+      + "VIEW \(MySQLQuoting.name(view.name))\(columns) AS \(query)"
+    try await backend.send(
+      ["View", "Create View", "character_set_client", "collation_connection"],
+      [[view.name, text, "utf8mb4", MySQLCollation.standard.name].map(StoredValue.text)])
   }
 }

@@ -145,7 +145,8 @@ package final class MySQLBackend {
           MySQLTable($0, session.image).indexes.first { $0.definition.id == index.id }
         }?.name
     }
-    if error.sqlState == .undefinedTable, let path = error.subject?.split(separator: ".", maxSplits: 1).map(String.init),
+    if error.sqlState == .undefinedTable,
+      let path = error.subject?.split(separator: ".", maxSplits: 1).map(String.init),
       let view = postponedView(RelationName(schema: path.dropLast().first, name: path.last ?? ""))
     {
       error = view.failure(session.image)

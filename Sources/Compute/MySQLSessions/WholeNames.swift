@@ -25,7 +25,8 @@ struct WholeNames {
       guard let other = declared.first,
         !declared.contains(where: { whole in accepted.contains { $0.lowercased() == whole.lowercased() } })
       else { continue }
-      throw SQLError(mysql: 1059, "Identifier name '\(name.whole)' is too long: its first 63 bytes are those of '\(other)'")
+      throw SQLError(
+        mysql: 1059, "Identifier name '\(name.whole)' is too long: its first 63 bytes are those of '\(other)'")
     }
   }
 
@@ -37,7 +38,7 @@ struct WholeNames {
     let older = names.flatMap(options).filter { session.image.properties(of: $0.objectID).option($0.name) == nil }
     try await run()
     let commands = names.flatMap { name in
-      options(for: name).filter { option in session.image.isShared(option.objectID) && !older.contains { $0 == option } }
+      options(for: name).filter { option in !isTemporary(option.objectID) && !older.contains { $0 == option } }
         .flatMap { session.image.properties(of: $0.objectID).setting(option: $0.name, to: name.whole) }
     }
     guard !commands.isEmpty else { return }
@@ -47,6 +48,8 @@ struct WholeNames {
       }
     }
   }
+
+  private func isTemporary(_ id: ObjectID) -> Bool { session.image.tables[id] != nil && !session.image.isShared(id) }
 
   /// The options of the objects to which the truncated name can refer.
   private func options(for name: MySQLParser.LongName) -> [Option] {

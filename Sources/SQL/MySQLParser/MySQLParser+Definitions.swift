@@ -69,9 +69,11 @@ extension MySQLParser {
       return .createView(
         try view(orReplace: orReplace || verb == "alter", isNew: verb == "create"), ifNotExists: isOptional,
         definer: hasDefiner ? definer ?? "" : nil, isInvoker: isInvoker, isAlter: verb == "alter")
-    case ("create", "database"): return .createDatabase(try name(of: .database, isNew: true), ifNotExists: isOptional, try collation())
+    case ("create", "database"):
+      return .createDatabase(try name(of: .database, isNew: true), ifNotExists: isOptional, try collation())
     case ("alter", "database"):
-      return .alterDatabase(isAtName && key != "character" && key != "charset" ? try name(of: .database) : nil, try collation())
+      return .alterDatabase(
+        isAtName && key != "character" && key != "charset" ? try name(of: .database) : nil, try collation())
     case ("drop", "database"): return .dropDatabase(try name(of: .database), ifExists: isOptional)
     case ("create", "user"):
       return .createUser(

@@ -16,7 +16,9 @@ package struct MySQLParser {
     /// The tables, views, sequences and stored programs that it names.
     package var relations: [RelationName] = []
 
-    package var warnings: [SQLError] { longNames.filter(\.isNew).flatMap { MySQLParser.warnings(forNewName: $0.whole) } }
+    package var warnings: [SQLError] {
+      longNames.filter(\.isNew).flatMap { MySQLParser.warnings(forNewName: $0.whole) }
+    }
   }
 
   /// A name of which the tree has only the first 63 bytes.
@@ -217,7 +219,9 @@ package struct MySQLParser {
   mutating func name(of kind: LongName.Kind = .other, isNew: Bool = false) throws(SQLError) -> String {
     let whole = try uncutName()
     let stored = CharacterLength.name(whole)
-    if stored.utf8.count < whole.utf8.count { parsed.longNames.append(LongName(whole: whole, kind: kind, isNew: isNew)) }
+    if stored.utf8.count < whole.utf8.count {
+      parsed.longNames.append(LongName(whole: whole, kind: kind, isNew: isNew))
+    }
     return stored
   }
 
@@ -236,7 +240,8 @@ package struct MySQLParser {
     let start = location
     let schema = peek().key == "." && peek(2).key != "*" ? try name(of: .database) : nil
     if schema != nil { place += 1 }
-    let relation = RelationName(schema: schema, name: try name(of: .relation(schema: schema), isNew: isNew), location: start)
+    let relation = RelationName(
+      schema: schema, name: try name(of: .relation(schema: schema), isNew: isNew), location: start)
     parsed.relations.append(relation)
     return relation
   }

@@ -37,7 +37,8 @@ package struct MySQLCollation: Sendable, Hashable {
   package var order: TextCollation { Self.orders[number] ?? (Self.unpadded.contains(number) ? .binary : .padded) }
 
   /// The case-sensitive collations in which trailing blanks count (NO PAD).
-  private static let unpadded = all.filter { $0 == binary || $0.name.contains("_0900_") || $0.name.contains("_nopad_") }.map(\.number)
+  private static let unpadded = all.filter { $0 == binary || $0.name.contains("_0900_") || $0.name.contains("_nopad_") }
+    .map(\.number)
 
   private static let orders = Dictionary(
     uniqueKeysWithValues: all.filter { $0.name.hasSuffix("_ci") }.map {

@@ -24,6 +24,8 @@ package struct MySQLType: Sendable, Hashable {
   package var isVirtual = false
   /// Columns from before feature level 21 accept all of Unicode, whatever their character set.
   package var repertoire = Repertoire.unicode
+  /// A `uuid` column has MariaDB's order. Those from before feature level 23 sort by their bytes.
+  package var hasUUIDOrder = false
 
   package init(_ name: Name, length: Int? = nil, scale: Int? = nil, isUnsigned: Bool = false) {
     self.name = name
@@ -196,7 +198,7 @@ package struct MySQLType: Sendable, Hashable {
   package var encoded: String {
     let flags =
       (isUnsigned ? "u" : "") + (isZeroFilled ? "z" : "") + (followsUpdates ? "n" : "") + (isVirtual ? "v" : "")
-    let allFlags = repertoire == .unicode ? flags : flags + "c"
+    let allFlags = hasUUIDOrder ? flags + "o" : repertoire == .unicode ? flags : flags + "c"
     return ArrayText.text(
       [name.rawValue, length.map(String.init), scale.map(String.init), allFlags, collation?.name] + labels)
   }
@@ -210,6 +212,7 @@ package struct MySQLType: Sendable, Hashable {
     (isZeroFilled, followsUpdates, isVirtual) = (flags.contains("z"), flags.contains("n"), flags.contains("v"))
     collation = MySQLCollation.all.first { $0.name == parts[4] }
     labels = parts[5...].map { $0 ?? "" }
+    hasUUIDOrder = flags.contains("o")
     if flags.contains("c") { enforceCharacterSet() }
   }
 }

@@ -18,8 +18,7 @@ package struct SQLError: Error, Sendable, Hashable {
     /// Definitions of another open transaction are in the way. A retry can succeed once it has ended.
     package static let openDefinitions = Cause("open_definitions")
     /// Bytes are not a value in a type's binary format.
-    package static let otherPartition = Cause("other_partition")
-  package static let malformedBinary = Cause("malformed_binary")
+    package static let malformedBinary = Cause("malformed_binary")
 
     // MySQL has an error number of its own for each of these.
     package static let notInFromClause = Cause("not_in_from_clause")
@@ -29,6 +28,7 @@ package struct SQLError: Error, Sendable, Hashable {
     package static let columnRange = Cause("column_range")
     package static let routinePrivilege = Cause("routine_privilege")
     package static let noPartition = Cause("no_partition")
+    package static let otherPartition = Cause("other_partition")
     package static let keyLacksPartitionColumns = Cause("key_lacks_partition_columns")
     package static let statementTimeout = Cause("statement_timeout")
     package static let ungroupedColumn = Cause("ungrouped_column")

@@ -227,9 +227,9 @@ def refuses_default(family: str, is_required: bool) -> bool:
     return family == "enum" and is_required
 
 
-def orders_differently(family: str, is_folded: bool, texts: Iterable[str]) -> bool:
-    """mysql.md: the order of uuid, and of control characters and U+FFFF in `_ci` collations. Lives test only equality."""
-    return family == "uuid" or is_folded and any(re.search(r"[\x00-\x1f\uffff]|\\0", text) for text in texts)
+def orders_differently(is_folded: bool, texts: Iterable[str]) -> bool:
+    """mysql.md: the order of control characters and U+FFFF in `_ci` collations. Lives test only equality."""
+    return is_folded and any(re.search(r"[\x00-\x1f\uffff]|\\0", text) for text in texts)
 
 
 def ignores_differently(family: str, is_required: bool) -> bool:

@@ -91,7 +91,7 @@ class MySQLLife(Life):
 
     def can_order(self, table: Table, column: Column, sql: str) -> bool:
         is_folded = column.type.family == "text" and not column.type.name.endswith(mysql_types.BINARY)
-        return not exclusions.orders_differently(column.type.family, is_folded, [sql, *self.stored(table, column.name)])
+        return not exclusions.orders_differently(is_folded, [sql, *self.stored(table, column.name)])
 
     def condition(self, table: Table, column: Column | None = None) -> str:
         column = column or self.chance.choice(table.columns)

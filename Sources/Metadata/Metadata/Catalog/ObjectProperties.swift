@@ -46,7 +46,9 @@ package struct ObjectProperties: Sendable {
 
   /// A view's `WITH (…)`, by name.
   package var options: [(name: String, value: String)] {
-    attachments.filter { !$0.name.hasPrefix(Self.wholeNamePrefix) }.compactMap { part in part.option.map { (part.name, $0) } }
+    attachments.filter { !$0.name.hasPrefix(Self.wholeNamePrefix) }.compactMap { part in
+      part.option.map { (part.name, $0) }
+    }
   }
 
   /// Begins the options that hold names which MySQL's dialect has truncated.

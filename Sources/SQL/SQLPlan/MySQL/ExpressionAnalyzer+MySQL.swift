@@ -31,7 +31,10 @@ extension ExpressionAnalyzer {
       // The results of windows pass through a table, which rounds them.
       return call.over == nil || average.kind == .double ? average : typing.retyped(average, average.type)
     case ("min", 1), ("max", 1), ("any_value", 1):
-      return try extreme(name == "max" ? name : "min", like: aggregate("count", a[0]))
+      let count = try aggregate("count", a[0])
+      return uuids.extreme(of: Array(count.children.prefix(1))) {
+        extreme(name == "max" ? name : "min", of: $0, like: count)
+      }
     case ("std", 1), ("stddev", 1), ("stddev_pop", 1), ("stddev_samp", 1), ("variance", 1), ("var_pop", 1),
       ("var_samp", 1):
       return try aggregate(
@@ -78,16 +81,17 @@ extension ExpressionAnalyzer {
     return mysql == nil ? value : typing.unrounded(value)
   }
 
-  /// MIN or MAX of any type, over the argument of this COUNT.
-  private func extreme(_ name: String, like count: TypedExpression) -> TypedExpression {
-    let type = count.children.first?.type ?? .text
+  /// MIN or MAX of any type, over the rows of this COUNT.
+  private func extreme(_ name: String, of arguments: [TypedExpression], like count: TypedExpression) -> TypedExpression
+  {
+    let type = arguments.first?.type ?? .text
     let signature = FunctionSignature.extreme(name, of: type)
     switch count {
     case .aggregate(var call):
-      (call.signature, call.type, call.isDistinct) = (signature, type, false)
+      (call.signature, call.type, call.arguments, call.isDistinct) = (signature, type, arguments, false)
       return .aggregate(call)
     case .window(var call):
-      (call.signature, call.type) = (signature, type)
+      (call.signature, call.type, call.arguments) = (signature, type, arguments)
       return .window(call)
     default: return count
     }
@@ -172,7 +176,8 @@ extension ExpressionAnalyzer {
       var value = try analyze(call.arguments[0], scope)
       // MODIFY keeps leading and trailing zeros, unlike an assignment.
       if type.isText || type.stored == .bytea, type.labels.isEmpty { value = try typing.formatted(value) ?? value }
-      value = try typing.fitted(value, type, analyzer.available(type.stored), column: others[1].literal?.textValue ?? "", mode)
+      value = try typing.fitted(
+        value, type, analyzer.available(type.stored), column: others[1].literal?.textValue ?? "", mode)
       return call.name[1] == "warning" ? value.warningOfFits : value
     }
   }

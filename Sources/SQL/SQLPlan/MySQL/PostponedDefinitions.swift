@@ -122,7 +122,8 @@ package struct PostponedView {
     image.isMember(role, of: definition.ownerID)
       || image.privileges(of: role, on: definition.schemaID, scope: .contents).contains(.select)
       || grants.contains { grant in
-        grant.scope == .object && grant.privileges.contains(.select) && grant.grantee.map { image.isMember(role, of: $0) } != false
+        grant.scope == .object && grant.privileges.contains(.select)
+          && grant.grantee.map { image.isMember(role, of: $0) } != false
       }
   }
 
@@ -131,7 +132,8 @@ package struct PostponedView {
   /// The error of a statement that uses the view.
   package func failure(_ image: Image) -> SQLError {
     let name = "\(image.schemas[definition.schemaID]?.name ?? "").\(definition.name)"
-    return SQLError(mysql: 1356, "View '\(name)' references invalid table(s) or column(s). Create them, or drop the view")
+    return SQLError(
+      mysql: 1356, "View '\(name)' references invalid table(s) or column(s). Create them, or drop the view")
   }
 
   private static func parts(of name: String, _ properties: ObjectProperties) -> [String] {

@@ -186,6 +186,7 @@ extension TypeResolver {
     case ("nullif", 2): return try nullIf(resolveUnknown(a[0]), a[1])
     case ("find_in_set", 2): return try labelPosition(a)
     case ("greatest", 2...), ("least", 2...):
+      let a = try uuids.converted(a)
       var type = try a.allSatisfy(\.kind.isNumber) ? mysqlCommonType(a) : comparisonType(a)
       if type == .numeric, a.contains(where: { !$0.kind.isNumber && !$0.isInteger && $0.type != .unknown }) {
         type = .float8
@@ -193,10 +194,12 @@ extension TypeResolver {
       let values = try a.map { value throws(SQLError) in try convertedBranch(value, to: type) }
       let others = (2...a.count).map { ", $\($0)" }.joined()
       let sql = "\(name == "least" ? "min" : "max")($1 COLLATE \(type.sqliteOrderCollation ?? "BINARY")\(others))"
+      if type == .uuid { return uuids.extreme(of: values) { call(name, $0, $0[0].type, .inline(sql)) } }
       return try computing(type, from: values) { call(name, $0, type, .inline(sql)) }
     case ("like", 2...3): return .and(try prefixRange(a) + [retyped(mysqlFunction(name, a), .bool)])
     case ("match", _): return try MatchRanks(analyzer: analyzer).call(a)
     case ("rand", 1): return try random(seed: a[0])
+    case ("_uuid_key", 1): return uuids.key(a[0])
     case ("uuid", 0): return try converted(builtIn("gen_random_uuid"), to: .text)
     case ("sleep", 1):
       return call(name, [try builtIn("pg_sleep", converted(a[0], to: .float8))], .int8, .inline("length($1)"))

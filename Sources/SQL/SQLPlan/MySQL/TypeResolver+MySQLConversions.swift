@@ -38,7 +38,7 @@ extension TypeResolver {
   /// A branch of CASE, COALESCE or UNION in their common type. A number keeps its sign and its scale.
   func convertedBranch(_ value: TypedExpression, to type: SQLType) throws(SQLError) -> TypedExpression {
     if type == .finestDecimal, value.type == type { return shown(unrounded(value), as: type) }
-    let result = try converted(value, to: type)
+    let result = try converted(type == .uuid && analyzer.hasMySQLOrders ? uuids.uuid(value) : value, to: type)
     guard result.type != value.type, value.kind.isNumber else { return result }
     return declaring(result, as: commonDeclaredType([value], type))
   }
@@ -129,7 +129,9 @@ extension TypeResolver {
   /// Whether a text gets a collation other than the default from a variable or a stored function.
   private func hasDeclaredCollation(_ value: TypedExpression) -> Bool {
     guard let order = value.type.collation, order != .folded else { return false }
-    return value.contains(intoQueries: false) { declaredType(of: $0).flatMap { analyzer.available($0.stored).collation } == order }
+    return value.contains(intoQueries: false) {
+      declaredType(of: $0).flatMap { analyzer.available($0.stored).collation } == order
+    }
   }
 
   private static func rank(_ collation: TextCollation) -> Int {
@@ -155,6 +157,7 @@ extension TypeResolver {
       if values.contains(where: { $0.scale == nil }) { analyzer.dependencies.needsUnknownScale = true }
       return kinds.contains(.double) ? .float8 : .decimal(values.map(\.scale)) { $0.max() ?? 0 }
     }
+    if uuids.applies(to: values), values.allSatisfy({ $0.type == .uuid || $0.kind == .text }) { return .uuid }
     if kinds == [.time] { return .time }
     if kinds.allSatisfy(\.isTemporal) { return .timestamp }
     if kinds.contains(.bytes) || values.contains(where: isBit) { return .bytea }
@@ -163,7 +166,7 @@ extension TypeResolver {
 
   /// The values in a type in which they can be compared. Literals give way to columns.
   func comparable(_ values: [TypedExpression], by symbol: String = "=") throws(SQLError) -> [TypedExpression] {
-    let values = try withFullYears(values)
+    let values = try withFullYears(uuids.converted(values))
     let type = try comparisonType(values)
     return try values.enumerated().map { place, value throws(SQLError) in
       var value = value

@@ -28,7 +28,7 @@ extension TypeResolver {
     -> TypedExpression
   {
     if let range = try roundedRange(symbol, left, right) { return range }
-    let pair = try comparable(roundedAlike([left, right]), by: symbol)
+    let pair = uuids.compared(try comparable(roundedAlike([left, right]), by: symbol), by: symbol)
     return try operatorCall(["pg_catalog", symbol], pair[0], pair[1], at: -1)
   }
 

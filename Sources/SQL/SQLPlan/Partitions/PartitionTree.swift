@@ -128,7 +128,8 @@ extension PartitionTree.Node {
       }
     case .range:
       // The first piece has the rows whose key is NULL.
-      exact = key.contains(.null) && !hasNullsFirst ? (isSplit ? 0 : nil) : children.firstIndex { contains(key, $0.bound) }
+      exact =
+        key.contains(.null) && !hasNullsFirst ? (isSplit ? 0 : nil) : children.firstIndex { contains(key, $0.bound) }
     case nil: exact = nil
     }
     return exact ?? children.firstIndex { $0.bound == .standard }

@@ -134,7 +134,8 @@ package struct PartitioningText {
       let includesEqual = isLower ? next == nil || next == .minimum : next == .maximum
       let sign = (isLower ? ">" : "<") + (includesEqual ? "=" : "")
       // Bounds are ordered by code point, whatever the database's language.
-      let isText = types[index].category == .string && !types[index].isFolded && self.names.session.language(in: image) != nil
+      let isText =
+        types[index].category == .string && !types[index].isFolded && self.names.session.language(in: image) != nil
       alternatives.append(joined(equal + ["(\(names[index]) \(sign) \(text)\(isText ? " COLLATE \"C\"" : ""))"]))
       equal.append("(\(names[index]) = \(text))")
     }

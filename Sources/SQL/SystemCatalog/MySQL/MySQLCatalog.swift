@@ -107,7 +107,9 @@ struct MySQLCatalog: CatalogPart {
   }
 
   private var viewRows: [CatalogRow] {
-    mysqlViews.map { viewRow($0, security: image.mysqlSecurity(of: $0.id), showsQuery: held(on: $0.id).contains(.select)) }
+    mysqlViews.map {
+      viewRow($0, security: image.mysqlSecurity(of: $0.id), showsQuery: held(on: $0.id).contains(.select))
+    }
       + postponedViews.map { viewRow($0.definition, security: $0.security, showsQuery: true) }
   }
 

@@ -79,7 +79,10 @@ package struct TextCollation: Sendable, Hashable {
 
   private static let firstLocaleOID: UInt16 = 12_400
   private static let names: [UInt16: String] = locales.enumerated().reduce(
-    into: [100: "default", 950: "C", 951: "POSIX", 12_339: "utf8mb4_pad_bin", 12_340: "ucs_basic", 12_341: "C.utf8", 12_342: "utf8mb4_general_ci"]
+    into: [
+      100: "default", 950: "C", 951: "POSIX", 12_339: "utf8mb4_pad_bin", 12_340: "ucs_basic", 12_341: "C.utf8",
+      12_342: "utf8mb4_general_ci",
+    ]
   ) { $0[firstLocaleOID + UInt16($1.offset)] = $1.element + "-x-icu" }
   .merging(WeightedText.names.enumerated().map { (firstWeightedOID + UInt16($0), $1) }) { $1 }
 

@@ -393,6 +393,12 @@ def truncated_names() -> None:
     session, name = connect(), "é" * 32
     ask(session, f"CREATE TABLE {name} (a int)")
     same([row[1] for row in ask(session, "SHOW WARNINGS")], [1059])
+    ask(session, f"ALTER TABLE {name} ADD {name}a int")
+    for sql in (f"DROP TABLE IF EXISTS {name}2", f"CREATE TABLE IF NOT EXISTS {name}2 (a int)", f"DELETE FROM {name}2",
+                f"SELECT {name}b FROM {name}", f"ALTER TABLE {name} DROP IF EXISTS {name}b"):
+        with fails(1059):
+            ask(session, sql)
+    same(ask(session, f"SELECT count({name}a) AS {name}b, count({name[:31]}) FROM {name[:31]}"), [(0, 0)])
     ask(session, f"DROP TABLE {name}")
 
 
