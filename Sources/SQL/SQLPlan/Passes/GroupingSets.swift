@@ -41,16 +41,10 @@ struct GroupingSets: Pass {
     }
 
     let columns = parts.enumerated().map { Query.Column(name: "c\($0 + 1)", type: $1.type) }
-    var union: Query?
-    for set in sets {
-      let branch = Query(
-        body: .select(try grouped(select, by: set, parts)), columns: columns, outputRelation: -1)
-      union =
-        union.map {
-          Query(body: .setOperation(.union, isAll: true, left: $0, right: branch), columns: columns, outputRelation: -1)
-        } ?? branch
+    let branches = try sets.map { (set) throws(SQLError) in
+      Query(body: .select(try grouped(select, by: set, parts)), columns: columns, outputRelation: -1)
     }
-    let id = rangeTable.add(union!, name: "*GROUPS*")
+    let id = rangeTable.add(Self.union(of: branches[...]), name: "*GROUPS*")
     func outside(_ expression: TypedExpression) -> TypedExpression {
       if let index = parts.firstIndex(of: expression) { return .column(relation: id, index: index, expression.type) }
       return expression.mapChildren(outside)
@@ -64,6 +58,15 @@ struct GroupingSets: Pass {
     result.body = .select(outer)
     result.orderBy = query.orderBy.map { $0.by(outside($0.expression)) }
     return result
+  }
+
+  /// A long list is halved, because SQLite takes at most 500 operands in a row, and each one adds a level of recursion here.
+  private static func union(of branches: ArraySlice<Query>) -> Query {
+    guard branches.count > 1 else { return branches[branches.startIndex] }
+    let rightCount = branches.count > 64 ? branches.count / 2 : 1
+    let (left, right) = (union(of: branches.dropLast(rightCount)), union(of: branches.suffix(rightCount)))
+    return Query(
+      body: .setOperation(.union, isAll: true, left: left, right: right), columns: left.columns, outputRelation: -1)
   }
 
   /// The query of one set: the keys of the others are null.
