@@ -23,7 +23,8 @@ package struct DefinitionLocks {
     switch (given ?? image.attachments[parent]?.first { $0.id == change.id })?.content {
     case .trigger where given != nil: return [TableLock(parent, .shareRowExclusive)]
     case .property(.unvalidatedCheck) where given == nil: return [TableLock(parent, .shareUpdateExclusive)]
-    case .publication, .membership: return image.tables[parent] == nil ? [] : [TableLock(parent, .shareUpdateExclusive)]
+    case .publication, .membership, .statisticsObject:
+      return image.tables[parent] == nil ? [] : [TableLock(parent, .shareUpdateExclusive)]
     default: return [TableLock(parent, .accessExclusive)]
     }
   }

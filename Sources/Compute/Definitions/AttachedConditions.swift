@@ -57,12 +57,14 @@ struct AttachedConditions {
 }
 
 extension Attachment {
-  /// The stored expressions of a policy, a trigger or a publication's table. Their number cannot be changed.
+  /// The stored expressions of a policy, a trigger, a statistics object or a publication's table. Their number cannot be changed.
   var conditions: [String] {
     get {
-      [policy?.condition, policy?.check, (trigger ?? rule)?.condition, membership?.filter].compactMap(\.self).filter {
-        !$0.isEmpty
-      }
+      statisticsObject?.expressions
+        ?? [policy?.condition, policy?.check, (trigger ?? rule)?.condition, membership?.filter].compactMap(\.self)
+        .filter {
+          !$0.isEmpty
+        }
     }
     set {
       var rest = newValue[...]
@@ -78,6 +80,9 @@ extension Attachment {
       case .membership(var membership):
         renew(&membership.filter)
         content = .membership(membership)
+      case .statisticsObject(var object):
+        object.expressions = newValue
+        statisticsObject = object
       case .publication, .property, .option: break
       }
     }

@@ -53,6 +53,12 @@ extension DefinitionCommands {
     case .reorganize(let statement):
       statement.relation.map { Claim(names: [$0], mode: statement.lockMode, isOnline: true) }
     case .refresh(let name, _): Claim(names: [name], mode: .exclusive)
+    case .statistics(let statement):
+      if case .create(let table, _, _, _) = statement.action {
+        Claim(names: [table], mode: .shareUpdateExclusive)
+      } else {
+        nil
+      }
     case .attachment(let statement):
       Claim(names: [statement.relation], mode: .shareRowExclusive, privilege: .trigger)
     case .drop(let statement) where [.table, .view, .materializedView, .index].contains(statement.kind):

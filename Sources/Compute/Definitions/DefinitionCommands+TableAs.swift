@@ -137,6 +137,11 @@ extension DefinitionCommands {
         }
       }
       if like.inclusions.contains(.indexes) { copyIndexes(of: source, to: &draft, &parts) }
+      for part in session.image.attachments[source.id] ?? []
+      where part.statisticsObject != nil && like.inclusions.contains(.statistics) {
+        parts.statistics.append(
+          (part, like.inclusions.contains(.comments) ? session.image.comment(on: part.id, .object) : nil))
+      }
       if like.inclusions.contains(.comments) {
         for (place, column) in source.columns.enumerated() {
           let number = source.attributeNumber(ofColumn: place + 1)
@@ -166,8 +171,17 @@ extension DefinitionCommands {
 
   /// Creates what `copy` has left.
   func create(_ parts: TableParts, of id: ObjectID) async throws(SQLError) {
-    guard let table = session.image.tables[id], !parts.indexes.isEmpty || !parts.comments.isEmpty else { return }
+    guard let table = session.image.tables[id] else { return }
     var commands: [Command] = []
+    for (source, comment) in parts.statistics {
+      guard case var (copy, object?) = (source, source.statisticsObject) else { continue }
+      (object.schemaID, object.ownerID, object.target) = (table.schemaID, table.ownerID, -1)
+      (copy.id, copy.parentID, copy.name, copy.statisticsObject) = (ObjectID(rawValue: 0), id, "", object)
+      for case .attachment(.set(let created)) in try await session.append([.attachment(.set(copy))])
+      where comment != nil {
+        commands.append(.setComment(Comment(objectID: created.id, subject: .object, text: comment)))
+      }
+    }
     for (index, source) in parts.indexes {
       func number(_ column: Int) -> Int { table.columnNumber(source.columns[column - 1].name) ?? 0 }
       var options = index.options
@@ -186,7 +200,7 @@ extension DefinitionCommands {
         .setComment(
           Comment(objectID: id, subject: .column(table.attributeNumber(ofColumn: number)), text: comment)))
     }
-    try await session.append(commands)
+    if !commands.isEmpty { try await session.append(commands) }
   }
 }
 
@@ -194,6 +208,7 @@ extension DefinitionCommands {
 struct TableParts {
   var indexes: [(index: IndexDefinition, source: TableDefinition)] = []
   var comments: [(column: String, text: String)] = []
+  var statistics: [(source: Attachment, comment: String?)] = []
   var parents: [TableDefinition] = []
   /// The columns that only its parents declare.
   var inherited: [String] = []

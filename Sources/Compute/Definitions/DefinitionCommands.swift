@@ -97,6 +97,7 @@ struct DefinitionCommands {
     case .routine(let statement): try await RoutineCommands(session: session).run(statement, text: command.text)
     case .attachment(let statement): try await AttachmentCommands(session: session).run(statement, text: command.text)
     case .publication(let statement): try await PublicationCommands(session: session, text: command.text).run(statement)
+    case .statistics(let statement): try await StatisticsCommands(session: session, statement: statement).run()
     case .storeSetting(let role, let database, let change):
       try await storeSetting(change, role: role, database: database)
     case .comment(let statement): try await comment(statement, text: command.text)
@@ -141,6 +142,7 @@ struct DefinitionCommands {
     case .routine(let statement): statement.commandName
     case .attachment(let statement): statement.commandName
     case .publication(let statement): statement.commandName
+    case .statistics(let statement): statement.commandName
     case .storeSetting(let role, let database, _):
       role != nil ? "ALTER ROLE" : database != nil ? "ALTER DATABASE" : "ALTER SYSTEM"
     case .createDatabase: "CREATE DATABASE"

@@ -40,16 +40,22 @@ struct OwnedObjects {
       (type.ownerID, type.version) = (heir, type.version &+ 1)
       return .type(.replace(type))
     }
-    let handed = publications.map { old -> Command in
-      var publication = old
-      publication.dependencies = [heir]
-      return .attachment(.set(publication))
+    let handed = (publications + statistics).map { old -> Command in
+      var new = old
+      if old.publication == nil { new.statisticsObject?.ownerID = heir } else { new.dependencies = [heir] }
+      return .attachment(.set(new))
     }
     if !(commands + handed).isEmpty { try await session.append(commands + handed) }
   }
 
   private var publications: [Attachment] {
     Publications(of: session.databaseID, image).all.filter { $0.dependencies.contains(where: roles.contains) }
+  }
+
+  private var statistics: [Attachment] {
+    image.allAttachments.filter {
+      $0.statisticsObject.map { roles.contains($0.ownerID) && image.schemas[$0.schemaID] != nil } == true
+    }
   }
 
   /// Also revokes what the roles were granted, and takes them out of policies. All of it is atomic.
@@ -66,6 +72,7 @@ struct OwnedObjects {
         try take(.attachment(.drop(part.id, parentID: part.parentID)))
       }
     }
+    for object in statistics { try take(.attachment(.drop(object.id, parentID: object.parentID))) }
     let before = rest
     // They may need each other in any order, so each goes with CASCADE; what else that takes is checked afterwards.
     for id in ids.filter({ image.relation($0) != nil }) + ids where rest.privilegeTarget(id) != nil && !isKept(id) {

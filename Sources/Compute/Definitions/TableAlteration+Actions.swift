@@ -165,8 +165,9 @@ extension TableAlteration {
     if isCascade {
       self.isCascade = true
       try dropReferences(toColumn: name)
-      try add(attachments(using: name).map { .attachment(.drop($0.id, parentID: $0.parentID)) })
     }
+    let attached = attachments(using: name).filter { isCascade || $0.statisticsObject != nil }
+    if !attached.isEmpty { try add(attached.map { .attachment(.drop($0.id, parentID: $0.parentID)) }) }
     // Checks that read the column go with it.
     let image = after
     for member in image.family(of: id) {

@@ -17,6 +17,7 @@ extension TableAlteration {
     return attachments(using: column).filter { $0.rule == nil && after.mysqlOrder(of: $0) == nil }.map { old in
       var attachment = old
       attachment.columns = renamed(old.columns)
+      if let object = old.statisticsObject { attachment.statisticsObject?.columns = renamed(object.columns) }
       if var trigger = old.trigger {
         trigger.columns = renamed(trigger.columns)
         if Trigger.builtIns.values.contains(trigger.functionID.rawValue) {

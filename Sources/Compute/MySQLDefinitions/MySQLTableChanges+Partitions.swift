@@ -207,7 +207,10 @@ extension MySQLTableChanges {
   /// What gives a copy of the table its owner, privileges, triggers and policies.
   private func commands(passingTo copy: TableDefinition) -> [Command] {
     var commands: [Command] = copy.ownerID == table.ownerID ? [] : [.alterObject(copy.id, .owner(table.ownerID))]
-    for var attachment in session.image.attachments[table.id] ?? [] where !attachment.isInternal {
+    for var attachment in session.image.attachments[table.id] ?? [] where !attachment.isInternal || attachment.isObject
+    {
+      // Its name must be free in the schema.
+      if attachment.statisticsObject != nil { commands.append(.attachment(.drop(attachment.id, parentID: table.id))) }
       (attachment.id, attachment.parentID) = (ObjectID(rawValue: 0), copy.id)
       commands.append(.attachment(.set(attachment)))
     }

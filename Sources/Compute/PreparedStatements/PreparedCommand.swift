@@ -99,7 +99,8 @@ extension PreparedCommand {
     case .createTable, .alterTable, .alterObject, .createIndex, .createSequence, .alterSequence, .createView,
       .createSchema, .createDatabase, .createTableAs, .refresh, .type, .createExtension, .comment, .drop, .truncate,
       .createRole,
-      .alterRole, .dropRole, .grant, .dropOwned, .reassignOwned, .routine, .attachment, .publication, .storeSetting:
+      .alterRole, .dropRole, .grant, .dropOwned, .reassignOwned, .routine, .attachment, .publication, .statistics,
+      .storeSetting:
       .definition
     case .transaction: .transaction
     case nil, .call, .block, .listen, .unlisten, .notify, .explain, .set, .reset, .setTransaction, .resetAll, .show,

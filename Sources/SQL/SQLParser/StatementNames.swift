@@ -36,7 +36,7 @@ extension TreeBuilder {
     "CheckPointStmt": "CHECKPOINT", "ClosePortalStmt": "CLOSE", "ClusterStmt": "CLUSTER",
     "CompositeTypeStmt": "CREATE TYPE", "ConstraintsSetStmt": "SET CONSTRAINTS", "CreateDomainStmt": "CREATE DOMAIN",
     "CreateEnumStmt": "CREATE TYPE", "CreateExtensionStmt": "CREATE EXTENSION", "CreatePLangStmt": "CREATE LANGUAGE",
-    "CreateRangeStmt": "CREATE TYPE", "CreateStatsStmt": "CREATE STATISTICS", "CreateTrigStmt": "CREATE TRIGGER",
+    "CreateRangeStmt": "CREATE TYPE", "CreateTrigStmt": "CREATE TRIGGER",
     "DeclareCursorStmt": "DECLARE CURSOR", "DoStmt": "DO",
     "DropOwnedStmt": "DROP OWNED", "ListenStmt": "LISTEN", "LoadStmt": "LOAD",
     "MergeStmt": "MERGE", "NotifyStmt": "NOTIFY", "ReassignOwnedStmt": "REASSIGN OWNED",

@@ -29,6 +29,7 @@ extension TreeBuilder {
     case "DeallocateStmt": return .deallocate(name: body.optionalString("name"))
     default:
       if let statement = try publicationStatement(type, body) { return .publication(statement) }
+      if let statement = try statisticsStatement(type, body) { return .statistics(statement) }
       if let statement = try routineStatement(type, body) { return statement }
       if let statement = try definition(type, body) { return statement }
       if let statement = try session(type, body) { return statement }

@@ -38,6 +38,7 @@ package struct LikeClause: Sendable, Hashable {
     package static let generated = Inclusions(rawValue: 16)
     package static let identity = Inclusions(rawValue: 32)
     package static let indexes = Inclusions(rawValue: 64)
+    package static let statistics = Inclusions(rawValue: 128)
   }
   package var table: RelationName
   package var inclusions: Inclusions

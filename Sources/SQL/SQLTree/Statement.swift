@@ -11,6 +11,7 @@ package indirect enum Statement: Sendable, Hashable {
   case routine(RoutineStatement)
   case attachment(AttachmentStatement)
   case publication(PublicationStatement)
+  case statistics(StatisticsStatement)
   /// ALTER ROLE, ALTER DATABASE or (without both) ALTER SYSTEM, with a SET or RESET.
   case storeSetting(role: String?, database: String?, Statement)
   case listen(String)

@@ -91,6 +91,7 @@ extension CatalogView {
       "pg_available_extensions": { PostgresCatalog($0).availableExtensions() },
       "pg_available_extension_versions": { PostgresCatalog($0).extensionVersions() },
       "pg_trigger": { PostgresCatalog($0).triggerRows() },
+      "pg_statistic_ext": { view in view.attachments.compactMap { StatisticsEntry($0.id.rawValue, view)?.row } },
       "pg_policy": { PostgresCatalog($0).policyRows() },
       "pg_policies": { PostgresCatalog($0).policiesView() },
       "pg_publication": { PostgresCatalog($0).publicationRows() },

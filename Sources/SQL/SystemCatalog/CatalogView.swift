@@ -79,6 +79,7 @@ package struct CatalogView: Sendable {
     if image.roles[id] != nil { return CatalogOID.roleCatalog }
     if image.types[id] != nil { return CatalogOID.typeCatalog }
     if let attachment = image.attachments.values.joined().first(where: { $0.id == id }) {
+      if attachment.statisticsObject != nil { return CatalogOID.statisticsCatalog }
       return attachment.rule != nil ? CatalogOID.ruleCatalog : CatalogOID.catalogs["pg_" + attachment.kind] ?? 0
     }
     if let function = image.functions[id], !function.isRoutine {

@@ -210,6 +210,13 @@ struct DescriberTests {
         { $0.check = "x" },
       ]
     ) { describe(.policy(attachment, $0)) }
+    check(
+      StatisticsObject(schemaID: attachment.parentID, ownerID: attachment.parentID),
+      [
+        { $0.schemaID = ObjectID(rawValue: 99) }, { $0.ownerID = ObjectID(rawValue: 99) }, { $0.kinds = ["mcv"] },
+        { $0.columns = ["a"] }, { $0.expressions = ["a + 1"] }, { $0.target = 5 },
+      ]
+    ) { describe(.statistics(attachment, $0)) }
     check(Publication(), [{ $0.actions = [] }, { $0.hasAllTables = true }, { $0.usesPartitionRoot = true }]) {
       describe(.publication(attachment, $0))
     }

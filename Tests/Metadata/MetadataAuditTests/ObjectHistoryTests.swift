@@ -182,7 +182,7 @@ struct ObjectHistoryTests {
     #expect(
       refusal("tabel", "t")
         == "'tabel' is no kind of object, did you mean table?: KIND NAME, where KIND is one of table, index, sequence, view, "
-        + "schema, database, role, shard, node, tablet, migration, setting, topic, cluster, function, type, trigger, policy, extension, publication, slot, import."
+        + "schema, database, role, shard, node, tablet, migration, setting, topic, cluster, function, type, trigger, policy, extension, publication, slot, import, statistics."
     )
     #expect(refusal("table") == "Name the table: table NAME.")
     #expect(

@@ -3,7 +3,8 @@ import { count, empty, fields, h, heading, notice, rate, section, size, table, t
 import { records } from "./events.js";
 
 const KINDS = { table: "tables", view: "views", index: "indexes", sequence: "sequences", function: "functions", type: "types",
-  trigger: "triggers", policy: "policies", extension: "extensions", schema: "schemas", database: "databases", role: "roles", setting: "settings",
+  trigger: "triggers", policy: "policies", statistics: "statistics objects",
+  extension: "extensions", schema: "schemas", database: "databases", role: "roles", setting: "settings",
   publication: "publications", slot: "slots", import: "imports" };
 const PAGE = 50;
 const figure = (text) => h("span.number", text);

@@ -1,4 +1,5 @@
-/// A trigger, rule, policy, publication, property or option of an object, with which it is dropped. Only compute nodes act on it.
+/// A trigger, rule, policy, publication, statistics object, property or option of an object, with which it is dropped.
+/// Only compute nodes act on it.
 package struct Attachment: Sendable, Hashable {
   package enum Content: Sendable, Hashable {
     case trigger(Trigger)
@@ -8,6 +9,7 @@ package struct Attachment: Sendable, Hashable {
     case option(String)
     case publication(Publication)
     case membership(Publication.Membership)
+    case statisticsObject(StatisticsObject)
   }
 
   /// The groups of attachments that have events of their own, such as `RowSecuritySet` and `RowSecurityDropped`.
@@ -54,7 +56,7 @@ package struct Attachment: Sendable, Hashable {
   package var property: Property? { if case .property(let value) = content { value } else { nil } }
   package var isStatistics: Bool { topic == .statistics }
   /// Whether it changes only how fast statements run.
-  package var isInternal: Bool { isStatistics || globalIndex != nil }
+  package var isInternal: Bool { isStatistics || globalIndex != nil || statisticsObject != nil }
   package var option: String? { if case .option(let value) = content { value } else { nil } }
 
   /// Whether SQL creates and drops it by name, unlike a property or an option.
@@ -62,7 +64,7 @@ package struct Attachment: Sendable, Hashable {
 
   package var topic: Topic? {
     switch content {
-    case .trigger, .policy, .option: nil
+    case .trigger, .policy, .option, .statisticsObject: nil
     case .publication: .publication
     case .membership: .publicationMember
     case .property(.rowSecurity): .rowSecurity
@@ -77,6 +79,7 @@ package struct Attachment: Sendable, Hashable {
     switch content {
     case .trigger: rule == nil ? "trigger" : "rule"
     case .policy: "policy"
+    case .statisticsObject: "statistics object"
     case .property, .option: "option"
     case .publication, .membership: "publication"
     }

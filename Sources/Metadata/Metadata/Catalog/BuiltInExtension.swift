@@ -10,6 +10,7 @@ package struct BuiltInExtension: Sendable {
     ("btree_gin", "1.3", "plain types in GIN indexes"),
     ("btree_gist", "1.7", "plain types in GiST indexes and exclusion constraints"),
     ("citext", "1.6", "text without letter case"),
+    ("fuzzystrmatch", "1.1", "edit distances and phonetic codes"),
     ("hstore", "1.8", "pairs of keys and values"), ("ltree", "1.2", "paths in a tree"),
     ("pg_stat_statements", "1.10", "statistics of statements"),
     ("pg_trgm", "1.6", "similar texts, by trigrams"), ("pgcrypto", "1.3", "digests and random bytes"),

@@ -14,6 +14,7 @@ package indirect enum CatalogObject: Sendable, Equatable {
   case trigger(Attachment, Trigger)
   case policy(Attachment, Policy)
   case publication(Attachment, Publication)
+  case statistics(Attachment, StatisticsObject)
 
   package var id: ObjectID { header.id }
   package var kind: ObjectKind { header.kind }
@@ -36,6 +37,7 @@ package indirect enum CatalogObject: Sendable, Equatable {
     case .extension(let one): (.extension, one.id, one.name, one.schemaID, one.ownerID)
     case .trigger(let one, _): (.trigger, one.id, one.name, nil, nil)
     case .policy(let one, _): (.policy, one.id, one.name, nil, nil)
+    case .statistics(let one, let object): (.statistics, one.id, one.name, object.schemaID, object.ownerID)
     case .publication(let one, _): (.publication, one.id, one.name, nil, one.dependencies.first)
     }
   }
@@ -49,6 +51,7 @@ extension CatalogObject {
     case .trigger(let trigger): self = .trigger(attachment, trigger)
     case .policy(let policy): self = .policy(attachment, policy)
     case .publication(let publication): self = .publication(attachment, publication)
+    case .statisticsObject(let object): self = .statistics(attachment, object)
     case .property, .option, .membership: return nil
     }
   }
@@ -68,7 +71,7 @@ extension CatalogObject {
     return image.parts.attachments[id].flatMap(CatalogObject.init)
   }
 
-  /// The triggers, rules and policies of a relation, or the publications of a database.
+  /// The triggers, rules, policies and statistics objects of a relation, or the publications of a database.
   package func attached(in image: Image) -> [CatalogObject] {
     (image.attachments[id] ?? []).compactMap(CatalogObject.init)
   }
@@ -87,7 +90,7 @@ extension CatalogObject {
     case .function: ids = Array(image.functions.keys)
     case .type: ids = Array(image.types.keys)
     case .extension: ids = Array(image.extensions.keys)
-    case .trigger, .policy, .publication:
+    case .trigger, .policy, .publication, .statistics:
       return image.attachments.values.joined().compactMap(CatalogObject.init).filter { $0.kind == kind }
         .sorted { $0.id < $1.id }
     case .cluster, .setting, .topic, .node, .shard, .tablet, .migration, .slot, .import: return []

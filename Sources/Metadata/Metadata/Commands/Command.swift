@@ -107,6 +107,8 @@ extension Command {
       (FeatureLevel.streams, "publications")
     case .attachment(.set(let attachment)) where attachment.property == .unlogged:
       (FeatureLevel.orderedChanges, "unlogged tables")
+    case .attachment(.set(let attachment)) where attachment.statisticsObject != nil:
+      (FeatureLevel.statisticsObjects, "statistics objects")
     case .attachment: (FeatureLevel.routines, "triggers, policies and such options")
     case .function(.create(let function, _)) where !function.traits.isEmpty,
       .function(.alter(let function)) where !function.traits.isEmpty:

@@ -21,7 +21,7 @@ package indirect enum ObjectFact: Sendable {
     case .property(let property): self = .property(property)
     case .option(let value): self = .viewOption(name: attachment.name, value: value)
     case .membership(let membership): self = .published(by: attachment.name, membership)
-    case .trigger, .policy, .publication: return nil
+    case .trigger, .policy, .publication, .statisticsObject: return nil
     }
   }
 }

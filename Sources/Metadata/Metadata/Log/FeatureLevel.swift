@@ -85,6 +85,10 @@ package enum FeatureLevel {
   package static let mysqlOrders: UInt32 = 23
   /// The catalog records the whole names that MySQL's dialect has truncated.
   package static let wholeNames: UInt32 = 23
+  /// CREATE STATISTICS.
+  package static let statisticsObjects: UInt32 = 23
+  /// The functions of the extension `fuzzystrmatch`.
+  package static let fuzzyMatching: UInt32 = 23
   /// Foreign keys, as parts of tables.
   package static let foreignKeys: UInt32 = 4
   /// Definitions that take effect with the commit of a transaction (`TransactionDefinitions`).

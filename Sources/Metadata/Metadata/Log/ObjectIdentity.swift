@@ -1,14 +1,16 @@
 /// The kinds of object that an operator can query.
 package enum ObjectKind: String, Sendable, Hashable, CaseIterable {
   case table, index, sequence, view, schema, database, role, shard, node, tablet, migration, setting, topic, cluster
-  case function, type, trigger, policy, `extension`, publication, slot, `import`
+  case function, type, trigger, policy, `extension`, publication, slot, `import`, statistics
 
-  package var isInSchema: Bool { [.table, .index, .sequence, .view, .function, .type].contains(self) }
+  package var isInSchema: Bool { [.table, .index, .sequence, .view, .function, .type, .statistics].contains(self) }
 
   /// Whether it is a part of a table or view.
   package var isAttached: Bool { self == .trigger || self == .policy }
 
-  package var plural: String { self == .index ? "indexes" : self == .policy ? "policies" : rawValue + "s" }
+  package var plural: String {
+    [.index: "indexes", .policy: "policies", .statistics: "statistics"][self] ?? rawValue + "s"
+  }
 }
 
 /// An object's id, of any kind. Ids are never reused: an object that is created again gets a new one.
@@ -42,7 +44,7 @@ extension ObjectIdentity: CustomStringConvertible {
       case .node: UInt64(text).map { .node(NodeID(rawValue: $0)) }
       case .shard: UInt32(text).map { .shard(ShardID(rawValue: $0)) }
       case .table, .index, .sequence, .view, .schema, .database, .role, .function, .type, .trigger, .policy, .extension,
-        .publication:
+        .publication, .statistics:
         UInt32(text).map { .object(ObjectID(rawValue: $0)) }
       }
     guard let identity else { return nil }

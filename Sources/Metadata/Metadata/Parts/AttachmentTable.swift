@@ -92,6 +92,7 @@ package enum AttachmentChange: Sendable, Hashable {
       switch attachment.content {
       case .property(.globalIndex): FeatureLevel.scaling
       case .property(.unlogged): FeatureLevel.orderedChanges
+      case .statisticsObject: FeatureLevel.statisticsObjects
       case _ where topic != nil: FeatureLevel.typedProperties
       case .publication, .membership: FeatureLevel.streams
       case .trigger where attachment.rule != nil: FeatureLevel.applications
@@ -111,6 +112,8 @@ package enum AttachmentChange: Sendable, Hashable {
       case .trigger: .redefines(DefinedObject(.trigger, own, part.name, in: parentID, owners: [parent]))
       case .policy: .redefines(DefinedObject(.policy, own, part.name, in: parentID, owners: [parent]))
       case .publication: .redefines(DefinedObject(.publication, own, part.name, owners: [parent]))
+      case .statisticsObject(let object):
+        .redefines(DefinedObject(.statistics, own, part.name, in: object.schemaID, owners: [parent]))
       case .membership, .property, .option: .concerns([parent])
       }
     }

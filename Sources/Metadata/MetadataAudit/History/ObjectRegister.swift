@@ -216,5 +216,5 @@ extension ObjectKind {
   fileprivate var beginsByUse: Bool { endsWithOwner || [.setting, .topic, .slot, .import].contains(self) }
 
   /// Whether dropping its table or database drops it without an event.
-  fileprivate var endsWithOwner: Bool { isAttached || self == .publication }
+  fileprivate var endsWithOwner: Bool { isAttached || self == .publication || self == .statistics }
 }

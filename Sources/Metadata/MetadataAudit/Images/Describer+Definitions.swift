@@ -34,6 +34,11 @@ extension Describer {
       return head + [Field("table", names.qualified(attachment.parentID))] + fields(trigger)
     case .policy(let attachment, let policy):
       return head + [Field("table", names.qualified(attachment.parentID))] + fields(policy)
+    case .statistics(let attachment, let object):
+      return head + [
+        Field("table", names.qualified(attachment.parentID)), Field("on", object.columns + object.expressions),
+        Field("kinds", object.kinds), Field("target", object.target < 0 ? "default" : "\(object.target)"),
+      ]
     case .publication(let attachment, let publication):
       return head + [Field("database", names.name(attachment.parentID))] + fields(publication)
     }

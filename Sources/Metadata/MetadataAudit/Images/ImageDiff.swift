@@ -80,7 +80,7 @@ package struct ImageDiff: Sendable, Equatable, Codable {
   private static let order: [ObjectKind] = [
     .cluster, .setting, .topic, .node, .shard, .database, .schema, .role, .table, .index, .sequence, .view, .type,
     .extension,
-    .function, .trigger, .policy, .publication, .tablet, .migration, .slot, .import,
+    .function, .trigger, .policy, .publication, .statistics, .tablet, .migration, .slot, .import,
   ]
 
   private static func rank(of object: ObjectDescription) -> (Int, UInt64, String) {

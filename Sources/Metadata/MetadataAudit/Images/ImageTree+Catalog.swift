@@ -92,7 +92,7 @@ extension ImageTree {
       case .domain(let domain): [ImageEntry("base", .text(image.described(domain.base).displayName))]
       case .composite(let attributes): [ImageEntry("attributes", .list(attributes.map(\.name)))]
       }
-    case .database, .schema, .function, .extension, .trigger, .policy, .publication: []
+    case .database, .schema, .function, .extension, .trigger, .policy, .publication, .statistics: []
     }
   }
 

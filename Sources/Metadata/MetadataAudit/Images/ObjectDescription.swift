@@ -42,7 +42,7 @@ extension Image {
     case .slot: streams.slots.keys.sorted().map { .slot($0) }
     case .import: streams.imports.keys.sorted().map { .import($0) }
     case .database, .schema, .role, .table, .index, .sequence, .view, .function, .type, .extension, .trigger, .policy,
-      .publication:
+      .publication, .statistics:
       CatalogObject.all(kind, in: self).map { .object($0.id) }
     }
   }
@@ -73,7 +73,8 @@ extension Image {
     case .function: functions.count
     case .type: types.count
     case .extension: extensions.count
-    case .trigger, .policy, .publication: attachments.values.joined().count { CatalogObject($0)?.kind == kind }
+    case .trigger, .policy, .publication, .statistics:
+      attachments.values.joined().count { CatalogObject($0)?.kind == kind }
     case .slot: streams.slots.count
     case .import: streams.imports.count
     }

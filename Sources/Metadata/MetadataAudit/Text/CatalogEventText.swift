@@ -95,7 +95,7 @@ struct CatalogEventText {
     case .function:
       phrase = " returns \(take("returns set") == "true" ? "setof " : "")\(take("result")) as \(take("body"))"
     case .type(let type): phrase = (type.kindName == "domain" ? " of " : ": ") + rest.removeFirst().value
-    case .database, .schema, .extension, .trigger, .policy, .publication: phrase = ""
+    case .database, .schema, .extension, .trigger, .policy, .publication, .statistics: phrase = ""
     }
     return phrase + rest.filter { !$0.value.isEmpty }.map { "; \($0.name): \($0.value)" }.joined()
   }

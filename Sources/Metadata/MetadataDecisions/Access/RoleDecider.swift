@@ -64,7 +64,7 @@ struct RoleDecider {
     let owned =
       ownedObjects(id).map { "owner of \($0)" } + PrivilegeDecider(decision).grantedObjects(id)
       + decision.image.allAttachments.filter { $0.dependencies.contains(id) }.map {
-        "target of \(decision.description($0))"
+        "\($0.statisticsObject == nil ? "target" : "owner") of \(decision.description($0))"
       }
     guard owned.isEmpty else {
       throw Rejection(

@@ -43,7 +43,9 @@ struct AttachmentDecider {
         .programLimitExceeded,
         "an object has at most 1000 triggers, policies and options, and an option at most 8192 bytes")
     }
-    if let known = decision.image.attachment(draft.kind, named: draft.name, of: attachment.parentID),
+    if let object = draft.statisticsObject {
+      attachment.name = try name(of: draft, object)
+    } else if let known = decision.image.attachment(draft.kind, named: draft.name, of: attachment.parentID),
       known.id != draft.id
     {
       guard !draft.isObject else {
@@ -58,6 +60,17 @@ struct AttachmentDecider {
     if siblings.first(where: { $0.id == attachment.id })?.written(at: level) != attachment {
       decision.emit(.attachment(.set(attachment)))
     }
+  }
+
+  /// A name that is free in the schema. A copy by CREATE TABLE … LIKE comes without one.
+  private func name(of draft: Attachment, _ object: StatisticsObject) throws(Rejection) -> String {
+    let taken = decision.image.statisticsObjects(in: object.schemaID).filter { $0.id != draft.id }.map(\.name)
+    guard !taken.contains(draft.name) else {
+      throw Rejection(.duplicateObject, "statistics object \"\(draft.name)\" already exists")
+    }
+    guard draft.name.isEmpty else { return draft.name }
+    let keys = (object.columns + object.expressions.map { _ in "expr" }).joined(separator: "_")
+    return decision.chosenName(decision.image.tables[draft.parentID]?.name ?? "", keys, "stat") { taken.contains($0) }
   }
 
   /// It may have been created by the same request.

@@ -56,6 +56,7 @@ struct DropDecider {
     if !independent.isEmpty { try drop(independent.map(\.id), true) }
     try FunctionDecider(decision).dropFunctions(functions.map(\.id), true)
     if !types.isEmpty { try TypeDecider(decision).dropTypes(types.map(\.id), true) }
+    try AttachmentDecider(decision).dropRoutines(needing: [id], "schema \(name)", isCascade)
     for installed in decision.image.extensions.values.sorted(by: { $0.id < $1.id }) where installed.schemaID == id {
       decision.emit(.type(.extensionDropped(installed.id)))
     }

@@ -75,6 +75,9 @@ extension ObjectDecider {
       case .membership(var membership):
         renew(&membership.filter)
         attachment.content = .membership(membership)
+      case .statisticsObject(var object):
+        for place in object.expressions.indices { renew(&object.expressions[place]) }
+        attachment.statisticsObject = object
       case .publication, .property, .option: break
       }
       if attachment != old { decision.emit(.attachment(.set(attachment.written(at: image.featureLevel)))) }

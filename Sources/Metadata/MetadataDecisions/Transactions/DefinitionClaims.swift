@@ -102,6 +102,9 @@ struct DefinitionClaims {
         changed.insert(change.parentID)
       }
       needed.formUnion(given?.dependencies ?? [])
+      if let given, let object = given.statisticsObject {
+        names.insert(Name(schemaID: object.schemaID, name: "\(given.kind) \(given.name)"))
+      }
     case .type(let event): changed.insert(event.objectID)
     case .clusterCreated, .featureLevelRaised, .settingChanged, .clusterRestored, .nodeRegistered, .nodeAddressChanged,
       .nodeRemoved, .node, .shardCreated, .replicaAdded, .replicaRemoved, .shard, .databaseCreated, .databaseAltered,

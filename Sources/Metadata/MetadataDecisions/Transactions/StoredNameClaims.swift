@@ -122,6 +122,7 @@ extension Attachment {
     case .policy(let policy): [policy.condition, policy.check]
     case .property(.viewDefault(_, let expression)): [expression]
     case .membership(let membership): [membership.filter]
+    case .statisticsObject(let object): object.expressions
     case .publication, .property, .option: []
     }
   }

@@ -64,6 +64,12 @@ extension Attachment {
       attachment.content = .publication(publication)
     case .membership(let given):
       attachment.content = .membership(.init(attributes: given.attributes.map(Int.init), filter: given.filter))
+    case .statisticsObject(let given):
+      var object = StatisticsObject(
+        schemaID: ObjectID(rawValue: given.schemaID), ownerID: ObjectID(rawValue: given.ownerID))
+      (object.kinds, object.target) = (given.kinds, given.target)
+      (object.columns, object.expressions) = (given.columns, given.expressions)
+      attachment.content = .statisticsObject(object)
     case .property(let given):
       let property = try Property(wire: given)
       (attachment.name, attachment.content, attachment.isTyped) = (property.name, .property(property), true)
@@ -89,6 +95,11 @@ extension Attachment {
       case .membership(let membership):
         $0.membership = .with {
           ($0.attributes, $0.filter) = (membership.attributes.map { UInt32(clamping: $0) }, membership.filter)
+        }
+      case .statisticsObject(let object):
+        $0.statisticsObject = .with {
+          ($0.schemaID, $0.ownerID, $0.target) = (object.schemaID.rawValue, object.ownerID.rawValue, object.target)
+          ($0.kinds, $0.columns, $0.expressions) = (object.kinds, object.columns, object.expressions)
         }
       case .trigger(let trigger):
         $0.trigger = .with {

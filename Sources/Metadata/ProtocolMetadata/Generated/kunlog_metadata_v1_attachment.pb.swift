@@ -83,6 +83,14 @@ package nonisolated struct Kunlog_Metadata_V1_Attachment: Sendable {
     set {content = .property(newValue)}
   }
 
+  package var statisticsObject: Kunlog_Metadata_V1_Attachment.StatisticsObject {
+    get {
+      if case .statisticsObject(let v)? = content {return v}
+      return Kunlog_Metadata_V1_Attachment.StatisticsObject()
+    }
+    set {content = .statisticsObject(newValue)}
+  }
+
   /// Other objects, and columns of the parent, that it needs.
   package var dependencies: [UInt32] = []
 
@@ -98,6 +106,7 @@ package nonisolated struct Kunlog_Metadata_V1_Attachment: Sendable {
     case publication(Kunlog_Metadata_V1_Attachment.Publication)
     case membership(Kunlog_Metadata_V1_Attachment.Membership)
     case property(Kunlog_Metadata_V1_Property)
+    case statisticsObject(Kunlog_Metadata_V1_Attachment.StatisticsObject)
 
   }
 
@@ -195,6 +204,32 @@ package nonisolated struct Kunlog_Metadata_V1_Attachment: Sendable {
     package init() {}
   }
 
+  /// CREATE STATISTICS. Since feature level 23.
+  package nonisolated struct StatisticsObject: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var schemaID: UInt32 = 0
+
+    package var ownerID: UInt32 = 0
+
+    /// Of ndistinct, dependencies and mcv.
+    package var kinds: [String] = []
+
+    package var columns: [String] = []
+
+    /// SQL texts.
+    package var expressions: [String] = []
+
+    /// -1: the default.
+    package var target: Int32 = 0
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+  }
+
   package init() {}
 }
 
@@ -218,7 +253,7 @@ fileprivate nonisolated let _protobuf_package = "kunlog.metadata.v1"
 
 nonisolated extension Kunlog_Metadata_V1_Attachment: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Attachment"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{3}parent_id\0\u{1}name\0\u{1}trigger\0\u{1}policy\0\u{1}option\0\u{1}dependencies\0\u{1}columns\0\u{1}publication\0\u{1}membership\0\u{1}property\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{3}parent_id\0\u{1}name\0\u{1}trigger\0\u{1}policy\0\u{1}option\0\u{1}dependencies\0\u{1}columns\0\u{1}publication\0\u{1}membership\0\u{1}property\0\u{3}statistics_object\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -304,6 +339,19 @@ nonisolated extension Kunlog_Metadata_V1_Attachment: SwiftProtobuf.Message, Swif
           self.content = .property(v)
         }
       }()
+      case 12: try {
+        var v: Kunlog_Metadata_V1_Attachment.StatisticsObject?
+        var hadOneofValue = false
+        if let current = self.content {
+          hadOneofValue = true
+          if case .statisticsObject(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.content = .statisticsObject(v)
+        }
+      }()
       default: break
       }
     }
@@ -356,6 +404,10 @@ nonisolated extension Kunlog_Metadata_V1_Attachment: SwiftProtobuf.Message, Swif
     case .property?: try {
       guard case .property(let v)? = self.content else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 11)
+    }()
+    case .statisticsObject?: try {
+      guard case .statisticsObject(let v)? = self.content else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 12)
     }()
     default: break
     }
@@ -574,6 +626,61 @@ nonisolated extension Kunlog_Metadata_V1_Attachment.Membership: SwiftProtobuf.Me
   package static func ==(lhs: Kunlog_Metadata_V1_Attachment.Membership, rhs: Kunlog_Metadata_V1_Attachment.Membership) -> Bool {
     if lhs.attributes != rhs.attributes {return false}
     if lhs.filter != rhs.filter {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Metadata_V1_Attachment.StatisticsObject: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = Kunlog_Metadata_V1_Attachment.protoMessageName + ".StatisticsObject"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}schema_id\0\u{3}owner_id\0\u{1}kinds\0\u{1}columns\0\u{1}expressions\0\u{1}target\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt32Field(value: &self.schemaID) }()
+      case 2: try { try decoder.decodeSingularUInt32Field(value: &self.ownerID) }()
+      case 3: try { try decoder.decodeRepeatedStringField(value: &self.kinds) }()
+      case 4: try { try decoder.decodeRepeatedStringField(value: &self.columns) }()
+      case 5: try { try decoder.decodeRepeatedStringField(value: &self.expressions) }()
+      case 6: try { try decoder.decodeSingularSInt32Field(value: &self.target) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.schemaID != 0 {
+      try visitor.visitSingularUInt32Field(value: self.schemaID, fieldNumber: 1)
+    }
+    if self.ownerID != 0 {
+      try visitor.visitSingularUInt32Field(value: self.ownerID, fieldNumber: 2)
+    }
+    if !self.kinds.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.kinds, fieldNumber: 3)
+    }
+    if !self.columns.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.columns, fieldNumber: 4)
+    }
+    if !self.expressions.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.expressions, fieldNumber: 5)
+    }
+    if self.target != 0 {
+      try visitor.visitSingularSInt32Field(value: self.target, fieldNumber: 6)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Metadata_V1_Attachment.StatisticsObject, rhs: Kunlog_Metadata_V1_Attachment.StatisticsObject) -> Bool {
+    if lhs.schemaID != rhs.schemaID {return false}
+    if lhs.ownerID != rhs.ownerID {return false}
+    if lhs.kinds != rhs.kinds {return false}
+    if lhs.columns != rhs.columns {return false}
+    if lhs.expressions != rhs.expressions {return false}
+    if lhs.target != rhs.target {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -3,9 +3,14 @@ import SQLTypes
 /// PostgreSQL's functions that read the catalog. The target SystemCatalog implements them.
 enum CatalogSignatures {
   /// Their signatures, for `FunctionCatalog.standard`. See `FunctionTableReader` for the format.
-  static let all: [FunctionSignature] = (table.split(separator: "\n") + PrivilegeQuestion.signatures).map {
+  static let all: [FunctionSignature] = (table.split(separator: "\n") + PrivilegeQuestion.signatures + later).map {
     FunctionTableReader.signature(.function, $0)
   }
+
+  /// These come last, so that the others keep their oids.
+  private static let later: [Substring] = [
+    "pg_get_statisticsobjdef oid => text stable pg_catalog_statistics_definition"
+  ]
 
   private static let table = """
     pg_get_userbyid oid => name stable pg_catalog_get_userbyid
@@ -36,7 +41,7 @@ enum CatalogSignatures {
     pg_get_ruledef oid bool => text stable pg_catalog_get_ruledef
     pg_get_triggerdef oid => text stable pg_catalog_get_triggerdef
     pg_get_triggerdef oid bool => text stable pg_catalog_get_triggerdef
-    pg_get_statisticsobjdef_columns oid => text stable NULL
+    pg_get_statisticsobjdef_columns oid => text stable pg_catalog_statistics_keys
     pg_get_function_result oid => text stable pg_catalog_get_function_result
     pg_get_function_arguments oid => text stable pg_catalog_get_function_arguments
     pg_get_function_identity_arguments oid => text stable pg_catalog_get_function_identity

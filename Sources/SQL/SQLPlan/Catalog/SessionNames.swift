@@ -41,7 +41,7 @@ package final class SessionNames: Sendable {
   }
 
   /// Schemas searched for unqualified names, `pg_catalog` first.
-  var searchPath: [String] {
+  package var searchPath: [String] {
     let named = session.searchPath.map { $0 == "$user" ? session.user : $0 }
     return (named.contains("pg_catalog") ? named : ["pg_catalog"] + named).filter { schemaOID(named: $0) != 0 }
   }

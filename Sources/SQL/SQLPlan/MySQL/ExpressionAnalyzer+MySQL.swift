@@ -196,7 +196,8 @@ extension ExpressionAnalyzer {
     if let value = try typing.otherCall(name, arguments) { return value }
     guard MySQLFunction.named(name).isEmpty else { return try typing.mysqlFunction(name, arguments) }
     if let value = try storedFunction(call, scope) { return value }
-    return try plainCall(name, catalog.functions(named: name), arguments, call)
+    // MySQL's SOUNDEX gives other codes than PostgreSQL's.
+    return try plainCall(name, name == "soundex" ? [] : catalog.functions(named: name), arguments, call)
   }
 
   /// A call of a function that users have defined, in either dialect; nil if there is none.

@@ -78,9 +78,10 @@ extension ExpressionAnalyzer {
     let matches = known.compactMap { match($0, call, types) }.sorted {
       !$0.candidate.signature.isVariadic && $1.candidate.signature.isVariadic
     }
-    let builtIn =
+    var builtIn =
       isBuiltIn(call.name) && !isProcedure
       ? typing.candidates(catalog.functions(named: call.name.last ?? ""), count: given.count) : []
+    if FuzzySignatures.has(call.name.last), case .one = typing.choose(matches.map(\.candidate), types) { builtIn = [] }
     switch typing.choose(
       matches.map(\.candidate).reduce(builtIn) { known, own in
         // With a schema, the user's function comes first.

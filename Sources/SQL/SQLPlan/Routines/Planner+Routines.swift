@@ -178,17 +178,25 @@ extension Planner {
 
   /// Checks the condition of a policy, or of a trigger's WHEN, and returns it as the catalog keeps it, with what it needs.
   ///
-  /// - Parameter rows: the names by which it may know rows of the table.
-  package func condition(_ text: String, on table: TableDefinition, rows: [String]) throws(SQLError) -> (
-    text: String, columns: [String], dependencies: [ObjectID]
-  ) {
+  /// - Parameters:
+  ///   - rows: the names by which it may know rows of the table.
+  ///   - isValue: it may have any type, but no subquery, as in a statistics object.
+  package func condition(_ text: String, on table: TableDefinition, rows: [String], isValue: Bool = false)
+    throws(SQLError) -> (
+      text: String, columns: [String], dependencies: [ObjectID]
+    )
+  {
     guard !text.isEmpty else { return ("", [], []) }
     let text = try resolvingLiterals(inExpression: text, on: table, rows: rows)
     let (analyzer, scope) = (Analyzer(planner: self, text: nil), Scope(parent: nil))
     (analyzer.clause, analyzer.resolvedNames) = (.whereClause, ResolvedNames())
     let own = rows.map { analyzer.writes.addWritten(table, alias: $0, scope) }
-    _ = try analyzer.typing.coerceToBoolean(
-      analyzer.expressions.analyze(analyzer.parseExpression(text), scope), clause: "the condition", at: -1)
+    let value = try analyzer.expressions.analyze(analyzer.parseExpression(text), scope)
+    if !isValue {
+      _ = try analyzer.typing.coerceToBoolean(value, clause: "the condition", at: -1)
+    } else if value.contains({ if case .subquery = $0 { true } else { false } }) {
+      throw SQLError(.featureNotSupported, "cannot use subquery in statistics expression")
+    }
     guard analyzer.parameterTypes.isEmpty else { throw SQLError(.undefinedParameter, "there is no parameter $1") }
     let read = StoredReferences(analyzer: analyzer, statement: StoredExpression.prefix + text, ownRows: own)
       .ownAttributes

@@ -1,9 +1,9 @@
 import SQLTypes
 import TextSearch
 
-/// Text search, `pg_trgm` and `unaccent`.
+/// Text search, `pg_trgm`, `fuzzystrmatch` and `unaccent`.
 enum TextSearchFunctions {
-  static let all: [ScalarFunction] = documents + vectors + queries + matches + trigrams + rows
+  static let all: [ScalarFunction] = documents + vectors + queries + matches + trigrams + fuzzy + rows
 
   private static let documents: [ScalarFunction] = [
     ScalarFunction("pg_ts_configuration", 0) { _, context throws(SQLError) in
@@ -210,6 +210,23 @@ enum TextSearchFunctions {
       .real(context.conversion.search.threshold(Int(a.integer(0))))
     },
     ScalarFunction("pg_trigrams", 1) { a, _ in .text(ArrayText.text(Trigrams(a.text(0)).texts)) },
+  ]
+
+  // MARK: fuzzystrmatch
+
+  private static let fuzzy: [ScalarFunction] = [
+    ScalarFunction("pg_levenshtein", 6) { a, _ throws(SQLError) in
+      let costs = Levenshtein(insertion: a.integer(2), deletion: a.integer(3), substitution: a.integer(4))
+      return .integer(try costs.distance(from: a.text(0), to: a.text(1), limit: a.integer(5)))
+    },
+    ScalarFunction("pg_soundex", 1) { a, _ in .text(Soundex.code(a.text(0))) },
+    ScalarFunction("pg_soundex_difference", 2) { a, _ in .int(Soundex.similarity(a.text(0), a.text(1))) },
+    ScalarFunction("pg_metaphone", 2) { a, _ throws(SQLError) in
+      .text(try Metaphone.code(a.text(0), length: Int(a.integer(1))))
+    },
+    ScalarFunction("pg_double_metaphone", 2) { a, _ in
+      .text(DoubleMetaphone.code(a.text(0), isAlternate: a.integer(1) == 1))
+    },
   ]
 
   // MARK: Functions that return rows, as arrays of records

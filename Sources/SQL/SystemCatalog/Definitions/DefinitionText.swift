@@ -12,7 +12,7 @@ struct DefinitionText: CatalogPart {
   /// For a script, whose definitions must read back unchanged.
   init(reloadable objects: CatalogView) { (self.objects, keepsInLists) = (objects, true) }
 
-  private var reader: DefinitionReader {
+  var reader: DefinitionReader {
     DefinitionReader(names: names, keepsInLists: keepsInLists, parse: objects.parse)
   }
 
@@ -115,7 +115,7 @@ struct DefinitionText: CatalogPart {
 
   /// Stored definitions name a user's function with its schema. This removes the schema if the search path finds
   /// functions of that name only there.
-  private func withVisibleCalls(_ sql: String) -> String {
+  func withVisibleCalls(_ sql: String) -> String {
     guard !image.functions.isEmpty, sql.contains(".") else { return sql }
     var bytes = Array(sql.utf8)
     let tokens = bytes.withUnsafeBufferPointer { buffer in Array(sequence(state: SQLScanner(buffer)) { $0.next() }) }

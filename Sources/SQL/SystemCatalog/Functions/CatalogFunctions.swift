@@ -121,6 +121,14 @@ package enum CatalogFunctions {
       text(
         view.attachments.first { $0.id.rawValue == oid(arguments) }.flatMap(DefinitionText(view).definition(ofRule:)))
     },
+    "pg_catalog_statistics_definition": { view, arguments in text(StatisticsEntry(oid(arguments), view)?.definition) },
+    "pg_catalog_statistics_keys": { view, arguments in text(StatisticsEntry(oid(arguments), view)?.keys) },
+    "pg_catalog_statistics_expressions": { view, arguments in
+      StatisticsEntry(oid(arguments), view)?.expressions ?? .null
+    },
+    "pg_catalog_statistics_is_visible": { view, arguments in
+      StatisticsEntry(oid(arguments), view).map { .boolean($0.isVisible) } ?? .null
+    },
     "pg_catalog_get_triggerdef": { view, arguments in
       text(oid(arguments).flatMap { DefinitionText(view).triggerDefinition($0, isPretty: oid(arguments, 1) == 1) })
     },

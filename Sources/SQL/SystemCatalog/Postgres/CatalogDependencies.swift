@@ -21,7 +21,7 @@ package struct CatalogDependencies: CatalogPart {
 
   func dependencies() -> [CatalogRow] {
     ownedSequences() + sequencesOfDefaults() + relationsOfViews() + partitions() + partsOfTypes() + typesOfExtensions()
-      + typesOfRoutines() + parentsAndRules() + needsOfDefinitions() + functionsOfTables()
+      + typesOfRoutines() + parentsAndRules() + columnsOfStatistics() + needsOfDefinitions() + functionsOfTables()
       + relationsOfDomainsAndRoutines().map { user, relation in
         let catalog = image.types[user] == nil ? objects.catalog(of: user) : CatalogOID.typeCatalog
         return row((catalog, user.rawValue, 0), on: (CatalogOID.relationCatalog, relation.rawValue, 0), "n")
@@ -132,6 +132,17 @@ package struct CatalogDependencies: CatalogPart {
         part.rule == nil
         ? (CatalogOID.relationCatalog, part.parentID.rawValue, 0) : (CatalogOID.ruleCatalog, part.id.rawValue, 0)
       return Set(part.dependencies).sorted().map { row(object, on: (objects.catalog(of: $0), $0.rawValue, 0), "n") }
+    }
+  }
+
+  private func columnsOfStatistics() -> [CatalogRow] {
+    objects.attachments.flatMap { part -> [CatalogRow] in
+      guard part.statisticsObject != nil, let table = image.tables[part.parentID] else { return [] }
+      return Set(part.columns.compactMap(table.columnNumber)).sorted().map {
+        row(
+          (CatalogOID.statisticsCatalog, part.id.rawValue, 0),
+          on: (CatalogOID.relationCatalog, table.id.rawValue, table.attributeNumber(ofColumn: $0)), "a")
+      }
     }
   }
 

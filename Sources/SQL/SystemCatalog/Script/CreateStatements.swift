@@ -74,6 +74,7 @@ struct CreateStatements: CatalogPart {
       (image.materializedViews[object.id] == nil ? kind : "MATERIALIZED VIEW", name(object.id))
     case .function(let function): title(of: function)
     case .type(let type): (type.kindName.uppercased(), name(type.name, in: type.schemaID))
+    case .statistics(let attachment, let statistics): (kind, name(attachment.name, in: statistics.schemaID))
     case .trigger(let attachment, _), .policy(let attachment, _):
       (attachment.kind.uppercased(), "\(own) ON \(name(attachment.parentID))")
     }

@@ -123,7 +123,7 @@ struct CreationOrder {
         .defaultOrCheck: mentions(domain.constraints.map(\.expression) + [domain.defaultExpression ?? ""]),
       ]
     // `ScriptStatement.Phase` and `rank` order these.
-    case .database, .schema, .role, .extension, .trigger, .policy, .publication: return [:]
+    case .database, .schema, .role, .extension, .trigger, .policy, .publication, .statistics: return [:]
     }
   }
 

@@ -75,6 +75,7 @@ struct PartStatements: CatalogPart {
       return Phase.attachments.statements(create.creation(of: attachment, trigger))
     case .policy(let attachment, let policy):
       return Phase.attachments.statements([create.creation(of: attachment, policy)])
+    case .statistics: return Phase.attachments.statements(StatisticsEntry(object.id.rawValue, objects)?.script ?? [])
     case .publication(let attachment, let publication):
       return Phase.attachments.statements([create.creation(of: attachment, publication)])
     }

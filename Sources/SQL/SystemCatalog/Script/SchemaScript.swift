@@ -75,7 +75,7 @@ package struct SchemaScript {
   private var contents: [ScriptStatement] {
     let schemas = CatalogObject.all(.schema, in: image).filter { !$0.id.isSystemSchema }
     let inSchemas = ObjectKind.allCases.flatMap { CatalogObject.all($0, in: image) }.filter {
-      $0.schemaID.map(objects.isSeen) == true
+      $0.schemaID.map(objects.isSeen) == true && $0.kind != .statistics
     }
     let order = CreationOrder(inSchemas, objects)
     let parts = PartStatements(objects, incomplete: order.incomplete)

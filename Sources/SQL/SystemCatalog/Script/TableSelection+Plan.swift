@@ -22,7 +22,7 @@ extension TableSelection {
   package func plan(hasRows: (String) throws -> Bool) throws -> Plan {
     var plan = Plan()
     let own = own
-    for object in own {
+    for object in own + statistics {
       let schema = newSchema ?? schemaName(object)
       guard try hasRows(object.kind == .function ? triggerLookup(object, in: schema) : lookup(object, in: schema))
       else { continue }
@@ -32,7 +32,7 @@ extension TableSelection {
     var (seen, users) = (
       Set(own.map(\.id) + [newSchema.flatMap { image.schemaNames[$0] }].compactMap { $0 }), own + attached
     )
-    var schemas = newSchema == nil ? own.compactMap(\.schemaID) : []
+    var schemas = newSchema == nil ? users.compactMap(\.schemaID) : []
     while !users.isEmpty {
       let needed = (schemas + dependencies(of: users)).sorted().filter {
         seen.insert($0).inserted && !$0.isSystemSchema
@@ -112,6 +112,7 @@ extension TableSelection {
       return definers(type.parts)
         + objects.functions.filter { $0.kind == "cast" && $0.typeObjects.contains(type.id) }.map(\.id)
     case .trigger(let attachment, _), .policy(let attachment, _): return attachment.dependencies
+    case .statistics(let attachment, _): return attachment.dependencies.filter { $0 != object.schemaID }
     case .database, .schema, .role, .sequence, .view, .extension, .publication: return []
     }
   }
@@ -159,6 +160,8 @@ extension TableSelection {
     case .type: "SELECT 1 WHERE to_regtype(\(qualified)) IS NOT NULL"
     case .function(let function): lookup(function, namespace: "(\(Self.lookup(schema: schema)))")
     case .table, .index, .sequence, .view: "SELECT 1 WHERE to_regclass(\(qualified)) IS NOT NULL"
+    case .statistics:
+      "SELECT 1 FROM pg_statistic_ext WHERE stxname = \(name) AND stxnamespace = (\(Self.lookup(schema: schema)))"
     // No table depends on these.
     case .database, .trigger, .policy, .publication: "SELECT 1"
     }

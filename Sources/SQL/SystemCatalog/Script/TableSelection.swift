@@ -107,6 +107,9 @@ package struct TableSelection: Sendable {
 
   var attached: [CatalogObject] { tables.flatMap { CatalogObject.table($0).attached(in: image) } }
 
+  /// The attached objects whose names belong to a schema.
+  var statistics: [CatalogObject] { attached.filter { $0.kind == .statistics } }
+
   /// A trigger of MySQL's dialect has a function of its own.
   private var triggerBodies: [CatalogObject] {
     tables.flatMap { image.attachments[$0.id] ?? [] }.compactMap {
@@ -125,7 +128,7 @@ package struct TableSelection: Sendable {
   /// For the database that has the tables now.
   package var movesToNewSchema: [String] {
     guard let newSchema else { return [] }
-    let moving = (tables.map(CatalogObject.table) + triggerBodies).filter {
+    let moving = (tables.map(CatalogObject.table) + triggerBodies + statistics).filter {
       $0.schemaID != image.schemaNames[newSchema]
     }
     return ["CREATE SCHEMA IF NOT EXISTS \(Quoting.name(newSchema))"]

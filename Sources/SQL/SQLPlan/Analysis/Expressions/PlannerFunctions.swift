@@ -15,12 +15,12 @@ package enum PlannerFunctions {
     pg_opclass_is_visible oid => bool stable 1
     pg_opfamily_is_visible oid => bool stable 1
     pg_conversion_is_visible oid => bool stable 1
-    pg_statistics_obj_is_visible oid => bool stable 1
+    pg_statistics_obj_is_visible oid => bool stable pg_catalog_statistics_is_visible
     pg_ts_config_is_visible oid => bool stable 1
     pg_ts_dict_is_visible oid => bool stable 1
     pg_ts_parser_is_visible oid => bool stable 1
     pg_ts_template_is_visible oid => bool stable 1
-    pg_get_statisticsobjdef_expressions oid => text[] stable NULL
+    pg_get_statisticsobjdef_expressions oid => text[] stable pg_catalog_statistics_expressions
     pg_relation_filenode regclass => oid stable NULL
     pg_relation_size regclass => int8 volatile pg_relation_bytes
     pg_relation_size regclass text => int8 volatile pg_relation_bytes
@@ -123,6 +123,6 @@ package enum PlannerFunctions {
 }
 
 extension FunctionCatalog {
-  /// The standard catalog and the compute node's own functions.
-  package static let planning = FunctionCatalog.standard.adding(PlannerFunctions.signatures)
+  /// The standard catalog, the compute node's own functions, and those of `fuzzystrmatch`.
+  package static let planning = FunctionCatalog.standard.adding(PlannerFunctions.signatures + FuzzySignatures.all)
 }
