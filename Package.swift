@@ -495,7 +495,8 @@ let package = Package(
         target(
           "UtilityCommands",
           [
-            "EventLoop", "Execution", "Metadata", "PreparedStatements", "RowStreams", "SQLPlan", "SQLTree", "SQLTypes",
+            "EventLoop", "Execution", "Metadata", "MySQLParser", "MySQLValues", "PreparedStatements", "RowStreams",
+            "SQLPlan", "SQLTree", "SQLTypes",
             "SessionCore", "SessionModel", "Settings", "ShardClient",
           ], unoptimized),
 

@@ -49,17 +49,11 @@ struct MySQLShow {
     case "triggers", "events", "function status", "procedure status", "package status", "package body status":
       try await programs()
     case "create function", "create procedure", "create trigger", "create event": try await programDefinition()
-    case "slave status", "replica status", "master status", "plugins": try await backend.send(["Name"], [])
+    case "slave status", "replica status", "all slaves status", "all replicas status", "slave hosts", "replica hosts",
+      "master status", "plugins":
+      try await backend.send(["Name"], [])
     case "variables": try await list(backend.variables.shown(isGlobal: show.isGlobal))
-    case "status":
-      try await list([
-        // Compute nodes open no tables.
-        ["Open_tables", "0"], ["Opened_tables", "0"], ["Queries", "\(backend.listener.statistics.count)"],
-        ["Questions", "\(backend.listener.statistics.count)"],
-        ["Slow_queries", "\(backend.listener.statistics.slowCount)"],
-        ["Threads_connected", "\(backend.listener.sessionCount)"],
-        ["Uptime", "\(backend.uptimeSeconds)"],
-      ])
+    case "status": try await list(status())
     case "warnings", "errors", "count warnings", "count errors": try await warnings()
     case "processlist": try await processes()
     case "create table", "create view", "create sequence": try await definition()

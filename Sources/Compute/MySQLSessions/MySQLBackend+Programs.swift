@@ -8,14 +8,21 @@ import PreparedStatements
 import SQLRoutines
 import SQLTree
 import SessionCore
+import SessionModel
 
 // CALL and events. The interpreter runs the program on a thread, and hands each of its statements back to the session.
 extension MySQLBackend: ProgramHost {
-  func runProgram(_ text: String, _ arguments: [MySQLValue]) async throws(SQLError) {
+  /// - Parameter receivers: see `MySQLParser.receivers`.
+  func runProgram(_ text: String, _ arguments: [MySQLValue], receivers: [String?]) async throws(SQLError) {
     let mode = variables.mode
     // As in MySQL, a procedure's rows do not go into a cursor.
     if case .cursor? = client?.destination { client?.destination = .binary }
-    try await interpret { try $0.run(MySQLParser.parse(block: text, mode: mode, arguments: arguments)) }
+    let outer = exchange(&outParameters, with: [])
+    defer { outParameters = outer }
+    try await interpret {
+      try $0.run(MySQLParser.parse(block: text, mode: mode, arguments: arguments, receivers: receivers))
+    }
+    if !outParameters.isEmpty { client?.send(outParameters: outParameters, self) }
     kind = .other
   }
 
@@ -41,6 +48,11 @@ extension MySQLBackend: ProgramHost {
   }
 
   package func setVariable(_ name: String, to value: MySQLValue) { variables.values[name] = kept(value) }
+
+  package func returnParameter(_ name: String, _ value: MySQLValue, as type: MySQLType?) {
+    let column = ResultColumn(name: name, type: value.type)
+    outParameters.append((Field(column, declared: type, collation: variables.resultCollation), value.value))
+  }
 
   package func run(_ statement: TopLevelStatement, collect: (StatementResult) async throws(SQLError) -> Void)
     async throws(SQLError) -> Int

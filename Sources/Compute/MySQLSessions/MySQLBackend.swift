@@ -29,6 +29,8 @@ package final class MySQLBackend {
   var programRows = 0
   /// Set while the arguments of a CALL are computed.
   var openArguments: OpenStatement?
+  /// What the running CALL returns to its client.
+  var outParameters: [(field: Field, value: StoredValue)] = []
   /// That of the login.
   let firstCollation: MySQLCollation
   package var variables = MySQLVariables()
@@ -38,7 +40,7 @@ package final class MySQLBackend {
   /// For SHOW WARNINGS.
   package var warnings: [(level: String, error: MySQLError)] = []
   /// Texts of PREPARE, with the numbers of their parameters.
-  private var prepared: [ExactText: (text: String, count: Int)] = [:]
+  private var prepared: [ExactText: PreparedText] = [:]
   /// What SET TRANSACTION has said.
   var nextOptions: [DefinitionOption] = []
   /// Set from `runShort` until the statement has ended, or a task has taken it over.
@@ -245,7 +247,8 @@ package final class MySQLBackend {
     case .definition(let definition):
       (kind, warnings) = (.definition, [])
       try await definitions.run(definition, text: text, in: self)
-    case .program(let arguments): try await runProgram(text, arguments)
+    case .program(let arguments):
+      try await runProgram(text, arguments, receivers: arguments.map { _ in MySQLParser.clientReceiver })
     case .nothing: break
     }
   }
@@ -267,32 +270,36 @@ package final class MySQLBackend {
 
   // MARK: PREPARE and EXECUTE
 
+  private typealias PreparedText = (text: String, count: Int, isProgram: Bool)
+
   static func checkPrepared(count: Int) throws(SQLError) {
     guard count < maximumPrepared else {
       throw SQLError(mysql: 1461, "A session has at most \(maximumPrepared) prepared statements")
     }
   }
 
-  private func preparedText(_ name: String) throws(SQLError) -> (text: String, count: Int) {
+  private func preparedText(_ name: String) throws(SQLError) -> PreparedText {
     guard let statement = prepared[name] else {
       throw SQLError(mysql: 1243, "Unknown prepared statement handler (\(name))")
     }
     return statement
   }
 
-  private func preparedText(_ source: Expression) async throws(SQLError) -> (text: String, count: Int) {
+  private func preparedText(_ source: Expression) async throws(SQLError) -> PreparedText {
     let text = try await next(of: MySQLScript(evaluate([source])[0].bytes(.standard)), mayHaveMore: false).text.text
     switch try await parse(text, arguments: nil).statement {
     case .prepare, .execute, .executeImmediate, .with: throw SQLError(mysql: 1295, "This statement cannot be prepared")
-    default: return (text, try await describe(text).parameterCount)
+    case .program: return (text, try await describe(text).parameterCount, true)
+    default: return (text, try await describe(text).parameterCount, false)
     }
   }
 
-  private func execute(statement: (text: String, count: Int), _ arguments: [Expression]) async throws(SQLError) {
+  private func execute(statement: PreparedText, _ arguments: [MySQLStatement.Argument]) async throws(SQLError) {
     guard arguments.count == statement.count else { throw SQLError(mysql: 1210, "Incorrect arguments to EXECUTE") }
-    let text = MySQLText(statement.text, values: try await evaluate(arguments))
+    let text = MySQLText(statement.text, values: try await evaluate(arguments.map(\.value)))
     // A prepared statement does not see the variables of a program.
     locals = [:]
+    if statement.isProgram { return try await runProgram(text.text, text.values, receivers: arguments.map(\.variable)) }
     try await run(text, sharedPlan(text, last: nil))
   }
 }

@@ -210,6 +210,19 @@ extension MySQLSession {
     stream.sendEnd(completion, capabilities)
   }
 
+  /// The last result of a prepared CALL, before its end.
+  func send(outParameters: [(field: Field, value: StoredValue)], _ backend: MySQLBackend) {
+    guard capabilities.contains(.severalPreparedResults) else { return }
+    let format = RowFormat(
+      outParameters.map(\.field), isBinary: true, context: backend.session.conversionContext,
+      encoding: backend.variables.resultEncoding)
+    var completion = Completion()
+    completion.status = backend.status.union([.outParameters, .moreResults])
+    stream.sendColumns(format.fields, completion.status, capabilities)
+    stream.send(format.message(outParameters.map(\.value)[...]))
+    stream.sendEnd(completion, capabilities)
+  }
+
   /// Sends rows of the running statement. As in MySQL, a cursor gets all its rows at once.
   func send(_ rows: RowBatch, _ columns: [ResultColumn], _ backend: MySQLBackend) async throws(SQLError) {
     let format = format ?? beginRows(columns, backend)

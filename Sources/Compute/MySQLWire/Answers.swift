@@ -13,6 +13,7 @@ package struct ServerStatus: OptionSet, Sendable {
   package static let lastRowSent = ServerStatus(rawValue: 0x80)
   /// Clients quote their users' texts by it.
   package static let noBackslashEscapes = ServerStatus(rawValue: 0x200)
+  package static let outParameters = ServerStatus(rawValue: 0x1000)
   package static let inReadOnlyTransaction = ServerStatus(rawValue: 0x2000)
   static let sessionChanged = ServerStatus(rawValue: 0x4000)
 }

@@ -13,6 +13,7 @@ package struct Capabilities: OptionSet, Sendable {
   static let protocol41 = Capabilities(rawValue: 1 << 9)
   static let tls = Capabilities(rawValue: 1 << 11)
   package static let severalStatements = Capabilities(rawValue: 1 << 16)
+  package static let severalPreparedResults = Capabilities(rawValue: 1 << 18)
   static let plugins = Capabilities(rawValue: 1 << 19)
   static let longProof = Capabilities(rawValue: 1 << 21)
   static let sessionTracking = Capabilities(rawValue: 1 << 23)

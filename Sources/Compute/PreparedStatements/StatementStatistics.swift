@@ -24,6 +24,15 @@ package final class StatementStatistics {
   package private(set) var slowCount: UInt64 = 0
   private static let slowNanoseconds: UInt64 = 10_000_000_000
 
+  /// By the names of MySQL's SHOW STATUS.
+  package var counters: [String: UInt64] {
+    var all = ["Queries": count, "Questions": count, "Slow_queries": slowCount]
+    for kind in [StatementKind.select, .insert, .update, .delete] {
+      all["Com_\(kind)"] = UInt64(latency[kind.rawValue].count)
+    }
+    return all
+  }
+
   /// Counts a statement once all of its rows have been passed to the connection.
   package func ended(_ kind: StatementKind, _ error: SQLError?, startedAt: UInt64, now: UInt64 = Loop.now) {
     let place = kind.rawValue

@@ -56,6 +56,8 @@ package protocol ProgramHost: AnyObject {
   /// `@name`, `@@name` or `name()`; nil if there is no such thing.
   func variable(_ name: String) -> MySQLValue?
   func setVariable(_ name: String, to value: MySQLValue)
+  /// An OUT parameter for the client of a prepared CALL.
+  func returnParameter(_ name: String, _ value: MySQLValue, as type: MySQLType?)
   /// - Parameter collect: takes the result of a query whose rows are not for the client.
   func run(_ statement: TopLevelStatement, collect: (StatementResult) async throws(SQLError) -> Void)
     async throws(SQLError) -> Int

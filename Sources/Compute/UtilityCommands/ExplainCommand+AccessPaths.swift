@@ -8,20 +8,33 @@ import ShardClient
 
 /// EXPLAIN: how the tablets find rows, which only their engine knows.
 extension ExplainCommand {
+  /// A line of SQLite's plan (sqlite.org/eqp.html).
+  typealias Step = (id: Int64, parent: Int64, text: String)
+
   /// The steps of SQLite's plan for the first fragment of each input, with that fragment's SQL.
   func accessPaths(
     _ plan: QueryPlan, _ parameters: [StoredValue], _ scope: StatementScope
   ) async throws(SQLError) -> [(sql: String, lines: [(text: String, isNested: Bool)])] {
-    let fragments: [Fragment]
-    switch (plan.covered(for: parameters)?.plan ?? plan).bind(parameters) {
-    case .pushdown(let fragment): fragments = [fragment]
-    case .merge(let all, _): fragments = Array(all.prefix(1))
-    case .local(let inputs, _, _, _):
-      fragments = inputs.compactMap { $0.fragments?.first }
+    let fragments = Self.samples(of: plan.covered(for: parameters)?.plan ?? plan, parameters, withLookups: false)
+    return zip(fragments, try await steps(of: fragments, scope)).map {
+      ($0.sql, $1.map { (named($0.text), $0.parent != 0) })
     }
-    var paths: [(sql: String, lines: [(text: String, isNested: Bool)])] = []
+  }
+
+  /// The first fragment of each input.
+  static func samples(of plan: QueryPlan, _ parameters: [StoredValue], withLookups: Bool) -> [Fragment] {
+    switch plan.bind(parameters) {
+    case .pushdown(let fragment): [fragment]
+    case .merge(let all, _): Array(all.prefix(1))
+    case .local(_, _, _, let lookups?) where withLookups: lookups.samples
+    case .local(let inputs, _, _, _): inputs.compactMap { $0.fragments?.first }
+    }
+  }
+
+  /// For each fragment, up to the first whose shard does not answer.
+  func steps(of fragments: [Fragment], _ scope: StatementScope) async throws(SQLError) -> [[Step]] {
+    var paths: [[Step]] = []
     for var fragment in fragments {
-      let sql = fragment.sql
       fragment.sql = "EXPLAIN QUERY PLAN " + fragment.sql
       (fragment.columnCount, fragment.rowLocks, fragment.lockWait) = (4, [], .block)
       let explained = fragment
@@ -34,7 +47,7 @@ extension ExplainCommand {
         return paths
       }
       let rows = (0..<steps.rowCount).map { Array(steps[$0]) }
-      paths.append((sql, rows.map { (named($0[3].textValue ?? ""), $0[1] != .integer(0)) }))
+      paths.append(rows.map { ($0[0].integerValue ?? 0, $0[1].integerValue ?? 0, $0[3].textValue ?? "") })
     }
     return paths
   }

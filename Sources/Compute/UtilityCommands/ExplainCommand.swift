@@ -1,5 +1,6 @@
 import EventLoop
 import Execution
+import MySQLParser
 import PreparedStatements
 import RowStreams
 import SQLPlan
@@ -30,7 +31,7 @@ struct ExplainCommand {
       case "costs": findings.showsCosts = try flag(option)
       case "timing": findings.showsTimes = try flag(option)
       case "summary": hasSummary = try flag(option)
-      case "settings", "buffers", "wal": break
+      case "settings", "buffers", "wal", MySQLParser.tabularOption: break
       default:
         throw SQLError(
           .syntaxError, "unrecognized EXPLAIN option \"\(option.name)\"",
@@ -46,6 +47,9 @@ struct ExplainCommand {
     let (analyzed, parameters) = try await session.plans.current(explained, tree, values)
     try session.catalog.checkAccess(analyzed.dependencies)
     session.lockCommands.hold(analyzed.dependencies)
+    if let option = options.first, option.name == MySQLParser.tabularOption {
+      return .rows(try await table(of: tree, analyzed, parameters, variant: option.value.text, scope))
+    }
     var summary = [(name: "Planning Time", value: Self.milliseconds(Int(Loop.now - start) / 1000))]
     var paths: [(sql: String, lines: [(text: String, isNested: Bool)])] = []
     if case .query(let plan) = analyzed.plan { paths = try await accessPaths(plan, parameters, scope) }

@@ -32,8 +32,8 @@ extension MySQLParser {
       try expect("from")
       return .prepare(name: name, try expression())
     case "execute" where take("immediate"):
-      return .executeImmediate(try expression(), take("using") ? try expressions() : [])
-    case "execute": return .execute(name: try uncutName().lowercased(), take("using") ? try expressions() : [])
+      return .executeImmediate(try expression(), try executeArguments())
+    case "execute": return .execute(name: try uncutName().lowercased(), try executeArguments())
     case "deallocate" where take("prepare"), "drop" where take("prepare"):
       return .deallocate(name: try uncutName().lowercased())
     case "lock", "unlock": return try lockTables(word)
@@ -60,12 +60,26 @@ extension MySQLParser {
     }
   }
 
+  private mutating func executeArguments() throws(SQLError) -> [MySQLStatement.Argument] {
+    guard take("using") else { return [] }
+    return try list { parser in
+      let (first, start, value) = (parser.token, parser.place, try parser.expression())
+      let isVariable = first.kind == .variable && !first.text.hasPrefix("@@") && parser.place == start + 1
+      return MySQLStatement.Argument(value: value, variable: isVariable ? first.text.lowercased() : nil)
+    }
+  }
+
+  /// The option of EXPLAIN for MySQL's columns: `extended`, `partitions` or empty. No name of PostgreSQL's dialect has a zero.
+  package static let tabularOption = "\0tabular"
+
   private mutating func explain() throws(SQLError) -> MySQLStatement {
     var options: [DefinitionOption] = []
-    take(any: "extended", "partitions")
+    let variant = take(any: "extended", "partitions") ?? ""
     if take("analyze") { options.append(DefinitionOption(name: "analyze", value: .none)) }
-    if take("format", "="), try word().lowercased() == "json" {
-      options.append(DefinitionOption(name: "format", value: .string("json")))
+    let format = take("format", "=") ? try word().lowercased() : "traditional"
+    if format == "json" { options.append(DefinitionOption(name: "format", value: .string("json"))) }
+    if format == "traditional", options.isEmpty {
+      options = [DefinitionOption(name: Self.tabularOption, value: .string(variant))]
     }
     if isAtName, key != "replace" {
       var show = MySQLStatement.Show("columns")

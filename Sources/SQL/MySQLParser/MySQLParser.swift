@@ -45,6 +45,9 @@ package struct MySQLParser {
   var mode: MySQLMode
   var session: Session?
   var arguments: [MySQLValue]?
+  /// For each `?`, the variable that receives it as an OUT parameter: `@name`, or `clientReceiver`.
+  var receivers: [String?] = []
+  package static let clientReceiver = "?"
   var parsed = Parsed()
   var depth = 0
   /// Variables that change while the statement runs.

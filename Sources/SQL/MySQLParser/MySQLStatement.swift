@@ -17,8 +17,8 @@ package indirect enum MySQLStatement: Sendable, Hashable {
   case use(String)
   case show(Show)
   case prepare(name: String, Expression)
-  case execute(name: String, [Expression])
-  case executeImmediate(Expression, [Expression])
+  case execute(name: String, [Argument])
+  case executeImmediate(Expression, [Argument])
   case deallocate(name: String)
   /// Without any: UNLOCK TABLES.
   case lockTables(read: [RelationName], write: [RelationName])
@@ -31,6 +31,13 @@ package indirect enum MySQLStatement: Sendable, Hashable {
   case program(arguments: [MySQLValue])
   /// A comment, or a statement that has nothing to do here.
   case nothing
+
+  /// An item of EXECUTE … USING.
+  package struct Argument: Sendable, Hashable {
+    package var value: Expression
+    /// `@name` if it is a user variable, which can receive an OUT parameter.
+    package var variable: String?
+  }
 
   package struct Setting: Sendable, Hashable {
     /// `@name` or `@@name`, in lower case.

@@ -35,6 +35,8 @@ package enum RoutineRequest: Sendable {
   /// The answer has the values of `@name`, `@@name` or `name()`.
   case variables([String])
   case setVariable(String, MySQLValue)
+  /// An OUT parameter for the client of a prepared CALL.
+  case returnParameter(String, MySQLValue, MySQLType?)
   /// A function has returned to a statement with `FrozenReads`.
   case checkFrozenValues
   case topLevel(TopLevelStatement)

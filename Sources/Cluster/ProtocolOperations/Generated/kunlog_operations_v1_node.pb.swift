@@ -469,6 +469,9 @@ package nonisolated struct Kunlog_Operations_V1_NodeActivity: Sendable {
   /// With the statements: the last ones that were slow.
   package var slowStatements: [Kunlog_Operations_V1_NodeActivity.SlowStatement] = []
 
+  /// Statements of clients, by the names of MySQL's SHOW STATUS.
+  package var counters: Dictionary<String,UInt64> = [:]
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated struct Session: @unchecked Sendable {
@@ -1765,7 +1768,7 @@ nonisolated extension Kunlog_Operations_V1_ActivityRequest: SwiftProtobuf.Messag
 
 nonisolated extension Kunlog_Operations_V1_NodeActivity: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".NodeActivity"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}sessions\0\u{1}statements\0\u{1}tables\0\u{1}views\0\u{1}databases\0\u{3}lock_waits\0\u{3}slow_statements\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}sessions\0\u{1}statements\0\u{1}tables\0\u{1}views\0\u{1}databases\0\u{3}lock_waits\0\u{3}slow_statements\0\u{1}counters\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1780,6 +1783,7 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity: SwiftProtobuf.Message, 
       case 5: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMessageMap<SwiftProtobuf.ProtobufUInt32,Kunlog_Operations_V1_NodeActivity.Database>.self, value: &self.databases) }()
       case 6: try { try decoder.decodeRepeatedMessageField(value: &self.lockWaits) }()
       case 7: try { try decoder.decodeRepeatedMessageField(value: &self.slowStatements) }()
+      case 8: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufString,SwiftProtobuf.ProtobufUInt64>.self, value: &self.counters) }()
       default: break
       }
     }
@@ -1807,6 +1811,9 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity: SwiftProtobuf.Message, 
     if !self.slowStatements.isEmpty {
       try visitor.visitRepeatedMessageField(value: self.slowStatements, fieldNumber: 7)
     }
+    if !self.counters.isEmpty {
+      try visitor.visitMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufString,SwiftProtobuf.ProtobufUInt64>.self, value: self.counters, fieldNumber: 8)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1818,6 +1825,7 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity: SwiftProtobuf.Message, 
     if lhs.databases != rhs.databases {return false}
     if lhs.lockWaits != rhs.lockWaits {return false}
     if lhs.slowStatements != rhs.slowStatements {return false}
+    if lhs.counters != rhs.counters {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

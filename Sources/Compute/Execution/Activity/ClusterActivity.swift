@@ -13,6 +13,8 @@ import TableLocking
 @LoopActor
 package final class ClusterActivity {
   var sessions: [SessionReference: ComputeSession] = [:]
+  /// The statements that the clients of this loop have sent, by the names of SHOW STATUS.
+  package var counters: @LoopActor () -> [String: UInt64] = { [:] }
   /// nil if there is no network, in tests.
   private var channels: NodeChannels?
   let services: ExecutionServices
@@ -48,7 +50,7 @@ package final class ClusterActivity {
       services.tallies.workload.forget()
     }
     return .with {
-      $0.views = views
+      ($0.views, $0.counters) = (views, counters())
       $0.sessions = sessions.values.map(\.state.report).sorted { $0.pid < $1.pid }
       $0.lockWaits = services.loop.tableLocks.queue.waits.map { wait in
         .with {
@@ -92,9 +94,12 @@ package final class ClusterActivity {
     _ = await channels?.ask(otherLoops, OperationMethods.stopSession, .with { ($0.pid, $0.secretKey) = (pid, key) })
   }
 
-  func sessionsOfOtherLoops() async -> [NodeActivity.Session] {
-    await channels?.ask(otherLoops, OperationMethods.activity, .init()).flatMap(\.answer.sessions) ?? []
+  func ofOtherLoops() async -> [NodeActivity] {
+    await channels?.ask(otherLoops, OperationMethods.activity, .init()).map(\.answer) ?? []
   }
+
+  /// One for each loop of this node that answers.
+  package func ofThisNode() async -> [NodeActivity] { await [own(.init())] + ofOtherLoops() }
 
   /// This node's first, without a definition. Nodes that do not answer are left out, and the caller is warned.
   package func all(for caller: ComputeSession?, withStatements: Bool = false, resets: Bool = false, viewsAt: UInt64 = 0)

@@ -73,7 +73,7 @@ package final class SessionFactory: SessionBackendFactory {
     guard let role = image.role(named: user), role.connectionLimit >= 0, !role.isSuperuser,
       !services.loop.membership.current.hasEnded
     else { return }
-    let others = await host.activity.sessionsOfOtherLoops().count { $0.user == user }
+    let others = await host.activity.ofOtherLoops().flatMap(\.sessions).count { $0.user == user }
     guard others == 0 || others + services.openSessions[role.id, default: 0] < role.connectionLimit else {
       throw Self.tooManyConnections(user)
     }

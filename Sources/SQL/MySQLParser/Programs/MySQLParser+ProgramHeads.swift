@@ -32,8 +32,11 @@ extension MySQLParser {
   }
 
   /// CALL, SIGNAL, GET DIAGNOSTICS or BEGIN NOT ATOMIC, as a program of one statement.
-  package static func parse(block text: String, mode: MySQLMode, arguments: [MySQLValue]) throws(SQLError) -> Program {
+  package static func parse(block text: String, mode: MySQLMode, arguments: [MySQLValue], receivers: [String?])
+    throws(SQLError) -> Program
+  {
     var parser = try MySQLParser(text, mode: mode, arguments: arguments)
+    parser.receivers = receivers
     return try parser.body(of: nil).program
   }
 

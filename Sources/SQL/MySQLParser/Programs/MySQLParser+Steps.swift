@@ -119,9 +119,13 @@ extension MySQLParser {
       ? []
       : try enclosed(mayBeEmpty: true) { parser in
         let start = parser.place
+        let receiver = parser.receivers.dropFirst(parser.parsed.parameterCount).first ?? nil
         let target = parser.isAtVariable ? try? parser.variableTarget() : nil
         let end = exchange(&parser.place, with: start)
         let value = try parser.sqlExpression()
+        if parser.place == start + 1, parser.peek(-1).key == "?", let receiver {
+          return (value, Program.Target(parser.scope.sessionSlot(receiver)))
+        }
         return (value, parser.place == end ? target : nil)
       }
     return .call([name.schema, name.name].compactMap { $0 }, arguments)

@@ -6,7 +6,7 @@ package struct RowEstimate: Sendable {
   /// PostgreSQL's `cpu_tuple_cost`, so that tools which compare costs with their own get numbers of the same size.
   private static let rowCost = 0.01
 
-  var rows = 1.0
+  package var rows = 1.0
   var widthBytes = 0
   /// The rows that are read on the way.
   var work = 0.0

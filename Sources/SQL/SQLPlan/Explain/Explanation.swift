@@ -373,6 +373,13 @@ extension Fragment {
   package func name(in input: String) -> String { ([input] + tablets.map { "\($0.tabletID)" }).joined(separator: " ") }
 }
 
+extension BoundLookups {
+  /// One fragment of each input and of each lookup.
+  package var samples: [Fragment] {
+    inputs.compactMap { $0.fragments?.first } + plan.lookups.indices.compactMap { examples($0).first }
+  }
+}
+
 extension Planner {
   /// The output of EXPLAIN, with partitions pruned by the given values of $1, $2 …
   package func explain(_ statement: AnalyzedStatement, parameters: [StoredValue] = []) -> Explanation {

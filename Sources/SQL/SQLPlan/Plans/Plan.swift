@@ -322,9 +322,11 @@ package struct RelationAccess: Sendable {
   /// At most one for the table, or for each of its partitions.
   var searches: [EntrySearch] = []
   /// For EXPLAIN: its id in the range table, the name of its primary key, and the rows that meet its conditions.
-  var rangeID = 0
-  var keyName: String?
-  var estimate = RowEstimate()
+  package var rangeID = 0
+  package var keyName: String?
+  package var estimate = RowEstimate()
+  /// For MySQL's EXPLAIN: its name in the query.
+  package var alias: String?
   package init(
     tableID: ObjectID, name: String, tablets: [TabletTarget], tabletNames: [String], pruning: PartitionPruning? = nil
   ) {

@@ -1,4 +1,5 @@
 import Metadata
+import MySQLParser
 import MySQLValues
 import SQLPlan
 import SQLTree
@@ -225,8 +226,12 @@ extension Call {
     _ = try callee.run()
     rowCount = callee.rowCount
     for (place, parameter) in function.arguments.enumerated() where parameter.isOutput {
-      if let target = arguments[place].target {
-        try store(callee.variables[place], from: called.fits[place]?.type, in: target)
+      guard let target = arguments[place].target else { continue }
+      let (value, declared) = (callee.variables[place], called.fits[place]?.type)
+      if routine.program.variables[target.slot].name == MySQLParser.clientReceiver {
+        try ask(.returnParameter(parameter.name, MySQLValue(value.stored, value.type), declared))
+      } else {
+        try store(value, from: declared, in: target)
       }
     }
   }

@@ -139,9 +139,8 @@ GRANT SELECT ON compat.t TO eva;
 --> OK
 DROP USER eva;
 --> OK
-EXPLAIN SELECT * FROM t;
---> [id int | select_type text | table text | type text | possible_keys | key | key_len | ref | rows text | Extra text]
---> 1 | SIMPLE | t | ALL | NULL | NULL | NULL | NULL | 2 | ""
+EXPLAIN FORMAT=TREE SELECT * FROM t;
+--> ERROR 1791 HY000: Unknown EXPLAIN/ANALYZE format name: 'TREE'
 -- differs: EXPLAIN
 --< [QUERY PLAN text]
 --< Remote Query on shard 1  (tier 1: whole statement)  (cost=0.00..20.00 rows=1000 width=36)
