@@ -31,8 +31,8 @@ package enum Metaphone {
       X -1:^ > S
       B !-1:M > B
       CI 2:A > X
-      CE,CI,CY -1:S > -
-      CE,CI,CY > S
+      C 1:E,I,Y -1:S > -
+      C 1:E,I,Y > S
       CH !2:R !-1:S > X
       CH,C > K
       DG 2:E,I,Y > J
@@ -57,7 +57,7 @@ package enum Metaphone {
       SCH 3:W > X
       S,Z > S
       TH > 0
-      T !1:CH > T
+      T > T
       W 1:@ > W
       X > KS
       Y 1:@ > Y
