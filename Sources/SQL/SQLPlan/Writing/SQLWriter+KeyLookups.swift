@@ -34,9 +34,19 @@ extension SQLWriter {
       lookups[relation] = text
       served.append(conjunct)
     }
-    guard !lookups.isEmpty else { return try write(&self) }
     let outer = replacements
     defer { replacements = outer }
+    guard !lookups.isEmpty else {
+      for conjunct in conjuncts {
+        guard replacements[conjunct] == nil, let bound = try KeyBound(conjunct, rangeTable)?.sql(&self) else {
+          continue
+        }
+        // The plus keeps SQLite from deriving its own bound.
+        let exact = try expression(conjunct)
+        replacements[conjunct] = "(\(bound) AND +\(exact))"
+      }
+      return try write(&self)
+    }
     for conjunct in served {
       guard let isExact = try exactness(conjunct) else { continue }
       let rest = try expression(conjunct)

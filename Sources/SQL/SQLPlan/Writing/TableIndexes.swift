@@ -20,6 +20,8 @@ struct TableIndexes {
   var rowColumn = ""
   /// Column indexes of unique indexes.
   var uniqueColumns: [Set<Int>] = []
+  /// Column indexes of a primary key with several columns, if MySQL's dialect has declared it: see `KeyBound`.
+  var compoundKey: [Int] = []
   /// Keys of B-trees that are expressions, as SQLite has them.
   var expressions: [String] = []
   /// Conditions of partial indexes, as SQLite has them.
@@ -33,6 +35,11 @@ struct TableIndexes {
     let indexes = image.indexes(of: table.id)
     for index in indexes where index.options.isOrdered {
       expressions += index.parts.compactMap { $0.expression?.storageExpression }
+      if index.constraint == .primaryKey, index.parts.count > 1,
+        MySQLTable(table, image).declared(index.parts[0].column - 1) != nil
+      {
+        compoundKey = index.parts.map { $0.column - 1 }
+      }
       if index.parts.contains(where: { table.type(of: $0).hasSpellings }) {
         findsSpellings = image.featureLevel >= FeatureLevel.keysByValue
       }
