@@ -35,7 +35,9 @@ struct EarlyStops {
   func limitingExtreme(of query: Query) -> Query? {
     guard case .select(var select) = query.body, select.hasAggregates, select.groupBy.isEmpty,
       case let calls = select.outputs(query).flatMap(\.aggregates).withoutRepeats, calls.count == 1,
-      let key = calls[0].extremeOrder, case .column(let id, _, let type) = key.expression,
+      let extreme = calls[0].extremeOrder, case let key = extreme.by(extreme.expression.unwrapped),
+      key.type.sqliteOrderCollation == extreme.type.sqliteOrderCollation,
+      key.type.sqliteKeyFunction == extreme.type.sqliteKeyFunction, case .column(let id, _, let type) = key.expression,
       select.from.filterable.contains(id), isIndexed(key.expression),
       query.ownRelations.count > 1 || subquery(id) != nil,
       !query.isVolatile(rewriter.rangeTable)

@@ -46,7 +46,9 @@ struct IndexSearch {
 
   /// Whether the value is a part of an index, which may then give its order.
   func isIndexed(_ value: TypedExpression) -> Bool {
-    indexes.contains { $0.parts.contains { isStored(value, in: $0) } }
+    // See `ScanOrder.keysOfBranches`.
+    if case .caseWhen(let branches, nil, _) = value, best([.or(branches.map(\.condition))]) != nil { return true }
+    return indexes.contains { $0.parts.contains { isStored(value, in: $0) } }
   }
 
   private func isStored(_ value: TypedExpression, in part: IndexDefinition.Part) -> Bool {

@@ -43,6 +43,8 @@ struct TableLookup: Sendable {
   var page: Page?
   /// Runs instead if the first argument is NULL: `NULL IN (…)` depends on whether the table has any row.
   var forNull: SQLTemplate?
+  /// See `SkippedTables`.
+  var isSkipped: Bool
 }
 
 /// A `LookupPlan` with parameter values.

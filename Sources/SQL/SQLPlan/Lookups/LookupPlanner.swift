@@ -34,7 +34,10 @@ struct LookupPlanner {
     let rules = rules.subtracting([.groupJoins, .joinSubqueries])
     rewriter = Rewriter(rangeTable: shards.rangeTable, image: shards.image, rules: rules)
     self.scanOrder = scanOrder(rewriter)
-    prefixTable = NarrowingPlanner(shards: shards.with(rangeTable), query: ordinary, links: []).prefixTable()?.id
+    // `FetchSchedule` takes no prefix for MySQL's locking reads.
+    let locksGaps = self.scanOrder != nil && QueryParts(of: ordinary, rangeTable).identifiesRows(rangeTable)
+    let narrowing = NarrowingPlanner(shards: shards.with(rangeTable), query: ordinary, links: [])
+    prefixTable = locksGaps ? nil : narrowing.prefixTable()?.id
     islands = QueryParts(of: ordinary, rangeTable).islands.map { id in
       var (tables, conjuncts) = ([Int](), [TypedExpression]())
       var walker = QueryWalker(rangeTable: rangeTable)
@@ -54,7 +57,12 @@ struct LookupPlanner {
     else { return nil }
     let root = prepared(repeatable.query)
     let loops = loops(in: root)
-    let searches = needed(searches(of: loops, in: root), root)
+    var searches = needed(searches(of: loops, in: root), root)
+    if searches.isEmpty {
+      searches = SkippedTables(rewriter: rewriter, predicates: shards.predicates).searches(in: root) { id in
+        islands.contains { $0.tables.contains(id) && $0.query?.returnsFewRows(of: id) == true }
+      }
+    }
     let sizes = searches.compactMap { TableEstimates($0.relation, shards.rangeTable, shards.image) }
       .map { $0.isAnalyzed ? $0.rows : Self.assumedRows }
     guard sizes.contains(where: { $0 > Double(FetchSchedule.fewRows) }) else { return nil }
@@ -292,8 +300,9 @@ struct LookupPlanner {
     var targets = columns.map { TypedExpression.column(relation: id, index: $0, entry.columns[$0].type) }
     let page = search.first?.paging.map { paging in
       let order = paging.order.map { key in
-        if !targets.contains(key.expression) { targets.append(key.expression) }
-        return MergeKey(key, column: targets.firstIndex(of: key.expression) ?? 0)
+        let value = arguments.extract(from: key.expression)
+        if !targets.contains(value) { targets.append(value) }
+        return MergeKey(key, column: targets.firstIndex(of: value) ?? 0)
       }
       return TableLookup.Page(order: order, keepsTies: paging.keepsTies, isInnerLoop: paging.isInnerLoop)
     }
@@ -313,11 +322,13 @@ struct LookupPlanner {
         search.first?.skipsNulls == true ? [.isNull(order[0].expression, isNegated: true)] : []
       templates.append(try template(conditions + present, order.map { $0.by(arguments.extract(from: $0.expression)) }))
     }
+    if let nullTest = search.nullTest { templates.append(try template([nullTest], [])) }
     return TableLookup(
       name: name, relation: shards.planned.firstIndex(of: id) ?? 0,
-      access: RelationAccess(table: table, image: shards.image, relation: id, conditions: conditions),
+      access: RelationAccess(
+        table: table, image: shards.image, relation: id, conditions: search.nullTest == nil ? conditions : []),
       templates: templates, firstRows: search.first?.counts ?? [], page: page,
-      forNull: search.tested == nil ? nil : try template([], []))
+      forNull: search.tested == nil ? nil : try template([], []), isSkipped: search.isSkipped)
   }
 }
 

@@ -121,7 +121,9 @@ package struct LookupRounds: Sendable {
       sizeBytes += 2 * key.arguments.count + 100
       // Shards read arrays as JSON, where SQLite ends a text at a zero byte.
       let isUnfit = arguments.contains { $0.textValue?.utf8.contains(0) == true }
-      if isUnfit || Double(missed.count) * Self.fragmentCost > budget { budget = -1 }
+      if isUnfit || lookups.plan.lookups[lookup].isSkipped || Double(missed.count) * Self.fragmentCost > budget {
+        budget = -1
+      }
     }
     guard !isExhausted else { throw Self.tooCostly }
     return Self.json(rows ?? [])

@@ -1,6 +1,6 @@
 import SQLTypes
 
-/// Finds the tests `value IN (SELECT column FROM table)` that an index answers. Only one row with that value matters.
+/// Finds the tests `value IN (SELECT column FROM table)` that an index answers. Only one row with that value matters, and one with NULL.
 struct MembershipTests {
   let rewriter: Rewriter
 
@@ -26,15 +26,16 @@ struct MembershipTests {
       operators[0].isNativeComparison, operators[0].name == (isAll ? "<>" : "="), case .select(let select) = rows.body,
       select.condition == nil, !select.isGrouped, select.distinct == .no, rows.limit == nil, rows.offset == nil,
       let column = select.targets.first, case .column(let id, let place, _) = column.unwrapped,
-      select.from == [.relation(id)], tests[0].type.comparesLike(column.type),
-      isFilter && !isAll || rewriter.rangeTable[id].columns[place].isNotNull
+      select.from == [.relation(id)], tests[0].type.comparesLike(column.type)
     else { return nil }
+    let ignoresNulls = isFilter && !isAll || rewriter.rangeTable[id].columns[place].isNotNull
     let condition = TypedExpression.inList(column, tests, isNegated: false)
     guard IndexSearch(id, rewriter.rangeTable, rewriter.image, predicates: [])?.best([condition]) != nil else {
       return nil
     }
     return NestedLoops.Search(
       relation: id, conditions: [condition], conjuncts: [whole],
-      first: NestedLoops.FirstRows(orders: [[]], counts: [.constant(.integer(1))]), rows: 1, tested: tests[0])
+      first: NestedLoops.FirstRows(orders: [[]], counts: [.constant(.integer(1))]), rows: 1, tested: tests[0],
+      nullTest: ignoresNulls ? nil : .isNull(column, isNegated: false))
   }
 }

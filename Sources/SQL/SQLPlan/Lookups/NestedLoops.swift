@@ -14,6 +14,10 @@ struct NestedLoops {
     var rows: Double?
     /// See `MembershipTests`.
     var tested: TypedExpression?
+    /// For `tested`: finds a row that makes the test NULL.
+    var nullTest: TypedExpression?
+    /// See `SkippedTables`.
+    var isSkipped = false
     /// The conjuncts with subqueries that `conditions` replace. A second copy would double the work at each level of nesting.
     var replaced: [TypedExpression] = []
   }

@@ -91,7 +91,11 @@ struct KeepScanOrder {
     if needsSortedRows || isComputedInOrder && query.orderBy.isEmpty,
       shared.isDisjoint(with: query.ownRelations)
     {
-      return rewriter.overSortedRows(query, select, by: self.keys(select, after: []))
+      var sorted = select
+      sorted.rowOrder = self.keys(select, after: [])
+      // `Paging` cannot look into a sorted subquery.
+      return draws || query.isVolatile(rangeTable)
+        ? rewriter.overSortedRows(query, select, by: sorted.rowOrder) : query.with(sorted)
     }
     query.orderBy += keys
     return query

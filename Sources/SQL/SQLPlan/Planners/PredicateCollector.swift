@@ -142,19 +142,36 @@ struct PredicateCollector {
     }
   }
 
+  /// Whether it compares a column with values, by the rule that also groups that column.
+  private static func isEquality(_ condition: TypedExpression) -> Bool {
+    switch condition {
+    case .call(let call) where call.signature.isNativeEquality: break
+    case .inList: break
+    default: return false
+    }
+    let operands = condition.children
+    guard case .column(_, _, let type) = operands[0].unwrapped else { return false }
+    return operands.allSatisfy { type.comparesLike($0.type) } && operands.dropFirst().allSatisfy(\.relations.isEmpty)
+  }
+
   /// Passes a condition on the columns of a view or subquery to its tables.
   private mutating func push(_ conjunct: TypedExpression, on id: Int, into query: Query, depth: Int) {
     guard query.limit == nil, query.offset == nil else { return }
     var columns: Set<Int> = []
     conjunct.visit { if case .column(_, let index, _) = $0 { columns.insert(index) } }
     // Of equal values only one is kept, and the condition might tell them apart.
-    let mayMerge = columns.allSatisfy { $0 < query.columns.count && query.columns[$0].type.isEqualOnlyToItself }
+    let mayMerge =
+      Self.isEquality(conjunct)
+      || columns.allSatisfy { $0 < query.columns.count && query.columns[$0].type.isEqualOnlyToItself }
     switch query.body {
     case .select(let select):
       var keys = select.isGrouped ? select.groupBy : select.targets
       if case .on(let distinct) = select.distinct { keys = keys.filter(distinct.contains) }
-      let isPlain = !select.isGrouped && select.distinct == .no
-      guard !select.hasWindows, isPlain || mayMerge && columns.allSatisfy({ keys.contains(select.targets[$0]) }),
+      if select.hasWindows {
+        for window in query.ownExpressions.flatMap(\.windows) { keys = keys.filter(window.partitionBy.contains) }
+      }
+      let isPlain = !select.isGrouped && select.distinct == .no && !select.hasWindows
+      guard isPlain || mayMerge && columns.allSatisfy({ keys.contains(select.targets[$0]) }),
         shared.contains(id) && isPlain || shared.isDisjoint(with: query.ownRelations)
       else { return }
       push(conjunct.substituting(id, select.targets), to: select.from.filterable, depth: depth)

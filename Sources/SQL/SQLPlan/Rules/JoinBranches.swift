@@ -42,10 +42,9 @@ struct JoinBranches {
   private func apply(to query: Query) -> Query? {
     guard query.limit != nil, case .select(let select) = query.body,
       query.ownRelations.count > 1 || select.condition?.isPushable == false,
-      let key = query.orderBy.first?.expression, case .column(let id, _, _) = key, select.from.filterable.contains(id),
+      let id = leadingRelation(query, select), select.from.filterable.contains(id),
       let union = Self.splitUnion(rewriter.rangeTable[id], rewriter), let branches = union.plainBranches,
-      !hasWith(union), !union.isVolatile(rewriter.rangeTable), isPlainJoin(query, select),
-      EarlyStops(rewriter: rewriter, predicates: [:]).isIndexed(key)
+      !hasWith(union), !union.isVolatile(rewriter.rangeTable), isPlainJoin(query, select)
     else { return nil }
     let columns = rewriter.rangeTable.columns(in: select.outputs(query), of: Set(query.ownRelations))
     let join = Query(Select(targets: columns, from: select.from, condition: select.condition))
@@ -55,6 +54,14 @@ struct JoinBranches {
       Query(body: .setOperation(.union, isAll: true, left: $0, right: $1), columns: $0.columns, outputRelation: output)
     }
     return rewriter.reading(columns, from: all, in: query.with(Select(targets: select.targets)))
+  }
+
+  /// The relation whose first rows give the first rows of the query. Without an order or a subquery, `Paging` needs no copies.
+  private func leadingRelation(_ query: Query, _ select: Select) -> Int? {
+    guard let key = query.orderBy.first?.expression else {
+      return select.condition?.hasSubquery == true ? query.ownRelations.first : nil
+    }
+    return EarlyStops(rewriter: rewriter, predicates: [:]).isIndexed(key) ? key.relations.first : nil
   }
 
   private func hasWith(_ query: Query) -> Bool {
