@@ -89,9 +89,11 @@ package struct AutomaticMirrors {
   }
 
   private func wait(for names: [ObjectID], isNoWait: Bool) async throws(SQLError) {
+    // These locks stand for row locks.
+    let timeout = isNoWait ? 1 : session.statementSettings.lockTimeoutMilliseconds
     for start in stride(from: 0, to: names.count, by: Self.namesPerRequest) {
       let locks = names[start...].prefix(Self.namesPerRequest).map { TableLock($0, .exclusive) }
-      try await TableLockCommands(session).take(locks, .passive, timeoutMilliseconds: isNoWait ? 1 : nil)
+      try await TableLockCommands(session).take(locks, .passive, timeoutMilliseconds: timeout)
     }
   }
 

@@ -38,8 +38,12 @@ package struct TableLockCommands {
 
   /// Takes locks, with their partitions. Returns whether the catalog has changed meanwhile: names must then be resolved
   /// again.
+  ///
+  /// - Parameter timeoutMilliseconds: replaces the session's limit.
   @discardableResult
-  package func take(_ locks: [TableLock], _ manner: Manner = .queued) async throws(SQLError) -> Bool {
+  package func take(_ locks: [TableLock], _ manner: Manner = .queued, timeoutMilliseconds: Int? = nil)
+    async throws(SQLError) -> Bool
+  {
     let image = session.image
     var seen: Set<TableLock> = []
     let missing = locks.flatMap { $0.withPartitions(in: image) }.filter { !own.holds($0) && seen.insert($0).inserted }
@@ -48,7 +52,7 @@ package struct TableLockCommands {
       if manner != .passive { for lock in missing { own.hold(lock) } }
       return false
     }
-    let timeout = timeoutMilliseconds
+    let timeout = timeoutMilliseconds.map { UInt64($0) } ?? self.timeoutMilliseconds
     let deadline = manner == .noWait ? 0 : timeout == 0 ? .max : Loop.now + timeout * 1_000_000
     let isGranted = try await session.inScope { (scope) throws(SQLError) in
       guard manner == .polite else {
