@@ -53,7 +53,7 @@ struct KeepScanOrder {
     // The order also decides which of several equal strings a set operation keeps.
     if case .setOperation(let operation, let isAll, let left, let right) = query.body,
       operation == .union && isAll
-        ? isShown && query.orderBy.isEmpty : query.columns.contains(where: \.type.hasSpellings)
+        ? isShown && query.orderBy.isEmpty : query.columns.contains(where: \.type.isFoldedText)
     {
       // SQLite ignores an operand's ORDER BY when it removes duplicates.
       let sides = [left, right].map { side in

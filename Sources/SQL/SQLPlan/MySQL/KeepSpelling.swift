@@ -25,7 +25,7 @@ struct KeepSpelling {
     let lists = calls.filter { $0.signature.name == "string_agg" }
     let fixed = order.fixedInGroups(select).map { Self.key($0, isDescending: false) }
     func varies(_ value: TypedExpression) -> Bool {
-      value.type.hasSpellings
+      value.type.isFoldedText
         && value.relations.intersection(query.ownRelations).contains { id in
           ScanOrder(id, [], unread: [id], rangeTable, order.rewriter.image)?.keys(after: fixed, reading: nil) != []
         }
@@ -61,5 +61,5 @@ struct KeepSpelling {
 
 extension SQLType {
   /// Whether different strings can be equal.
-  var hasSpellings: Bool { category == .string && !isEqualOnlyToItself }
+  var isFoldedText: Bool { category == .string && !isEqualOnlyToItself }
 }

@@ -118,7 +118,7 @@ struct SplitAggregates {
     else { return nil }
     let order = query.orderBy.isEmpty ? outer.groupOrder(in: query) : query.orderBy
     let sortsAsItGroups = keys.map(\.type).allSatisfy {
-      $0.groupingFunction == nil && !$0.hasSpellings && $0.sqliteOrderCollation == $0.equalityCollation
+      $0.groupingFunction == nil && !$0.isFoldedText && $0.sqliteOrderCollation == $0.equalityCollation
     }
     return sortsAsItGroups && !keys.isEmpty && Set(keys) == Set(outer.groupBy)
       && Set(keys) == Set(order.map(\.expression))

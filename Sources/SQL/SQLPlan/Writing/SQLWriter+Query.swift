@@ -41,7 +41,7 @@ extension SQLWriter {
     case .values(let rows): return try values(rows, query)
     case .setOperation(let operation, let isAll, let left, let right):
       let compound =
-        try !isAll && !isRecursive && query.columns.contains(where: \.type.hasSpellings)
+        try !isAll && !isRecursive && query.columns.contains(where: \.type.isFoldedText)
         ? keepingFirstRows(operation, left, right) : setOperation(operation, isAll, left, right, columns: query.columns)
       if query.orderBy.isEmpty, query.limit == nil, query.offset == nil { return compound }
       heaviest += Self.queryWeight
