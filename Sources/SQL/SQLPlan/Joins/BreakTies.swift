@@ -116,7 +116,9 @@ struct BreakTies {
   }
 
   /// nil if the first table has no keys.
-  private func sorting(_ query: Query, _ ties: TieKeys, order: [Int], from first: Int, after sorted: [SortKey]) -> Query? {
+  private func sorting(_ query: Query, _ ties: TieKeys, order: [Int], from first: Int, after sorted: [SortKey])
+    -> Query?
+  {
     guard isTable(first) else { return nil }
     let others = order.filter { $0 != first }
     let joined = others.indices.flatMap { ties.keys(others[$0], unread: others[$0...], after: sorted) }
@@ -160,7 +162,8 @@ struct BreakTies {
     let isFree =
       !loops.searches.contains { $0.relation == first && !$0.conjuncts.isEmpty }
       || loops.searches.allSatisfy { search in
-        search.first == nil && search.conjuncts.allSatisfy { Self.isJoinOfColumns($0) && $0.relations.allSatisfy(isTable) }
+        search.first == nil
+          && search.conjuncts.allSatisfy { Self.isJoinOfColumns($0) && $0.relations.allSatisfy(isTable) }
       }
     var order = [isFree ? first : loops.order[0]]
     while case let pending = loops.order.filter({ !order.contains($0) }), let next = pending.first {
@@ -186,10 +189,14 @@ struct BreakTies {
   private func isTable(_ id: Int) -> Bool { if case .table = rangeTable[id].source { true } else { false } }
 
   private static func isJoin(_ condition: TypedExpression) -> Bool {
-    if case .call(let call) = condition { call.signature.isNativeEquality && condition.relations.count > 1 } else { false }
+    if case .call(let call) = condition {
+      call.signature.isNativeEquality && condition.relations.count > 1
+    } else {
+      false
+    }
   }
 
-  private static func isJoinOfColumns(_ condition: TypedExpression) -> Bool {
+  static func isJoinOfColumns(_ condition: TypedExpression) -> Bool {
     isJoin(condition) && condition.children.allSatisfy { isColumn($0.unwrapped) }
   }
 

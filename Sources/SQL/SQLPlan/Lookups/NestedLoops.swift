@@ -138,16 +138,17 @@ struct NestedLoops {
 
   /// Of many partners that one row has in the last table, at most LIMIT reach the result.
   ///
-  /// - Parameter prefixTable: is limited already.
+  /// - Parameter prefixTable: is limited already if join keys find its rows.
   mutating func limitPartners(except prefixTable: Int?) {
     guard query.limit != nil else { return }
-    for (place, id) in order.enumerated().dropFirst() where id != prefixTable {
+    for (place, id) in order.enumerated().dropFirst() {
       guard let index = indexes[id], !searches.contains(where: { $0.relation == id && $0.first != nil }),
         left[id] == nil || !inner.contains(where: { named(by: $0).contains(id) }),
         let first = firstRows(of: id, before: order[(place + 1)...], isExistence: false),
         var found = search(id, without: Set(order[place...]), first: first),
         (found.rows ?? 0) * index.estimates.share(own(id)) > Self.fewRows
       else { continue }
+      if id == prefixTable, found.conjuncts.allSatisfy(BreakTies.isJoinOfColumns) { continue }
       found.first?.orders[0] += rewriter.rangeTable[id].scanOrder
       searches = searches.filter { $0.relation != id } + [found]
     }

@@ -82,11 +82,16 @@ struct Paging {
   {
     guard case .aggregate(let call) = key.expression, let order = call.extremeOrder,
       order.isDescending == key.isDescending,
-      case .column(let id, let index, _) = order.expression, rangeTable[id].columns[index].isNotNull,
+      case .column(let id, let index, _) = order.expression,
       !select.groupBy.isEmpty, select.distinct == .no, !select.hasWindows,
       query.ownExpressions.flatMap(\.aggregates).allSatisfy({ $0 == call })
     else { return nil }
-    return order
+    // The aggregate skips NULL, which an equality excludes.
+    let isCompared = (select.joinConditions?.inner ?? []).contains {
+      guard case .call(let call) = $0, call.signature.isNativeEquality else { return false }
+      return call.arguments.contains { $0.unwrapped == order.expression }
+    }
+    return rangeTable[id].columns[index].isNotNull || isCompared ? order : nil
   }
 
   /// `(query) UNION ALL SELECT NULL WHERE pg_page_ended(lookup) LIMIT …`. OFFSET keeps outer conditions away from the marker.

@@ -160,9 +160,7 @@ struct PredicateCollector {
     var columns: Set<Int> = []
     conjunct.visit { if case .column(_, let index, _) = $0 { columns.insert(index) } }
     // Of equal values only one is kept, and the condition might tell them apart.
-    let mayMerge =
-      Self.isEquality(conjunct)
-      || columns.allSatisfy { $0 < query.columns.count && query.columns[$0].type.isEqualOnlyToItself }
+    let mayMerge = columns.allSatisfy { $0 < query.columns.count && query.columns[$0].type.isEqualOnlyToItself }
     switch query.body {
     case .select(let select):
       var keys = select.isGrouped ? select.groupBy : select.targets
@@ -175,7 +173,8 @@ struct PredicateCollector {
         shared.contains(id) && isPlain || shared.isDisjoint(with: query.ownRelations)
       else { return }
       push(conjunct.substituting(id, select.targets), to: select.from.filterable, depth: depth)
-    case .setOperation(let operation, let isAll, let left, let right) where operation == .union && isAll || mayMerge:
+    case .setOperation(let operation, let isAll, let left, let right)
+    where operation == .union && isAll || mayMerge || Self.isEquality(conjunct):
       for part in [left, right] where columns.allSatisfy({ part.columns[$0].type == query.columns[$0].type }) {
         push(conjunct, on: id, into: part, depth: depth)
       }

@@ -56,10 +56,10 @@ struct JoinBranches {
     return rewriter.reading(columns, from: all, in: query.with(Select(targets: select.targets)))
   }
 
-  /// The relation whose first rows give the first rows of the query. Without an order or a subquery, `Paging` needs no copies.
+  /// The relation whose first rows give the first rows of the query. Without ORDER BY or WHERE, `Paging` needs no copies.
   private func leadingRelation(_ query: Query, _ select: Select) -> Int? {
     guard let key = query.orderBy.first?.expression else {
-      return select.condition?.hasSubquery == true ? query.ownRelations.first : nil
+      return select.condition == nil ? nil : query.ownRelations.first
     }
     return EarlyStops(rewriter: rewriter, predicates: [:]).isIndexed(key) ? key.relations.first : nil
   }
