@@ -117,7 +117,7 @@ package enum FeatureLevel {
   package static let mysqlExpressions: UInt32 = 22
   /// Casts between `integer` and `oid` wrap around; SIMILAR patterns and web searches are read as in PostgreSQL.
   package static let revisedFunctions: UInt32 = 22
-  /// New unique keys compare composite values and numeric ranges by value (`Spellings`). Arrays store objects as oids.
+  /// New unique keys compare composite values and numeric ranges by value (`Spellings`).
   package static let keysByValue: UInt32 = 23
   /// Aggregates with DISTINCT compare texts by their collation.
   package static let collatedAggregates: UInt32 = 21

@@ -9,9 +9,7 @@ extension Image {
 
   /// Whether stored values of the type may hold the same object both as a name and as an oid.
   package func mixesNamesAndOIDs(_ type: SQLType) -> Bool {
-    guard type.holdsNames else { return false }
-    return hasFormerOIDs && type.hasPart { $0.composite != nil }
-      || featureLevel >= FeatureLevel.keysByValue && type.hasPart { $0.elementType?.withoutDomain.isRegistered == true }
+    type.holdsNames && hasFormerOIDs && type.hasPart { $0.composite != nil }
   }
 
   /// Whether an equal key can have other bytes.

@@ -29,7 +29,7 @@ enum ArrayPartFunctions {
     ScalarFunction("pg_record_set", 5, isStrict: false) { a, context throws(SQLError) in
       var fields = a.isNull(0) ? [] : try RecordText.parse(a.text(0))
       while fields.count < a.integer(2) { fields.append(nil) }
-      fields[Int(a.integer(1))] = TypeOutput.text(a[4], as: a.type(3), context: context.elements)
+      fields[Int(a.integer(1))] = CompositeForm.text(ofField: a[4], a.type(3), storing: context.elements)
       return .text(RecordText.text(fields))
     },
   ]

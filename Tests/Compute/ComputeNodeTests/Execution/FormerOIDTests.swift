@@ -37,13 +37,4 @@ import Testing
     try await cluster.run("delete from t where v = 4")
     #expect(try await cluster.query("select p::text from child") == [["(t,2)"]])
   }
-
-  @Test func `A key finds an array that was stored with names`() async throws {
-    let cluster = try await SQLCluster()
-    try await cluster.run("create table t (a regclass[] primary key); create table child (a regclass[] references t)")
-    try await cluster.run("insert into t values ($1)", [.text("{t}")])
-    #expect(await cluster.failure("insert into t values ('{t}')")?.sqlState == .uniqueViolation)
-    try await cluster.run("insert into child values ('{t}')")
-    #expect(await cluster.failure("delete from t")?.sqlState == .foreignKeyViolation)
-  }
 }

@@ -65,12 +65,10 @@ ALTER TABLE place ADD UNIQUE (s);
 INSERT INTO place VALUES (4, '(-0,)');
 INSERT INTO place VALUES (4, '(1.5,)');
 INSERT INTO place VALUES (4, '(2,24:00)');
--- Arrays of objects follow renames.
-CREATE TABLE watch (id int PRIMARY KEY, tables regclass[], types regtype[]);
-INSERT INTO watch VALUES (1, '{band,place}', '{int4,spot}'), (2, ARRAY['band'::regclass], ARRAY['spot'::regtype]);
-UPDATE watch SET tables[2] = 'band', types = types || 'spot'::regtype WHERE id = 2;
+-- An assigned field holds an oid, like any other.
+CREATE TYPE watched AS (relation regclass, n int);
+CREATE TABLE watch (id int PRIMARY KEY, w watched);
+INSERT INTO watch VALUES (1, '(place,1)');
+UPDATE watch SET w.relation = 'band';
 ALTER TABLE band RENAME TO belt;
-ALTER TYPE spot RENAME TO site;
-CREATE TABLE band (id int);
-SELECT tables, types, tables::text[], to_json(types), 'belt'::regclass = ANY (tables), tables @> '{band}' FROM watch;
-SELECT id FROM watch WHERE tables = '{belt,place}';
+SELECT w FROM watch;
