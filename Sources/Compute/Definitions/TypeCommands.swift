@@ -48,9 +48,9 @@ struct TypeCommands {
 
   func create(_ name: RelationName, _ kind: TypeDefinition.Kind) async throws(SQLError) {
     let schema = try session.catalog.allowedSchema(name)
-    try await session.append([
-      .type(.create(TypeDefinition(schemaID: schema.id, name: name.name, ownerID: session.roleID, kind: kind)))
-    ])
+    var type = TypeDefinition(schemaID: schema.id, name: name.name, ownerID: session.roleID, kind: kind)
+    if case .composite = kind { type.comparesByValue = session.image.featureLevel >= FeatureLevel.keysByValue }
+    try await session.append([.type(.create(type))])
   }
 
   // MARK: Finding

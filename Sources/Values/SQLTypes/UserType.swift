@@ -49,6 +49,8 @@ package final class UserType: Sendable {
     if let enumeration { parts += enumeration.labels.flatMap { [$0.name, String($0.position)] } }
     if let composite {
       parts += composite.attributes.flatMap { [$0.name, $0.type.argument + "/" + String($0.type.modifier)] }
+      // One more part after the pairs.
+      if composite.comparesByValue { parts.append("v") }
     }
     return ArrayText.text(parts)
   }
@@ -63,7 +65,9 @@ package final class UserType: Sendable {
       category == .enumeration
       ? EnumForm(
         name: parts[4], labels: pairs.map { EnumForm.Label(name: $0.name, position: Int64($0.value) ?? 0) })
-      : CompositeForm(attributes: pairs.map { CompositeForm.Attribute(name: $0.name, type: attribute($0.value)) })
+      : CompositeForm(
+        attributes: pairs.map { CompositeForm.Attribute(name: $0.name, type: attribute($0.value)) },
+        comparesByValue: !parts.count.isMultiple(of: 2))
     let definition = UserType(
       oid: element, arrayOID: array, name: parts[3], displayName: parts[4], category: category, form: form)
     return SQLType(oid: oid, definition: definition)

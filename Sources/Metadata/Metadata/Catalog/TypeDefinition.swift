@@ -35,6 +35,8 @@ package struct TypeDefinition: Sendable, Hashable {
   package var kind: Kind
   /// Incremented by each change: a new definition must follow the one that it is based on.
   package var version: UInt64
+  /// See `CompositeForm.comparesByValue`.
+  package var comparesByValue = false
   package init(
     id: ObjectID = ObjectID(rawValue: 0), schemaID: ObjectID, name: String, ownerID: ObjectID,
     arrayID: ObjectID = ObjectID(rawValue: 0), kind: Kind, version: UInt64 = 1

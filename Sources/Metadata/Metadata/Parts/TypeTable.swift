@@ -81,7 +81,8 @@ struct TypeTable: ImagePart {
       category = base.category
     case .composite(let attributes):
       form = CompositeForm(
-        attributes: attributes.map { CompositeForm.Attribute(name: $0.name, type: described($0.type)) })
+        attributes: attributes.map { CompositeForm.Attribute(name: $0.name, type: described($0.type)) },
+        comparesByValue: type.comparesByValue)
       category = .composite
     }
     return UserType(

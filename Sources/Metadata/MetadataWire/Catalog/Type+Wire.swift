@@ -44,6 +44,7 @@ extension TypeDefinition {
       $0.ownerID = ownerID.rawValue
       $0.arrayID = arrayID.rawValue
       $0.version = version
+      $0.comparesByValue = comparesByValue
       switch kind {
       case .enumeration(let labels):
         $0.enumeration.labels = labels.map { label in
@@ -97,6 +98,7 @@ extension TypeDefinition {
       id: ObjectID(rawValue: wire.id), schemaID: ObjectID(rawValue: wire.schemaID), name: wire.name,
       ownerID: ObjectID(rawValue: wire.ownerID), arrayID: ObjectID(rawValue: wire.arrayID), kind: kind,
       version: wire.version)
+    comparesByValue = wire.comparesByValue
   }
 }
 

@@ -67,6 +67,9 @@ package nonisolated struct Kunlog_Metadata_V1_Type: Sendable {
     set {kind = .composite(newValue)}
   }
 
+  /// Of a composite type: the scales of numeric ranges in its fields do not matter. Since feature level 23.
+  package var comparesByValue: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum OneOf_Kind: Equatable, Sendable {
@@ -244,7 +247,7 @@ fileprivate nonisolated let _protobuf_package = "kunlog.metadata.v1"
 
 nonisolated extension Kunlog_Metadata_V1_Type: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Type"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{3}schema_id\0\u{1}name\0\u{3}owner_id\0\u{3}array_id\0\u{1}version\0\u{1}enumeration\0\u{1}domain\0\u{1}composite\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{3}schema_id\0\u{1}name\0\u{3}owner_id\0\u{3}array_id\0\u{1}version\0\u{1}enumeration\0\u{1}domain\0\u{1}composite\0\u{3}compares_by_value\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -297,6 +300,7 @@ nonisolated extension Kunlog_Metadata_V1_Type: SwiftProtobuf.Message, SwiftProto
           self.kind = .composite(v)
         }
       }()
+      case 10: try { try decoder.decodeSingularBoolField(value: &self.comparesByValue) }()
       default: break
       }
     }
@@ -340,6 +344,9 @@ nonisolated extension Kunlog_Metadata_V1_Type: SwiftProtobuf.Message, SwiftProto
     }()
     case nil: break
     }
+    if self.comparesByValue != false {
+      try visitor.visitSingularBoolField(value: self.comparesByValue, fieldNumber: 10)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -351,6 +358,7 @@ nonisolated extension Kunlog_Metadata_V1_Type: SwiftProtobuf.Message, SwiftProto
     if lhs.arrayID != rhs.arrayID {return false}
     if lhs.version != rhs.version {return false}
     if lhs.kind != rhs.kind {return false}
+    if lhs.comparesByValue != rhs.comparesByValue {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -10,8 +10,12 @@ package struct CompositeForm: TypeForm {
   }
 
   package let attributes: [Attribute]
+  /// Whether the scales of numeric ranges in its fields do not matter. Checks, indexes and partitions on older types rely on them.
+  let comparesByValue: Bool
 
-  package init(attributes: [Attribute]) { self.attributes = attributes }
+  package init(attributes: [Attribute], comparesByValue: Bool = false) {
+    (self.attributes, self.comparesByValue) = (attributes, comparesByValue)
+  }
 
   package var typtype: String { "c" }
   package var storedType: SQLType { .text }
@@ -74,7 +78,10 @@ package struct CompositeForm: TypeForm {
   /// Compares two stored values field by field; null fields are equal, and come last.
   func compare(_ left: StoredValue, _ right: StoredValue) -> Int {
     for (attribute, (left, right)) in zip(attributes, zip(fields(left), fields(right))) {
-      let order = ValueOrder.compare(left, right, as: attribute.type)
+      let order =
+        comparesByValue
+        ? ValueOrder.compareByValue(left, right, as: attribute.type.withoutDomain)
+        : ValueOrder.compare(left, right, as: attribute.type)
       if order != 0 { return order }
     }
     return 0

@@ -53,6 +53,12 @@ SELECT id, r = '[1,2)', r = 'empty', m = '{[1,2),[3,4.0)}', m = '{}' FROM band;
 CREATE TABLE member (id int PRIMARY KEY, r numrange REFERENCES band (r), m nummultirange REFERENCES band (m));
 INSERT INTO member VALUES (1, '[1,2)', '{[1,2),[3,4.0)}');
 DELETE FROM band WHERE id = 1;
+CREATE TYPE tier AS (name text, r numrange, more nummultirange[]);
+CREATE TABLE tariff (t tier PRIMARY KEY);
+INSERT INTO tariff VALUES (ROW('a', '[1.0,2)', '{"{[3,4)}"}'));
+INSERT INTO tariff VALUES (ROW('a', '[1,2)', '{"{[3.0,4)}"}'));
+SELECT t = u, ARRAY[t] @> ARRAY[u], (SELECT count(DISTINCT v) FROM (VALUES (t), (u)) AS two (v))
+  FROM tariff, (SELECT ROW('a', '[1,2)', '{"{[3.0,4)}"}')::tier AS u) AS other;
 -- Zero has two signs, and an older value lacks an added field.
 CREATE TYPE spot AS (x float8);
 -- unpartitioned: it gets a key later
