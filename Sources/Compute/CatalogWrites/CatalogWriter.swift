@@ -93,7 +93,9 @@ package final class CatalogWriter {
       if !session.isInBlock { await session.tableLocks.release(to: mark) }
     }
     session.transaction?.definitionCount += 1
-    for case .indexCreated(let index) in events where index.isUnique { warnOfNumericRanges(in: index) }
+    for case .indexCreated(let index) in events where index.isUnique && session.image.isFormerKey(index) {
+      warnOfNumericRanges(in: index)
+    }
     return events
   }
 
