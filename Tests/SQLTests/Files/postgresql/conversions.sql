@@ -127,7 +127,7 @@ SET DateStyle = 'German, DMY';
 --> SET
 SELECT to_json(daterange('2020-01-02', '2020-03-04')) AS span, to_json(date '2020-01-02') AS day;
 --> [span json | day json]
---> "[02.01.2020,04.03.2020)" | "2020-01-02"
+--> "\"[02.01.2020,04.03.2020)\"" | "\"2020-01-02\""
 ALTER TABLE sample ALTER size TYPE numeric USING size - 2;
 --> ERROR 23514: check constraint "sample_size_check" of relation "sample" is violated by some row
 ALTER TABLE sample ALTER taken TYPE timestamptz;
