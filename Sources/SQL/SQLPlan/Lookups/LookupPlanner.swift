@@ -172,11 +172,16 @@ struct LookupPlanner {
     var stopping = rewriter.rules.contains(.fetchFirstRows) ? earlyStops.queries(in: root) : []
     // `FetchSchedule` needs no dry runs to fetch the first rows.
     if prefixTable != nil, !root.isVolatile(rewriter.rangeTable) { stopping.remove(root) }
+    // Grouping sets read the same relations. One lookup serves them all if they ask for the same rows.
+    var readers: [Int: [Query]] = [:]
+    for query in queries { for id in Set(query.ownRelations) { readers[id, default: []].append(query) } }
+    let agrees = readers.filter { $0.value.count > 1 }.mapValues { all in
+      Set(usable).isSuperset(of: all) && all.dropFirst().allSatisfy { $0.groupsSameRows(as: all[0]) }
+    }
     return usable.compactMap { query in
-      // Grouping sets read the same relations. One lookup serves them all if they ask for the same rows.
       let own = Set(query.ownRelations)
-      let others = queries.filter { !own.isDisjoint(with: $0.ownRelations) && $0 != query }
-      guard others.allSatisfy({ usable.contains($0) && $0.groupsSameRows(as: query) }) else { return nil }
+      let others = own.compactMap { agrees[$0] }
+      guard !others.contains(false) else { return nil }
       let demand = NestedLoops.Demand.result(
         isExistence: subqueries.contains { $0.kind == .exists && $0.query == query },
         stopsEarly: stopping.contains(query) && shared.isDisjoint(with: own))

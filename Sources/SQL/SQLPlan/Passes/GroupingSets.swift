@@ -8,6 +8,8 @@ struct GroupingSets: Pass {
   static let signature = FunctionSignature(
     kind: .function, name: "grouping", argumentTypes: [], resultType: .int4, implementation: .inline("0"))
 
+  private static let longestChain = 64
+
   var rangeTable: RangeTable
 
   /// The query with several grouping sets. `select` has the keys of all of them.
@@ -40,6 +42,8 @@ struct GroupingSets: Pass {
       throw SQLError(.featureNotSupported, "a subquery over columns of several grouping sets is not supported")
     }
 
+    // A subquery in a union needs a column.
+    if parts.isEmpty, sets.count > Self.longestChain { parts = [.constant(.null, .int4)] }
     let columns = parts.enumerated().map { Query.Column(name: "c\($0 + 1)", type: $1.type) }
     let branches = try sets.map { (set) throws(SQLError) in
       Query(body: .select(try grouped(select, by: set, parts)), columns: columns, outputRelation: -1)
@@ -63,7 +67,7 @@ struct GroupingSets: Pass {
   /// A long list is halved, because SQLite takes at most 500 operands in a row, and each one adds a level of recursion here.
   private static func union(of branches: ArraySlice<Query>) -> Query {
     guard branches.count > 1 else { return branches[branches.startIndex] }
-    let rightCount = branches.count > 64 ? branches.count / 2 : 1
+    let rightCount = branches.count > longestChain ? branches.count / 2 : 1
     let (left, right) = (union(of: branches.dropLast(rightCount)), union(of: branches.suffix(rightCount)))
     return Query(
       body: .setOperation(.union, isAll: true, left: left, right: right), columns: left.columns, outputRelation: -1)

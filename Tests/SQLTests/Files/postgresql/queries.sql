@@ -412,3 +412,6 @@ SELECT count(*), count(a), sum(g) FROM (SELECT a, grouping(a, i) g FROM (VALUES 
   GROUP BY CUBE (a, b, c, d, e, f, v.g, h, i)) sets;
 --> [count int8 | count int8 | sum int8]
 --> 512 | 256 | 768
+SELECT count(*) FROM (SELECT 1 FROM (VALUES (1)) v (a) GROUP BY CUBE (a, a, a, a, a, a, a)) sets;
+--> [count int8]
+--> 128
