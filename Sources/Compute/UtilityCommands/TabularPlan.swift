@@ -17,7 +17,7 @@ struct TabularPlan {
     var (rows, seen, selectCount) = ([Row](), Set<Int>(), 1)
     for steps in fragments {
       var selects: [Int64: (id: Int, type: String)] = [:]
-      let scans = steps.compactMap { Scan($0.text) }
+      let scans = steps.compactMap { Scan($0.text, relations) }
       for step in steps {
         var select = selects[step.parent] ?? (1, "PRIMARY")
         if let type = Self.selectTypes.first(where: { step.text.hasPrefix($0.key) })?.value {
@@ -25,7 +25,7 @@ struct TabularPlan {
           select = (selectCount, type)
         }
         selects[step.id] = select
-        guard let id = Scan(step.text)?.rangeID, let relation = relations.first(where: { $0.rangeID == id }),
+        guard let id = Scan(step.text, relations)?.rangeID, let relation = relations.first(where: { $0.rangeID == id }),
           seen.insert(id).inserted
         else { continue }
         let isFirst = !rows.contains { $0["id"] == "\(select.id)" }
@@ -110,10 +110,13 @@ private struct Scan {
   /// The leading parts of the key that it compares for equality, and all that it compares.
   let equalCount, partCount: Int
 
-  init?(_ text: String) {
+  init?(_ text: String, _ relations: [RelationAccess]) {
     let (words, condition) = (text.prefix { $0 != "(" }.split(separator: " "), text.drop { $0 != "(" })
-    guard words.count > 1, words[0] == "SCAN" || words[0] == "SEARCH", words[1].first == "r",
-      let id = Int(words[1].dropFirst())
+    guard words.count > 1, words[0] == "SCAN" || words[0] == "SEARCH",
+      // A plain count(*) names the tablet.
+      let id = relations.first(where: {
+        words[1] == "r\($0.rangeID)" || $0.tablets.contains { words[1] == "t\($0.tabletID)" }
+      })?.rangeID
     else { return nil }
     rangeID = id
     indexID = words.drop { $0 != "INDEX" }.dropFirst().first.flatMap {

@@ -147,6 +147,7 @@ extension Analyzer {
       use(table)
       dependencies.isPopulated[table.id] = planner.image.materializedViews[table.id]?.isPopulated
       id = try addReadTable(table, with: descendants(of: table, name), name: name.name)
+      rangeTable.setAlias(alias?.name, of: id)
     case .relation(.view(let view)): id = try addView(view, name: name.name, at: name.location)
     case .relation(.sequence(let sequence)): id = addSequence(sequence)
     case .relation(.index):

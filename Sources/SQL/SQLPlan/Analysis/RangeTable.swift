@@ -40,6 +40,8 @@ struct RangeTable {
     var indexes = TableIndexes()
     /// For a table: the order into which the compute node brings its rows before it joins them (`KeepScanOrder`).
     var scanOrder: [SortKey] = []
+    /// For a table in MySQL's EXPLAIN.
+    var alias: String?
   }
   /// A function that returns rows with one column, and with their number for WITH ORDINALITY.
   struct SetFunction {
@@ -94,6 +96,8 @@ struct RangeTable {
 
   /// Changes the source of an entry.
   mutating func replace(_ id: Int, _ source: Source) { entries[id].source = source }
+
+  mutating func setAlias(_ alias: String?, of id: Int) { entries[id].alias = alias }
 
   mutating func makeLateral(_ id: Int) { entries[id].isLateral = true }
 

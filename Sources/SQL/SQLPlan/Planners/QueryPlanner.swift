@@ -130,7 +130,7 @@ final class QueryPlanner {
   private func access(_ id: Int) -> RelationAccess {
     guard case .table(let table) = rangeTable[id].source else { preconditionFailure("no table") }
     var access = RelationAccess(table: table, image: image, relation: id, conditions: collector.predicates[id] ?? [])
-    access.alias = rangeTable[id].name
+    access.alias = rangeTable[id].alias
     access.searches = entries(id)?.searches(isRepeatable: !parts.isVolatile, evaluate: evaluate) ?? []
     if parts.identifiesRows(of: id, rangeTable) {
       access.noteSearch(by: query.search(of: id), where: query.conditionWithoutJoins, rangeTable, image)

@@ -64,7 +64,12 @@ struct StatisticsEntry: CatalogPart {
     let text = DefinitionText(objects)
     return object.expressions.map { RegisteredNames.text($0, names) }.map { stored in
       let worded = text.reader.condition(stored, of: table, isPretty: isPretty)
-      return (text.withQualifiedTypes(worded?.text ?? text.withVisibleCalls(stored)), worded?.isCall == true)
+      // The reader does not word calls of users' functions.
+      var isCall = false
+      if case .function(let call)? = (try? objects.parse("SELECT " + stored))?.first?.statement.onlyExpression {
+        isCall = call.name.count == 2 && call.name[0] != "pg_catalog"
+      }
+      return (text.withQualifiedTypes(worded?.text ?? text.withVisibleCalls(stored)), worded?.isCall ?? isCall)
     }
   }
 }
