@@ -175,6 +175,14 @@ extension DefinitionCommands {
     var commands: [Command] = []
     for (source, comment) in parts.statistics {
       guard case var (copy, object?) = (source, source.statisticsObject) else { continue }
+      // An expression may name its table.
+      let (planner, former) = (
+        session.state.alterationPlanner(session.image), session.image.tables[source.parentID] ?? table
+      )
+      object.expressions = object.expressions.map {
+        planner.references(of: $0, on: former, rows: [former.name])?.text(
+          in: planner, rows: [table.name], qualifiesColumns: false) ?? $0
+      }
       (object.schemaID, object.ownerID, object.target) = (table.schemaID, table.ownerID, -1)
       (copy.id, copy.parentID, copy.name, copy.statisticsObject) = (ObjectID(rawValue: 0), id, "", object)
       for case .attachment(.set(let created)) in try await session.append([.attachment(.set(copy))])
