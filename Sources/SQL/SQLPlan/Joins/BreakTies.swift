@@ -52,14 +52,16 @@ struct BreakTies {
       query, demand: .result(isExistence: false, stopsEarly: !hasPrefix), rewriter, predicates: predicates)
     let cut = loops?.searches.first { $0.first != nil }
     if select.distinct == .all, !select.hasWindows, isGroupedByShards(query) {
-      return cut == nil ? nil : sorting(query, by: select.targets)
+      return cut == nil && query.orderBy.isEmpty ? nil : sorting(query, by: select.targets)
     }
     let ties = TieKeys(rewriter: rewriter, select: select) { (predicates[$0] ?? []) + (loops?.conjuncts(on: $0) ?? []) }
     let sorted = (select.hasWindows ? cut?.first?.paging?.order ?? [] : query.orderBy)
       .filter { !$0.expression.isRowIndependent }
     var first = cut?.relation ?? query.ownRelations[0]
     if cut == nil, let key = sorted.first {
-      guard case .column(let id, _, _) = key.expression, isTable(id) else { return nil }
+      guard let id = key.expression.relations.min(), let index = IndexSearch(id, rangeTable, rewriter.image, predicates: []),
+        Self.isColumn(key.expression) || index.isIndexed(key.expression)
+      else { return nil }
       first = id
     }
     // Otherwise all rows are fetched, whatever the LIMIT.
