@@ -59,7 +59,8 @@ struct BreakTies {
       .filter { !$0.expression.isRowIndependent }
     var first = cut?.relation ?? query.ownRelations[0]
     if cut == nil, let key = sorted.first {
-      guard let id = key.expression.relations.min(), let index = IndexSearch(id, rangeTable, rewriter.image, predicates: []),
+      guard let id = key.expression.relations.min(),
+        let index = IndexSearch(id, rangeTable, rewriter.image, predicates: []),
         Self.isColumn(key.expression) || index.isIndexed(key.expression)
       else { return nil }
       first = id

@@ -60,6 +60,7 @@ struct NestedLoops {
   private let select: Select
   private let rewriter: Rewriter
   private let predicates: [Int: [TypedExpression]]
+  private var stopsEarly = false
   private var inner: [TypedExpression] = []
   /// The conditions of left joins, by their right sides.
   private var left: [Int: [TypedExpression]] = [:]
@@ -69,6 +70,7 @@ struct NestedLoops {
   init?(_ query: Query, demand: Demand, _ rewriter: Rewriter, predicates: [Int: [TypedExpression]]) {
     guard case .select(let select) = query.body else { return nil }
     (self.query, self.select, self.rewriter, self.predicates) = (query, select, rewriter, predicates)
+    if case .result(_, stopsEarly: true) = demand { stopsEarly = true }
     for node in select.from where !flatten(node) { return nil }
     inner += select.condition?.conjuncts ?? []
     var pending = query.ownRelations
@@ -94,7 +96,7 @@ struct NestedLoops {
       order.append(chosen)
       pending.removeAll { $0 == chosen }
     }
-    if first == nil, case .result(_, stopsEarly: true) = demand, let paged = order.lazy.compactMap(pagedSearch).first {
+    if first == nil, stopsEarly, let paged = order.lazy.compactMap(pagedSearch).first {
       searches = [paged] + searches.filter { $0.relation != paged.relation }
     }
   }
@@ -190,7 +192,7 @@ struct NestedLoops {
     guard let index = indexes[id] else { return (0, 0) }
     if let match = index.best(own(id)) { return (0, match.rows) }
     let sorted = query.orderBy.first?.expression ?? select.groupBy.first
-    if query.limit != nil, sorted?.relations == [id] { return (1, 0) }
+    if query.limit != nil || stopsEarly, sorted?.relations == [id] { return (1, 0) }
     return (search(id, without: [], first: nil) == nil ? 2 : 3, index.estimates.estimate(own(id)).rows)
   }
 

@@ -32,7 +32,7 @@ struct Paging {
     func isMerged(_ key: SortKey) -> Bool {
       guard key.expression.relations == [id], key.type.isMergedAsStored else { return false }
       return if case .column = key.expression { true } else {
-        key.expression.isPushable && index.isIndexed(key.expression)
+        key.expression.isPushable && (select.distinct == .all || index.isIndexed(key.expression))
       }
     }
     let orders: [[SortKey]] =

@@ -25,8 +25,13 @@ struct ScanOrder {
   ///
   /// - Parameter unread: the relations whose values are unknown when the scan begins, this one among them.
   /// - Parameter key: stands in for a missing primary key.
-  init?(_ id: Int, _ conditions: [TypedExpression], unread: Set<Int>, _ rangeTable: RangeTable, _ image: Image, key: IndexDefinition? = nil) {
-    guard case .table(let table) = rangeTable[id].source, let key = key ?? image.rowKey(of: table.id) else { return nil }
+  init?(
+    _ id: Int, _ conditions: [TypedExpression], unread: Set<Int>, _ rangeTable: RangeTable, _ image: Image,
+    key: IndexDefinition? = nil
+  ) {
+    guard case .table(let table) = rangeTable[id].source, let key = key ?? image.rowKey(of: table.id) else {
+      return nil
+    }
     (self.id, self.table, self.key, estimates) = (id, table, key, TableEstimates(table, id, image))
     rangeColumns = rangeTable[id].columns
     (conjuncts, self.unread) = (conditions.flatMap(\.conjuncts), unread)

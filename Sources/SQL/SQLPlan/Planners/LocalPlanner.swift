@@ -125,8 +125,9 @@ struct LocalPlanner {
       let number = ["rowid", "_rowid_", "oid"].first(where: { !entry.columns.map { $0.name.lowercased() }.contains($0) }
       )
     {
+      var local = SQLWriter(rangeTable: rangeTable, place: .compute, tables: [id: .local(name)])
       input.orderSQL =
-        "SELECT \(number) FROM \(name) AS r\(id) ORDER BY " + (try writer.sortList(entry.scanOrder).plain)
+        "SELECT \(number) FROM \(name) AS r\(id) ORDER BY " + (try local.sortList(entry.scanOrder).plain)
     }
     return (input, NarrowingPlanner.Input(relation: id, columns: columns, tables: [id]))
   }

@@ -13,7 +13,8 @@ struct GroupJoins {
   func apply(to query: Query) -> Query? {
     // With LIMIT, fetching the first rows of one table is better.
     guard case .select(var select) = query.body, query.ownRelations.count > 1, query.limit == nil || select.isGrouped,
-      !select.isOrdered, shared.isDisjoint(with: query.ownRelations), select.from.allSatisfy({ $0.isMovable(rangeTable) })
+      !select.isOrdered, shared.isDisjoint(with: query.ownRelations),
+      select.from.allSatisfy({ $0.isMovable(rangeTable) })
     else { return nil }
     var (items, conjuncts) = ([FromNode](), select.condition?.conjuncts ?? [])
     func flatten(_ node: FromNode) {

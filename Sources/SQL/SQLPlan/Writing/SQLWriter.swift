@@ -487,7 +487,9 @@ struct SQLWriter {
     let isNotNull: Bool
     if case .column(let relation, let index, _) = sortKey.expression {
       // On a shard this is a number, which ORDER BY would take for a position.
-      if slot(of: relation) != nil, rangeTable[relation].columns[index].name == RangeTable.tabletColumn { return "NULL" }
+      if slot(of: relation) != nil, rangeTable[relation].columns[index].name == RangeTable.tabletColumn {
+        return "NULL"
+      }
       isNotNull = rangeTable[relation].columns[index].isNotNull && isTable(relation)
     } else {
       isNotNull = false
