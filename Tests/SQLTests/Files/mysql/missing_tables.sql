@@ -109,3 +109,14 @@ SELECT * FROM ship;
 --> 1 | 7 | 3
 --> 2 | NULL | 0
 --> 3 | NULL | 0
+-- A view stays listed without its table, so a dump reports it.
+CREATE TABLE lost (a int);
+CREATE VIEW lost_view AS SELECT a FROM lost;
+DROP TABLE lost;
+SHOW FULL TABLES LIKE 'lost%';
+SELECT security_type FROM information_schema.views WHERE table_schema = database() AND table_name = 'lost_view';
+SELECT * FROM lost_view;
+SHOW FIELDS FROM lost_view;
+LOCK TABLES lost_view READ;
+DROP VIEW lost_view;
+SHOW FULL TABLES LIKE 'lost%';
