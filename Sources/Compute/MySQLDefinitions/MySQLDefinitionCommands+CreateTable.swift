@@ -47,7 +47,7 @@ extension MySQLDefinitionCommands {
     columns += added.map(column)
     try check(columns, table.changes)
     for (place, var column) in columns.enumerated() {
-      column.type = completed(column.type, collation)
+      column.type = completed(column, collation)
       statement.columns.append(try await declaration(of: column))
       statement.options.append(.init(name: MySQLTable.columnOption(place + 1), value: .string(column.type.encoded)))
     }
@@ -143,8 +143,8 @@ extension MySQLDefinitionCommands {
     let type = column.type.stored
     if let order = type.collation {
       let kept = old.flatMap { $0.declared.collation == column.type.collation ? $0.stored : nil }
-      return type.with(
-        collation: kept?.folding ?? (kept != nil && order == .padded ? .binary : session.image.available(order)))
+      let countsBlanks = order == .padded && (kept != nil || column.isBytewise)
+      return type.with(collation: kept?.folding ?? (countsBlanks ? .binary : session.image.available(order)))
     }
     let isLimited = old.map { $0.declared.stored == type && $0.stored != type } ?? false
     let level = column.type.name == .bit ? FeatureLevel.exactColumns : FeatureLevel.applications
@@ -154,11 +154,11 @@ extension MySQLDefinitionCommands {
 
   /// A column's type in a table with this default collation. An older column may hold characters outside of its character set,
   /// so it goes on accepting them while it keeps that set.
-  func completed(_ written: MySQLType, _ standard: MySQLCollation, was old: MySQLType? = nil) -> MySQLType {
-    var type = written.completed(standard)
+  func completed(_ column: MySQLDefinition.Column, _ standard: MySQLCollation, was old: MySQLType? = nil) -> MySQLType {
+    var type = column.type.completed(standard)
     let staysOpen = old?.repertoire == .unicode && old?.collation?.characterSet == type.collation?.characterSet
     if session.image.featureLevel >= FeatureLevel.exactColumns, !staysOpen { type.enforceCharacterSet() }
-    let keepsByteOrder = old?.name == .uuid && old?.hasUUIDOrder == false
+    let keepsByteOrder = column.isBytewise || old?.name == .uuid && old?.hasUUIDOrder == false
     type.hasUUIDOrder = type.name == .uuid && !keepsByteOrder && session.image.featureLevel >= FeatureLevel.mysqlOrders
     return type
   }

@@ -27,7 +27,7 @@ extension MySQLTableChanges {
 
   func add(_ written: MySQLDefinition.Column) async throws(SQLError) {
     var column = written
-    column.type = definitions.completed(column.type, seen.collation)
+    column.type = definitions.completed(column, seen.collation)
     try checkIsFree(column: column.name)
     if case .after(let other)? = column.position { _ = try self.column(other) }
     var declaration = try await definitions.declaration(of: column)
@@ -53,7 +53,7 @@ extension MySQLTableChanges {
 
   func change(_ index: Int, to written: MySQLDefinition.Column) async throws(SQLError) {
     var column = written
-    column.type = definitions.completed(column.type, seen.collation, was: seen.type(index))
+    column.type = definitions.completed(column, seen.collation, was: seen.type(index))
     let old = table.columns[index]
     guard old.name == column.name else {
       return try await session.atomically { () throws(SQLError) in
@@ -322,7 +322,7 @@ extension MySQLTableChanges {
     var changes: [MySQLDefinition.Change] = []
     let all = try definitions.copy(of: name).changes
     for case .addColumn(var column) in all where column.type.isText {
-      column.type.collation = collation
+      (column.type.collation, column.isBytewise) = (collation, false)
       changes.append(.changeColumn(column.name, column))
       for case .addColumnCheck(column.name, let check) in all { changes.append(.addColumnCheck(column.name, check)) }
     }

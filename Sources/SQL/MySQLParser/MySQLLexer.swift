@@ -20,6 +20,8 @@ struct Token {
 struct MySQLLexer {
   /// Comments such as `/*!40101 … */` are SQL up to this version, MariaDB's 10.11.
   private static let version = 101_100
+  /// Comments with this version are SQL only for Kunlog.
+  static let ownVersion = 999_023
 
   let bytes: [UInt8]
   var mode: MySQLMode
@@ -188,7 +190,9 @@ struct MySQLLexer {
       let digits = bytes[place...].prefix(6).prefix { Self.isDigit(Unicode.Scalar($0)) }
       let version = digits.count >= 5 ? Int(text(digits.indices)) ?? 0 : 0
       // MariaDB does not follow MySQL from 5.7 on.
-      if readsAllVersions || version <= Self.version && !(50_700..<100_000).contains(version) {
+      if readsAllVersions || version == Self.ownVersion
+        || version <= Self.version && !(50_700..<100_000).contains(version)
+      {
         if digits.count >= 5 { place += digits.count }
         isInVersionComment = true
         return

@@ -19,8 +19,8 @@ struct UUIDOrder: AnalyzerPart {
   /// Whether UUIDs are among the values, and all of those have MariaDB's order.
   func applies(to values: [TypedExpression]) -> Bool {
     guard mysql != nil, values.contains(where: { $0.type == .uuid }), analyzer.hasMySQLOrders else { return false }
-    // A stored expression uses no index.
-    return analyzer.expressionLevel != nil || !values.contains(where: keepsByteOrder)
+    // A generated column does not know the declared types of its sources.
+    return analyzer.clause == .generation || !values.contains(where: keepsByteOrder)
   }
 
   private func keepsByteOrder(_ value: TypedExpression) -> Bool {

@@ -1,4 +1,5 @@
 import Metadata
+import MySQLParser
 import MySQLValues
 import SQLPlan
 import SQLTypes
@@ -84,6 +85,8 @@ package struct MySQLDefinitionText: CatalogPart {
     if let check = seen.table.checks.first(where: { $0.name == column.name }), seen.isColumnCheck(check.name) {
       words.append("CHECK (\(objects.planner.mysqlText(check.expression)))")
     }
+    let countsBlanks = type.collation?.order == .padded && column.type.category == .string && !column.type.isFolded
+    if countsBlanks || type.name == .uuid && !type.hasUUIDOrder { words.append(MySQLDefinition.Column.bytewiseMark) }
     return words.filter { !$0.isEmpty }.joined(separator: " ")
   }
 }

@@ -389,6 +389,21 @@ def stored_programs() -> None:
     ask(session, "DROP DATABASE programs")
 
 
+def bytewise_columns() -> None:
+    """A copy of an older column goes on counting trailing blanks, and a new column can reference it."""
+    session = connect()
+    ask(session, "CREATE TABLE older (c varchar(5) COLLATE utf8mb4_bin PRIMARY KEY /*!999023 BYTEWISE */)")
+    ask(session, "CREATE TABLE older_copy LIKE older")
+    ask(session, "ALTER TABLE older_copy MODIFY c varchar(9) COLLATE utf8mb4_bin")
+    ask(session, "INSERT INTO older_copy VALUES ('a'), ('a ')")
+    ask(session, "CREATE TABLE newer (c varchar(5) COLLATE utf8mb4_bin REFERENCES older_copy (c) ON DELETE CASCADE)")
+    ask(session, "INSERT INTO newer VALUES ('a'), ('a ')")
+    same(ask(session, "SELECT count(*) FROM newer JOIN older_copy USING (c)"), [(2,)])
+    ask(session, "DELETE FROM older_copy WHERE c = 'a'")
+    same(ask(session, "SELECT c FROM newer"), [("a ",)])
+    ask(session, "DROP TABLE newer, older, older_copy")
+
+
 def truncated_names() -> None:
     session, name = connect(), "é" * 32
     ask(session, f"CREATE TABLE {name} (a int)")
@@ -439,6 +454,6 @@ def reflection() -> None:
 
 for check in (both_protocols, logins, grants, texts, counters, status_flags, taken_ids, binary_parameters, definitions,
               referring_column, renaming_busy_tables, references_between_collations, packets, bad_input, stored_programs,
-              searching_partitions, truncated_names, missing_parent, ranks_under_row_security, reflection):
+              searching_partitions, bytewise_columns, truncated_names, missing_parent, ranks_under_row_security, reflection):
     check()
     print(check.__name__, flush=True)
