@@ -19,8 +19,7 @@ struct UUIDOrder: AnalyzerPart {
   /// Whether UUIDs are among the values, and all of those have MariaDB's order.
   func applies(to values: [TypedExpression]) -> Bool {
     guard mysql != nil, values.contains(where: { $0.type == .uuid }), analyzer.hasMySQLOrders else { return false }
-    // A generated column does not know the declared types of its sources.
-    return analyzer.clause == .generation || !values.contains(where: keepsByteOrder)
+    return !values.contains(where: keepsByteOrder)
   }
 
   private func keepsByteOrder(_ value: TypedExpression) -> Bool {
@@ -31,7 +30,8 @@ struct UUIDOrder: AnalyzerPart {
         return query.values(ofColumn: index).contains(where: keepsByteOrder)
       }
       if case .commonTable = analyzer.rangeTable[relation].source { return false }
-      return typing.declaredType(of: value)?.hasUUIDOrder != true
+      // A stored expression keeps its order where the declared types are unknown, as after `pg_dump`.
+      return !(typing.declaredType(of: value)?.hasUUIDOrder ?? (analyzer.expressionLevel != nil))
     case .subquery(let subquery): return subquery.query.values(ofColumn: 0).contains(where: keepsByteOrder)
     default: return value.children.contains(where: keepsByteOrder)
     }
@@ -103,6 +103,10 @@ struct UUIDOrder: AnalyzerPart {
         .map(column)
       guard select.condition?.contains({ others.contains($0) }) != true else { return [] }
       values = primary.map(column)
+      for case .call(let call) in select.condition?.conjuncts ?? []
+      where call.signature.isNativeEquality && call.arguments.contains(where: \.relations.isEmpty) {
+        values.removeAll(where: call.arguments.contains)
+      }
     }
     return applies(to: values)
       ? values.map { SortKey(expression: sorted($0), isDescending: false, nullsFirst: true) } : []

@@ -98,6 +98,8 @@ extension PostgresCatalog {
     row["relshardid"] = shardNumber(of: table.id)
     let options = table.options.filter {
       !$0.key.hasPrefix(TableDefinition.mysqlOptionPrefix) && !$0.key.hasPrefix("toast.")
+        // Without it, a dump's rows with a NULL key would fit no partition.
+        || $0.key == MySQLTable.nullsOption && table.mayHaveNullPartitionKey
     }
     if !options.isEmpty {
       row["reloptions"] = CatalogRow.array(options.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" })
@@ -291,5 +293,11 @@ extension PartitionStrategy {
     case .range: "r"
     case .list: "l"
     }
+  }
+}
+
+extension TableDefinition {
+  fileprivate var mayHaveNullPartitionKey: Bool {
+    partitioning?.columns.contains { !columns[$0 - 1].isNotNull } == true
   }
 }

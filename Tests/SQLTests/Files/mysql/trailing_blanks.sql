@@ -6,8 +6,9 @@ SELECT n FROM login ORDER BY name;
 SELECT n FROM login WHERE name = 'a   ';
 SELECT n FROM login WHERE name IN ('A', ' ');
 SELECT n FROM login WHERE name < 'a';
-SELECT n FROM login WHERE name LIKE 'a%';
-SELECT n FROM login WHERE name LIKE 'a %';
+-- Through its index, MariaDB's LIKE would miss the texts with a tab.
+SELECT n FROM login IGNORE INDEX (PRIMARY) WHERE name LIKE 'a%';
+SELECT n FROM login IGNORE INDEX (PRIMARY) WHERE name LIKE 'a %';
 SELECT n, name = loose AS l, name LIKE 'A' AS k, name REGEXP '^a' AS r, strcmp(name, 'a ') AS s, nullif(name, 'A') IS NULL AS f,
   exact = 'a' AS e, exact COLLATE utf8mb4_bin = 'a' AS p, name COLLATE utf8mb4_nopad_bin = 'A' AS x FROM login;
 SELECT count(DISTINCT exact) AS e, count(DISTINCT exact COLLATE utf8mb4_bin) AS p, hex(max(name)) AS m FROM login;
