@@ -111,12 +111,24 @@ SELECT * FROM ship;
 --> 3 | NULL | 0
 -- A view stays listed without its table, so a dump reports it.
 CREATE TABLE lost (a int);
+--> OK
 CREATE VIEW lost_view AS SELECT a FROM lost;
+--> OK
 DROP TABLE lost;
+--> OK
 SHOW FULL TABLES LIKE 'lost%';
+--> [Tables_in_compat (lost%) text | Table_type text]
+--> lost_view | VIEW
 SELECT security_type FROM information_schema.views WHERE table_schema = database() AND table_name = 'lost_view';
+--> [security_type text]
+--> DEFINER
 SELECT * FROM lost_view;
+--> ERROR 1356 HY000: View 'compat.lost_view' references invalid table(s) or column(s) or function(s) or definer/invoker of view lack rights t
 SHOW FIELDS FROM lost_view;
+--> ERROR 1356 HY000: View 'compat.lost_view' references invalid table(s) or column(s) or function(s) or definer/invoker of view lack rights t
 LOCK TABLES lost_view READ;
+--> ERROR 1356 HY000: View 'compat.lost_view' references invalid table(s) or column(s) or function(s) or definer/invoker of view lack rights t
 DROP VIEW lost_view;
+--> OK
 SHOW FULL TABLES LIKE 'lost%';
+--> [Tables_in_compat (lost%) | Table_type]

@@ -116,22 +116,52 @@ SELECT * FROM listed PARTITION (odd);
 -- NULL is the lowest key of a range, and writes can name a partition.
 CREATE TABLE reading (id int AUTO_INCREMENT, n int, v int DEFAULT 7, UNIQUE (id, n)) PARTITION BY RANGE (n)
   (PARTITION a VALUES LESS THAN (10), PARTITION b VALUES LESS THAN (20));
+--> OK
 CREATE TRIGGER doubling BEFORE INSERT ON reading FOR EACH ROW SET NEW.v = NEW.v * 2;
+--> OK
 INSERT INTO reading PARTITION (a) (n) VALUES (NULL), (5);
+--> OK, 2 affected, id 1
 INSERT INTO reading PARTITION (b) VALUES (3, 15, 1), (4, NULL, 1);
+--> ERROR 1748 HY000: Found a row not matching the given partition set
 REPLACE INTO reading PARTITION (b) VALUES (3, 15, 1), (4, 16, 1);
+--> OK, 2 affected, id 4
 INSERT INTO reading PARTITION (b) VALUES (3, 15, 4) ON DUPLICATE KEY UPDATE v = reading.v + VALUES(v);
+--> OK, 2 affected, id 3
 UPDATE reading SET n = NULL WHERE n = 16;
+--> OK, 1 affected
 SELECT * FROM reading WHERE n IS NULL;
+--> [id int | n | v int]
+--> 1 | NULL | 14
+--> 4 | NULL | 2
 ALTER TABLE reading REORGANIZE PARTITION a INTO (PARTITION a0 VALUES LESS THAN (0), PARTITION a1 VALUES LESS THAN (10));
+--> OK
 DELETE FROM reading PARTITION (a0) WHERE reading.id > 1;
+--> OK, 1 affected
 SELECT * FROM reading;
+--> [id int | n int | v int]
+--> 1 | NULL | 14
+--> 2 | 5 | 14
+--> 3 | 15 | 10
 ALTER TABLE reading DROP PARTITION a0;
+--> OK
 INSERT INTO reading VALUES (9, NULL, 0);
+--> OK, 1 affected, id 9
 SELECT * FROM reading PARTITION (a1);
+--> [id int | n int | v int]
+--> 2 | 5 | 14
+--> 9 | NULL | 0
 CREATE TABLE cell (x int, y int) PARTITION BY RANGE COLUMNS (x, y)
   (PARTITION a VALUES LESS THAN (1, 5), PARTITION b VALUES LESS THAN (MAXVALUE, MAXVALUE));
+--> OK
 INSERT INTO cell VALUES (NULL, 9), (1, NULL), (2, NULL), (NULL, NULL);
+--> OK, 4 affected
 SELECT * FROM cell PARTITION (b);
+--> [x int | y]
+--> 2 | NULL
 SELECT * FROM cell WHERE x IS NULL;
+--> [x | y int]
+--> NULL | 9
+--> NULL | NULL
 SELECT * FROM cell WHERE x = 2 AND y IS NULL;
+--> [x int | y]
+--> 2 | NULL
