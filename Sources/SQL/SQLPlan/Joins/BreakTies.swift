@@ -9,8 +9,8 @@ struct BreakTies {
   let predicates: [Int: [TypedExpression]]
   /// See `MergeSubqueries`.
   let shared: Set<Int>
-  /// If so, groups must keep the order of GROUP BY.
-  let isMySQL: Bool
+  /// Set in MySQL's dialect, where joins and groups keep the order that they have on one shard.
+  let joins: JoinOrders?
   private var rangeTable: RangeTable { rewriter.rangeTable }
 
   func apply(to given: Query) -> Query {
@@ -39,7 +39,7 @@ struct BreakTies {
         else { continue }
         guard !key.allSatisfy({ sorted.contains($0.expression) }) else { return nil }
         var result = root
-        result.orderBy += (isMySQL ? groups : key).filter { !sorted.contains($0.expression) }
+        result.orderBy += (joins == nil ? key : groups).filter { !sorted.contains($0.expression) }
         return result
       }
     }
@@ -57,7 +57,8 @@ struct BreakTies {
     let ties = TieKeys(rewriter: rewriter, select: select) { (predicates[$0] ?? []) + (loops?.conjuncts(on: $0) ?? []) }
     let sorted = (select.hasWindows ? cut?.first?.paging?.order ?? [] : query.orderBy)
       .filter { !$0.expression.isRowIndependent }
-    var first = cut?.relation ?? query.ownRelations[0]
+    let preferred = preferredStart(query, select)
+    var first = cut?.relation ?? preferred
     if cut == nil, let key = sorted.first {
       guard let id = key.expression.relations.min(),
         let index = IndexSearch(id, rangeTable, rewriter.image, predicates: []),
@@ -84,10 +85,16 @@ struct BreakTies {
       return result
     }
     guard query.ownRelations.count > 1 else { return nil }
-    let order = joinOrder(loops, from: first == query.ownRelations[0] || !sorted.isEmpty ? first : loops.order[0])
+    let order = joinOrder(loops, from: first == preferred || !sorted.isEmpty ? first : loops.order[0])
     if sorted.isEmpty { sortInput(order[0], by: ties.leading(order[0], after: []) ?? []) }
     sortInputs(order.dropFirst(), ties)
     return loops.fixed(in: order)
+  }
+
+  private func preferredStart(_ query: Query, _ select: Select) -> Int {
+    let own = query.ownRelations
+    return own.allSatisfy(isTable)
+      ? joins?.order(of: own, in: select, sortedBy: nil, rangeTable).first ?? own[0] : own[0]
   }
 
   /// False if shards decide the order by themselves, or if the query needs all rows.

@@ -198,7 +198,8 @@ final class QueryPlanner {
     query = scanOrder(rewriter)?.apply(to: query) ?? query
     if parts.hasLimit, !parts.tables.isEmpty, !parts.identifiesRows(rangeTable), isRepeatable {
       query = BreakTies(
-        rewriter: rewriter, predicates: collector.predicates, shared: collector.shared, isMySQL: isMySQL
+        rewriter: rewriter, predicates: collector.predicates, shared: collector.shared,
+        joins: isMySQL ? joinOrders : nil
       ).apply(to: query)
     }
     let merged = shards(rewriter.rangeTable)
