@@ -25,17 +25,16 @@ struct LookupPlanner {
   ///   - shards: with the range table from before the query was cut.
   ///   - rules: those of the ordinary plan.
   ///   - ordinary: the query as the ordinary plan has cut it.
+  ///   - locksGaps: it is a locking read of MySQL, for which `FetchSchedule` takes no prefix.
   init(
     shards: ShardQueries, rules: Set<Rule>, shared: Set<Int>, ordinary: Query, _ rangeTable: RangeTable,
-    scanOrder: (Rewriter) -> KeepScanOrder?
+    locksGaps: Bool, scanOrder: (Rewriter) -> KeepScanOrder?
   ) {
     (self.shards, self.shared) = (shards, shared)
     // These rules would move the columns that the arguments of lookups name.
     let rules = rules.subtracting([.groupJoins, .joinSubqueries])
     rewriter = Rewriter(rangeTable: shards.rangeTable, image: shards.image, rules: rules)
     self.scanOrder = scanOrder(rewriter)
-    // `FetchSchedule` takes no prefix for MySQL's locking reads.
-    let locksGaps = self.scanOrder != nil && QueryParts(of: ordinary, rangeTable).identifiesRows(rangeTable)
     let narrowing = NarrowingPlanner(shards: shards.with(rangeTable), query: ordinary, links: [])
     prefixTable = locksGaps ? nil : narrowing.prefixTable()?.id
     islands = QueryParts(of: ordinary, rangeTable).islands.map { id in

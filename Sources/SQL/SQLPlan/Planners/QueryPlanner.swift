@@ -216,7 +216,8 @@ final class QueryPlanner {
     var lookups: LookupPlan?
     if rules.contains(.lookUpRows) {
       let planner = LookupPlanner(
-        shards: merged, rules: rules, shared: collector.shared, ordinary: cut, rewriter.rangeTable, scanOrder: scanOrder
+        shards: merged, rules: rules, shared: collector.shared, ordinary: cut, rewriter.rangeTable,
+        locksGaps: isMySQL && parts.identifiesRows(rangeTable), scanOrder: scanOrder
       )
       // The ordinary plan serves where this one cannot be written.
       lookups = try? planner.plan(query) { (query, rewriter, sites) throws(SQLError) in
