@@ -11,20 +11,33 @@ struct BreakTies {
   let shared: Set<Int>
   /// Set in MySQL's dialect, where joins and groups keep the order that they have on one shard.
   let joins: JoinOrders?
+  /// If not, only subqueries without effects are ordered: a sort computes more rows than the LIMIT takes.
+  let isRepeatable: Bool
   private var rangeTable: RangeTable { rewriter.rangeTable }
 
   func apply(to given: Query) -> Query {
-    let root = orderingGroups(of: given) ?? given
+    let root = isRepeatable ? orderingGroups(of: given) ?? given : given
     let stops = EarlyStops(rewriter: rewriter, predicates: predicates)
     guard case let limited = stops.queriesUnderLimit(in: root), !limited.isEmpty else { return root }
     return rewriter.rewrite(root) { query, isRoot in
-      limited.contains(query) ? orderingRows(of: query, hasPrefix: isRoot && query.allowsPrefix) : nil
+      limited.contains(query) && mayOrder(query, in: root)
+        ? orderingRows(of: query, hasPrefix: isRoot && query.allowsPrefix) : nil
     }
+  }
+
+  private func mayOrder(_ query: Query, in root: Query) -> Bool {
+    if !isRepeatable, case let parts = QueryParts(of: query, rangeTable), parts.mustStayLocal || parts.isVolatile {
+      return false
+    }
+    // Shards may run a correlated subquery with its outer query. One that takes any row should not sort.
+    return QueryWalker.outerRelations(of: query, rangeTable).isEmpty
+      || !(query.hasOneRowAtMost && query.orderBy.isEmpty) && rewriter.colocation(of: root) == nil
   }
 
   /// SQLite returns groups in the order of GROUP BY, and `Paging` follows that. Only a prefix needs it written out.
   private func orderingGroups(of root: Query) -> Query? {
-    guard case .select(let select) = root.body, !select.groupBy.isEmpty, select.distinct == .no, root.limit != nil,
+    guard case .select(let select) = root.body, !select.groupBy.isEmpty, [.no, .all].contains(select.distinct),
+      root.limit != nil,
       root.allowsPrefix, root.orderBy.allSatisfy({ Self.isColumn($0.expression) }),
       root.ownRelations.count > 1 || rewriter.colocation(of: root) == nil
     else { return nil }
@@ -79,6 +92,11 @@ struct BreakTies {
       return result
     }
     if cut == nil, !hasPrefix, sorted.isEmpty { first = loops.order[0] }
+    if sorted.isEmpty, let table = tableThatSearchesSubquery(loops), select.from.filterable.contains(table),
+      let result = sorting(query, ties, order: loops.order, from: table, after: [])
+    {
+      return result
+    }
     if !sorted.isEmpty || isCheapToSort(loops, ties, from: first) && (hasPrefix || first == loops.order[0]),
       let result = sorting(query, ties, order: loops.order, from: first, after: sorted)
     {
@@ -100,8 +118,7 @@ struct BreakTies {
   /// False if shards decide the order by themselves, or if the query needs all rows.
   private func needsOrder(_ query: Query, _ select: Select, hasPrefix: Bool) -> Bool {
     guard !select.isGrouped, [.no, .all].contains(select.distinct), select.rowOrder.isEmpty,
-      query.ownRelations.contains(where: isTable), shared.isDisjoint(with: query.ownRelations),
-      QueryWalker.outerRelations(of: query, rangeTable).isEmpty
+      query.ownRelations.contains(where: isTable), shared.isDisjoint(with: query.ownRelations)
     else { return false }
     let isScan =
       query.ownRelations.count == 1 && query.orderBy.isEmpty && select.distinct == .no && !select.hasWindows
@@ -150,6 +167,15 @@ struct BreakTies {
     }
     select.rowOrder = sorted + leading + joined
     return query.with(select)
+  }
+
+  /// The table by whose computed values a leading subquery is joined. `LateralKeys` may put it first, so no order of loops is fixed.
+  private func tableThatSearchesSubquery(_ loops: NestedLoops) -> Int? {
+    guard case .subquery(let source) = rangeTable[loops.order[0]].source, source.plainBranches != nil,
+      !QueryParts(of: source, rangeTable).tables.isEmpty
+    else { return nil }
+    let sides = loops.conjuncts(on: loops.order[0]).filter(Self.isJoin).flatMap(\.children)
+    return sides.filter { !Self.isColumn($0.unwrapped) }.compactMap { $0.relations.min() }.first(where: isTable)
   }
 
   /// Whether equalities lead from the table to all others, and do not multiply the rows of two tables.

@@ -196,10 +196,10 @@ final class QueryPlanner {
       query = rewriter.rewrite(query) { query, _ in rule.apply(to: query) }
     }
     query = scanOrder(rewriter)?.apply(to: query) ?? query
-    if parts.hasLimit, !parts.tables.isEmpty, !parts.identifiesRows(rangeTable), isRepeatable {
+    if parts.hasLimit, !parts.tables.isEmpty, !parts.identifiesRows(rangeTable) {
       query = BreakTies(
         rewriter: rewriter, predicates: collector.predicates, shared: collector.shared,
-        joins: isMySQL ? joinOrders : nil
+        joins: isMySQL ? joinOrders : nil, isRepeatable: isRepeatable
       ).apply(to: query)
     }
     let merged = shards(rewriter.rangeTable)

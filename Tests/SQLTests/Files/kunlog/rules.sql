@@ -173,16 +173,16 @@ EXPLAIN (COSTS off) SELECT sum(twice) FROM (SELECT kind * 2 AS twice FROM sale W
 EXPLAIN (COSTS off) SELECT count(*) FROM (SELECT id FROM sale ORDER BY kind LIMIT 5) s;
 --> [QUERY PLAN text]
 --> Local Query  (tier 3: on the compute node)
---> "  Local SQL: SELECT count(*) AS c1 FROM (SELECT r2.c1 AS c1 FROM i0 AS r2 ORDER BY r2.c2 NULLS LAST LIMIT ?1) AS r1"
+--> "  Local SQL: SELECT count(*) AS c1 FROM (SELECT r2.c1 AS c1 FROM i0 AS r2 ORDER BY r2.c2 NULLS LAST, r2.c3 LIMIT ?1) AS r1"
 --> "  ->  Aggregate"
 --> "        ->  Remote Scan on sale as i0"
 --> "              Partitions: 2 of 2 of sale"
 --> "              ->  Remote Scan on sale_0  (shard 2)"
---> "                    Remote SQL: SELECT NULL AS c1, r0.\"kind\" AS c2 FROM \"t4\" AS r0 ORDER BY 2 NULLS LAST LIMIT ?1"
+--> "                    Remote SQL: SELECT NULL AS c1, r0.\"kind\" AS c2, r0.\"id\" AS c3 FROM \"t4\" AS r0 ORDER BY 2 NULLS LAST, 3 LIMIT ?1"
 --> "                    ->  Sort"
 --> "                          ->  Seq Scan on sale"
 --> "              ->  Remote Scan on sale_1  (shard 1)"
---> "                    Remote SQL: SELECT NULL AS c1, r0.\"kind\" AS c2 FROM \"t5\" AS r0 ORDER BY 2 NULLS LAST LIMIT ?1"
+--> "                    Remote SQL: SELECT NULL AS c1, r0.\"kind\" AS c2, r0.\"id\" AS c3 FROM \"t5\" AS r0 ORDER BY 2 NULLS LAST, 3 LIMIT ?1"
 --> EXPLAIN
 -- fetch_first_rows: the first rows are too few, so more are fetched.
 EXPLAIN (ANALYZE, COSTS off, TIMING off, SUMMARY off) SELECT b.id FROM book b JOIN author a ON a.id = b.author
