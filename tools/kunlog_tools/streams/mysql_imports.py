@@ -92,7 +92,7 @@ def way_back(site: Site) -> None:
         CREATE TABLE parts (id int PRIMARY KEY, n int) PARTITION BY HASH (id) PARTITIONS 3; INSERT INTO parts SELECT * FROM pieces""")
     site.start_import(url, "--keep-source")
     site.hand_over("cut", "back")
-    site.kunlog("table", "split", "pieces", "--database", "back")
+    site.kunlog("table", "split", "back.pieces")
     writes = "UPDATE pieces SET n = n + 1; UPDATE parts SET n = n + 1"
     writer = ["mariadb", "--no-defaults", "-h127.0.0.1", f"-P{site.port + 3}", "-uabc", "-pabc", "back", "-e", writes]
     with (load(writer), pymysql.connect(host="127.0.0.1", port=site.port + 3, user="abc", password="abc", database="back") as reader):
