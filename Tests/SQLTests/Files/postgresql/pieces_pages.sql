@@ -166,6 +166,12 @@ SELECT is_stable('SELECT * FROM (SELECT p.id, n FROM pick, post p WHERE author %
 SELECT is_stable('SELECT p.id, m.author FROM post p JOIN mixed m ON m.id = p.author LIMIT %s');
 --> [is_stable bool]
 --> t
+SELECT is_stable('SELECT DISTINCT topic, author FROM post ORDER BY topic DESC LIMIT %s');
+--> [is_stable bool]
+--> t
+SELECT is_stable('SELECT s.id FROM pick, LATERAL (SELECT id FROM post WHERE topic < n ORDER BY topic DESC LIMIT %s) s WHERE pick.id = 4');
+--> [is_stable bool]
+--> t
 SELECT fetched('SELECT v.id FROM visit v JOIN author a ON a.id = v.author LIMIT 2') < 200 AS is_short;
 --> [is_short bool]
 --> t
