@@ -123,7 +123,8 @@ struct BreakTies {
     let isScan =
       query.ownRelations.count == 1 && query.orderBy.isEmpty && select.distinct == .no && !select.hasWindows
       && select.condition?.hasSubquery != true
-    return !isScan && rewriter.colocation(of: query).map { !hasPrefix && !$0.drivers.isEmpty } ?? true
+    let mayHavePages = !hasPrefix || select.distinct == .all && !query.orderBy.isEmpty
+    return !isScan && rewriter.colocation(of: query).map { mayHavePages && !$0.drivers.isEmpty } ?? true
   }
 
   // MARK: Sorting the joined rows
