@@ -1,0 +1,60 @@
+-- Queries with LIMIT fetch only the first rows of split tables.
+-- unpartitioned: partitions are scanned one after another
+CREATE TABLE post (id int PRIMARY KEY, author int, title varchar(9), KEY (title));
+--> OK
+-- unpartitioned: partitions are scanned one after another
+CREATE TABLE author (id int PRIMARY KEY, karma int);
+--> OK
+INSERT INTO author WITH RECURSIVE n (i) AS (SELECT 0 UNION ALL SELECT i + 1 FROM n WHERE i < 39)
+  SELECT a.i * 40 + b.i, b.i FROM n a, n b;
+--> OK, 1600 affected
+INSERT INTO post SELECT id, id * 7 % 1600, CONCAT(IF(id % 3, 't', 'T'), 1000 + id DIV 4) FROM author;
+--> OK, 1600 affected
+ANALYZE TABLE post, author;
+--> [Table text | Op text | Msg_type text | Msg_text text]
+--> compat.author | analyze | status | OK
+--> compat.post | analyze | status | OK
+-- Reading post 1500 through this view fails.
+CREATE VIEW early AS SELECT * FROM post WHERE 9223372036854775807 + (id = 1500) > 0;
+--> OK
+SELECT COUNT(*) AS n FROM early;
+--> ERROR 1690 22003: BIGINT value is out of range in '9223372036854775807 + (`compat`.`post`.`id` = 1500)'
+SELECT title, COUNT(*) AS n FROM early GROUP BY title LIMIT 4;
+--> [title text | n int]
+--> T1000 | 4
+--> T1003 | 4
+--> t1001 | 4
+--> t1002 | 4
+SELECT DISTINCT title FROM early ORDER BY title LIMIT 4;
+--> [title text]
+--> T1000
+--> t1001
+--> t1002
+--> T1003
+SELECT DISTINCT karma FROM early p LEFT JOIN author a ON a.id = p.author LIMIT 3;
+--> [karma int]
+--> 0
+--> 14
+--> 7
+SELECT m.id, karma FROM (SELECT id, author FROM post UNION ALL SELECT id, karma FROM author) m JOIN author a ON a.id = m.author
+  WHERE RAND() < 2 ORDER BY 1, 2 LIMIT 3 OFFSET 2;
+--> [id int | karma int]
+--> 1 | 1
+--> 1 | 7
+--> 2 | 2
+SELECT id, RANK() OVER (ORDER BY title) AS place FROM post ORDER BY title, id LIMIT 2 OFFSET 3;
+--> [id int | place int]
+--> 3 | 1
+--> 4 | 5
+SELECT * FROM (SELECT title, COUNT(*) AS n FROM post GROUP BY title) s WHERE title IN ('t1003', 'T1004');
+--> [title text | n int]
+--> T1003 | 4
+--> t1004 | 4
+BEGIN;
+--> OK
+SELECT p.id, karma FROM post p LEFT JOIN author a ON a.id = p.author WHERE 9223372036854775807 + (p.id = 1500) > 0 ORDER BY p.id LIMIT 2 FOR UPDATE;
+--> [id int | karma int]
+--> 0 | 0
+--> 1 | 7
+COMMIT;
+--> OK

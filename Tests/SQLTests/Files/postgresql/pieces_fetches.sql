@@ -1,0 +1,102 @@
+-- Each query fetches only a small part of its split tables.
+CREATE TABLE post (id int PRIMARY KEY, topic int, author int, kind int, title varchar(9));
+--> CREATE TABLE
+CREATE INDEX ON post (topic);
+--> CREATE INDEX
+CREATE INDEX ON post (kind);
+--> CREATE INDEX
+CREATE INDEX ON post (title);
+--> CREATE INDEX
+CREATE INDEX ON post (lower(title));
+--> CREATE INDEX
+CREATE TABLE author (id int PRIMARY KEY, karma int);
+--> CREATE TABLE
+INSERT INTO post SELECT i, nullif(i / 3, 99), i * 7 % 1500, i % 2, 'T' || 1000 + i * 11 % 1500 FROM generate_series(1, 1500) i;
+--> INSERT 0 1500
+INSERT INTO author SELECT i, i % 40 FROM generate_series(1, 1500) i;
+--> INSERT 0 1500
+ANALYZE post, author;
+--> ANALYZE
+CREATE VIEW mixed AS SELECT id, author FROM post UNION ALL SELECT id, karma FROM author;
+--> CREATE VIEW
+-- The rows that shards return; 0 unless tables are split.
+CREATE FUNCTION fetched(query text) RETURNS int LANGUAGE plpgsql AS $$ DECLARE line text; total int := 0; BEGIN IF to_regclass('kunlog.pieces') IS NULL THEN RETURN 0; END IF; IF NOT EXISTS (SELECT FROM kunlog.pieces) THEN RETURN 0; END IF; FOR line IN EXECUTE 'EXPLAIN ANALYZE ' || query LOOP total := total + coalesce(substring(line FROM '^Shard .* rows=([0-9]+)')::int, 0); END LOOP; RETURN total; END $$;
+--> CREATE FUNCTION
+CREATE FUNCTION short(query text) RETURNS text LANGUAGE plpgsql AS $$ DECLARE result text := ''; item record; BEGIN
+  IF fetched(query) > 400 THEN RETURN fetched(query) || ' rows fetched'; END IF;
+  FOR item IN EXECUTE query LOOP result := result || item::text; END LOOP; RETURN result; END $$;
+--> CREATE FUNCTION
+-- Joined and filtered unions.
+SELECT short('SELECT m.id, karma FROM mixed m JOIN author a ON a.id = m.author WHERE random() < 2 ORDER BY 1, 2 LIMIT 3');
+--> [short text]
+--> (1,1)(1,7)(2,2)
+SELECT short('SELECT m.id, karma FROM mixed m JOIN author a ON a.id = m.author WHERE EXISTS (SELECT FROM post WHERE id = karma AND kind = 0) ORDER BY 1, 2 LIMIT 3');
+--> [short text]
+--> (2,2)(2,14)(4,4)
+SELECT short('SELECT 1 FROM mixed m WHERE EXISTS (SELECT FROM author WHERE id = m.author) LIMIT 2');
+--> [short text]
+--> (1)(1)
+SELECT short('SELECT m.id FROM author a, LATERAL (SELECT id FROM mixed WHERE id > karma ORDER BY id LIMIT 3) m WHERE a.id = 7');
+--> [short text]
+--> (8)(8)(9)
+-- Orders that no prefix of a table gives.
+SELECT short('SELECT p.id FROM post p JOIN author a ON a.id = p.author ORDER BY topic, karma DESC LIMIT 4');
+--> [short text]
+--> (2)(1)(5)(4)
+SELECT short('SELECT p.id FROM post p JOIN author a ON a.id = p.author ORDER BY lower(title) LIMIT 3');
+--> [short text]
+--> (1091)(682)(273)
+SELECT short('SELECT max(title) FROM post p JOIN author a ON a.id = p.author');
+--> [short text]
+--> (T2499)
+SELECT short('SELECT p.id FROM author a JOIN post p ON p.id > a.id WHERE a.id = 9 ORDER BY p.id LIMIT 2');
+--> [short text]
+--> (10)(11)
+SELECT short('SELECT a.id, p.id FROM author a LEFT JOIN post p ON kind = karma ORDER BY 1, 2 LIMIT 2 OFFSET 1');
+--> [short text]
+--> (1,3)(1,5)
+SELECT short('SELECT * FROM (SELECT id, (SELECT karma FROM author WHERE id = author) FROM post ORDER BY topic) s WHERE karma > 9 ORDER BY id LIMIT 2');
+--> [short text]
+--> (2,14)(3,21)
+-- Groups and DISTINCT.
+SELECT short('SELECT topic, sum(karma) FROM post p JOIN author a ON a.id = p.author GROUP BY topic ORDER BY topic LIMIT 3');
+--> [short text]
+--> (0,21)(1,84)(2,27)
+SELECT short('SELECT topic, count(*) FROM post GROUP BY topic ORDER BY topic DESC LIMIT 2 OFFSET 1');
+--> [short text]
+--> (500,1)(499,3)
+SELECT short('SELECT topic FROM post GROUP BY topic HAVING sum(kind) = 2 ORDER BY topic LIMIT 2');
+--> [short text]
+--> (1)(3)
+SELECT short('SELECT karma FROM post p JOIN author a ON a.id = p.author GROUP BY karma ORDER BY max(p.id) DESC LIMIT 3');
+--> [short text]
+--> (13)(6)(39)
+SELECT short('SELECT count(*) FROM post GROUP BY author LIMIT 2');
+--> [short text]
+--> (1)(1)
+SELECT short('SELECT DISTINCT * FROM post ORDER BY id LIMIT 2');
+--> [short text]
+--> (1,0,7,1,T1011)(2,0,14,0,T1022)
+SELECT short('SELECT id, n FROM (SELECT *, count(*) OVER (PARTITION BY topic) AS n FROM post) s WHERE topic = 5 AND kind = 1 ORDER BY id');
+--> [short text]
+--> (15,3)(17,3)
+-- NOT IN depends on a NULL in the column.
+SELECT short('SELECT id, id NOT IN (SELECT topic FROM post), id NOT IN (SELECT kind FROM post) FROM author WHERE id IN (1, 99) ORDER BY id');
+--> [short text]
+--> (1,f,f)(99,,t)
+-- Tables that the query does not reach.
+SELECT short('SELECT count(*) FROM post p JOIN author a ON a.id = p.author WHERE 1 = 0');
+--> [short text]
+--> (0)
+SELECT short('SELECT p.id FROM post p JOIN author a ON a.id = p.author ORDER BY topic + karma LIMIT 0');
+--> [short text]
+--> ""
+SELECT short('SELECT coalesce(topic, (SELECT sum(karma) FROM post p JOIN author a ON a.id = p.author)) FROM post WHERE id = 9');
+--> [short text]
+--> (3)
+SELECT coalesce(topic, (SELECT sum(karma) FROM post p JOIN author a ON a.id = p.author)) FROM post WHERE id = 297;
+--> [coalesce int8]
+--> 29050
+SELECT count(*) FROM post p JOIN author a ON a.id = p.author WHERE 1 < 2;
+--> [count int8]
+--> 1499
