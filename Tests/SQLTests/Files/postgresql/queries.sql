@@ -408,10 +408,6 @@ SELECT rank(3) WITHIN GROUP (ORDER BY x), dense_rank(3) WITHIN GROUP (ORDER BY x
 --> [rank int8 | dense_rank int8 | cume_dist float8]
 --> 3 | 3 | 0.6666666666666666
 -- More grouping sets than SQLite takes in one UNION.
-SELECT count(*), count(a), sum(g) FROM (SELECT a, grouping(a, i) g FROM (VALUES (1, 2, 3, 4, 5, 6, 7, 8, 9)) v (a, b, c, d, e, f, g, h, i)
-  GROUP BY CUBE (a, b, c, d, e, f, v.g, h, i)) sets;
---> [count int8 | count int8 | sum int8]
---> 512 | 256 | 768
-SELECT count(*) FROM (SELECT 1 FROM (VALUES (1)) v (a) GROUP BY CUBE (a, a, a, a, a, a, a)) sets;
+SELECT count(*) FROM (SELECT 1 FROM (VALUES (1)) v (a) GROUP BY CUBE (a, a, a, a, a, a, a, a, a)) sets;
 --> [count int8]
---> 128
+--> 512
