@@ -13,13 +13,14 @@ from kunlog_tools.bench.common import Failure
 from kunlog_tools.bench.sharded import quick_start
 from kunlog_tools.bench.watch import ROOT
 
-from . import clients, servers
+from . import clients, operations, servers
 from .site import Site
 
 APPLICATIONS: dict[str, Callable[[Site], None]] = {
     "synapse": servers.synapse, "wagtail": servers.wagtail, "prefect": servers.prefect, "mlflow": servers.mlflow,
     "zabbix": clients.zabbix, "pgloader": clients.pgloader, "pgcli": clients.pgcli, "mycli": clients.mycli,
-    "postgres_fdw": clients.foreign_tables}
+    "postgres_fdw": clients.foreign_tables, "pt_online_schema_change": operations.online_schema_change,
+    "mysqld_exporter": operations.mysqld_exporter}
 
 
 def main() -> int:

@@ -7,16 +7,12 @@ from collections.abc import Callable
 from kunlog_tools.bench.common import run
 from kunlog_tools.bench.postgresql import newest_postgresql, scratch_postgresql
 
-from .site import INSTALLED, USERS, Site, as_users, expect
+from .site import USERS, Site, as_users, expect, unpacked
 
 
 def zabbix_script(server: str) -> str:
     """The schema and the first rows, from Debian's package, which is not installed."""
-    folder = INSTALLED / server
-    if not (folder / "usr").exists():
-        folder.mkdir(parents=True, exist_ok=True)
-        run(["apt-get", "download", server], cwd=folder)
-        run(["dpkg", "-x", str(next(folder.glob("*.deb"))), str(folder)])
+    folder = unpacked(server)
     parts = [folder / "usr/share" / server / f"{part}.sql.gz" for part in ("schema", "images", "data")]
     return "".join(gzip.decompress(part.read_bytes()).decode() for part in parts)
 

@@ -27,6 +27,16 @@ def expect(found: object, wanted: object, what: str) -> None:
         raise Failure(f"{what}: {found!r}, not {wanted!r}")
 
 
+def unpacked(package: str) -> Path:
+    """The files of a package of Debian. It is not installed, so it starts no service."""
+    folder = INSTALLED / package
+    if not (folder / "usr").exists():
+        folder.mkdir(parents=True, exist_ok=True)
+        run(["apt-get", "download", package], cwd=folder)
+        run(["dpkg", "-x", str(next(folder.glob("*.deb"))), str(folder)])
+    return folder
+
+
 def as_users(work: Callable[[int], object]) -> None:
     """Runs the work for several users at once."""
     with ThreadPoolExecutor(USERS) as pool:
@@ -38,7 +48,7 @@ def request(url: str, body: object = None, token: str = "", method: str | None =
     message = urllib.request.Request(url, None if body is None else json.dumps(body).encode(), headers, method=method)
     try:
         with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(message, timeout=120) as answer:
-            return json.load(answer)
+            return answer.read().decode() if answer.headers.get_content_type() == "text/plain" else json.load(answer)
     except urllib.error.HTTPError as error:
         raise Failure(f"{url}: {error.code} {error.read()[:500]!r}") from None
 

@@ -125,6 +125,9 @@ def follows(subject: Subject, shown: dict[Subject, Change], before: Moment, afte
     old_text, new_text = (CASTS.sub("", " ".join(moment.dump.get(subject, []))) for moment in (before, after))
     if subject.table and old_text == new_text and any(table in shown for table in lineage):
         return True
+    # The table of a statistics object may be in another schema.
+    if subject.kind == "statistics" and old_text == new_text:
+        return any(table.kind == "table" and mentions(new_text, table.name) for table in shown)
     # The log refers to objects by id, and a dump by name.
     # A dump also moves a default whose sequence loses its owner.
     is_renaming = any(RENAMING.search(one.sql) for one in after.statements)

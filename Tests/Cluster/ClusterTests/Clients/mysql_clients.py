@@ -445,6 +445,36 @@ def ranks_under_row_security() -> None:
     same(ask(picker, ranks.format("all_fruit")), [(0.317,), (0.158,)])
 
 
+def out_parameters() -> None:
+    """They come as a result with the flag 0x1000, before the end of the CALL."""
+    session = connect(client_flag=1 << 18)
+    ask(session, "CREATE PROCEDURE twice(INOUT n smallint) SET n = 2 * n")
+    answers = []
+    for kind, body, count in ((0x16, b"CALL twice(?)", 3), (0x17, b"\1\0\0\0\0\1\0\0\0\0\1\2\0\3\0", 6)):
+        session._execute_command(kind, body)
+        answers += [session._read_packet().get_all_data() for _ in range(count)]
+    same(answers[5:], [b"\xfe\0\0\x0a\x10", b"\0\0\6\0", b"\xfe\0\0\x0a\x10", b"\0\0\0\2\0\0\0"])
+
+
+def plans_and_status() -> None:
+    session = connect()
+    ask(session, """CREATE TABLE lot (id int PRIMARY KEY, kind varchar(10), size int NOT NULL, note text, KEY by_kind (kind, size))
+        PARTITION BY RANGE (id) (PARTITION low VALUES LESS THAN (10), PARTITION high VALUES LESS THAN MAXVALUE)""")
+    for sql, wanted in (
+            ("SELECT * FROM lot l WHERE id > 20", ("l", "high", "range", "PRIMARY", "PRIMARY", "4")),
+            ("UPDATE lot SET note = '' WHERE kind = 'a'", ("lot", "low,high", "ref", "by_kind", "by_kind", "43")),
+            ("DELETE FROM lot WHERE kind = 'a' AND size < 3", ("lot", "low,high", "range", "by_kind", "by_kind", "47"))):
+        same([row[2:8] for row in ask(session, "EXPLAIN PARTITIONS " + sql)], [wanted])
+    ask(session, "CREATE TABLE bay (hall char(1), n int, note text, PRIMARY KEY (hall, n))")
+    same(ask(session, "EXPLAIN SELECT * FROM bay WHERE hall > 'a' OR (hall = 'a' AND n >= 2)")[0][5:7], ("PRIMARY", "8"))
+    before = dict(ask(session, "SHOW GLOBAL STATUS"))
+    for other in [connect() for _ in range(3)]:
+        ask(other, "DELETE FROM lot")
+    after = dict(ask(session, "SHOW GLOBAL STATUS"))
+    assert int(after["Com_delete"]) >= int(before["Com_delete"]) + 3, (before, after)
+    assert 1 <= int(after["Threads_running"]) <= int(after["Threads_connected"]), after
+
+
 def reflection() -> None:
     engine = sqlalchemy.create_engine(f"mysql+pymysql://abc:abc@127.0.0.1:{PORT + 3}/public")
     table = sqlalchemy.Table("hit", sqlalchemy.MetaData(), autoload_with=engine)
@@ -454,6 +484,7 @@ def reflection() -> None:
 
 for check in (both_protocols, logins, grants, texts, counters, status_flags, taken_ids, binary_parameters, definitions,
               referring_column, renaming_busy_tables, references_between_collations, packets, bad_input, stored_programs,
-              searching_partitions, bytewise_columns, truncated_names, missing_parent, ranks_under_row_security, reflection):
+              searching_partitions, bytewise_columns, truncated_names, missing_parent, ranks_under_row_security,
+              out_parameters, plans_and_status, reflection):
     check()
     print(check.__name__, flush=True)
