@@ -159,8 +159,11 @@ struct DescriberTests {
       describe(.function(function([$0])))
     }
     check(
-      type(.composite([])), ignoring: ["arrayID", "version"],
-      [{ $0.schemaID = other }, { $0.name = "x" }, { $0.ownerID = other }, { $0.kind = .enumeration([]) }]
+      type(.composite([.init(name: "a", type: .numrange)])), ignoring: ["arrayID", "version"],
+      [
+        { $0.schemaID = other }, { $0.name = "x" }, { $0.ownerID = other }, { $0.kind = .enumeration([]) },
+        { $0.comparesByValue = true },
+      ]
     ) { describe(.type($0)) }
     check(
       TypeDefinition.Domain(base: .int4),

@@ -178,7 +178,9 @@ extension Describer {
   private func fields(_ type: TypeDefinition) -> [Field] {
     switch type.kind {
     case .enumeration(let labels): return [Field("labels", labels.map(\.name))]
-    case .composite(let attributes): return [Field("attributes", attributes.map { "\($0.name) \(text($0.type))" })]
+    case .composite(let attributes):
+      return [Field("attributes", attributes.map { "\($0.name) \(text($0.type))" })]
+        + Field.flags(["compares by value": type.comparesByValue && attributes.contains { $0.type.hasSpellings }])
     case .domain(let domain):
       let words = [text(domain.base)] + domain.constraints.map { "check (\($0.expression))" }
       return Field.present([
