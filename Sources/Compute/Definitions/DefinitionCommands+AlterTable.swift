@@ -62,18 +62,19 @@ extension DefinitionCommands {
       try await alter(table.id, statement.actions, text: text, scope)
     }
     // Tablets do not refuse what contradicts these keys, so nobody may write while the rows are checked.
-    guard statement.actions.contains(where: { needsQuietTable($0, table) }) else { return try await run() }
+    guard statement.actions.contains(where: { needsQuietTable($0, table, text: text) }) else { return try await run() }
     try await session.transactionCommands.checkDeferredKeys(of: table)
     try await session.atomically(run)
   }
 
-  private func needsQuietTable(_ action: AlterTableAction, _ table: TableDefinition) -> Bool {
+  private func needsQuietTable(_ action: AlterTableAction, _ table: TableDefinition, text: String) -> Bool {
     switch action {
     case .addConstraint(let constraint): constraint.isCheckedByComputeNodes(in: table)
     case .addColumn(let column, _): column.constraints.contains { $0.isCheckedByComputeNodes(in: table) }
-    case .setType:
+    case .setType(let column, let type, _, _):
       session.image.indexes(ofFamily: table.id).contains {
         $0.options.deferral != nil || $0.options.hasOwnConflicts || session.image.comparesByValue($0)
+          || $0.isUnique && (try? columnType(type, column, text: text))?.hasSpellings == true
       }
     default: false
     }
