@@ -98,18 +98,26 @@ struct UUIDOrder: AnalyzerPart {
       func column(_ number: Int) -> TypedExpression {
         .column(relation: id, index: number - 1, table.columns[number - 1].type)
       }
-      // A search by another index must go on stopping early.
+      let conjuncts = select.condition?.conjuncts ?? []
+      let fixed = conjuncts.flatMap(Self.fixedValues)
+      // Another index decides the order, unless all rows have the same value there.
       let others = planner.image.indexes(of: table.id).map { $0.parts[0].column }.filter { $0 > 0 && $0 != primary[0] }
-        .map(column)
+        .map(column).filter { !fixed.contains($0) }
       guard select.condition?.contains({ others.contains($0) }) != true else { return [] }
-      values = primary.map(column)
-      for case .call(let call) in select.condition?.conjuncts ?? []
-      where call.signature.isNativeEquality && call.arguments.contains(where: \.relations.isEmpty) {
-        values.removeAll(where: call.arguments.contains)
-      }
+      values = primary.map(column).filter { !fixed.contains($0) }
     }
     return applies(to: values)
       ? values.map { SortKey(expression: sorted($0), isDescending: false, nullsFirst: true) } : []
+  }
+
+  /// What is the same in all rows that meet the condition.
+  private static func fixedValues(_ condition: TypedExpression) -> [TypedExpression] {
+    switch condition {
+    case .call(let call) where call.signature.isNativeEquality && call.arguments.contains(where: \.relations.isEmpty):
+      call.arguments.map(\.unwrapped)
+    case .isNull(let value, isNegated: false): [value]
+    default: []
+    }
   }
 }
 

@@ -21,6 +21,14 @@ SELECT n FROM ticket LIMIT 2;
 --> [n int]
 --> 1
 --> 2
+CREATE TABLE job (u uuid PRIMARY KEY, n int, state varchar(5), KEY (state));
+--> OK
+INSERT INTO job SELECT u, n, 'new' FROM ticket;
+--> OK, 5 affected
+SELECT n FROM job WHERE state = 'new' LIMIT 2;
+--> [n int]
+--> 1
+--> 2
 SELECT u FROM ticket GROUP BY u LIMIT 2;
 --> [u text]
 --> 20000000-0000-7000-8000-900000000000
