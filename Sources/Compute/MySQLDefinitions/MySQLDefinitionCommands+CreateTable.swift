@@ -132,7 +132,7 @@ extension MySQLDefinitionCommands {
     // A computed double has a scale, but no length.
     if let scale = type.scale, type.length == nil { type.length = 17 + scale }
     type.followsUpdates = false
-    for warning in MySQLParser.warnings(forNewName: result.name) { backend.warn(warning, level: "Warning") }
+    for warning in LongName.warnings(forNewName: result.name) { backend.warn(warning, level: "Warning") }
     return MySQLDefinition.Column(name: CharacterLength.name(result.name), type: type)
   }
 

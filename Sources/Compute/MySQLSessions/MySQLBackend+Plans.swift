@@ -46,7 +46,7 @@ extension MySQLBackend {
     }
   }
 
-  func parse(_ text: String, arguments: [MySQLValue]?) async throws(SQLError) -> MySQLParser.Parsed {
+  func parse(_ text: String, arguments: [MySQLValue]?) async throws(SQLError) -> ParsedMySQL {
     let (variables, isInBlock, levels, locals) = (variables, session.state.isInBlock, warnings.map(\.level), locals)
     let parsed = try await session.plans.apart(bytes: text.utf8.count) { () throws(SQLError) in
       try MySQLParser.parse(text, mode: variables.mode, arguments: arguments, locals: locals) { name in

@@ -13,7 +13,7 @@ struct WholeNames {
   private typealias Option = (objectID: ObjectID, name: String)
 
   let backend: MySQLBackend
-  let parsed: MySQLParser.Parsed
+  let parsed: ParsedMySQL
   private var session: ComputeSession { backend.session }
 
   /// Throws 1059 if a name leads only to objects that were declared with another name.
@@ -52,7 +52,7 @@ struct WholeNames {
   private func isTemporary(_ id: ObjectID) -> Bool { session.image.tables[id] != nil && !session.image.isShared(id) }
 
   /// The options of the objects to which the truncated name can refer.
-  private func options(for name: MySQLParser.LongName) -> [Option] {
+  private func options(for name: LongName) -> [Option] {
     let stored = CharacterLength.name(name.whole)
     let (noun, ids): (String, [ObjectID]) =
       switch name.kind {

@@ -5,35 +5,6 @@ import SQLTypes
 /// Parses one statement of MySQL's dialect, by recursive descent. Queries and writes become the trees of PostgreSQL's
 /// dialect, marked with their `MySQLMode`.
 package struct MySQLParser {
-  package struct Parsed: Sendable {
-    package var statement = MySQLStatement.nothing
-    package var parameterCount = 0
-    /// Whether values of the session are in the tree, so that nobody else can use its plan.
-    package var readsSession = false
-    /// SQL_CALC_FOUND_ROWS.
-    package var countsAllRows = false
-    package var longNames: [LongName] = []
-    /// The tables, views, sequences and stored programs that it names.
-    package var relations: [RelationName] = []
-
-    package var warnings: [SQLError] {
-      longNames.filter(\.isNew).flatMap { MySQLParser.warnings(forNewName: $0.whole) }
-    }
-  }
-
-  /// A name of which the tree has only the first 63 bytes.
-  package struct LongName: Sendable {
-    package enum Kind: Sendable {
-      case database
-      case relation(schema: String?)
-      case other
-    }
-
-    package let whole: String
-    package let kind: Kind
-    package let isNew: Bool
-  }
-
   /// The value of `@name`, `@@name` or a function such as `last_insert_id()`; nil if there is no such thing.
   package typealias Session = @Sendable (String) -> MySQLValue?
 
@@ -48,7 +19,7 @@ package struct MySQLParser {
   /// For each `?`, the variable that receives it as an OUT parameter: `@name`, or `clientReceiver`.
   var receivers: [String?] = []
   package static let clientReceiver = "?"
-  var parsed = Parsed()
+  var parsed = ParsedMySQL()
   var depth = 0
   /// Variables that change while the statement runs.
   var assignedVariables: Set<ExactText> = []
@@ -84,7 +55,7 @@ package struct MySQLParser {
   package static func parse(
     _ text: String, mode: MySQLMode, arguments: [MySQLValue]? = nil, locals: [ExactText: MySQLValue] = [:],
     session: Session? = nil
-  ) throws(SQLError) -> Parsed {
+  ) throws(SQLError) -> ParsedMySQL {
     var parser = try MySQLParser(text, mode: mode, arguments: arguments, session: session)
     parser.locals = locals
     parser.parsed.statement = try parser.statement()
@@ -230,12 +201,6 @@ package struct MySQLParser {
 
   /// The name of a new object.
   mutating func newName() throws(SQLError) -> String { try name(isNew: true) }
-
-  /// Empty if the catalog can store the whole name.
-  package static func warnings(forNewName name: String) -> [SQLError] {
-    guard case let stored = CharacterLength.name(name), stored.utf8.count < name.utf8.count else { return [] }
-    return [SQLError(mysql: 1059, "Identifier name '\(name)' exceeds 63 bytes, and is truncated to '\(stored)'")]
-  }
 
   mutating func names() throws(SQLError) -> [String] { try enclosed { try $0.name() } }
 

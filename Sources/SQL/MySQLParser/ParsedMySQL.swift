@@ -1,0 +1,39 @@
+import MySQLValues
+import SQLTree
+import SQLTypes
+
+/// A statement, and what the parser has noticed in it.
+package struct ParsedMySQL: Sendable {
+  package var statement = MySQLStatement.nothing
+  package var parameterCount = 0
+  /// Whether values of the session are in the tree, so that nobody else can use its plan.
+  package var readsSession = false
+  /// SQL_CALC_FOUND_ROWS.
+  package var countsAllRows = false
+  package var longNames: [LongName] = []
+  /// The tables, views, sequences and stored programs that it names.
+  package var relations: [RelationName] = []
+
+  package var warnings: [SQLError] {
+    longNames.filter(\.isNew).flatMap { LongName.warnings(forNewName: $0.whole) }
+  }
+}
+
+/// A name of which the tree has only the first 63 bytes.
+package struct LongName: Sendable {
+  package enum Kind: Sendable {
+    case database
+    case relation(schema: String?)
+    case other
+  }
+
+  package let whole: String
+  package let kind: Kind
+  package let isNew: Bool
+
+  /// Empty if the catalog can store the whole name.
+  package static func warnings(forNewName name: String) -> [SQLError] {
+    guard case let stored = CharacterLength.name(name), stored.utf8.count < name.utf8.count else { return [] }
+    return [SQLError(mysql: 1059, "Identifier name '\(name)' exceeds 63 bytes, and is truncated to '\(stored)'")]
+  }
+}
