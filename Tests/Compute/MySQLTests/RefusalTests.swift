@@ -36,7 +36,7 @@ private let statements = """
   variable | CREATE VIEW v AS SELECT @a | A view, default or check cannot contain a variable
   variable | SELECT @@colour | Unknown system variable 'colour'
   into | SELECT 1 INTO OUTFILE 'f' | writing a file on the server
-  table | SELECT * FROM t PARTITION (a, b) | naming several partitions
+  selectPartition | SELECT * FROM t PARTITION (a, b) | naming several partitions
   statement | ANALYZE t | TABLE
   statement | FLUSH TABLES WITH READ LOCK | FLUSH TABLES with a lock
   statement | XA START 'a' | XA is not supported

@@ -89,13 +89,15 @@ def way_back(site: Site) -> None:
     source, target, url = pair(site, "back")
     source("""
         CREATE TABLE pieces (id int PRIMARY KEY, n int); INSERT INTO pieces VALUES (1, 0), (2, 0), (3, 0), (4, 0);
-        CREATE TABLE parts (id int PRIMARY KEY, n int) PARTITION BY HASH (id) PARTITIONS 3; INSERT INTO parts SELECT * FROM pieces""")
+        CREATE TABLE parts (id int PRIMARY KEY, n int) PARTITION BY HASH (id) PARTITIONS 3;
+        INSERT INTO parts SELECT * FROM pieces""")
     site.start_import(url, "--keep-source")
     site.hand_over("cut", "back")
     site.kunlog("table", "split", "back.pieces")
     writes = "UPDATE pieces SET n = n + 1; UPDATE parts SET n = n + 1"
     writer = ["mariadb", "--no-defaults", "-h127.0.0.1", f"-P{site.port + 3}", "-uabc", "-pabc", "back", "-e", writes]
-    with (load(writer), pymysql.connect(host="127.0.0.1", port=site.port + 3, user="abc", password="abc", database="back") as reader):
+    reader = pymysql.connect(host="127.0.0.1", port=site.port + 3, user="abc", password="abc", database="back")
+    with load(writer), reader:
         reader.cursor().execute("SELECT * FROM pieces")
         wait_until("a write reaches the source", lambda: source("SELECT min(n) > 0 FROM parts__moved") == "1")
         with subprocess.Popen([site.program, "import", "reverse", "back", "--data", site.data]):

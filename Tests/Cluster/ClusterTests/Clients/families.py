@@ -52,7 +52,7 @@ def split() -> None:
 
 
 def costs() -> None:
-    assert any(line.startswith("Shard Requests: ") for line in values("explain analyze select * from member where id = 5"))
+    assert any(str(line).startswith("Shard Requests: ") for line in values("explain analyze select * from member where id = 5"))
     assert "Shards in Two-Phase Commit: 2" in values("explain analyze update member set age = 0")
     db.execute("update member set age = id")
     counts = "select shard_requests >= 2, two_phase_commits from pg_stat_statements where query = 'update member set age = id'"
