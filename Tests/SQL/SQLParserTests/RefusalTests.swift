@@ -11,7 +11,7 @@ private let statements = """
   checkSize | SELECT 1\(String(repeating: "+1", count: 100_000)) | stack depth limit exceeded
   build | SELECT 1\(String(repeating: "+1", count: 3000)) | stack depth limit exceeded
   nested | SELECT 1\(String(repeating: "+1", count: 510)) | stack depth limit exceeded
-  statisticsDefinition | CREATE STATISTICS s ON a, b FROM t, u | anything but a single table
+  statisticsDefinition | CREATE STATISTICS s ON a, b FROM t, u | CREATE STATISTICS on anything but a single table
   partitionClause | CREATE TABLE t (a int) PARTITION BY chance (a) | unrecognized partitioning strategy "chance"
   partitionClause | CREATE TABLE t (a int) PARTITION BY RANGE (a int4_ops) | an operator class
   partitionClause | CREATE TABLE t (a text) PARTITION BY RANGE (a COLLATE "C") | COLLATE of a partition key
