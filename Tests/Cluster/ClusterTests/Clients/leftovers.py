@@ -15,6 +15,9 @@ import urllib.request
 GAUGES = (
     "kunlog_storage_fenced_tablets", "kunlog_storage_arriving_tablets", "kunlog_storage_move_snapshots",
     "kunlog_storage_move_steps")
+KEY_COLLATIONS = """
+    SELECT DISTINCT part.coll FROM sqlite_master t, pragma_index_list(t.name) i, pragma_index_xinfo(i.name) part
+    WHERE t.type = 'table' AND part.coll NOT IN ('BINARY', 'NOCASE', 'RTRIM')"""
 
 
 def digest(path):
@@ -30,6 +33,9 @@ def rows_digest(path):
     """Of all rows, in an order that does not depend on how they came."""
     connection = sqlite3.connect(f"file:{path}?mode=ro", uri=True, timeout=5)
     try:
+        # SQLite scans a table only if it knows the collations of its key. A scan compares nothing, so any function will do.
+        for (collation,) in connection.execute(KEY_COLLATIONS).fetchall():
+            connection.create_collation(collation, lambda left, right: 0)
         names = [
             name for (name,) in connection.execute("SELECT name FROM sqlite_master WHERE type = 'table'")
             if not name.startswith(("_kunlog", "sqlite_"))]
