@@ -23,8 +23,7 @@ enum IndexWarning {
     } else {
       return nil
     }
-    return .warning(
-      .warning, "no query uses such an index of access method \"\(index.options.method)\" yet", detail: reason)
+    return .notice("no query uses such an index of access method \"\(index.options.method)\" yet", detail: reason)
   }
 
   /// For a B-tree with keys of these types; nil unless one has a language's order.
@@ -32,8 +31,8 @@ enum IndexWarning {
     guard let collation = types.compactMap(\.withoutDomain.collation).first(where: { $0.locale != nil }) else {
       return nil
     }
-    return .warning(
-      .warning, "the index does not speed up ORDER BY or ranges under collation \"\(collation.name)\"",
+    return .notice(
+      "the index does not speed up ORDER BY or ranges under collation \"\(collation.name)\"",
       detail: "Indexes sort texts by code point. Searches with = can use the index.")
   }
 }
