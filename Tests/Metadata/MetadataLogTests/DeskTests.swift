@@ -123,6 +123,11 @@ import Testing
     #expect(events { $0.requestID = RequestID(client: "c", sequence: 0) } == nil)
     #expect(events { $0.managerEpoch = 1 } == nil)
     #expect(events { $0.loopEpoch = 1 } == nil)
+    let onNewTopic = Command.recordNote(topic: "u", content: [])
+    #expect(events { $0.commands.append(onNewTopic) }?.last == .noteRecorded(topic: "u", content: []))
+    for number in image.notes.count..<NoteTopic.maximumTopics { image.notes["\(number)"] = NoteTopic() }
+    #expect(events { $0.commands.append(onNewTopic) } == nil)
+    #expect(events { _ in } != nil)
   }
 
   @Test func aRecordThatIsTooLargeIsRefused() throws {
