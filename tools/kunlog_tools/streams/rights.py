@@ -123,17 +123,20 @@ def postgresql_definitions(site: Site) -> None:
     source.psql("ALTER SEQUENCE s OWNED BY u.id")
     expect_pause(site, "cut", "defined", "sequence public.s")
     site.kunlog("import", "watch", "defined")
+    source.psql("CREATE STATISTICS pair ON id, k FROM t")
+    expect_pause(site, "cut", "defined", "statistics object public.t.pair")
+    site.kunlog("import", "watch", "defined")
     source.psql('ALTER ROLE "O.é" RENAME TO heir; CREATE ROLE "O.é"')
     expect_pause(site, "cut", "defined", "heir has OWNER")
     target.psql("ALTER TABLE t OWNER TO heir")
     commented = [
         "DOMAIN d", "PROCEDURE p", "POLICY y ON t", "INDEX t_pkey", "SEQUENCE s", "SCHEMA public", "COLUMN t.k",
-        "CONSTRAINT t_pkey ON t", "CONSTRAINT k ON DOMAIN d"]
+        "STATISTICS pair", "CONSTRAINT t_pkey ON t", "CONSTRAINT k ON DOMAIN d"]
     source.psql("COMMENT ON TABLE t IS NULL;" + "".join(f"COMMENT ON {one} IS 'it''s\n\\';" for one in commented))
     expect_failure("refuses the comment on constraint k on domain public.d", lambda: site.kunlog("import", "cut", "defined"))
     site.hand_over("cut", "defined")
     comments = "SELECT count(*), obj_description('t'::regclass) FROM pg_description WHERE description = 'it''s\n\\'"
-    expect("the comments", target.psql(comments), "8|")
+    expect("the comments", target.psql(comments), "9|")
     site.hand_over("reverse", "defined")
     for table in "u", "rest":
         expect_failure("has moved", partial(target.psql, f"SET session_replication_role = replica; INSERT INTO {table} VALUES (1)"))

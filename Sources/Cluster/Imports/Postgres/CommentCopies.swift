@@ -18,7 +18,7 @@ struct CommentCopies {
       """
       SELECT CASE WHEN objsubid > 0 THEN 'column ' || identity WHEN type = 'table constraint' THEN 'constraint ' || identity
         WHEN type = 'domain constraint' THEN 'constraint ' || regexp_replace(identity, '^(("[^"]*")+|[^ ]+) on ', '\\1 on domain ')
-        ELSE type || ' ' || identity END, description
+        WHEN type = 'statistics object' THEN 'statistics ' || identity ELSE type || ' ' || identity END, description
       FROM pg_description, pg_identify_object(classoid, objoid, objsubid)
       WHERE (objoid >= 16384 OR objoid = to_regnamespace('public')) AND identity !~ 'pg_temp|kunlog_import_'
         AND type NOT IN ('publication', 'subscription', 'large object')

@@ -43,6 +43,10 @@ extension PostgresDatabase: Provable {
     FROM \(relations) JOIN pg_index ON indrelid = c.oid JOIN pg_class i ON i.oid = indexrelid WHERE indisvalid AND NOT i.relispartition
     """,
     """
+    SELECT 'statistics object', nspname, relname, stxname, stxkind, pg_get_statisticsobjdef_columns(s.oid), ''
+    FROM \(relations) JOIN pg_statistic_ext s ON stxrelid = c.oid
+    """,
+    """
     SELECT 'trigger', nspname, relname, tgname, concat(tgtype, tgenabled), pg_get_triggerdef(t.oid), '', \(own)
     FROM \(relations) JOIN pg_trigger t ON tgrelid = c.oid WHERE NOT tgisinternal AND tgname !~ '^kunlog_import_'
     """,

@@ -21,6 +21,7 @@ struct PostgresDetails {
     ("pg_cast", "cast", "concat(castsource::regtype, ' to ', casttarget::regtype)"),
     ("pg_collation", "collation", "collname"), ("pg_extension", "extension", "extname"),
     ("pg_ts_config", "text search configuration", "cfgname"),
+    ("pg_statistic_ext", "statistics object", "concat(stxname, ' on ', stxrelid::regclass)"),
   ]
   private static let here = "pg_database WHERE datname = current_database()"
 
