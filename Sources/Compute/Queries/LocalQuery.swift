@@ -179,6 +179,7 @@ struct LocalQuery {
 
   private func givenRows(_ relation: VirtualRelation) throws(SQLError) -> any BatchSource {
     if let part = scope.parts[relation.name] { return part.source() }
+    if relation.name == RuleRows.name, let rows = session.routines.ruleRows { return rows.source() }
     let given =
       relation.name == RowwisePlan.givenName
       ? session.routines.writtenRows : session.routines.statement?.tables[relation.name]

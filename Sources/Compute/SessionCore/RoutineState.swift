@@ -1,4 +1,5 @@
 import MySQLValues
+import RowStreams
 import SQLRoutines
 import SQLTypes
 
@@ -24,6 +25,8 @@ package struct RoutineState {
   package var changedRows = 0
   /// The rows that a query of a `RowwisePlan` is about.
   package var writtenRows: [[StoredValue]] = []
+  /// The `RuleRows` of the running command of a rule.
+  package var ruleRows: RowStore?
 }
 
 extension SessionState {

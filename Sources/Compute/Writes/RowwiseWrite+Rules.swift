@@ -1,26 +1,142 @@
+import Metadata
+import RowStreams
+import SQLPlan
+import SQLRoutines
 import SQLTypes
+import SessionCore
+import SessionModel
 
-// Rules run for each row, before all triggers of rows; those that add to an INSERT run after its rows are written.
+// As in PostgreSQL, each command of a rule runs once for all rows: before an UPDATE or DELETE, and after an INSERT.
 extension RowwiseWrite {
-  /// Runs the rules, and returns the changes that none has taken the place of.
-  func passRules(_ changes: [Change], areWritten: Bool) async throws -> [Change] {
-    guard let event = changes.first?.event, !plan.isHeir, !session.routines.isKeyAction else { return changes }
+  func findRules() -> [ArmedTrigger] {
+    guard hasTriggers, let event = plan.events.first, !plan.isHeir, !session.routines.isKeyAction else { return [] }
     // As in PostgreSQL, COPY knows no rules.
-    if case .rows(.rows, _) = plan.source { return changes }
-    let rules = (triggers([.row, .rule, .instead], event, on: nil) + triggers([.row, .rule], event, on: nil)).filter {
-      areWritten == (event == .insert && !$0.trigger.kind.contains(.instead))
-    }.sorted { $0.name < $1.name }
-    guard !rules.isEmpty else { return changes }
-    let rows = changes.map { (old: $0.old, new: $0.new) }
-    let counts = try await session.interpreting { interpreter in
-      try rows.map { row in try rules.map { try interpreter.apply($0, old: row.old, new: row.new) } }
+    if case .rows(.rows, _) = plan.source { return [] }
+    return (triggers([.row, .rule, .instead], event, on: nil) + triggers([.row, .rule], event, on: nil)).sorted {
+      $0.name < $1.name
     }
-    return zip(changes, counts).filter { _, counts in
-      let replacing = zip(rules, counts).filter { $0.trigger.kind.contains(.instead) && $1 != nil }
-      if replacing.contains(where: { $0.0.trigger.condition.isEmpty }) {
-        outcome.affected += replacing.last { $1 != 0 }?.1 ?? 0
+  }
+
+  private var insteadRules: [ArmedTrigger] { rules.filter { $0.trigger.kind.contains(.instead) } }
+  private var isReplaced: Bool { insteadRules.contains { $0.trigger.condition.isEmpty } }
+  /// Such rows are complete only just before they are written, so their rules run row by row.
+  private var hasLateValues: Bool { plan.search?.actions.first?.late != nil }
+
+  /// Runs the rules of an UPDATE or DELETE, between `begin` and `run`. They also apply to the rows of child tables.
+  func runRules(with heirs: [RowwiseWrite]) async throws {
+    for heir in heirs {
+      heir.rules = rules
+      heir.ruleColumns = plan.table.columns.compactMap { heir.plan.table.columnNumber($0.name).map { $0 - 1 } }
+    }
+    guard found != nil else { return }
+    let all = ([self] + heirs).filter { !$0.hasLateValues }
+    var changed: Set<ObjectID> = []
+    for rule in rules {
+      for text in rule.trigger.arguments {
+        let rows = emptyRuleRows()
+        for write in all {
+          try await write.searchAgain(ifItReads: changed)
+          guard let found = write.found, let search = write.plan.search else { continue }
+          try await write.forEachSlice(of: found, search) { try await write.add($0, to: rows) }
+        }
+        changed = try await tablesChanged {
+          if let count = try await run(text, of: rule, for: rows) { outcome.affected = count }
+        }
       }
-      return replacing.isEmpty
-    }.map(\.0)
+    }
+    for write in all where !isReplaced { try await write.searchAgain(ifItReads: changed) }
+  }
+
+  private func searchAgain(ifItReads changed: Set<ObjectID>) async throws {
+    guard let search = plan.search, search.query.relations.contains(where: { changed.contains($0.tableID) }) else {
+      return
+    }
+    found = try await lockedRows(search, parameters)
+  }
+
+  /// Returns the changes that no rule takes the place of.
+  func passRules(_ changes: [Change]) async throws -> [Change] {
+    let (replacing, rows) = (insteadRules, changes.map(ruleRow))
+    let areReplaced = try await session.interpreting { interpreter in
+      try rows.map { row in try replacing.contains { try interpreter.applies(rule: $0, to: row) } }
+    }
+    if hasLateValues || plan.search == nil && !replacing.isEmpty { try await keepForRules(changes) }
+    if hasLateValues { try await runPendingRules() }
+    return zip(changes, areReplaced).filter { !$1 }.map(\.0)
+  }
+
+  /// The ALSO rules of an INSERT see its rows as they are written, with their generated columns.
+  func noteForRules(written changes: [Change]) async throws {
+    if plan.search == nil, insteadRules.isEmpty { try await keepForRules(changes) }
+  }
+
+  func runPendingRules() async throws {
+    guard let rows = pendingRuleRows.take() else { return }
+    var count = 0
+    for rule in rules {
+      for text in rule.trigger.arguments { count = try await run(text, of: rule, for: rows) ?? count }
+    }
+    outcome.affected += count
+  }
+
+  // MARK: Commands
+
+  /// Returns the number of changed rows if the command replaces a statement of its own kind. The last such number is the statement's.
+  private func run(_ text: String, of rule: ArmedTrigger, for all: RowStore) async throws -> Int? {
+    let rows = try await rows(of: all, thatMeet: rule)
+    if rows.rowCount > 0 { try RuleRows.refuseRepeatedValues(of: plan, by: rule.id, in: session.image) }
+    guard let command = try await session.interpreting({ try $0.command(text, of: rule) }) else { return nil }
+    let count = try await run(command, of: rule, for: rows)
+    guard isReplaced, rule.trigger.kind.contains(.instead) else { return nil }
+    switch (command.tree, plan.events[0]) {
+    case (.insert, .insert), (.update, .update), (.delete, .delete): return count
+    default: return nil
+    }
+  }
+
+  private func run(_ command: NestedStatement, of rule: ArmedTrigger, for rows: RowStore) async throws -> Int {
+    if rows.rowCount > 1 {
+      let outer = exchange(&session.routines.ruleRows, with: rows)
+      defer { session.routines.ruleRows = outer }
+      if let count = try await session.interpreting({ try $0.runJoined(command) }) { return count }
+    }
+    var count = 0
+    let source = rows.source()
+    while let batch = try await source.next()?.rows {
+      count += try await session.interpreting { interpreter in
+        try batch.reduce(0) { try $0 + interpreter.run(command, of: rule, for: $1) }
+      }
+    }
+    return count
+  }
+
+  // MARK: Rows
+
+  private func rows(of all: RowStore, thatMeet rule: ArmedTrigger) async throws -> RowStore {
+    guard !rule.trigger.condition.isEmpty else { return all }
+    let (source, rows) = (all.source(), all.emptyCopy())
+    while let batch = try await source.next()?.rows {
+      let kept = try await session.interpreting { interpreter in
+        try batch.filter { try interpreter.applies(rule: rule, to: $0) }
+      }
+      try await rows.append(RowBatch(columnCount: rows.columnCount, rows: kept))
+    }
+    return rows
+  }
+
+  private func keepForRules(_ changes: [Change]) async throws {
+    let rows = pendingRuleRows ?? emptyRuleRows()
+    pendingRuleRows = rows
+    try await add(changes, to: rows)
+  }
+
+  private func emptyRuleRows() -> RowStore { RowStore(columnCount: 2 * ruleColumns.count, session) }
+
+  private func add(_ changes: [Change], to rows: RowStore) async throws {
+    try await rows.append(RowBatch(columnCount: rows.columnCount, rows: changes.map(ruleRow)))
+  }
+
+  private func ruleRow(_ change: Change) -> [StoredValue] {
+    [change.new, change.old].flatMap { row in ruleColumns.map { row?[$0] ?? .null } }
   }
 }

@@ -56,7 +56,7 @@ package final class RowwiseWrite {
   /// Takes the place of `upserted` for `RowwisePlan.upsert`.
   var arbiter: InsertArbiter?
   /// The rows of the search, locked.
-  private var found: RowStore?
+  var found: RowStore?
   /// Rows that `reinsertsRows` has removed.
   var removed: RowStore?
   /// The rows of the search, until the first change that may need the key of another one.
@@ -80,6 +80,11 @@ package final class RowwiseWrite {
   var groups: [Trigger.Kind: StatementEnd.WriteGroup] = [:]
   /// The row triggers that may wait for the end of the statement. If there are any, `after` has each row that has keys.
   lazy var queuedRowTriggers = findQueuedRowTriggers()
+  lazy var rules = findRules()
+  /// The places of the columns of NEW and OLD in the table's rows.
+  lazy var ruleColumns = Array(plan.table.columns.indices)
+  /// The `RuleRows` whose rules have yet to run.
+  var pendingRuleRows: RowStore?
   /// For the rows that stay in memory: those of transition tables, deferrable triggers and ON CONFLICT.
   private var roomBytes: Int
   lazy var hasTriggers = ([plan.table] + session.image.leaves(of: plan.table.id)).contains {
@@ -147,6 +152,7 @@ package final class RowwiseWrite {
       }
     case .rows(.rows, _): break
     }
+    if !rules.isEmpty { try await runPendingRules() }
   }
 
   package func begin() async throws {
@@ -178,19 +184,23 @@ package final class RowwiseWrite {
   /// search that locks rows would see those, so the tablets are locked instead.
   private func fire(_ firings: [Firing], before search: RowwisePlan.Search) async throws -> RowStore? {
     guard let transaction = session.transaction else { return nil }
-    let (savepoint, earlier) = (
-      writes.transactions.setSavepoint(in: transaction), exchange(&scope.changedByRoutines, with: [])
-    )
+    let savepoint = writes.transactions.setSavepoint(in: transaction)
     var (queries, query) = (writes.queries, search.query)
     (queries.hiddenSince, query.rowLocks) = (savepoint.number, nil)
-    try await writes.triggers.fire(firings)
-    let changed = Set(scope.changedByRoutines.flatMap { $0.affectedTables(in: session.image) })
-    scope.changedByRoutines.formUnion(earlier)
+    let changed = try await tablesChanged { try await writes.triggers.fire(firings) }
     let rows =
       query.relations.contains { changed.contains($0.tableID) }
       ? try await rowsOfLockedTablets(query, of: search, parameters, queries) : nil
     transaction.machine.release(savepoint)
     return rows
+  }
+
+  /// The tables that the statements of routines may have changed while the body ran.
+  func tablesChanged(by body: () async throws -> Void) async throws -> Set<ObjectID> {
+    let earlier = exchange(&scope.changedByRoutines, with: [])
+    defer { scope.changedByRoutines.formUnion(earlier) }
+    try await body()
+    return Set(scope.changedByRoutines.flatMap { $0.affectedTables(in: session.image) })
   }
 
   /// Changes rows that are not locked yet. false: one is gone, or its former values may be the cause of an error.
@@ -264,7 +274,8 @@ package final class RowwiseWrite {
       return
     }
     begunCount += given.count
-    let changes = try await passRules(withLateValues(given), areWritten: false)
+    var changes = try await withLateValues(given)
+    if !rules.isEmpty { changes = try await passRules(changes) }
     guard let event = changes.first?.event else { return }
     if changes.count > 1, batchRows > 1, try await triggersTellBatches(changes) { batchRows = 1 }
     for start in stride(from: 0, to: changes.count, by: batchRows) {
@@ -419,7 +430,7 @@ package final class RowwiseWrite {
       try await writes.advance(sequence, past: changes.compactMap { $0.new?[column].integerValue }.max() ?? 0)
     }
     try await check(.written, changes)
-    _ = try await passRules(changes, areWritten: true)
+    if !rules.isEmpty { try await noteForRules(written: changes) }
     if case .rows(_, let automatic?) = plan.source, automatic.isReturned {
       writtenKeys += changes.compactMap { $0.new?[automatic.column] }
     }

@@ -192,7 +192,10 @@ package final class WriteExecution {
       } else {
         for write in writes { try await write.begin() }
       }
-      for write in writes { try await write.run() }
+      for write in writes {
+        if !write.plan.isHeir, !write.rules.isEmpty { try await write.runRules(with: writes.filter(\.plan.isHeir)) }
+        try await write.run()
+      }
       if writes.contains(where: { $0.plan.isHeir && $0.outcome.affected > 0 }) {
         try writes[0].refuseTransitionTables()
       }

@@ -214,7 +214,6 @@ final class Call {
   func scope(_ names: [Program.Name], _ values: [Value]) -> RoutineVariables {
     var scope = RoutineVariables(
       names, values.map(\.type), conflict: routine.program.conflict, tables: tables.mapValues(\.relation))
-    if routine.function.kind == "rule" { scope.ruleOwner = routine.function.ownerID }
     scope.isBound = routine.function.isBound
     if routine.program.mysql != nil { (scope.declaredTypes, scope.rowTable) = (routine.declaredTypes, mysql.table) }
     return scope

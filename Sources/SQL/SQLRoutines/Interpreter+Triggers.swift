@@ -97,18 +97,6 @@ extension Interpreter {
     return skipped
   }
 
-  /// Runs a rule's statements for a row. Returns how many rows the last one of the rule's own kind has changed; nil if
-  /// the rule's condition does not hold.
-  package func apply(_ rule: ArmedTrigger, old: [StoredValue]?, new: [StoredValue]?) throws(SQLError) -> Int? {
-    let rows = [Value(row: new, rule.rowType), Value(row: old, rule.rowType)]
-    guard try applies(rule, rows) else { return nil }
-    let id = ObjectID(rawValue: ~rule.id.rawValue)
-    let routine = try routine(id) {
-      planner.image.asTable(rule.relation).map { rule.trigger.ruleFunction(id: id, owner: $0.ownerID) }
-    }
-    return Int(try Call(routine, rows + [Value(.null, .int8)], result: .int8, self).run().scalar.integerValue ?? 0)
-  }
-
   func routine(of armed: ArmedTrigger) throws(SQLError) -> Routine {
     guard armed.trigger.builtInName != nil else { return try routine(armed.trigger.functionID) }
     // The trigger's own id is that of its WHEN.
@@ -116,7 +104,7 @@ extension Interpreter {
     return try routine(function.id) { function }
   }
 
-  private func applies(_ armed: ArmedTrigger, _ rows: [Value]) throws(SQLError) -> Bool {
+  func applies(_ armed: ArmedTrigger, _ rows: [Value]) throws(SQLError) -> Bool {
     guard let condition = try condition(of: armed) else { return true }
     return try Call(condition, rows, result: .bool, self).run().scalar == .boolean(true)
   }

@@ -41,6 +41,7 @@ extension Analyzer {
   ) throws(SQLError) -> (FromNode, [Scope.Item]) {
     switch item {
     case .table(let name, let alias):
+      if variables?.ruleOwner != nil, name == RuleRows.relation { return RuleRows.add(to: self) }
       let (id, item) = try table(name, alias, outer)
       return (.relation(id), [item])
     case .subquery(let select, let isLateral, let alias, let location):

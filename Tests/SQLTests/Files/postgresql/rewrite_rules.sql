@@ -138,8 +138,6 @@ UPDATE pair SET name = name || '!' WHERE id > 11;
 --> UPDATE 3
 DELETE FROM pair WHERE id = 10;
 --> DELETE 0
--- differs: all commands of a rule see the same old row; PostgreSQL's second command no longer finds it
---< DELETE 1
 SELECT * FROM pair;
 --> [id int4 | name text]
 --> 11 | x
