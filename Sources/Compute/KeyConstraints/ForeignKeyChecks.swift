@@ -190,15 +190,10 @@ package struct ForeignKeyChecks {
   {
     guard let index = access.image.index(for: key) else { return keys }
     let places = index.parts.compactMap { key.referencedColumns.firstIndex(of: $0.column) }
-    var missing: [[StoredValue]] = []
-    for key in keys {
-      let value = places.map { key[$0] }
-      if access.image.hasOtherSpellings(value, in: index), try await UniqueKeyChecks(access).lockRows([value], index) {
-        continue
-      }
-      missing.append(key)
-    }
-    return missing
+    let values = keys.map { key in places.map { key[$0] } }
+    let found = try await UniqueKeyChecks(access).lockEach(
+      values.filter { access.image.hasOtherSpellings($0, in: index) }, index)
+    return zip(keys, values).filter { !found.contains($1) }.map(\.0)
   }
 
   /// The pieces are asked at different moments, between which a row may go from one to another. A query sees one moment.

@@ -149,6 +149,27 @@ package struct UniqueKeyChecks {
   func lockRows(_ values: [Value], _ index: IndexDefinition) async throws(SQLError) -> Bool {
     try await !access.rows(of: index.statement(.lock, keys: values)).isEmpty
   }
+
+  /// Locks the rows with these values of a unique index. Returns the values that have one.
+  func lockEach(_ values: [Value], _ index: IndexDefinition) async throws(SQLError) -> Set<Value> {
+    // An older key may have several rows for one value, so their number does not tell that each value has one.
+    let isCounted =
+      !access.image.isFormerKey(index)
+      && !access.image.keyTypes(of: index).contains(where: access.image.mixesNamesAndOIDs)
+    var found: Set<Value> = []
+    for batch in BoundKeyStatement.batches(values, of: isCounted ? access.batchSize : 1) {
+      let count = try await access.rows(of: index.statement(.lock, keys: batch)).count
+      if count >= Set(batch).count {
+        found.formUnion(batch)
+      } else if count > 0 {
+        var asked: Set<Value> = []
+        for value in batch where asked.insert(value).inserted {
+          if try await lockRows([value], index) { found.insert(value) }
+        }
+      }
+    }
+    return found
+  }
 }
 
 extension IndexDefinition {

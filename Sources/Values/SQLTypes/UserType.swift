@@ -49,8 +49,10 @@ package final class UserType: Sendable {
     if let enumeration { parts += enumeration.labels.flatMap { [$0.name, String($0.position)] } }
     if let composite {
       parts += composite.attributes.flatMap { [$0.name, $0.type.argument + "/" + String($0.type.modifier)] }
-      // One more part after the pairs.
-      if composite.comparesByValue { parts.append("v") }
+      // One more part after the pairs. Other records go without it, so that their SQL still matches older indexes.
+      if composite.comparesByValue || element.oid == SQLType.record.oid && type.hasPart(where: \.isNumericRange) {
+        parts.append("v")
+      }
     }
     return ArrayText.text(parts)
   }

@@ -11,11 +11,19 @@ extension ClusterDecider {
     }
     guard level > decision.image.featureLevel else { return }
     let bringsEpochs = decision.image.featureLevel < FeatureLevel.epochs && level >= FeatureLevel.epochs
-    if decision.image.featureLevel < FeatureLevel.revisedFunctions, level >= FeatureLevel.revisedFunctions, storesOIDs {
+    if decision.image.featureLevel < FeatureLevel.revisedFunctions, level >= FeatureLevel.revisedFunctions,
+      hasColumn(withPart: { $0 == .oid || $0.isRegistered })
+    {
       // The planner reads it: see `Image.hasFormerOIDs`.
       decision.emit(.settingChanged(name: "sql.former_oids", value: "on"))
     }
-    if decision.image.featureLevel < FeatureLevel.keysByValue, level >= FeatureLevel.keysByValue { noteFormerKeys() }
+    if decision.image.featureLevel < FeatureLevel.keysByValue, level >= FeatureLevel.keysByValue {
+      noteFormerKeys()
+      if hasColumn(withPart: { $0.elementType?.withoutDomain.isRegistered == true }) {
+        // See `Image.hasNamesInArrays`.
+        decision.emit(.settingChanged(name: "sql.former_arrays", value: "on"))
+      }
+    }
     decision.emit(.featureLevelRaised(level))
     if bringsEpochs { try EpochDecider(decision).beginAll() }
   }
@@ -29,9 +37,7 @@ extension ClusterDecider {
     decision.emit(.settingChanged(name: "sql.former_keys", value: ids.joined(separator: ",")))
   }
 
-  private var storesOIDs: Bool {
-    decision.image.tables.values.contains { table in
-      table.columns.contains { $0.type.hasPart { $0 == .oid || $0.isRegistered } }
-    }
+  private func hasColumn(withPart test: (SQLType) -> Bool) -> Bool {
+    decision.image.tables.values.contains { $0.columns.contains { $0.type.hasPart(where: test) } }
   }
 }

@@ -43,7 +43,9 @@ package enum TypeOutput {
     default:
       guard type.isRegistered else { return formed(.integer(integer), type, context) ?? String(integer) }
       if integer == 0 { return "-" }
-      return context.nameObject(type, UInt32(truncatingIfNeeded: integer)) ?? String(integer)
+      // An oid follows renames. Built-in types keep their names, which shards know too.
+      let names = context.isStored && !context.storesNames ? .stored : context
+      return names.nameObject(type, UInt32(truncatingIfNeeded: integer)) ?? String(integer)
     }
   }
 

@@ -78,5 +78,5 @@ extension SQLType {
       || element.sqliteColumnType == "REAL"
   }
 
-  fileprivate var isNumericRange: Bool { oid == SQLType.numrange.oid || oid == SQLType.nummultirange.oid }
+  var isNumericRange: Bool { oid == SQLType.numrange.oid || oid == SQLType.nummultirange.oid }
 }

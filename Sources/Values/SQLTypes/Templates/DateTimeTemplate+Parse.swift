@@ -113,6 +113,7 @@ private struct TemplateFields {
         throw SQLError(.invalidDatetimeFormat, "invalid input string for \"Y,YYY\"")
       }
       year = thousands.value * 1000 + (try number(field, &scanner, width: 3)).value
+      if field.ordinal != nil, scanner.peek.map(isLetter) == true { scanner.advance(2) }
     case "tzh":
       offsetIsNegative = scanner.peek == 0x2d
       if scanner.peek == 0x2d || scanner.peek == 0x2b { scanner.advance() }

@@ -3,12 +3,12 @@ import Metadata
 import SQLTypes
 import Testing
 
-/// A cluster that had oid columns before feature level 22. Parameters supply the values as older versions stored them.
+/// A cluster that had oid columns before an upgrade. Parameters supply the values as older versions stored them.
 @Suite(.stopsClusters) @LoopActor struct FormerOIDTests {
-  private func cluster() async throws -> SQLCluster {
+  private func cluster(with setting: String = "sql.former_oids") async throws -> SQLCluster {
     let cluster = try await SQLCluster()
     _ = try await cluster.metadata.append(
-      AppendRequest(principal: "test", commands: [.setSetting(name: "sql.former_oids", value: "on")]))
+      AppendRequest(principal: "test", commands: [.setSetting(name: setting, value: "on")]))
     return cluster
   }
 
@@ -19,6 +19,13 @@ import Testing
     #expect(await cluster.failure("insert into old values (-1)")?.sqlState == .uniqueViolation)
     try await cluster.run("insert into new values (-1)")
     #expect(try await cluster.query("select count(*) from old join new using (o)") == [["1"]])
+  }
+
+  @Test func `Keys and checks on arrays still see names`() async throws {
+    let cluster = try await cluster(with: "sql.former_arrays")
+    try await cluster.run("create table t (a regclass[] primary key check (array_to_string(a, ',') = 't'))")
+    try await cluster.run("insert into t values ($1)", [.text("{t}")])
+    #expect(await cluster.failure("insert into t values ('{t}')")?.sqlState == .uniqueViolation)
   }
 
   @Test func `A key finds a composite value that was stored with a name`() async throws {

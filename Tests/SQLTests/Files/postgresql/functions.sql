@@ -52,8 +52,6 @@ SELECT to_char(-12.345, '999.99'), to_char(485, 'FMRN'), to_char(1485.8, '9G999D
 SELECT to_number('-34,338,492', '99G999G999'), to_number('<564646.654564>', '999999.999999PR'), to_number('5.01-', 'FM9.999999S'), to_date('1 4 1902', 'Q MM YYYY'), to_date('2011-12-18', 'YYYY-MM-DD'), to_timestamp('2011-12-18 11:38 PM', 'YYYY-MM-DD HH12:MI PM'), to_timestamp('1,582nd VIII 21', 'Y,YYYth FMRM DD');
 --> [to_number numeric | to_number numeric | to_number numeric | to_date date | to_date date | to_timestamp timestamptz | to_timestamp timestamptz]
 --> -34338492 | -564646.654564 | -5.01 | 1902-04-01 | 2011-12-18 | 2011-12-18 23:38:00+01 | 1582-08-21 00:00:00+00:53:28
--- differs: ordinals in templates are not read yet
---< ERROR 22007: invalid value "nd" for "RM"
 SELECT to_date('2016-13-10', 'YYYY-MM-DD');
 --> ERROR 22008: date/time field value out of range: "2016-13-10"
 SELECT to_timestamp('2016-06-13 15:50:55', 'YYYY-MM-DD HH:MI:SS');

@@ -156,3 +156,51 @@ ALTER TABLE band RENAME TO belt;
 SELECT w FROM watch;
 --> [w user-defined]
 --> (belt,1)
+-- Arrays of objects follow renames.
+CREATE TABLE list (id int PRIMARY KEY, tables regclass[], types regtype[]);
+--> CREATE TABLE
+INSERT INTO list VALUES (1, '{belt,place}', '{int4,spot}'), (2, ARRAY['belt'::regclass], ARRAY['spot'::regtype]);
+--> INSERT 0 2
+UPDATE list SET tables[2] = 'belt', types = types || 'spot'::regtype WHERE id = 2;
+--> UPDATE 1
+ALTER TABLE belt RENAME TO strap;
+--> ALTER TABLE
+ALTER TYPE spot RENAME TO site;
+--> ALTER TYPE
+CREATE TABLE belt (id int);
+--> CREATE TABLE
+SELECT tables, types, tables::text[], to_json(types), 'strap'::regclass = ANY (tables), tables @> '{belt}' FROM list;
+--> [tables regclass[] | types regtype[] | tables text[] | to_json json | ?column? bool | ?column? bool]
+--> {strap,place} | {integer,site} | {strap,place} | ["integer","site"] | t | f
+--> {strap,strap} | {site,site} | {strap,strap} | ["site","site"] | t | f
+SELECT id FROM list WHERE tables = '{strap,place}';
+--> [id int4]
+--> 1
+-- Anonymous records compare their ranges by value.
+CREATE TABLE reach (id int PRIMARY KEY, r numrange);
+--> CREATE TABLE
+INSERT INTO reach VALUES (1, '[1.0,2)'), (2, '[1.00,2)'), (3, '[1,3)');
+--> INSERT 0 3
+SELECT count(DISTINCT ROW(r, 1)), count(DISTINCT ROW(ROW(ARRAY[r]))), count(DISTINCT ROW(nummultirange(r))) FROM reach;
+--> [count int8 | count int8 | count int8]
+--> 2 | 2 | 2
+SELECT count(*) FROM (SELECT r FROM reach) a JOIN (SELECT r FROM reach) b ON a = b;
+--> [count int8]
+--> 5
+SELECT count(*) FROM (SELECT r FROM reach) a GROUP BY a;
+--> [count int8]
+--> 1
+--> 2
+-- Several rows refer to other spellings at once.
+CREATE TABLE zone (r numrange PRIMARY KEY);
+--> CREATE TABLE
+CREATE TABLE fare (id int PRIMARY KEY, r numrange REFERENCES zone);
+--> CREATE TABLE
+INSERT INTO zone VALUES ('[1,2)'), ('[2,3)'), ('[3,4)');
+--> INSERT 0 3
+INSERT INTO fare VALUES (1, '[1.0,2)'), (2, '[2.0,3)'), (3, '[3.0,4)');
+--> INSERT 0 3
+INSERT INTO fare VALUES (4, '[1.0,2)'), (5, '[1.00,2)');
+--> INSERT 0 2
+INSERT INTO fare VALUES (6, '[1.0,2)'), (7, '[4.0,5)'), (8, '[3.0,4)');
+--> ERROR 23503: insert or update on table "fare" violates foreign key constraint "fare_r_fkey"
