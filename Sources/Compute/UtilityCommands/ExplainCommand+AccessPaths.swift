@@ -11,13 +11,13 @@ extension ExplainCommand {
   /// A line of SQLite's plan (sqlite.org/eqp.html).
   typealias Step = (id: Int64, parent: Int64, text: String)
 
-  /// The steps of SQLite's plan for the first fragment of each input, with that fragment's SQL.
+  /// The steps of SQLite's plan for the first fragment of each input.
   func accessPaths(
     _ plan: QueryPlan, _ parameters: [StoredValue], _ scope: StatementScope
-  ) async throws(SQLError) -> [(sql: String, lines: [(text: String, isNested: Bool)])] {
+  ) async throws(SQLError) -> [(fragment: Fragment, lines: [(text: String, isNested: Bool)])] {
     let fragments = Self.samples(of: plan.covered(for: parameters)?.plan ?? plan, parameters, withLookups: false)
     return zip(fragments, try await steps(of: fragments, scope)).map {
-      ($0.sql, $1.map { (named($0.text), $0.parent != 0) })
+      ($0, $1.map { (named($0.text), $0.parent != 0) })
     }
   }
 

@@ -51,9 +51,9 @@ struct ExplainCommand {
       return .rows(try await table(of: tree, analyzed, parameters, variant: option.value.text, scope))
     }
     var summary = [(name: "Planning Time", value: Self.milliseconds(Int(Loop.now - start) / 1000))]
-    var paths: [(sql: String, lines: [(text: String, isNested: Bool)])] = []
+    var paths: [(fragment: Fragment, lines: [(text: String, isNested: Bool)])] = []
     if case .query(let plan) = analyzed.plan { paths = try await accessPaths(plan, parameters, scope) }
-    for path in paths { findings.steps[path.sql] = TabletSteps(path.lines) }
+    for path in paths { findings.steps[path.fragment.sql] = TabletSteps(path.lines, of: path.fragment, session.image) }
     var costs: [(name: String, value: String)] = []
     if isAnalyze {
       let earlierRequests = scope.cancellation.requestCount

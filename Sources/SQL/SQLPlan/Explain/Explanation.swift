@@ -181,7 +181,7 @@ private struct Builder {
         title: "Remote Query on shard \(fragment.shardID)  (tier 1: whole statement)", type: "Remote Query",
         properties: [("Shard", .number(Int(fragment.shardID.rawValue))), ("Tier", .number(1))],
         details: plan.relations.compactMap(partitions) + [("Remote SQL", fragment.sql)],
-        children: findings.steps[fragment.sql]?.nodes(plan.relations, plan.estimate) ?? [])
+        children: findings.steps[fragment.sql]?.nodes(plan.relations, plan.estimate, parameters: parameters) ?? [])
     case .merge(let fragments, let merge):
       let type = merge.order.isEmpty ? "Append" : "Merge Append"
       var node = Explanation.Node(
@@ -296,7 +296,8 @@ private struct Builder {
         type: "Remote \(verb)",
         properties: [("Relation Name", .text(names[0])), ("Shard", .number(Int(fragment.shardID.rawValue)))],
         details: [("Remote SQL", fragment.sql)],
-        children: findings.steps[fragment.sql]?.nodes(relations, estimate.part(of: fragments.count)) ?? [],
+        children: findings.steps[fragment.sql]?.nodes(
+          relations, estimate.part(of: fragments.count), parameters: parameters) ?? [],
         estimate: estimate.part(of: fragments.count),
         actual: findings.work == nil
           ? nil : input.map { findings.fragmentWork[fragment.name(in: $0)] ?? Explanation.Work() })

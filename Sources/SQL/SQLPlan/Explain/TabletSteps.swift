@@ -4,11 +4,25 @@ import Metadata
 package struct TabletSteps: Sendable {
   /// Each with the names of its indexes, and whether it belongs to a subquery.
   var lines: [(text: String, isNested: Bool)]
+  /// The partitions that the fragment reads, with the names of their row keys.
+  private var partitions: [TabletID: (name: String, keyName: String?)] = [:]
 
-  package init(_ lines: [(text: String, isNested: Bool)]) { self.lines = lines }
+  package init(_ lines: [(text: String, isNested: Bool)], of fragment: Fragment, _ image: Image) {
+    self.lines = lines
+    for tablet in fragment.tablets {
+      guard let table = image.tables[tablet.tableID], table.partition != nil else { continue }
+      partitions[tablet.tabletID] = (table.name, image.indexes(of: table.id).first(where: \.isRowKey)?.name)
+    }
+  }
 
   /// - Parameter estimate: that of the fragment.
-  func nodes(_ relations: [RelationAccess], _ estimate: RowEstimate) -> [Explanation.Node] {
+  func nodes(_ tables: [RelationAccess], _ estimate: RowEstimate, parameters: [StoredValue]) -> [Explanation.Node] {
+    let relations = tables.map { table in
+      let read = table.remaining(parameters).compactMap { partitions[$0.tabletID] }
+      var relation = table
+      if read.count == 1 { (relation.name, relation.keyName) = read[0] }
+      return relation
+    }
     var nodes = lines.indices.filter { !lines[$0].isNested }.compactMap {
       scan(lines[$0].text, keyTables: keyTables(after: $0), relations, estimate.widthBytes)
     }
