@@ -95,6 +95,9 @@ struct RoutineCommands {
       try apply(definition, to: &function)
       try planner.sign(&function, definition, text: text)
     }
+    for type in function.arguments.map(\.type) where type.isPolymorphicRange {
+      try session.requireLevel(FeatureLevel.polymorphicRanges, for: "type \(type.displayName)")
+    }
     let known = session.image.functionNames[function.key].flatMap { session.image.functions[$0] }
     if let known, definition.orReplace {
       try session.catalog.checkOwner(known.ownerID, definition.reference.kind, known.name)

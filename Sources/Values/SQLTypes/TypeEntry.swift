@@ -175,5 +175,7 @@ package enum TypeTable {
     scalar(5077, "anycompatible", 4, .pseudo),
     scalar(5078, "anycompatiblearray", -1, .pseudo),
     scalar(5079, "anycompatiblenonarray", 4, .pseudo),
+    scalar(3831, "anyrange", -1, .pseudo), scalar(5080, "anycompatiblerange", -1, .pseudo),
+    scalar(4537, "anymultirange", -1, .pseudo), scalar(4538, "anycompatiblemultirange", -1, .pseudo),
   ]
 }

@@ -85,6 +85,12 @@ package enum FeatureLevel {
   package static let mysqlOrders: UInt32 = 23
   /// The catalog records the whole names that MySQL's dialect has truncated.
   package static let wholeNames: UInt32 = 23
+  /// A transaction can create a database, as CREATE DATABASE … TEMPLATE does.
+  package static let databaseCopies: UInt32 = 23
+  /// RANGE frames with offsets of months, and over intervals and times with time zones.
+  package static let rangeFrames: UInt32 = 23
+  /// `anyrange` and the like in users' functions.
+  package static let polymorphicRanges: UInt32 = 23
   /// CREATE STATISTICS.
   package static let statisticsObjects: UInt32 = 23
   /// The functions of the extension `fuzzystrmatch`.

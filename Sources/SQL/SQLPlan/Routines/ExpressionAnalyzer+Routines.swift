@@ -151,13 +151,13 @@ extension ExpressionAnalyzer {
       {
         return nil
       }
-      if declared.isPolymorphicRange { declared = type.category == .range ? type : .void }
       targets.append(target)
       wanted.append(function.arguments[target].isInput ? declared : type)
     }
     guard parameters.allSatisfy({ targets.contains($0) || function.arguments[$0].defaultExpression != nil }) else {
       return nil
     }
+    guard typing.rangesAgree(wanted, types) else { return nil }
     let signature = FunctionSignature(
       kind: .function, name: function.name, argumentTypes: wanted, isVariadic: spread != nil, resultType: .void,
       implementation: .inline(""))
@@ -195,9 +195,8 @@ extension ExpressionAnalyzer {
     func concrete(_ declared: SQLType) throws(SQLError) -> SQLType {
       guard declared.isPolymorphic else { return declared }
       let family = inputs.filter { $0.type.isPolymorphic && $0.type.isCompatibleFamily == declared.isCompatibleFamily }
-      if declared.isPolymorphicRange, let range = family.first(where: \.type.isPolymorphicRange) {
-        return range.values[0].type
-      }
+      let ranges = family.filter(\.type.isPolymorphicRange).map { $0.values[0].type }
+      if declared.isPolymorphicRange, let range = ranges.compactMap(declared.concreteRange).first { return range }
       let elements = family.flatMap { input in
         input.values.compactMap {
           input.type.isPolymorphicRange
@@ -205,7 +204,7 @@ extension ExpressionAnalyzer {
             : typing.isArrayPolymorphic(input.type) && !input.isSpread ? $0.type.elementType : $0.type
         }
       }.filter { $0.oid != SQLType.unknown.oid }
-      guard !elements.isEmpty || declared.isCompatibleFamily else {
+      guard !declared.isPolymorphicRange, !elements.isEmpty || declared.isCompatibleFamily else {
         throw failure(.datatypeMismatch, "could not determine polymorphic type because input has type unknown")
       }
       let element =
@@ -343,16 +342,5 @@ extension FunctionDefinition {
     }
     while rest.last?.isWhitespace == true || rest.last == ";" { rest.removeLast() }
     return rest.suffix(3).lowercased() == "end" ? "SELECT " + rest.dropLast(3) : nil
-  }
-}
-
-extension SQLType {
-  package var isPolymorphic: Bool {
-    category == .pseudo && oid != SQLType.any.oid && entry?.name.hasPrefix("any") == true
-  }
-  package var isCompatibleFamily: Bool { entry?.name.hasPrefix("anycompatible") == true }
-  fileprivate var isPolymorphicRange: Bool { isPolymorphic && entry?.name.hasSuffix("range") == true }
-  fileprivate var rangeElement: SQLType? {
-    FunctionCatalog.standard.functions(named: "lower").first { $0.argumentTypes == [base] }?.resultType
   }
 }

@@ -42,7 +42,10 @@ extension Planner {
       ),
       (inputs.dropLast().contains { $0.mode == .variadic }, "VARIADIC parameter must be the last input parameter"),
       (
-        inputs.contains { $0.mode == .variadic && !image.resolved($0.type).isArray && !$0.type.isPolymorphic },
+        inputs.contains {
+          $0.mode == .variadic && !image.resolved($0.type).isArray
+            && (!$0.type.isPolymorphic || $0.type.isPolymorphicRange)
+        },
         "VARIADIC parameter must be an array"
       ),
       (
@@ -51,7 +54,10 @@ extension Planner {
       ),
       (
         open.contains { type in
-          !inputs.contains { $0.type.isPolymorphic && $0.type.isCompatibleFamily == type.isCompatibleFamily }
+          !inputs.contains {
+            (type.isPolymorphicRange ? $0.type.isPolymorphicRange : $0.type.isPolymorphic)
+              && $0.type.isCompatibleFamily == type.isCompatibleFamily
+          }
         }, "cannot determine result data type"
       ),
       (

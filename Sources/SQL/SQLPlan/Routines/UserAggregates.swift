@@ -89,7 +89,9 @@ extension Planner {
     }
     let fitting = (own + builtIn).filter { function in
       function.arguments.elementsEqual(types) {
-        $0 == $1.oid || SQLType(oid: $0).isPolymorphic || analyzer.typing.canCoerce($1, SQLType(oid: $0), .implicit)
+        let declared = SQLType(oid: $0)
+        return declared.isPolymorphic && !declared.isPolymorphicRange
+          || analyzer.typing.canCoerce($1, declared, .implicit) || $0 == $1.oid
       }
     }
     guard let found = fitting.first(where: { $0.arguments == types.map(\.oid) }) ?? fitting.first else {
@@ -102,9 +104,15 @@ extension Planner {
     // With a state of a known type, a polymorphic result is that or its element.
     if result.isPolymorphic, !types[0].isPolymorphic {
       let state = image.described(types[0])
-      let element =
-        analyzer.typing.isArrayPolymorphic(SQLType(oid: found.arguments[0])) ? state.elementType ?? state : state
-      result = SQLType(oid: (analyzer.typing.isArrayPolymorphic(result) ? element.arrayType ?? element : element).oid)
+      let declared = SQLType(oid: found.arguments[0])
+      let part =
+        declared.isPolymorphicRange
+        ? state.rangeElement : analyzer.typing.isArrayPolymorphic(declared) ? state.elementType : nil
+      let element = part ?? state
+      let whole =
+        result.isPolymorphicRange
+        ? result.concreteRange(beside: state) : analyzer.typing.isArrayPolymorphic(result) ? element.arrayType : nil
+      result = SQLType(oid: (whole ?? element).oid)
     }
     // The oids of built-in functions change with the program's version.
     guard found.oid < SQLType.firstUserOID else { return (found.name, "\(found.oid)", result, found.isStrict) }

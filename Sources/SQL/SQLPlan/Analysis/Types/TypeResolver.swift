@@ -13,6 +13,7 @@ struct TypeResolver: AnalyzerPart {
     if source.oid == target.oid || isAnyType(target) { return true }
     if source.oid == SQLType.unknown.oid { return true }
     if isArrayPolymorphic(target) { return source.isArray }
+    if target.isPolymorphicRange { return target.concreteRange(beside: source)?.oid == source.withoutDomain.oid }
     if target.oid == SQLType.anyenum.oid { return source.category == .enumeration }
     if isElementPolymorphic(target) { return target.oid != SQLType.anynonarray.oid || !source.isArray }
     if source.oid == SQLType.record.oid, target.composite != nil { return true }
