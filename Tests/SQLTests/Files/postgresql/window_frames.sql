@@ -63,8 +63,6 @@ SELECT id, sum(id) OVER (ORDER BY day RANGE '1 month' PRECEDING) FROM sale;
 --> 3 | 6
 --> 4 | 4
 --> 5 | 5
--- differs: months have no fixed length, and SQLite measures RANGE in numbers
---< ERROR 54000: RANGE with an offset of months or years is not supported
 -- A date is compared with a timestamp as a date.
 SELECT id FROM sale WHERE day < timestamp '2025-05-08 00:00' OR timestamp '2025-05-08 00:01' <= day AND day <
   'infinity'::timestamp;
@@ -79,3 +77,64 @@ SELECT id FROM sale WHERE day >= timestamp 'infinity' OR NOT day >= timestamp '2
 --> [id int4]
 --> 1
 --> 5
+CREATE TABLE term (id int PRIMARY KEY, day date, at timestamp, length interval, bell timetz);
+--> CREATE TABLE
+INSERT INTO term VALUES (1, '2024-01-28', '2023-12-31 10:00', '1 month', '10:00+01'), (2, '2024-02-28', '2024-12-31 10:00', '30 days',
+  '10:00+00'), (3, '2024-03-01', '2024-12-31 10:00:01', '29 days', '11:00+01'), (4, '2024-03-29', '-infinity', '-1 hour', '23:30-03'),
+  (5, 'infinity', '0044-03-15 BC', '0', '00:10+05'), (6, NULL, '0043-03-15 BC', NULL, NULL);
+--> INSERT 0 6
+SELECT id, sum(id) OVER (ORDER BY day RANGE '1 month' PRECEDING), sum(id) OVER (ORDER BY day DESC RANGE BETWEEN interval '1' month
+  FOLLOWING AND '2 months'::interval FOLLOWING), sum(id) OVER (ORDER BY at RANGE BETWEEN '1 year' PRECEDING AND '1 year' FOLLOWING),
+  sum(id) OVER (ORDER BY at::timestamptz RANGE '1 year' PRECEDING) FROM term;
+--> [id int4 | sum int8 | sum int8 | sum int8 | sum int8]
+--> 1 | 1 | NULL | 3 | 1
+--> 2 | 3 | 1 | 6 | 3
+--> 3 | 5 | 1 | 5 | 5
+--> 4 | 7 | 2 | 4 | 4
+--> 5 | 5 | 5 | 11 | 5
+--> 6 | 6 | 6 | 11 | 11
+SELECT id, sum(id) OVER (ORDER BY length RANGE '1 day' PRECEDING), sum(id) OVER (ORDER BY length DESC RANGE '1 month' PRECEDING),
+  sum(id) OVER (ORDER BY bell RANGE BETWEEN '1 hour' PRECEDING AND '20 hours' FOLLOWING) FROM term;
+--> [id int4 | sum int8 | sum int8 | sum int8]
+--> 1 | 6 | 3 | 10
+--> 2 | 6 | 3 | 9
+--> 3 | 3 | 6 | 10
+--> 4 | 4 | 12 | 4
+--> 5 | 9 | 11 | 11
+--> 6 | 6 | 6 | 6
+SELECT id, sum(id) OVER (ORDER BY day RANGE BETWEEN '2 days' PRECEDING AND '1 day' PRECEDING),
+  sum(id) OVER (ORDER BY at RANGE BETWEEN '1 second' FOLLOWING AND '1 day' FOLLOWING) FROM term;
+--> [id int4 | sum int8 | sum int8]
+--> 1 | NULL | NULL
+--> 2 | NULL | 3
+--> 3 | 2 | NULL
+--> 4 | NULL | 4
+--> 5 | 5 | NULL
+--> 6 | 6 | NULL
+SELECT sum(id) OVER (ORDER BY day RANGE '-1 month' PRECEDING) FROM term;
+--> ERROR 22013: invalid preceding or following size in window function
+SELECT sum(id) OVER (ORDER BY bell RANGE '-1 hour' PRECEDING) FROM term;
+--> ERROR 22013: invalid preceding or following size in window function
+SELECT sum(id) OVER (ORDER BY at RANGE '1 month' PRECEDING) FROM term WHERE id = 1;
+--> [sum int8]
+--> 1
+-- differs: November has no day 31
+--< ERROR 54000: RANGE with an offset of months is not supported from day 31 into a month without that day
+SELECT sum(id) OVER (ORDER BY day RANGE BETWEEN '1 month' PRECEDING AND '1 day' FOLLOWING) FROM term WHERE id = 1;
+--> [sum int8]
+--> 1
+-- differs: a frame cannot mix months with days
+--< ERROR 54000: RANGE with this offset of months or years is not supported
+-- The printed definition of a view must load again.
+CREATE VIEW weekly AS SELECT id, sum(id) OVER (ORDER BY day RANGE '7 days' PRECEDING) FROM term;
+--> CREATE VIEW
+DO $$ BEGIN EXECUTE 'CREATE VIEW reloaded AS ' || pg_get_viewdef('weekly'); END $$;
+--> DO
+SELECT * FROM reloaded;
+--> [id int4 | sum int8]
+--> 1 | 1
+--> 2 | 2
+--> 3 | 5
+--> 4 | 4
+--> 5 | 5
+--> 6 | 6
