@@ -4,6 +4,7 @@ import Metadata
 import SQLPlan
 import SQLTree
 import SQLTypes
+import SessionCore
 import SessionModel
 
 /// CREATE, ALTER and DROP DATABASE.
@@ -14,16 +15,19 @@ struct DatabaseCommands {
   /// Databases that PostgreSQL copies and that are empty.
   private static let emptyTemplates = ["template0", "template1"]
 
-  func create(_ name: String, _ options: [DefinitionOption], text: String) async throws(SQLError) {
+  func create(_ name: String, _ options: [DefinitionOption], text: String, _ scope: StatementScope)
+    async throws(SQLError)
+  {
     try refuseBlock("CREATE DATABASE")
     try checkMayCreate("create")
     var (owner, locales) = (session.roleID, [String: String]())
+    var template: DatabaseDefinition?
     for option in options {
       let value = option.value.text
       let place = text.characterPosition(of: option.location)
       switch option.name {
       case "owner": owner = try session.definitions.owner(value)
-      case "template": try checkTemplate(value, at: place)
+      case "template": template = try self.template(named: value)
       case "encoding":
         guard ["utf8", "utf-8", "unicode", "6", ""].contains(value.lowercased()) else {
           throw SQLError(
@@ -37,11 +41,12 @@ struct DatabaseCommands {
         throw SQLError(.syntaxError, "option \"\(option.name)\" not recognized", position: place)
       }
     }
+    let inherited = session.image.properties(of: template?.id)
     let plain = ["C", "POSIX"]
-    let classes = (locales["lc_ctype"] ?? locales["locale"]).flatMap {
+    let classes = (locales["lc_ctype"] ?? locales["locale"] ?? inherited.characterClasses).flatMap {
       plain.contains($0) && session.image.featureLevel >= FeatureLevel.textSearch ? $0 : nil
     }
-    let order = (locales["icu_locale"] ?? locales["lc_collate"] ?? locales["locale"]).flatMap {
+    let order = (locales["icu_locale"] ?? locales["lc_collate"] ?? locales["locale"] ?? inherited.collate).flatMap {
       (plain + [""]).contains(String($0.prefix { $0 != "." })) ? nil : $0
     }
     let language = order.flatMap {
@@ -51,9 +56,19 @@ struct DatabaseCommands {
       classes.map { .characterClasses($0) }, language == nil ? nil : order.map { .collate($0) },
       language.map { .collation($0.oid) },
     ]
-    try await session.append(
+    let creation =
       [.createDatabase(name: name, ownerID: owner)]
-        + locale.compactMap { $0 }.flatMap { session.image.properties(of: nil).setting(.locale($0)) })
+      + locale.compactMap { $0 }.flatMap { session.image.properties(of: nil).setting(.locale($0)) }
+    if let template, let copy = DatabaseCopy(of: template, for: session) {
+      guard classes == inherited.characterClasses, (language == nil ? nil : order) == inherited.collate else {
+        throw SQLError(
+          .invalidParameterValue, "the new locale is incompatible with that of template database \"\(template.name)\"",
+          hint: "Omit the locale, or use template0 as the template.")
+      }
+      try await copy.run(creation, scope)
+    } else {
+      try await session.append(creation)
+    }
     if language != nil {
       session.report(
         .notice("no index speeds up the order of texts in database \"\(name)\", except with COLLATE \"C\""))
@@ -95,18 +110,11 @@ struct DatabaseCommands {
     return database
   }
 
-  private func checkTemplate(_ name: String, at place: Int?) throws(SQLError) {
-    guard !Self.emptyTemplates.contains(name), !name.isEmpty else { return }
-    let image = session.services.metadata.image
-    guard let template = session.image.database(named: name) else {
-      throw SQLError(.invalidCatalogName, "template database \"\(name)\" does not exist")
-    }
-    let seen = image.seen(from: template.id, temporarySchema: nil)
-    guard !image.relationNames.keys.contains(where: { seen.schemas[$0.schemaID] != nil }) else {
-      throw SQLError(
-        .featureNotSupported, "copying a database with tables is not supported",
-        hint: "Create an empty one and restore a dump into it.", position: place)
-    }
+  /// nil for the built-in templates.
+  private func template(named name: String) throws(SQLError) -> DatabaseDefinition? {
+    if let template = session.image.database(named: name) { return template }
+    if Self.emptyTemplates.contains(name) || name.isEmpty { return nil }
+    throw SQLError(.invalidCatalogName, "template database \"\(name)\" does not exist")
   }
 
   func drop(_ statement: DropStatement) async throws(SQLError) {

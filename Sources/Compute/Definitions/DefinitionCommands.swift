@@ -102,7 +102,7 @@ struct DefinitionCommands {
       try await storeSetting(change, role: role, database: database)
     case .comment(let statement): try await comment(statement, text: command.text)
     case .createDatabase(let name, let options):
-      try await DatabaseCommands(session: session).create(name, options, text: command.text)
+      try await DatabaseCommands(session: session).create(name, options, text: command.text, scope)
     case .drop(let statement): try await drop(statement)
     case .truncate(let names, let restartIdentity, let isCascade):
       try await truncate(names, restartIdentity: restartIdentity, isCascade: isCascade, text: command.text)

@@ -4,10 +4,11 @@ import SessionCore
 import Settings
 
 extension SessionState {
-  /// Whether an import writes in this session, also within a SECURITY DEFINER function.
+  /// Whether an import or the copy of a database writes in this session, also within a SECURITY DEFINER function.
   package var isImporting: Bool {
-    statementSettings.isReplica && ownRole.name.hasPrefix(ImportPlan.ownPrefix)
-      && services.metadata.image.roles[ownRole.id]?.isSuperuser == true
+    fillsDatabaseCopy
+      || statementSettings.isReplica && ownRole.name.hasPrefix(ImportPlan.ownPrefix)
+        && services.metadata.image.roles[ownRole.id]?.isSuperuser == true
   }
 
   /// Makes an import's superuser act as the table's owner, once a plan is admitted. The source's users wrote the functions

@@ -172,7 +172,7 @@ extension SessionState {
           text: PasswordMask.recorded(definitionStatement.text), principal: principal,
           startedMicroseconds: definitionStatement.startedMicroseconds)))
     if commands.count == 1, case .transaction(.addDefinitions(let id, let inner)) = commands[0] {
-      return inner.contains(where: \.definesObject)
+      return inner.contains { $0.definesObject || $0.kind == .createDatabase }
         ? [.transaction(.addDefinitions(id, inner + [statement]))] : commands
     }
     return commands.contains(where: \.definesObject) ? commands + [statement] : commands

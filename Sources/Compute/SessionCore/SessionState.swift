@@ -22,6 +22,8 @@ package final class SessionState: CatalogUser {
   package let login: RoleDefinition
   /// Set if no client has logged in, and the node only uses that role's privileges.
   package var task: ClusterTask?
+  /// Set if it writes the new database of CREATE DATABASE … TEMPLATE.
+  package var fillsDatabaseCopy = false
   /// The role in whose name statements run: see SET ROLE.
   package private(set) var user: String
   package private(set) var roleID: ObjectID

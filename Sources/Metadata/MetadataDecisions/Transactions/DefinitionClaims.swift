@@ -4,8 +4,10 @@ import SQLTypes
 /// What events change, and what must stay for them.
 struct DefinitionClaims {
   struct Name: Hashable {
-    /// nil: a schema's name.
+    /// nil: the name of a schema or database.
     var schemaID: ObjectID?
+    /// Only for a schema's name.
+    var databaseID: ObjectID?
     var name: String
   }
 
@@ -49,10 +51,14 @@ struct DefinitionClaims {
   private mutating func add(_ event: Event, _ image: Image) {
     stored.add(event, image)
     switch event {
+    case .databaseCreated(let database), .databaseAltered(let database):
+      needed.insert(database.ownerID)
+      if image.databases[database.id]?.name != database.name { names.insert(Name(name: database.name)) }
     case .schemaCreated(let schema), .schemaAltered(let schema):
+      let database = schema.databaseID ?? WellKnown.firstDatabase
       changed.insert(schema.id)
-      databases.insert(schema.databaseID ?? WellKnown.firstDatabase)
-      if image.schemas[schema.id]?.name != schema.name { names.insert(Name(schemaID: nil, name: schema.name)) }
+      databases.insert(database)
+      if image.schemas[schema.id]?.name != schema.name { names.insert(Name(databaseID: database, name: schema.name)) }
     case .tableCreated(let table), .tableAltered(let table, _):
       add(table.id, table.name, table.schemaID, table.ownerID, image)
       if let parent = table.partition?.parentID { changed.insert(parent) }
@@ -107,7 +113,7 @@ struct DefinitionClaims {
       }
     case .type(let event): changed.insert(event.objectID)
     case .clusterCreated, .featureLevelRaised, .settingChanged, .clusterRestored, .nodeRegistered, .nodeAddressChanged,
-      .nodeRemoved, .node, .shardCreated, .replicaAdded, .replicaRemoved, .shard, .databaseCreated, .databaseAltered,
+      .nodeRemoved, .node, .shardCreated, .replicaAdded, .replicaRemoved, .shard,
       .databaseDropped, .commentChanged, .sequenceReserved, .sequenceValueSet, .roleCreated, .roleAltered,
       .privilege(.roleGranted), .privilege(.roleRevoked), .materializedView(.refreshed), .noteRecorded, .mirrorChanged,
       .transaction,

@@ -12,6 +12,7 @@ extension TransactionDecider {
         hint: "Repeat the transaction.")
     }
     for command in commands where !command.isDefinition {
+      if case .createDatabase = command, decision.image.featureLevel >= FeatureLevel.databaseCopies { continue }
       throw Rejection(.featureNotSupported, "\(command.kind.rawValue) cannot be part of a transaction")
     }
     let before = decision.image.including(id)
@@ -90,9 +91,14 @@ extension TransactionDecider {
       var claims = DefinitionClaims()
       for step in definitions.steps { claims.add(step.events, before) }
       if let name = own.names.intersection(claims.names).min(by: { $0.name < $1.name }) {
+        let (state, kind): (SQLState, String) =
+          switch (name.schemaID, name.databaseID) {
+          case (nil, nil): (.duplicateDatabase, "database")
+          case (nil, _): (.duplicateSchema, "schema")
+          default: (.duplicateTable, "relation")
+          }
         throw Rejection(
-          name.schemaID == nil ? .duplicateSchema : .duplicateTable,
-          "\(name.schemaID == nil ? "schema" : "relation") \"\(name.name)\" already exists",
+          state, "\(kind) \"\(name.name)\" already exists",
           detail: "A transaction that has not ended yet has created it.", subject: name.name)
       }
       guard let object = own.conflict(with: claims, in: before) else { continue }

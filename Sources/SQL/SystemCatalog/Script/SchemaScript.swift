@@ -73,18 +73,25 @@ package struct SchemaScript {
   }
 
   private var contents: [ScriptStatement] {
+    let (own, attached) = contents(pinsShards: false)
+    return own + attached
+  }
+
+  /// `attached` defines the triggers, policies, publications and statistics objects.
+  func contents(pinsShards: Bool) -> (own: [ScriptStatement], attached: [ScriptStatement]) {
     let schemas = CatalogObject.all(.schema, in: image).filter { !$0.id.isSystemSchema }
     let inSchemas = ObjectKind.allCases.flatMap { CatalogObject.all($0, in: image) }.filter {
       $0.schemaID.map(objects.isSeen) == true && $0.kind != .statistics
     }
     let order = CreationOrder(inSchemas, objects)
-    let parts = PartStatements(objects, incomplete: order.incomplete)
+    let parts = PartStatements(objects, incomplete: order.incomplete, pinsShards: pinsShards)
     let attached = (order.ordered + [.database(database)]).flatMap { $0.attached(in: image) }
-    var all = (schemas + order.ordered + attached).flatMap(parts.statements(of:))
+    var all = (schemas + order.ordered).flatMap(parts.statements(of:))
     if image.schemaNames["public"] == nil {
       all.append(ScriptStatement(phase: .objects, sql: "DROP SCHEMA IF EXISTS public"))
     }
-    return all + parts.statements(of: .database(database)).filter { $0.phase == .defaultPrivileges }
+    all += parts.statements(of: .database(database)).filter { $0.phase == .defaultPrivileges }
+    return (all, attached.flatMap(parts.statements(of:)))
   }
 
   private static func joined(_ statements: [String]) -> String {
