@@ -177,6 +177,7 @@ package struct ForeignKeyChecks {
     guard tries < 20 else {
       throw SQLError(.serializationFailure, "could not serialize access due to concurrent update")
     }
+    let keys = asReferenced(keys, key)
     let found = try await access.lockReferenced(keys, by: key)
     var missing = keys.filter { !found.contains($0) }
     if !missing.isEmpty { missing = try await missingByValue(missing, key) }
@@ -219,16 +220,23 @@ package struct ForeignKeyChecks {
     for part in BoundKeyStatement.batches(keys, of: access.batchSize) {
       found += try await access.newestRows(of: reference.key.statement(.findKeys, on: table, keys: part))
     }
+    found = asReferenced(found, reference.key)
     guard found.count > 1 else { return found }
     // Errors name the first key, as in PostgreSQL.
     let places = Dictionary(zip(keys, keys.indices), uniquingKeysWith: { first, _ in first })
     return found.sorted { (places[$0] ?? .max) < (places[$1] ?? .max) }
   }
 
+  private func asReferenced(_ keys: [[StoredValue]], _ key: ForeignKeyDefinition) -> [[StoredValue]] {
+    guard keys.first?.contains(where: { $0.blobValue != nil }) == true, let parent = access.image.tables[key.referencedTableID]
+    else { return keys }
+    return keys.map { parent.stored($0, in: key.referencedColumns) }
+  }
+
   // MARK: Errors
 
   private func shown(_ key: [StoredValue], _ columns: [Int], of table: TableDefinition) -> String? {
-    access.detail(for: table)?.key(columns.map { IndexDefinition.Part(column: $0) }, key)
+    access.detail(for: table)?.key(columns.map { IndexDefinition.Part(column: $0) }, table.stored(key, in: columns))
   }
 
   private func violation(_ message: String, detail: String?, _ reference: Reference) -> SQLError {
@@ -296,7 +304,7 @@ extension ForeignKeyDefinition {
     let isInteger = columns.map { integerTypes.contains(table.columns[$0 - 1].type.oid) }
     // An integer may refer to a numeric, which is stored as text. Only the integer leads to the right partition.
     let converted = keys.map { values in
-      zip(values, isInteger).map { value, isInteger -> StoredValue in
+      zip(table.stored(values, in: columns), isInteger).map { value, isInteger -> StoredValue in
         guard isInteger, case .text(let text) = value else { return value }
         let fraction = text.drop { $0 != "." }
         guard fraction.dropFirst().allSatisfy({ $0 == "0" }) else { return value }
@@ -304,6 +312,13 @@ extension ForeignKeyDefinition {
       }
     }
     return BoundKeyStatement(.foreignKey(id, purpose), keys: converted, newKey: newKey)
+  }
+}
+
+extension TableDefinition {
+  /// A key as these columns store it. The two sides of a foreign key can have different types of UUID.
+  func stored(_ key: [StoredValue], in numbers: [Int]) -> [StoredValue] {
+    zip(key, numbers).map { $0.convertingUUID(to: columns[$1 - 1].type) }
   }
 }
 

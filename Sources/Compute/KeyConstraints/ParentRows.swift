@@ -19,7 +19,7 @@ package struct ParentRows {
     for (column, type) in zip(columns, types) {
       let own = child.columns[column - 1].type
       guard !image.mixesNamesAndOIDs(type),
-        own == type || Self.compatibleTypes.contains(where: { $0.contains(own.oid) && $0.contains(type.oid) })
+        own == type || own.isUUID && type.isUUID || Self.compatibleTypes.contains(where: { $0.contains(own.oid) && $0.contains(type.oid) })
       else { return nil }
     }
     for (check, changes) in keys.flatMap({ zip($0.checks.referenced, $0.changes) })
@@ -32,6 +32,6 @@ package struct ParentRows {
   package func number(of child: [StoredValue]) -> Int? { numbers[normalized(columns.map { child[$0 - 1] })] }
 
   private func normalized(_ key: [StoredValue]) -> [StoredValue] {
-    zip(key, types).flatMap { Spellings(of: $0, as: $1).identity }
+    zip(key, types).flatMap { Spellings(of: $0.convertingUUID(to: $1), as: $1).identity }
   }
 }

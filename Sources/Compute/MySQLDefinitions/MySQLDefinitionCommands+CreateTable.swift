@@ -70,7 +70,6 @@ extension MySQLDefinitionCommands {
     for column in columns { try await changes.setComment(of: column) }
     if let primaryKey { try await changes.enforcePrefixes(ofPrimaryKey: primaryKey, on: key) }
     try await changes.apply(others)
-    try await changes.updateUUIDIndexes()
     if !written.isTemporary { try await disown(session.catalog.table(name), in: schema) }
     guard let query = table.query else { return }
     var insert = InsertStatement(

@@ -78,7 +78,6 @@ struct MySQLDefinitionCommands {
       let table = try session.catalog.table(name)
       try session.catalog.checkOwner(of: .table(table))
       try await MySQLTableChanges(self, table).apply(changes)
-      try await MySQLTableChanges(self, table).updateUUIDIndexes()
     case .renameTables(let old, let new):
       try await renaming { () throws(SQLError) in
         try await lockTogether(old)

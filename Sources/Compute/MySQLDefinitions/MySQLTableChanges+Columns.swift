@@ -127,7 +127,7 @@ extension MySQLTableChanges {
     let stored = definitions.stored(column, was: (seen.type(index), old.type))
     let isNotNull = column.isNotNull || column.isAutoIncrement || seen.keyKind(index) == "PRI"
     // Outside strict mode, an invalid uuid becomes NULL. No other conversion gives NULL.
-    let makesNull = stored == .uuid && old.type != .uuid && !definitions.backend.variables.mode.contains(.strict)
+    let makesNull = stored.isUUID && !old.type.isUUID && !definitions.backend.variables.mode.contains(.strict)
     let retyped = retyping(
       index, to: column.type, stored: stored, replacingNull: replacesNull || isNotNull && makesNull)
     try await warn(of: retyped, column: old.name, replacesNull: replacesNull)

@@ -258,7 +258,7 @@ struct MySQLTableChanges {
     return CreateIndexStatement(name: nil, table: name, parts: parts, isUnique: true, ifNotExists: false)
   }
 
-  func create(_ index: CreateIndexStatement, named name: String, option: String) async throws(SQLError) {
+  private func create(_ index: CreateIndexStatement, named name: String, option: String) async throws(SQLError) {
     // Indexes share the names of their schema with tables, none of which has such a name in MySQL.
     var (statement, stem) = (index, "\(table.name).\(name)")
     while stem.utf8.count > 58 { stem.removeLast() }
@@ -288,7 +288,7 @@ struct MySQLTableChanges {
     for index in indexes(of: key) { try await drop(index) }
   }
 
-  func drop(_ index: IndexDefinition) async throws(SQLError) {
+  private func drop(_ index: IndexDefinition) async throws(SQLError) {
     let own = index.name
     if index.constraint == nil {
       try await definitions.run(

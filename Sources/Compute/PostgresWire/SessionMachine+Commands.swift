@@ -97,7 +97,7 @@ extension SessionMachine {
       guard let statement = statements[name] else { return failPipeline(Self.unknownStatement(name)) }
       let rows = statement.columns.map { BackendMessage.rowDescription($0, formats: []) } ?? .noData
       return Step(
-        replies: [.parameterDescription(statement.parameterTypes.map(\.oid)), rows], effect: .awaitMessage)
+        replies: [.parameterDescription(statement.parameterTypes.map(\.forClients.oid)), rows], effect: .awaitMessage)
     case .portal(let name):
       guard let portal = portals[name] else {
         // A cursor made by DECLARE is a portal too; psycopg asks for its columns so.

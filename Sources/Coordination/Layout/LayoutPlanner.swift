@@ -223,7 +223,7 @@ package struct LayoutPlanner {
   private func isLookedUp(_ column: Int, _ table: TableDefinition) -> Bool {
     let (name, type) = (table.columns[column - 1].name.plain, table.columns[column - 1].type.withoutDomain)
     let isIdentifier =
-      name.namesAKey || [SQLType.uuid.oid, SQLType.bytea.oid].contains(type.oid) || !references(column, table).isEmpty
+      name.namesAKey || type.isUUID || type.oid == SQLType.bytea.oid || !references(column, table).isEmpty
     guard let distinct = distinctCount(column, table), let rows = rowsPerValue(column, table) else {
       return isIdentifier
     }

@@ -32,11 +32,14 @@ package struct ColumnFit: Sendable {
   package var arguments: [StoredValue] {
     [
       .text(type.name.rawValue), .integer(Int64(type.length ?? -1)), .integer(Int64(type.scale ?? -1)),
-      .integer(!type.isUnsigned && type.name != .bit ? 0 : takesLargeValues ? 2 : 1), .text(column), .boolean(isStrict),
+      .integer(variant), .text(column), .boolean(isStrict),
       .integer(flags),
       .text(type.labels.isEmpty ? "" : type.encoded),
     ]
   }
+
+  /// 1: unsigned; 2: also with large values; 3: a UUID in MariaDB's order.
+  private var variant: Int64 { type.hasUUIDOrder ? 3 : !type.isUnsigned && type.name != .bit ? 0 : takesLargeValues ? 2 : 1 }
 
   private var flags: Int64 { type.repertoire.rawValue << 3 | replaces.rawValue | (refusesZeroDates ? 1 : 0) }
 
@@ -58,12 +61,12 @@ package struct ColumnFit: Sendable {
       labelled
       ?? MySQLType(
         MySQLType.Name(rawValue: a.text(first)) ?? .longtext, length: optional(first + 1), scale: optional(first + 2),
-        isUnsigned: a.integer(first + 3) != 0)
+        isUnsigned: (1...2).contains(a.integer(first + 3)))
     (column, isStrict, refusesZeroDates) = (a.text(first + 4), a.integer(first + 5) == 1, a.integer(first + 6) & 1 != 0)
     replaces = Replacement(rawValue: a.integer(first + 6) & 6) ?? .nothing
     type.repertoire = Repertoire(rawValue: a.integer(first + 6) >> 3) ?? .unicode
     isProbing = a.integer(first + 5) == Self.probing
-    takesLargeValues = a.integer(first + 3) == 2
+    (takesLargeValues, type.hasUUIDOrder) = (a.integer(first + 3) == 2, a.integer(first + 3) == 3)
   }
 
   /// What a column without a default has if it cannot be NULL.
@@ -93,7 +96,7 @@ package struct ColumnFit: Sendable {
       }
       return .text(source.text(context))
     case .uuid:
-      if let bytes = try? ByteaText.parseUUID(source.text(context)) { return .blob(bytes) }
+      if let uuid = try? source.converted(to: type.stored, context) { return uuid }
       let message = "Incorrect uuid value: '\(source.text(context).prefix(128))' for column '\(column)'"
       try report(SQLError(.invalidDatetimeFormat, message), context)
       return replaces == .nothing ? .null : implicitDefault

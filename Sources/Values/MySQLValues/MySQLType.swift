@@ -57,7 +57,9 @@ package struct MySQLType: Sendable, Hashable {
     case .timestamp: self.init(.datetime, length: digits)
     case .timestamptz: self.init(.timestamp, length: digits)
     case .json, .jsonb: self.init(.json)
-    case .uuid: self.init(.uuid)
+    case .uuid, .mysqlUUID:
+      self.init(.uuid)
+      hasUUIDOrder = type == .mysqlUUID
     default:
       let enumeration = type.isArray ? nil : type.definition?.enumeration
       self.init(enumeration == nil ? .longtext : .enumeration)
@@ -89,7 +91,7 @@ package struct MySQLType: Sendable, Hashable {
     case .datetime: .timestamp.with(modifier: digits)
     case .timestamp: .timestamptz.with(modifier: digits)
     case .json: .json
-    case .uuid: .uuid
+    case .uuid: hasUUIDOrder ? .mysqlUUID : .uuid
     }
   }
 

@@ -194,6 +194,7 @@ struct ForeignKeyDecider {
     guard type != wanted, !Self.comparable.contains(where: { $0.contains(type) && $0.contains(wanted) }) else {
       return
     }
+    if own.withoutDomain.isUUID, other.withoutDomain.isUUID { return }
     // Tablets compare a stored integer with a numeric by value.
     if wanted == SQLType.numeric.oid, Self.comparable[0].contains(type) { return }
     let isConvertible = Self.convertible.contains { list in

@@ -152,7 +152,7 @@ extension Analyzer {
     }
     var query = Query(body: .values(typed), columns: columns, outputRelation: rangeTable.addOutput(columns))
     query.orderBy = try outputOrder(statement.orderBy, query, isSetOperation: false)
-    return typing.uuids.sorting(query)
+    return query
   }
 
   // MARK: - Set operations
@@ -191,7 +191,7 @@ extension Analyzer {
       body: .setOperation(operation, isAll: isAll, left: first, right: second), columns: columns,
       outputRelation: rangeTable.addOutput(columns))
     query.orderBy = try outputOrder(statement.orderBy, query, isSetOperation: true)
-    return typing.uuids.sorting(query)
+    return query
   }
 
   /// A stand-in for a column's values. In MySQL's dialect it matters what they are: NULL has no type, a string has one.
@@ -345,16 +345,14 @@ extension Analyzer {
     var types: [SQLType] = []
     for (index, var value) in tests.enumerated() {
       var column = query.columns[index]
-      var ofUUIDs: FunctionSignature?
       if mysql != nil {
         let pair = try typing.comparable([value, sample(query, index)])
-        ofUUIDs = typing.uuids.signature(symbol, pair)
         (value, column.type) = (pair[0], pair[1].type)
       }
       let candidate = try typing.operatorCandidate(symbol, value.type, column.type, at: subquery.location)
       operators.append(
         try typing.collated(candidate.signature, [value, .constant(.null, column.type)], at: subquery.location)
-          ?? ofUUIDs ?? candidate.signature)
+          ?? candidate.signature)
       values.append(try typing.coerce(value, to: candidate.types[0], .implicit, at: subquery.location))
       let isKept =
         typing.isArrayPolymorphic(candidate.types[1]) || column.type == .unsignedBigint && candidate.types[1] == .int8

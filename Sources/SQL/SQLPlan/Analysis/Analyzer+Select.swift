@@ -84,9 +84,6 @@ extension Analyzer {
     if orderBy.isEmpty, statement.limit != nil || statement.locking.isEmpty && !scope.hasOuterItems {
       query.orderBy = MatchRanks(analyzer: self).order(of: select)
     }
-    if query.orderBy.isEmpty, statement.limit != nil, sets.count <= 1, !scope.hasOuterItems {
-      query.orderBy = typing.uuids.pageOrder(of: select)
-    }
     return try afterPasses(query, select, scope, sets: sets, functions: functions, isExpandedLate: isExpandedLate)
   }
 

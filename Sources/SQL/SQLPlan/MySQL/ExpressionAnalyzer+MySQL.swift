@@ -31,10 +31,7 @@ extension ExpressionAnalyzer {
       // The results of windows pass through a table, which rounds them.
       return call.over == nil || average.kind == .double ? average : typing.retyped(average, average.type)
     case ("min", 1), ("max", 1), ("any_value", 1):
-      let count = try aggregate("count", a[0])
-      return uuids.extreme(of: Array(count.children.prefix(1))) {
-        extreme(name == "max" ? name : "min", of: $0, like: count)
-      }
+      return try extreme(name == "max" ? name : "min", like: aggregate("count", a[0]))
     case ("std", 1), ("stddev", 1), ("stddev_pop", 1), ("stddev_samp", 1), ("variance", 1), ("var_pop", 1),
       ("var_samp", 1):
       return try aggregate(
@@ -81,17 +78,16 @@ extension ExpressionAnalyzer {
     return mysql == nil ? value : typing.unrounded(value)
   }
 
-  /// MIN or MAX of any type, over the rows of this COUNT.
-  private func extreme(_ name: String, of arguments: [TypedExpression], like count: TypedExpression) -> TypedExpression
-  {
-    let type = arguments.first?.type ?? .text
+  /// MIN or MAX of any type, over the argument of this COUNT.
+  private func extreme(_ name: String, like count: TypedExpression) -> TypedExpression {
+    let type = count.children.first?.type ?? .text
     let signature = FunctionSignature.extreme(name, of: type)
     switch count {
     case .aggregate(var call):
-      (call.signature, call.type, call.arguments, call.isDistinct) = (signature, type, arguments, false)
+      (call.signature, call.type, call.isDistinct) = (signature, type, false)
       return .aggregate(call)
     case .window(var call):
-      (call.signature, call.type, call.arguments) = (signature, type, arguments)
+      (call.signature, call.type) = (signature, type)
       return .window(call)
     default: return count
     }
@@ -232,6 +228,9 @@ extension ExpressionAnalyzer {
     let typed = RoutineCall(
       function: function, arguments: arguments, places: [],
       result: result.category == .string ? result.with(collation: collation) : result)
+    if result == .uuid, analyzer.hasMySQLOrders {
+      return try uuids.converted(value(of: typed, at: call.location), to: .mysqlUUID)
+    }
     return typing.declaring(
       try value(of: typed, at: call.location), as: head.result?.stored.oid == result.oid ? head.result : nil)
   }

@@ -14,7 +14,7 @@ import SQLTypes
 ///     mysql.nulls       set if NULL is the lowest key of its range partitions; otherwise no range has it
 ///
 /// A unique key with prefixes is two indexes with the same name: one on the whole columns for searches and foreign keys, and one on
-/// expressions that enforces the prefixes. A unique key with a `uuid` has a hidden index in MariaDB's order: see `UUIDOrder`.
+/// expressions that enforces the prefixes.
 package struct MySQLTable {
   package struct Index {
     package var definition: IndexDefinition
@@ -134,7 +134,7 @@ package struct MySQLTable {
       let isNullable = index.definition.parts.contains { $0.column < 1 || !table.columns[$0.column - 1].isNotNull }
       return index.name == "PRIMARY" ? 0 : (isNullable ? 3 : 1) + (index.lengths.contains { $0 != nil } ? 1 : 0)
     }
-    let all: [Index] = image.indexes(of: table.id).filter { uuidOrder(of: $0) == nil }.map { definition in
+    let all: [Index] = image.indexes(of: table.id).map { definition in
       var index = Index(definition: definition, name: definition.name)
       if let parts = try? ArrayText.parse(table.options[Self.indexOption(definition.name)] ?? "").texts,
         parts.count >= 2
@@ -148,14 +148,6 @@ package struct MySQLTable {
     }
     let ranks = Dictionary(all.map { ($0.name, rank($0)) }, uniquingKeysWith: min)
     return all.sorted { (ranks[$0.name]!, $0.definition.id) < (ranks[$1.name]!, $1.definition.id) }
-  }
-
-  /// Begins the option of a hidden index for the order of UUIDs. The rest identifies the parts of its key.
-  package static let uuidOrderPrefix = "uuid order "
-
-  /// That option; nil for other indexes.
-  package func uuidOrder(of index: IndexDefinition) -> String? {
-    table.options[Self.indexOption(index.name)].flatMap { $0.hasPrefix(Self.uuidOrderPrefix) ? $0 : nil }
   }
 
   /// `PRI`, `UNI`, `MUL` or nothing.

@@ -201,7 +201,7 @@ extension Analyzer {
 
 extension Query {
   /// The expressions that supply a column.
-  func values(ofColumn index: Int) -> [TypedExpression] {
+  fileprivate func values(ofColumn index: Int) -> [TypedExpression] {
     switch body {
     case .select(let select): [select.targets[index]]
     case .values(let rows): rows.map { $0[index] }

@@ -194,12 +194,10 @@ extension TypeResolver {
       let values = try a.map { value throws(SQLError) in try convertedBranch(value, to: type) }
       let others = (2...a.count).map { ", $\($0)" }.joined()
       let sql = "\(name == "least" ? "min" : "max")($1 COLLATE \(type.sqliteOrderCollation ?? "BINARY")\(others))"
-      if type == .uuid { return uuids.extreme(of: values) { call(name, $0, $0[0].type, .inline(sql)) } }
       return try computing(type, from: values) { call(name, $0, type, .inline(sql)) }
     case ("like", 2...3): return .and(try prefixRange(a) + [retyped(mysqlFunction(name, a), .bool)])
     case ("match", _): return try MatchRanks(analyzer: analyzer).call(a)
     case ("rand", 1): return try random(seed: a[0])
-    case ("_uuid_key", 1): return uuids.key(a[0])
     case ("uuid", 0): return try converted(builtIn("gen_random_uuid"), to: .text)
     case ("sleep", 1):
       return call(name, [try builtIn("pg_sleep", converted(a[0], to: .float8))], .int8, .inline("length($1)"))
@@ -262,6 +260,8 @@ extension TypeResolver {
       guard let order = analyzer.available(type.stored).collation else { return text }
       return text.type.folding ?? order != order ? .collate(text, order) : retyped(text, .text.with(collation: order))
     case .varchar, .binary, .json, .uuid:
+      var type = type
+      type.hasUUIDOrder = type.name == .uuid && analyzer.hasMySQLOrders
       let string = try value.kind.isNumber ? converted(value, to: type.name == .binary ? .bytea : .text) : value
       return try fitted(string, type, analyzer.available(type.stored), column: "CAST", [])
     case .decimal, .year: return try fitted(numericText(value, for: .numeric), type, type.stored, column: "CAST", [])

@@ -38,7 +38,7 @@ extension TypeResolver {
   /// A branch of CASE, COALESCE or UNION in their common type. A number keeps its sign and its scale.
   func convertedBranch(_ value: TypedExpression, to type: SQLType) throws(SQLError) -> TypedExpression {
     if type == .finestDecimal, value.type == type { return shown(unrounded(value), as: type) }
-    let result = try converted(type == .uuid && analyzer.hasMySQLOrders ? uuids.uuid(value) : value, to: type)
+    let result = try converted(type.isUUID && analyzer.hasMySQLOrders ? uuids.converted(value, to: type) : value, to: type)
     guard result.type != value.type, value.kind.isNumber else { return result }
     return declaring(result, as: commonDeclaredType([value], type))
   }
@@ -157,7 +157,7 @@ extension TypeResolver {
       if values.contains(where: { $0.scale == nil }) { analyzer.dependencies.needsUnknownScale = true }
       return kinds.contains(.double) ? .float8 : .decimal(values.map(\.scale)) { $0.max() ?? 0 }
     }
-    if uuids.applies(to: values), values.allSatisfy({ $0.type == .uuid || $0.kind == .text }) { return .uuid }
+    if let type = uuids.commonType(values), values.allSatisfy({ $0.type.isUUID || $0.kind == .text }) { return type }
     if kinds == [.time] { return .time }
     if kinds.allSatisfy(\.isTemporal) { return .timestamp }
     if kinds.contains(.bytes) || values.contains(where: isBit) { return .bytea }

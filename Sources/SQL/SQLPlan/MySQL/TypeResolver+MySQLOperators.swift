@@ -28,7 +28,7 @@ extension TypeResolver {
     -> TypedExpression
   {
     if let range = try roundedRange(symbol, left, right) { return range }
-    let pair = uuids.compared(try comparable(roundedAlike([left, right]), by: symbol), by: symbol)
+    let pair = try comparable(roundedAlike([left, right]), by: symbol)
     return try operatorCall(["pg_catalog", symbol], pair[0], pair[1], at: -1)
   }
 

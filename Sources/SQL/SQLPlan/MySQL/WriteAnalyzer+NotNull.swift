@@ -18,7 +18,7 @@ extension WriteAnalyzer {
     }
     guard mode.replacesNull else {
       // Only for a uuid does an invalid value become NULL. MariaDB refuses that NULL only if the table has a BEFORE trigger.
-      let replaces = column.type == .uuid && !hasBeforeTrigger([.insert, .update], seen.table)
+      let replaces = column.type.isUUID && !hasBeforeTrigger([.insert, .update], seen.table)
       return try fitted(value, to: index, of: seen, mode, replacing: replaces ? .invalid : .nothing)
     }
     if value.isNullLiteral {

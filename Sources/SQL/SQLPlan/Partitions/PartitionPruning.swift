@@ -25,7 +25,7 @@ package struct PartitionPruning: Sendable {
 
   /// How the texts of an array's elements become stored values.
   package enum ElementForm: Sendable {
-    case integer, text, uuid
+    case integer, text, uuid, bytes
 
     /// The elements of a longer array probably lead to every partition.
     private static let maximumBytes = 16 << 10
@@ -35,6 +35,7 @@ package struct PartitionPruning: Sendable {
       case SQLType.int2.oid, SQLType.int4.oid, SQLType.int8.oid: self = .integer
       case SQLType.text.oid, SQLType.varchar.oid: self = .text
       case SQLType.uuid.oid: self = .uuid
+      case SQLType.mysqlUUID.oid: self = .bytes
       default: return nil
       }
     }
@@ -49,6 +50,7 @@ package struct PartitionPruning: Sendable {
         case .integer: Int64(text).map(StoredValue.integer)
         case .text: .text(text)
         case .uuid: (try? ByteaText.parseUUID(text)).map(StoredValue.blob)
+        case .bytes: try? TypeInput.parse(text, as: .bytea, context: .standard)
         }
       }
       return values.count == texts.count ? values : nil

@@ -19,6 +19,8 @@ package struct ReferenceChecks: Sendable {
   package struct Referencing: Sendable, Hashable {
     package var reference: Reference
     package var values: [Int]
+    /// Whether the referenced table stores the key's UUIDs in another order.
+    package var convertsUUIDs: Bool
   }
   /// The referenced table is missing, so no row may get a new reference. `new` and `old` are places among the returned values.
   package struct Postponed: Sendable {
@@ -121,7 +123,11 @@ package struct ReferenceChecks: Sendable {
       return Postponed(key: key, new: places(columns), old: assigned == nil ? [] : formerPlaces(columns))
     }
     referencing = own.map { table, key in
-      Referencing(reference: Reference(tableID: table.id, key: key), values: places(key.columns))
+      let converts = zip(key.columns, key.referencedColumns).contains { own, referenced in
+        let type = table.columns[own - 1].type.withoutDomain
+        return type.isUUID && image.tables[key.referencedTableID]?.columns[referenced - 1].type.withoutDomain != type
+      }
+      return Referencing(reference: Reference(tableID: table.id, key: key), values: places(key.columns), convertsUUIDs: converts)
     }
     referenced = others.map { referenced($0, of: table, routed: routed, isDelete: false, planner) }
   }

@@ -80,7 +80,7 @@ extension SQLWriter {
 
   /// A long list of constants as one array, so that the SQL does not grow with it.
   func constantArray(_ items: [TypedExpression], _ type: SQLType) -> TypedExpression? {
-    let types: [SQLType] = [.int2, .int4, .int8, .text, .varchar, .numeric, .uuid]
+    let types: [SQLType] = [.int2, .int4, .int8, .text, .varchar, .numeric, .uuid, .mysqlUUID]
     guard items.count > Self.longList, !inlinesConstants, types.contains(where: { $0.oid == type.oid }),
       let arrayType = type.base.arrayType
     else { return nil }
@@ -89,7 +89,7 @@ extension SQLWriter {
       guard case .constant(let value, _) = item.unwrapped, type.oid != SQLType.int8.oid || value.blobValue == nil else {
         return nil
       }
-      texts.append(TypeOutput.text(value, as: type.base, context: .standard))
+      texts.append(TypeOutput.text(value, as: type.base.stored, context: .standard))
     }
     return .constant(.text(ArrayText.text(texts)), arrayType)
   }

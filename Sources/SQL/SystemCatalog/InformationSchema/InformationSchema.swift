@@ -93,7 +93,7 @@ struct InformationSchema: CatalogPart {
   private func columnRow(
     _ schema: String, _ table: String, _ position: Int, _ name: String, _ type: SQLType, isNullable: Bool
   ) -> CatalogRow {
-    let entry = type.entry
+    let entry = type.forClients.entry
     var row: CatalogRow = [
       "table_catalog": database, "table_schema": .name(schema), "table_name": .name(table), "column_name": .name(name),
       "ordinal_position": .number(position), "is_nullable": Self.yes(isNullable),

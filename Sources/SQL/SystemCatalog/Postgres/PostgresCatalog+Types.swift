@@ -5,13 +5,13 @@ import SQLTypes
 // pg_type, pg_range, pg_enum and pg_extension.
 extension PostgresCatalog {
   func types() -> [CatalogRow] {
-    TypeTable.entries.filter { !SQLType(oid: $0.oid).isOfExtension }.map { typeRow($0) } + userTypes() + rowTypes()
+    TypeTable.entries.filter { !SQLType(oid: $0.oid).isOfExtension && lists(types: [$0.oid]) }.map { typeRow($0) } + userTypes() + rowTypes()
   }
 
   /// Whether `pg_type` lists all of these built-in types. Functions and operators of other types are not listed.
   func lists(types: [UInt32]) -> Bool {
     types.allSatisfy { oid in
-      guard let entry = TypeTable.entry(oid: oid) else { return false }
+      guard let entry = TypeTable.entry(oid: oid), SQLType(oid: oid).forClients.oid == oid else { return false }
       return SQLType(oid: entry.oid).extensionName.map(image.hasExtension) ?? true
     }
   }

@@ -52,7 +52,7 @@ struct SystemOperatorClass: Sendable {
     if let family = ["r": "range_", "m": "multirange_"][type.entry?.typtype ?? ""] {
       return classes.first { $0.isDefault && $0.name.hasPrefix(family) }?.oid ?? 0
     }
-    return candidates(type).lazy.compactMap { candidate in
+    return candidates(type.forClients).lazy.compactMap { candidate in
       classes.first { $0.isDefault && $0.type == candidate }?.oid
     }.first ?? 0
   }

@@ -38,7 +38,7 @@ package struct MySQLFunction: Sendable {
     }
   }
 
-  package static let all = conversions + numbers + texts + dates + json + json.map(\.readingEscapedZero) + ranks + uuids
+  package static let all = conversions + numbers + texts + dates + json + json.map(\.readingEscapedZero) + ranks
   private static let byName = Dictionary(
     grouping: all.flatMap { function in function.names.map { ($0, function) } }, by: \.0
   ).mapValues { $0.map(\.1) }

@@ -162,5 +162,7 @@ enum CastTable {
     jsonb int8 explicit pg_jsonb_to_int8
     jsonb float4 explicit pg_jsonb_to_float4
     jsonb float8 explicit pg_jsonb_to_float8
+    uuid mysql_uuid implicit pg_in(9950, pg_out(2950, $1, -1), -1)
+    mysql_uuid uuid implicit pg_in(2950, pg_out(9950, $1, -1), -1)
     """
 }

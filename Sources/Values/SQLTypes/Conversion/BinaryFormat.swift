@@ -218,7 +218,7 @@ package enum BinaryFormat {
   ) throws(SQLError) -> [UInt8] {
     let element = type.elementType ?? .text
     let hasNull: Int32 = elements.texts.contains { $0 == nil } ? 1 : 0
-    var bytes = bigEndian(Int32(elements.dimensions.count)) + bigEndian(hasNull) + bigEndian(element.oid)
+    var bytes = bigEndian(Int32(elements.dimensions.count)) + bigEndian(hasNull) + bigEndian(element.forClients.oid)
     for (length, lowerBound) in zip(elements.dimensions, elements.lowerBounds) {
       bytes += bigEndian(Int32(truncatingIfNeeded: length)) + bigEndian(Int32(truncatingIfNeeded: lowerBound))
     }

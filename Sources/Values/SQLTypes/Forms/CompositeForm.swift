@@ -91,7 +91,7 @@ package struct CompositeForm: TypeForm {
   package func encode(_ value: StoredValue, _ context: ConversionContext) throws(SQLError) -> [UInt8] {
     var bytes = BinaryFormat.bigEndian(Int32(attributes.count))
     for (field, attribute) in zip(fields(value, context), attributes) {
-      bytes += BinaryFormat.bigEndian(attribute.type.oid)
+      bytes += BinaryFormat.bigEndian(attribute.type.forClients.oid)
       bytes += BinaryFields.counted(try BinaryFormat.encode(field, as: attribute.type, context: context))
     }
     return bytes

@@ -53,6 +53,7 @@ enum ConstantFolder {
       return UInt32(exactly: integer).map { .integer(Int64($0)) }
     case (.integer(let integer), SQLType.numeric.oid) where isInteger(source): return .text(String(integer))
     case (.integer(let integer), SQLType.float8.oid) where isInteger(source): return .real(Double(integer))
+    case (.blob, _) where source.isUUID && target.isUUID: return value.convertingUUID(to: target)
     case (.text(let text), SQLType.float8.oid) where source.oid == SQLType.numeric.oid:
       return try? TypeInput.parse(text, as: .float8, context: .standard)
     default: return nil

@@ -401,7 +401,7 @@ extension ExpressionAnalyzer {
     case .byDirection: nullsFirst = isDescending
     }
     return SortKey(
-      expression: try mysql == nil ? expression : typing.labelNumber(expression) ?? uuids.sorted(expression),
+      expression: try mysql == nil ? expression : typing.labelNumber(expression) ?? expression,
       isDescending: isDescending, nullsFirst: nullsFirst, language: typing.language(of: [expression]))
   }
 

@@ -1,0 +1,57 @@
+import MySQLValues
+import SQLTree
+import SQLTypes
+
+/// Converts the values that meet a `SQLType.mysqlUUID`: plain UUIDs, and in MySQL's dialect also strings.
+struct UUIDConversions: AnalyzerPart {
+  let analyzer: Analyzer
+
+  /// The type in which the values are compared; nil unless one has MariaDB's order.
+  func commonType(_ values: [TypedExpression]) -> SQLType? {
+    guard values.contains(where: \.type.isUUID), case let uuids = values.filter(\.type.isUUID),
+      uuids.contains(where: { $0.type == .mysqlUUID }) || uuids.allSatisfy(isProgramVariable)
+    else { return nil }
+    // A column keeps its type, so that `id > ?` agrees with its index and with ORDER BY.
+    let columns = uuids.filter { !$0.relations.isEmpty }
+    return !columns.isEmpty && columns.allSatisfy { $0.type == .uuid } ? .uuid : .mysqlUUID
+  }
+
+  /// Stored programs keep their UUIDs plain, at every feature level.
+  private func isProgramVariable(_ value: TypedExpression) -> Bool {
+    guard case .parameter = value.unwrapped else { return false }
+    return mysql != nil && planner.session.variables != nil && analyzer.hasMySQLOrders
+  }
+
+  /// The values in their `commonType`, if they have one.
+  func converted(_ values: [TypedExpression]) throws(SQLError) -> [TypedExpression] {
+    guard let type = commonType(values) else { return values }
+    return try values.map { value throws(SQLError) in try converted(value, to: type) }
+  }
+
+  /// A string that is no UUID becomes NULL. Values that are neither strings nor UUIDs stay as they are.
+  func converted(_ value: TypedExpression, to type: SQLType) throws(SQLError) -> TypedExpression {
+    // The session binds a parameter only if it is a valid UUID.
+    let isString = value.type == .unknown ? value.literal != nil : value.kind == .text || value.kind == .bytes
+    let uuid = try isString ? typing.apply("_uuid", [value], .mysqlUUID) : value
+    return try uuid.type.isUUID ? typing.coerce(uuid, to: type, .implicit) : uuid
+  }
+
+  /// Compares UUIDs of both types; nil for other operands. A join tests equality in each type, so that either index applies.
+  func mixedComparison(_ symbol: String, _ left: TypedExpression, _ right: TypedExpression) throws(SQLError)
+    -> TypedExpression?
+  {
+    guard left.type.isUUID, right.type.isUUID, left.type != right.type, !"+-*/%".contains(symbol), let common = commonType([left, right]) else {
+      return nil
+    }
+    var types = [common]
+    if symbol == "=", case .column = left, case .column = right { types.append(.uuid) }
+    return typing.conjunction(
+      try types.map { type throws(SQLError) in
+        try typing.operatorCall(["pg_catalog", symbol], converted(left, to: type), converted(right, to: type), at: -1)
+      })
+  }
+}
+
+extension AnalyzerPart {
+  var uuids: UUIDConversions { UUIDConversions(analyzer: analyzer) }
+}
