@@ -44,7 +44,9 @@ extension DefinitionCommands {
     for (name, type) in expressions.isEmpty
       ? named.map({ ($0.name, $0.type) }) : expressions.map({ ($0.expression, $0.type) })
     {
-      guard clause.strategy != .range || type.folding == .padded || type.withoutDomain.collation?.isByCodePoint != false
+      guard
+        clause.strategy != .range || type.folding?.isFoldedWithCase == true
+          || type.withoutDomain.collation?.isByCodePoint != false
       else {
         throw SQLError(
           .featureNotSupported, "range partitions in the order of a language are not supported",

@@ -228,7 +228,8 @@ package struct ForeignKeyChecks {
   }
 
   private func asReferenced(_ keys: [[StoredValue]], _ key: ForeignKeyDefinition) -> [[StoredValue]] {
-    guard keys.first?.contains(where: { $0.blobValue != nil }) == true, let parent = access.image.tables[key.referencedTableID]
+    guard keys.first?.contains(where: { $0.blobValue != nil }) == true,
+      let parent = access.image.tables[key.referencedTableID]
     else { return keys }
     return keys.map { parent.stored($0, in: key.referencedColumns) }
   }

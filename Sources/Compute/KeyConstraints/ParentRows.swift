@@ -19,7 +19,8 @@ package struct ParentRows {
     for (column, type) in zip(columns, types) {
       let own = child.columns[column - 1].type
       guard !image.mixesNamesAndOIDs(type),
-        own == type || own.isUUID && type.isUUID || Self.compatibleTypes.contains(where: { $0.contains(own.oid) && $0.contains(type.oid) })
+        own == type || own.isUUID && type.isUUID
+          || Self.compatibleTypes.contains(where: { $0.contains(own.oid) && $0.contains(type.oid) })
       else { return nil }
     }
     for (check, changes) in keys.flatMap({ zip($0.checks.referenced, $0.changes) })

@@ -19,7 +19,9 @@ package struct Subtrees {
       case let given = rows.changes[place].map(\.old), given.count == rows.rowCount
     else { return nil }
     let types = key.referencedColumns.map { table.columns[$0 - 1].type }
-    func normalized(_ values: Key) -> Key { zip(values, types).map { KeyOrder.normalized($0.convertingUUID(to: $1), $1) } }
+    func normalized(_ values: Key) -> Key {
+      zip(values, types).map { KeyOrder.normalized($0.convertingUUID(to: $1), $1) }
+    }
     var (children, level, seen) = ([Key: [Key]](), given, Set(given))
     while !level.isEmpty {
       for batch in BoundKeyStatement.batches(exchange(&level, with: []), of: access.batchSize) {

@@ -142,8 +142,8 @@ extension MySQLDefinitionCommands {
     let type = column.type.stored
     if let order = type.collation {
       let kept = old.flatMap { $0.declared.collation == column.type.collation ? $0.stored : nil }
-      let countsBlanks = order == .padded && (kept != nil || column.isBytewise)
-      return type.with(collation: kept?.folding ?? (countsBlanks ? .binary : session.image.available(order)))
+      let isBytewise = order.isFoldedWithCase && (kept != nil || column.isBytewise)
+      return type.with(collation: kept?.folding ?? (isBytewise ? .binary : session.image.available(order)))
     }
     let isLimited = old.map { $0.declared.stored == type && $0.stored != type } ?? false
     let level = column.type.name == .bit ? FeatureLevel.exactColumns : FeatureLevel.applications
@@ -187,6 +187,7 @@ extension MySQLDefinitionCommands {
     case .constant(.null, _) where !column.isNotNull: return nil
     case .constant(.bitString(let digits), _):
       value = MySQLValue(.blob(try ByteaText.parseHexadecimal(Array(digits.utf8).dropFirst())), .hexadecimalLiteral)
+    case .function(let call) where call.name == ["_binary"]: value = try await backend.evaluate([written.expression])[0]
     case .constant: value = try await backend.evaluate([written.expression])[0]
     default: return written.stored(as: stored(column), level: session.image.featureLevel)
     }

@@ -8,6 +8,8 @@ extension MySQLShow {
     let loops = await session.host.activity.ofThisNode()
     let sessions = loops.flatMap(\.sessions).filter { $0.pid != 0 }
     var values = Dictionary(loops.flatMap { $0.counters.map { ($0, $1) } }, uniquingKeysWith: +)
+    values["Queries"] = values["Questions"]
+    if !show.isGlobal { values.merge(backend.counters.byName) { $1 } }
     (values["Uptime"], values["Threads_connected"]) = (backend.uptimeSeconds, UInt64(sessions.count))
     values["Threads_running"] = UInt64(
       sessions.count { $0.state == "active" || $0.pid == session.state.info.processID })

@@ -37,6 +37,7 @@ package final class MySQLBackend {
   /// Of the running statement.
   package var completion = Completion()
   var kind = StatementKind.unknown
+  package internal(set) var counters = StatusCounters()
   /// For SHOW WARNINGS.
   package var warnings: [(level: String, error: MySQLError)] = []
   /// Texts of PREPARE, with the numbers of their parameters.

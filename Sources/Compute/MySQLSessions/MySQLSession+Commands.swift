@@ -6,6 +6,7 @@ import MySQLValues
 import MySQLWire
 import Running
 import Planning
+import PreparedStatements
 import SQLTypes
 import SessionModel
 
@@ -171,15 +172,21 @@ extension MySQLSession {
     _ text: MySQLText, _ bound: MySQLBackend.Bound?, hasMore: Bool, since startedAt: UInt64, _ backend: MySQLBackend
   ) async throws(SQLError) {
     do { try await backend.run(text, bound) } catch {
-      listener.statistics.ended(backend.kind, error, startedAt: startedAt)
+      countStatement(error, since: startedAt, backend)
       if case .cursor(let statement) = destination { statement.cursor = nil }
       throw error
     }
     succeeded(hasMore: hasMore, since: startedAt, backend)
   }
 
+  private func countStatement(_ error: SQLError?, since startedAt: UInt64, _ backend: MySQLBackend) {
+    let now = max(startedAt, Loop.now)
+    listener.statistics.ended(backend.kind, error, startedAt: startedAt, now: now)
+    backend.counters.count(backend.kind, nanoseconds: now - startedAt)
+  }
+
   private func succeeded(hasMore: Bool, since startedAt: UInt64, _ backend: MySQLBackend) {
-    listener.statistics.ended(backend.kind, nil, startedAt: startedAt)
+    countStatement(nil, since: startedAt, backend)
     var completion = backend.takeCompletion()
     if hasMore { completion.status.insert(.moreResults) }
     guard let format else { return stream.sendOK(completion, capabilities) }

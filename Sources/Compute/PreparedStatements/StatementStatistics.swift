@@ -20,18 +20,7 @@ package final class StatementStatistics {
 
   /// Of all kinds, since the node has started.
   package var count: UInt64 { succeeded.reduce(0, &+) &+ failed.values.reduce(0, &+) }
-  /// Those that took longer than MySQL's `long_query_time`.
-  package private(set) var slowCount: UInt64 = 0
-  private static let slowNanoseconds: UInt64 = 10_000_000_000
-
-  /// By the names of MySQL's SHOW STATUS.
-  package var counters: [String: UInt64] {
-    var all = ["Queries": count, "Questions": count, "Slow_queries": slowCount]
-    for kind in [StatementKind.select, .insert, .update, .delete] {
-      all["Com_\(kind)"] = UInt64(latency[kind.rawValue].count)
-    }
-    return all
-  }
+  package private(set) var status = StatusCounters()
 
   /// Counts a statement once all of its rows have been passed to the connection.
   package func ended(_ kind: StatementKind, _ error: SQLError?, startedAt: UInt64, now: UInt64 = Loop.now) {
@@ -43,7 +32,7 @@ package final class StatementStatistics {
     }
     let nanoseconds = max(startedAt, now) - startedAt
     latency[place].record(nanoseconds)
-    if nanoseconds > Self.slowNanoseconds { slowCount += 1 }
+    status.count(kind, nanoseconds: nanoseconds)
   }
 
   package func add(to set: inout MetricSet) {

@@ -56,7 +56,7 @@ package indirect enum MySQLDefinition: Sendable, Hashable {
     package var isAutoIncrement = false
     package var comment: String?
     package var position: Position?
-    /// A `_bin` or `uuid` column compares its bytes, like those from before feature level 23 and those of PostgreSQL's dialect.
+    /// A `_bin`, `_cs` or `uuid` column compares its bytes, like those from before feature level 23 and those of PostgreSQL's dialect.
     package var isBytewise = false
 
     /// Says so in a dump. Other servers skip it.

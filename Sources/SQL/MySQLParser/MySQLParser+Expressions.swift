@@ -125,8 +125,8 @@ extension MySQLParser {
     guard take("collate") else { return value }
     let collation = try MySQLCollation.named(word())
     var (type, order) = (MySQLType(.longtext), collation.order)
-    // The catalog may store this tree for nodes that lack `padded`. So the cast says whether trailing blanks count.
-    if order == .padded || order == .binary { (type.collation, order) = (collation, .binary) }
+    // The catalog may store this tree for nodes that lack the collation. So only the cast names it.
+    if order.isFoldedWithCase || order == .binary { (type.collation, order) = (collation, .binary) }
     return .collate(value.cast(to: type), [order.name], location: -1)
   }
 
@@ -142,7 +142,11 @@ extension MySQLParser {
     // Definitions keep their texts in UTF-8.
     case .string where mode.contains(.latin1Client) && session != nil: return Expression(.latin1(try string()))
     case .string: return .string(try string())
-    case .hexadecimal: return .bytes(try take(.hexadecimal, "").content)
+    case .hexadecimal:
+      // `0x41` and `b'1'` can be numbers, but `x'41'` is only a string.
+      let isString = lexer.bytes[token.start] | 0x20 == UInt8(ascii: "x")
+      let bytes = Expression.bytes(try take(.hexadecimal, "").content)
+      return isString ? .call("_binary", bytes) : bytes
     case .variable: return try variable()
     case .symbol where key == "?": return try placeholder()
     case .symbol where key == "{": return try odbcEscape()

@@ -39,7 +39,9 @@ package struct ColumnFit: Sendable {
   }
 
   /// 1: unsigned; 2: also with large values; 3: a UUID in MariaDB's order.
-  private var variant: Int64 { type.hasUUIDOrder ? 3 : !type.isUnsigned && type.name != .bit ? 0 : takesLargeValues ? 2 : 1 }
+  private var variant: Int64 {
+    type.hasUUIDOrder ? 3 : !type.isUnsigned && type.name != .bit ? 0 : takesLargeValues ? 2 : 1
+  }
 
   private var flags: Int64 { type.repertoire.rawValue << 3 | replaces.rawValue | (refusesZeroDates ? 1 : 0) }
 

@@ -36,12 +36,12 @@ package struct MySQLCollation: Sendable, Hashable {
   package var bytesPerCharacter: Int { characterSet == "utf8mb4" ? 4 : characterSet == "utf8mb3" ? 3 : 1 }
   package var order: TextCollation { Self.orders[number] ?? (Self.unpadded.contains(number) ? .binary : .padded) }
 
-  /// The case-sensitive collations in which trailing blanks count (NO PAD).
+  /// The binary collations in which trailing blanks count (NO PAD).
   private static let unpadded = all.filter { $0 == binary || $0.name.contains("_0900_") || $0.name.contains("_nopad_") }
     .map(\.number)
 
   private static let orders = Dictionary(
-    uniqueKeysWithValues: all.filter { $0.name.hasSuffix("_ci") }.map {
+    uniqueKeysWithValues: all.filter { $0.name.hasSuffix("_ci") || $0.name.hasSuffix("_cs") }.map {
       ($0.number, (try? TextCollation(named: $0.name.replacing("utf8mb3", with: "utf8mb4"))) ?? .folded)
     })
 

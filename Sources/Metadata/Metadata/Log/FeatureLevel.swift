@@ -81,7 +81,7 @@ package enum FeatureLevel {
   package static let replacedExpressions: UInt32 = 19
   /// The range of a partition can grow downwards, as after MySQL's DROP PARTITION.
   package static let widenedPartitions: UInt32 = 22
-  /// In MySQL's new tables, `_bin` collations ignore trailing blanks, UUIDs have MariaDB's order, and a range partition takes NULL.
+  /// In MySQL's new tables, `_bin` and `_cs` collations and UUIDs have MariaDB's order, and a range partition takes NULL.
   package static let mysqlOrders: UInt32 = 23
   /// The catalog records the whole names that MySQL's dialect has truncated.
   package static let wholeNames: UInt32 = 23
@@ -134,7 +134,7 @@ package enum FeatureLevel {
 extension Image {
   /// The collation, or the one that stands for it below its feature level.
   package func available(_ collation: TextCollation) -> TextCollation {
-    if collation == .padded, featureLevel < FeatureLevel.mysqlOrders { return .binary }
+    if featureLevel < FeatureLevel.mysqlOrders, collation.isFoldedWithCase { return .binary }
     return collation.isFolded && featureLevel < FeatureLevel.applications ? .folded : collation
   }
 }

@@ -57,7 +57,8 @@ extension SQLType {
   /// Whether `PartitionHash` and `ValueOrder` treat its values as SQL does.
   package var isSplittable: Bool {
     let base = withoutDomain
-    return base.isSplittableByOlderNodes || base.oid == SQLType.citext.oid || base.category == .enumeration || base == .mysqlUUID
+    return base.isSplittableByOlderNodes || base.oid == SQLType.citext.oid || base.category == .enumeration
+      || base == .mysqlUUID
   }
 
   /// Whether it can be a split key before feature level 20.

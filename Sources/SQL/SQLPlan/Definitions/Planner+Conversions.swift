@@ -212,7 +212,8 @@ extension SQLType {
   fileprivate func staysDistinct(as other: SQLType) -> Bool {
     let integers = [SQLType.int2.oid, SQLType.int4.oid, SQLType.int8.oid]
     if other.modifier < 0, [SQLType.text.oid, SQLType.varchar.oid].contains(other.oid), !other.isFolded {
-      return (integers + [SQLType.numeric, .uuid, .mysqlUUID, .date, .timestamp, .text, .varchar, .citext].map(\.oid)).contains(oid)
+      return (integers + [SQLType.numeric, .uuid, .mysqlUUID, .date, .timestamp, .text, .varchar, .citext].map(\.oid))
+        .contains(oid)
     }
     if integers.contains(oid) {
       return integers.contains(other.oid) || other.oid == SQLType.numeric.oid && other.numericPrecision?.scale ?? 0 >= 0

@@ -277,7 +277,9 @@ struct NestedLoops {
     -> TypedExpression?
   {
     let type = rows.columns[column].type
-    let exact: [SQLType] = [.int2, .int4, .int8, .numeric, .text, .varchar, .uuid, .mysqlUUID, .date, .timestamp, .timestamptz]
+    let exact: [SQLType] = [
+      .int2, .int4, .int8, .numeric, .text, .varchar, .uuid, .mysqlUUID, .date, .timestamp, .timestamptz,
+    ]
     guard exact.contains(where: { $0.oid == type.oid }), type != .unsignedBigint, test.type.comparesLike(type),
       let array = type.base.arrayType
     else { return nil }

@@ -186,7 +186,7 @@ extension Analyzer {
   /// A declared type with the collation that stands for its own at the feature level.
   func available(_ type: SQLType) -> SQLType {
     guard let order = type.collation else { return type }
-    return type.with(collation: order == .padded && !hasMySQLOrders ? .binary : planner.image.available(order))
+    return type.with(collation: !hasMySQLOrders && order.isFoldedWithCase ? .binary : planner.image.available(order))
   }
 
   /// The query of a view, a subquery in FROM, or an entry of WITH that is not recursive.

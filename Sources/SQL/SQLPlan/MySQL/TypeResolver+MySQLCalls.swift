@@ -66,7 +66,7 @@ extension TypeResolver {
     let isBinary = areBinary(zip(letters, arguments).filter { $0.0 == "s" }.map(\.1))
     let collation = isBinary ? nil : try mysqlCollation(arguments)
     // The functions in SQL ask only whether to ignore letter case.
-    let order = function.sql != nil && collation == .padded ? nil : collation
+    let order = function.sql != nil && collation?.isFoldedWithCase == true ? nil : collation
     var values: [TypedExpression] = function.needsCollation ? [.integer(order?.argument ?? 0)] : []
     for (letter, argument) in zip(letters, arguments) {
       switch letter {
@@ -126,6 +126,7 @@ extension TypeResolver {
       return retyped(try builtIn(name, value), (19..<65).contains(digits) ? .decimal([0]) : .wholeNumber)
     case ("round", 1...2), ("truncate", 2):
       return try rounded(number(a[0]), to: converted(a.count == 2 ? a[1] : .integer(0), to: .int8), by: name)
+    case ("hex", 1) where a[0].type.isUUID: return try mysqlFunction(name, [uuids.bytes(a[0])])
     case ("hex", 1) where a[0].kind.isNumber: return try mysqlFunction("_hex", a)
     default: return nil
     }
@@ -246,7 +247,8 @@ extension TypeResolver {
 
   private func mysqlCast(_ value: TypedExpression, to type: MySQLType) throws(SQLError) -> TypedExpression {
     // A double is rounded to the even integer.
-    let value = try type.name == .bigint && value.kind == .double ? builtIn("round", number(value)) : value
+    var value = try type.name == .bigint && value.kind == .double ? builtIn("round", number(value)) : value
+    if value.type.isUUID, type.stored == .bytea { value = try uuids.bytes(value) }
     switch type.name {
     case .bigint where type.isUnsigned:
       return try mysqlFunction(

@@ -38,7 +38,8 @@ extension TypeResolver {
   /// A branch of CASE, COALESCE or UNION in their common type. A number keeps its sign and its scale.
   func convertedBranch(_ value: TypedExpression, to type: SQLType) throws(SQLError) -> TypedExpression {
     if type == .finestDecimal, value.type == type { return shown(unrounded(value), as: type) }
-    let result = try converted(type.isUUID && analyzer.hasMySQLOrders ? uuids.converted(value, to: type) : value, to: type)
+    let result = try converted(
+      type.isUUID && analyzer.hasMySQLOrders ? uuids.converted(value, to: type) : value, to: type)
     guard result.type != value.type, value.kind.isNumber else { return result }
     return declaring(result, as: commonDeclaredType([value], type))
   }
@@ -135,7 +136,7 @@ extension TypeResolver {
   }
 
   private static func rank(_ collation: TextCollation) -> Int {
-    collation == .padded ? -1 : collation == .folded ? 1 : collation.name.hasPrefix("latin1") ? 2 : 0
+    (collation == .folded ? 1 : collation.name.hasPrefix("latin1") ? 3 : 0) - (collation.isFoldedWithCase ? 1 : 0)
   }
 
   /// The type of the branches of CASE, COALESCE or UNION.
@@ -166,7 +167,7 @@ extension TypeResolver {
 
   /// The values in a type in which they can be compared. Literals give way to columns.
   func comparable(_ values: [TypedExpression], by symbol: String = "=") throws(SQLError) -> [TypedExpression] {
-    let values = try withFullYears(uuids.converted(values))
+    let values = try withFullYears(uuids.converted(BitKeys(analyzer: analyzer).converted(values)))
     let type = try comparisonType(values)
     return try values.enumerated().map { place, value throws(SQLError) in
       var value = value

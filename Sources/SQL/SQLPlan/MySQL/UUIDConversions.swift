@@ -36,11 +36,19 @@ struct UUIDConversions: AnalyzerPart {
     return try uuid.type.isUUID ? typing.coerce(uuid, to: type, .implicit) : uuid
   }
 
+  /// The 16 bytes, for HEX and CAST AS BINARY. Older stored expressions get those of the text.
+  func bytes(_ uuid: TypedExpression) throws(SQLError) -> TypedExpression {
+    try analyzer.hasMySQLOrders
+      ? typing.retyped(converted(uuid, to: .uuid), .bytea) : typing.converted(uuid, to: .bytea)
+  }
+
   /// Compares UUIDs of both types; nil for other operands. A join tests equality in each type, so that either index applies.
   func mixedComparison(_ symbol: String, _ left: TypedExpression, _ right: TypedExpression) throws(SQLError)
     -> TypedExpression?
   {
-    guard left.type.isUUID, right.type.isUUID, left.type != right.type, !"+-*/%".contains(symbol), let common = commonType([left, right]) else {
+    guard left.type.isUUID, right.type.isUUID, left.type != right.type, !"+-*/%".contains(symbol),
+      let common = commonType([left, right])
+    else {
       return nil
     }
     var types = [common]
@@ -49,6 +57,17 @@ struct UUIDConversions: AnalyzerPart {
       try types.map { type throws(SQLError) in
         try typing.operatorCall(["pg_catalog", symbol], converted(left, to: type), converted(right, to: type), at: -1)
       })
+  }
+}
+
+extension TypedExpression {
+  /// The operand, if this casts a plain UUID or an array of them to `SQLType.mysqlUUID`. Drivers declare such parameters.
+  var uuidsBeforeCast: TypedExpression? {
+    guard case .call(let call) = self, type != type.forClients, !call.isRoutine,
+      call.signature.name == type.entry?.name,
+      call.arguments.first?.type == type.forClients.base
+    else { return nil }
+    return call.arguments[0]
   }
 }
 

@@ -26,6 +26,8 @@ package struct PartitionPruning: Sendable {
   /// How the texts of an array's elements become stored values.
   package enum ElementForm: Sendable {
     case integer, text, uuid, bytes
+    /// A plain UUID for a key of `SQLType.mysqlUUID`.
+    case convertedUUID
 
     /// The elements of a longer array probably lead to every partition.
     private static let maximumBytes = 16 << 10
@@ -50,6 +52,7 @@ package struct PartitionPruning: Sendable {
         case .integer: Int64(text).map(StoredValue.integer)
         case .text: .text(text)
         case .uuid: (try? ByteaText.parseUUID(text)).map(StoredValue.blob)
+        case .convertedUUID: try? TypeInput.parse(text, as: .mysqlUUID, context: .standard)
         case .bytes: try? TypeInput.parse(text, as: .bytea, context: .standard)
         }
       }
@@ -127,6 +130,7 @@ package struct PartitionPruning: Sendable {
       switch parameter {
       case .constant(let value): value
       case .parameter(let number): number >= 1 && number <= parameters.count ? parameters[number - 1] : nil
+      case .mysqlCall("_uuid", let plain): value(plain[0], parameters)?.convertingUUID(to: .mysqlUUID)
       case .mysqlCall, .expression, .nextValue, .patternBound: nil
       }
     }

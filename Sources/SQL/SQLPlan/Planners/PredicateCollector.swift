@@ -271,11 +271,14 @@ struct PruningBuilder {
       return all.count <= Self.maximumAlternatives ? all : nil
     case .inList(let value, let items, false):
       guard let (column, type) = column(value) else { return nil }
-      let values = items.compactMap { isComparable($0.type, type) ? $0.planParameter : nil }
+      let values = items.compactMap { isComparable($0.type, type) ? key($0) : nil }
       guard values.count == items.count else { return nil }
       return [[PartitionPruning.Condition(column: column, test: .among(values))]]
     case .quantified(let signature, false, let value, let array) where signature.isNativeEquality:
       if case .array(let items, _) = array.unwrapped { return alternatives(.inList(value, items, isNegated: false)) }
+      if let (column, _) = column(value), let values = array.uuidsBeforeCast?.planParameter {
+        return [[PartitionPruning.Condition(column: column, test: .element(values, .convertedUUID))]]
+      }
       guard let (column, type) = column(value), let element = array.type.elementType, isComparable(element, type),
         type.oid != SQLType.bpchar.oid, let form = PartitionPruning.ElementForm(element),
         let values = array.planParameter
@@ -307,7 +310,7 @@ struct PruningBuilder {
       guard let other = mirrored[name] else { return nil }
       (left, right, name) = (right, left, other)
     }
-    guard let (column, type) = column(left), let value = right.planParameter, isComparable(right.type, type) else {
+    guard let (column, type) = column(left), let value = key(right), isComparable(right.type, type) else {
       return nil
     }
     let test: PartitionPruning.Condition.Test
@@ -320,6 +323,10 @@ struct PruningBuilder {
     default: return nil
     }
     return [[PartitionPruning.Condition(column: column, test: test)]]
+  }
+
+  private func key(_ value: TypedExpression) -> PlanParameter? {
+    value.planParameter ?? value.uuidsBeforeCast?.planParameter.map { .mysqlCall("_uuid", [$0]) }
   }
 
   private func column(_ expression: TypedExpression) -> (Int, SQLType)? {

@@ -127,7 +127,8 @@ package struct ReferenceChecks: Sendable {
         let type = table.columns[own - 1].type.withoutDomain
         return type.isUUID && image.tables[key.referencedTableID]?.columns[referenced - 1].type.withoutDomain != type
       }
-      return Referencing(reference: Reference(tableID: table.id, key: key), values: places(key.columns), convertsUUIDs: converts)
+      return Referencing(
+        reference: Reference(tableID: table.id, key: key), values: places(key.columns), convertsUUIDs: converts)
     }
     referenced = others.map { referenced($0, of: table, routed: routed, isDelete: false, planner) }
   }

@@ -85,8 +85,9 @@ package struct MySQLDefinitionText: CatalogPart {
     if let check = seen.table.checks.first(where: { $0.name == column.name }), seen.isColumnCheck(check.name) {
       words.append("CHECK (\(objects.planner.mysqlText(check.expression)))")
     }
-    let countsBlanks = type.collation?.order == .padded && column.type.category == .string && !column.type.isFolded
-    if countsBlanks || type.name == .uuid && !type.hasUUIDOrder { words.append(MySQLDefinition.Column.bytewiseMark) }
+    let isBytewise =
+      type.collation?.order.isFoldedWithCase == true && column.type.category == .string && !column.type.isFolded
+    if isBytewise || type.name == .uuid && !type.hasUUIDOrder { words.append(MySQLDefinition.Column.bytewiseMark) }
     return words.filter { !$0.isEmpty }.joined(separator: " ")
   }
 }

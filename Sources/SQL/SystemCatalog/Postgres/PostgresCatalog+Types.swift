@@ -5,7 +5,8 @@ import SQLTypes
 // pg_type, pg_range, pg_enum and pg_extension.
 extension PostgresCatalog {
   func types() -> [CatalogRow] {
-    TypeTable.entries.filter { !SQLType(oid: $0.oid).isOfExtension && lists(types: [$0.oid]) }.map { typeRow($0) } + userTypes() + rowTypes()
+    TypeTable.entries.filter { !SQLType(oid: $0.oid).isOfExtension && lists(types: [$0.oid]) }.map { typeRow($0) }
+      + userTypes() + rowTypes()
   }
 
   /// Whether `pg_type` lists all of these built-in types. Functions and operators of other types are not listed.

@@ -41,6 +41,11 @@ package struct TextCollation: Sendable, Hashable {
   /// Whether different texts can be equal. `Image.available` has the feature levels.
   package var isFolded: Bool { self == .folded || self == .padded || weightsPlace != nil }
 
+  /// Whether it is folded, but letter case counts: MySQL's `_bin` and `_cs`. Before feature level 23, these compared bytes.
+  package var isFoldedWithCase: Bool {
+    self == .padded || weightsPlace.map { WeightedText.names[$0].hasSuffix("_cs") } == true
+  }
+
   private var weightsPlace: Int? {
     oid >= Self.firstWeightedOID && oid < Self.firstLocaleOID
       && Int(oid - Self.firstWeightedOID) < WeightedText.names.count

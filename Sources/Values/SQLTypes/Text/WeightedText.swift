@@ -10,12 +10,14 @@ package final class WeightedText: Sendable {
     vietnamese
     """.split(whereSeparator: \.isWhitespace).map { "utf8mb4_\($0)_ci" }
     + ["swedish", "general", "german1", "german2", "danish", "spanish"].map { "latin1_\($0)_ci" }
+    + ["latin1_general_cs", "utf8mb4_0900_as_cs"]
 
   /// A table of weights is read only when a text needs it.
   static let all = names.map(WeightedText.init)
 
   private let table: @Sendable () -> WeightTable
   private let countsAccents: Bool
+  private let countsCase: Bool
   /// Where the language differs from `letters`: for a code point, or for two in the upper and the lower half.
   private let tailoring: [UInt64: [UInt16]]
   /// The first characters of pairs that sort as one.
@@ -46,13 +48,18 @@ package final class WeightedText: Sendable {
       return weights.count == 1 && !pairStarts.contains(point) ? weights[0] : 0
     }
     (self.tailoring, self.pairStarts, countsAccents) = (tailoring, pairStarts, name.contains("_as_"))
-    ignoresTrailingBlanks = !name.contains("0900")
+    (ignoresTrailingBlanks, countsCase) = (!name.contains("0900"), name.hasSuffix("_cs"))
   }
 
   /// The same text for all texts that are equal. Keys are ordered like their texts.
   func key(_ text: String) -> String {
     let kept = ignoresTrailingBlanks ? CharacterLength.trimmingTrailingBlanks(text) : text
     var weights = weights(kept.unicodeScalars.map(\.value))
+    if countsCase, ignoresTrailingBlanks {
+      // In latin1, a blank and each control character weigh one more than their code points.
+      let scalars = weights.map { Unicode.Scalar($0 <= 0x100 ? UInt32($0) - 1 : 0x10000 + UInt32($0))! }
+      return PaddedText.key(String(String.UnicodeScalarView(scalars)))
+    }
     // A character without weight may stand behind blanks, and others weigh like a blank.
     while ignoresTrailingBlanks, !countsAccents, weights.last == ascii[0x20] { weights.removeLast() }
     return String(String.UnicodeScalarView(weights.map { Unicode.Scalar(0x10000 + UInt32($0))! }))
@@ -68,7 +75,7 @@ package final class WeightedText: Sendable {
       if one != other { return one < other ? -1 : 1 }
       place += 1
     }
-    if place == left.count, place == right.count { return 0 }
+    if place == left.count, place == right.count, !countsCase || left.elementsEqual(right) { return 0 }
     let (first, second) = (key(String(decoding: left, as: UTF8.self)), key(String(decoding: right, as: UTF8.self)))
     return JSONValue.compareBytes(first, second)
   }
@@ -91,15 +98,23 @@ package final class WeightedText: Sendable {
 
   /// The range of all texts whose first characters weigh like these; nil if there is no simple one.
   func range(beginningWith prefix: String) -> (from: String, to: String)? {
-    guard pairStarts.isEmpty, !countsAccents else { return nil }
+    guard pairStarts.isEmpty, !countsAccents || countsCase else { return nil }
     var bytes = Array(prefix.utf8)
     while let last = bytes.last {
       if last > 0x20, last < 0x7e, ascii[Int(last)] != 0, ascii[Int(last) + 1] > ascii[Int(last)] {
-        return (String(decoding: bytes, as: UTF8.self), String(decoding: bytes.dropLast() + [last + 1], as: UTF8.self))
+        let end = bytes.dropLast() + [last + 1]
+        // A longer text can sort before its prefix, so the range starts at the next lighter character.
+        if countsCase { bytes[bytes.count - 1] = character(below: last) }
+        return (String(decoding: bytes, as: UTF8.self), String(decoding: end, as: UTF8.self))
       }
       bytes.removeLast()
     }
     return nil
+  }
+
+  private func character(below other: UInt8) -> UInt8 {
+    let lighter = (0x20..<0x7f).filter { ascii[$0] < ascii[Int(other)] }
+    return UInt8(lighter.max { ascii[$0] < ascii[$1] } ?? 0x20)
   }
 
   private func weights(_ points: [UInt32]) -> [UInt16] {
@@ -124,6 +139,9 @@ package final class WeightedText: Sendable {
     guard countsAccents else { return weights }
     weights.append(0)
     for point in points { WeightTable.accents14.append(weightsOf: point, to: &weights) }
+    guard countsCase else { return weights }
+    weights.append(0)
+    for point in points { WeightTable.cases14.append(weightsOf: point, to: &weights) }
     return weights
   }
 }
@@ -134,6 +152,7 @@ private struct WeightTable: Sendable {
   static let unicode5 = WeightTable(CollationWeights.unicode5.utf8)
   static let unicode14 = WeightTable(CollationWeights.unicode14.utf8)
   static let accents14 = WeightTable(CollationWeights.accents14.utf8)
+  static let cases14 = WeightTable(CollationWeights.cases14.utf8)
 
   private var runs: [(start: UInt32, weights: Range<Int32>, isRising: Bool)] = []
   private var all: [UInt16] = []

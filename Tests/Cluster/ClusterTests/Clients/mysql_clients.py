@@ -9,6 +9,7 @@ import subprocess
 import sys
 import tempfile
 import time
+import uuid
 from collections.abc import Iterator
 from concurrent.futures import Future, ThreadPoolExecutor
 from typing import Any
@@ -404,6 +405,19 @@ def bytewise_columns() -> None:
     ask(session, "DROP TABLE newer, older, older_copy")
 
 
+def orders_in_both_dialects() -> None:
+    my, pg = connect(), psycopg.connect(f"postgresql://abc:abc@127.0.0.1:{PORT}/postgres", autocommit=True)
+    first, second = uuid.UUID("90000000-0000-1000-8000-100000000000"), uuid.UUID("70000000-0000-4000-8000-300000000000")
+    ask(my, "CREATE TABLE token (u uuid PRIMARY KEY, word varchar(5) COLLATE utf8mb4_0900_as_cs) PARTITION BY KEY (u) PARTITIONS 4")
+    ask(pg, "INSERT INTO token VALUES (%s, 'B'), (%s, 'a')", first, second)
+    same(ask(pg, "SELECT word FROM token WHERE u = %s", first), [("B",)])
+    for binary in (False, True):
+        found = pg.execute("SELECT u, ARRAY[u] FROM token WHERE u = ANY (%s) ORDER BY u", [[second, first]], binary=binary)
+        same(found.fetchall(), [(first, [first]), (second, [second])])
+    same(ask(my, "SELECT word, word > 'b', word = 'A' FROM token ORDER BY word"), [("a", 0, 0), ("B", 1, 0)])
+    ask(my, "DROP TABLE token")
+
+
 def truncated_names() -> None:
     session, name = connect(), "é" * 32
     ask(session, f"CREATE TABLE {name} (a int)")
@@ -427,6 +441,9 @@ def missing_parent() -> None:
             ask(pg, write)
     with fails("23503", "absent"), pg.cursor().copy("COPY orphan FROM STDIN") as copy:
         copy.write_row((2, 1))
+    dump = subprocess.run(["pg_dump", "--schema-only", "--table=orphan", f"postgresql://abc:abc@127.0.0.1:{PORT}/postgres"],
+                          capture_output=True, text=True, check=False)
+    assert "pg_dump omits foreign key orphan_ibfk_1 of public.orphan" in dump.stderr, dump.stderr
     ask(my, "DROP TABLE orphan")
 
 
@@ -484,7 +501,7 @@ def reflection() -> None:
 
 for check in (both_protocols, logins, grants, texts, counters, status_flags, taken_ids, binary_parameters, definitions,
               referring_column, renaming_busy_tables, references_between_collations, packets, bad_input, stored_programs,
-              searching_partitions, bytewise_columns, truncated_names, missing_parent, ranks_under_row_security,
+              searching_partitions, bytewise_columns, orders_in_both_dialects, truncated_names, missing_parent, ranks_under_row_security,
               out_parameters, plans_and_status, reflection):
     check()
     print(check.__name__, flush=True)

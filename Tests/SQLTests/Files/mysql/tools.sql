@@ -66,3 +66,8 @@ SELECT * FROM bay WHERE hall > 'b' OR (hall = 'b' AND n >= NULL);
 --> [hall text | n int]
 --> C | 2
 --> c | 1
+-- session: counted
+DELETE FROM part WHERE id = 0;
+-- session: other
+DELETE FROM part WHERE id = 0;
+SHOW SESSION STATUS LIKE 'Com_delete';

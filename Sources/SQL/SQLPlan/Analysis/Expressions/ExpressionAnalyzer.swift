@@ -375,7 +375,8 @@ struct ExpressionAnalyzer: AnalyzerPart {
     let operand = try typing.resolveUnknown(analyze(value, scope))
     do {
       let order = try operand.type.collated(by: self.collation(collation, at: location)).collation ?? .standard
-      return .collate(operand, mysql != nil && order == .binary && operand.type.folding == .padded ? .padded : order)
+      let isInCast = mysql != nil && order == .binary && operand.type.folding?.isFoldedWithCase == true
+      return .collate(operand, isInCast ? operand.type.folding ?? order : order)
     } catch {
       throw error.at(position(location))
     }
