@@ -501,7 +501,7 @@ def reflection() -> None:
 
 for check in (both_protocols, logins, grants, texts, counters, status_flags, taken_ids, binary_parameters, definitions,
               referring_column, renaming_busy_tables, references_between_collations, packets, bad_input, stored_programs,
-              searching_partitions, bytewise_columns, orders_in_both_dialects, truncated_names, missing_parent, ranks_under_row_security,
-              out_parameters, plans_and_status, reflection):
+              searching_partitions, bytewise_columns, orders_in_both_dialects, truncated_names, missing_parent,
+              ranks_under_row_security, out_parameters, plans_and_status, reflection):
     check()
     print(check.__name__, flush=True)

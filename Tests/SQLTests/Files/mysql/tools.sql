@@ -68,6 +68,10 @@ SELECT * FROM bay WHERE hall > 'b' OR (hall = 'b' AND n >= NULL);
 --> c | 1
 -- session: counted
 DELETE FROM part WHERE id = 0;
+--> OK
 -- session: other
 DELETE FROM part WHERE id = 0;
+--> OK
 SHOW SESSION STATUS LIKE 'Com_delete';
+--> [Variable_name text | Value text]
+--> Com_delete | 1

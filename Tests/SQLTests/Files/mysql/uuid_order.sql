@@ -114,21 +114,53 @@ SELECT * FROM pair ORDER BY b;
 --> 90000000-0000-1000-8000-100000000000 | 70000000-0000-4000-8000-300000000000
 -- Pages without ORDER BY skip no rows.
 SELECT t.n FROM ticket t JOIN job j ON j.u = t.u WHERE t.u > '90000000-0000-1000-8000-100000000000' LIMIT 2;
+--> [n int]
+--> 2
+--> 3
 SELECT t.n FROM ticket t JOIN job j ON j.u = t.u WHERE t.u > '70000000-0000-4000-8000-300000000000' LIMIT 1;
+--> [n int]
+--> 4
 SELECT hex(u) AS h, hex(CAST(u AS binary)) AS b, CAST(word AS uuid) < CAST('10000000-0000-5000-8000-500000000000' AS uuid) AS l FROM ticket WHERE n = 3;
+--> [h text | b text | l int]
+--> 70000000000040008000300000000000 | 70000000000040008000300000000000 | 1
 CREATE FUNCTION later(a uuid, b uuid) RETURNS uuid RETURN if(a > b, a, b);
+--> OK
 SELECT n, later(u, other) AS l FROM ticket WHERE n < 5 ORDER BY l, n;
+--> [n int | l text]
+--> 2 | 70000000-0000-4000-8000-300000000000
+--> 3 | 70000000-0000-4000-8000-300000000000
+--> 4 | 40000000-0000-4000-0000-000000000000
 -- Older columns store other bytes for the same UUID.
 CREATE TABLE older (u uuid PRIMARY KEY /*!999023 BYTEWISE */, FOREIGN KEY (u) REFERENCES job (u) ON UPDATE CASCADE ON DELETE CASCADE);
+--> OK
 CREATE TABLE newer (n int PRIMARY KEY, u uuid DEFAULT '90000000-0000-1000-8000-100000000000', FOREIGN KEY (u) REFERENCES older (u) ON UPDATE CASCADE);
+--> OK
 INSERT INTO older SELECT u FROM job WHERE n < 4;
+--> OK, 3 affected
 INSERT INTO older VALUES ('10000000-0000-5000-8000-500000000000');
+--> OK, 1 affected
 INSERT INTO older VALUES ('10000000-0000-5000-8000-600000000000');
+--> ERROR 1452 23000: Cannot add or update a child row: a foreign key constraint fails (`compat`.`older`, CONSTRAINT `older_ibfk_1` FOREIGN KE
 INSERT INTO newer VALUES (1, DEFAULT), (3, '70000000-0000-4000-8000-300000000000');
+--> OK, 2 affected
 INSERT INTO newer VALUES (6, '10000000-0000-5000-8000-600000000000');
+--> ERROR 1452 23000: Cannot add or update a child row: a foreign key constraint fails (`compat`.`newer`, CONSTRAINT `newer_ibfk_1` FOREIGN KE
 UPDATE job SET u = '80000000-0000-4000-8000-300000000000' WHERE n = 3;
+--> OK, 1 affected
 DELETE FROM job WHERE n = 1;
+--> ERROR 1451 23000: Cannot delete or update a parent row: a foreign key constraint fails (`compat`.`newer`, CONSTRAINT `newer_ibfk_1` FOREIG
 DELETE FROM job WHERE n = 5;
+--> OK, 1 affected
 SELECT u, n FROM older LEFT JOIN newer USING (u);
+--> [u text | n int]
+--> 20000000-0000-7000-8000-900000000000 | NULL
+--> 80000000-0000-4000-8000-300000000000 | 3
+--> 90000000-0000-1000-8000-100000000000 | 1
 SELECT n FROM job WHERE u NOT IN (SELECT u FROM older);
+--> [n int]
+--> 4
 SELECT u FROM older UNION SELECT u FROM newer;
+--> [u text]
+--> 20000000-0000-7000-8000-900000000000
+--> 80000000-0000-4000-8000-300000000000
+--> 90000000-0000-1000-8000-100000000000
