@@ -55,6 +55,10 @@ extension Planner {
     }
     let value = try analyzer.typing.coerce(typed, to: type, .assignment, at: -1)
     try analyzer.refuseUseOfNames(in: value)
+    guard !value.contains(readsNames) else {
+      throw analyzer.unsupported(
+        "looking up the names of objects in ALTER COLUMN TYPE", hint: "Add a column, and fill it with UPDATE.")
+    }
     guard !value.needsComputeNode, !value.isVolatile else {
       throw analyzer.unsupported("a volatile function, or one of the catalog, in ALTER COLUMN TYPE")
     }
@@ -73,6 +77,21 @@ extension Planner {
     let unchanged = try storageText(of: analyzer.writes.column(column - 1, of: id), columns, id, by: session)
     if storage != unchanged || !old.type.isStored(as: type) { conversion.storageExpression = storage }
     return conversion
+  }
+
+  /// Whether the operation finds objects by their names within an array or a composite value. It would pass the compute node's
+  /// trial, and then fail on the shards, which know no names.
+  private func readsNames(_ value: TypedExpression) -> Bool {
+    if case .element(let array, _, _) = value { return array.type.holdsNames && image.hasNamesInArrays }
+    guard case .call(let call) = value else { return false }
+    return call.arguments.contains { argument in
+      let type = argument.type.elementType ?? argument.type
+      if type.isRegistered {
+        return argument.type.isArray && image.hasNamesInArrays && call.isCast && call.type.isArray
+      }
+      return call.type.holdsNames && (type.category == .string || [.unknown, .json, .jsonb].contains(type))
+        && ![.constant(.text("{}")), .constant(.null)].contains(argument.planParameter)
+    }
   }
 
   /// A check or an index's expression with the types of its constants and its implicit casts written out. So it keeps

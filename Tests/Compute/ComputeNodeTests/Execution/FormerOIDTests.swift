@@ -26,6 +26,10 @@ import Testing
     try await cluster.run("create table t (a regclass[] primary key check (array_to_string(a, ',') = 't'))")
     try await cluster.run("insert into t values ($1)", [.text("{t}")])
     #expect(await cluster.failure("insert into t values ('{t}')")?.sqlState == .uniqueViolation)
+    try await cluster.run("create table u (a regclass[], b text[]); insert into u values ('{t}', '{t}')")
+    for change in ["a type oid[]", "b type regclass[] using b::regclass[]"] {
+      #expect(await cluster.failure("alter table u alter \(change)")?.sqlState == .featureNotSupported)
+    }
   }
 
   @Test func `A key finds a composite value that was stored with a name`() async throws {
