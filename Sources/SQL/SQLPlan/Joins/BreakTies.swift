@@ -20,7 +20,7 @@ struct BreakTies {
     let stops = EarlyStops(rewriter: rewriter, predicates: predicates)
     guard case let limited = stops.queriesUnderLimit(in: root), !limited.isEmpty else { return root }
     return rewriter.rewrite(root) { query, isRoot in
-      limited.contains(query) && mayOrder(query, in: root)
+      !query.ownRelations.isEmpty && limited.contains(query) && mayOrder(query, in: root)
         ? orderingRows(of: query, hasPrefix: isRoot && query.allowsPrefix) : nil
     }
   }

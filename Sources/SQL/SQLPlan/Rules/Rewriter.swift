@@ -22,6 +22,10 @@ final class Rewriter {
       known[query] = result
       return result
     }
+    // Looking up each level of a long union would hash its branches again and again.
+    func part(_ query: Query) -> Query {
+      if case .setOperation = query.body { below(rule(query, false) ?? query) } else { nested(query) }
+    }
     func below(_ query: Query) -> Query {
       for id in query.ownRelations where !rangeTable[id].isIsland && visited.insert(id).inserted {
         if case .subquery(let inner) = rangeTable[id].source { rangeTable.replace(id, .subquery(nested(inner))) }
@@ -32,8 +36,8 @@ final class Rewriter {
       }
       var hasSubquery = false
       query.forEachOwnExpression { hasSubquery = hasSubquery || $0.hasSubquery }
-      guard hasSubquery else { return query.mapParts(nested) }
-      return query.mapParts(nested).mapExpressions { $0.hasSubquery ? $0.mapQueries(nested) : $0 }
+      guard hasSubquery else { return query.mapParts(part) }
+      return query.mapParts(part).mapExpressions { $0.hasSubquery ? $0.mapQueries(nested) : $0 }
     }
     return below(rule(root, true) ?? root)
   }

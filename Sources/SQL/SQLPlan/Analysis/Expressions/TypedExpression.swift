@@ -170,6 +170,9 @@ struct Query: Hashable {
   var offset: TypedExpression?
   /// The relation id by which `orderBy` of VALUES and set operations refers to the result columns.
   var outputRelation: Int = 0
+
+  /// The other fields seldom tell two queries apart, and `columns` would double the work.
+  func hash(into hasher: inout Hasher) { hasher.combine(body) }
 }
 
 /// A query in WITH.
