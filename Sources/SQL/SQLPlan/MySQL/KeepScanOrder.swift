@@ -37,6 +37,9 @@ struct KeepScanOrder {
     guard case .select(let select) = query.body else { return }
     let conditions = select.from.flatMap(\.conditions) + [select.condition].compactMap(\.self)
     for id in query.ownRelations {
+      if query.ownRelations.count > 1, case .subquery(let source) = rangeTable[id].source, source.orderBy.isEmpty {
+        for branch in source.plainBranches ?? [] where branch.orderBy.isEmpty { orderInputs(of: branch) }
+      }
       guard case .table(let table) = rangeTable[id].source, rewriter.image.hasPieces(table) else { continue }
       // As the inner loop or, if that would find one row, as the outer one.
       let orders = [[id], Set(query.ownRelations)].compactMap {
@@ -87,7 +90,9 @@ struct KeepScanOrder {
       return rewriter.overSortedRows(query, select, by: isScanned ? query.orderBy : scan)
     }
     guard !keys.isEmpty else { return query }
-    guard select.distinct == .no else { return byFirstRows(query, select, keys) }
+    guard select.distinct == .no else {
+      return byFirstRows(query, select, DistinctScan(query, rewriter)?.indexOrder ?? keys)
+    }
     if needsSortedRows || isComputedInOrder && query.orderBy.isEmpty,
       shared.isDisjoint(with: query.ownRelations)
     {

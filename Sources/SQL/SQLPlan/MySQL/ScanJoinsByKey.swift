@@ -16,6 +16,9 @@ struct ScanJoinsByKey {
     let conditions = select.from.flatMap(\.conditions) + [select.condition].compactMap(\.self)
     var columns: [TypedExpression] = []
     for id in select.isOrdered ? [query.ownRelations[0]] : select.from.filterable.sorted() {
+      if select.from.filterable == [id], isMergedIntoJoin(id) {
+        columns += rewriter.columns(of: .relation(id), among: usedColumns)
+      }
       guard let scan = ScanOrder(id, conditions, unread: Set(query.ownRelations), rewriter.rangeTable, rewriter.image)
       else { continue }
       // The join begins with a search.
@@ -30,5 +33,13 @@ struct ScanJoinsByKey {
     let naming = TypedExpression.call(.init(signature: first, arguments: arguments, type: .bool))
     select.condition = .all([naming] + (select.condition?.conjuncts ?? []))
     return query.with(select)
+  }
+
+  /// Whether it is a subquery whose tables SQLite joins directly.
+  private func isMergedIntoJoin(_ id: Int) -> Bool {
+    guard case .subquery(let source) = rewriter.rangeTable[id].source, let branches = source.plainBranches else {
+      return false
+    }
+    return branches.allSatisfy { !$0.ownRelations.isEmpty && $0.ownExpressions.allSatisfy(\.isPushable) }
   }
 }

@@ -42,6 +42,7 @@ final class QueryPlanner {
       let rule = ReadIndexValues(rewriter: rewriter, planner: planner)
       query = rewriter.rewrite(query) { query, _ in rule.apply(to: query) }
     }
+    if isMySQL { query = SortGroups(rewriter: rewriter).apply(to: query) }
     (self.query, rangeTable, self.isMySQL) = (query, rewriter.rangeTable, isMySQL)
     parts = QueryParts(of: query, rangeTable)
     collector = PredicateCollector(rangeTable: rangeTable, query: query, rules: rules)
@@ -70,6 +71,11 @@ final class QueryPlanner {
         ordered = rewriter.rewrite(ordered) { query, _ in
           let fixed = joinOrders.apply(to: query) ?? query
           return rule.apply(to: fixed) ?? fixed
+        }
+      }
+      if isMySQL {
+        ordered = rewriter.rewriteReturned(by: ordered, passingConditions: false) {
+          DistinctScan($0, rewriter)?.onShard
         }
       }
       var writer = shards(rewriter.rangeTable).writer(for: &ordered, tables: parts.tables)

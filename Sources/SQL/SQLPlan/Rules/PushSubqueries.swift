@@ -7,16 +7,26 @@ struct PushSubqueries {
       !query.columns.isEmpty, !query.isVolatile(rewriter.rangeTable), let colocation = rewriter.colocation(of: query),
       colocation.drivers.isEmpty || keepsGroupsWhole(select, query, colocation)
     else { return nil }
-    let (node, columns) = rewriter.addIsland(query)
+    // The compute node sorts the groups of several tablets.
+    let order = colocation.drivers.isEmpty ? [] : query.orderBy
+    var (island, wider) = (query, select)
+    if !order.isEmpty {
+      wider.targets += order.map(\.expression)
+      (island.body, island.columns, island.orderBy) = (.select(wider), Query(wider).columns, [])
+    }
+    let (node, columns) = rewriter.addIsland(island)
     var result = Query(
-      body: .select(Select(targets: columns, from: [node])), columns: query.columns, outputRelation: -1)
+      body: .select(Select(targets: columns.dropLast(order.count), from: [node])), columns: query.columns,
+      outputRelation: -1)
+    result.orderBy = zip(order, columns.suffix(order.count)).map { $0.by($1) }
     if query.hasOneRowAtMost { result.limit = .constant(.integer(1), .int8) }
     return result
   }
 
   /// Whether each group lies within one partition, and nothing looks beyond a group.
   private func keepsGroupsWhole(_ select: Select, _ query: Query, _ colocation: Colocation) -> Bool {
-    guard !select.hasWindows, select.distinct == .no, query.orderBy.isEmpty, query.limit == nil, query.offset == nil
+    guard !select.hasWindows, select.distinct == .no, query.limit == nil, query.offset == nil,
+      query.orderBy.allSatisfy({ select.groupBy.contains($0.expression) })
     else { return false }
     return colocation.drivers.contains { id in
       PartitionKeys(of: id, rewriter)?.columns.allSatisfy(select.groupBy.contains) == true

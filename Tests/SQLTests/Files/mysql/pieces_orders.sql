@@ -1,0 +1,30 @@
+-- The order of groups, DISTINCT and joined unions without ORDER BY. LIMIT shows it.
+-- unpartitioned: partitions are scanned one after another
+CREATE TABLE part (id int PRIMARY KEY, kind int, size int, price int, KEY (kind, size));
+--> OK
+INSERT INTO part VALUES (1, 3, 2, 10), (2, 2, 3, 20), (3, 1, 4, 30), (4, 4, 1, 40), (5, 3, 5, 50), (6, 2, 6, 60), (7, 1, 7, 70), (8, 4, 8, 80);
+--> OK, 8 affected
+-- Groups follow GROUP BY, although an index has its columns in another order.
+SELECT kind, size, count(*) FROM part GROUP BY size, kind LIMIT 2;
+--> [kind int | size int | count(*) int]
+--> 3 | 2 | 1
+--> 4 | 1 | 1
+SELECT * FROM (SELECT kind, size FROM part GROUP BY size, kind) sizes LIMIT 2;
+--> [kind int | size int]
+--> 3 | 2
+--> 4 | 1
+SELECT * FROM (SELECT sum(price) AS total FROM part GROUP BY id HAVING count(*) = 1) totals WHERE total < 80 LIMIT 2;
+--> [total decimal]
+--> 10
+--> 20
+-- DISTINCT follows no index that has only some of its columns.
+SELECT DISTINCT kind, price FROM part LIMIT 2;
+--> [kind int | price int]
+--> 2 | 20
+--> 3 | 10
+-- The branches of a joined union are scanned by the primary key.
+SELECT twice.price, part.price FROM (SELECT kind, price FROM part UNION ALL SELECT size, price FROM part) twice
+  LEFT JOIN part ON part.id = twice.kind LIMIT 2;
+--> [price int | price int]
+--> 10 | 30
+--> 20 | 20
