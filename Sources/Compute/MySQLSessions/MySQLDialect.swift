@@ -15,6 +15,7 @@ struct MySQLDialect: Dialect {
   var upsertsRowTwice: Bool { true }
   var restrictsReturningActions: Bool { true }
   var letsKeysChangeRows: Bool { false }
+  var waitsForUncommittedParents: Bool { true }
   var writesNewestRows: Bool { true }
   var sendsWholeResults: Bool { true }
   var readsOwnWrites: Bool { true }

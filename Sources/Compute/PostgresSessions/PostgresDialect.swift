@@ -10,6 +10,7 @@ package struct PostgresDialect: Dialect {
   package var upsertsRowTwice: Bool { false }
   package var restrictsReturningActions: Bool { false }
   package var letsKeysChangeRows: Bool { true }
+  package var waitsForUncommittedParents: Bool { false }
   package var writesNewestRows: Bool { false }
   package var sendsWholeResults: Bool { false }
   package var tableLockTimeoutMilliseconds: Int? { nil }

@@ -18,6 +18,8 @@ package protocol Dialect {
   var restrictsReturningActions: Bool { get }
   /// Whether NO ACTION lets a referenced key go if another row of the statement takes it.
   var letsKeysChangeRows: Bool { get }
+  /// Whether the check of a foreign key waits for an open transaction that has written the referenced row.
+  var waitsForUncommittedParents: Bool { get }
   /// Whether REPEATABLE READ is InnoDB's: see `SessionTransaction.writesNewest`.
   var writesNewestRows: Bool { get }
   /// Whether the functions and triggers of a statement always see its writes.

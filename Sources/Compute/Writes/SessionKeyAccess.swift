@@ -93,24 +93,47 @@ struct SessionKeyAccess: KeyAccess {
         return Set(outcome.rows?.rows ?? [])
       }
       let pieces = try await PieceFinder(writes.queries, scope).likelyPieces(of: keys, lookup)
-      let found = try await lock(keys, in: pieces, lookup)
+      var found = try await send(fragments(for: keys, in: pieces, lookup))
       let missed = pieces.keys.sorted().map { keys[$0] }.filter { !found.contains($0) }
-      return missed.isEmpty ? found : found.union(try await lock(missed, in: [:], lookup))
+      if !missed.isEmpty { found.formUnion(try await send(fragments(for: missed, lookup))) }
+      // A tablet waits only while it finds none of the keys.
+      while session.dialect.waitsForUncommittedParents, !isRepeatableRead, found.count < keys.count,
+        case let arrived = try await awaitWriters(of: keys.filter { !found.contains($0) }, lookup), !arrived.isEmpty
+      {
+        found.formUnion(try await send(fragments(for: arrived, lookup)))
+      }
+      return found
     }
   }
 
-  /// - Parameter pieces: by the index of a key, the only piece to ask for it.
-  private func lock(_ keys: [[StoredValue]], in pieces: [Int: TabletID], _ lookup: KeyLookup)
-    async throws(AttemptFailure) -> Set<[StoredValue]>
+  /// Waits for open transactions that have written one of the keys, and returns the keys that exist then. It keeps no lock.
+  private func awaitWriters(of keys: [[StoredValue]], _ lookup: KeyLookup) async throws(AttemptFailure)
+    -> [[StoredValue]]
   {
-    let fragments = lookup.fragments(keys, near: session.transaction?.shards.joined ?? []).map { part in
+    var found: Set<[StoredValue]> = []
+    for var search in fragments(for: keys, lookup) {
+      (search.locksGaps, search.fragment.tablets[0].searchedColumns) = (true, .max)
+      try await writes.writer.awaitLocks { () throws(AttemptFailure) in found.formUnion(try await send([search])) }
+    }
+    return keys.filter(found.contains)
+  }
+
+  /// - Parameter pieces: by the index of a key, the only piece to ask for it.
+  private func fragments(for keys: [[StoredValue]], in pieces: [Int: TabletID] = [:], _ lookup: KeyLookup)
+    -> [WriteFragment]
+  {
+    lookup.fragments(keys, near: session.transaction?.shards.joined ?? []).map { part in
       let tablet = part.fragment.tablets[0].tabletID
       return WriteFragment(
         fragment: part.fragment, rows: part.rows.compactMap { pieces[$0] ?? tablet == tablet ? keys[$0] : nil },
         kind: .rowLocks)
-    }
-    var outcome = WriteOutcome(columnCount: keys.first?.count ?? 0)
-    try await writes.writer.shards(scope).send(fragments.filter { !$0.rows.isEmpty }, &outcome)
+    }.filter { !$0.rows.isEmpty }
+  }
+
+  /// Returns the keys that the lookups have found and locked.
+  private func send(_ lookups: [WriteFragment]) async throws(AttemptFailure) -> Set<[StoredValue]> {
+    var outcome = WriteOutcome(columnCount: lookups.first?.fragment.columnCount ?? 0)
+    try await writes.writer.shards(scope).send(lookups, &outcome)
     return Set(outcome.rows?.rows ?? [])
   }
 

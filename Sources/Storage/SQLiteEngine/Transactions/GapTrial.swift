@@ -21,6 +21,9 @@ struct GapTrial {
 
   private typealias OtherChanges = (tablet: TabletID, changes: OwnChanges)
 
+  /// Each group of changes that can hide a row doubles the trials of a join. With more groups, a conflict is assumed.
+  private static let maximumHidingGroups = 4
+
   private let engine: SQLiteEngine
   private let tablet: TabletID
   private let writer: EngineTransaction
@@ -64,19 +67,23 @@ struct GapTrial {
     // It can fail without its transaction's earlier changes, for example on a unique value that they freed.
     let plain = try? await changesResult(of: statement, watching: gap.watched)
     if let plain, plain || statement.fragment.testsRowsIndependently { return plain }
-    if await disturbs(gap, statement, beside: [], plain: plain) { return true }
+    let alone = withEarlierChanges(for: statement, of: gap.owner, [])
+    if await disturbs(gap, statement, in: alone, plain: plain) { return true }
     guard gap.isOfJoin else { return false }
-    // Without other writers, this trial finds the partners that were committed meanwhile.
-    let others = otherWriters(for: statement.fragment, of: gap.owner)
-    guard !others.isEmpty || engine.history.present != before.snapshot else { return false }
-    return await disturbs(gap, statement, beside: others, plain: plain)
+    guard let outcomes = outcomesOfOthers(for: statement.fragment, of: gap.owner) else { return true }
+    // Without other writers, a trial finds the partners that were committed meanwhile. All trials are made before the first one
+    // runs, so that their snapshots fit the changes.
+    let trials = outcomes.filter { !$0.isEmpty || engine.history.present != before.snapshot }
+      .map { withEarlierChanges(for: statement, of: gap.owner, $0) }
+    for trial in trials where await disturbs(gap, statement, in: trial, plain: plain) { return true }
+    return false
   }
 
   /// - Parameter plain: the result without any earlier changes; nil if that trial has failed.
   private func disturbs(
-    _ gap: GapLocks.Lock, _ statement: TransactionReads.Statement, beside others: [OtherChanges], plain: Bool?
+    _ gap: GapLocks.Lock, _ statement: TransactionReads.Statement, in trial: GapTrial?, plain: Bool?
   ) async -> Bool {
-    guard let trial = withEarlierChanges(for: statement, of: gap.owner, others) else { return true }
+    guard let trial else { return true }
     guard trial.before !== before else { return plain ?? true }
     do throws(EngineFailure) { return try await trial.changesResult(of: statement, watching: gap.watched) } catch {
       // If both transactions have changed the same row, its lock makes the writer wait.
@@ -84,19 +91,30 @@ struct GapTrial {
     }
   }
 
-  /// The uncommitted changes of third transactions, whose rows may match a join together with the writer's.
-  private func otherWriters(for join: ShardFragment, of owner: TransactionName) -> [OtherChanges] {
-    var found: [OtherChanges] = []
-    let rowsInteract = join.watchedWrites(in: tablet).deletes || join.tablets.count { $0.id == tablet } > 1
-    for id in join.distinctTablets where id != tablet || rowsInteract {
+  /// The uncommitted changes of third transactions, whose rows may match a join together with the writer's. Changes that can hide
+  /// a row may be rolled back, so there are outcomes with and without them. nil if there are too many.
+  private func outcomesOfOthers(for join: ShardFragment, of owner: TransactionName) -> [[OtherChanges]]? {
+    var (adding, hiding) = ([OtherChanges](), [[OtherChanges]]())
+    for id in join.distinctTablets {
+      let watched = join.watchedWrites(in: id)
+      let partnerCount = join.tablets.count { $0.id == id } - (id == tablet ? 1 : 0)
+      guard partnerCount > 0 || watched.deletes else { continue }
+      var (inserting, removing) = ([OtherChanges](), [OtherChanges]())
       for case .transaction(let name) in engine.tabletLocks.table.holders(of: id)
       where name != owner && name != writer.id {
         guard let view = engine.transactions[name]?.views[id] else { continue }
         let (changes, footprint) = view.announced ?? (view.own, view.footprint)
-        if changes.mark > 0, footprint.overlaps(join.watchedWrites(in: id)) { found.append((id, changes)) }
+        guard changes.mark > 0, footprint.overlaps(watched) else { continue }
+        let removes = footprint.deletes || footprint.updatedColumns.overlaps(watched.updatedColumns)
+        if removes { removing.append((id, changes)) } else { inserting.append((id, changes)) }
       }
+      if watched.deletes { hiding.append(inserting) } else { adding += inserting }
+      // A single partner is either committed or one writer's row, so all writers can be tried together.
+      hiding += watched.deletes || partnerCount > 1 ? removing.map { [$0] } : [removing]
     }
-    return found
+    hiding.removeAll(where: \.isEmpty)
+    guard hiding.count <= Self.maximumHidingGroups else { return nil }
+    return hiding.reduce([adding]) { outcomes, group in outcomes + outcomes.map { $0 + group } }
   }
 
   /// Adds the changes that the statement has seen, those of others, and the writer's changes in the statement's other tablets. Returns

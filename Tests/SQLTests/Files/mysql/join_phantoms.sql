@@ -61,6 +61,58 @@ DELETE FROM desk WHERE id = 1;
 ROLLBACK;
 --> OK
 
+-- Of three partners, one is not yet committed, and an update that may be rolled back hides another.
+CREATE TABLE lamp (id int PRIMARY KEY, room int);
+--> OK
+INSERT INTO lamp VALUES (5, 5);
+--> OK, 1 affected
+BEGIN;
+--> OK
+UPDATE lamp SET room = 6 WHERE id = 5;
+--> OK, 1 affected
+-- session: c
+BEGIN;
+--> OK
+INSERT INTO team VALUES (5, 5);
+--> OK, 1 affected
+-- session: d
+BEGIN;
+--> OK
+INSERT INTO desk VALUES (5, 5);
+--> OK, 1 affected
+-- session: main
+BEGIN;
+--> OK
+SELECT team.id FROM team JOIN desk USING (room) JOIN lamp USING (room) FOR UPDATE NOWAIT;
+--> ERROR 1205 HY000: Lock wait timeout exceeded; try restarting transaction
+ROLLBACK;
+--> OK
+-- session: d
+ROLLBACK;
+--> OK
+-- session: c
+ROLLBACK;
+--> OK
+-- session: b
+ROLLBACK;
+--> OK
+
+-- The check of a foreign key waits for an uncommitted parent, but not for other rows.
+CREATE TABLE bulb (id int PRIMARY KEY, lamp int, FOREIGN KEY (lamp) REFERENCES lamp (id));
+--> OK
+BEGIN;
+--> OK
+INSERT INTO lamp VALUES (7, 7);
+--> OK, 1 affected
+-- session: main
+INSERT INTO bulb VALUES (1, 5), (2, 7);
+--> ERROR 1205 HY000: Lock wait timeout exceeded; try restarting transaction
+INSERT INTO bulb VALUES (1, 8);
+--> ERROR 1452 23000: Cannot add or update a child row: a foreign key constraint fails (`compat`.`bulb`, CONSTRAINT `bulb_ibfk_1` FOREIGN KEY 
+-- session: b
+ROLLBACK;
+--> OK
+
 -- INSERT IGNORE locks the existing row.
 BEGIN;
 --> OK
