@@ -39,6 +39,14 @@ package final class SharedLookups: Sendable {
         try rounds.pageEnded(of: Int(arguments[0].integerValue ?? 0))
         return .boolean(false)
       },
+      function("pg_before_boundary") { arguments, rounds in
+        .boolean(rounds.isBefore(boundary: Int(arguments[0].integerValue ?? 0), Array(arguments.dropFirst())))
+      },
+      function("pg_boundary_reached") { (arguments, rounds) throws(SQLError) in
+        try rounds.boundaryReached(Int(arguments[0].integerValue ?? 0))
+        return .boolean(false)
+      },
+      function("pg_lookups_fail") { (_, _) throws(SQLError) in throw LookupRounds.changedValue },
       function("pg_lookups_done") { _, rounds in .boolean(rounds.isDone) },
       // The ordinary plan calls this too, and may run without any dry run.
       ScalarFunction("pg_replay", -1, isStrict: false, isDeterministic: false) { (arguments, _) throws(SQLError) in

@@ -42,7 +42,8 @@ final class TableEstimates {
   func identifiesRow(_ values: [TypedExpression], _ rangeTable: RangeTable) -> Bool {
     var known: Set<Int> = []
     for case .column(id, let index, _) in values where rangeTable[id].columns[index].isNotNull { known.insert(index) }
-    return hasUniqueKey(within: known)
+    // The tablet's id only ever comes together with the row's key.
+    return hasUniqueKey(within: known) || known.contains { rangeTable[id].columns[$0].name == RangeTable.tabletColumn }
   }
 
   func distinctValues(_ column: Int) -> Double {

@@ -132,12 +132,11 @@ struct NarrowingPlanner {
     let keys = (select.rowOrder.isEmpty ? query.orderBy : select.rowOrder).filter { !$0.expression.isRowIndependent }
     let preserved = select.from.filterable
     for id in query.ownRelations where preserved.contains(id) {
-      guard case .table = rangeTable[id].source, !select.isOrdered || id == query.ownRelations[0] else { continue }
+      guard let table = estimates(id), !select.isOrdered || id == query.ownRelations[0] else { continue }
       let keys = keys.isEmpty ? rangeTable[id].scanOrder : keys
       let own = keys.prefix { Self.column($0.expression, of: id) != nil }
-      let sorted = own.compactMap { Self.column($0.expression, of: id) }
-      let grouped = select.groupBy.compactMap { Self.column($0, of: id) }
-      guard own.count == keys.count || identifiesRow(sorted, id), !select.isGrouped || identifiesRow(grouped, id),
+      guard own.count == keys.count || table.identifiesRow(own.map(\.expression), rangeTable),
+        !select.isGrouped || table.identifiesRow(select.groupBy, rangeTable),
         own.allSatisfy({ $0.type.isMergedAsStored })
       else { continue }
       return (id, Array(own))
@@ -147,12 +146,6 @@ struct NarrowingPlanner {
 
   private static func column(_ expression: TypedExpression, of id: Int) -> Int? {
     if case .column(id, let index, _) = expression { index } else { nil }
-  }
-
-  private func identifiesRow(_ columns: [Int], _ id: Int) -> Bool {
-    // The tablet's id is only ever sorted by together with the row's key.
-    columns.contains { rangeTable[id].columns[$0].name == RangeTable.tabletColumn }
-      || estimates(id)?.hasUniqueKey(within: Set(columns.filter { rangeTable[id].columns[$0].isNotNull })) == true
   }
 }
 

@@ -26,6 +26,8 @@ struct TableLookup: Sendable {
     var order: [MergeKey]
     var keepsTies: Bool
     var isInnerLoop: Bool
+    /// Names its `PageBoundary`, if it has one.
+    var boundary: Int?
     /// If so, even an unsorted page must be the beginning of each larger one. EXISTS takes any rows.
     var isUnderLimit = false
   }

@@ -58,9 +58,10 @@ struct LookupPlanner {
     let loops = loops(in: root)
     var searches = needed(searches(of: loops, in: root), root)
     if searches.isEmpty {
-      searches = SkippedTables(rewriter: rewriter, predicates: shards.predicates).searches(in: root) { id in
+      let skipped = SkippedTables(rewriter: rewriter, predicates: shards.predicates) { id in
         islands.contains { $0.tables.contains(id) && $0.query?.returnsFewRows(of: id) == true }
       }
+      searches = skipped.searches(in: root, loops)
     }
     let sizes = searches.compactMap { TableEstimates($0.relation, shards.rangeTable, shards.image) }
       .map { $0.isAnalyzed ? $0.rows : Self.assumedRows }
@@ -102,6 +103,7 @@ struct LookupPlanner {
   /// The query in a form in which `NestedLoops` finds more searches.
   private func prepared(_ given: Query) -> Query {
     var root = CommonTableMoves(rewriter: rewriter).storingVolatileSubqueries(in: given)
+    if rewriter.rules.contains(.fetchFirstRows) { root = startingFullJoins(in: root) }
     let nested = IsolateJoins(rewriter, root: root)
     root = rewriter.rewrite(root) { query, _ in query.hasRightOrFullJoin ? nil : nested.apply(to: query) }
     let keys = SubqueryKeys(rewriter: rewriter, shared: shared)
@@ -119,6 +121,15 @@ struct LookupPlanner {
     guard hasFullJoin else { return root }
     let full = IsolateJoins(rewriter, root: root)
     return rewriter.rewrite(root) { query, _ in full.apply(to: query) }
+  }
+
+  private func startingFullJoins(in root: Query) -> Query {
+    rewriter.rewrite(root) { query, _ in
+      guard let start = FullJoinStart(query, rewriter, predicates: shards.predicates, shared: shared),
+        earlyStops.queries(in: root).contains(query)
+      else { return nil }
+      return start.marked(&rewriter.rangeTable)
+    }
   }
 
   /// By paged table, the order that the rows of its SELECT need for `KeepSpelling`.
@@ -168,9 +179,10 @@ struct LookupPlanner {
       let separate = subqueries.map(\.query) + queries.filter { $0.offset != nil }
       usable = queries.filter(Set(separate.flatMap(selectsApartFromRightJoins)).contains)
     }
-    var stopping = rewriter.rules.contains(.fetchFirstRows) ? earlyStops.queries(in: root) : []
+    let stopping = rewriter.rules.contains(.fetchFirstRows) ? earlyStops.queries(in: root) : []
     // `FetchSchedule` needs no dry runs to fetch the first rows.
-    if prefixTable != nil, !root.isVolatile(rewriter.rangeTable) { stopping.remove(root) }
+    let hasPrefix = prefixTable != nil && !root.isVolatile(rewriter.rangeTable)
+    let branches = usable.filter(stopping.contains).flatMap { PagedSubquery($0, rewriter, shared: shared)?.branches ?? [] }
     // Grouping sets read the same relations. One lookup serves them all if they ask for the same rows.
     var readers: [Int: [Query]] = [:]
     for query in queries { for id in Set(query.ownRelations) { readers[id, default: []].append(query) } }
@@ -181,13 +193,20 @@ struct LookupPlanner {
       let own = Set(query.ownRelations)
       let others = own.compactMap { agrees[$0] }
       guard !others.contains(false) else { return nil }
-      let demand = NestedLoops.Demand.result(
-        isExistence: subqueries.contains { $0.kind == .exists && $0.query == query },
-        stopsEarly: stopping.contains(query) && shared.isDisjoint(with: own))
-      var loops = NestedLoops(
-        query, demand: others.isEmpty ? demand : .allRows, rewriter, predicates: shards.predicates)
-      if others.isEmpty, rewriter.rules.contains(.fetchFirstRows) { loops?.limitPartners(except: prefixTable) }
-      return loops
+      func loops(_ demand: NestedLoops.Demand) -> NestedLoops? {
+        var loops = NestedLoops(query, demand: demand, rewriter, predicates: shards.predicates)
+        if others.isEmpty, rewriter.rules.contains(.fetchFirstRows) { loops?.limitPartners(except: prefixTable) }
+        return loops
+      }
+      guard others.isEmpty else { return loops(.allRows) }
+      if let branch = branches.first(where: { own.contains($0.table) }) { return loops(.pages(branch)) }
+      let isExistence = subqueries.contains { $0.kind == .exists && $0.query == query }
+      let stopsEarly = stopping.contains(query) && shared.isDisjoint(with: own)
+      let plain = loops(.result(isExistence: isExistence, stopsEarly: stopsEarly && !(hasPrefix && query == root)))
+      guard stopsEarly, plain?.multiplyingTables.isEmpty == false,
+        var paged = loops(.result(isExistence: isExistence, stopsEarly: true)), paged.pagePartners()
+      else { return plain }
+      return paged
     }
   }
 
@@ -222,6 +241,10 @@ struct LookupPlanner {
     let links = JoinLinks(rangeTable: rewriter.rangeTable, query: root, filters: [])
     var chosen: Set<Int> = []
     func isReplaced(_ search: NestedLoops.Search) -> Bool {
+      // An end marker hides the LIMIT from `FetchSchedule`.
+      if searches.contains(where: { $0.first?.paging?.boundary?.owner == search.relation && chosen.contains($0.relation) }) {
+        return false
+      }
       let island = islands.first { $0.tables.contains(search.relation) && chosen.isDisjoint(with: $0.tables) }
       let open = search.conjuncts.filter { island?.conjuncts.contains($0) != true }
       if open.isEmpty, let paging = search.first?.paging {
@@ -272,16 +295,25 @@ struct LookupPlanner {
       else { return false }
       return (first.plainBranches ?? [first]).contains { !paged.isDisjoint(with: $0.ownRelations) }
     }
-    let loops = all.filter { loop in searches.contains { loop.order.contains($0.relation) } || beginsWithPages(loop) }
+    func pages(of loop: NestedLoops) -> [(lookup: Int, boundary: Paging.Boundary?)] {
+      searches.enumerated().compactMap { lookup, search in
+        guard let paging = search.first?.paging, loop.order.contains(paging.boundary?.owner ?? search.relation) else {
+          return nil
+        }
+        return (lookup, paging.boundary)
+      }
+    }
+    let loops = all.filter { loop in
+      searches.contains { loop.order.contains($0.relation) } || beginsWithPages(loop) || !pages(of: loop).isEmpty
+    }
     var unmarked = paged
     let result = rewriter.rewrite(root) { query, _ in
       guard let loop = loops.first(where: { $0.query == query }) else { return nil }
-      let ordered = loop.ordered(for: searches, isFixed: beginsWithPages(loop))
-      guard let id = loop.order.first(where: unmarked.contains),
-        let lookup = searches.firstIndex(where: { $0.relation == id })
-      else { return ordered }
-      unmarked.remove(id)
-      return Paging.marking(ordered, lookup: lookup, rowOrder: rowOrders[id] ?? [], &rewriter.rangeTable)
+      let ordered = loop.ordered(for: searches, isFixed: beginsWithPages(loop) || searches.contains(where: \.isSkipped))
+      let pages = pages(of: loop).filter { unmarked.remove(searches[$0.lookup].relation) != nil }
+      guard !pages.isEmpty else { return ordered }
+      let rowOrder = loop.order.compactMap { rowOrders[$0] }.first ?? []
+      return Paging.marking(ordered, pages: pages, rowOrder: rowOrder, &rewriter.rangeTable)
     }
     var isOrdered = unmarked.isEmpty
     var walker = QueryWalker(rangeTable: rewriter.rangeTable)
@@ -308,7 +340,7 @@ struct LookupPlanner {
         if !targets.contains(value) { targets.append(value) }
         return MergeKey(key, column: targets.firstIndex(of: value) ?? 0)
       }
-      return TableLookup.Page(order: order, keepsTies: paging.keepsTies, isInnerLoop: paging.isInnerLoop)
+      return TableLookup.Page(order: order, keepsTies: paging.keepsTies, isInnerLoop: paging.isInnerLoop, boundary: paging.boundary?.owner)
     }
     let own = ShardQueries(
       rangeTable: shards.rangeTable, image: shards.image, rules: shards.rules, predicates: [id: conditions],

@@ -15,7 +15,8 @@ package struct LookupRounds: Sendable {
   /// What the first page of each tablet has beyond the LIMIT.
   private static let spareRows = 8
   private static let pageGrowth = 4
-  private static let changedValue = SQLError(
+  /// The last run needs rows that the dry runs did not.
+  package static let changedValue = SQLError(
     .featureNotSupported, "changing a value by which a running query looks up rows is not supported",
     hint: "Set \(Rule.lookUpRows.settingName) to off.")
   private static let tooCostly = SQLError(.programLimitExceeded, "lookups cost more than their tables")
@@ -55,6 +56,7 @@ package struct LookupRounds: Sendable {
   private var incomplete: Set<Key> = []
   /// By lookup, the pages that its query has read for the current outer row.
   private var openPages: [Int: OpenPages] = [:]
+  private var boundaries: [Int: PageBoundary<Key>] = [:]
   /// Whether this run has asked for rows that were never fetched. It may then reach the end of a page that is large enough.
   private var lacksRows = false
   private var calls = RecordedCalls()
@@ -105,7 +107,7 @@ package struct LookupRounds: Sendable {
       pageBegan(of: lookup)
     }
     if rows == nil { lacksRows = true }
-    if let page, openPages[lookup, default: OpenPages()].keys.insert(key).inserted {
+    if let page, page.boundary == nil, openPages[lookup, default: OpenPages()].keys.insert(key).inserted {
       if incomplete.contains(key) { openPages[lookup]?.incomplete.append((key, arguments)) }
       // The rows of one page could be sorted after those that another one lacks.
       if !page.order.isEmpty, openPages[lookup]?.keys.count != 1 { try pageEnded(of: lookup) }
@@ -115,8 +117,10 @@ package struct LookupRounds: Sendable {
       return Self.json(rows)
     }
     charge(rows: 1 + (rows?.count ?? 0) + key.arguments.count / 100)
+    // The first pages may put the boundary before all others.
+    let batch = page?.boundary.map { 1 + Self.pageGrowth * (boundaries[$0]?.fetchedPages ?? 0) } ?? .max
     // The arguments of other lookups may be wrong from the first miss on.
-    if rows == nil, missedLookup ?? lookup == lookup, missedKeys.insert(key).inserted {
+    if rows == nil, missedLookup ?? lookup == lookup, missed.count < batch, missedKeys.insert(key).inserted {
       missed.append((key, arguments))
       sizeBytes += 2 * key.arguments.count + 100
       // Shards read arrays as JSON, where SQLite ends a text at a zero byte.
@@ -141,6 +145,16 @@ package struct LookupRounds: Sendable {
     for page in pages where missedKeys.insert(page.key).inserted { missed.append(page) }
   }
 
+  /// See `PageBoundary.admits`.
+  package func isBefore(boundary: Int, _ keys: [StoredValue]) -> Bool { boundaries[boundary]?.admits(keys) ?? true }
+
+  /// The query has read all rows before the boundary, and wants more.
+  package mutating func boundaryReached(_ boundary: Int) throws(SQLError) {
+    guard let key = boundaries[boundary]?.firstPage else { return }
+    guard !isDone, let arguments = try? RowCodec.decode(key.arguments) else { throw Self.changedValue }
+    if missed.isEmpty, missedKeys.insert(key).inserted { missed.append((key, arguments)) }
+  }
+
   package func value(at place: Int) -> StoredValue { values[place] }
 
   private static func json(_ rows: [Int]) -> String { "[" + rows.map { String($0) }.joined(separator: ",") + "]" }
@@ -162,6 +176,8 @@ package struct LookupRounds: Sendable {
     budget -= Double(fragments.count) * Self.fragmentCost
     guard !isExhausted, requestBytes < 4 * Self.roundBytes else { return nil }
     let affordable = Int(min(budget / Self.rowCost, 500_000)) / max(1, fragments.count) + 2
+    // A grown page would be cut, and its rows fetched in vain.
+    if missed.count == 1, pageRows[missed[0].key] ?? 0 > affordable { return nil }
     for place in fragments.indices {
       round[place].limit = min(affordable, wantedRows(round[place].key))
       fragments[place].parameters.append(.constant(.integer(Int64(round[place].limit))))
@@ -199,6 +215,9 @@ package struct LookupRounds: Sendable {
       } else if let page = lookups.plan.lookups[key.lookup].page {
         found[key] = merge(fetches, full: full, into: page)
         if !full.isEmpty { incomplete.insert(key) }
+        guard let boundary = page.boundary else { continue }
+        let last = full.isEmpty ? nil : found[key]?.last.map { Array(values[$0..<$0 + full[0].columnCount]) }
+        boundaries[boundary, default: PageBoundary()].note(key, lastRow: last, order: page.order)
       } else {
         let hasLimit = lookups.firstRows(key.lookup) != nil
         found[key] = hasLimit ? Self.rowsAsReceived(fetches) : fetches.flatMap(\.rows)

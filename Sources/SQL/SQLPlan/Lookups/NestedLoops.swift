@@ -29,6 +29,8 @@ struct NestedLoops {
     /// - isExistence: only EXISTS reads the query.
     /// - stopsEarly: see `EarlyStops`.
     case result(isExistence: Bool, stopsEarly: Bool)
+    /// An outer SELECT reads it in the order of one table.
+    case pages(PagedSubquery.Branch)
   }
 
   /// Only the first rows in each of these orders matter.
@@ -61,6 +63,7 @@ struct NestedLoops {
   private let rewriter: Rewriter
   private let predicates: [Int: [TypedExpression]]
   private var stopsEarly = false
+  private var pagedTable: Int?
   private var inner: [TypedExpression] = []
   /// The conditions of left joins, by their right sides.
   private var left: [Int: [TypedExpression]] = [:]
@@ -71,6 +74,7 @@ struct NestedLoops {
     guard case .select(let select) = query.body else { return nil }
     (self.query, self.select, self.rewriter, self.predicates) = (query, select, rewriter, predicates)
     if case .result(_, stopsEarly: true) = demand { stopsEarly = true }
+    if case .pages(let branch) = demand { pagedTable = branch.table }
     for node in select.from where !flatten(node) { return nil }
     inner += select.condition?.conjuncts ?? []
     var pending = query.ownRelations
@@ -97,6 +101,11 @@ struct NestedLoops {
       pending.removeAll { $0 == chosen }
     }
     if first == nil, stopsEarly, let paged = order.lazy.compactMap(pagedSearch).first {
+      searches = [paged] + searches.filter { $0.relation != paged.relation }
+    }
+    if case .pages(let branch) = demand, order[0] == branch.table, !isStart(branch.table),
+      let paged = search(branch.table, without: Set(order), first: branch.first)
+    {
       searches = [paged] + searches.filter { $0.relation != paged.relation }
     }
   }
@@ -156,6 +165,48 @@ struct NestedLoops {
     }
   }
 
+  /// The tables in which one row has many partners, and which no LIMIT shortens.
+  var multiplyingTables: [Int] {
+    searches.filter { search in
+      guard search.first == nil, search.relation != order[0], let index = indexes[search.relation] else { return false }
+      return (search.rows ?? 0) * index.estimates.share(own(search.relation)) > Self.fewRows
+    }.map(\.relation)
+  }
+
+  /// Gives each row a page of its partners in `multiplyingTables`: see `PageBoundary`. False if no table can have such pages.
+  mutating func pagePartners() -> Bool {
+    guard case let tables = multiplyingTables, !tables.isEmpty, !select.isGrouped, !select.hasWindows,
+      isStart(order[0]) || searches.contains(where: { $0.relation == order[0] })
+        || indexes[order[0]]?.estimates.rows ?? 0 <= Self.fewRows,
+      Paging.admits(query, select, rewriter.rangeTable),
+      QueryWalker.outerRelations(of: query, rewriter.rangeTable).isEmpty
+    else { return false }
+    for (place, id) in order.enumerated() where tables.contains(id) {
+      let keys = Array(resultOrder(through: place).prefix { $0.isMergedColumn(of: order[...place]) })
+      // A left join must not pad a row whose partners are on a later page.
+      guard let start = keys.firstIndex(where: { $0.expression.relations == [id] }), start > 0,
+        left[id] == nil || ties[id]?.filter(\.isExact).map(\.conjunct) == conjuncts(on: id)
+      else { continue }
+      // The first test saves the lookups of the rows behind the boundary.
+      let tests = [keys[..<start].map(\.expression), keys.map(\.expression)]
+      let paging = Paging(order: keys, boundary: .init(owner: order[0], tests: tests))
+      if let paged = search(id, without: Set(order[place...]), first: FirstRows(paging, of: id, for: query)) {
+        searches = searches.filter { $0.relation != id } + [paged]
+      }
+    }
+    return multiplyingTables != tables
+  }
+
+  /// The first keys of the result's order. That of nested loops ends with the loop at this place.
+  private func resultOrder(through place: Int) -> [SortKey] {
+    if case let sorted = Paging.resultOrder(query, select), !sorted.isEmpty {
+      return Array(sorted.prefix { select.distinct == .no || select.targets.contains($0.expression) })
+    }
+    guard select.rowOrder.isEmpty, select.isOrdered else { return select.rowOrder }
+    return order[...place].prefix { !rewriter.rangeTable[$0].scanOrder.isEmpty || hasOneRow($0) }
+      .flatMap { rewriter.rangeTable[$0].scanOrder }
+  }
+
   private mutating func flatten(_ node: FromNode) -> Bool {
     switch node {
     case .relation: return true
@@ -191,6 +242,7 @@ struct NestedLoops {
   private func rank(_ id: Int) -> (Int, Double) {
     guard let index = indexes[id] else { return (0, 0) }
     if let match = index.best(own(id)) { return (0, match.rows) }
+    if id == pagedTable { return (1, 0) }
     let sorted = query.orderBy.first?.expression ?? select.groupBy.first
     if query.limit != nil || stopsEarly, sorted?.relations == [id] { return (1, 0) }
     return (search(id, without: [], first: nil) == nil ? 2 : 3, index.estimates.estimate(own(id)).rows)
@@ -222,10 +274,7 @@ struct NestedLoops {
     guard earlier.isEmpty || index.estimates.isAnalyzed || paging.isInnerLoop && conjuncts(on: id).isEmpty,
       paging.order.isEmpty || paging.isInnerLoop || earlier.allSatisfy(hasOneRow)
     else { return nil }
-    let counts = [query.limit, query.offset].compactMap { $0?.planParameter }
-    let found = search(
-      id, without: Set(order).subtracting(earlier),
-      first: FirstRows(orders: [paging.order], counts: counts, paging: paging))
+    let found = search(id, without: Set(order).subtracting(earlier), first: FirstRows(paging, of: id, for: query))
     return found?.rows ?? .infinity > Self.fewRows ? found : nil
   }
 
@@ -331,5 +380,14 @@ struct NestedLoops {
       !outputs.contains(where: { named(by: $0.replacing(results)).contains(id) })
     else { return nil }
     return FirstRows(orders: orders, counts: [.constant(.integer(1))], skipsNulls: true)
+  }
+}
+
+extension NestedLoops.FirstRows {
+  /// Pages of a table, whose first size is the query's LIMIT.
+  init(_ paging: Paging, of table: Int, for query: Query) {
+    self.init(
+      orders: [paging.order.filter { $0.expression.relations.contains(table) }],
+      counts: [query.limit, query.offset].compactMap { $0?.planParameter }, paging: paging)
   }
 }

@@ -5,6 +5,14 @@ import SQLTypes
 /// The SELECT runs over the page, and an end marker follows its result. A dry run that reaches the marker asks for a larger page.
 /// So the planner need not know how many rows are read, or by what.
 struct Paging {
+  /// See `PageBoundary`.
+  struct Boundary {
+    /// The first relation of the SELECT.
+    var owner: Int
+    /// Lists of first sort keys, as that SELECT names them. It compares each list with the boundary.
+    var tests: [[TypedExpression]]
+  }
+
   /// Columns or indexed expressions of the table; empty if any rows will do.
   let order: [SortKey]
   /// Whether a page must have either all or none of the rows that are equal in `order`.
@@ -15,30 +23,26 @@ struct Paging {
   let followsLoops: Bool
   /// Whether each row of the earlier loops reads its page to the end before the next one begins.
   var isInnerLoop = false
+  /// Set if the SELECT has several pages. `order` may then have columns of earlier loops too.
+  private(set) var boundary: Boundary?
+
+  init(order: [SortKey], boundary: Boundary) {
+    (self.order, self.boundary) = (order, boundary)
+    (keepsTies, isIndexed, followsLoops) = (false, true, false)
+  }
 
   /// nil if later rows of the table could change or precede the first rows of the result.
   init?(_ query: Query, _ select: Select, table id: Int, _ index: IndexSearch, _ rangeTable: RangeTable) {
-    if case .on = select.distinct { return nil }
-    let outputs = select.outputs(query)
-    // Result columns are computed for the whole page, so they must have no effects.
-    guard !outputs.contains(where: { RepeatableQuery.isGuarded($0) || $0.mustStayLocal }) else { return nil }
-    let windows = outputs.flatMap(\.windows)
-    let isPlain = select.distinct == .no && !select.isGrouped && windows.isEmpty
-    let deciding = isPlain ? query.orderBy.map(\.expression) : outputs
-    guard !deciding.contains(where: { $0.isVolatile(rangeTable) }) else { return nil }
-    func ascending(_ value: TypedExpression) -> SortKey {
-      SortKey(expression: value, isDescending: false, nullsFirst: true)
-    }
+    guard Self.admits(query, select, rangeTable) else { return nil }
+    let windows = select.outputs(query).flatMap(\.windows)
     func isMerged(_ key: SortKey) -> Bool {
       guard key.expression.relations == [id], key.type.isMergedAsStored else { return false }
       return if case .column = key.expression { true } else {
         key.expression.isPushable && (select.distinct == .all || index.isIndexed(key.expression))
       }
     }
-    let orders: [[SortKey]] =
-      [query.orderBy.filter { !$0.expression.isRowIndependent }, select.groupBy.map(ascending)]
-      + windows.map { $0.partitionBy.map(ascending) + $0.orderBy } + [select.isOrdered ? [] : rangeTable[id].scanOrder]
-    let wanted = orders.first { !$0.isEmpty } ?? []
+    var wanted = Self.resultOrder(query, select)
+    if wanted.isEmpty, !select.isOrdered { wanted = rangeTable[id].scanOrder }
     let estimates = index.estimates
     let hasOneRowPerGroup = estimates.identifiesRow(select.groupBy, rangeTable)
     var keys = Array(
@@ -76,6 +80,24 @@ struct Paging {
       || !rangeTable[id].scanOrder.isEmpty
   }
 
+  /// Whether the SELECT may run over a part of its rows, and without its LIMIT.
+  static func admits(_ query: Query, _ select: Select, _ rangeTable: RangeTable) -> Bool {
+    if case .on = select.distinct { return false }
+    let outputs = select.outputs(query)
+    // Result columns are computed for the whole page, so they must have no effects.
+    guard !outputs.contains(where: { RepeatableQuery.isGuarded($0) || $0.mustStayLocal }) else { return false }
+    let isPlain = select.distinct == .no && !select.isGrouped && outputs.flatMap(\.windows).isEmpty
+    return !(isPlain ? query.orderBy.map(\.expression) : outputs).contains { $0.isVolatile(rangeTable) }
+  }
+
+  /// The order that ORDER BY, the groups or a window give the result.
+  static func resultOrder(_ query: Query, _ select: Select) -> [SortKey] {
+    let orders: [[SortKey]] =
+      [query.orderBy.filter { !$0.expression.isRowIndependent }, select.groupBy.map(SortKey.init(ascending:))]
+      + select.outputs(query).flatMap(\.windows).map { $0.partitionBy.map(SortKey.init(ascending:)) + $0.orderBy }
+    return orders.first { !$0.isEmpty } ?? []
+  }
+
   /// For `ORDER BY min(column)` without other aggregates: the order in which each group needs only its first row.
   private static func firstRowOrder(_ key: SortKey, _ query: Query, _ select: Select, _ rangeTable: RangeTable)
     -> SortKey?
@@ -94,25 +116,53 @@ struct Paging {
     return rangeTable[id].columns[index].isNotNull || isCompared ? order : nil
   }
 
-  /// `(query) UNION ALL SELECT NULL WHERE pg_page_ended(lookup) LIMIT …`. OFFSET keeps outer conditions away from the marker.
+  /// `(query) UNION ALL SELECT NULL WHERE pg_page_ended(lookup) LIMIT …`.
   ///
   /// - Parameter rowOrder: applies unless the SELECT has its own.
-  static func marking(_ query: Query, lookup: Int, rowOrder: [SortKey], _ rangeTable: inout RangeTable) -> Query {
+  static func marking(
+    _ query: Query, pages: [(lookup: Int, boundary: Boundary?)], rowOrder: [SortKey], _ rangeTable: inout RangeTable
+  ) -> Query {
     guard case .select(var select) = query.body else { preconditionFailure("only a SELECT has pages") }
     if select.rowOrder.isEmpty { select.rowOrder = rowOrder }
-    var rows = query.with(select)
+    func number(_ value: Int) -> [TypedExpression] { [.constant(.integer(Int64(value)), .int8)] }
+    let boundaries = pages.compactMap(\.boundary)
+    let single = pages.filter { $0.boundary == nil }.map { number($0.lookup) }
+    let tests = boundaries.flatMap { boundary in
+      boundary.tests.map { call("pg_before_boundary", number(boundary.owner) + $0) }
+    }
+    select.condition = .all(tests.withoutRepeats + (select.condition?.conjuncts ?? []))
+    // Each outer row has its own pages. SQLite may compute an uncorrelated join only once, so its pages stay open.
+    let join = Query(Select(targets: [], from: select.from, condition: select.condition))
+    let isCorrelated = !QueryWalker.outerRelations(of: join, rangeTable).isEmpty
+    // The boundary lies within the page of the first table, so it moves first.
+    let ends =
+      boundaries.prefix(1).map { call("pg_boundary_reached", number($0.owner)) }
+      + single.map { call("pg_page_ended", $0) }
+    return enclosing(
+      query.with(select), before: isCorrelated ? single.map { call("pg_page_began", $0) } : [], after: ends, &rangeTable)
+  }
+
+  /// A function of `LookupRounds`.
+  static func call(_ name: String, _ arguments: [TypedExpression]) -> TypedExpression {
+    let signature = FunctionSignature(
+      kind: .function, name: name, argumentTypes: arguments.map(\.type), resultType: .bool, isStrict: false,
+      implementation: .sqlite(name))
+    return .call(.init(signature: signature, arguments: arguments, type: .bool))
+  }
+
+  /// Makes these calls around the rows of a SELECT, within its LIMIT. OFFSET keeps outer conditions away from them.
+  static func enclosing(
+    _ query: Query, before: [TypedExpression], after: [TypedExpression], _ rangeTable: inout RangeTable
+  ) -> Query {
+    guard case .select(var select) = query.body else { preconditionFailure("only a SELECT has markers") }
+    var rows = query
     (rows.commonTables, rows.limit, rows.offset) = ([], nil, nil)
     if rows.columns.isEmpty {
       select.targets = [.constant(.null, .int8)]
       (rows.body, rows.columns) = (.select(select), Query(select).columns)
     }
-    func marker(_ name: String) -> Query {
-      let signature = FunctionSignature(
-        kind: .function, name: name, argumentTypes: [.int8], resultType: .bool, isStrict: false,
-        implementation: .sqlite(name))
-      let call = TypedExpression.Call(
-        signature: signature, arguments: [.constant(.integer(Int64(lookup)), .int8)], type: .bool)
-      return Query(Select(targets: rows.columns.map { .constant(.null, $0.type) }, from: [], condition: .call(call)))
+    func marker(_ call: TypedExpression) -> Query {
+      Query(Select(targets: rows.columns.map { .constant(.null, $0.type) }, from: [], condition: call))
     }
     let output = rangeTable.addOutput(rows.columns)
     func union(_ left: Query, _ right: Query) -> Query {
@@ -120,13 +170,17 @@ struct Paging {
         body: .setOperation(.union, isAll: true, left: left, right: right), columns: rows.columns,
         outputRelation: output)
     }
-    // Each outer row has its own pages. SQLite may compute an uncorrelated join only once, so its pages stay open.
-    let join = Query(Select(targets: [], from: select.from, condition: select.condition))
-    let isCorrelated = !QueryWalker.outerRelations(of: join, rangeTable).isEmpty
-    var marked = union(
-      isCorrelated ? union(marker("pg_page_began"), rows.fenced) : rows.fenced, marker("pg_page_ended"))
+    let parts = before.map(marker) + [rows.fenced] + after.map(marker)
+    var marked = parts.dropFirst().reduce(parts[0], union)
     (marked.commonTables, marked.limit, marked.offset) = (query.commonTables, query.limit, query.offset)
     return marked.fenced
+  }
+}
+
+extension SortKey {
+  /// Whether it is a column of one of these relations, by which the rows of tablets can be merged.
+  func isMergedColumn(of relations: some Sequence<Int>) -> Bool {
+    if case .column(let id, _, _) = expression { relations.contains(id) && type.isMergedAsStored } else { false }
   }
 }
 

@@ -207,6 +207,7 @@ final class QueryPlanner {
         rewriter: rewriter, predicates: collector.predicates, shared: collector.shared,
         joins: isMySQL ? joinOrders : nil, isRepeatable: isRepeatable
       ).apply(to: query)
+      StableInputs.sort(in: query, rewriter, predicates: collector.predicates, shared: collector.shared)
     }
     let merged = shards(rewriter.rangeTable)
     if let colocation = rewriter.colocation(of: query),
