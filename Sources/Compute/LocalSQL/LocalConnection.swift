@@ -130,10 +130,10 @@ final class LocalConnection {
     }
   }
 
-  func create(_ table: String, sql: String, columnCount: Int) throws(SQLError) {
-    let rows = InputRows(columnCount: columnCount)
-    do { try database.addInput(table, declaration: sql, rows) } catch { throw error.sqlError }
-    inputs[table] = rows
+  func create(_ input: BoundInput) throws(SQLError) {
+    let rows = InputRows(columnCount: input.columnCount, searchesRanges: input.searchesRanges)
+    do { try database.addInput(input.table, declaration: input.createSQL, rows) } catch { throw error.sqlError }
+    inputs[input.table] = rows
   }
 
   func attach(_ lookups: SharedLookups) { current.lookups = lookups }

@@ -86,8 +86,8 @@ package struct LocalContext: Sendable {
 /// A running call fails with 57014 soon after the statement's scope is stopped.
 @LoopActor
 package protocol LocalRun: AnyObject {
-  /// Creates the table of an input, with the columns of `CREATE TABLE …`.
-  func create(_ table: String, sql: String, columnCount: Int)
+  /// Creates the table of an input.
+  func create(_ input: BoundInput)
   /// Deletes a table's rows.
   func clear(_ table: String)
   /// Sorts a table: see `BoundInput.orderSQL`.

@@ -1,5 +1,6 @@
 import Cancellation
 import EventLoop
+import SQLPlan
 import SQLRoutines
 import SQLTypes
 import SQLite
@@ -342,8 +343,8 @@ private final class SQLiteLocalRun: LocalRun, StatementResource {
     }
   }
 
-  func create(_ table: String, sql: String, columnCount: Int) {
-    waiting.append { try $0.create(table, sql: sql, columnCount: columnCount) }
+  func create(_ input: BoundInput) {
+    waiting.append { try $0.create(input) }
   }
 
   func enter(_ context: LocalContext) { waiting.append { $0.enter(context) } }

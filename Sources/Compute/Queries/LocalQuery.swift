@@ -65,7 +65,7 @@ struct LocalQuery {
       dryRuns = lookups.map { DryRuns(self, $0, rounds, in: run, columnCount: columnCount, at: snapshot) }
     }
     do throws(AttemptFailure) {
-      for input in inputs { run.create(input.table, sql: input.createSQL, columnCount: input.columnCount) }
+      for input in inputs { run.create(input) }
       try await failingAsync { () throws(SQLError) in try await loadGivenRows(&schedule, into: run) }
       try await fetch(&schedule, at: snapshot, into: run)
       let values = try await failingAsync { () throws(SQLError) in

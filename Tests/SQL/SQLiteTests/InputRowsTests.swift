@@ -48,6 +48,24 @@ struct InputRowsTests {
     }
   }
 
+  @Test("A join on a range reads few rows, in their order", arguments: ["n", "x", "price"])
+  func ranges(column: String) throws {
+    let (database, input) = (try database(), InputRows(columnCount: 5, searchesRanges: true))
+    for number in (1...2000).reversed() {
+      let row: [StoredValue] = [.integer(Int64(number)), .real(Double(number) / 2), .null, .text("\(number).5"), .null]
+      try input.append(RowCodec.encode(number == 98 ? row.map { _ in .null } : row), rowCount: 1)
+    }
+    try database.addInput("a", declaration: "CREATE TABLE a \(Self.columns)", input)
+    let join =
+      "FROM a low CROSS JOIN a high ON high.n = low.n + 3 "
+      + "LEFT JOIN a b ON b.\(column) > low.\(column) AND b.\(column) <= high.\(column)"
+    #expect(
+      try database.query("SELECT count(*), group_concat(b.n) FILTER (WHERE low.n = 97) \(join)")
+        == [[.integer(5983), .text("100,99")]])
+    let step = try database.query("EXPLAIN QUERY PLAN SELECT b.n \(join)").last?.last?.textValue
+    #expect(step?.hasPrefix("SCAN b VIRTUAL TABLE INDEX -") == true)
+  }
+
   @Test("Rows beyond the budget go to a file, and are found there")
   func spills() throws {
     let budget = MemoryBudget(workMemoryBytes: 0)

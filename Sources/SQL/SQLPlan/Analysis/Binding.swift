@@ -113,7 +113,7 @@ extension LocalInput {
     let parameters = tablets.parameters
     var bound = BoundInput(
       table: table, createSQL: createSQL, columnCount: columnCount, source: .fragments([]),
-      narrowing: narrowing.bound(parameters), estimate: estimate, orderSQL: orderSQL)
+      narrowing: narrowing.bound(parameters), estimate: estimate, orderSQL: orderSQL, searchesRanges: searchesRanges)
     switch source {
     case .tablets(let placement, let template):
       guard let places = tablets.places(placement) else { return nil }

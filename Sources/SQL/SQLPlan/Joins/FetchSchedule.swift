@@ -60,6 +60,8 @@ package struct FetchSchedule {
   private var prefixRows: Int?
   private var limit = 0
   private var isPrefixCut = false
+  /// Whether a prefix was too short. The keys of small inputs then filter the next one.
+  private var hasWidened = false
   package private(set) var loadedRows = 0
 
   /// - Parameter takesChances: whether it may ask for rows that it then drops. Not if asking locks them.
@@ -104,7 +106,7 @@ package struct FetchSchedule {
   /// Goes on with more rows of the input that was cut. Returns the inputs whose tables must be emptied.
   package mutating func widen() -> [Int] {
     prefixRows = prefixRows.flatMap { $0 * Self.growth <= KeySet.maximumCount ? $0 * Self.growth : nil }
-    isPrefixCut = false
+    (isPrefixCut, hasWidened) = (false, true)
     let stale = states.indices.filter { states[$0].dependsOnPrefix }
     for input in stale { states[input] = State() }
     return stale
@@ -148,6 +150,7 @@ package struct FetchSchedule {
     let isNarrowed = narrowing.filter != nil || !usable.isEmpty
     if states[input].linksWhenLarge == usable.count { return isNarrowed ? .largeButNarrowed : .large }
     if let (rows, _) = estimate(input) {
+      if hasWidened, prefixRows != nil, rows <= NestedLoops.fewRows { return .few }
       guard isSelective(input, usable) || narrowsOthers(input, rows: rows) else { return .large }
       return rows <= Double(Self.fewRows) && prefixRows != nil ? .few : .many
     }
@@ -225,6 +228,10 @@ package struct FetchSchedule {
       narrowing.filter == nil || states[best.link.source].isSelective || narrowing.estimate != nil,
       narrowing.estimate == nil || best.keys.count <= 100 || Self.share(best) * best.link.access.cost <= 1.5
     else { return usable.map { _ in false } }
+    // A search for most values would sort the table for its prefix.
+    if hasWidened, narrowing.prefix != nil, Self.share(best) >= 0.5, !states[best.link.source].isSelective {
+      return usable.map { _ in false }
+    }
     var searches = best.keys.count
     return [true]
       + usable.dropFirst().map { link, keys in

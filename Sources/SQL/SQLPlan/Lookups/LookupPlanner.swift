@@ -182,7 +182,9 @@ struct LookupPlanner {
     let stopping = rewriter.rules.contains(.fetchFirstRows) ? earlyStops.queries(in: root) : []
     // `FetchSchedule` needs no dry runs to fetch the first rows.
     let hasPrefix = prefixTable != nil && !root.isVolatile(rewriter.rangeTable)
-    let branches = usable.filter(stopping.contains).flatMap { PagedSubquery($0, rewriter, shared: shared)?.branches ?? [] }
+    let branches = usable.filter(stopping.contains).flatMap {
+      PagedSubquery($0, rewriter, shared: shared)?.branches ?? []
+    }
     // Grouping sets read the same relations. One lookup serves them all if they ask for the same rows.
     var readers: [Int: [Query]] = [:]
     for query in queries { for id in Set(query.ownRelations) { readers[id, default: []].append(query) } }
@@ -242,7 +244,9 @@ struct LookupPlanner {
     var chosen: Set<Int> = []
     func isReplaced(_ search: NestedLoops.Search) -> Bool {
       // An end marker hides the LIMIT from `FetchSchedule`.
-      if searches.contains(where: { $0.first?.paging?.boundary?.owner == search.relation && chosen.contains($0.relation) }) {
+      if searches.contains(where: {
+        $0.first?.paging?.boundary?.owner == search.relation && chosen.contains($0.relation)
+      }) {
         return false
       }
       let island = islands.first { $0.tables.contains(search.relation) && chosen.isDisjoint(with: $0.tables) }
@@ -340,7 +344,8 @@ struct LookupPlanner {
         if !targets.contains(value) { targets.append(value) }
         return MergeKey(key, column: targets.firstIndex(of: value) ?? 0)
       }
-      return TableLookup.Page(order: order, keepsTies: paging.keepsTies, isInnerLoop: paging.isInnerLoop, boundary: paging.boundary?.owner)
+      return TableLookup.Page(
+        order: order, keepsTies: paging.keepsTies, isInnerLoop: paging.isInnerLoop, boundary: paging.boundary?.owner)
     }
     let own = ShardQueries(
       rangeTable: shards.rangeTable, image: shards.image, rules: shards.rules, predicates: [id: conditions],

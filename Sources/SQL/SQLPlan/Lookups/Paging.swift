@@ -139,7 +139,8 @@ struct Paging {
       boundaries.prefix(1).map { call("pg_boundary_reached", number($0.owner)) }
       + single.map { call("pg_page_ended", $0) }
     return enclosing(
-      query.with(select), before: isCorrelated ? single.map { call("pg_page_began", $0) } : [], after: ends, &rangeTable)
+      query.with(select), before: isCorrelated ? single.map { call("pg_page_began", $0) } : [], after: ends, &rangeTable
+    )
   }
 
   /// A function of `LookupRounds`.

@@ -52,6 +52,7 @@ struct LocalPlanner {
       inputs.append(input)
       inputs[inputs.count - 1].estimate = QueryEstimates(shards: shards).estimate(
         relation: id, columns: narrowed.columns)
+      inputs[inputs.count - 1].searchesRanges = !parts.isVolatile && !parts.mustStayLocal
       narrowing.inputs.append(narrowed)
     }
     let keys = CatalogKeys(rangeTable, parts.virtuals, shards.predicates, catalogLinks)

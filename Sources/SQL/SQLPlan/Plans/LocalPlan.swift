@@ -25,6 +25,7 @@ package struct LocalInput: Sendable {
   /// Without keys of other inputs.
   var estimate = RowEstimate()
   var orderSQL: String?
+  var searchesRanges = false
 }
 
 /// An input of tier 3 with its fragments.
@@ -45,6 +46,8 @@ package struct BoundInput: Sendable {
   var searches: [EntrySearch] = []
   /// A query for the numbers of its rows, in the order that they must have. nil: any order will do.
   package var orderSQL: String?
+  /// See `InputRows`.
+  package var searchesRanges = false
 
   /// Those that fetch all rows that meet the table's own conditions; nil for a relation of the catalog.
   package var fragments: [Fragment]? { if case .fragments(let all) = source { all } else { nil } }

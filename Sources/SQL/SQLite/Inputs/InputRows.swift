@@ -13,13 +13,19 @@ package final class InputRows {
   private var knownDistinct: [Int: Double] = [:]
   /// Each set of columns by which SQLite may search.
   var indexes: [InputIndex] = []
+  var rangeIndexes: [InputRangeIndex] = []
+  let searchesRanges: Bool
 
-  package init(columnCount: Int) { (self.columnCount, tags) = (columnCount, Array(repeating: 0, count: columnCount)) }
+  /// - Parameter searchesRanges: SQLite then computes the bounds of a range once more, so they must not be volatile.
+  package init(columnCount: Int, searchesRanges: Bool = false) {
+    (self.columnCount, self.searchesRanges) = (columnCount, searchesRanges)
+    tags = Array(repeating: 0, count: columnCount)
+  }
 
   /// No statement may be reading.
   package func removeAll() {
     (count, bytes, offsets, knownDistinct) = (0, SpillBuffer(), SpillBuffer(), [:])
-    for index in indexes { index.forget() }
+    forgetIndexes()
   }
 
   /// No statement may be reading.
@@ -59,7 +65,12 @@ package final class InputRows {
       starts[place] = offsets.start!.assumingMemoryBound(to: Int.self)[Int(row)]
     }
     offsets = sorted
+    forgetIndexes()
+  }
+
+  private func forgetIndexes() {
     for index in indexes { index.forget() }
+    for index in rangeIndexes { index.forget() }
   }
 
   func value(_ row: Int, _ column: Int) -> InputValue {

@@ -26,6 +26,16 @@ struct InputValue {
     }
   }
 
+  var stored: StoredValue {
+    switch tag {
+    case .null: .null
+    case .integer: .integer(Int64(bitPattern: word))
+    case .real: .real(Double(bitPattern: word))
+    case .text: .text(String(decoding: content, as: UTF8.self))
+    case .blob: .blob(Array(content))
+    }
+  }
+
   func setResult(of context: OpaquePointer?) {
     switch tag {
     case .null: sqlite3_result_null(context)

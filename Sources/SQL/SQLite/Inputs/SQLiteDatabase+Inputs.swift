@@ -38,8 +38,9 @@ private struct Table {
 private struct Cursor {
   var base = sqlite3_vtab_cursor()
   let rows: Unmanaged<InputRows>
-  /// nil: it scans all rows.
+  /// If both are nil, it scans all rows.
   var search: (index: Unmanaged<InputIndex>, hash: UInt32)?
+  var range: InputRangeIndex.Search?
   /// nil at the end.
   var row: Int?
 
@@ -47,12 +48,28 @@ private struct Cursor {
     UnsafeMutableRawPointer(pointer!).assumingMemoryBound(to: Cursor.self)
   }
 
+  /// - Parameter number: 1, 2 … for the hash tables, -1, -2 … for the range indexes, and 0 for a scan.
+  mutating func begin(index number: Int, _ values: UnsafeMutablePointer<OpaquePointer?>?) throws(SQLError) {
+    (search, range, row) = (nil, nil, nil)
+    let rows = rows.takeUnretainedValue()
+    if number > 0, let values {
+      let index = rows.indexes[number - 1]
+      for place in index.keys.indices where !index.keys[place].matchesNull {
+        if sqlite3_value_type(values[place]) == SQLITE_NULL { return }
+      }
+      search = try index.hash(values, for: rows).map { (.passUnretained(index), $0) }
+    } else if number < 0, let values {
+      range = try rows.rangeIndexes[-number - 1].search(values, in: rows)
+    }
+    advance(after: nil)
+  }
+
   mutating func advance(after previous: Int?) {
     if let search {
       row = search.index._withUnsafeGuaranteedRef { $0.row(with: search.hash, after: previous) }
     } else {
       let next = previous.map { $0 + 1 } ?? 0
-      row = next < rows._withUnsafeGuaranteedRef(\.count) ? next : nil
+      row = if let range { range.row(from: next) } else { next < rows._withUnsafeGuaranteedRef(\.count) ? next : nil }
     }
   }
 }
@@ -65,6 +82,8 @@ private func allocated<Value, Base>(_ value: Value) -> UnsafeMutablePointer<Base
 
 /// In a larger table, a search misses the processor's cache at each row.
 private let cachedRows = 20_000
+/// A smaller table is scanned for a range.
+private let scannedRows = 1000
 
 /// Offers a search by all columns that equal a known value.
 private func plan(_ request: UnsafeMutablePointer<sqlite3_index_info>, _ rows: InputRows) {
@@ -91,6 +110,29 @@ private func plan(_ request: UnsafeMutablePointer<sqlite3_index_info>, _ rows: I
   request.pointee.estimatedRows = Int64(max(1, found.rounded()))
   // Without a search, a table is read again for each outer row, of which there may be more than SQLite expects.
   request.pointee.estimatedCost = keys.isEmpty ? found + 20 : found * (rows.count > cachedRows ? 8 : 1) + 2
+  if keys.isEmpty, rows.searchesRanges, rows.count > scannedRows { planRange(request, rows) }
+}
+
+/// Offers a search by the bounds of one column. It seems just better than a scan, so that it hardly changes the order of a join.
+private func planRange(_ request: UnsafeMutablePointer<sqlite3_index_info>, _ rows: InputRows) {
+  var key: InputRangeIndex.Key?
+  for place in 0..<Int(request.pointee.nConstraint) {
+    let constraint = request.pointee.aConstraint[place]
+    let isLower = [SQLITE_INDEX_CONSTRAINT_GT, SQLITE_INDEX_CONSTRAINT_GE].contains(Int32(constraint.op))
+    guard constraint.usable != 0, constraint.iColumn >= 0,
+      isLower || [SQLITE_INDEX_CONSTRAINT_LT, SQLITE_INDEX_CONSTRAINT_LE].contains(Int32(constraint.op))
+    else { continue }
+    let isDecimal = String(cString: sqlite3_vtab_collation(request, Int32(place))) == "PG_NUMERIC"
+    var own = InputRangeIndex.Key(column: Int(constraint.iColumn), isDecimal: isDecimal, areLower: key?.areLower ?? [])
+    guard key ?? own == own else { continue }
+    own.areLower.append(isLower)
+    request.pointee.aConstraintUsage[place].argvIndex = Int32(own.areLower.count)
+    key = own
+  }
+  guard let key else { return }
+  if !rows.rangeIndexes.contains(where: { $0.key == key }) { rows.rangeIndexes.append(InputRangeIndex(key)) }
+  request.pointee.idxNum = Int32(-1 - (rows.rangeIndexes.firstIndex { $0.key == key } ?? 0))
+  for _ in key.areLower { request.pointee.estimatedRows -= request.pointee.estimatedRows / 7 }
 }
 
 nonisolated(unsafe) private let module: UnsafeMutablePointer<sqlite3_module> = {
@@ -115,32 +157,18 @@ nonisolated(unsafe) private let module: UnsafeMutablePointer<sqlite3_module> = {
     return SQLITE_OK
   }
   module.xClose = { cursor in
-    Cursor.at(cursor).deallocate()
+    Cursor.at(cursor).deinitialize(count: 1).deallocate()
     return SQLITE_OK
   }
   module.xFilter = { pointer, number, _, _, values in
     let cursor = Cursor.at(pointer)
-    cursor.pointee.search = nil
-    if number > 0, let values {
-      let rows = cursor.pointee.rows.takeUnretainedValue()
-      let index = rows.indexes[Int(number) - 1]
-      if index.keys.indices.contains(where: {
-        !index.keys[$0].matchesNull && sqlite3_value_type(values[$0]) == SQLITE_NULL
-      }) {
-        cursor.pointee.row = nil
-        return SQLITE_OK
+    do throws(SQLError) { try cursor.pointee.begin(index: Int(number), values) } catch {
+      sqlite3_free(cursor.pointee.base.pVtab.pointee.zErrMsg)
+      cursor.pointee.base.pVtab.pointee.zErrMsg = SQLErrorText.encode(error).withCString {
+        withVaList([$0]) { sqlite3_vmprintf("%s", $0) }
       }
-      do throws(SQLError) {
-        cursor.pointee.search = try index.hash(values, for: rows).map { (.passUnretained(index), $0) }
-      } catch {
-        sqlite3_free(cursor.pointee.base.pVtab.pointee.zErrMsg)
-        cursor.pointee.base.pVtab.pointee.zErrMsg = SQLErrorText.encode(error).withCString {
-          withVaList([$0]) { sqlite3_vmprintf("%s", $0) }
-        }
-        return SQLITE_ERROR
-      }
+      return SQLITE_ERROR
     }
-    cursor.pointee.advance(after: nil)
     return SQLITE_OK
   }
   module.xNext = { cursor in
