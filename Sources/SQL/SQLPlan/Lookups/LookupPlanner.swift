@@ -206,7 +206,8 @@ struct LookupPlanner {
       let stopsEarly = stopping.contains(query) && shared.isDisjoint(with: own)
       let plain = loops(.result(isExistence: isExistence, stopsEarly: stopsEarly && !(hasPrefix && query == root)))
       guard stopsEarly, plain?.multiplyingTables.isEmpty == false,
-        var paged = loops(.result(isExistence: isExistence, stopsEarly: true)), paged.pagePartners()
+        var paged = loops(.result(isExistence: isExistence, stopsEarly: true)),
+        paged.pagePartners(isExistence: isExistence)
       else { return plain }
       return paged
     }

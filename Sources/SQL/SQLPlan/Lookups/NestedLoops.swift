@@ -174,27 +174,36 @@ struct NestedLoops {
   }
 
   /// Gives each row a page of its partners in `multiplyingTables`: see `PageBoundary`. False if no table can have such pages.
-  mutating func pagePartners() -> Bool {
-    guard case let tables = multiplyingTables, !tables.isEmpty, !select.isGrouped, !select.hasWindows,
+  mutating func pagePartners(isExistence: Bool) -> Bool {
+    guard case let tables = multiplyingTables, !tables.isEmpty, !select.isGrouped,
+      select.outputs(query).flatMap(\.windows).allSatisfy({ query.orderBy.isEmpty && $0.ignoresLaterRows(by: []) }),
       isStart(order[0]) || searches.contains(where: { $0.relation == order[0] })
         || indexes[order[0]]?.estimates.rows ?? 0 <= Self.fewRows,
       Paging.admits(query, select, rewriter.rangeTable),
       QueryWalker.outerRelations(of: query, rewriter.rangeTable).isEmpty
     else { return false }
     for (place, id) in order.enumerated() where tables.contains(id) {
-      let keys = Array(resultOrder(through: place).prefix { $0.isMergedColumn(of: order[...place]) })
+      // EXISTS takes any rows.
+      let anyRows = Paging(order: [], boundary: .init(owner: order[0], tests: []))
       // A left join must not pad a row whose partners are on a later page.
-      guard let start = keys.firstIndex(where: { $0.expression.relations == [id] }), start > 0,
-        left[id] == nil || ties[id]?.filter(\.isExact).map(\.conjunct) == conjuncts(on: id)
+      guard left[id] == nil || ties[id]?.filter(\.isExact).map(\.conjunct) == conjuncts(on: id),
+        let paging = isExistence && indexes[order[0]] != nil ? anyRows : sortedPartners(at: place),
+        let paged = search(id, without: Set(order[place...]), first: FirstRows(paging, of: id, for: query))
       else { continue }
-      // The first test saves the lookups of the rows behind the boundary.
-      let tests = [keys[..<start].map(\.expression), keys.map(\.expression)]
-      let paging = Paging(order: keys, boundary: .init(owner: order[0], tests: tests))
-      if let paged = search(id, without: Set(order[place...]), first: FirstRows(paging, of: id, for: query)) {
-        searches = searches.filter { $0.relation != id } + [paged]
-      }
+      searches = searches.filter { $0.relation != id } + [paged]
     }
     return multiplyingTables != tables
+  }
+
+  /// nil unless the result is sorted by columns of earlier tables, and then by columns of this one.
+  private func sortedPartners(at place: Int) -> Paging? {
+    let keys = Array(resultOrder(through: place).prefix { $0.isMergedColumn(of: order[...place]) })
+    guard let start = keys.firstIndex(where: { $0.expression.relations == [order[place]] }), start > 0 else {
+      return nil
+    }
+    // The first test saves the lookups of the rows behind the boundary.
+    let tests = [keys[..<start].map(\.expression), keys.map(\.expression)]
+    return Paging(order: keys, boundary: .init(owner: order[0], tests: tests))
   }
 
   /// The first keys of the result's order. That of nested loops ends with the loop at this place.

@@ -128,7 +128,7 @@ struct KeepScanOrder {
 
   /// A column outside of GROUP BY and aggregates comes from the group's first row.
   private func orderingGroups(_ given: Query, _ select: Select) -> Query {
-    let groups = select.groupBy.map { SortKey(expression: $0, isDescending: false, nullsFirst: true) }
+    let groups = select.groupOrder(in: given)
     let (query, keys) = (orderingAggregates(given, select, groups), keys(select, after: groups))
     guard query == given, !keys.isEmpty, shared.isDisjoint(with: query.ownRelations) else { return query }
     let fixed = fixedInGroups(select)

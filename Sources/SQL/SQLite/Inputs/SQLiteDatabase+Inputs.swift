@@ -88,7 +88,8 @@ private let scannedRows = 1000
 /// Offers a search by all columns that equal a known value.
 private func plan(_ request: UnsafeMutablePointer<sqlite3_index_info>, _ rows: InputRows) {
   var (keys, found) = ([InputIndex.Key](), Double(rows.count))
-  for place in 0..<Int(request.pointee.nConstraint) {
+  // SQLite would compute the values of a search even for an empty table, and so read the tables of their subqueries.
+  for place in 0..<Int(request.pointee.nConstraint) where rows.count > 0 {
     let constraint = request.pointee.aConstraint[place]
     guard constraint.usable != 0, constraint.iColumn >= 0,
       [SQLITE_INDEX_CONSTRAINT_EQ, SQLITE_INDEX_CONSTRAINT_IS].contains(Int32(constraint.op))

@@ -58,3 +58,17 @@ SELECT p.id, karma FROM post p LEFT JOIN author a ON a.id = p.author WHERE 92233
 --> 1 | 7
 COMMIT;
 --> OK
+SELECT * FROM early GROUP BY title LIMIT 3;
+--> [id int | author int | title text]
+--> 0 | 0 | T1000
+--> 4 | 28 | t1001
+--> 8 | 56 | t1002
+SELECT * FROM post GROUP BY title ORDER BY title DESC LIMIT 2;
+--> [id int | author int | title text]
+--> 1599 | 1593 | T1399
+--> 1595 | 1565 | t1398
+SELECT DISTINCT karma FROM post p LEFT JOIN author a ON a.id = p.author ORDER BY p.id LIMIT 3;
+--> [karma int]
+--> 0
+--> 7
+--> 14

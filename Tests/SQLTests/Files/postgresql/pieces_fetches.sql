@@ -100,3 +100,53 @@ SELECT coalesce(topic, (SELECT sum(karma) FROM post p JOIN author a ON a.id = p.
 SELECT count(*) FROM post p JOIN author a ON a.id = p.author WHERE 1 < 2;
 --> [count int8]
 --> 1499
+SELECT short('SELECT p.id FROM post p JOIN author a ON karma = topic + 1 WHERE p.id = -1');
+--> [short text]
+--> ""
+SELECT short('SELECT id FROM post WHERE id = -1 AND topic > (SELECT avg(karma) FROM post p JOIN author a ON a.id = p.author)');
+--> [short text]
+--> ""
+SELECT count(*) FROM post p JOIN author a ON karma = topic + 1 WHERE p.id = 9;
+--> [count int8]
+--> 38
+-- The branches of a union have pages of different lengths.
+CREATE VIEW uneven AS SELECT topic AS n, author FROM post UNION ALL SELECT id, karma FROM author UNION ALL SELECT 900, 1;
+--> CREATE VIEW
+SELECT short('SELECT n, sum(author) OVER (ORDER BY n) FROM uneven ORDER BY n LIMIT 4');
+--> [short text]
+--> (0,21)(0,21)(1,106)(1,106)
+SELECT short('SELECT m.id, row_number() OVER (ORDER BY m.id) FROM mixed m JOIN author a ON a.id = m.author ORDER BY 1 LIMIT 3');
+--> [short text]
+--> (1,1)(1,2)(2,3)
+SELECT n, count(*) FROM uneven GROUP BY n HAVING n % 15 = 0 ORDER BY n LIMIT 3;
+--> [n int4 | count int8]
+--> 0 | 2
+--> 15 | 4
+--> 30 | 4
+-- A table in the middle of a join multiplies the rows.
+SELECT short('SELECT 1 FROM author a JOIN post p ON kind = a.karma JOIN author b ON b.id = p.author WHERE a.id = 1 LIMIT 2');
+--> [short text]
+--> (1)(1)
+SELECT short('SELECT a.id, p.id FROM post a JOIN post p USING (kind) JOIN author b ON b.id = p.author ORDER BY 1, 2 LIMIT 2');
+--> [short text]
+--> (1,1)(1,3)
+SELECT a.id, p.id FROM author a LEFT JOIN post p ON kind = a.karma LEFT JOIN author b ON b.id = p.author
+  WHERE coalesce(b.karma, 1) = 1 ORDER BY 1, 2 LIMIT 3;
+--> [id int4 | id int4]
+--> 1 | 23
+--> 1 | 63
+--> 1 | 103
+SELECT short('SELECT EXISTS (SELECT FROM post a JOIN post p USING (kind) JOIN author b ON b.id = p.author)');
+--> [short text]
+--> (t)
+-- FULL JOIN.
+SELECT short('SELECT 1 FROM post p FULL JOIN author a ON a.id = p.author LIMIT 2');
+--> [short text]
+--> (1)(1)
+SELECT a.id FROM post p FULL JOIN author a ON a.id = p.author WHERE p.id IS NULL LIMIT 2;
+--> [id int4]
+--> 1500
+-- A range for each row.
+SELECT count(*), sum(a.id) FROM post p LEFT JOIN author a ON a.id > p.id * 2 AND a.id <= p.id * 2 + kind;
+--> [count int8 | sum int8]
+--> 1500 | 281625
