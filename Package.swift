@@ -457,9 +457,9 @@ let package = Package(
           "MySQLDefinitions",
           [
             "ClientConnections", "Definitions", "EventLoop", "Execution", "LocalSQL", "Metadata", "MySQLParser",
-            "MySQLSessions", "MySQLValues", "MySQLWire", "Planning", "PreparedStatements", "ProtocolOperations",
+            "MySQLSessions", "MySQLValues", "MySQLWire", "Planning", "PreparedStatements",
             "RowStreams", "SQLParser", "SQLPlan", "SQLTree", "SQLTypes", "SessionCore", "SessionModel", "SystemCatalog",
-            "TableLocking", "TabletSQL",
+            "SystemViews", "TableLocking", "TabletSQL",
           ], unoptimized),
         target(
           "ComputeNode",

@@ -18,6 +18,8 @@ package protocol ClientSession: SessionClient {
 extension ClientSession {
   package var peerAddress: String { connection.peerAddress }
 
+  package var isEncrypted: Bool { connection.isEncrypted }
+
   package var host: String { peerAddress.hostOfAddress }
 
   package func stop(ends: Bool) { if ends { terminate(ClientListener.terminatedByCommand) } else { cancelStatement() } }

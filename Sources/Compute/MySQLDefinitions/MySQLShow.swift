@@ -6,12 +6,12 @@ import MySQLParser
 import MySQLSessions
 import MySQLValues
 import MySQLWire
-import ProtocolOperations
 import SQLParser
 import SQLPlan
 import SQLTree
 import SQLTypes
 import SystemCatalog
+import SystemViews
 
 /// SHOW and DESCRIBE. Most are queries of `information_schema`.
 @LoopActor
@@ -53,7 +53,7 @@ struct MySQLShow {
       "master status", "plugins":
       try await backend.send(["Name"], [])
     case "variables": try await list(backend.variables.shown(isGlobal: show.isGlobal))
-    case "status": try await list(status())
+    case "status": try await list(MySQLTables(session).status(isGlobal: show.isGlobal))
     case "warnings", "errors", "count warnings", "count errors": try await warnings()
     case "processlist": try await processes()
     case "create table", "create view", "create sequence": try await definition()
@@ -149,16 +149,7 @@ struct MySQLShow {
   }
 
   private func processes() async throws(SQLError) {
-    let rows = await session.host.activity.allSessions(for: session).filter { session.sees($0.user) }.map {
-      other -> [StoredValue] in
-      let isActive = other.state == "active"
-      return [
-        .integer(Int64(other.pid)), .text(other.user), .text(other.client),
-        other.schema.isEmpty ? .null : .text(other.schema), .text(isActive ? "Query" : "Sleep"),
-        .integer((session.services.clock() - other.stateChange) / 1_000_000), .text(other.state),
-        isActive ? .text(other.query) : .null,
-      ]
-    }
+    let rows = await MySQLTables(session).processes()
     try await backend.send(["Id", "User", "Host", "db", "Command", "Time", "State", "Info"], rows)
   }
 

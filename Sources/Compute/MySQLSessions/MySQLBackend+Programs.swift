@@ -12,6 +12,10 @@ import SessionModel
 
 // CALL and events. The interpreter runs the program on a thread, and hands each of its statements back to the session.
 extension MySQLBackend: ProgramHost {
+  package var sessionStatus: [String: UInt64] { counters.byName }
+
+  package func systemVariables(isGlobal: Bool) -> [[String]] { variables.shown(isGlobal: isGlobal) }
+
   /// - Parameter receivers: see `MySQLParser.receivers`.
   func runProgram(_ text: String, _ arguments: [MySQLValue], receivers: [String?]) async throws(SQLError) {
     let mode = variables.mode

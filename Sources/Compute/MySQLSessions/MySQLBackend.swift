@@ -37,7 +37,7 @@ package final class MySQLBackend {
   /// Of the running statement.
   package var completion = Completion()
   var kind = StatementKind.unknown
-  package internal(set) var counters = StatusCounters()
+  var counters = StatusCounters()
   /// For SHOW WARNINGS.
   package var warnings: [(level: String, error: MySQLError)] = []
   /// Texts of PREPARE, with the numbers of their parameters.
@@ -89,7 +89,7 @@ package final class MySQLBackend {
     try applyVariables()
   }
 
-  package var uptimeSeconds: UInt64 { (Loop.now - logins.startedAt) / 1_000_000_000 }
+  var uptimeSeconds: UInt64 { session.host.activity.uptimeSeconds }
 
   func cancel() { session.cancel() }
 

@@ -12,7 +12,6 @@ final class MySQLLogins {
   let makeDefinitions: @LoopActor () -> any MySQLDefinitionRunner
   /// The port in use.
   var port = 0
-  let startedAt = Loop.now
   /// The cache of `caching_sha2_password`, by role. An entry holds as long as the role has that verifier.
   var passwords: [ExactText: (verifier: String, entry: [UInt8])] = [:]
   /// Made for the first client that needs it, away from the loop.

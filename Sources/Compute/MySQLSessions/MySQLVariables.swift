@@ -58,7 +58,10 @@ package struct MySQLVariables: Sendable {
   mutating func set(_ written: Substring, to given: MySQLValue?, _ context: ConversionContext) throws(SQLError) {
     let name = Self.canonical(written)
     guard let standard = Self.defaults[name] else { throw SQLError(mysql: 1193, "Unknown system variable '\(name)'") }
-    if Self.restatable.contains(name), (given ?? standard).text().lowercased() == standard.text() { return }
+    if Self.restatable[name] != nil {
+      let wanted = (given ?? standard).text().lowercased()
+      if wanted == standard.text() || wanted == shown(name).lowercased() { return }
+    }
     guard Self.fixed[name] == nil else { throw SQLError(mysql: 1238, "Variable '\(name)' is a read only variable") }
     var value = given ?? standard
     let text = value.text()
@@ -133,23 +136,55 @@ package struct MySQLVariables: Sendable {
   ]
 
   /// The fixed variables that MySQL's sessions can set. Here they accept only the value that they have.
-  private static let restatable: Set<String> = [
-    "auto_increment_increment", "auto_increment_offset", "character_set_server", "collation_server",
-    "div_precision_increment",
-  ]
+  private static let restatable = table(
+    """
+    auto_increment_increment=1 auto_increment_offset=1 character_set_filesystem=binary character_set_server=utf8mb4
+    check_constraint_checks=ON collation_server=utf8mb4_general_ci completion_type=NO_CHAIN default_regex_flags=
+    default_week_format=0 div_precision_increment=4 explicit_defaults_for_timestamp=ON idle_readonly_transaction_timeout=0
+    idle_transaction_timeout=0 idle_write_transaction_timeout=0 innodb_snapshot_isolation=OFF lc_time_names=en_US
+    log_queries_not_using_indexes=OFF old=OFF old_passwords=OFF profiling=OFF slow_query_log=OFF sql_if_exists=OFF
+    standard_compliant_cte=ON
+    """)
+
+  /// They tune parts of MariaDB that Kunlog does not have.
+  private static let tuning = """
+    aria_repair_threads=1 aria_sort_buffer_size=268434432 aria_stats_method=nulls_unequal binlog_annotate_row_events=ON
+    binlog_direct_non_transactional_updates=OFF binlog_row_image=FULL bulk_insert_buffer_size=8388608
+    deadlock_search_depth_long=15 deadlock_search_depth_short=4 deadlock_timeout_long=50000000
+    deadlock_timeout_short=10000 eq_range_index_dive_limit=200 expensive_subquery_limit=100 histogram_size=254
+    histogram_type=DOUBLE_PREC_HB innodb_table_locks=ON in_predicate_conversion_threshold=1000 join_buffer_size=262144
+    join_buffer_space_limit=2097152 join_cache_level=2 log_slow_rate_limit=1 log_slow_verbosity= log_warnings=2
+    low_priority_updates=OFF max_heap_table_size=16777216 max_length_for_sort_data=1024 max_rowid_filter_size=131072
+    max_seeks_for_key=4294967295 max_sort_length=1024 max_tmp_tables=32 min_examined_row_limit=0 mrr_buffer_size=262144
+    myisam_repair_threads=1 myisam_sort_buffer_size=134216704 myisam_stats_method=NULLS_UNEQUAL net_retry_count=10
+    optimizer_extra_pruning_depth=8 optimizer_join_limit_pref_ratio=0 optimizer_max_sel_args=16000
+    optimizer_max_sel_arg_weight=32000 optimizer_prune_level=2 optimizer_search_depth=62
+    optimizer_selectivity_sampling_limit=100 optimizer_use_condition_selectivity=4 preload_buffer_size=32768
+    profiling_history_size=15 progress_report_time=5 query_alloc_block_size=32768 query_cache_strip_comments=OFF
+    query_cache_wlock_invalidate=OFF query_prealloc_size=32768 range_alloc_block_size=4096 read_buffer_size=131072
+    read_rnd_buffer_size=262144 rowid_merge_buff_size=8388608 sort_buffer_size=2097152 sql_buffer_result=OFF
+    sql_log_off=OFF tmp_memory_table_size=16777216 tmp_table_size=16777216 transaction_alloc_block_size=8192
+    transaction_prealloc_size=4096 use_stat_tables=PREFERABLY_FOR_QUERIES
+    """
 
   private static let fixed = table(
     """
-    auto_increment_increment=1 auto_increment_offset=1 character_set_database=utf8mb4 character_set_server=utf8mb4
-    character_set_system=utf8mb3 collation_database=utf8mb4_general_ci collation_server=utf8mb4_general_ci
-    div_precision_increment=4 error_count=0 explicit_defaults_for_timestamp=ON ft_min_word_len=3 have_query_cache=NO have_ssl=YES
+    character_set_database=utf8mb4 character_set_system=utf8mb3 collation_database=utf8mb4_general_ci
+    error_count=0 ft_min_word_len=3 have_query_cache=NO have_ssl=YES
     hostname=kunlog in_transaction=0 init_connect= license= local_infile=ON log_bin=OFF lower_case_file_system=OFF
     lower_case_table_names=0 max_allowed_packet=\(PacketStream.maximumMessageBytes) max_connections=0 max_prepared_stmt_count=\(MySQLBackend.maximumPrepared)
     net_buffer_length=16384 performance_schema=OFF port=0 protocol_version=10 query_cache_size=0 read_only=OFF server_id=1 socket=
     system_time_zone=UTC version=\(Greeting.version) version_comment=Kunlog version_compile_os=Linux warning_count=0
     have_profiling=NO innodb_stats_persistent=ON
     long_query_time=10 max_error_count=\(ValueWarnings.maximumKept) binlog_format=ROW innodb_autoinc_lock_mode=2 innodb_page_size=16384 innodb_ft_min_token_size=3 innodb_file_per_table=ON
-    """)
+    general_log=OFF have_dynamic_loading=NO have_geometry=NO have_openssl=YES have_rtree_keys=NO have_symlink=NO
+    innodb_buffer_pool_size=0 innodb_deadlock_detect=ON innodb_default_row_format=dynamic innodb_doublewrite=OFF
+    innodb_flush_log_at_trx_commit=1 innodb_force_primary_key=OFF innodb_force_recovery=0 innodb_read_only=OFF
+    innodb_stats_auto_recalc=ON innodb_stats_on_metadata=OFF key_buffer_size=0 log_slave_updates=OFF max_user_connections=0
+    query_cache_limit=0 skip_grant_tables=OFF skip_name_resolve=ON skip_networking=OFF sync_binlog=0 table_definition_cache=0
+    table_open_cache=0 thread_cache_size=0 userstat=OFF
+    """
+  ).merging(restatable) { first, _ in first }
 
   /// docs/reference/mysql.md says which of them have an effect. Clients set the others as a matter of course.
   private static let defaults = table(
@@ -163,6 +198,7 @@ package struct MySQLVariables: Sendable {
     sql_log_bin=ON sql_notes=ON sql_quote_show_create=ON sql_select_limit=9223372036854775807 sql_warnings=OFF time_zone=SYSTEM
     sql_mode=STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE,ERROR_FOR_DIVISION_BY_ZERO,NO_ENGINE_SUBSTITUTION
     tx_isolation=REPEATABLE-READ tx_read_only=OFF unique_checks=ON wait_timeout=28800 kunlog_as_of= kunlog_max_staleness=
+    \(tuning)
     """
   ).merging(fixed) { first, _ in first }
 

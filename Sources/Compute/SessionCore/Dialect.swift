@@ -58,6 +58,10 @@ package protocol ProgramHost: AnyObject {
   /// `@name`, `@@name` or `name()`; nil if there is no such thing.
   func variable(_ name: String) -> MySQLValue?
   func setVariable(_ name: String, to value: MySQLValue)
+  /// The rows of SHOW VARIABLES.
+  func systemVariables(isGlobal: Bool) -> [[String]]
+  /// The session's own counters, by the names of SHOW STATUS.
+  var sessionStatus: [String: UInt64] { get }
   /// An OUT parameter for the client of a prepared CALL.
   func returnParameter(_ name: String, _ value: MySQLValue, as type: MySQLType?)
   /// - Parameter collect: takes the result of a query whose rows are not for the client.

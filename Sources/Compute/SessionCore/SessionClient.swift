@@ -15,6 +15,9 @@ package protocol SessionClient: AnyObject {
   /// The client's address as `host:port`, for `pg_stat_activity` and messages.
   var peerAddress: String { get }
 
+  /// Whether the connection uses TLS.
+  var isEncrypted: Bool { get }
+
   /// Sends a NOTICE or WARNING.
   func report(_ notice: SQLNotice)
 
@@ -51,6 +54,7 @@ extension SessionClient {
   package func preparedStatement(named name: String) -> (any ParsedStatement)? { nil }
   package var preparedStatementNames: [String] { [] }
   package var cancelKey: Int32? { nil }
+  package var isEncrypted: Bool { false }
   package func stop(ends: Bool) {}
   package func terminate(_ error: SQLError) {}
   package func notify(_ channel: String, payload: String, from processID: Int32) {}

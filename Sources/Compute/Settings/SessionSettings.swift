@@ -178,12 +178,9 @@ package struct SessionSettings {
     return true
   }
 
-  private static let standards = Dictionary(
-    uniqueKeysWithValues: SettingTable.definitions.map { (ExactText($0.key), $0.value.standard) })
-
-  /// All values by lower-case name, for `pg_settings` and `current_setting`.
+  /// The values by lower-case name, for `pg_settings` and `current_setting`; of unused settings, only those that are set.
   package var all: [ExactText: String] {
-    var result = Self.standards
+    var result = SettingTable.usedDefaults
     result.merge(defaults) { _, new in new }
     result.merge(values) { _, new in new }
     result.merge(local) { _, new in new }

@@ -15,7 +15,7 @@ extension SettingDefinition {
     case .integer(let minimum, let maximum, let unit):
       columns = columns.mapValues { Self.scaled($0, unit).map(String.init) ?? $0 }
       columns["vartype"] = "integer"
-      columns["unit"] = Self.factors(unit).last?.name
+      columns["unit"] = unit == .none ? nil : unit.rawValue
       columns["min_val"] = String(minimum)
       columns["max_val"] = String(maximum)
     default: break

@@ -3,15 +3,21 @@ import SessionModel
 
 /// A session setting ("configuration parameter") and the values that it accepts.
 package struct SettingDefinition: Sendable {
-  enum Unit: Sendable { case none, milliseconds, kilobytes, blocks, megabytes }
+  /// As `pg_settings` names it.
+  enum Unit: String, Sendable {
+    case none = ""
+    case milliseconds = "ms"
+    case seconds = "s"
+    case kilobytes = "kB"
+    case blocks = "8kB"
+    case megabytes = "MB"
+  }
   enum Kind: Sendable {
     case boolean
     case integer(minimum: Int64, maximum: Int64, unit: Unit)
     case real(minimum: Double, maximum: Double)
     case choice([String])
     case text
-    /// Accepts only these values, in lower case, which all mean the default.
-    case fixed([String])
     case clientEncoding
     /// An output style and an input order; either can be omitted.
     case dateStyle
@@ -28,6 +34,7 @@ package struct SettingDefinition: Sendable {
   /// Can be shown but not set.
   package var isReadOnly = false
   package var isForSuperusers = false
+  var acceptsOnlyDefault = false
   package var summary = ""
 
   /// The value as it is stored and shown.
@@ -38,6 +45,16 @@ package struct SettingDefinition: Sendable {
   func normalized(_ value: String, present: String? = nil, context: @autoclosure () -> ConversionContext = .standard)
     throws(SQLError) -> String
   {
+    let result = try parsed(value, present: present, context: context)
+    guard !acceptsOnlyDefault || result == standard else {
+      throw SQLError(
+        .featureNotSupported, "value \"\(value)\" of parameter \"\(name)\" is not supported",
+        hint: "This version supports \"\(standard)\" only.")
+    }
+    return result
+  }
+
+  private func parsed(_ value: String, present: String?, context: () -> ConversionContext) throws(SQLError) -> String {
     switch kind {
     case .boolean:
       guard let flag = Self.boolean(value) else {
@@ -55,7 +72,8 @@ package struct SettingDefinition: Sendable {
       }
       return value
     case .choice(let choices):
-      guard let choice = choices.first(where: { $0.lowercased() == value.lowercased() }) else {
+      let word = Self.boolean(value).map { $0 ? "on" : "off" } ?? value.lowercased()
+      guard let choice = choices.first(where: { $0.lowercased() == word }) else {
         throw invalid(value, hint: "Available values: \(choices.joined(separator: ", ")).")
       }
       return choice
@@ -78,14 +96,6 @@ package struct SettingDefinition: Sendable {
         throw invalid(value, hint: "Zones are known by their full names, such as Europe/Berlin.")
       }
       return zone.name
-    case .fixed(let supported):
-      let words = value.lowercased().filter { $0 != " " }
-      guard supported.contains(words) else {
-        throw SQLError(
-          .featureNotSupported, "value \"\(value)\" of parameter \"\(name)\" is not supported",
-          hint: "This version supports \"\(standard)\" only.")
-      }
-      return standard
     }
   }
 
@@ -154,13 +164,15 @@ package struct SettingDefinition: Sendable {
     ("TB", 1 << 30), ("GB", 1 << 20), ("MB", 1 << 10), ("kB", 1),
   ]
 
-  static func factors(_ unit: Unit) -> [(name: String, factor: Int64)] {
+  /// The units that a value may have, and the factor of the setting's own unit.
+  private static func factors(_ unit: Unit) -> (all: [(name: String, factor: Int64)], own: Int64) {
     switch unit {
-    case .none: []
-    case .milliseconds: milliseconds
-    case .kilobytes: kilobytes
-    case .blocks: [("GB", 1 << 17), ("MB", 1 << 7), ("8kB", 1)]
-    case .megabytes: [("TB", 1 << 20), ("GB", 1 << 10), ("MB", 1)]
+    case .none: ([], 1)
+    case .milliseconds: (milliseconds, 1)
+    case .seconds: (milliseconds, 1000)
+    case .kilobytes: (kilobytes, 1)
+    case .blocks: (kilobytes, 8)
+    case .megabytes: (kilobytes, 1024)
     }
   }
 
@@ -171,14 +183,16 @@ package struct SettingDefinition: Sendable {
     let suffix = text.dropFirst(digits.count).filter { $0 != " " }
     guard let number = Double(digits), abs(number) < 1e15 else { return nil }
     if suffix.isEmpty { return Int64(number.rounded()) }
-    guard let factor = factors(unit).first(where: { $0.name == suffix })?.factor else { return nil }
-    let product = number * Double(factor)
+    let (all, own) = factors(unit)
+    guard let factor = all.first(where: { $0.name == suffix })?.factor else { return nil }
+    let product = number * Double(factor) / Double(own)
     return abs(product) < 1e15 ? Int64(product.rounded()) : nil
   }
 
   /// Prints a number in the largest unit that divides it, as SHOW does.
   static func shown(_ number: Int64, _ unit: Unit) -> String {
-    guard number > 0, let best = factors(unit).first(where: { number % $0.factor == 0 }) else { return String(number) }
-    return "\(number / best.factor)\(best.name)"
+    let (all, own) = factors(unit)
+    guard number > 0, let best = all.first(where: { number * own % $0.factor == 0 }) else { return String(number) }
+    return "\(number * own / best.factor)\(best.name)"
   }
 }

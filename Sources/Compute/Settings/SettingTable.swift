@@ -1,11 +1,12 @@
 import SQLPlan
+import SQLTypes
 
 /// All session settings: those that affect Kunlog, and those of PostgreSQL that drivers and dumps set but that have no
 /// effect here.
 package enum SettingTable {
   /// By lower-case name.
   package static let definitions: [String: SettingDefinition] = Dictionary(
-    all.map { ($0.name.lowercased(), $0) }, uniquingKeysWith: { first, _ in first })
+    (used + UnusedSettings.all).map { ($0.name.lowercased(), $0) }, uniquingKeysWith: { first, _ in first })
 
   /// The names in the order of SHOW ALL.
   package static let names: [String] = definitions.keys.sorted()
@@ -16,7 +17,15 @@ package enum SettingTable {
   /// The PostgreSQL release whose behaviour Kunlog follows. Drivers parse it.
   package static let serverVersion = "15.8"
 
-  private static let all: [SettingDefinition] = reported + effective + search + rules + accepted + shown
+  /// The defaults by lower-case name. Each SET copies those of the used settings, so the others are kept apart.
+  static let usedDefaults = defaults(used)
+  package static let unusedDefaults = defaults(UnusedSettings.all)
+
+  private static func defaults(_ settings: [SettingDefinition]) -> [ExactText: String] {
+    Dictionary(uniqueKeysWithValues: settings.map { (ExactText($0.name.lowercased()), $0.standard) })
+  }
+
+  private static let used: [SettingDefinition] = reported + effective + search + rules + accepted + shown
 
   private static let search = SearchSettings.defaults.enumerated().map {
     SettingDefinition(
@@ -105,56 +114,16 @@ package enum SettingTable {
   ]
 
   /// Shown as PostgreSQL has them. docs/reference/settings.md says which of them have an effect.
-  private static let accepted: [SettingDefinition] =
-    booleans.map { SettingDefinition(name: $0.0, kind: .boolean, standard: $0.1) } + [
-      SettingDefinition(name: "bytea_output", kind: .choice(["hex", "escape"]), standard: "hex"),
-      SettingDefinition(name: "backslash_quote", kind: .text, standard: "safe_encoding"),
-      SettingDefinition(name: "constraint_exclusion", kind: .text, standard: "partition"),
-      SettingDefinition(name: "cpu_index_tuple_cost", kind: .real(minimum: 0, maximum: 1e300), standard: "0.005"),
-      SettingDefinition(name: "cpu_operator_cost", kind: .real(minimum: 0, maximum: 1e300), standard: "0.0025"),
-      SettingDefinition(name: "cpu_tuple_cost", kind: .real(minimum: 0, maximum: 1e300), standard: "0.01"),
-      SettingDefinition(name: "default_table_access_method", kind: .text, standard: "heap"),
-      SettingDefinition(name: "default_tablespace", kind: .text, standard: ""),
-
-      SettingDefinition(
-        name: "extra_float_digits", kind: .integer(minimum: -15, maximum: 3, unit: .none), standard: "1"),
-      SettingDefinition(name: "lc_messages", kind: .text, standard: "C"),
-      SettingDefinition(name: "lc_monetary", kind: .text, standard: "C"),
-      SettingDefinition(name: "lc_numeric", kind: .text, standard: "C"),
-      SettingDefinition(name: "lc_time", kind: .text, standard: "C"),
-      SettingDefinition(
-        name: "maintenance_work_mem", kind: .integer(minimum: 1024, maximum: 1 << 31, unit: .kilobytes),
-        standard: "64MB"),
-      SettingDefinition(
-        name: "max_stack_depth", kind: .integer(minimum: 100, maximum: 1 << 31, unit: .kilobytes), standard: "2MB"),
-      SettingDefinition(
-        name: "max_parallel_workers_per_gather", kind: .integer(minimum: 0, maximum: 1024, unit: .none), standard: "0"),
-      SettingDefinition(name: "jit_above_cost", kind: .real(minimum: -1, maximum: 1e300), standard: "100000"),
-      SettingDefinition(name: "parallel_setup_cost", kind: .real(minimum: -1, maximum: 1e300), standard: "1000"),
-      SettingDefinition(name: "parallel_tuple_cost", kind: .real(minimum: -1, maximum: 1e300), standard: "0.1"),
-      SettingDefinition(name: "min_parallel_table_scan_size", kind: .text, standard: "8MB"),
-      SettingDefinition(name: "plan_cache_mode", kind: .text, standard: "auto"),
-      SettingDefinition(name: "random_page_cost", kind: .real(minimum: 0, maximum: 1e300), standard: "4"),
-      SettingDefinition(name: "seq_page_cost", kind: .real(minimum: 0, maximum: 1e300), standard: "1"),
-      SettingDefinition(
-        name: "session_replication_role", kind: .choice(["origin", "replica", "local"]), standard: "origin"),
-      SettingDefinition(name: "synchronous_commit", kind: .text, standard: "on"),
-      SettingDefinition(name: "timezone_abbreviations", kind: .text, standard: "Default"),
-      SettingDefinition(name: "transaction_deferrable", kind: .boolean, standard: "off"),
-      SettingDefinition(name: "default_transaction_deferrable", kind: .boolean, standard: "off"),
-      SettingDefinition(name: "xmlbinary", kind: .text, standard: "base64"),
-      SettingDefinition(name: "xmloption", kind: .text, standard: "content"),
-    ]
-
-  private static let booleans: [(String, String)] = [
-    ("check_function_bodies", "on"), ("default_with_oids", "off"), ("enable_bitmapscan", "on"),
-    ("enable_hashagg", "on"), ("enable_hashjoin", "on"), ("enable_indexonlyscan", "on"), ("enable_indexscan", "on"),
-    ("enable_material", "on"), ("enable_mergejoin", "on"), ("enable_nestloop", "on"), ("enable_seqscan", "on"),
-    ("enable_sort", "on"), ("enable_memoize", "on"), ("enable_incremental_sort", "on"),
-    ("parallel_leader_participation", "on"), ("escape_string_warning", "on"), ("geqo", "on"), ("jit", "off"),
-    ("log_statement_stats", "off"),
-    ("lo_compat_privileges", "off"), ("quote_all_identifiers", "off"), ("row_security", "on"),
-    ("synchronize_seqscans", "on"), ("track_activities", "on"), ("transform_null_equals", "off"),
+  private static let accepted = [
+    SettingDefinition(name: "bytea_output", kind: .choice(["hex", "escape"]), standard: "hex"),
+    SettingDefinition(name: "check_function_bodies", kind: .boolean, standard: "on"),
+    SettingDefinition(name: "extra_float_digits", kind: .integer(minimum: -15, maximum: 3, unit: .none), standard: "1"),
+    SettingDefinition(name: "row_security", kind: .boolean, standard: "on"),
+    SettingDefinition(
+      name: "session_replication_role", kind: .choice(["origin", "replica", "local"]), standard: "origin"),
+    SettingDefinition(name: "synchronous_commit", kind: .text, standard: "on"),
+    SettingDefinition(name: "transaction_deferrable", kind: .boolean, standard: "off"),
+    SettingDefinition(name: "default_transaction_deferrable", kind: .boolean, standard: "off"),
   ]
 
   private static let shown = [
@@ -166,7 +135,6 @@ package enum SettingTable {
     SettingDefinition(name: "max_connections", kind: count, standard: "1000", isReadOnly: true),
     SettingDefinition(name: "max_identifier_length", kind: count, standard: "63", isReadOnly: true),
     SettingDefinition(name: "max_index_keys", kind: count, standard: "32", isReadOnly: true),
-    SettingDefinition(name: "password_encryption", kind: .text, standard: "scram-sha-256", isReadOnly: true),
     SettingDefinition(name: "port", kind: count, standard: "5432", isReadOnly: true),
     SettingDefinition(name: "server_version_num", kind: count, standard: "150008", isReadOnly: true),
     SettingDefinition(

@@ -7,7 +7,7 @@ import SQLPlan
 import SQLTypes
 import Settings
 
-/// `pg_stat_activity`, `pg_stat_statements`, `pg_stat_database` and `pg_stat_user_tables`, over all compute nodes; `pg_stats`.
+/// The statistics views, over all compute nodes. What Kunlog does not count is NULL: a 0 would make an index look unused.
 @LoopActor
 struct ActivityTables {
   private typealias Row = [String: StoredValue]
@@ -23,12 +23,45 @@ struct ActivityTables {
     case "pg_stat_user_tables", "pg_stat_all_tables": rows = await tables()
     case "pg_stats": rows = columns()
     case "pg_stat_database": rows = await databases()
+    case "pg_stat_ssl", "pg_stat_gssapi": rows = await connections()
+    case "pg_statio_user_tables", "pg_statio_all_tables", "pg_stat_xact_user_tables", "pg_stat_xact_all_tables":
+      rows = session.image.tables.keys.sorted().compactMap { naming($0) }
+    case "pg_stat_user_indexes", "pg_stat_all_indexes", "pg_statio_user_indexes", "pg_statio_all_indexes":
+      rows = indexes()
+    case "pg_statio_user_sequences", "pg_statio_all_sequences":
+      rows = session.image.sequences.keys.sorted().compactMap { naming($0) }
+    case "pg_stat_replication_slots": rows = session.image.streams.sortedSlots.map { ["slot_name": .text($0.name)] }
+    case "pg_stat_wal": rows = [[:]]
     default: return nil
     }
     return rows.map { row in relation.columns.map { row[$0.name] ?? .null } }
   }
 
   private func oid(_ id: ObjectID?) -> StoredValue { id.map { .integer(Int64($0.rawValue)) } ?? .null }
+
+  /// nil for a relation of another database.
+  private func naming(_ id: ObjectID) -> Row? {
+    let image = session.image
+    guard let relation = image.relation(id), let schema = image.schemas[relation.schemaID] else { return nil }
+    return ["relid": oid(id), "schemaname": .text(schema.name), "relname": .text(relation.name)]
+  }
+
+  private func indexes() -> [Row] {
+    let image = session.image
+    let stored = image.indexes.values.filter { image.tables[$0.tableID]?.partitioning == nil }
+    return stored.sorted { $0.id < $1.id }.compactMap { index in
+      naming(index.tableID)?.merging(["indexrelid": oid(index.id), "indexrelname": .text(index.name)]) { $1 }
+    }
+  }
+
+  private func connections() async -> [Row] {
+    await session.host.activity.allSessions(for: session).filter { $0.pid != 0 && session.sees($0.user) }.map {
+      [
+        "pid": .integer(Int64($0.pid)), "ssl": $0.hasIsEncrypted ? .boolean($0.isEncrypted) : .null,
+        "gss_authenticated": .boolean(false), "encrypted": .boolean(false),
+      ]
+    }
+  }
 
   private func sessions() async -> [Row] {
     let nodes = await session.host.activity.all(for: session).map(\.activity)

@@ -24,6 +24,8 @@ package final class SessionContext {
   package var version = "PostgreSQL 15.0 (Kunlog)"
   /// The session's other settings, for `current_setting`, by lower-case name.
   package var settings: [ExactText: String] = [:]
+  /// The defaults of the settings that `settings` has only if they are set.
+  package var unusedSettings: [ExactText: String] = [:]
   /// Called when `set_config` changes a setting, with name, value, and whether it is for the transaction only.
   package var onSetConfig: ((String, String, Bool) throws -> Void)?
   /// Whether a query leaves out a row because others have locked it.

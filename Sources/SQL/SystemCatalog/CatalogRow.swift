@@ -14,6 +14,12 @@ struct CatalogRow: ExpressibleByDictionaryLiteral {
   /// Adds cells that it does not have yet.
   mutating func add(_ other: CatalogRow) { cells += other.cells }
 
+  /// Of two cells with the same name, the left one counts.
+  static func + (left: consuming CatalogRow, right: CatalogRow) -> CatalogRow {
+    left.add(right)
+    return left
+  }
+
   subscript(name: String) -> StoredValue? {
     get { cells.first { $0.0 == name }?.1 }
     set {

@@ -25,8 +25,9 @@ extension CatalogView {
   private func systemRows(_ relation: VirtualRelation, _ indexes: [Int], _ memo: CatalogMemo?) -> [[StoredValue]] {
     guard let producer = Self.producers[relation.schema]?[relation.name] else { return [] }
     let columns = relation.columns
-    let wanted = indexes.map { (name: columns[$0].name, neutralValue: columns[$0].neutralValue) }
-    let rows = memo?.rows[relation.oid] ?? producer(relation.schema == "information_schema" ? limited : self)
+    let isStandard = relation.schema == "information_schema"
+    let wanted = indexes.map { (name: columns[$0].name, neutralValue: isStandard ? .null : columns[$0].neutralValue) }
+    let rows = memo?.rows[relation.oid] ?? producer(isStandard ? limited : self)
     memo?.rows[relation.oid] = rows
     return rows.map { row in
       assert(
@@ -53,6 +54,9 @@ extension CatalogView {
   }
 
   private typealias Producer = @Sendable (CatalogView) -> [CatalogRow]
+
+  /// For a process that Kunlog does not have. Exporters fail without a time of the last reset, so it is 2000-01-01.
+  private static let zeroCounters: Producer = { _ in [["stats_reset": .integer(0)]] }
 
   private static let producers: [String: [String: Producer]] = [
     "pg_catalog": [
@@ -103,6 +107,7 @@ extension CatalogView {
       "pg_db_role_setting": { PostgresCatalog($0).storedSettings() },
       "pg_operator": { PostgresCatalog($0).operators() + PostgresCatalog($0).userOperators() },
       "pg_opclass": { PostgresCatalog($0).operatorClasses() },
+      "pg_opfamily": { PostgresCatalog($0).operatorFamilies() },
       "pg_ts_parser": { PostgresCatalog($0).searchParsers() },
       "pg_ts_template": { PostgresCatalog($0).searchTemplates() },
       "pg_ts_config": { PostgresCatalog($0).searchConfigurations() },
@@ -110,8 +115,10 @@ extension CatalogView {
       "pg_ts_config_map": { PostgresCatalog($0).searchMappings() },
       "pg_get_keywords": { PostgresCatalog($0).keywords() },
       "pg_settings": { PostgresCatalog($0).settings() },
-      "pg_stat_archiver": { _ in [PostgresCatalog.zeroCounters(of: "pg_stat_archiver")] },
-      "pg_stat_bgwriter": { _ in [PostgresCatalog.zeroCounters(of: "pg_stat_bgwriter")] },
+      "pg_group": { PostgresCatalog($0).groups() },
+      "pg_shdepend": { CatalogGrants($0).dependenciesOnRoles() },
+      "pg_stat_database_conflicts": { PostgresCatalog($0).databaseConflicts() },
+      "pg_stat_archiver": zeroCounters, "pg_stat_bgwriter": zeroCounters, "pg_stat_recovery_prefetch": zeroCounters,
       "pg_tables": { PostgresCatalog($0).tablesView() },
       "pg_views": { PostgresCatalog($0).viewsView() },
       "pg_matviews": { PostgresCatalog($0).materializedViewsView() },
@@ -126,17 +133,53 @@ extension CatalogView {
       "routines": { InformationSchema($0).routines() },
       "triggers": { InformationSchema($0).triggers() },
       "table_privileges": { InformationSchema($0).tablePrivileges() },
-      "role_table_grants": { InformationSchema($0).tablePrivileges().filter { $0["grantee"] != .name("PUBLIC") } },
+      "role_table_grants": { InformationSchema($0).ofEnabledRoles { $0.tablePrivileges() } },
       "column_privileges": { InformationSchema($0).columnPrivileges() },
-      "role_column_grants": { InformationSchema($0).columnPrivileges().filter { $0["grantee"] != .name("PUBLIC") } },
+      "role_column_grants": { InformationSchema($0).ofEnabledRoles { $0.columnPrivileges() } },
       "routine_privileges": { InformationSchema($0).routinePrivileges() },
-      "role_routine_grants": { InformationSchema($0).routinePrivileges().filter { $0["grantee"] != .name("PUBLIC") } },
+      "role_routine_grants": { InformationSchema($0).ofEnabledRoles { $0.routinePrivileges() } },
       "sequences": { InformationSchema($0).sequences() },
       "table_constraints": { InformationSchema($0).tableConstraints() },
       "key_column_usage": { InformationSchema($0).keyColumns() },
       "check_constraints": { InformationSchema($0).checks() },
       "referential_constraints": { InformationSchema($0).referentialConstraints() },
       "constraint_column_usage": { InformationSchema($0).constraintColumns() },
+      "parameters": { InformationSchema($0).parameters() },
+      "triggered_update_columns": { InformationSchema($0).triggeredColumns() },
+      "domains": { InformationSchema($0).domains() },
+      "domain_constraints": { InformationSchema($0).domainConstraints() },
+      "user_defined_types": { InformationSchema($0).userDefinedTypes() },
+      "attributes": { InformationSchema($0).attributes() },
+      "data_type_privileges": { InformationSchema($0).dataTypePrivileges() },
+      "element_types": { InformationSchema($0).elementTypes() },
+      "character_sets": { InformationSchema($0).characterSets() },
+      "udt_privileges": { InformationSchema($0).typePrivileges() },
+      "role_udt_grants": { InformationSchema($0).ofEnabledRoles { $0.typePrivileges() } },
+      "usage_privileges": { InformationSchema($0).usagePrivileges() },
+      "role_usage_grants": { InformationSchema($0).ofEnabledRoles { $0.usagePrivileges() } },
+      "enabled_roles": { InformationSchema($0).enabledRoles() },
+      "applicable_roles": { InformationSchema($0).applicableRoles() },
+      "view_table_usage": { InformationSchema($0).tablesOfViews() },
+      "view_routine_usage": { InformationSchema($0).routinesOfViews() },
+      "view_column_usage": { InformationSchema($0).columnsOfViews() },
+      "routine_table_usage": { InformationSchema($0).tablesOfRoutines() },
+      "routine_routine_usage": { InformationSchema($0).routinesOfRoutines() },
+      "routine_sequence_usage": { InformationSchema($0).sequencesOfRoutines() },
+      "routine_column_usage": { InformationSchema($0).columnsOfRoutines() },
+      "check_constraint_routine_usage": { InformationSchema($0).routinesOfChecks() },
+      "constraint_table_usage": { InformationSchema($0).tablesOfConstraints() },
+      "column_column_usage": { InformationSchema($0).columnsOfGeneratedColumns() },
+      "column_domain_usage": { InformationSchema($0).domainsOfColumns() },
+      "column_udt_usage": { InformationSchema($0).baseTypesOfColumns() },
+      "domain_udt_usage": { InformationSchema($0).baseTypesOfDomains() },
+      "administrable_role_authorizations": {
+        InformationSchema($0).applicableRoles().filter { $0["is_grantable"] == .yes(true) }
+      },
+      "collations": { InformationSchema($0).collations(with: ["pad_attribute": .text("NO PAD")]) },
+      "collation_character_set_applicability": {
+        InformationSchema($0).collations(with: ["character_set_name": .name("UTF8")])
+      },
+      "information_schema_catalog_name": { [["catalog_name": InformationSchema($0).database]] },
     ],
     "kunlog": [
       "table_groups": { KunlogSchema($0).tableGroups() }, "schema_changes": { KunlogSchema($0).schemaChanges() },

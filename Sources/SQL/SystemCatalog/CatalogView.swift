@@ -13,6 +13,8 @@ package struct CatalogView: Sendable {
   var reader: ObjectID?
   /// The columns of `pg_settings` that follow from a setting's definition, by their names.
   package var settingColumns: @Sendable (_ name: String, _ value: String) -> [String: String] = { _, _ in [:] }
+  /// The defaults of the settings that `session` has only if they are set.
+  package var unusedSettings: [ExactText: String] = [:]
   package init(image: Image, session: SessionInfo, parse: @escaping Planner.Parse) {
     names = SessionNames(image: image, session: session)
     self.parse = parse

@@ -82,7 +82,8 @@ package struct MySQLError: Sendable, Equatable {
     .statementTooComplex: 1436, .dependentObjectsStillExist: 1451,
     .activeSQLTransaction: 1568, .readOnlySQLTransaction: 1792, .duplicateObject: 1826, .generatedAlways: 1906,
     .checkViolation: 4025, .invalidJSONText: 4025, .generatedValueTaken: 1467, .numericValueOutOfRange: 1690,
-    .queryCanceled: 1317, .groupingError: 1111,
+    .queryCanceled: 1317, .groupingError: 1111, .invalidArgumentForNtile: 4024, .invalidArgumentForNthValue: 1210,
+    .programLimitExceeded: 1041,
   ]
 
   private static let states: [Int: String] = """

@@ -73,7 +73,7 @@ POSTGRESQL_BAD_ROW = r"^(2[123]...: |42501: new row violates)"
 MYSQL_BAD_ROW = r"^(1048|1054|1062|1138|1263|1264|1265|1292|1364|1366|1406|1451|1452|1690|1761|1916|3140|4025): "
 POSTGRESQL_BAD_DEFINITION = r"^(2[23B]...|42...|0A000): "
 # Not a syntax error, an unknown error, a lock's timeout or a deadlock.
-MYSQL_BAD_DEFINITION = r"^(?!1064|1105|1205|1213)\d{4}: "
+MYSQL_BAD_DEFINITION = r"^(?!1041|1064|1105|1205|1213)\d{4}: "
 
 # Kunlog refuses these, so the reference server does not get them, and the life goes on.
 REFUSALS = [

@@ -45,7 +45,7 @@ class Finding:
     @property
     def is_fatal(self) -> bool:
         """Whether a process or a shard may have stopped."""
-        return self.difference.kind in ("crash", "hang") or self.found.sqlstate.startswith(("08", "5", "XX", "1105"))
+        return self.difference.kind in ("crash", "hang") or self.found.sqlstate.startswith(("08", "5", "XX", "1041", "1105"))
 
     def answer_lines(self, reference: str) -> Iterator[str]:
         for name, answer, other in ((reference, self.expected, self.found), ("Kunlog", self.found, self.expected)):

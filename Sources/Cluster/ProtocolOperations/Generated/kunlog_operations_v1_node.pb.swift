@@ -578,6 +578,16 @@ package nonisolated struct Kunlog_Operations_V1_NodeActivity: Sendable {
       set {_uniqueStorage()._awaitsDefinitions = newValue}
     }
 
+    /// Whether the client uses TLS. Older nodes do not say.
+    package var isEncrypted: Bool {
+      get {_storage._isEncrypted ?? false}
+      set {_uniqueStorage()._isEncrypted = newValue}
+    }
+    /// Returns true if `isEncrypted` has been explicitly set.
+    package var hasIsEncrypted: Bool {_storage._isEncrypted != nil}
+    /// Clears the value of `isEncrypted`. Subsequent reads from it will return its default value.
+    package mutating func clearIsEncrypted() {_uniqueStorage()._isEncrypted = nil}
+
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
     package init() {}
@@ -1833,7 +1843,7 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity: SwiftProtobuf.Message, 
 
 nonisolated extension Kunlog_Operations_V1_NodeActivity.Session: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = Kunlog_Operations_V1_NodeActivity.protoMessageName + ".Session"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}pid\0\u{1}user\0\u{1}database\0\u{1}application\0\u{1}client\0\u{1}state\0\u{1}query\0\u{3}session_start\0\u{3}transaction_start\0\u{3}query_start\0\u{3}state_change\0\u{1}transactions\0\u{1}schema\0\u{1}name\0\u{3}held_locks\0\u{3}wanted_locks\0\u{3}wait_start\0\u{3}awaits_definitions\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}pid\0\u{1}user\0\u{1}database\0\u{1}application\0\u{1}client\0\u{1}state\0\u{1}query\0\u{3}session_start\0\u{3}transaction_start\0\u{3}query_start\0\u{3}state_change\0\u{1}transactions\0\u{1}schema\0\u{1}name\0\u{3}held_locks\0\u{3}wanted_locks\0\u{3}wait_start\0\u{3}awaits_definitions\0\u{3}is_encrypted\0")
 
   fileprivate class _StorageClass {
     var _pid: Int32 = 0
@@ -1854,6 +1864,7 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity.Session: SwiftProtobuf.M
     var _wantedLocks: [Kunlog_Operations_V1_TableLocks] = []
     var _waitStart: Int64 = 0
     var _awaitsDefinitions: Bool = false
+    var _isEncrypted: Bool? = nil
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -1882,6 +1893,7 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity.Session: SwiftProtobuf.M
       _wantedLocks = source._wantedLocks
       _waitStart = source._waitStart
       _awaitsDefinitions = source._awaitsDefinitions
+      _isEncrypted = source._isEncrypted
     }
   }
 
@@ -1918,6 +1930,7 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity.Session: SwiftProtobuf.M
         case 16: try { try decoder.decodeRepeatedMessageField(value: &_storage._wantedLocks) }()
         case 17: try { try decoder.decodeSingularInt64Field(value: &_storage._waitStart) }()
         case 18: try { try decoder.decodeSingularBoolField(value: &_storage._awaitsDefinitions) }()
+        case 19: try { try decoder.decodeSingularBoolField(value: &_storage._isEncrypted) }()
         default: break
         }
       }
@@ -1984,6 +1997,9 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity.Session: SwiftProtobuf.M
       if _storage._awaitsDefinitions != false {
         try visitor.visitSingularBoolField(value: _storage._awaitsDefinitions, fieldNumber: 18)
       }
+      try { if let v = _storage._isEncrypted {
+        try visitor.visitSingularBoolField(value: v, fieldNumber: 19)
+      } }()
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -2011,6 +2027,7 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity.Session: SwiftProtobuf.M
         if _storage._wantedLocks != rhs_storage._wantedLocks {return false}
         if _storage._waitStart != rhs_storage._waitStart {return false}
         if _storage._awaitsDefinitions != rhs_storage._awaitsDefinitions {return false}
+        if _storage._isEncrypted != rhs_storage._isEncrypted {return false}
         return true
       }
       if !storagesAreEqual {return false}

@@ -19,6 +19,10 @@ package final class ClusterActivity {
   private var channels: NodeChannels?
   let services: ExecutionServices
   private let maintenance: any Maintainer
+  private let startedAt = Loop.now
+
+  /// The time since this loop started.
+  package var uptimeSeconds: UInt64 { (Loop.now - startedAt) / 1_000_000_000 }
 
   init(_ services: ExecutionServices, _ maintenance: any Maintainer) {
     (self.services, self.maintenance) = (services, maintenance)

@@ -30,6 +30,7 @@ extension SessionState {
       if let wait = tableLocks.wait {
         ($0.wantedLocks, $0.waitStart) = (wait.request.locks.messages, wait.startMicroseconds)
       }
+      $0.isEncrypted = client?.isEncrypted == true
       $0.awaitsDefinitions = activity.awaitsDefinitions
       $0.schema = dialect.chosenSchema ?? ""
       $0.transactions = [transaction?.id, activity.lastName, usedAdvisoryLocks?.prefix].compactMap {

@@ -49,11 +49,12 @@ extension Analyzer {
   /// A function with one column; nil if it is another one.
   func elementsFunction(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> RangeTable.SetFunction? {
     guard let function = ElementsFunction.all[call.name.last ?? ""] else { return nil }
-    let call = ArgumentNames.positional(call) ?? call
-    var arguments = try expressions.all(call.arguments, scope)
-    if call.name.last == "ts_debug", arguments.count == 1 {
-      arguments.insert(try typing.builtIn("get_current_ts_config"), at: 0)
+    var call = ArgumentNames.positional(call) ?? call
+    if call.name.last == "ts_debug", call.arguments.count == 1 {
+      call.arguments.insert(
+        .function(FunctionCall(name: ["pg_catalog", "get_current_ts_config"], arguments: [])), at: 0)
     }
+    var arguments = try expressions.all(call.arguments, scope)
     if function.implementation.hasPrefix("pg_ts_"), function.argumentTypes[0] == .text,
       arguments.first?.type.category == .numeric
     {

@@ -26,9 +26,7 @@ package struct StoredBody {
   }
 
   /// The relations, functions, types and schemas that it names.
-  package var objects: Set<ObjectID> {
-    Set(all.flatMap { $0.namedObjects.union($0.analyzer.references.map(\.id)) })
-  }
+  package var objects: Set<ObjectID> { Set(all.flatMap(\.usedObjects)) }
 
   /// Whether each name stands for the same object or column in both bodies.
   package func hasMeaning(of other: StoredBody) -> Bool {
@@ -37,9 +35,7 @@ package struct StoredBody {
 
   /// Whether it reads or writes a table's column with this attribute number.
   package func needs(_ attribute: Int, of table: ObjectID) -> Bool {
-    all.flatMap(\.analyzer.dependencies.access).contains {
-      $0.relation == table && $0.viewOwner == nil && $0.columns[attribute] != nil
-    }
+    all.contains { $0.needs(attribute, of: table) }
   }
 
   /// Whether it selects a field of a composite type.

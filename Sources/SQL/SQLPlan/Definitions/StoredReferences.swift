@@ -100,6 +100,9 @@ package struct StoredReferences {
   /// Everything that it names, except the relations in FROM.
   package var namedObjects: Set<ObjectID> { objects.union(rowTypes).union(constants) }
 
+  /// The same with the relations in FROM.
+  package var usedObjects: Set<ObjectID> { namedObjects.union(analyzer.references.map(\.id)) }
+
   /// The functions that must exist before it can be defined, including those that inlined functions call.
   package var neededFunctions: Set<ObjectID> {
     analyzer.dependencies.called.union(constants.filter { image.functions[$0] != nil })
@@ -110,6 +113,13 @@ package struct StoredReferences {
 
   /// Whether it has the name of its table. The columns in checks and indexes have no qualifier, so there it means the whole row.
   package var namesOwnRow: Bool { names.rows.values.contains(where: ownRows.contains) }
+
+  /// Whether it reads or writes a relation's column with this attribute number.
+  package func needs(_ attribute: Int, of table: ObjectID) -> Bool {
+    analyzer.dependencies.access.contains {
+      $0.relation == table && $0.viewOwner == nil && $0.columns[attribute] != nil
+    }
+  }
 
   /// Whether it selects a field of a composite type.
   package func selects(_ field: String, of type: ObjectID) -> Bool {

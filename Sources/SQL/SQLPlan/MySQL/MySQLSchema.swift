@@ -27,6 +27,7 @@ enum MySQLSchema {
   private static let lists = """
     character_sets character_set_name default_collate_name description maxlen#
     check_constraints constraint_catalog constraint_schema table_name constraint_name level check_clause
+    collation_character_set_applicability collation_name character_set_name full_collation_name id# is_default
     collations collation_name character_set_name id# is_default is_compiled sortlen#
     column_privileges grantee table_catalog table_schema table_name column_name privilege_type is_grantable
     columns table_catalog table_schema table_name column_name ordinal_position# column_default is_nullable data_type \
@@ -42,6 +43,8 @@ enum MySQLSchema {
     initial_size# maximum_size# autoextend_size# creation_time last_update_time last_access_time recover_time# \
     transaction_counter# version# row_format table_rows# avg_row_length# data_length# max_data_length# index_length# \
     data_free# create_time update_time check_time checksum# status extra
+    global_status variable_name variable_value
+    global_variables variable_name variable_value
     innodb_cmp page_size# compress_ops# compress_ops_ok# compress_time# uncompress_ops# uncompress_time#
     innodb_cmpmem page_size# buffer_pool_instance# pages_used# pages_free# relocation_ops# relocation_time#
     key_column_usage constraint_catalog constraint_schema constraint_name table_catalog table_schema table_name \
@@ -54,6 +57,9 @@ enum MySQLSchema {
     subpartition_ordinal_position# partition_method subpartition_method partition_expression subpartition_expression \
     partition_description table_rows# avg_row_length# data_length# max_data_length# index_length# data_free# \
     create_time update_time check_time checksum# partition_comment nodegroup tablespace_name
+    plugins plugin_name plugin_version plugin_status plugin_type plugin_type_version plugin_library \
+    plugin_library_version plugin_author plugin_description plugin_license load_option plugin_maturity plugin_auth_version
+    processlist id# user host db command time# state info
     referential_constraints constraint_catalog constraint_schema constraint_name unique_constraint_catalog \
     unique_constraint_schema unique_constraint_name match_option update_rule delete_rule table_name \
     referenced_table_name
@@ -64,6 +70,8 @@ enum MySQLSchema {
     routine_comment definer character_set_client collation_connection database_collation
     schema_privileges grantee table_catalog table_schema privilege_type is_grantable
     schemata catalog_name schema_name default_character_set_name default_collation_name sql_path schema_comment
+    session_status variable_name variable_value
+    session_variables variable_name variable_value
     statistics table_catalog table_schema table_name non_unique# index_schema index_name seq_in_index# column_name \
     collation cardinality# sub_part# packed nullable index_type comment index_comment ignored
     tables table_catalog table_schema table_name table_type engine version# row_format table_rows# avg_row_length# \

@@ -104,7 +104,7 @@ extension SQLWriter {
         throw SQLError(.featureNotSupported, "generate_series over columns is supported for integers only")
       }
       let (first, last, by) = (try expression(start), try expression(stop), try expression(step))
-      return "((\(last) - \(first)) / nullif(\(by), 0) + 1)"
+      return "((\(last) - \(first) + \(by)) / nullif(\(by), 0))"
     case .elements(let array), .subscripts(let array, _): return "pg_cardinality(\(try expression(array)))"
     case .jsonElements(let document, _): return "pg_jsonb_array_length(\(try expression(document)))"
     }
@@ -147,7 +147,7 @@ extension SQLWriter {
     let isUp: SQLText = "\(key(by, step.type)) > \(zero)"
     let isFlat: SQLText = "\(key(by, step.type)) = \(zero)"
     func test(_ value: SQLText) -> SQLText {
-      "CASE WHEN \(isFlat) THEN pg_raise('22023', 'step size cannot equal zero') WHEN \(isUp) THEN \(within(value, true)) ELSE \(within(value, false)) END"
+      "CASE WHEN \(isFlat) THEN pg_raise('22023', 'step size cannot equal zero') WHEN \(isUp) THEN \(within(value, true)) WHEN \(by) IS NOT NULL THEN \(within(value, false)) END"
     }
     let following: SQLText
     if [SQLType.int4.oid, SQLType.int8.oid].contains(type.oid) {

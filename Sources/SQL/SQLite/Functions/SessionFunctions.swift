@@ -74,9 +74,9 @@ enum SessionFunctions {
   private static func setting(_ name: String, _ context: SessionContext) -> String? {
     switch name.lowercased() {
     case "timezone": return context.conversion.timeZone.name
-    case "datestyle": return "ISO, \(context.conversion.dateOrder.rawValue)"
+    case "datestyle": return context.settings["datestyle"] ?? "ISO, \(context.conversion.dateOrder.rawValue)"
     case "search_path": return context.settings["search_path"] ?? context.searchPath.joined(separator: ", ")
-    case let key: return context.settings[key]
+    case let key: return context.settings[key] ?? context.unusedSettings[key]
     }
   }
 

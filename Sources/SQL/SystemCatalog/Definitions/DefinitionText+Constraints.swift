@@ -40,21 +40,16 @@ extension DefinitionText {
   private func domainCheck(_ oid: UInt32, isPretty: Bool) -> String? {
     guard let place = CatalogOID.placeOfCheck(oid) else { return nil }
     for id in stride(from: place.table, to: image.nextObjectID.rawValue, by: Int(CatalogOID.checkedTables)) {
-      guard let type = image.types[ObjectID(rawValue: id)], case .domain(let domain) = type.kind,
-        place.position < domain.constraints.count
+      guard let values = image.types[ObjectID(rawValue: id)]?.domainAsTable, place.position < values.checks.count
       else { continue }
-      // As if the value were a column.
-      let values = TableDefinition(
-        id: type.id, schemaID: type.schemaID, name: type.name, ownerID: type.ownerID,
-        columns: [ColumnDefinition(name: "value", type: domain.base)])
-      let text = condition(domain.constraints[place.position].expression, of: values, isPretty: isPretty)
+      let text = condition(values.checks[place.position].expression, of: values, isPretty: isPretty)
       return "CHECK (\(Self.withValueKeyword(text)))"
     }
     return nil
   }
 
   /// The name `value` in capital letters, except in literals.
-  private static func withValueKeyword(_ text: String) -> String {
+  static func withValueKeyword(_ text: String) -> String {
     text.split(separator: "'", omittingEmptySubsequences: false).enumerated().map { number, piece -> String in
       guard number.isMultiple(of: 2) else { return String(piece) }
       var words = ""
@@ -97,5 +92,19 @@ extension DefinitionText {
     if key.options.isInitiallyDeferred { text += " INITIALLY DEFERRED" }
     if !key.options.isValidated { text += " NOT VALID" }
     return text
+  }
+}
+
+extension TypeDefinition {
+  /// A table with the domain's checks, whose only column is the value; nil for other types.
+  var domainAsTable: TableDefinition? {
+    guard case .domain(let domain) = kind else { return nil }
+    var table = TableDefinition(
+      id: id, schemaID: schemaID, name: name, ownerID: ownerID,
+      columns: [ColumnDefinition(name: "value", type: domain.base)])
+    table.checks = domain.constraints.map {
+      CheckDefinition(name: $0.name, expression: $0.expression, storageExpression: "")
+    }
+    return table
   }
 }

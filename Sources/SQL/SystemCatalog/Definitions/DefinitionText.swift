@@ -53,9 +53,9 @@ struct DefinitionText: CatalogPart {
     return reader.condition(text, of: table, isPretty: false)?.text ?? withVisibleCalls(text)
   }
 
-  /// The numbers of the columns that a check reads (`pg_constraint.conkey`).
-  func columns(of check: CheckDefinition, _ table: TableDefinition) -> [Int] {
-    reader.columns(of: check.expression, table).map { table.attributeNumber(ofColumn: $0) }
+  /// The numbers of the columns that an expression reads (`pg_constraint.conkey`).
+  func columns(in expression: String, _ table: TableDefinition) -> [Int] {
+    reader.columns(of: expression, table).map { table.attributeNumber(ofColumn: $0) }
   }
 
   /// `pg_get_indexdef`: the whole CREATE INDEX, or one column's name or expression.

@@ -4,24 +4,10 @@ import SQLTypes
 
 // Foreign keys.
 extension InformationSchema {
-  private func constraintColumns(_ table: TableDefinition, _ key: ForeignKeyDefinition) -> CatalogRow {
-    [
-      "constraint_catalog": database, "constraint_schema": .name(names.schemaName(table.schemaID)),
-      "constraint_name": .name(key.name),
-    ]
-  }
-
-  private func tableColumns(_ table: TableDefinition) -> CatalogRow {
-    [
-      "table_catalog": database, "table_schema": .name(names.schemaName(table.schemaID)),
-      "table_name": .name(table.name),
-    ]
-  }
-
   func foreignKeys() -> [CatalogRow] {
     objects.foreignKeys.map { table, key in
-      var row = constraintColumns(table, key)
-      row.add(tableColumns(table))
+      var row = naming("constraint", table.schemaID, key.name)
+      row.add(naming(table))
       row["constraint_type"] = .text("FOREIGN KEY")
       row["is_deferrable"] = .text(key.options.isDeferrable ? "YES" : "NO")
       row["initially_deferred"] = .text(key.options.isInitiallyDeferred ? "YES" : "NO")
@@ -34,8 +20,8 @@ extension InformationSchema {
     objects.foreignKeys.flatMap { table, key in
       let parts = image.index(for: key)?.parts.map(\.column) ?? key.referencedColumns
       return zip(key.columns, key.referencedColumns).enumerated().map { position, columns in
-        var row = constraintColumns(table, key)
-        row.add(tableColumns(table))
+        var row = naming("constraint", table.schemaID, key.name)
+        row.add(naming(table))
         row["column_name"] = .name(table.columns[columns.0 - 1].name)
         row["ordinal_position"] = .number(position + 1)
         row["position_in_unique_constraint"] = parts.firstIndex(of: columns.1).map { .number($0 + 1) } ?? .null
@@ -46,7 +32,7 @@ extension InformationSchema {
 
   func referentialConstraints() -> [CatalogRow] {
     objects.foreignKeys.map { table, key in
-      var row = constraintColumns(table, key)
+      var row = naming("constraint", table.schemaID, key.name)
       let unique = image.index(for: key).flatMap { $0.constraint == nil ? nil : $0 }
       row["unique_constraint_catalog"] = unique == nil ? .null : database
       row["unique_constraint_schema"] = unique.map { .name(names.schemaName($0.schemaID)) } ?? .null
@@ -63,7 +49,7 @@ extension InformationSchema {
     var rows: [CatalogRow] = objects.indexes.flatMap { index -> [CatalogRow] in
       guard index.constraint != nil, let table = image.tables[index.tableID] else { return [] }
       return index.parts.map { part in
-        var row = tableColumns(table)
+        var row = naming(table)
         row["column_name"] = .name(table.columns[part.column - 1].name)
         row["constraint_catalog"] = database
         row["constraint_schema"] = .name(names.schemaName(index.schemaID))
@@ -74,8 +60,8 @@ extension InformationSchema {
     for (table, key) in objects.foreignKeys {
       guard let other = image.tables[key.referencedTableID] else { continue }
       rows += key.referencedColumns.map { column in
-        var row = tableColumns(other)
-        row.add(constraintColumns(table, key))
+        var row = naming(other)
+        row.add(naming("constraint", table.schemaID, key.name))
         row["column_name"] = .name(other.columns[column - 1].name)
         return row
       }

@@ -31,21 +31,56 @@ extension InformationSchema {
     }
   }
 
+  func triggeredColumns() -> [CatalogRow] {
+    objects.attachments.flatMap { attachment -> [CatalogRow] in
+      guard let trigger = attachment.trigger, let table = image.relation(attachment.parentID) else { return [] }
+      return trigger.columns.filter { objects.isShown($0, of: table.id) }.map {
+        naming("trigger", table.schemaID, attachment.name) + [
+          "event_object_catalog": database, "event_object_schema": .name(names.schemaName(table.schemaID)),
+          "event_object_table": .name(table.name), "event_object_column": .name($0),
+        ]
+      }
+    }
+  }
+
+  var shownRoutines: [FunctionDefinition] { objects.routines.filter { objects.isShown($0.id) } }
+
+  func naming(_ function: FunctionDefinition) -> CatalogRow {
+    naming("routine", function.schemaID, function.name) + naming("specific", function.schemaID, function.specificName)
+  }
+
+  func parameters() -> [CatalogRow] {
+    shownRoutines.flatMap { function in
+      zip(1..., function.arguments).map { number, argument in
+        var row: CatalogRow = [
+          "ordinal_position": .number(number), "parameter_name": CatalogRow.optional(argument.name),
+          "is_result": .yes(false), "as_locator": .yes(false), "dtd_identifier": .name("\(number)"),
+        ]
+        row["parameter_mode"] = .text((argument.isInput ? "IN" : "") + (argument.isOutput ? "OUT" : ""))
+        if let text = argument.defaultExpression, owns(function.id) {
+          row["parameter_default"] = .text(RegisteredNames.text(text, names))
+        }
+        return row + naming("specific", function.schemaID, function.specificName)
+          + dataType(image.described(argument.type))
+      }
+    }
+  }
+
   func routines() -> [CatalogRow] {
-    objects.routines.filter { objects.isShown($0.id) }.map { function in
-      let (database, schema) = (
-        StoredValue.name(session.database), StoredValue.name(names.schemaName(function.schemaID))
-      )
-      var row: CatalogRow = [
-        "specific_catalog": database, "specific_schema": schema,
-        "specific_name": .name("\(function.name)_\(function.id)"), "routine_catalog": database,
-        "routine_schema": schema, "routine_name": .name(function.name),
-      ]
+    shownRoutines.map { function in
+      var row = naming(function) + ["max_dynamic_result_sets": .integer(0)]
       if image.acts(objects.sessionRole, as: function.ownerID) { row["routine_definition"] = .text(function.body) }
       row["routine_type"] = .text(function.isProcedure ? "PROCEDURE" : "FUNCTION")
       row["external_language"] = .text(function.isProcedural ? "PLPGSQL" : "SQL")
-      if !function.isProcedure { row["data_type"] = .text(names.name(ofType: function.result ?? .void)) }
-      return row
+      guard !function.isProcedure else { return row }
+      return row + dataType(image.described(function.result ?? .void), prefix: "type_udt") + [
+        "dtd_identifier": .name("0")
+      ]
     }
   }
+}
+
+extension FunctionDefinition {
+  /// Tells overloaded routines apart.
+  var specificName: String { "\(name)_\(id)" }
 }

@@ -15,7 +15,17 @@ struct InformationSchema: CatalogPart {
 
   var database: StoredValue { .name(session.database) }
 
-  private static func yes(_ value: Bool) -> StoredValue { .text(value ? "YES" : "NO") }
+  /// The three columns that name an object, such as `table_catalog`, `table_schema` and `table_name`.
+  func naming(_ prefix: String, _ schema: ObjectID, _ name: String) -> CatalogRow {
+    [prefix + "_catalog": database, prefix + "_schema": .name(names.schemaName(schema)), prefix + "_name": .name(name)]
+  }
+
+  func naming(_ table: TableDefinition) -> CatalogRow { naming("table", table.schemaID, table.name) }
+
+  /// Without materialized views, which the standard does not have.
+  var tablesAndViews: [TableDefinition] {
+    objects.tables.filter { image.materializedViews[$0.id] == nil } + objects.views.compactMap { image.asTable($0.id) }
+  }
 
   func schemata() -> [CatalogRow] {
     names.schemas.filter { objects.isShown($0.id) }.map {
@@ -30,7 +40,7 @@ struct InformationSchema: CatalogPart {
     func row(_ schema: String, _ name: String, _ type: String, isWritable: Bool) -> CatalogRow {
       [
         "table_catalog": database, "table_schema": .name(schema), "table_name": .name(name), "table_type": .text(type),
-        "is_insertable_into": Self.yes(isWritable), "is_typed": .text("NO"),
+        "is_insertable_into": .yes(isWritable), "is_typed": .text("NO"),
       ]
     }
     return objects.systemRelations.map {
@@ -64,7 +74,7 @@ struct InformationSchema: CatalogPart {
             ?? .null
         }
         if column.isGenerated { row["is_generated"] = .text("ALWAYS") }
-        row["is_identity"] = Self.yes(column.identity != nil)
+        row["is_identity"] = .yes(column.identity != nil)
         row["identity_generation"] = column.identity.map { .text($0 == .always ? "ALWAYS" : "BY DEFAULT") } ?? .null
         row["is_updatable"] = .text("YES")
         row["identity_cycle"] = .text("NO")
@@ -73,7 +83,7 @@ struct InformationSchema: CatalogPart {
           row["identity_increment"] = .text("\(sequence.increment)")
           row["identity_maximum"] = .text("\(sequence.maximum)")
           row["identity_minimum"] = .text("\(sequence.minimum)")
-          row["identity_cycle"] = Self.yes(sequence.isCycle)
+          row["identity_cycle"] = .yes(sequence.isCycle)
         }
         rows.append(row)
       }
@@ -84,7 +94,7 @@ struct InformationSchema: CatalogPart {
         rows.append(
           columnRow(
             names.schemaName(view.schemaID), view.name, position + 1, column.name, column.type, isNullable: true))
-        rows[rows.count - 1]["is_updatable"] = Self.yes(writable?[position] == true)
+        rows[rows.count - 1]["is_updatable"] = .yes(writable?[position] == true)
       }
     }
     return rows
@@ -93,38 +103,14 @@ struct InformationSchema: CatalogPart {
   private func columnRow(
     _ schema: String, _ table: String, _ position: Int, _ name: String, _ type: SQLType, isNullable: Bool
   ) -> CatalogRow {
-    let entry = type.forClients.entry
-    var row: CatalogRow = [
+    let row: CatalogRow = [
       "table_catalog": database, "table_schema": .name(schema), "table_name": .name(table), "column_name": .name(name),
-      "ordinal_position": .number(position), "is_nullable": Self.yes(isNullable),
-      "data_type": .text(entry?.category == .array ? "ARRAY" : entry?.displayName ?? "unknown"),
-      "udt_catalog": database,
-      "udt_schema": .name("pg_catalog"), "udt_name": .name(entry?.name ?? "unknown"), "is_identity": .text("NO"),
-      "collation_name": type.withoutDomain.collation.map { .name($0.name) } ?? .null,
+      "ordinal_position": .number(position), "is_nullable": .yes(isNullable), "is_identity": .text("NO"),
       "is_generated": .text("NEVER"), "is_updatable": .text("NO"), "is_self_referencing": .text("NO"),
       "dtd_identifier": .name(String(position)),
-      "character_maximum_length": type.characterLength.map { .number($0) } ?? .null, "character_octet_length": .null,
-      "numeric_precision": .null, "numeric_precision_radix": .null, "numeric_scale": .null, "datetime_precision": .null,
-      "interval_precision": .null, "maximum_cardinality": .null,
     ]
-    if let definition = image.types[ObjectID(rawValue: (type.elementType ?? type).oid)] {
-      if !type.isArray { row["data_type"] = .text("USER-DEFINED") }
-      row["udt_schema"] = .name(names.schemaName(definition.schemaID))
-    }
-    if let numbers = type.numericPrecision {
-      row["numeric_precision"] = .number(numbers.precision)
-      row["numeric_scale"] = .number(numbers.scale)
-    }
-    if type.oid == SQLType.numeric.oid { row["numeric_precision_radix"] = .integer(10) }
-    if let bits = [SQLType.int2.oid: 16, SQLType.int4.oid: 32, SQLType.int8.oid: 64][type.oid] {
-      row["numeric_precision"] = .number(bits)
-      row["numeric_precision_radix"] = .integer(2)
-      row["numeric_scale"] = .integer(0)
-    }
-    if entry?.category == .dateTime || entry?.category == .timespan {
-      row["datetime_precision"] = .number(type.oid == SQLType.date.oid ? 0 : type.fractionalSecondDigits ?? 6)
-    }
-    return row
+    guard let base = base(of: type) else { return row + dataType(type) + modifiers(type) }
+    return row + dataType(base) + modifiers(base) + naming("domain", type)
   }
 
   func views() -> [CatalogRow] {
@@ -134,11 +120,11 @@ struct InformationSchema: CatalogPart {
         "view_definition": image.acts(objects.sessionRole, as: $0.ownerID)
           ? .text(DefinitionText(objects).definition(of: $0)) : .null,
         "check_option": .text(image.properties(of: $0.id).option("check_option")?.uppercased() ?? "NONE"),
-        "is_updatable": Self.yes(isWritable($0)),
-        "is_insertable_into": Self.yes(isWritable($0)),
-        "is_trigger_updatable": Self.yes(hasInsteadTrigger($0, .update)),
-        "is_trigger_deletable": Self.yes(hasInsteadTrigger($0, .delete)),
-        "is_trigger_insertable_into": Self.yes(hasInsteadTrigger($0, .insert)),
+        "is_updatable": .yes(isWritable($0)),
+        "is_insertable_into": .yes(isWritable($0)),
+        "is_trigger_updatable": .yes(hasInsteadTrigger($0, .update)),
+        "is_trigger_deletable": .yes(hasInsteadTrigger($0, .delete)),
+        "is_trigger_insertable_into": .yes(hasInsteadTrigger($0, .insert)),
       ]
     }
   }
@@ -153,8 +139,8 @@ struct InformationSchema: CatalogPart {
         "data_type": .text(TypeTable.entry(oid: $0.type.oid)?.displayName ?? ""), "start_value": .text("\($0.start)"),
         "minimum_value": .text("\($0.minimum)"), "maximum_value": .text("\($0.maximum)"),
         "increment": .text("\($0.increment)"),
-        "cycle_option": Self.yes($0.isCycle),
-      ]
+        "cycle_option": .yes($0.isCycle),
+      ] + modifiers($0.type)
     }
   }
 
@@ -198,13 +184,11 @@ struct InformationSchema: CatalogPart {
   }
 
   func checks() -> [CatalogRow] {
-    objects.tables.flatMap { table in
+    (objects.tables + definedDomains.compactMap(\.type.domainAsTable)).flatMap { table in
       table.checks.map {
-        [
-          "constraint_catalog": database, "constraint_schema": .name(names.schemaName(table.schemaID)),
-          "constraint_name": .name($0.name),
-          "check_clause": .text(DefinitionText(objects).condition($0.expression, of: table)),
-        ]
+        let text = DefinitionText(objects).condition($0.expression, of: table)
+        let clause = image.types[table.id] == nil ? text : DefinitionText.withValueKeyword(text)
+        return naming("constraint", table.schemaID, $0.name) + ["check_clause": .text(clause)]
       }
     }
   }

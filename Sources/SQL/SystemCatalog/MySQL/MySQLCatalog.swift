@@ -36,8 +36,8 @@ struct MySQLCatalog: CatalogPart {
           "transactions": .yes(true), "xa": .yes(false), "savepoints": .yes(true),
         ]
       ]
-    case "collations", "character_sets":
-      MySQLCollation.all.filter { relation == "collations" || $0.isDefault }.map(collationRow)
+    case "collations", "collation_character_set_applicability": MySQLCollation.all.map(collationRow)
+    case "character_sets": MySQLCollation.all.filter(\.isDefault).map(collationRow)
     case "user": visibleUsers.map(userRow)
     case "user_privileges", "schema_privileges", "table_privileges", "column_privileges": privilegeRows(relation)
     default: []
@@ -252,6 +252,7 @@ struct MySQLCatalog: CatalogPart {
   private func collationRow(_ collation: MySQLCollation) -> CatalogRow {
     [
       "collation_name": .text(collation.name), "default_collate_name": .text(collation.name),
+      "full_collation_name": .text(collation.name),
       "character_set_name": .text(collation.characterSet), "description": .text("Stored as UTF-8"),
       "id": .number(collation.number), "is_default": .text(collation.isDefault ? "Yes" : ""),
       "is_compiled": .text("Yes"), "sortlen": .integer(1), "maxlen": .number(collation.bytesPerCharacter),

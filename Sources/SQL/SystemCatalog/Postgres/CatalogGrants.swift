@@ -52,8 +52,46 @@ struct CatalogGrants: CatalogPart {
     return grants
   }
 
+  var memberships: [RoleMembership] {
+    PredefinedRole.memberships + image.memberships.sorted { $0.key < $1.key }.flatMap(\.value)
+  }
+
+  /// `pg_shdepend`: the roles that own an object (`o`), are in its privileges (`a`), or are named by a policy (`r`).
+  func dependenciesOnRoles() -> [CatalogRow] {
+    var rows: [CatalogRow] = []
+    func add(_ id: ObjectID, of parent: ObjectID? = nil, column: Int = 0, _ roles: [ObjectID?], _ kind: String) {
+      let database = image.databases[id] == nil ? image.containers(of: parent ?? id).last?.rawValue : nil
+      rows += Set(roles.compactMap(\.self)).filter { $0 >= .firstUser }.sorted().map {
+        [
+          "dbid": .oid(database ?? 0), "classid": .oid(objects.catalog(of: id)), "objid": .oid(id.rawValue),
+          "objsubid": .number(column), "refclassid": .oid(CatalogOID.roleCatalog), "refobjid": .oid($0.rawValue),
+          "deptype": .text(kind),
+        ]
+      }
+    }
+    let owned: [[ObjectID]] = [
+      image.databases.keys.sorted(), names.schemas.map(\.id), objects.tables.map(\.id), objects.views.map(\.id),
+      objects.sequences.map(\.id), objects.definedTypes.map(\.id), objects.functions.map(\.id),
+    ]
+    for id in owned.joined() {
+      let (owner, grants) = (image.owner(of: id), image.grants[id] ?? [])
+      func others(_ scope: PrivilegeScope?) -> [ObjectID?] {
+        grants.filter { $0.scope == scope }.flatMap { [$0.grantee, $0.grantor] }.filter { $0 != owner }
+      }
+      add(id, [owner], "o")
+      add(id, others(.object), "a")
+      guard !grants.isEmpty, let table = image.asTable(id) else { continue }
+      for (number, column) in zip(1..., table.columns) {
+        add(
+          id, column: table.attributeNumber(ofColumn: number), others(image.scope(ofColumn: column.name, of: id)), "a")
+      }
+    }
+    for part in objects.attachments { add(part.id, of: part.parentID, part.policy?.roles ?? [], "r") }
+    return rows
+  }
+
   func members() -> [CatalogRow] {
-    (PredefinedRole.memberships + image.memberships.sorted { $0.key < $1.key }.flatMap(\.value)).map {
+    memberships.map {
       [
         "roleid": .oid($0.roleID.rawValue), "member": .oid($0.memberID.rawValue),
         "grantor": .oid(CatalogOID.bootstrapOwner), "admin_option": .boolean($0.isAdmin),

@@ -71,6 +71,19 @@ extension PostgresCatalog {
     }
   }
 
+  func groups() -> [CatalogRow] {
+    let members = Dictionary(grouping: CatalogGrants(objects).memberships, by: \.roleID)
+    return (PredefinedRole.allCases.map(\.definition) + sortedRoles).filter { !$0.canLogin }.map { role in
+      let list = members[role.id]?.map { "\($0.memberID.rawValue)" } ?? []
+      return ["groname": .name(role.name), "grosysid": .oid(role.id.rawValue), "grolist": CatalogRow.array(list)]
+    }
+  }
+
+  /// Nothing conflicts with recovery, so the counters are 0.
+  func databaseConflicts() -> [CatalogRow] {
+    image.databases.values.sorted { $0.id < $1.id }.map { ["datid": .oid($0.id.rawValue), "datname": .name($0.name)] }
+  }
+
   func collations() -> [CatalogRow] {
     TextCollation.all.map { collation in
       let provider = collation == .standard ? "d" : collation.locale == nil ? "c" : "i"
@@ -144,7 +157,7 @@ extension PostgresCatalog {
   }
 
   func settings() -> [CatalogRow] {
-    session.settings.sorted { $0.key < $1.key }.map {
+    session.settings.merging(objects.unusedSettings) { own, _ in own }.sorted { $0.key < $1.key }.map {
       var row: CatalogRow = [
         "name": .text($0.key.text), "setting": .text($0.value), "category": .text("Session"), "context": .text("user"),
         "vartype": .text("string"), "source": .text("session"), "reset_val": .text($0.value),
@@ -153,15 +166,6 @@ extension PostgresCatalog {
       for (column, text) in objects.settingColumns($0.key.text, $0.value) { row[column] = .text(text) }
       return row
     }
-  }
-
-  /// The row of a view that counts the work of a process which Kunlog does not have.
-  static func zeroCounters(of view: String) -> CatalogRow {
-    var row: CatalogRow = [:]
-    for column in SystemRelations.relation(schema: "pg_catalog", name: view)?.columns ?? [] {
-      row[column.name] = column.type == .int8 ? .integer(0) : column.type == .float8 ? .real(0) : .null
-    }
-    return row
   }
 
   /// Keywords that cannot be used as any name, and those that can name columns and tables.

@@ -29,7 +29,7 @@ extension PostgresCatalog {
       for (position, check) in table.checks.enumerated() {
         var row = constraintRow(
           oid: CatalogOID.check(table, position), name: check.name, schema: table.schemaID.rawValue, kind: "c",
-          table: table.id.rawValue, columns: DefinitionText(objects).columns(of: check, table))
+          table: table.id.rawValue, columns: DefinitionText(objects).columns(in: check.expression, table))
         row["conbin"] = .text(check.expression)
         row["convalidated"] = .boolean(objects.image.isValidated(check, of: table))
         let parents = image.inheritance.inheritanceCount(ofCheck: check.name, in: table.id)

@@ -63,9 +63,23 @@ extension PostgresCatalog {
     indexMethods.first { $0.name == name }?.oid ?? CatalogOID.btree
   }
 
-  func operatorClasses() -> [CatalogRow] {
+  private var installedClasses: [SystemOperatorClass] {
     let installed = Set(image.extensions.values.map(\.name))
-    return SystemOperatorClass.all.filter { $0.extensionName.map(installed.contains) ?? true }.map {
+    return SystemOperatorClass.all.filter { $0.extensionName.map(installed.contains) ?? true }
+  }
+
+  func operatorFamilies() -> [CatalogRow] {
+    var seen: Set<UInt32> = []
+    return installedClasses.filter { seen.insert($0.family).inserted }.map {
+      [
+        "oid": .oid($0.family), "opfname": .name($0.familyName), "opfmethod": .oid(Self.accessMethod(named: $0.method)),
+        "opfnamespace": .oid(CatalogOID.catalogSchema), "opfowner": .oid(CatalogOID.bootstrapOwner),
+      ]
+    }
+  }
+
+  func operatorClasses() -> [CatalogRow] {
+    installedClasses.map {
       [
         "oid": .oid($0.oid), "opcname": .name($0.name), "opcmethod": .oid(Self.accessMethod(named: $0.method)),
         "opcnamespace": .oid(CatalogOID.catalogSchema), "opcowner": .oid(CatalogOID.bootstrapOwner),

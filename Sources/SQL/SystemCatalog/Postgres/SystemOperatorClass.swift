@@ -8,6 +8,7 @@ struct SystemOperatorClass: Sendable {
   var name: String
   var method: String
   var family: UInt32
+  var familyName: String
   var type: UInt32
   var keyType: UInt32
   var isDefault: Bool
@@ -31,7 +32,8 @@ struct SystemOperatorClass: Sendable {
     ]
     return zip(UInt32(14_900)..., classes + distances).map { oid, one in
       SystemOperatorClass(
-        oid: oid, name: one.1, method: one.2, family: oid, type: one.3.oid, keyType: 0, isDefault: one.4,
+        oid: oid, name: one.1, method: one.2, family: oid, familyName: one.1, type: one.3.oid, keyType: 0,
+        isDefault: one.4,
         extensionName: one.0)
     }
   }()
@@ -39,8 +41,8 @@ struct SystemOperatorClass: Sendable {
   private static let builtIn: [SystemOperatorClass] = OperatorClassList.text.split(separator: "\n").map { line in
     let words = line.split(separator: " ").map(String.init)
     return SystemOperatorClass(
-      oid: UInt32(words[0]) ?? 0, name: words[1], method: words[2], family: UInt32(words[3]) ?? 0,
-      type: TypeTable.entry(name: words[4])?.oid ?? 0, keyType: UInt32(words[5]) ?? 0, isDefault: words.count > 6)
+      oid: UInt32(words[0]) ?? 0, name: words[1], method: words[2], family: UInt32(words[3]) ?? 0, familyName: words[6],
+      type: TypeTable.entry(name: words[4])?.oid ?? 0, keyType: UInt32(words[5]) ?? 0, isDefault: words.count > 7)
   }
 
   private static let byMethod = Dictionary(grouping: all, by: \.method)
