@@ -20,7 +20,8 @@ APPLICATIONS: dict[str, Callable[[Site], None]] = {
     "synapse": servers.synapse, "wagtail": servers.wagtail, "prefect": servers.prefect, "mlflow": servers.mlflow,
     "zabbix": clients.zabbix, "pgloader": clients.pgloader, "pgcli": clients.pgcli, "mycli": clients.mycli,
     "postgres_fdw": clients.foreign_tables, "pt_online_schema_change": operations.online_schema_change,
-    "mysqld_exporter": operations.mysqld_exporter}
+    "mysqld_exporter": operations.mysqld_exporter, "postgres_exporter": operations.postgres_exporter,
+    "powerdns": servers.powerdns, "minion": servers.minion}
 
 
 def main() -> int:

@@ -1,5 +1,6 @@
-"""Tools that operate a MySQL server."""
+"""Tools that operate a database server."""
 
+import re
 from concurrent.futures import ThreadPoolExecutor
 
 from kunlog_tools.bench.common import free_ports
@@ -40,3 +41,21 @@ def mysqld_exporter(site: Site) -> None:
         metrics = dict(line.rsplit(" ", 1) for line in request(url).splitlines())
         expect((metrics.get("mysql_up"), metrics.get("mysql_exporter_last_scrape_error")), ("1", "0"), "the scrape")
         expect(float(metrics.get("mysql_global_status_threads_running", 0)) >= 1, True, "running threads")
+
+
+def postgres_exporter(site: Site) -> None:
+    program = unpacked("prometheus-postgres-exporter") / "usr/bin/prometheus-postgres-exporter"
+    site.database().psql("CREATE TABLE item (id int PRIMARY KEY); INSERT INTO item VALUES (1), (2), (3)")
+    address = f"127.0.0.1:{free_ports(1)[0]}"
+    url = f"http://{address}/metrics"
+    with site.serving(url, program, f"--web.listen-address={address}", DATA_SOURCE_NAME=site.url()):
+        metrics = dict(line.rsplit(" ", 1) for line in request(url).splitlines())
+
+        def values(pattern: str) -> set[str]:
+            return {value for name, value in metrics.items() if re.match(pattern, name)}
+
+        expect((values("pg_up"), values("pg_exporter_last_scrape_error")), ({"1"}, {"0"}), "the scrape")
+        expect(values("pg_scrape_collector_success"), {"1"}, "the collectors")
+        expect(values(f"pg_stat_database_tup_inserted.*{site.name}"), {"3"}, "inserted rows")
+        expect(values("pg_settings_block_size"), {"8192"}, "a setting")
+        expect(re.findall(".*level=error.*", site.log.read_text()), [], "errors in its log")

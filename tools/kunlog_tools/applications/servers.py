@@ -5,7 +5,7 @@ import time
 
 from kunlog_tools.bench.common import free_ports
 
-from .site import USERS, Site, as_users, expect, request
+from .site import USERS, Site, as_users, expect, request, unpacked
 
 
 def synapse(site: Site) -> None:
@@ -116,3 +116,67 @@ with mlflow.start_run():
     for step in range(5): mlflow.log_metric("score", {user} + step / 10, step=step)"""))
     best = track("print(*mlflow.search_runs(filter_string='metrics.score > 2', order_by=['metrics.score DESC'])['params.depth'])")
     expect(best, "3 2", "the best runs")
+
+
+def powerdns(site: Site) -> None:
+    """Signs a zone, answers with signatures, and proves with NSEC and NSEC3 that a name does not exist."""
+    server, backend = unpacked("pdns-server") / "usr", unpacked("pdns-backend-pgsql") / "usr"
+    site.database().psql((backend / "share/pdns-backend-pgsql/schema/schema.pgsql.sql").read_text())
+    port, web_port = free_ports(2)
+    options = {
+        "launch": "gpgsql", "module-dir": next(backend.glob("lib/*/pdns")), "socket-dir": site.folder, "gpgsql-dnssec": "yes",
+        "gpgsql-host": "127.0.0.1", "gpgsql-port": site.port, "gpgsql-dbname": site.name, "gpgsql-user": "abc",
+        "gpgsql-password": "abc", "local-address": "127.0.0.1", "local-port": port, "query-local-address": "127.0.0.1",
+        "webserver": "yes", "webserver-address": "127.0.0.1", "webserver-port": web_port, "disable-syslog": "yes",
+        # By default, it asks its makers' servers whether its version is secure.
+        "security-poll-suffix": ""}
+    (site.folder / "pdns.conf").write_text("".join(f"{name}={value}\n" for name, value in options.items()))
+    (site.folder / "zone").write_text(
+        "@ 60 SOA ns admin 1 60 60 600 60\n@ 60 NS ns\nns 60 A 127.0.0.1\napi 60 A 127.0.0.2\nwww 60 A 127.0.0.3\n")
+    utility = [server / "bin/pdnsutil", "--config-dir=."]
+    for zone in ("plain.test", "hashed.test"):
+        site.run(*utility, "load-zone", zone, "zone")
+        site.run(*utility, "secure-zone", zone)
+    site.run(*utility, "set-nsec3", "hashed.test", "1 0 0 -")
+    site.run(*utility, "rectify-all-zones")
+    site.run(*utility, "check-all-zones")
+
+    def records(name: str, question: str, kind: str) -> list[tuple[str, str]]:
+        """The owner and the first field of each record of this kind in the answer."""
+        shown = ["+dnssec", "+tcp", "+noall", "+answer", "+authority"]
+        lines = [line.split() for line in site.run("dig", "@127.0.0.1", "-p", port, *shown, name, question).splitlines()]
+        return sorted((words[0], words[4]) for words in lines if words[3:4] == [kind])
+
+    with site.serving(f"http://127.0.0.1:{web_port}/metrics", server / "sbin/pdns_server", "--config-dir=."):
+        expect(records("www.plain.test", "A", "A"), [("www.plain.test.", "127.0.0.3")], "the address")
+        expect(records("www.plain.test", "A", "RRSIG"), [("www.plain.test.", "A")], "its signature")
+        gaps = [("ns.plain.test.", "www.plain.test."), ("plain.test.", "api.plain.test.")]
+        expect(records("shop.plain.test", "A", "NSEC"), gaps, "the names around a missing one")
+        expect(bool(records("shop.hashed.test", "A", "NSEC3")), True, "a denial by hashes")
+        expect(len(records("hashed.test", "AXFR", "NSEC3")), 4, "hashes in a transfer")
+
+
+def minion(site: Site) -> None:
+    """Workers share a queue, in which one job fails at first and one waits for all others."""
+    database = site.database()
+
+    def perl(code: str) -> str:
+        return site.run("perl", "-MMinion", "-E", f"my $minion = Minion->new(Pg => '{site.url()}'); {code}").strip()
+
+    perl("""
+        my @ids = map { $minion->enqueue(square => [$_], {attempts => 2, priority => $_ % 3}) } 1 .. 20;
+        $minion->enqueue(total => [], {parents => \\@ids, notes => {kind => 'sum'}})""")
+    as_users(lambda _: perl("""
+        $minion->backoff(sub { 0 });
+        $minion->add_task(square => sub { my ($job, $n) = @_; die if $n == 7 && !$job->retries; $job->finish($n * $n) });
+        $minion->add_task(total => sub {
+          my ($job, $sum) = @_; $sum += $_->info->{result} for $job->parents->each; $job->note(sum => $sum) });
+        $minion->perform_jobs"""))
+    expect(database.psql("SELECT state, count(*), sum(retries) FROM minion_jobs GROUP BY 1"), "finished|21|1", "the jobs")
+    expect(perl("say $minion->jobs({notes => ['kind']})->next->{notes}{sum}"), "2870", "the total")
+    expect(perl("print $minion->lock('mail', 600, {limit => 2}) + 0 for 1 .. 3; print $minion->unlock('mail')"), "1101", "locks")
+    expect(perl("""
+        my $worker = $minion->worker->register->add_command(greet => sub { say pop });
+        $minion->broadcast(greet => ['hello']); $worker->process_commands->unregister"""), "hello", "a command")
+    expect(perl("my $n; $n += $_->{finished_jobs} for @{$minion->history->{daily}}; say $n"), "21", "the history")
+    expect(perl("say $minion->stats->{finished_jobs}, ' ', $minion->remove_after(0)->repair->jobs->total"), "21 0", "the clean-up")

@@ -56,6 +56,7 @@ def request(url: str, body: object = None, token: str = "", method: str | None =
 class Site:
     def __init__(self, name: str, folder: Path, port: int) -> None:
         self.name, self.folder, self.port, self.mysql_port = name, folder, port, port + 3
+        self.log = folder / "server.log"
         folder.mkdir()
 
     def database(self, options: str = "") -> Database:
@@ -90,8 +91,7 @@ class Site:
     @contextlib.contextmanager
     def serving(self, url: str, *command: object, **environment: str) -> Iterator[None]:
         """Runs a server, from the moment at which it answers at the URL."""
-        log = self.folder / "server.log"
-        with log.open("w") as file:
+        with self.log.open("w") as file:
             server = subprocess.Popen(
                 [str(word) for word in command], cwd=self.folder, env=os.environ | {"HOME": str(self.folder)} | environment,
                 stdout=file, stderr=file, start_new_session=True)
@@ -106,7 +106,7 @@ class Site:
                 time.sleep(1)
             yield
         except Failure as failure:
-            raise Failure(f"{log.read_text()[-2000:]}\n{failure}") from None
+            raise Failure(f"{self.log.read_text()[-2000:]}\n{failure}") from None
         finally:
             with contextlib.suppress(ProcessLookupError):
                 os.killpg(server.pid, signal.SIGKILL)
