@@ -18,9 +18,12 @@ extension RowwiseWrite {
   }
 
   private var insteadRules: [ArmedTrigger] { rules.filter { $0.trigger.kind.contains(.instead) } }
+  private var addsToInsert: Bool { plan.search == nil && insteadRules.isEmpty }
   private var isReplaced: Bool { insteadRules.contains { $0.trigger.condition.isEmpty } }
-  /// Such rows are complete only just before they are written, so their rules run row by row.
-  private var hasLateValues: Bool { plan.search?.actions.first?.late != nil }
+  /// Rows with `LateValues` are complete only just before they are written. Applications may count on the former order.
+  private var runsRulesByRow: Bool {
+    plan.search?.actions.first?.late != nil || rules.contains { session.image.isFormerRule($0.id) }
+  }
 
   /// Runs the rules of an UPDATE or DELETE, between `begin` and `run`. They also apply to the rows of child tables.
   func runRules(with heirs: [RowwiseWrite]) async throws {
@@ -29,7 +32,7 @@ extension RowwiseWrite {
       heir.ruleColumns = plan.table.columns.compactMap { heir.plan.table.columnNumber($0.name).map { $0 - 1 } }
     }
     guard found != nil else { return }
-    let all = ([self] + heirs).filter { !$0.hasLateValues }
+    let all = ([self] + heirs).filter { !$0.runsRulesByRow }
     var changed: Set<ObjectID> = []
     for rule in rules {
       for text in rule.trigger.arguments {
@@ -39,9 +42,7 @@ extension RowwiseWrite {
           guard let found = write.found, let search = write.plan.search else { continue }
           try await write.forEachSlice(of: found, search) { try await write.add($0, to: rows) }
         }
-        changed = try await tablesChanged {
-          if let count = try await run(text, of: rule, for: rows) { outcome.affected = count }
-        }
+        changed = try await tablesChanged { try await run(text, of: rule, for: rows) }
       }
     }
     for write in all where !isReplaced { try await write.searchAgain(ifItReads: changed) }
@@ -56,42 +57,44 @@ extension RowwiseWrite {
 
   /// Returns the changes that no rule takes the place of.
   func passRules(_ changes: [Change]) async throws -> [Change] {
+    if addsToInsert { return changes }
+    if runsRulesByRow { return try await runRules(forEach: changes) }
     let (replacing, rows) = (insteadRules, changes.map(ruleRow))
     let areReplaced = try await session.interpreting { interpreter in
       try rows.map { row in try replacing.contains { try interpreter.applies(rule: $0, to: row) } }
     }
-    if hasLateValues || plan.search == nil && !replacing.isEmpty { try await keepForRules(changes) }
-    if hasLateValues { try await runPendingRules() }
+    if plan.search == nil { try await keepForRules(changes) }
     return zip(changes, areReplaced).filter { !$1 }.map(\.0)
   }
 
   /// The ALSO rules of an INSERT see its rows as they are written, with their generated columns.
   func noteForRules(written changes: [Change]) async throws {
-    if plan.search == nil, insteadRules.isEmpty { try await keepForRules(changes) }
+    guard addsToInsert else { return }
+    if runsRulesByRow { _ = try await runRules(forEach: changes) } else { try await keepForRules(changes) }
   }
 
+  /// Runs the rules of an INSERT.
   func runPendingRules() async throws {
     guard let rows = pendingRuleRows.take() else { return }
-    var count = 0
-    for rule in rules {
-      for text in rule.trigger.arguments { count = try await run(text, of: rule, for: rows) ?? count }
-    }
-    outcome.affected += count
+    for rule in rules { for text in rule.trigger.arguments { try await run(text, of: rule, for: rows) } }
+  }
+
+  /// Runs all rules for one row after another, and returns the changes that none takes the place of.
+  private func runRules(forEach changes: [Change]) async throws -> [Change] {
+    let (rules, rows) = (rules, changes.map(ruleRow))
+    let counts = try await session.interpreting { try $0.run(rules, forEach: rows) }
+    if isReplaced { outcome.affected += counts.reduce(0) { $0 + ($1 ?? 0) } }
+    return zip(changes, counts).filter { $1 == nil }.map(\.0)
   }
 
   // MARK: Commands
 
-  /// Returns the number of changed rows if the command replaces a statement of its own kind. The last such number is the statement's.
-  private func run(_ text: String, of rule: ArmedTrigger, for all: RowStore) async throws -> Int? {
+  private func run(_ text: String, of rule: ArmedTrigger, for all: RowStore) async throws {
     let rows = try await rows(of: all, thatMeet: rule)
     if rows.rowCount > 0 { try RuleRows.refuseRepeatedValues(of: plan, by: rule.id, in: session.image) }
-    guard let command = try await session.interpreting({ try $0.command(text, of: rule) }) else { return nil }
+    guard let command = try await session.interpreting({ try $0.command(text, of: rule) }) else { return }
     let count = try await run(command, of: rule, for: rows)
-    guard isReplaced, rule.trigger.kind.contains(.instead) else { return nil }
-    switch (command.tree, plan.events[0]) {
-    case (.insert, .insert), (.update, .update), (.delete, .delete): return count
-    default: return nil
-    }
+    if isReplaced, rule.takesRowCount(from: command) { outcome.affected = count }
   }
 
   private func run(_ command: NestedStatement, of rule: ArmedTrigger, for rows: RowStore) async throws -> Int {

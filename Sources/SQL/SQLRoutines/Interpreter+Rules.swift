@@ -28,6 +28,22 @@ extension Interpreter {
     return try host.ask(.run(statement)).count
   }
 
+  /// Runs all rules for one row after another. Returns each row's share of the row count; nil if no rule replaces its change.
+  package func run(_ rules: [ArmedTrigger], forEach rows: [[StoredValue]]) throws -> [Int?] {
+    let commands = try rules.map { rule in try rule.trigger.arguments.compactMap { try command($0, of: rule) } }
+    return try rows.map { row in
+      var share: Int?
+      for (rule, commands) in zip(rules, commands) where try applies(rule: rule, to: row) {
+        if rule.trigger.kind.contains(.instead), share == nil { share = 0 }
+        for command in commands {
+          let count = try run(command, of: rule, for: row)
+          if rule.takesRowCount(from: command) { share = count }
+        }
+      }
+      return share
+    }
+  }
+
   /// Runs a command once for the session's `RuleRows`. nil if it cannot join them, for example because its WITH reads NEW.
   package func runJoined(_ command: NestedStatement) throws(SQLError) -> Int? {
     guard var variables = command.variables else { return try host.ask(.run(command)).count }
@@ -43,5 +59,17 @@ extension Interpreter {
 
   private func values(of row: [StoredValue], _ rule: ArmedTrigger) -> [Value] {
     [row.prefix(row.count / 2), row.suffix(row.count / 2)].map { Value(row: Array($0), rule.rowType) }
+  }
+}
+
+extension ArmedTrigger {
+  /// Whether the rule's command replaces a statement of the same kind, which reports the row count of the last such command.
+  package func takesRowCount(from command: NestedStatement) -> Bool {
+    switch command.tree {
+    case .insert: trigger.kind.contains([.instead, .insert])
+    case .update: trigger.kind.contains([.instead, .update])
+    case .delete: trigger.kind.contains([.instead, .delete])
+    default: false
+    }
   }
 }

@@ -18,23 +18,27 @@ extension ClusterDecider {
       decision.emit(.settingChanged(name: "sql.former_oids", value: "on"))
     }
     if decision.image.featureLevel < FeatureLevel.keysByValue, level >= FeatureLevel.keysByValue {
-      noteFormerKeys()
-      if hasColumn(withPart: { $0.elementType?.withoutDomain.isRegistered == true }) {
-        // See `Image.hasNamesInArrays`.
-        decision.emit(.settingChanged(name: "sql.former_arrays", value: "on"))
-      }
+      noteFormerObjects()
     }
     decision.emit(.featureLevelRaised(level))
     if bringsEpochs { try EpochDecider(decision).beginAll() }
   }
 
-  /// See `Image.isFormerKey`.
-  private func noteFormerKeys() {
+  /// See `Image.isFormerKey`, `isFormerRule` and `hasNamesInArrays`.
+  private func noteFormerObjects() {
     let image = decision.image
     let keys = image.indexes.values.filter { $0.isUnique && image.keyTypes(of: $0).contains(where: \.hasSpellings) }
-    guard !keys.isEmpty else { return }
-    let ids = keys.map(\.id.rawValue).sorted().map { String($0) }
-    decision.emit(.settingChanged(name: "sql.former_keys", value: ids.joined(separator: ",")))
+    list(keys.map(\.id), in: "sql.former_keys")
+    list(image.allAttachments.filter { $0.rule != nil }.map(\.id), in: "sql.former_rules")
+    if hasColumn(withPart: { $0.elementType?.withoutDomain.isRegistered == true }) {
+      decision.emit(.settingChanged(name: "sql.former_arrays", value: "on"))
+    }
+  }
+
+  private func list(_ ids: [ObjectID], in setting: String) {
+    guard !ids.isEmpty else { return }
+    decision.emit(
+      .settingChanged(name: setting, value: ids.sorted().map { String($0.rawValue) }.joined(separator: ",")))
   }
 
   private func hasColumn(withPart test: (SQLType) -> Bool) -> Bool {

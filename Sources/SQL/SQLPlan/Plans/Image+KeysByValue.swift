@@ -28,9 +28,12 @@ extension Image {
   }
 
   /// Whether the index is older than `FeatureLevel.keysByValue`, so that its rows may already have equal values.
-  package func isFormerKey(_ index: IndexDefinition) -> Bool {
-    let former = settings["sql.former_keys"]?.split(separator: ",") ?? []
-    return featureLevel < FeatureLevel.keysByValue || former.contains { UInt32($0) == index.id.rawValue }
+  package func isFormerKey(_ index: IndexDefinition) -> Bool { isFormer(index.id, listedIn: "sql.former_keys") }
+
+  /// Whether the object is older than `FeatureLevel.keysByValue`.
+  func isFormer(_ id: ObjectID, listedIn setting: String) -> Bool {
+    let former = settings[setting]?.split(separator: ",") ?? []
+    return featureLevel < FeatureLevel.keysByValue || former.contains { UInt32($0) == id.rawValue }
   }
 
   /// The index that has all keys equal to those of this one. Two spellings of a partition key may lead to different partitions.

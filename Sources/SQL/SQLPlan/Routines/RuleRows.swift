@@ -88,6 +88,11 @@ package enum RuleRows {
   }
 }
 
+extension Image {
+  /// Whether the rule is from a version that ran it once for each row.
+  package func isFormerRule(_ id: ObjectID) -> Bool { isFormer(id, listedIn: "sql.former_rules") }
+}
+
 extension InsertPlan.Source {
   fileprivate func isVolatile(at column: Int) -> Bool {
     let slots: [InsertSlot] =

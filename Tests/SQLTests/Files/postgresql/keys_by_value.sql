@@ -202,5 +202,5 @@ INSERT INTO fare VALUES (1, '[1.0,2)'), (2, '[2.0,3)'), (3, '[3.0,4)');
 --> INSERT 0 3
 INSERT INTO fare VALUES (4, '[1.0,2)'), (5, '[1.00,2)');
 --> INSERT 0 2
-INSERT INTO fare VALUES (6, '[1.0,2)'), (7, '[4.0,5)'), (8, '[3.0,4)');
+INSERT INTO fare VALUES (6, '[1.0,2)'), (7, '[1.0,2)'), (8, '[4.0,5)');
 --> ERROR 23503: insert or update on table "fare" violates foreign key constraint "fare_r_fkey"
