@@ -186,8 +186,7 @@ extension MySQLDefinitionCommands {
     switch written.expression {
     case .constant(.null, _) where !column.isNotNull: return nil
     case .constant(.bitString(let digits), _):
-      value = MySQLValue(.blob(try ByteaText.parseHexadecimal(Array(digits.utf8).dropFirst())), .hexadecimalLiteral)
-    case .function(let call) where call.name == ["_binary"]: value = try await backend.evaluate([written.expression])[0]
+      value = try MySQLValue(bitString: digits)
     case .constant: value = try await backend.evaluate([written.expression])[0]
     default: return written.stored(as: stored(column), level: session.image.featureLevel)
     }

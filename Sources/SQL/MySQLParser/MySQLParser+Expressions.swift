@@ -143,10 +143,8 @@ extension MySQLParser {
     case .string where mode.contains(.latin1Client) && session != nil: return Expression(.latin1(try string()))
     case .string: return .string(try string())
     case .hexadecimal:
-      // `0x41` and `b'1'` can be numbers, but `x'41'` is only a string.
       let isString = lexer.bytes[token.start] | 0x20 == UInt8(ascii: "x")
-      let bytes = Expression.bytes(try take(.hexadecimal, "").content)
-      return isString ? .call("_binary", bytes) : bytes
+      return .bytes(try take(.hexadecimal, "").content, isString: isString)
     case .variable: return try variable()
     case .symbol where key == "?": return try placeholder()
     case .symbol where key == "{": return try odbcEscape()

@@ -262,8 +262,8 @@ extension Expression {
   package static func call(_ name: String, _ arguments: Expression...) -> Expression {
     .function(FunctionCall(name: [name], arguments: arguments))
   }
-  static func bytes(_ bytes: [UInt8]) -> Expression {
-    .constant(.bitString("x" + ByteaText.hexadecimal(bytes)), location: -1)
+  static func bytes(_ bytes: [UInt8], isString: Bool = false) -> Expression {
+    .constant(.bitString((isString ? "X" : "x") + ByteaText.hexadecimal(bytes)), location: -1)
   }
   func cast(to type: MySQLType) -> Expression { .call("_cast", self, .string(type.encoded)) }
 

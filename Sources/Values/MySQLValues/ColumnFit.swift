@@ -87,6 +87,9 @@ package struct ColumnFit: Sendable {
       try report(SQLError(nullIn: column), context)
       return implicitDefault
     }
+    if source.type == .hexadecimalString, type.name != .bit, MySQLValue.Kind(type.stored).isNumber {
+      throw MySQLValue.ambiguousNumber
+    }
     if let range = type.range { return try integer(source, range, context) }
     switch type.name {
     case .decimal, .float, .double: return try fraction(source, context)

@@ -226,6 +226,8 @@ extension SQLType {
   package static let wholeNumber = SQLType.numeric.with(modifier: numericModifier(precision: 997, scale: 0))
   /// `0x41`: bytes that are a number where one is needed.
   package static let hexadecimalLiteral = SQLType.bytea.with(modifier: 0)
+  /// `x'41'`: bytes that are a number only for a `bit`.
+  package static let hexadecimalString = SQLType.bytea.with(modifier: 2)
   /// `_binary 'A'` or a BLOB parameter: bytes that are a text where they meet a text column.
   package static let binaryLiteral = SQLType.bytea.with(modifier: 1)
 }

@@ -41,8 +41,20 @@ package struct MySQLValue: Sendable, Hashable {
   /// A text that, like a literal, takes the type of what it meets.
   package static func text(_ value: String?) -> MySQLValue { MySQLValue(value.map { .text($0) } ?? .null, .unknown) }
 
+  /// The value of a `Constant.bitString`. A capital X marks the form `x'41'`.
+  package init(bitString digits: String) throws(SQLError) {
+    self.init(
+      .blob(try ByteaText.parseHexadecimal(Array(digits.utf8).dropFirst())),
+      digits.hasPrefix("X") ? .hexadecimalString : .hexadecimalLiteral)
+  }
+
+  /// MySQL and MariaDB read different numbers from `x'41'`.
+  static let ambiguousNumber = SQLError(
+    .featureNotSupported, "a string such as x'41' as a number is not supported", hint: "Write 0x41 for the number 65.")
+
   package func converted(to target: SQLType, _ context: ConversionContext) throws(SQLError) -> StoredValue {
     if value.isNull { return .null }
+    if type == .hexadecimalString, Kind(target).isNumber { throw Self.ambiguousNumber }
     switch Kind(target) {
     case .integer where target == .bool: return .boolean(double(context) != 0)
     case .integer:

@@ -38,7 +38,6 @@ extension SQLType {
     case SQLType.numeric.oid:
       guard let parts = numericPrecision else { return entry.displayName }
       return "numeric(\(parts.precision),\(parts.scale))"
-    case SQLType.uuid.oid: return "uuid(\(modifier))"
     case SQLType.time.oid:
       return "time(\(modifier)) without time zone"
     case SQLType.timetz.oid:

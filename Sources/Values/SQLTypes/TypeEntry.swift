@@ -168,7 +168,7 @@ package enum TypeTable {
     scalar(4096, "regrole", 4, .numeric, array: 4097),
     scalar(4191, "regcollation", 4, .numeric, array: 4192),
     scalar(
-      9950, "mysql_uuid", display: "uuid(1)", 16, .userDefined, preferred: true, array: 9951, form: MySQLUUIDForm()),
+      9950, "mysql_uuid", display: "uuid", 16, .userDefined, preferred: true, array: 9951, form: MySQLUUIDForm()),
     scalar(14001, "citext", -1, .string, array: 14002),
     scalar(14003, "hstore", -1, .userDefined, array: 14004, form: HstoreForm()),
     scalar(14005, "vector", -1, .userDefined, array: 14006, form: VectorForm()),

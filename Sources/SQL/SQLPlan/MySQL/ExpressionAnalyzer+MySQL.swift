@@ -119,7 +119,8 @@ extension ExpressionAnalyzer {
   func mysqlExpression(_ expression: Expression, _ scope: Scope) throws(SQLError) -> TypedExpression? {
     switch expression {
     case .constant(.bitString(let digits), _):
-      return .constant(.blob(try ByteaText.parseHexadecimal(Array(digits.utf8).dropFirst())), .hexadecimalLiteral)
+      let bytes = try MySQLValue(bitString: digits)
+      return .constant(bytes.value, bytes.type)
     case .constant(.decimal(let text), _) where text.lowercased().contains("e"):
       return .constant(.float(try FloatText.parseDouble(text)), .float8)
     case .constant(.decimal(let text), _) where Int64(text) == nil:

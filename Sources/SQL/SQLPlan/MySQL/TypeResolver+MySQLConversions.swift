@@ -167,7 +167,7 @@ extension TypeResolver {
 
   /// The values in a type in which they can be compared. Literals give way to columns.
   func comparable(_ values: [TypedExpression], by symbol: String = "=") throws(SQLError) -> [TypedExpression] {
-    let values = try withFullYears(uuids.converted(BitKeys(analyzer: analyzer).converted(values)))
+    let values = try withFullYears(uuids.converted(HexadecimalStrings(analyzer: analyzer).compared(values)))
     let type = try comparisonType(values)
     return try values.enumerated().map { place, value throws(SQLError) in
       var value = value
@@ -249,7 +249,8 @@ extension TypeResolver {
     guard values.contains(where: { $0.kind == .text && !$0.relations.isEmpty }) else { return !bytes.isEmpty }
     return bytes.contains { value in
       if case .parameter = value { return false }
-      guard value.type == .hexadecimalLiteral || value.type == .binaryLiteral, let literal = value.literal?.blobValue
+      guard [.hexadecimalLiteral, .hexadecimalString, .binaryLiteral].contains(value.type),
+        let literal = value.literal?.blobValue
       else { return true }
       return String(validating: literal, as: UTF8.self) == nil
     }

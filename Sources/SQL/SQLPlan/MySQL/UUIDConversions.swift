@@ -8,18 +8,20 @@ struct UUIDConversions: AnalyzerPart {
 
   /// The type in which the values are compared; nil unless one has MariaDB's order.
   func commonType(_ values: [TypedExpression]) -> SQLType? {
-    guard values.contains(where: \.type.isUUID), case let uuids = values.filter(\.type.isUUID),
-      uuids.contains(where: { $0.type == .mysqlUUID }) || uuids.allSatisfy(isProgramVariable)
-    else { return nil }
+    guard values.contains(where: \.type.isUUID) else { return nil }
+    let uuids = values.filter(\.type.isUUID)
+    if uuids.allSatisfy(standsForMySQLUUID) { return .mysqlUUID }
+    guard uuids.contains(where: { $0.type == .mysqlUUID }) else { return nil }
     // A column keeps its type, so that `id > ?` agrees with its index and with ORDER BY.
     let columns = uuids.filter { !$0.relations.isEmpty }
     return !columns.isEmpty && columns.allSatisfy { $0.type == .uuid } ? .uuid : .mysqlUUID
   }
 
-  /// Stored programs keep their UUIDs plain, at every feature level.
-  private func isProgramVariable(_ value: TypedExpression) -> Bool {
-    guard case .parameter = value.unwrapped else { return false }
-    return mysql != nil && planner.session.variables != nil && analyzer.hasMySQLOrders
+  /// Variables of stored programs hold plain UUIDs. So do the columns of a check that pg_dump has copied without their declarations.
+  private func standsForMySQLUUID(_ value: TypedExpression) -> Bool {
+    guard mysql != nil, analyzer.hasMySQLOrders else { return false }
+    if case .parameter = value.unwrapped { return planner.session.variables != nil }
+    return analyzer.expressionLevel != nil && typing.declaredType(of: value) == nil
   }
 
   /// The values in their `commonType`, if they have one.
@@ -65,7 +67,7 @@ extension TypedExpression {
   var uuidsBeforeCast: TypedExpression? {
     guard case .call(let call) = self, type != type.forClients, !call.isRoutine,
       call.signature.name == type.entry?.name,
-      call.arguments.first?.type == type.forClients.base
+      call.arguments.first?.type == type.forClients
     else { return nil }
     return call.arguments[0]
   }

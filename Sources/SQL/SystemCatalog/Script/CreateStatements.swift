@@ -104,6 +104,7 @@ struct CreateStatements: CatalogPart {
   func name(_ id: ObjectID) -> String { image.relation(id).map { name($0.name, in: $0.schemaID) } ?? "" }
 
   func typeName(_ type: SQLType) -> String {
+    guard type == type.forClients else { return "pg_catalog.\(type.entry?.name ?? "")" }
     // Only the modifier tells MySQL's BIGINT UNSIGNED from `bigint`.
     guard type != .unsignedBigint else { return "pg_catalog.int8(\(type.modifier))" }
     return names.name(ofType: image.described(type))

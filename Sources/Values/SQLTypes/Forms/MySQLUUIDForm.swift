@@ -40,11 +40,11 @@ extension SQLType {
   /// Whether it is `uuid` or `mysqlUUID`.
   package var isUUID: Bool { oid == Self.uuid.oid || oid == Self.mysqlUUID.oid }
 
-  /// The type that PostgreSQL's clients are told. `mysqlUUID` is `uuid(1)`: drivers know the oid, and dumps keep the modifier.
+  /// The type that PostgreSQL's clients are told. Drivers, subscribers and dumps know only the plain `uuid`.
   package var forClients: SQLType {
     switch oid {
-    case Self.mysqlUUID.oid: .uuid.with(modifier: 1)
-    case Self.mysqlUUIDArray.oid: .uuidArray.with(modifier: 1)
+    case Self.mysqlUUID.oid: .uuid
+    case Self.mysqlUUIDArray.oid: .uuidArray
     default: self
     }
   }

@@ -12,7 +12,11 @@ package enum PartitionHash {
   /// The hash of a key; `types` are the types of the key columns.
   package static func hash(_ key: [StoredValue], types: [SQLType]) -> UInt64 {
     var hash = seed
-    for (value, type) in zip(key, types) { hash = mix(hash ^ self.hash(value, type)) &+ seed }
+    for (value, type) in zip(key, types) {
+      // pg_dump makes a column's UUIDs plain, and loads each row into its former partition.
+      hash =
+        mix(hash ^ self.hash(type.oid == SQLType.mysqlUUID.oid ? value.convertingUUID(to: .uuid) : value, type)) &+ seed
+    }
     return hash
   }
 

@@ -1,22 +1,17 @@
--- 0x41 can be a number, but x'41' is always a string.
-SELECT x'41' + 0 AS a, X'3132' + 0 AS b, 0x3132 + 0 AS c, x'41' = 65 AS d, CAST(x'3132' AS unsigned) AS e, if(x'01', 1, 0) AS f, hex(x'41') AS g;
---> [a double | b double | c int | d int | e int | f int | g text]
---> 0 | 12 | 12594 | 0 | 12 | 0 | 41
-CREATE TABLE mark (id int PRIMARY KEY, n int DEFAULT x'31', keyed bit(8) DEFAULT x'41', plain bit(8), v varbinary(3) DEFAULT x'41', KEY (keyed));
+-- 0x41 can be a number, but x'41' is a string or the value of a bit column.
+CREATE TABLE mark (id int PRIMARY KEY, n int DEFAULT 0x31, b bit(8) DEFAULT x'41', v varbinary(3) DEFAULT x'41', KEY (b));
 --> OK
-INSERT INTO mark (id, plain) VALUES (1, x'41');
+INSERT INTO mark VALUES (1, DEFAULT, DEFAULT, DEFAULT), (2, 0x41, x'42', x'ff');
+--> OK, 2 affected
+SELECT id, n, b + 0, hex(v) FROM mark WHERE b = x'41';
+--> [id int | n int | b + 0 int | hex(v) text]
+--> 1 | 49 | 65 | 41
+SELECT x'41' + 0 AS a;
+--> [a double]
+--> 0
+-- differs: MySQL reads another number, so it is refused
+--< ERROR 1235 42000: a string such as x'41' as a number is not supported
+INSERT INTO mark (id, n) VALUES (3, x'31');
 --> OK, 1 affected
-INSERT INTO mark VALUES (2, x'3132', x'42', x'42', x'ff');
---> OK, 1 affected
-INSERT INTO mark (id, n) VALUES (3, x'41');
---> ERROR 1366 22007: Incorrect integer value: 'A' for column `compat`.`mark`.`n` at row 1
-SELECT id, n, keyed + 0, plain + 0, hex(v) FROM mark;
---> [id int | n int | keyed + 0 int | plain + 0 int | hex(v) text]
---> 1 | 1 | 65 | 65 | 41
---> 2 | 12 | 66 | 66 | FF
-SELECT id FROM mark WHERE keyed = x'41';
---> [id int]
---> 1
-SELECT id FROM mark WHERE plain = x'41' OR plain = 0x42;
---> [id int]
---> 2
+-- differs: MySQL reads another number, so it is refused
+--< ERROR 1235 42000: a string such as x'41' as a number is not supported

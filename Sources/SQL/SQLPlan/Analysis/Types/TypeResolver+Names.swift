@@ -25,7 +25,6 @@ extension TypeResolver {
       try requireLevel(FeatureLevel.streams, for: "type \(last)", at: name.location)
     }
     type.modifier = try modifier(type, name)
-    if type == SQLType.mysqlUUID.forClients { type = .mysqlUUID }
     if type != type.forClients { try requireLevel(FeatureLevel.mysqlOrders, for: "this type", at: name.location) }
     if type.category == .pseudo,
       ![SQLType.record.oid, SQLType.void.oid, SQLType.anyarray.oid].contains(type.oid) || name.arrayDimensions > 0
@@ -119,7 +118,6 @@ extension TypeResolver {
     case SQLType.int8.oid where numbers == [Int(SQLType.unsignedBigint.modifier)]:
       try requireLevel(FeatureLevel.applications, for: "this type", at: name.location)
       return SQLType.unsignedBigint.modifier
-    case SQLType.uuid.oid where numbers == [1]: return 1
     case SQLType.numeric.oid:
       return try numericModifier(numbers, at: name.location)
     case SQLType.time.oid, SQLType.timestamp.oid, SQLType.timestamptz.oid, SQLType.timetz.oid:
