@@ -101,6 +101,9 @@ package struct ColumnFit: Sendable {
       }
       return .text(source.text(context))
     case .uuid:
+      if type.hasUUIDOrder, source.type.base == .bytea, source.bytes(context).count == 16 {
+        return source.value.convertingUUID(to: .mysqlUUID)
+      }
       if let uuid = try? source.converted(to: type.stored, context) { return uuid }
       let message = "Incorrect uuid value: '\(source.text(context).prefix(128))' for column '\(column)'"
       try report(SQLError(.invalidDatetimeFormat, message), context)

@@ -158,7 +158,11 @@ extension TypeResolver {
       if values.contains(where: { $0.scale == nil }) { analyzer.dependencies.needsUnknownScale = true }
       return kinds.contains(.double) ? .float8 : .decimal(values.map(\.scale)) { $0.max() ?? 0 }
     }
-    if let type = uuids.commonType(values), values.allSatisfy({ $0.type.isUUID || $0.kind == .text }) { return type }
+    if let type = uuids.commonType(values),
+      values.allSatisfy({ $0.type.isUUID || $0.kind == .text || $0.kind == .bytes })
+    {
+      return type
+    }
     if kinds == [.time] { return .time }
     if kinds.allSatisfy(\.isTemporal) { return .timestamp }
     if kinds.contains(.bytes) || values.contains(where: isBit) { return .bytea }
@@ -299,6 +303,10 @@ extension TypeResolver {
     _ value: TypedExpression, _ type: MySQLType, _ stored: SQLType, column: String, _ mode: MySQLMode,
     replacing: ColumnFit.Replacement = .nothing
   ) throws(SQLError) -> TypedExpression {
+    // MariaDB copies the bytes of a `uuid` column, but the text of an expression.
+    let value =
+      try value.type.isUUID && stored == .bytea && value.isColumn && declaredType(of: value) != nil
+      ? uuids.bytes(value) : value
     var source = try value.type == .unknown || value.kind == .other ? converted(value, to: .text) : value
     source = withHiddenDigits(source) ?? source
     if MySQLValue.Kind(stored).isNumber, !source.isRoutineCall { source = try labelNumber(source) ?? source }

@@ -38,7 +38,7 @@ struct UUIDConversions: AnalyzerPart {
     return try uuid.type.isUUID ? typing.coerce(uuid, to: type, .implicit) : uuid
   }
 
-  /// The 16 bytes, for HEX and CAST AS BINARY. Older stored expressions get those of the text.
+  /// The 16 bytes, for HEX and binary types. Older stored expressions get those of the text.
   func bytes(_ uuid: TypedExpression) throws(SQLError) -> TypedExpression {
     try analyzer.hasMySQLOrders
       ? typing.retyped(converted(uuid, to: .uuid), .bytea) : typing.converted(uuid, to: .bytea)

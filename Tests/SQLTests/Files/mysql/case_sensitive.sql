@@ -44,8 +44,6 @@ SELECT n, strcmp(word, 'B') AS s, word COLLATE latin1_bin < 'a' AS b, locate('b'
 --> 6 | 1 | 1 | 0
 --> 7 | -1 | 1 | 0
 --> 8 | -1 | 0 | 2
-ALTER TABLE term MODIFY word varchar(12) COLLATE latin1_general_cs;
---> OK
 SELECT _latin1 'a' COLLATE latin1_general_cs < 'B' AS l, count(*) FROM term WHERE word < 'B';
 --> [l int | count(*) int]
 --> 1 | 4

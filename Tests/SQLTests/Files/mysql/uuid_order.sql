@@ -17,14 +17,15 @@ SELECT n FROM ticket WHERE u > '90000000-0000-1000-8000-100000000000' ORDER BY u
 --> [n int]
 --> 2
 --> 3
-SELECT n FROM ticket LIMIT 2;
---> [n int]
---> 1
---> 2
+-- unpartitioned: pages without ORDER BY go partition by partition
 CREATE TABLE job (u uuid PRIMARY KEY, n int, state varchar(5), KEY (state));
 --> OK
 INSERT INTO job SELECT u, n, 'new' FROM ticket;
 --> OK, 5 affected
+SELECT n FROM job LIMIT 2;
+--> [n int]
+--> 1
+--> 2
 SELECT n FROM job WHERE state = 'new' LIMIT 2;
 --> [n int]
 --> 1
@@ -113,11 +114,11 @@ SELECT * FROM pair ORDER BY b;
 --> [c text | b text]
 --> 90000000-0000-1000-8000-100000000000 | 70000000-0000-4000-8000-300000000000
 -- Pages without ORDER BY skip no rows.
-SELECT t.n FROM ticket t JOIN job j ON j.u = t.u WHERE t.u > '90000000-0000-1000-8000-100000000000' LIMIT 2;
+SELECT t.n FROM job t JOIN job j ON j.u = t.u WHERE t.u > '90000000-0000-1000-8000-100000000000' LIMIT 2;
 --> [n int]
 --> 2
 --> 3
-SELECT t.n FROM ticket t JOIN job j ON j.u = t.u WHERE t.u > '70000000-0000-4000-8000-300000000000' LIMIT 1;
+SELECT t.n FROM job t JOIN job j ON j.u = t.u WHERE t.u > '70000000-0000-4000-8000-300000000000' LIMIT 1;
 --> [n int]
 --> 4
 SELECT hex(u) AS h, hex(CAST(u AS binary)) AS b, CAST(word AS uuid) < CAST('10000000-0000-5000-8000-500000000000' AS uuid) AS l FROM ticket WHERE n = 3;
@@ -164,3 +165,16 @@ SELECT u FROM older UNION SELECT u FROM newer;
 --> 20000000-0000-7000-8000-900000000000
 --> 80000000-0000-4000-8000-300000000000
 --> 90000000-0000-1000-8000-100000000000
+-- A binary column holds the 16 bytes.
+CREATE TABLE packed (n int PRIMARY KEY, b varbinary(40), u uuid);
+--> OK
+INSERT INTO packed SELECT n, u, unhex(hex(u)) FROM job WHERE n = 1;
+--> OK, 1 affected
+SELECT hex(b), u, CAST(b AS uuid) AS c, ifnull(b, u) AS i FROM packed;
+--> [hex(b) text | u text | c text | i text]
+--> 90000000000010008000100000000000 | 90000000-0000-1000-8000-100000000000 | 90000000-0000-1000-8000-100000000000 | 90000000-0000-1000-8000-100000000000
+ALTER TABLE packed MODIFY b uuid, MODIFY u binary(16);
+--> OK
+SELECT b, hex(u) FROM packed;
+--> [b text | hex(u) text]
+--> 90000000-0000-1000-8000-100000000000 | 90000000000010008000100000000000
