@@ -96,7 +96,8 @@ struct ClusterTables {
     let shown = all.filter { image.showsActivity(of: image.table(of: $0.plan)?.id, to: session.roleID) }
     return shown.sorted { $0.plan.id < $1.plan.id }.map { migration in
       let plan = migration.plan
-      let name = image.tableName(of: plan)
+      // The session's image lacks the schemas of other databases.
+      let name = session.services.metadata.image.tableName(of: plan)
       return [
         .integer(Int64(clamping: plan.id.rawValue)), name.map { .text($0) } ?? .null,
         .integer(Int64(clamping: plan.tabletID.rawValue)), .integer(Int64(plan.source.rawValue)),

@@ -7,13 +7,17 @@ struct KunlogSchema: CatalogPart {
   let objects: CatalogView
   init(_ objects: CatalogView) { self.objects = objects }
 
+  /// Whether the table is in the session's database, and its role may see it.
+  private func shows(_ id: ObjectID) -> Bool {
+    image.tables[id].map { objects.isSeen($0.schemaID) } == true
+      && image.showsActivity(of: rootTable(id), to: objects.sessionRole)
+  }
+
   /// kunlog.table_groups: each tablet of each group; tablets placed together are listed together.
   func tableGroups() -> [CatalogRow] {
     image.tablesOfGroup.keys.sorted().flatMap { group in
       image.places(of: group).flatMap { place in
-        image.tablets(at: place).filter { image.showsActivity(of: rootTable($0.tableID), to: objects.sessionRole) }.map
-        {
-          tablet in
+        image.tablets(at: place).filter { shows($0.tableID) }.map { tablet in
           [
             "table_group": .text(group), "partition_bound": groupBoundText(tablet),
             "table_name": image.tableName(of: tablet.id).map { .text($0) } ?? .null,
@@ -26,9 +30,8 @@ struct KunlogSchema: CatalogPart {
 
   /// kunlog.pieces: the tablets of split tables.
   func pieces() -> [CatalogRow] {
-    let split = image.tabletsOfTable.keys.filter { image.isSplit($0) && image.tables[$0]?.isEntryTable == false }
-    let shown = split.filter { image.showsActivity(of: rootTable($0), to: objects.sessionRole) }
-    return shown.sorted().flatMap(image.pieces).map { tablet -> CatalogRow in
+    image.tabletsOfTable.keys.filter { image.isSplit($0) && shows($0) }.sorted().flatMap(image.pieces).map {
+      tablet -> CatalogRow in
       [
         "table_name": image.tableName(of: tablet.id).map { .text($0) } ?? .null,
         "tablet": .integer(Int64(clamping: tablet.id.rawValue)), "shard": .integer(Int64(tablet.shardID.rawValue)),
@@ -43,8 +46,7 @@ struct KunlogSchema: CatalogPart {
     let all = GlobalIndexes(image)
     return objects.indexes.compactMap { index -> CatalogRow? in
       let (global, state) = (all.of(index: index), all.state(of: index) ?? GlobalIndexState(indexID: index.id))
-      guard global != nil || all.wanted(index) != nil, let table = image.tables[index.tableID],
-        image.showsActivity(of: rootTable(table.id), to: objects.sessionRole)
+      guard global != nil || all.wanted(index) != nil, let table = image.tables[index.tableID], shows(table.id)
       else { return nil }
       let columns = global.map { global in
         let computed = global.computedKey == nil ? [] : index.parts.map(table.name(of:))

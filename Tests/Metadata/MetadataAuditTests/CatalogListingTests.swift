@@ -36,6 +36,24 @@ struct CatalogListingTests {
     #expect(log.image.tablesLike(ObjectReference(.table, name: "pp")) == ["p", "p0", "p1"])
   }
 
+  @Test func `A table of another database is named with that database`() throws {
+    var log = try AuditFixture()
+    try log.append(AuditFixture.table("a", shard: 1))
+    let owner = try #require(log.image.tables[log.id("a")]).ownerID
+    try log.append(.createDatabase(name: "shop", ownerID: owner))
+    let shop = try #require(log.image.database(named: "shop")).id
+    let schema = try #require(log.image.schemas.values.first { $0.databaseID == shop }).id
+    for case .createTable(var draft) in ["a", "b"].map({ AuditFixture.table($0, shard: 2) }) {
+      draft.schemaID = schema
+      try log.append(.createTable(draft))
+    }
+    let names = ["a", "shop.public.a", "shop.public.b", "b", "shed.public.a"]
+    let shards = try names.map { log.image.tableDetails(try ObjectReference(table: $0))?.tablets[0].shard }
+    #expect(shards == [1, 2, 2, nil, nil])
+    #expect(log.image.tablesLike(try ObjectReference(table: "b")) == ["shop.public.b"])
+    #expect(log.image.tableSummaries.map(\.database) == [nil, "shop", "shop"])
+  }
+
   @Test("Shards are listed with what they hold, and shown by number or by name")
   func shards() throws {
     var log = try AuditFixture()

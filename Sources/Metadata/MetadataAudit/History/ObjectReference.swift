@@ -7,6 +7,8 @@ package struct ObjectReference: Sendable, Hashable, CustomStringConvertible {
   package var schema: String
   /// Without its schema. A number means an id.
   package var name: String
+  /// Set only by `init(table:)`. nil: the first database.
+  package private(set) var database: String?
 
   package init(_ kind: ObjectKind, schema: String = "public", name: String) {
     self.kind = kind
@@ -58,8 +60,16 @@ package struct ObjectReference: Sendable, Hashable, CustomStringConvertible {
     }
   }
 
+  /// Parses NAME, SCHEMA.NAME or DATABASE.SCHEMA.NAME.
+  package init(table text: String) throws(Malformed) {
+    var parts = try Self.parts(of: text, allowsDatabase: true)
+    let name = parts.removeLast()
+    self.init(.table, schema: parts.popLast() ?? "public", name: name)
+    database = parts.last
+  }
+
   /// Splits `a.b`; names in double quotes are kept as they are, others are lowercased, as in SQL.
-  private static func parts(of text: String) throws(Malformed) -> [String] {
+  private static func parts(of text: String, allowsDatabase: Bool = false) throws(Malformed) -> [String] {
     var parts = [""]
     var (isQuoted, previous) = (false, Character?.none)
     for character in text {
@@ -73,14 +83,16 @@ package struct ObjectReference: Sendable, Hashable, CustomStringConvertible {
       default: parts[parts.count - 1] += isQuoted ? String(character) : character.lowercased()
       }
     }
-    guard !isQuoted, (1...2).contains(parts.count), parts.allSatisfy({ !$0.isEmpty }) else {
-      throw Malformed(description: "'\(text)' is no name: write NAME or SCHEMA.NAME, with double quotes where needed.")
+    guard !isQuoted, parts.count <= (allowsDatabase ? 3 : 2), parts.allSatisfy({ !$0.isEmpty }) else {
+      let forms = allowsDatabase ? "NAME, SCHEMA.NAME or DATABASE.SCHEMA.NAME" : "NAME or SCHEMA.NAME"
+      throw Malformed(description: "'\(text)' is no name: write \(forms), with double quotes where needed.")
     }
     return parts
   }
 
   package var description: String {
-    "\(kind.rawValue) " + (kind.isInSchema || kind.isAttached && !schema.isEmpty ? "\(schema).\(name)" : name)
+    "\(kind.rawValue) " + (database.map { $0 + "." } ?? "")
+      + (kind.isInSchema || kind.isAttached && !schema.isEmpty ? "\(schema).\(name)" : name)
   }
 }
 

@@ -17,9 +17,11 @@ package struct TableSummary: Sendable, Equatable, Codable {
   package var group: String?
   /// The class of shards for the table, set by itself or by a table of which it is a partition; nil: none is set.
   package var shardClass: String?
+  /// nil: the first database.
+  package var database: String?
 
   enum CodingKeys: String, CodingKey {
-    case id, name, kind, owner, columns, indexes, tablets, shards, group
+    case id, name, kind, owner, columns, indexes, tablets, shards, group, database
     case shardClass = "shard_class"
   }
 }
@@ -157,17 +159,32 @@ extension Image {
       tablets: tablets.values.filter { $0.isHeld(by: shard.id) }.sorted { $0.id < $1.id }.map(summary))
   }
 
-  /// Existing names similar to that of a missing table.
+  /// Existing names similar to that of a missing table. The same name in other databases comes first.
   package func tablesLike(_ reference: ObjectReference) -> [String] {
-    let names = tables.values.filter { !$0.isEntryTable }.map { table -> String in
-      let schema = schemas[table.schemaID]?.name ?? ""
-      return schema == "public" ? table.name : "\(schema).\(table.name)"
+    func typed(_ database: String?, _ schema: String, _ name: String) -> String {
+      database.map { "\($0).\(schema).\(name)" } ?? (schema == "public" ? name : "\(schema).\(name)")
     }
-    return NearNames.of(
-      reference.schema == "public" ? reference.name : "\(reference.schema).\(reference.name)", in: names.sorted())
+    var (same, all) = ([String](), [String]())
+    for table in tables.values {
+      guard let schema = schemas[table.schemaID]?.name else { continue }
+      let name = typed(otherDatabase(of: table), schema, table.name)
+      all.append(name)
+      if (schema, table.name) == (reference.schema, reference.name) { same.append(name) }
+    }
+    guard same.isEmpty else { return Array(same.sorted().prefix(3)) }
+    return NearNames.of(typed(reference.database, reference.schema, reference.name), in: all)
+  }
+
+  private func otherDatabase(of table: TableDefinition) -> String? {
+    schemas[table.schemaID]?.databaseID.flatMap { $0 == WellKnown.firstDatabase ? nil : databases[$0]?.name }
   }
 
   private func table(_ reference: ObjectReference) -> TableDefinition? {
+    var schemaNames = schemaNames
+    if let name = reference.database {
+      guard let database = database(named: name) else { return nil }
+      schemaNames = seen(from: database.id, temporarySchema: nil).schemaNames
+    }
     if let schema = schemaNames[reference.schema],
       let id = relationNames[RelationKey(schemaID: schema, name: reference.name)], let table = tables[id]
     {
@@ -183,7 +200,8 @@ extension Image {
       kind: table.partitioning != nil ? "partitioned table" : table.partition != nil ? "partition" : "table",
       owner: roleName(table.ownerID), columns: table.columns.count, indexes: indexes(of: table.id).count,
       tablets: tablets.map(\.id.rawValue), shards: Set(tablets.flatMap(\.holders).map(\.rawValue)).sorted(),
-      group: tableGroup(of: table), shardClass: namesClass(table) ? statedClass(of: table) : nil)
+      group: tableGroup(of: table), shardClass: namesClass(table) ? statedClass(of: table) : nil,
+      database: otherDatabase(of: table))
   }
 
   private func namesClass(_ table: TableDefinition) -> Bool {

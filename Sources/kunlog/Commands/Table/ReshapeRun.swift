@@ -19,7 +19,7 @@ struct ReshapeOptions: ParsableArguments {
   @Option(name: .long, help: "A reason to record in the metadata log.")
   var reason = ""
 
-  @Argument(help: "The table or partition: NAME, SCHEMA.NAME, or its id.")
+  @Argument(help: "The table or partition: [[DATABASE.]SCHEMA.]NAME, or its id.")
   var table: String
 }
 

@@ -44,13 +44,13 @@ struct TableList: AsyncParsableCommand {
   static func text(_ tables: [TableSummary]) -> String {
     guard !tables.isEmpty else { return "no tables" }
     var text = TextTable(header: [
-      "id", "name", "kind", "owner", "columns", "indexes", "tablets", "shards", "group", "class",
+      "id", "name", "kind", "owner", "columns", "indexes", "tablets", "shards", "group", "class", "database",
     ])
     for table in tables {
       text.add([
         "\(table.id)", table.name, table.kind, table.owner, "\(table.columns)", "\(table.indexes)",
         "\(table.tablets.count)", table.shards.map(String.init).joined(separator: ", "),
-        table.group ?? "", table.shardClass ?? "",
+        table.group ?? "", table.shardClass ?? "", table.database ?? "",
       ])
     }
     return text.text
@@ -73,10 +73,10 @@ struct TableShow: AsyncParsableCommand {
   @Flag(name: .long, help: "One JSON document on standard output.")
   var json = false
 
-  @Argument(help: "The table: NAME, SCHEMA.NAME, or its id.")
+  @Argument(help: "The table: [[DATABASE.]SCHEMA.]NAME, or its id.")
   var table: String
 
-  func validate() throws { _ = try ObjectReference(table: table) }
+  func validate() throws { _ = try ObjectReference(tableArgument: table) }
 
   @LoopActor
   func run() async throws {
@@ -110,19 +110,19 @@ struct TableShow: AsyncParsableCommand {
 
 extension ObjectReference {
   /// Reads a table's name or id from the command line.
-  fileprivate init(table: String) throws {
-    do throws(Malformed) { try self.init(words: ["table", table]) } catch { throw ValidationError(error.description) }
+  init(tableArgument: String) throws {
+    do throws(Malformed) { try self.init(table: tableArgument) } catch { throw ValidationError(error.description) }
   }
 }
 
 extension Image {
   /// Finds a table by name or id.
   func requireTableDetails(_ table: String, isPast: Bool = false) throws -> TableDetails {
-    let reference = try ObjectReference(table: table)
+    let reference = try ObjectReference(tableArgument: table)
     if let details = tableDetails(reference) { return details }
     let near = tablesLike(reference)
     throw CommandFailure(
-      description: "There is no table \(reference.schema).\(reference.name)" + (isPast ? " at index \(index)." : ".")
+      description: "There is no \(reference)" + (isPast ? " at index \(index)." : ".")
         + (near.isEmpty ? "" : " Did you mean \(near.joined(separator: ", "))?"))
   }
 }

@@ -57,7 +57,7 @@ struct TableMove: AsyncParsableCommand {
   var piece: UInt64?
 
   @Argument(
-    help: "Tables: NAME, SCHEMA.NAME, or an id. Naming a partitioned table moves all of its partitions.")
+    help: "Tables: [[DATABASE.]SCHEMA.]NAME, or an id. Naming a partitioned table moves all of its partitions.")
   var tables: [String] = []
 
   private struct Planned {
@@ -70,13 +70,7 @@ struct TableMove: AsyncParsableCommand {
       throw ValidationError("Specify the tables to move, or their table group (--group).")
     }
     guard piece == nil || tables.count == 1 && group == nil else { throw ValidationError("--piece needs one table.") }
-    _ = try tables.map(reference)
-  }
-
-  private func reference(_ table: String) throws -> ObjectReference {
-    do throws(ObjectReference.Malformed) { return try ObjectReference(words: ["table", table]) } catch {
-      throw ValidationError(error.description)
-    }
+    _ = try tables.map(ObjectReference.init(tableArgument:))
   }
 
   @LoopActor
@@ -85,7 +79,8 @@ struct TableMove: AsyncParsableCommand {
     defer { client.stop() }
     try await client.catchUp()
     if !dryRun {
-      let named = try tables.compactMap { client.image.tableDetails(try reference($0)) }.flatMap(\.tablets)
+      let named = try tables.compactMap { client.image.tableDetails(try ObjectReference(tableArgument: $0)) }.flatMap(
+        \.tablets)
       try await client.endAutomaticMigrations(
         of: Set(named.compactMap { client.image.tablets[TabletID(rawValue: $0.id)]?.tableID }))
     }
@@ -116,18 +111,13 @@ struct TableMove: AsyncParsableCommand {
   private func plan(_ image: Image, to shard: ShardID) throws -> [Planned] {
     var planned: [Planned] = []
     for name in tables {
-      let reference = try reference(name)
+      let reference = try ObjectReference(tableArgument: name)
       if ["pg_catalog", "information_schema", "kunlog"].contains(reference.schema) {
         throw CommandFailure(
           description:
             "\(reference.schema).\(reference.name) is a system table: it is on no shard, and cannot be moved.")
       }
-      guard let details = image.tableDetails(reference) else {
-        let near = image.tablesLike(reference)
-        throw CommandFailure(
-          description: "There is no table \(reference.schema).\(reference.name)."
-            + (near.isEmpty ? "" : " Did you mean \(near.joined(separator: ", "))?"))
-      }
+      let details = try image.requireTableDetails(name)
       let tablets = details.tablets.filter { $0.id == piece ?? $0.id }.compactMap {
         image.tablets[TabletID(rawValue: $0.id)]
       }
@@ -180,9 +170,7 @@ struct TableMove: AsyncParsableCommand {
     if !tables.isEmpty {
       var named: Set<GroupPlace> = []
       for name in tables {
-        guard let details = image.tableDetails(try reference(name)) else {
-          throw CommandFailure(description: "There is no table \(name).")
-        }
+        let details = try image.requireTableDetails(name)
         let own = details.tablets.compactMap { image.groupPlace(of: TabletID(rawValue: $0.id)) }
         guard own.allSatisfy({ $0.group == group }), !own.isEmpty else {
           throw CommandFailure(description: "\(details.table.name) is not in table group \(group).")

@@ -30,7 +30,7 @@ struct TableRecover: AsyncParsableCommand {
   @Flag(name: .long, help: "Only list the changes that conflict.")
   var dryRun = false
 
-  @Argument(help: "The table: NAME, SCHEMA.NAME, or its id.")
+  @Argument(help: "The table: [[DATABASE.]SCHEMA.]NAME, or its id.")
   var table: String
 
   @LoopActor
