@@ -138,8 +138,8 @@ extension MySQLParser {
       core.groupBy = order.map(\.expression)
       if take("with", "rollup") {
         core.groupBy = [.groupingSet("rollup", core.groupBy, location: -1)]
-      } else if !order.contains(where: \.isDescending) {
-        order = []
+      } else {
+        order = order.contains(where: \.isDescending) ? order.map(\.withNullsLowest) : []
       }
     }
     if take("having") { core.having = try expression() }
@@ -251,6 +251,10 @@ extension MySQLParser {
 }
 
 extension SortItem {
+  fileprivate var withNullsLowest: SortItem {
+    SortItem(expression: expression, isDescending: isDescending, nulls: isDescending ? .last : .first)
+  }
+
   fileprivate var isComputed: Bool {
     switch expression {
     case .column, .constant: false

@@ -81,6 +81,12 @@ extension Analyzer {
     selectScope = scope
     var query = Query(body: .select(select), columns: columns, outputRelation: -1)
     query.orderBy = orderBy
+    // The parser sorts WITH ROLLUP by its keys, with NULL last.
+    if mysql != nil, case .groupingSet(_, statement.orderBy.map(\.expression), _)? = core.groupBy.first,
+      orderBy.count == groupBy.count, !orderBy.contains(where: \.nullsFirst)
+    {
+      query.orderBy = GroupingSets.totalsLast(orderBy, keys: groupBy)
+    }
     if orderBy.isEmpty, statement.limit != nil || statement.locking.isEmpty && !scope.hasOuterItems {
       query.orderBy = MatchRanks(analyzer: self).order(of: select)
     }

@@ -69,6 +69,15 @@ struct GroupingSets: Pass {
     return result
   }
 
+  /// The order of MySQL's WITH ROLLUP: a group's own NULL is the lowest value, but a total follows its groups.
+  static func totalsLast(_ order: [SortKey], keys: [TypedExpression]) -> [SortKey] {
+    zip(order, keys).flatMap { sorted, key in
+      var value = sorted
+      value.nullsFirst = !sorted.isDescending
+      return [SortKey(ascending: .call(.init(signature: signature, arguments: [key], type: .int4))), value]
+    }
+  }
+
   /// A long list is halved, because SQLite takes at most 500 operands in a row, and each one adds a level of recursion here.
   private static func union(of branches: ArraySlice<Query>) -> Query {
     guard branches.count > 1 else { return branches[branches.startIndex] }

@@ -28,3 +28,13 @@ SELECT twice.price, part.price FROM (SELECT kind, price FROM part UNION ALL SELE
 --> [price int | price int]
 --> 10 | 30
 --> 20 | 20
+-- A group of NULLs comes first, and a total after its groups.
+INSERT INTO part VALUES (9, NULL, NULL, 90), (10, NULL, 1, 100);
+--> OK, 2 affected
+SELECT kind, size, sum(price) FROM part GROUP BY kind, size WITH ROLLUP LIMIT 2, 2;
+--> [kind int | size int | sum(price) decimal]
+--> 1 | 4 | 30
+--> NULL | NULL | 190
+SELECT kind, size, sum(price) FROM part GROUP BY kind, size DESC LIMIT 1;
+--> [kind | size int | sum(price) decimal]
+--> NULL | 1 | 100
