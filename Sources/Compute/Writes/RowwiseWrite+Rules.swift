@@ -1,4 +1,5 @@
 import Metadata
+import Queries
 import RowStreams
 import SQLPlan
 import SQLRoutines
@@ -9,12 +10,13 @@ import SessionModel
 // As in PostgreSQL, each command of a rule runs once for all rows: before an UPDATE or DELETE, and after an INSERT.
 extension RowwiseWrite {
   func findRules() -> [ArmedTrigger] {
-    guard hasTriggers, let event = plan.events.first, !plan.isHeir, !session.routines.isKeyAction else { return [] }
+    guard hasTriggers, let event = plan.events.first, !plan.isHeir else { return [] }
     // As in PostgreSQL, COPY knows no rules.
     if case .rows(.rows, _) = plan.source { return [] }
-    return (triggers([.row, .rule, .instead], event, on: nil) + triggers([.row, .rule], event, on: nil)).sorted {
-      $0.name < $1.name
-    }
+    let adding = triggers([.row, .rule], event, on: nil)
+    // A rule that replaced the action of a foreign key would leave rows without a parent.
+    if session.routines.isKeyAction { return adding.filter { !session.image.isFormerRule($0.id) } }
+    return (triggers([.row, .rule, .instead], event, on: nil) + adding).sorted { $0.name < $1.name }
   }
 
   private var insteadRules: [ArmedTrigger] { rules.filter { $0.trigger.kind.contains(.instead) } }
@@ -28,7 +30,7 @@ extension RowwiseWrite {
   /// Runs the rules of an UPDATE or DELETE, between `begin` and `run`. They also apply to the rows of child tables.
   func runRules(with heirs: [RowwiseWrite]) async throws {
     for heir in heirs {
-      heir.rules = rules
+      (heir.rules, heir.ruleValues) = (rules, ruleValues)
       heir.ruleColumns = plan.table.columns.compactMap { heir.plan.table.columnNumber($0.name).map { $0 - 1 } }
     }
     guard found != nil else { return }
@@ -40,7 +42,7 @@ extension RowwiseWrite {
         for write in all {
           try await write.searchAgain(ifItReads: changed)
           guard let found = write.found, let search = write.plan.search else { continue }
-          try await write.forEachSlice(of: found, search) { try await write.add($0, to: rows) }
+          try await write.forEachSlice(of: found, search, keepsRepeated: true) { try await write.add($0, to: rows) }
         }
         changed = try await tablesChanged { try await run(text, of: rule, for: rows) }
       }
@@ -59,7 +61,7 @@ extension RowwiseWrite {
   func passRules(_ changes: [Change]) async throws -> [Change] {
     if addsToInsert { return changes }
     if runsRulesByRow { return try await runRules(forEach: changes) }
-    let (replacing, rows) = (insteadRules, changes.map(ruleRow))
+    let (replacing, rows) = (insteadRules, try await ruleRows(changes))
     let areReplaced = try await session.interpreting { interpreter in
       try rows.map { row in try replacing.contains { try interpreter.applies(rule: $0, to: row) } }
     }
@@ -81,7 +83,7 @@ extension RowwiseWrite {
 
   /// Runs all rules for one row after another, and returns the changes that none takes the place of.
   private func runRules(forEach changes: [Change]) async throws -> [Change] {
-    let (rules, rows) = (rules, changes.map(ruleRow))
+    let (rules, rows) = (rules, try await ruleRows(changes))
     let counts = try await session.interpreting { try $0.run(rules, forEach: rows) }
     if isReplaced { outcome.affected += counts.reduce(0) { $0 + ($1 ?? 0) } }
     return zip(changes, counts).filter { $1 == nil }.map(\.0)
@@ -136,10 +138,15 @@ extension RowwiseWrite {
   private func emptyRuleRows() -> RowStore { RowStore(columnCount: 2 * ruleColumns.count, session) }
 
   private func add(_ changes: [Change], to rows: RowStore) async throws {
-    try await rows.append(RowBatch(columnCount: rows.columnCount, rows: changes.map(ruleRow)))
+    try await rows.append(RowBatch(columnCount: rows.columnCount, rows: ruleRows(changes)))
   }
 
-  private func ruleRow(_ change: Change) -> [StoredValue] {
-    [change.new, change.old].flatMap { row in ruleColumns.map { row?[$0] ?? .null } }
+  private func ruleRows(_ changes: [Change]) async throws -> [[StoredValue]] {
+    var rows = changes.map { [$0.new, $0.old].flatMap { row in ruleColumns.map { row?[$0] ?? .null } } }
+    for generated in ruleValues where !addsToInsert {
+      let values = try await writes.expressions.evaluate(rows.map { generated.value.bound($0) })
+      for (place, value) in values.enumerated() { rows[place][generated.column] = value }
+    }
+    return rows
   }
 }

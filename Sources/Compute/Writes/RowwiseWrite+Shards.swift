@@ -99,7 +99,8 @@ extension RowwiseWrite {
 
   /// The changes that a search has found. Those that no action takes have no event.
   func forEachSlice(
-    of found: RowStore, _ search: RowwisePlan.Search, skipsTracked: Bool = true, _ body: ([Change]) async throws -> Void
+    of found: RowStore, _ search: RowwisePlan.Search, skipsTracked: Bool = true, keepsRepeated: Bool = false,
+    _ body: ([Change]) async throws -> Void
   )
     async throws
   {
@@ -120,7 +121,9 @@ extension RowwiseWrite {
         if event == .insert {
           if action.flatMap({ search.actions[$0].late }) == nil { change.leaf = try leaf(for: new) }
           changes.append(change)
-        } else if plan.isView || event.isEmpty || isFilteredLate || exchange(&last, with: identity) != identity {
+        } else if plan.isView || event.isEmpty || isFilteredLate || keepsRepeated
+          || exchange(&last, with: identity) != identity
+        {
           (change.leaf, change.key, change.old) = (
             identity.first.flatMap { leaves[$0] }, Array(identity.dropFirst()), old
           )

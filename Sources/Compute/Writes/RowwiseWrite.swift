@@ -83,6 +83,7 @@ package final class RowwiseWrite {
   lazy var rules = findRules()
   /// The places of the columns of NEW and OLD in the table's rows.
   lazy var ruleColumns = Array(plan.table.columns.indices)
+  lazy var ruleValues = plan.ruleValues
   /// The `RuleRows` whose rules have yet to run.
   var pendingRuleRows: RowStore?
   /// For the rows that stay in memory: those of transition tables, deferrable triggers and ON CONFLICT.

@@ -58,7 +58,7 @@ struct QualifiedFunction {
       return qualified(row.schema, row.name) + (declared.oid == SQLType.record.oid ? "" : "[]")
     }
     let type = image.described(declared)
-    let (element, brackets) = (type.elementType ?? type, type.isArray ? "[]" : "")
+    let (element, brackets) = (type.elementType ?? type, type.elementType == nil ? "" : "[]")
     if type.isOfExtension {
       let installed = image.extensions.values.first {
         $0.name == type.extensionName && image.containers(of: $0.schemaID).last == database

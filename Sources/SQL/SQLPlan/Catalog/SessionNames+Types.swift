@@ -52,6 +52,7 @@ extension SessionNames {
     else { return nil }
     let name = Quoting.name(definition.name)
     let isVisible = userType(named: name)?.oid == element.oid
-    return (isVisible ? "" : Quoting.name(schemaName(definition.schemaID)) + ".") + name + (type.isArray ? "[]" : "")
+    return (isVisible ? "" : Quoting.name(schemaName(definition.schemaID)) + ".") + name
+      + (type.elementType == nil ? "" : "[]")
   }
 }

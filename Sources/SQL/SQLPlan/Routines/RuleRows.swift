@@ -69,6 +69,20 @@ package enum RuleRows {
     }
   }
 
+  /// See `RowwisePlan.ruleValues`.
+  static func generatedValues(of plan: RowwisePlan, _ analyzer: Analyzer) throws(SQLError) -> [ComputedValues.Generated]
+  {
+    let kind: Trigger.Kind? = plan.events == [.update] ? .update : plan.events == [.insert] ? [.insert, .instead] : nil
+    guard let kind, let attachments = analyzer.planner.image.attachments[plan.table.id] else { return [] }
+    let (columns, read) = (
+      plan.table.columns, attachments.filter { $0.rule?.kind.contains(kind) == true }.flatMap(\.columns)
+    )
+    guard columns.contains(where: { $0.isGenerated && read.contains($0.name) }) else { return [] }
+    return try ComputedValues.generated(from: Array(columns.indices), of: plan.table, analyzer).filter {
+      read.contains(columns[$0.column].name)
+    }
+  }
+
   /// Adds the relation to the range table. As in PostgreSQL, only qualified names find its columns.
   static func add(to analyzer: Analyzer) -> (FromNode, [Scope.Item]) {
     let fields = analyzer.variables?.types.first?.composite?.attributes ?? []

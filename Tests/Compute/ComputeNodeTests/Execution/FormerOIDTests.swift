@@ -23,7 +23,7 @@ import Testing
 
   @Test func `Keys and checks on arrays still see names`() async throws {
     let cluster = try await cluster(with: "sql.former_arrays")
-    try await cluster.run("create table t (a regclass[] primary key check (array_to_string(a, ',') = 't'))")
+    try await cluster.run("create table t (a regclass[] primary key check (a::text = '{t}'))")
     try await cluster.run("insert into t values ($1)", [.text("{t}")])
     #expect(await cluster.failure("insert into t values ('{t}')")?.sqlState == .uniqueViolation)
     try await cluster.run("create table u (a regclass[], b text[]); insert into u values ('{t}', '{t}')")

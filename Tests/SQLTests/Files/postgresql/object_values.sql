@@ -94,3 +94,12 @@ SELECT o, (-1)::oid > 1::oid, 4294967295::oid::int FROM signed;
 --> -1 | t | -1
 --> -2 | t | -1
 --> 5 | t | -1
+-- A domain over an array has no brackets in its name.
+CREATE DOMAIN numbers AS int[];
+--> CREATE DOMAIN
+SELECT 'numbers'::regtype::text, format_type('numbers'::regtype, NULL);
+--> [text text | format_type text]
+--> numbers | numbers
+SELECT min(a), max(a) FROM (VALUES ('{pg_type}'::regclass[]), ('{pg_type,pg_class}')) AS v (a);
+--> [min regclass[] | max regclass[]]
+--> {pg_type} | {pg_type,pg_class}

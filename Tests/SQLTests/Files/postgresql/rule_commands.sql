@@ -97,3 +97,22 @@ INSERT INTO journal (id) VALUES (1);
 --> INSERT 0 1
 -- differs: PostgreSQL gives the rule another number than the row
 --< ERROR 0A000: a volatile value for column "number" is not supported with rule "copied"
+-- A rule sees new generated values, each row of a join, and the rows of a cascade.
+CREATE TABLE stay (id int PRIMARY KEY REFERENCES visit ON DELETE CASCADE, days int, hours int GENERATED ALWAYS AS (days * 24) STORED);
+--> CREATE TABLE
+INSERT INTO stay VALUES (1, 1), (2, 1);
+--> INSERT 0 2
+CREATE RULE longer AS ON UPDATE TO stay DO INSERT INTO city VALUES (new.hours, 'stay');
+--> CREATE RULE
+CREATE RULE ended AS ON DELETE TO stay DO INSERT INTO city VALUES (old.id, 'stay');
+--> CREATE RULE
+UPDATE stay SET days = 2 FROM generate_series(1, 2) WHERE id = 1;
+--> UPDATE 1
+DELETE FROM visit;
+--> DELETE 2
+SELECT id FROM city WHERE name = 'stay';
+--> [id int4]
+--> 1
+--> 2
+--> 48
+--> 48

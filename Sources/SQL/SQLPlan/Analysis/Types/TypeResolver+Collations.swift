@@ -124,7 +124,8 @@ extension FunctionSignature {
 
   /// A comparison, `min` or `max` in the order of the type; other functions stay as they are.
   func ordered(as type: SQLType) -> FunctionSignature {
-    guard let collation = type.sqliteOrderCollation, kind == .infixOperator || name == "min" || name == "max" else {
+    let own = kind != .infixOperator && type.holdsNames ? type.namesCollation : type.sqliteOrderCollation
+    guard let collation = own, kind == .infixOperator || name == "min" || name == "max" else {
       return self
     }
     // The inner parentheses tell `isNativeComparison` that no index has this order.
