@@ -102,7 +102,7 @@ struct DatabaseCopy {
     let list = table.columns.map { Quoting.name($0.name) }.joined(separator: ", ")
     guard case .copyOut(let rows, _) = try await source.start("COPY (SELECT \(list) FROM ONLY \(name)) TO STDOUT"),
       case .copyIn(let sink) = try await target.start(
-        "COPY \(name) \(list.isEmpty ? "" : "(\(list))") FROM STDIN (VERBATIM)")
+        "COPY \(name) (\(list)) FROM STDIN (VERBATIM)")
     else { throw SQLError(.internalError, "COPY has not begun") }
     // The copy has other oids, and other numbers for the labels of enums. So such values pass as text.
     let types = table.columns.map { source.session.image.resolved($0.type) }

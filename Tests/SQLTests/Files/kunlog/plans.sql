@@ -29,7 +29,7 @@ EXPLAIN SELECT * FROM split WHERE id > 12;
 --> Remote Query on shard 2  (tier 1: whole statement)  (cost=0.00..13.33 rows=333 width=8)
 --> "  Partitions: 1 of 2 of split"
 --> "  Remote SQL: SELECT r0.\"id\" AS c1, r0.\"amount\" AS c2 FROM \"t4\" AS r0 WHERE (r0.\"id\" > ?1)"
---> "  ->  Index Scan using split_pkey on split  (cost=0.00..6.66 rows=167 width=8)"
+--> "  ->  Index Scan using split_high_pkey on split_high  (cost=0.00..6.66 rows=167 width=8)"
 --> "        Index Cond: (id>?)"
 --> EXPLAIN
 EXPLAIN SELECT * FROM split ORDER BY amount LIMIT 3;
@@ -40,7 +40,7 @@ EXPLAIN SELECT * FROM split ORDER BY amount LIMIT 3;
 --> "  ->  Remote Scan on split_low  (shard 1)  (cost=0.00..5.01 rows=2 width=8)"
 --> "        Remote SQL: SELECT r0.\"id\" AS c1, r0.\"amount\" AS c2 FROM \"t3\" AS r0 ORDER BY 2 NULLS LAST LIMIT ?1"
 --> "        ->  Sort  (cost=0.00..5.01 rows=2 width=8)"
---> "              ->  Seq Scan on split  (cost=0.00..10.00 rows=500 width=8)"
+--> "              ->  Seq Scan on split_low  (cost=0.00..10.00 rows=500 width=8)"
 --> "  ->  Remote Scan on split_high  (shard 2)  (cost=0.00..5.01 rows=2 width=8)"
 --> "        Remote SQL: SELECT r0.\"id\" AS c1, r0.\"amount\" AS c2 FROM \"t4\" AS r0 ORDER BY 2 NULLS LAST LIMIT ?1"
 --> EXPLAIN
@@ -53,7 +53,7 @@ EXPLAIN SELECT sum(amount) FROM split;
 --> "              Partitions: 2 of 2 of split"
 --> "              ->  Remote Scan on split_low  (shard 1)  (cost=0.00..10.00 rows=1 width=8)"
 --> "                    Remote SQL: SELECT pg_sum_int(r0.\"amount\") AS c1 FROM \"t3\" AS r0"
---> "                    ->  Seq Scan on split  (cost=0.00..10.00 rows=500 width=8)"
+--> "                    ->  Seq Scan on split_low  (cost=0.00..10.00 rows=500 width=8)"
 --> "              ->  Remote Scan on split_high  (shard 2)  (cost=0.00..10.00 rows=1 width=8)"
 --> "                    Remote SQL: SELECT pg_sum_int(r0.\"amount\") AS c1 FROM \"t4\" AS r0"
 --> EXPLAIN
@@ -111,11 +111,11 @@ EXPLAIN DELETE FROM far USING near WHERE far.near = near.id;
 --> EXPLAIN
 EXPLAIN (FORMAT JSON) SELECT sum(amount) FROM split WHERE id = 1;
 --> [QUERY PLAN json]
---> "[\n  {\n    \"Plan\": {\n      \"Node Type\": \"Remote Query\",\n      \"Shard\": 1,\n      \"Tier\": 1,\n      \"Startup Cost\": 0.00,\n      \"Total Cost\": 0.06,\n      \"Plan Rows\": 1,\n      \"Plan Width\": 8,\n      \"Partitions\": \"1 of 2 of split\",\n      \"Remote SQL\": \"SELECT pg_sum_int(r0.\\\"amount\\\") AS c1 FROM \\\"t3\\\" AS r0 WHERE (r0.\\\"id\\\" = ?1)\",\n      \"Plans\": [\n        {\n          \"Node Type\": \"Index Scan\",\n          \"Relation Name\": \"split\",\n          \"Index Name\": \"split_pkey\",\n          \"Startup Cost\": 0.00,\n          \"Total Cost\": 0.02,\n          \"Plan Rows\": 1,\n          \"Plan Width\": 8,\n          \"Index Cond\": \"(id=?)\"\n        }\n      ]\n    }\n  }\n]"
+--> "[\n  {\n    \"Plan\": {\n      \"Node Type\": \"Remote Query\",\n      \"Shard\": 1,\n      \"Tier\": 1,\n      \"Startup Cost\": 0.00,\n      \"Total Cost\": 0.06,\n      \"Plan Rows\": 1,\n      \"Plan Width\": 8,\n      \"Partitions\": \"1 of 2 of split\",\n      \"Remote SQL\": \"SELECT pg_sum_int(r0.\\\"amount\\\") AS c1 FROM \\\"t3\\\" AS r0 WHERE (r0.\\\"id\\\" = ?1)\",\n      \"Plans\": [\n        {\n          \"Node Type\": \"Index Scan\",\n          \"Relation Name\": \"split_low\",\n          \"Index Name\": \"split_low_pkey\",\n          \"Startup Cost\": 0.00,\n          \"Total Cost\": 0.02,\n          \"Plan Rows\": 1,\n          \"Plan Width\": 8,\n          \"Index Cond\": \"(id=?)\"\n        }\n      ]\n    }\n  }\n]"
 --> EXPLAIN
 EXPLAIN (FORMAT YAML) SELECT * FROM split;
 --> [QUERY PLAN text]
---> "- Plan: \n    Node Type: \"Append\"\n    Tier: 2\n    Startup Cost: 0.00\n    Total Cost: 20.00\n    Plan Rows: 1000\n    Plan Width: 8\n    Partitions: \"2 of 2 of split\"\n    Plans: \n      - Node Type: \"Remote Scan\"\n        Relation Name: \"split_low\"\n        Shard: 1\n        Startup Cost: 0.00\n        Total Cost: 10.00\n        Plan Rows: 500\n        Plan Width: 8\n        Remote SQL: \"SELECT r0.\\\"id\\\" AS c1, r0.\\\"amount\\\" AS c2 FROM \\\"t3\\\" AS r0\"\n        Plans: \n          - Node Type: \"Seq Scan\"\n            Relation Name: \"split\"\n            Startup Cost: 0.00\n            Total Cost: 10.00\n            Plan Rows: 500\n            Plan Width: 8\n      - Node Type: \"Remote Scan\"\n        Relation Name: \"split_high\"\n        Shard: 2\n        Startup Cost: 0.00\n        Total Cost: 10.00\n        Plan Rows: 500\n        Plan Width: 8\n        Remote SQL: \"SELECT r0.\\\"id\\\" AS c1, r0.\\\"amount\\\" AS c2 FROM \\\"t4\\\" AS r0\""
+--> "- Plan: \n    Node Type: \"Append\"\n    Tier: 2\n    Startup Cost: 0.00\n    Total Cost: 20.00\n    Plan Rows: 1000\n    Plan Width: 8\n    Partitions: \"2 of 2 of split\"\n    Plans: \n      - Node Type: \"Remote Scan\"\n        Relation Name: \"split_low\"\n        Shard: 1\n        Startup Cost: 0.00\n        Total Cost: 10.00\n        Plan Rows: 500\n        Plan Width: 8\n        Remote SQL: \"SELECT r0.\\\"id\\\" AS c1, r0.\\\"amount\\\" AS c2 FROM \\\"t3\\\" AS r0\"\n        Plans: \n          - Node Type: \"Seq Scan\"\n            Relation Name: \"split_low\"\n            Startup Cost: 0.00\n            Total Cost: 10.00\n            Plan Rows: 500\n            Plan Width: 8\n      - Node Type: \"Remote Scan\"\n        Relation Name: \"split_high\"\n        Shard: 2\n        Startup Cost: 0.00\n        Total Cost: 10.00\n        Plan Rows: 500\n        Plan Width: 8\n        Remote SQL: \"SELECT r0.\\\"id\\\" AS c1, r0.\\\"amount\\\" AS c2 FROM \\\"t4\\\" AS r0\""
 --> EXPLAIN
 EXPLAIN (FORMAT XML) SELECT 1;
 --> [QUERY PLAN text]

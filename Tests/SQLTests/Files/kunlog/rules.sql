@@ -127,8 +127,8 @@ EXPLAIN (COSTS off) SELECT name, sum(amount) FROM sale JOIN line ON sale.id = li
 --> "                    ->  Group"
 --> "                          ->  Sort"
 --> "                                ->  Nested Loop"
---> "                                      ->  Seq Scan on line"
---> "                                      ->  Index Scan using sale_pkey on sale"
+--> "                                      ->  Seq Scan on line_0"
+--> "                                      ->  Index Scan using sale_0_pkey on sale_0"
 --> "                                            Index Cond: (id=?)"
 --> "                                      ->  Index Scan using kind_pkey on kind"
 --> "                                            Index Cond: (id=?)"
@@ -165,7 +165,7 @@ EXPLAIN (COSTS off) SELECT sum(twice) FROM (SELECT kind * 2 AS twice FROM sale W
 --> "              Partitions: 2 of 2 of sale"
 --> "              ->  Remote Scan on sale_0  (shard 2)"
 --> "                    Remote SQL: SELECT pg_sum_int(pg_int4_mul(r0.\"kind\", ?1)) AS c1 FROM \"t4\" AS r0 WHERE (r0.\"kind\" > ?2)"
---> "                    ->  Seq Scan on sale"
+--> "                    ->  Seq Scan on sale_0"
 --> "              ->  Remote Scan on sale_1  (shard 1)"
 --> "                    Remote SQL: SELECT pg_sum_int(pg_int4_mul(r0.\"kind\", ?1)) AS c1 FROM \"t5\" AS r0 WHERE (r0.\"kind\" > ?2)"
 --> EXPLAIN
@@ -180,7 +180,7 @@ EXPLAIN (COSTS off) SELECT count(*) FROM (SELECT id FROM sale ORDER BY kind LIMI
 --> "              ->  Remote Scan on sale_0  (shard 2)"
 --> "                    Remote SQL: SELECT NULL AS c1, r0.\"kind\" AS c2, r0.\"id\" AS c3 FROM \"t4\" AS r0 ORDER BY 2 NULLS LAST, 3 LIMIT ?1"
 --> "                    ->  Sort"
---> "                          ->  Seq Scan on sale"
+--> "                          ->  Seq Scan on sale_0"
 --> "              ->  Remote Scan on sale_1  (shard 1)"
 --> "                    Remote SQL: SELECT NULL AS c1, r0.\"kind\" AS c2, r0.\"id\" AS c3 FROM \"t5\" AS r0 ORDER BY 2 NULLS LAST, 3 LIMIT ?1"
 --> EXPLAIN

@@ -64,6 +64,8 @@ CREATE FUNCTION open(anyelement) RETURNS anyrange LANGUAGE sql AS 'SELECT NULL';
 --> ERROR 42P13: cannot determine result data type
 CREATE TABLE never (r anyrange);
 --> ERROR 42P16: column "r" has pseudo-type anyrange
+-- differs: no pseudo-type is looked up for a column
+--< ERROR 42704: type "anyrange" cannot be used here
 SELECT pg_get_function_arguments('bounds'::regproc), pg_get_function_result('several'::regproc);
 --> [pg_get_function_arguments text | pg_get_function_result text]
 --> r anyrange, extra anyelement | anymultirange

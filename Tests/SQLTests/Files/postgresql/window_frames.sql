@@ -138,3 +138,19 @@ SELECT * FROM reloaded;
 --> 4 | 4
 --> 5 | 5
 --> 6 | 6
+SELECT id, sum(id) OVER (ORDER BY id::float8 RANGE 'inf' PRECEDING),
+  sum(id) OVER (ORDER BY id::int8 RANGE BETWEEN 1 FOLLOWING AND 2 FOLLOWING) FROM term WHERE id < 3;
+--> [id int4 | sum int8 | sum int8]
+--> 1 | 1 | 2
+--> 2 | 3 | NULL
+SELECT count(*) OVER (ORDER BY x RANGE 'inf' PRECEDING) FROM (VALUES ('-inf'::float8), ('inf')) v (x);
+--> [count int8]
+--> 1
+--> 2
+-- differs: SQLite cannot subtract infinity from itself
+--< ERROR 54000: this RANGE is not supported for an infinite key and an infinite offset
+SELECT count(*) OVER (ORDER BY x RANGE BETWEEN 2 PRECEDING AND 1 PRECEDING) FROM (VALUES ('-9223372036854775808'::int8)) v (x);
+--> [count int8]
+--> 0
+-- differs: SQLite rounds a bound below the smallest integer
+--< ERROR 54000: this RANGE is not supported for the key -9223372036854775808

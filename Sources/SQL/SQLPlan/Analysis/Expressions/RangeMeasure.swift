@@ -25,8 +25,17 @@ struct RangeMeasure: AnalyzerPart {
       let whole = try converting { (offset) throws(SQLError) in
         try typing.coerce(offset, to: .int8, .assignment, at: place)
       }
-      return (typing.signed(value), whole)
-    case SQLType.float4.oid, SQLType.float8.oid: return (value, try offsets(as: .float8))
+      guard type == .int8, excludesCurrentRow else { return (typing.signed(value), whole) }
+      // SQLite rounds a bound below the smallest integer to that integer.
+      return (refusing("the key \(Int64.min)", if: "$1 = \(Int64.min)", [value]), whole)
+    case SQLType.float4.oid, SQLType.float8.oid:
+      let floats = try offsets(as: .float8)
+      // SQLite cannot subtract infinity from itself.
+      let checked = floats.offsets.reduce(value) { key, offset in
+        if case .constant(.real(let number), _) = offset.unwrapped, number.isFinite { return key }
+        return refusing("an infinite key and an infinite offset", if: "$2 = 9e999 AND abs($1) = 9e999", [key, offset])
+      }
+      return (checked, floats)
     case SQLType.numeric.oid:
       let sql = "pg_range_units($1, \(Self.scale))"
       return (try number(sql, value, as: .numeric), try offsets(sql, as: .numeric))
@@ -45,6 +54,20 @@ struct RangeMeasure: AnalyzerPart {
     }
   }
 
+  private var excludesCurrentRow: Bool {
+    switch (frame.start, frame.end) {
+    case (.following, _), (_, .preceding): true
+    default: false
+    }
+  }
+
+  /// The first argument, or an error for a row that meets the condition.
+  private func refusing(_ subject: String, if condition: String, _ arguments: [TypedExpression]) -> TypedExpression {
+    let refusal = "pg_raise('54000', 'this RANGE is not supported for \(subject)')"
+    return typing.call(
+      "range", arguments, arguments[0].type, .inline("(CASE WHEN \(condition) THEN \(refusal) ELSE $1 END)"))
+  }
+
   private func moments(_ type: SQLType) throws(SQLError) -> (key: TypedExpression, frame: TypedFrame) {
     var moment = key.expression
     if type.oid == SQLType.date.oid { moment = try typing.coerce(moment, to: .timestamp, .implicit, at: place) }
@@ -57,12 +80,10 @@ struct RangeMeasure: AnalyzerPart {
         try offsets("pg_range_calendar_offset($1)", as: .interval)
       )
     }
-    switch (frame.start, frame.end) {
-    case (.following, _), (_, .preceding):
+    if excludesCurrentRow {
       // No offset leads away from infinity, which is stored as an integer.
       moment = try number(
         "(CASE $1 WHEN \(Int64.max) THEN 9e999 WHEN \(Int64.min) THEN -9e999 ELSE $1 END)", moment, as: moment.type)
-    default: break
     }
     return (moment, try offsets("pg_range_microseconds($1, \(type.oid))", as: .interval))
   }
