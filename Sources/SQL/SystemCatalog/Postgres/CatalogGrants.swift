@@ -37,6 +37,9 @@ struct CatalogGrants: CatalogPart {
     var grants = (supported.filter(all.contains) + all.filter { !supported.contains($0) }).filter {
       $0.scope == scope && $0.grantee != owner
     }
+    if target == .type, grants.isEmpty, image.isOpen(id) {
+      grants = [PrivilegeGrant(objectID: id, grantee: nil, privileges: .usage)]
+    }
     var isPublicFirst = target.isPublicByDefault || target == .database && scope == .object
     if case .new(let kind, _) = scope, kind.isPublicByDefault, target == .database,
       !all.contains(where: { $0.scope == .withheld(kind, by: owner) })

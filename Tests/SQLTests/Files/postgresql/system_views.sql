@@ -57,8 +57,8 @@ SELECT table_name, column_name, data_type, udt_name, domain_name, numeric_precis
 SELECT domain_name, data_type, udt_schema, numeric_precision, datetime_precision, domain_default FROM information_schema.domains WHERE domain_schema = 'public';
 --> [domain_name name | data_type varchar | udt_schema name | numeric_precision int4 | datetime_precision int4 | domain_default varchar]
 --> amount | numeric | pg_catalog | 8 | NULL | 1
-SELECT constraint_name, domain_name, is_deferrable FROM information_schema.domain_constraints WHERE domain_schema = 'public';
---> [constraint_name name | domain_name name | is_deferrable varchar(3)]
+SELECT constraint_name, domain_name, is_deferrable::text FROM information_schema.domain_constraints WHERE domain_schema = 'public';
+--> [constraint_name name | domain_name name | is_deferrable text]
 --> amount_check | amount | NO
 SELECT btrim(check_clause, '()') FROM information_schema.check_constraints WHERE constraint_name = 'amount_check';
 --> [btrim text]
@@ -148,8 +148,8 @@ SELECT DISTINCT udt_name FROM information_schema.column_udt_usage WHERE table_sc
 SELECT domain_name, udt_name FROM information_schema.domain_udt_usage WHERE domain_schema = 'public';
 --> [domain_name name | udt_name name]
 --> amount | numeric
-SELECT grantee, object_name, object_type, is_grantable FROM information_schema.usage_privileges WHERE object_schema = 'public';
---> [grantee name | object_name name | object_type varchar | is_grantable varchar(3)]
+SELECT grantee, object_name, object_type, is_grantable::text FROM information_schema.usage_privileges WHERE object_schema = 'public';
+--> [grantee name | object_name name | object_type varchar | is_grantable text]
 --> PUBLIC | amount | DOMAIN | NO
 --> abc | amount | DOMAIN | YES
 --> abc | counter | SEQUENCE | YES
@@ -215,8 +215,8 @@ SELECT * FROM information_schema.enabled_roles;
 --> [role_name name]
 --> view_readers
 --> view_user
-SELECT * FROM information_schema.administrable_role_authorizations;
---> [grantee name | role_name name | is_grantable varchar(3)]
+SELECT grantee, role_name, is_grantable::text FROM information_schema.administrable_role_authorizations;
+--> [grantee name | role_name name | is_grantable text]
 --> view_user | view_readers | YES
 SELECT view_name, table_name, column_name FROM information_schema.view_column_usage WHERE view_schema = 'public';
 --> [view_name name | table_name name | column_name name]
