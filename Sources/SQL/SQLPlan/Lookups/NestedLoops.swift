@@ -103,7 +103,9 @@ struct NestedLoops {
     if first == nil, stopsEarly, let paged = order.lazy.compactMap(pagedSearch).first {
       searches = [paged] + searches.filter { $0.relation != paged.relation }
     }
-    if case .pages(let branch) = demand, order[0] == branch.table, !isStart(branch.table),
+    // The rows of any other join could come in another order for another OFFSET.
+    if case .pages(let branch) = demand, order.count == 1 || select.isOrdered || !query.orderBy.isEmpty,
+      order[0] == branch.table, !isStart(branch.table),
       let paged = search(branch.table, without: Set(order), first: branch.first)
     {
       searches = [paged] + searches.filter { $0.relation != paged.relation }
@@ -252,7 +254,9 @@ struct NestedLoops {
     guard let index = indexes[id] else { return (0, 0) }
     if let match = index.best(own(id)) { return (0, match.rows) }
     if id == pagedTable { return (1, 0) }
-    let sorted = query.orderBy.first?.expression ?? select.groupBy.first
+    let sorted =
+      query.orderBy.first?.expression ?? select.groupBy.first
+      ?? (Paging.resultOrder(query, select).isEmpty ? select.rowOrder.first?.expression : nil)
     if query.limit != nil || stopsEarly, sorted?.relations == [id] { return (1, 0) }
     return (search(id, without: [], first: nil) == nil ? 2 : 3, index.estimates.estimate(own(id)).rows)
   }

@@ -25,8 +25,7 @@ struct PagedSubquery {
     else { return nil }
     let boundary = Paging.Boundary(owner: id, tests: [keys.map(\.expression)])
     for branch in all where shared.isDisjoint(with: branch.ownRelations) {
-      // The rows of an unsorted join could come in another order for another OFFSET.
-      guard case .select(let inner) = branch.body, branch.ownRelations.count == 1 || !branch.orderBy.isEmpty,
+      guard case .select(let inner) = branch.body,
         inner.targets.count == rangeTable[id].columns.count,
         case let own = keys.map({ $0.by($0.expression.substituting(id, inner.targets)) }),
         case .column(let table, _, _) = own[0].expression, inner.from.filterable.contains(table),

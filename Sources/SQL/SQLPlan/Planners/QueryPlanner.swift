@@ -207,7 +207,8 @@ final class QueryPlanner {
         rewriter: rewriter, predicates: collector.predicates, shared: collector.shared,
         joins: isMySQL ? joinOrders : nil, isRepeatable: isRepeatable
       ).apply(to: query)
-      StableInputs.sort(in: query, rewriter, predicates: collector.predicates, shared: collector.shared)
+      query = StableInputs(rewriter: rewriter, predicates: collector.predicates, shared: collector.shared).apply(
+        to: query)
     }
     let merged = shards(rewriter.rangeTable)
     if let colocation = rewriter.colocation(of: query),

@@ -25,7 +25,7 @@ final class SplitFullJoins {
     var query = given
     while case .select(let select) = query.body, let node = select.from.lazy.compactMap(candidate).first {
       let columns = rewriter.columns(of: node, among: usedColumns)
-      guard let (id, union) = unions[node] ?? union(of: node, columns) else { break }
+      guard let (id, union) = unions[node] ?? union(of: node, columns, isOrdered: select.isOrdered) else { break }
       unions[node] = (id, union)
       rewriter.rangeTable.replace(id, .subquery(union))
       query = rewriter.replace(node, in: query, bySubquery: id, returning: columns)
@@ -63,7 +63,7 @@ final class SplitFullJoins {
     return isLocal || table.indexes.contains { $0.parts[0].column - 1 == index }
   }
 
-  private func union(of node: FromNode, _ columns: [TypedExpression]) -> (Int, Query)? {
+  private func union(of node: FromNode, _ columns: [TypedExpression], isOrdered: Bool) -> (Int, Query)? {
     guard case .join(_, let left, let right, let condition?) = node else { return nil }
     let keys = keys(condition, left, right)
     // IN makes an index of any expressions.
@@ -76,7 +76,8 @@ final class SplitFullJoins {
     let isAlone = TypedExpression.caseWhen(
       [.init(condition: .subquery(hasPartner), result: .constant(.boolean(false), .bool))],
       otherwise: .constant(.boolean(true), .bool), .bool)
-    let matched = Query(Select(targets: columns, from: [.join(.left, left, right, condition: condition)]))
+    let matched = Query(
+      Select(targets: columns, from: [.join(.left, left, right, condition: condition)], isOrdered: isOrdered))
     let padded = columns.map { $0.relations.isSubset(of: right.relations) ? $0 : .constant(.null, $0.type) }
     let others = Query(Select(targets: padded, from: [right], condition: isAlone))
     let union = Query(

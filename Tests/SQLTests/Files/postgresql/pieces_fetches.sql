@@ -123,6 +123,10 @@ SELECT n, count(*) FROM uneven GROUP BY n HAVING n % 15 = 0 ORDER BY n LIMIT 3;
 --> 0 | 2
 --> 15 | 4
 --> 30 | 4
+SELECT short('SELECT m.id, rank() OVER (ORDER BY m.id) FROM author a
+  JOIN (SELECT p.id, karma FROM post p JOIN author b ON b.id = p.author UNION ALL TABLE author) m ON a.id = m.karma ORDER BY 1 LIMIT 3');
+--> [short text]
+--> (1,1)(1,1)(2,3)
 -- A table in the middle of a join multiplies the rows.
 SELECT short('SELECT 1 FROM author a JOIN post p ON kind = a.karma JOIN author b ON b.id = p.author WHERE a.id = 1 LIMIT 2');
 --> [short text]
@@ -140,6 +144,9 @@ SELECT short('SELECT EXISTS (SELECT FROM post a JOIN post p USING (kind) JOIN au
 --> [short text]
 --> (t)
 -- FULL JOIN.
+SELECT short('SELECT 1 FROM post p JOIN author b ON b.id = p.author FULL JOIN author a ON a.id = p.topic LIMIT 2');
+--> [short text]
+--> (1)(1)
 SELECT short('SELECT 1 FROM post p FULL JOIN author a ON a.id = p.author LIMIT 2');
 --> [short text]
 --> (1)(1)
