@@ -66,6 +66,7 @@ struct KeepScanOrder {
       query.body = .setOperation(operation, isAll: isAll, left: sides[0], right: sides[1])
     }
     guard case .select(let select) = query.body else { return query }
+    if readsSubquery(query), groupsShowOrder(query, select) { query = orderingSources(of: query) }
     if select.isGrouped { return orderingGroups(query, select) }
     if sortsByFirstRows(query, select), case let keys = keys(select, after: query.orderBy, isWhole: true), !keys.isEmpty
     {
@@ -77,10 +78,10 @@ struct KeepScanOrder {
       needsSortedRows
       || (select.targets + [select.condition].compactMap(\.self)).contains { $0.isVolatile && $0.mustStayLocal }
     guard isShown || isComputedInOrder else { return query }
-    if query.orderBy.isEmpty, query.ownRelations.count == 1 { orderSource(of: &query) }
-    if query.ownRelations.contains(where: { if case .table = rangeTable[$0].source { false } else { true } }) {
-      orderInputs(of: query)
+    if query.orderBy.isEmpty, query.ownRelations.count == 1 {
+      query = mapSources(of: query) { ordered($0, isShown: true) }
     }
+    if readsSubquery(query) { orderInputs(of: query) }
     let keys = keys(select, after: query.orderBy)
     if draws, keys.isEmpty, shared.isDisjoint(with: query.ownRelations), case let scan = self.keys(select, after: []),
       !scan.isEmpty
@@ -115,14 +116,56 @@ struct KeepScanOrder {
     return !fixedInGroups(grouped).isSuperset(of: rangeTable.columns(in: others, of: Set(query.ownRelations)))
   }
 
-  private func orderSource(of query: inout Query) {
-    let id = query.ownRelations[0]
-    switch rangeTable[id].source {
-    case .subquery(let inner): rewriter.rangeTable.replace(id, .subquery(ordered(inner, isShown: true)))
-    case .commonTable(let common):
-      guard let place = query.commonTables.firstIndex(where: { $0.id == common && !$0.isRecursive }) else { return }
-      query.commonTables[place].query = ordered(query.commonTables[place].query, isShown: true)
-    default: break
+  private func readsSubquery(_ query: Query) -> Bool {
+    query.ownRelations.contains { if case .table = rangeTable[$0].source { false } else { true } }
+  }
+
+  /// Replaces the subqueries in its FROM, and the entries of its own WITH that FROM names.
+  private func mapSources(of given: Query, _ change: (Query) -> Query) -> Query {
+    var query = given
+    for id in query.ownRelations {
+      switch rangeTable[id].source {
+      case .subquery(let inner): rewriter.rangeTable.replace(id, .subquery(change(inner)))
+      case .commonTable(let common):
+        guard let place = query.commonTables.firstIndex(where: { $0.id == common && !$0.isRecursive }) else { continue }
+        query.commonTables[place].query = change(query.commonTables[place].query)
+      default: break
+      }
+    }
+    return query
+  }
+
+  /// Whether the values of its groups or distinct rows depend on the order of their rows.
+  private func groupsShowOrder(_ query: Query, _ select: Select) -> Bool {
+    if select.distinct == .all, select.targets.contains(where: \.type.isFoldedText) { return true }
+    guard select.isGrouped else { return false }
+    return select.groupBy.contains(where: \.type.isFoldedText) || showsFirstRows(query, select)
+      || query.ownExpressions.flatMap(\.aggregates).contains {
+        Self.lists.contains($0.signature.name) || $0.type.isFoldedText
+      }
+  }
+
+  /// Makes all entries of its FROM return their rows in the order of a scan.
+  private func orderingSources(of query: Query) -> Query {
+    orderInputs(of: query)
+    return mapSources(of: query, orderingBranches)
+  }
+
+  private func orderingBranches(of source: Query) -> Query {
+    guard source.orderBy.isEmpty, source.limit == nil else { return source }
+    switch source.body {
+    case .setOperation(.union, isAll: true, let left, let right):
+      var union = source
+      union.body = .setOperation(
+        .union, isAll: true, left: orderingBranches(of: left), right: orderingBranches(of: right))
+      return union
+    case .select where source.plainBranches != nil && (source.ownRelations.count == 1 || readsSubquery(source)):
+      return orderingSources(of: source)
+    case .select(let select) where !select.isGrouped:
+      // Without the fence, SQLite ignores the ORDER BY.
+      let sorted = ordered(source, isShown: true)
+      return sorted.orderBy.isEmpty ? sorted : sorted.fenced
+    default: return source
     }
   }
 
@@ -131,6 +174,12 @@ struct KeepScanOrder {
     let groups = select.groupOrder(in: given)
     let (query, keys) = (orderingAggregates(given, select, groups), keys(select, after: groups))
     guard query == given, !keys.isEmpty, shared.isDisjoint(with: query.ownRelations) else { return query }
+    return showsFirstRows(query, select) || query.ownExpressions.contains(where: \.drawsFromSeries)
+      ? rewriter.overSortedRows(query, select, by: keys) : query
+  }
+
+  /// Whether it has a column outside of aggregates that can differ within a group.
+  private func showsFirstRows(_ query: Query, _ select: Select) -> Bool {
     let fixed = fixedInGroups(select)
     func varies(_ part: TypedExpression) -> Bool {
       if fixed.contains(part) { return false }
@@ -140,8 +189,7 @@ struct KeepScanOrder {
       default: return part.children.contains(where: varies)
       }
     }
-    return select.outputs(query).contains(where: varies) || query.ownExpressions.contains(where: \.drawsFromSeries)
-      ? rewriter.overSortedRows(query, select, by: keys) : query
+    return select.outputs(query).contains(where: varies)
   }
 
   /// What GROUP BY determines by equalities and primary keys. Shards can still group by these.

@@ -38,3 +38,18 @@ SELECT kind, size, sum(price) FROM part GROUP BY kind, size WITH ROLLUP LIMIT 2,
 SELECT kind, size, sum(price) FROM part GROUP BY kind, size DESC LIMIT 1;
 --> [kind | size int | sum(price) decimal]
 --> NULL | 1 | 100
+-- Groups get the rows of a union in the order of its scans.
+-- unpartitioned: partitions are scanned one after another
+CREATE TABLE word (id int PRIMARY KEY, name varchar(9));
+--> OK
+INSERT INTO word VALUES (1, 'a'), (2, 'A'), (3, 'A'), (4, 'A');
+--> OK, 4 affected
+SELECT DISTINCT name FROM (SELECT name FROM word UNION ALL SELECT name FROM word) twice ORDER BY name;
+--> [name text]
+--> a
+SELECT id, count(*) FROM (SELECT * FROM word UNION ALL SELECT * FROM word) twice GROUP BY name;
+--> [id int | count(*) int]
+--> 1 | 8
+SELECT min(name), group_concat(id) FROM (SELECT * FROM word UNION ALL SELECT * FROM word) twice;
+--> [min(name) text | group_concat(id) text]
+--> a | 1,2,3,4,1,2,3,4
