@@ -70,6 +70,8 @@ package struct DefinitionReader {
     guard let (analyzer, typed) = try? resolve(text, of: table) else { return nil }
     // The analyzer may have replaced a call by the function's body, which the definition must not show.
     guard analyzer.dependencies.called.isEmpty else { return nil }
+    // A dump has plain UUIDs, so only MySQL's own text keeps their order.
+    if typed.ordersMySQLUUIDs, StoredExpression(text, parse: parse).isMySQL { return nil }
     for (showsAllCasts, quotesNumbers) in [(false, false), (true, false), (true, true)] {
       var writer = DefinitionWriter(names: names, analyzer: analyzer, isPretty: isPretty, namesTables: false)
       (writer.showsAllCasts, writer.quotesNumbers) = (showsAllCasts, quotesNumbers)

@@ -63,6 +63,14 @@ struct UUIDConversions: AnalyzerPart {
 }
 
 extension TypedExpression {
+  /// Whether it applies `<` or a similar operator to a `SQLType.mysqlUUID`.
+  var ordersMySQLUUIDs: Bool {
+    contains {
+      guard case .call(let call) = $0, call.arguments.first?.type == .mysqlUUID else { return false }
+      return ["<", "<=", ">", ">="].contains(call.signature.name)
+    }
+  }
+
   /// The operand, if this casts a plain UUID or an array of them to `SQLType.mysqlUUID`. Drivers declare such parameters.
   var uuidsBeforeCast: TypedExpression? {
     guard case .call(let call) = self, type != type.forClients, !call.isRoutine,
