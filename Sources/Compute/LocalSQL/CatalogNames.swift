@@ -24,7 +24,6 @@ package struct CatalogNames: Sendable {
     context.setFormats(formats ?? ValueFormats(session.settings))
     context.findObject = { (type, name) throws(SQLError) in try find(type, name) }
     context.nameObject = { type, oid in name(type, oid) }
-    if image.hasNamesInArrays { context.storesNames = true }
     context.findType = { oid in image.describedTypes[ObjectID(rawValue: oid)] }
     return context
   }

@@ -12,15 +12,6 @@ import Testing
     #expect(fixture.image.settings["sql.former_oids"] == setting)
   }
 
-  @Test(arguments: [(SQLType.regclass, String?.none), (.oidArray, nil), (SQLType(oid: 2210), "on")])
-  func `The rise to feature level 23 records whether arrays store names`(type: SQLType, setting: String?) throws {
-    var fixture = try Fixture.cluster()
-    fixture.image.featureLevel = 22
-    try fixture.append(.createTable(draft("t", [ColumnDraft(name: "c", type: type)])))
-    try fixture.append(.raiseFeatureLevel(23))
-    #expect(fixture.image.settings["sql.former_arrays"] == setting)
-  }
-
   @Test(arguments: [(SQLType.numeric, false), (.numrange, true)])
   func `The rise to feature level 23 records the keys that compare bytes`(type: SQLType, isFormer: Bool) throws {
     var fixture = try Fixture.cluster()

@@ -9,7 +9,7 @@ struct FunctionCatalogTests {
   func tablesAreReadable() {
     var seen: Set<String> = []
     for function in catalog.functions {
-      let types = function.argumentTypes.map(\.displayName).joined(separator: ",")
+      let types = function.argumentTypes.map { String($0.oid) }.joined(separator: ",")
       #expect(seen.insert("\(function.kind) \(function.name)(\(types))").inserted, "\(function.name)(\(types)) twice")
     }
   }

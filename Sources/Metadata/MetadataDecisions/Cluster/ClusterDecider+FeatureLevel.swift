@@ -11,28 +11,21 @@ extension ClusterDecider {
     }
     guard level > decision.image.featureLevel else { return }
     let bringsEpochs = decision.image.featureLevel < FeatureLevel.epochs && level >= FeatureLevel.epochs
-    if decision.image.featureLevel < FeatureLevel.revisedFunctions, level >= FeatureLevel.revisedFunctions,
-      hasColumn(withPart: { $0 == .oid || $0.isRegistered })
-    {
+    if decision.image.featureLevel < FeatureLevel.revisedFunctions, level >= FeatureLevel.revisedFunctions, storesOIDs {
       // The planner reads it: see `Image.hasFormerOIDs`.
       decision.emit(.settingChanged(name: "sql.former_oids", value: "on"))
     }
-    if decision.image.featureLevel < FeatureLevel.keysByValue, level >= FeatureLevel.keysByValue {
-      noteFormerObjects()
-    }
+    if decision.image.featureLevel < FeatureLevel.keysByValue, level >= FeatureLevel.keysByValue { noteFormerObjects() }
     decision.emit(.featureLevelRaised(level))
     if bringsEpochs { try EpochDecider(decision).beginAll() }
   }
 
-  /// See `Image.isFormerKey`, `isFormerRule` and `hasNamesInArrays`.
+  /// See `Image.isFormerKey` and `isFormerRule`.
   private func noteFormerObjects() {
     let image = decision.image
     let keys = image.indexes.values.filter { $0.isUnique && image.keyTypes(of: $0).contains(where: \.hasSpellings) }
     list(keys.map(\.id), in: "sql.former_keys")
     list(image.allAttachments.filter { $0.rule != nil }.map(\.id), in: "sql.former_rules")
-    if hasColumn(withPart: { $0.elementType?.withoutDomain.isRegistered == true }) {
-      decision.emit(.settingChanged(name: "sql.former_arrays", value: "on"))
-    }
   }
 
   private func list(_ ids: [ObjectID], in setting: String) {
@@ -41,7 +34,9 @@ extension ClusterDecider {
       .settingChanged(name: setting, value: ids.sorted().map { String($0.rawValue) }.joined(separator: ",")))
   }
 
-  private func hasColumn(withPart test: (SQLType) -> Bool) -> Bool {
-    decision.image.tables.values.contains { $0.columns.contains { $0.type.hasPart(where: test) } }
+  private var storesOIDs: Bool {
+    decision.image.tables.values.contains { table in
+      table.columns.contains { $0.type.hasPart { $0 == .oid || $0.isRegistered } }
+    }
   }
 }

@@ -82,12 +82,12 @@ extension Planner {
   /// Whether the operation finds objects by their names within an array or a composite value. It would pass the compute node's
   /// trial, and then fail on the shards, which know no names.
   private func readsNames(_ value: TypedExpression) -> Bool {
-    if case .element(let array, _, _) = value { return array.type.holdsNames && image.hasNamesInArrays }
+    if case .element(let array, _, _) = value { return array.type.holdsNames }
     guard case .call(let call) = value else { return false }
     return call.arguments.contains { argument in
       let type = argument.type.elementType ?? argument.type
       if type.isRegistered {
-        return argument.type.isArray && image.hasNamesInArrays && call.isCast && call.type.isArray
+        return argument.type.isArray && call.isCast && call.type.isArray
       }
       return call.type.holdsNames && (type.category == .string || [.unknown, .json, .jsonb].contains(type))
         && ![.constant(.text("{}")), .constant(.null)].contains(argument.planParameter)

@@ -234,13 +234,6 @@ extension Analyzer {
       if ["=", "<>", "<", "<=", ">", ">="].contains(call.signature.name) {
         return !$0.contains { $0.planParameter == .constant(.text("{}")) }
       }
-      // Shards would print oids.
-      if value.type.isArray, !planner.image.hasNamesInArrays,
-        call.signature.name != "array_dims",
-        (call.type.elementType ?? call.type).category == .string || call.type == .json || call.type == .jsonb
-      {
-        return true
-      }
       return value.type.definition != nil && PlannerFunctions.looksUpNames(call.signature, [], .regclass)
         && (call.isCast || call.type == .json || call.type == .jsonb)
     }

@@ -7,9 +7,6 @@ extension Image {
   /// Whether tables may hold oids as older versions stored them: with a sign, or as a name within a composite value.
   var hasFormerOIDs: Bool { featureLevel < FeatureLevel.revisedFunctions || settings["sql.former_oids"] != nil }
 
-  /// Whether arrays of `regclass` and similar types store names instead of oids. Older rows, keys and checks depend on that.
-  package var hasNamesInArrays: Bool { featureLevel < FeatureLevel.keysByValue || settings["sql.former_arrays"] != nil }
-
   /// Whether stored values of the type may hold the same object both as a name and as an oid.
   package func mixesNamesAndOIDs(_ type: SQLType) -> Bool {
     type.holdsNames && hasFormerOIDs && type.hasPart { $0.composite != nil }

@@ -31,7 +31,6 @@ package struct ConversionContext: Sendable {
       var warn: (@Sendable (SQLError) -> Void)?
       var search = SearchSettings("")
       var hasCatalog = false
-      var storesNames = false
     }
 
     static let standard = Lookups(Fields())
@@ -65,11 +64,6 @@ package struct ConversionContext: Sendable {
   package var nameObject: @Sendable (SQLType, UInt32) -> String? {
     get { lookups.fields.nameObject }
     set { change { $0.nameObject = newValue } }
-  }
-  /// Whether arrays store the names of objects, as before feature level 23, and not their oids.
-  package var storesNames: Bool {
-    get { lookups.fields.storesNames }
-    set { change { $0.storesNames = newValue } }
   }
   /// A user's type as the catalog defines it now; nil if there is none.
   package var findType: @Sendable (UInt32) -> SQLType? {

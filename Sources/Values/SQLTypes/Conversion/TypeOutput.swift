@@ -43,9 +43,7 @@ package enum TypeOutput {
     default:
       guard type.isRegistered else { return formed(.integer(integer), type, context) ?? String(integer) }
       if integer == 0 { return "-" }
-      // An oid follows renames. Built-in types keep their names, which shards know too.
-      let names = context.isStored && !context.storesNames ? .stored : context
-      return names.nameObject(type, UInt32(truncatingIfNeeded: integer)) ?? String(integer)
+      return context.nameObject(type, UInt32(truncatingIfNeeded: integer)) ?? String(integer)
     }
   }
 

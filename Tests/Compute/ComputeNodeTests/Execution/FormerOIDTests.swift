@@ -3,12 +3,12 @@ import Metadata
 import SQLTypes
 import Testing
 
-/// A cluster that had oid columns before an upgrade. Parameters supply the values as older versions stored them.
+/// A cluster that had oid columns before feature level 22. Parameters supply the values as older versions stored them.
 @Suite(.stopsClusters) @LoopActor struct FormerOIDTests {
-  private func cluster(with setting: String = "sql.former_oids") async throws -> SQLCluster {
+  private func cluster() async throws -> SQLCluster {
     let cluster = try await SQLCluster()
     _ = try await cluster.metadata.append(
-      AppendRequest(principal: "test", commands: [.setSetting(name: setting, value: "on")]))
+      AppendRequest(principal: "test", commands: [.setSetting(name: "sql.former_oids", value: "on")]))
     return cluster
   }
 
@@ -21,12 +21,10 @@ import Testing
     #expect(try await cluster.query("select count(*) from old join new using (o)") == [["1"]])
   }
 
-  @Test func `Keys and checks on arrays still see names`() async throws {
-    let cluster = try await cluster(with: "sql.former_arrays")
-    try await cluster.run("create table t (a regclass[] primary key check (a::text = '{t}'))")
-    try await cluster.run("insert into t values ($1)", [.text("{t}")])
-    #expect(await cluster.failure("insert into t values ('{t}')")?.sqlState == .uniqueViolation)
-    try await cluster.run("create table u (a regclass[], b text[]); insert into u values ('{t}', '{t}')")
+  @Test func `A change of type is refused if shards would look up the names in an array`() async throws {
+    let cluster = try await cluster()
+    try await cluster.run("create table u (a regclass[], b text[])")
+    try await cluster.run("insert into u values ('{u}', '{u}')")
     for change in ["a type oid[]", "b type regclass[] using b::regclass[]"] {
       #expect(await cluster.failure("alter table u alter \(change)")?.sqlState == .featureNotSupported)
     }

@@ -156,26 +156,6 @@ ALTER TABLE band RENAME TO belt;
 SELECT w FROM watch;
 --> [w user-defined]
 --> (belt,1)
--- Arrays of objects follow renames.
-CREATE TABLE list (id int PRIMARY KEY, tables regclass[], types regtype[]);
---> CREATE TABLE
-INSERT INTO list VALUES (1, '{belt,place}', '{int4,spot}'), (2, ARRAY['belt'::regclass], ARRAY['spot'::regtype]);
---> INSERT 0 2
-UPDATE list SET tables[2] = 'belt', types = types || 'spot'::regtype WHERE id = 2;
---> UPDATE 1
-ALTER TABLE belt RENAME TO strap;
---> ALTER TABLE
-ALTER TYPE spot RENAME TO site;
---> ALTER TYPE
-CREATE TABLE belt (id int);
---> CREATE TABLE
-SELECT tables, types, tables::text[], to_json(types), 'strap'::regclass = ANY (tables), tables @> '{belt}' FROM list;
---> [tables regclass[] | types regtype[] | tables text[] | to_json json | ?column? bool | ?column? bool]
---> {strap,place} | {integer,site} | {strap,place} | ["integer","site"] | t | f
---> {strap,strap} | {site,site} | {strap,strap} | ["site","site"] | t | f
-SELECT id FROM list WHERE tables = '{strap,place}';
---> [id int4]
---> 1
 -- Anonymous records compare their ranges by value.
 CREATE TABLE reach (id int PRIMARY KEY, r numrange);
 --> CREATE TABLE

@@ -13,9 +13,7 @@ SELECT json_agg(one ORDER BY id), 11::regnamespace::text AS schema FROM watch;
 --> ["ant", "zebra"] | pg_catalog
 ALTER TABLE watch ALTER many TYPE text;
 --> ALTER TABLE
--- differs: shards convert the rows, and know no names
---< ERROR 0A000: comparing or printing an array or a composite value with object names in a table's definition is not supported
-SELECT many::text FROM watch ORDER BY id;
+SELECT many FROM watch ORDER BY id;
 --> [many text]
 --> {ant,zebra}
 --> {zebra,NULL}
