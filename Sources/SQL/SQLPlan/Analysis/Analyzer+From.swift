@@ -349,19 +349,7 @@ extension Analyzer {
       }
       let array = try arrayArgument(call, scope)
       return setFunction(.elements(array), of: array.type.elementType?.withoutDomain.paddedBase ?? .text)
-    case "generate_subscripts":
-      let array = try arrayArgument(call, scope)
-      if call.arguments.count > 1 {
-        let dimension = try typing.coerce(
-          expressions.analyze(call.arguments[1], scope), to: .int4, .implicit, at: call.location)
-        if case .constant(let value, _) = dimension, value != .integer(1) {
-          throw unsupported("generate_subscripts of another dimension than the first", at: call.location)
-        }
-      }
-      // The catalog's vectors have subscripts from 0.
-      let written = try expressions.analyze(call.arguments[0], scope).type.oid
-      let first = written == SQLType.int2vector.oid || written == SQLType.oidvector.oid ? 0 : 1
-      return setFunction(.subscripts(array, first: first), of: .int4)
+    case "generate_subscripts": return setFunction(try subscripts(call, scope), of: .int4)
     case "jsonb_array_elements", "jsonb_array_elements_text", "json_array_elements", "json_array_elements_text":
       guard call.arguments.count == 1, let name = call.name.last else { return nil }
       let type = name.hasPrefix("jsonb") ? SQLType.jsonb : .json
@@ -389,6 +377,28 @@ extension Analyzer {
     let outer = exchange(&clause, with: .groupBy)
     defer { clause = outer }
     return (try? expressions.all(call.arguments, scope))?.first?.type
+  }
+
+  /// `generate_subscripts(array, dimension, reverse)` is the series between the bounds of that dimension.
+  private func subscripts(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> RangeTable.SetFunction.Kind {
+    let (array, one) = (try arrayArgument(call, scope), TypedExpression.constant(.integer(1), .int4))
+    let options = try zip(call.arguments.dropFirst(), [SQLType.int4, .bool]).map { option throws(SQLError) in
+      try typing.coerce(expressions.analyze(option.0, scope), to: option.1, .implicit, at: call.location)
+    }
+    // Each row may compute the lower bound again, so only an array with explicit bounds is parsed for it.
+    let lower = typing.call(
+      "array_lower", [array, options.first ?? one], .int4,
+      .inline("(CASE WHEN unicode($1) = unicode('[') THEN pg_array_lower($1, $2) ELSE 1 END)"))
+    let upper = try typing.builtIn("array_upper", array, options.first ?? one)
+    func value(_ forward: TypedExpression, reversed: TypedExpression) -> TypedExpression {
+      guard options.count > 1 else { return forward }
+      return typing.call(
+        "direction", [options[1], forward, reversed], .int4, .inline("(CASE $1 WHEN 0 THEN $2 WHEN 1 THEN $3 END)"))
+    }
+    return .series(
+      start: value(lower, reversed: upper), stop: value(upper, reversed: lower),
+      step: value(one, reversed: .constant(.integer(-1), .int4)),
+      next: try typing.operatorCandidate("+", .int4, .int4, at: call.location).signature)
   }
 
   private func arrayArgument(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> TypedExpression {

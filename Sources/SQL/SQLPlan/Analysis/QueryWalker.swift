@@ -100,7 +100,7 @@ extension RangeTable.SetFunction {
   var arguments: [TypedExpression] {
     switch kind {
     case .series(let start, let stop, let step, _): [start, stop, step]
-    case .elements(let array), .subscripts(let array, _): [array]
+    case .elements(let array): [array]
     case .jsonElements(let document, _): [document]
     }
   }

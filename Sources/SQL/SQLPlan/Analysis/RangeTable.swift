@@ -50,8 +50,6 @@ struct RangeTable {
       case series(start: TypedExpression, stop: TypedExpression, step: TypedExpression, next: FunctionSignature)
       /// `unnest(array)`.
       case elements(TypedExpression)
-      /// `generate_subscripts(array, 1)`; arrays start at 1, vectors of the catalog at 0.
-      case subscripts(TypedExpression, first: Int)
       /// `jsonb_array_elements(document)`; the signature returns an element, given document and index.
       case jsonElements(TypedExpression, FunctionSignature)
     }

@@ -99,7 +99,6 @@ extension RangeTable.SetFunction {
     case .series(let start, let stop, let step, let next):
       copy.kind = .series(start: body(start), stop: body(stop), step: body(step), next: next)
     case .elements(let array): copy.kind = .elements(body(array))
-    case .subscripts(let array, let first): copy.kind = .subscripts(body(array), first: first)
     case .jsonElements(let document, let element): copy.kind = .jsonElements(body(document), element)
     }
     copy.isLateral = copy.arguments.contains { !$0.relations.isEmpty }

@@ -84,8 +84,6 @@ extension SQLWriter {
       return "SELECT \(elementValue("e.value", function.type)) AS c1\(number) "
         + "FROM json_tree(\(try json(array))) AS e WHERE e.type <> 'array'"
         + (array.callsRoutine || array.isVolatile ? " LIMIT -1 OFFSET 0" : "")
-    case .subscripts(_, let first):
-      return "SELECT e.key + \(first) AS c1, e.key + 1 AS c2 FROM \(elements(count: try count(function))) AS e"
     case .jsonElements(let document, let element) where document.isVolatile:
       let value: SQLText = element.implementation.sql(arguments: ["a.c1", "e.key"], types: [.jsonb, .int4])
       return "SELECT \(value) AS c1, e.key + 1 AS c2 FROM (\(try source(Query(Select(targets: [document]))))) AS a, "
@@ -105,7 +103,7 @@ extension SQLWriter {
       }
       let (first, last, by) = (try expression(start), try expression(stop), try expression(step))
       return "((\(last) - \(first) + \(by)) / nullif(\(by), 0))"
-    case .elements(let array), .subscripts(let array, _): return "pg_cardinality(\(try expression(array)))"
+    case .elements(let array): return "pg_cardinality(\(try expression(array)))"
     case .jsonElements(let document, _): return "pg_jsonb_array_length(\(try expression(document)))"
     }
   }
@@ -117,7 +115,6 @@ extension SQLWriter {
       return "(\(try expression(start)) + r\(relation).key * \(try expression(step)))"
     case .elements(let array):
       return "pg_array_element(\(function.type.stored.oid), \(try expression(array)), r\(relation).key + 1)"
-    case .subscripts(_, let first): return "(r\(relation).key + \(first))"
     case .jsonElements(let document, let element):
       return element.implementation.sql(
         arguments: [try expression(document), "r\(relation).key"], types: [.jsonb, .int4])
@@ -187,7 +184,7 @@ extension RangeTable.SetFunction {
   var repeatsVolatileArguments: Bool {
     switch kind {
     case .series, .jsonElements: arguments.contains(where: \.isVolatile)
-    case .elements, .subscripts: false
+    case .elements: false
     }
   }
 }

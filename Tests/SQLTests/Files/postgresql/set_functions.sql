@@ -122,3 +122,34 @@ SELECT total(1), total(1, 2);
 --> 1 | 2
 DROP FUNCTION evens, sizes, price(int), price(int, int), total(int), total(int[]);
 --> DROP FUNCTION
+-- generate_subscripts follows the bounds of its dimension.
+CREATE TABLE grid (id int PRIMARY KEY, a int[], dimension int, is_reversed boolean);
+--> CREATE TABLE
+INSERT INTO grid VALUES (1, '{{1,2,3},{4,5,6}}', 2, true), (2, '[-1:0]={1,2}', 1, false), (3, '{}', 1, true), (4, NULL, 1, false),
+  (5, '{7}', 2, true), (6, '{7}', 1, NULL);
+--> INSERT 0 6
+SELECT id, ARRAY(SELECT generate_subscripts(a, 1)), ARRAY(SELECT generate_subscripts(a, dimension, is_reversed)) FROM grid ORDER BY id;
+--> [id int4 | array int4[] | array int4[]]
+--> 1 | {1,2} | {3,2,1}
+--> 2 | {-1,0} | {-1,0}
+--> 3 | {} | {}
+--> 4 | {} | {}
+--> 5 | {1} | {}
+--> 6 | {1} | {}
+SELECT id, s, n FROM grid, generate_subscripts(a, dimension, is_reversed) WITH ORDINALITY AS t (s, n) ORDER BY id, n;
+--> [id int4 | s int4 | n int8]
+--> 1 | 3 | 1
+--> 1 | 2 | 2
+--> 1 | 1 | 3
+--> 2 | -1 | 1
+--> 2 | 0 | 2
+SELECT unnest(a), generate_subscripts(a, 1) FROM grid WHERE id IN (2, 3, 4) ORDER BY 1;
+--> [unnest int4 | generate_subscripts int4]
+--> 1 | -1
+--> 2 | 0
+SELECT unnest(indkey), generate_subscripts(indkey, 1) FROM pg_index WHERE indrelid = 'grid'::regclass;
+--> [unnest int2 | generate_subscripts int4]
+--> 1 | 0
+SELECT percentile_cont(0.5) WITHIN GROUP (ORDER BY 'Infinity'::float8), percentile_cont(0.5) WITHIN GROUP (ORDER BY 'NaN'::float8);
+--> [percentile_cont float8 | percentile_cont float8]
+--> Infinity | NaN

@@ -83,7 +83,8 @@ final class OrderedSetState: AggregateState {
     let place = fraction * Double(sorted.count - 1)
     let (low, high) = (sorted[Int(place.rounded(.down))], sorted[Int(place.rounded(.up))])
     let (start, end) = (Self.double(low), Self.double(high))
-    return .real(start + (place - place.rounded(.down)) * (end - start))
+    let share = place - place.rounded(.down)
+    return .float(share == 0 ? start : start + share * (end - start))
   }
 
   private static func double(_ value: StoredValue) -> Double {
