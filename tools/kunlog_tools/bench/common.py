@@ -9,7 +9,9 @@ import socket
 import subprocess
 import sys
 
-PORT_BLOCKS = range(20_000, 30_000, 50)
+# The ports of the servers that tools start. Each server or cluster takes a block of 50.
+FIRST_PORT, LAST_PORT = map(int, os.environ.get("KUNLOG_TOOL_PORTS", "20000-29999").split("-"))
+PORT_BLOCKS = range(FIRST_PORT, LAST_PORT - 48, 50)
 # In a random order: ports are free until the caller uses them, and another tool may be looking too.
 NEXT_PORT_BLOCKS = itertools.cycle(random.sample(PORT_BLOCKS, len(PORT_BLOCKS)))
 
@@ -40,7 +42,7 @@ def consecutive_ports(count):
             for port in range(first, first + count):
                 stack.enter_context(socket.socket()).bind(("127.0.0.1", port))
             return first
-    raise Failure(f"no {count} free ports in a row between 20,000 and 30,000")
+    raise Failure(f"no {count} free ports in a row between {FIRST_PORT} and {LAST_PORT}")
 
 
 def free_ports(count):

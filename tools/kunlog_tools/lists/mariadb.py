@@ -50,11 +50,11 @@ def arguments(name: str, template: str) -> Iterator[list[str]]:
 
 
 def operators(trials: Trials) -> Iterator[Entry]:
-    return (entry(trials, name, [re.sub("[abc]", "{}", name)]) for name in OPERATORS)
+    return (entry(trials, name, [re.sub("[abc]", "{}", name)]) for name in OPERATORS if trials.wants(name))
 
 
 def casts(trials: Trials) -> Iterator[Entry]:
-    return (entry(trials, name, [f"CAST({{}} AS {name})"]) for name in CASTS.split())
+    return (entry(trials, name, [f"CAST({{}} AS {name})"]) for name in CASTS.split() if trials.wants(name))
 
 
 def forms(trials: Trials, name: str) -> list[str]:
@@ -80,7 +80,7 @@ def settings(trials: Trials) -> Iterator[Entry]:
 
 
 def modes(trials: Trials) -> Iterator[Entry]:
-    for name in sorted(trials.listed(MODES)[0][0].split(",")):
+    for name in sorted(filter(trials.wants, str(trials.reference.rows(MODES)[0][0]).split(","))):
         yield Entry(name, *trials.setting(f"SET sql_mode = '{name}'", [], ""))
         trials.kunlog.rows("SET sql_mode = DEFAULT")
 

@@ -11,8 +11,9 @@ OPERATORS = """
   SELECT oprname, concat_ws(' ', l.typname, r.typname) FROM pg_operator o LEFT JOIN pg_type l ON l.oid = oprleft
     JOIN pg_type r ON r.oid = oprright WHERE o.oid < 16384 ORDER BY 1, 2"""
 CASTS = """
-  SELECT s.typname, t.typname FROM pg_cast c JOIN pg_type s ON s.oid = castsource JOIN pg_type t ON t.oid = casttarget
-  WHERE c.oid < 16384 AND s.oid <> t.oid ORDER BY 1, 2"""
+  SELECT s.typname || '::' || t.typname, s.typname, t.typname
+  FROM pg_cast c JOIN pg_type s ON s.oid = castsource JOIN pg_type t ON t.oid = casttarget
+  WHERE c.oid < 16384 AND s.oid <> t.oid ORDER BY 2, 3"""
 # Without the functions that only implement an operator, a cast, a type, an aggregate or an index.
 FUNCTIONS = """
   SELECT proname, prokind, provolatile, aggnumdirectargs * nullif(aggkind <> 'n', false)::int,
@@ -57,12 +58,12 @@ def operators(trials: Trials) -> Iterator[Entry]:
 
 
 def casts(trials: Trials) -> Iterator[Entry]:
-    for source, target in trials.listed(CASTS):
+    for name, source, target in trials.listed(CASTS):
         # Each server has its own oids.
         compares = not source.startswith("reg") and not target.startswith("reg")
         cases = [f'{value}::"{target}"' for value in samples(source)]
         probes = [f'{value}::"{target}" FROM abc' for value in on_shard(samples(source))]
-        yield Entry(f"{source}::{target}", *trials.expressions(cases, compares, probes))
+        yield Entry(name, *trials.expressions(cases, compares, probes))
 
 
 def call(name: str, kind: str, direct: str, values: list[str]) -> str:

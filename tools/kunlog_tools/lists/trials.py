@@ -65,9 +65,15 @@ def failed(sql: str, found: Answer) -> tuple[Verdict, str]:
 class Trials:
     reference: Server
     kunlog: Server
+    # A regular expression for the entries to try.
+    names: str
+
+    def wants(self, name: str) -> bool:
+        return bool(re.fullmatch(self.names, name, re.IGNORECASE))
 
     def listed(self, sql: str) -> list[list[str]]:
-        return [[value or "" for value in row] for row in self.reference.rows(sql)]
+        """The wanted entries of a list whose first column is the name."""
+        return [[value or "" for value in row] for row in self.reference.rows(sql) if self.wants(row[0] or "")]
 
     def accepts(self, sql: str) -> bool:
         return not self.reference.run(Step(sql)).sqlstate
