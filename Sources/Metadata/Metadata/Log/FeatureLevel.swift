@@ -123,6 +123,8 @@ package enum FeatureLevel {
   package static let mysqlExpressions: UInt32 = 22
   /// Casts between `integer` and `oid` wrap around; SIMILAR patterns and web searches are read as in PostgreSQL.
   package static let revisedFunctions: UInt32 = 22
+  /// More of PostgreSQL's functions and operators; `to_char` and a few others follow PostgreSQL for unusual arguments.
+  package static let moreFunctions: UInt32 = 24
   /// New unique keys compare composite values and numeric ranges by value (`Spellings`).
   package static let keysByValue: UInt32 = 23
   /// Aggregates with DISTINCT compare texts by their collation.

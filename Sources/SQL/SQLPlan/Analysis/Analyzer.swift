@@ -53,8 +53,8 @@ final class Analyzer: AnalyzerPart {
   var hasWindows = false
   /// Whether the result is printed as a definition, and never runs.
   var isForDisplay = false
-  /// See `Planner.keepsFormerFunctions`; also set within the expressions of an older index.
-  lazy var keepsFormerFunctions = planner.keepsFormerFunctions
+  /// See `Planner.formerFunctionLevel`; also set within the expressions of an older index.
+  lazy var formerFunctionLevel = planner.formerFunctionLevel
   /// The first location of each column in the clause, for messages; not in aggregates' arguments.
   var columnLocations: [TypedExpression: SourceLocation] = [:]
   /// The last location of a quoted literal: it is only parsed as a value when its type is known.

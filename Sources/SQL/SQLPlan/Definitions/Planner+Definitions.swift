@@ -237,7 +237,7 @@ extension Analyzer {
       return value.type.definition != nil && PlannerFunctions.looksUpNames(call.signature, [], .regclass)
         && (call.isCast || call.type == .json || call.type == .jsonb)
     }
-    guard usesNames, !keepsFormerFunctions else { return }
+    guard usesNames, formerFunctionLevel == nil else { return }
     throw unsupported(
       "comparing or printing an array or a composite value with object names in a table's definition",
       hint: "Use the type oid.")

@@ -2,12 +2,12 @@ import Metadata
 import SQLTree
 import SQLTypes
 
-// Functions and casts whose results changed at `FeatureLevel.revisedFunctions`. The catalog's tables name the former
+// Functions and casts whose results changed at a feature level. The catalog's tables name the former
 // implementations, which older nodes run, and on which stored indexes, checks and partition keys depend.
 extension TypeResolver {
-  private var usesRevisions: Bool {
-    planner.image.featureLevel >= FeatureLevel.revisedFunctions && !analyzer.keepsFormerFunctions
-  }
+  /// The feature level whose implementations the expression gets.
+  var functionLevel: UInt32 { min(planner.image.featureLevel, analyzer.formerFunctionLevel ?? .max) }
+  private var usesRevisions: Bool { functionLevel >= FeatureLevel.revisedFunctions }
 
   /// The signature with its newest implementation.
   func revised(_ signature: FunctionSignature, for arguments: [TypedExpression]) -> FunctionSignature {
@@ -86,26 +86,34 @@ extension Planner {
   /// A planner that translates the index's expressions with the functions that its stored keys were computed with.
   package func keepingFunctions(of index: IndexDefinition, on table: TableDefinition) -> Planner {
     guard index.options.condition != nil || index.parts.contains(where: { $0.expression != nil }) else { return self }
-    var former = self
-    former.keepsFormerFunctions = true
-    func isFormer(_ stored: IndexExpression?, _ place: IndexPlace) -> Bool {
-      guard let stored else { return true }
-      guard let tree = try? StoredExpression(stored.expression, parse: parse).enclosedTree() else { return false }
-      return (try? former.forStoredText.indexExpression(tree, place, of: table, text: nil))?.storageExpression
-        == stored.storageExpression
+    return oldest { former in
+      func isFormer(_ stored: IndexExpression?, _ place: IndexPlace) -> Bool {
+        guard let stored else { return true }
+        guard let tree = try? StoredExpression(stored.expression, parse: parse).enclosedTree() else { return false }
+        return (try? former.forStoredText.indexExpression(tree, place, of: table, text: nil))?.storageExpression
+          == stored.storageExpression
+      }
+      return isFormer(index.options.condition, .condition) && index.parts.allSatisfy { isFormer($0.expression, .key) }
     }
-    return isFormer(index.options.condition, .condition) && index.parts.allSatisfy { isFormer($0.expression, .key) }
-      ? former : self
   }
 
   /// The same for a check, which the table's rows have passed.
   package func keepingFunctions(of check: CheckDefinition, on table: TableDefinition) -> Planner {
+    oldest { former in
+      let translated = try? former.check(
+        StoredExpression(check.expression, parse: parse).enclosedTree(), on: table, text: check.expression)
+      return translated?.storageExpression == check.storageExpression
+    }
+  }
+
+  /// Tries the functions before each revision, and falls back on the newest.
+  private func oldest(where matches: (Planner) -> Bool) -> Planner {
     var former = self
-    former.keepsFormerFunctions = true
-    let translated = try? former.check(
-      StoredExpression(check.expression, parse: parse).enclosedTree(), on: table,
-      text: check.expression)
-    return translated?.storageExpression == check.storageExpression ? former : self
+    for revision in [FeatureLevel.revisedFunctions, FeatureLevel.moreFunctions] {
+      former.formerFunctionLevel = revision - 1
+      if matches(former) { return former }
+    }
+    return self
   }
 }
 
@@ -114,9 +122,9 @@ extension ExpressionAnalyzer {
   func indexed(_ text: String, by index: IndexDefinition, on table: TableDefinition, _ scope: Scope) throws(SQLError)
     -> TypedExpression
   {
-    let outer = analyzer.keepsFormerFunctions
-    analyzer.keepsFormerFunctions = planner.keepingFunctions(of: index, on: table).keepsFormerFunctions
-    defer { analyzer.keepsFormerFunctions = outer }
+    let outer = analyzer.formerFunctionLevel
+    analyzer.formerFunctionLevel = planner.keepingFunctions(of: index, on: table).formerFunctionLevel
+    defer { analyzer.formerFunctionLevel = outer }
     return try inStoredText { () throws(SQLError) in try analyze(analyzer.parseExpression(text), scope) }
   }
 }
