@@ -1,7 +1,7 @@
 /// Marks a statement as one of MySQL's dialect, with the parts of `sql_mode` that have an effect.
 package struct MySQLMode: OptionSet, Sendable, Hashable {
-  package var rawValue: UInt16
-  package init(rawValue: UInt16) { self.rawValue = rawValue }
+  package var rawValue: UInt32
+  package init(rawValue: UInt32) { self.rawValue = rawValue }
 
   /// A value that does not fit its column is an error.
   package static let strict = MySQLMode(rawValue: 1)
@@ -22,6 +22,8 @@ package struct MySQLMode: OptionSet, Sendable, Hashable {
   package static let strictComparisons = MySQLMode(rawValue: 2048)
   /// An INSERT of one row without IGNORE: NULL for a NOT NULL column is an error, also if the mode is not strict.
   package static let refusesNull = MySQLMode(rawValue: 4096)
+  /// IGNORE: a row that violates a constraint is skipped.
+  package static let ignores = MySQLMode(rawValue: 1 << 16)
   /// An UPDATE that makes values fit: the compute node does that, so that it can warn.
   package static let warns = MySQLMode(rawValue: 8192)
   /// A date such as February 30 is an error, because MariaDB would keep it and Kunlog cannot.

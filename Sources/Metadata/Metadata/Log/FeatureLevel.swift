@@ -83,6 +83,10 @@ package enum FeatureLevel {
   package static let widenedPartitions: UInt32 = 22
   /// In MySQL's new tables, `_bin` and `_cs` collations and UUIDs have MariaDB's order, and a range partition takes NULL.
   package static let mysqlOrders: UInt32 = 23
+  /// MySQL's new columns get revised collations (`TextCollation.revised`), and texts are read as UUIDs by MariaDB's rules.
+  package static let revisedColumns: UInt32 = 24
+  /// Loops tell each other about explicit values of AUTO_INCREMENT columns.
+  package static let announcedCounters: UInt32 = 24
   /// The catalog records the whole names that MySQL's dialect has truncated.
   package static let wholeNames: UInt32 = 23
   /// A transaction can create a database, as CREATE DATABASE … TEMPLATE does.
