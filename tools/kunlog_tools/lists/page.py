@@ -19,12 +19,13 @@ MariaDB's lists leave out its spatial functions, which Kunlog lacks.
 
 | Verdict | Meaning |
 |---|---|
-| works | Kunlog answers, although it may refuse some arguments. A [setting](settings.md) may have no effect. |
-| limited | A setting refuses changes, or a view lacks rows or columns. |
+| works | Kunlog answers, although it may refuse some arguments. A [setting](settings.md) has the same effect, or is read-only on both. |
+| harmless | A setting is accepted and ignored, because it cannot change results. |
+| limited | A setting refuses some values or uses, or a view lacks rows or columns. |
 | missing | Kunlog gives an error. A missing status value is left out of SHOW STATUS. |
-| differs | For some argument, Kunlog returns another value, or a value instead of an error. `--verbose` shows the cases. |
+| differs | For some argument, Kunlog returns another value, or a value instead of an error. The command fails. |
 | fault | An internal error, a crash, a hang, or a view that is wrongly empty. |
-| untried | Neither server accepts the command's arguments. |
+| untried | Neither server accepts the command's arguments, or the command has no statement that shows a setting's effect. |
 """
 # This many names with one prefix are shown as `prefix*`, if they are all that have it.
 FAMILY_SIZE = 4
@@ -53,7 +54,7 @@ def label(entry: Entry, chosen: list[Entry], others: set[str]) -> str:
 
 
 def heading(entry: Entry) -> str:
-    return f"These {entry.detail}" if entry.verdict is Verdict.LIMITED else entry.verdict.name.capitalize()
+    return f"These {entry.detail}" if entry.verdict in (Verdict.HARMLESS, Verdict.LIMITED) else entry.verdict.name.capitalize()
 
 
 def paragraph(title: str, labels: list[str]) -> str:

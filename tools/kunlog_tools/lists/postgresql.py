@@ -4,8 +4,9 @@ import re
 from collections.abc import Callable, Iterator
 from functools import partial
 
+from .effects import EFFECTS, HARMLESS
 from .samples import WORDS, literal, samples
-from .trials import Entry, Trials, matching, on_shard, variations
+from .trials import Effect, Entry, Trials, matching, on_shard, variations
 
 OPERATORS = """
   SELECT oprname, concat_ws(' ', l.typname, r.typname) FROM pg_operator o LEFT JOIN pg_type l ON l.oid = oprleft
@@ -103,9 +104,11 @@ def functions(trials: Trials) -> Iterator[Entry]:
 
 def settings(trials: Trials) -> Iterator[Entry]:
     for name, kind, value, choices in trials.listed(SETTINGS):
-        values = ["on", "off"] if kind == "bool" else choices.split(",") if choices else [value]
+        effect = EFFECTS.get(name, Effect())
+        values = effect.values or (["on", "off"] if kind == "bool" else choices.split(",") if choices else [value])
         changes = [f"SELECT set_config('{name}', {literal(one)}, false)" for one in values]
-        yield Entry(name, *trials.setting(f"SELECT current_setting('{name}')", changes, f"RESET {name}"))
+        show = f"SELECT current_setting('{name}')"
+        yield Entry(name, *trials.setting(show, changes, f"RESET {name}", effect.uses, matching(HARMLESS, name)))
 
 
 def views(trials: Trials) -> Iterator[Entry]:

@@ -13,20 +13,23 @@ from kunlog_tools.lives.steps import Step
 
 # PostgreSQL's SQLSTATEs and MySQL's error numbers. Kunlog gives 1105 for XX000, and for any other error without a number.
 FAULTS = {"XX000", "1105", "1815", LOST, TIMEOUT}
+REFUSALS = {"0A000", "1235"}
 Value = TypeVar("Value")
 
 
 class Verdict(IntEnum):
     WORKS = 0
-    # A setting that keeps its value, or a view of something that Kunlog does not have.
-    LIMITED = 1
-    MISSING = 2
+    # A setting that is accepted and ignored, for a stated reason why it cannot change results.
+    HARMLESS = 1
+    # A setting that refuses a value or a use, or a view of something that Kunlog does not have.
+    LIMITED = 2
+    MISSING = 3
     # Another value, or a value where the reference fails.
-    DIFFERS = 3
+    DIFFERS = 4
     # An internal error, a crash, a hang, or a view that is wrongly empty.
-    FAULT = 4
-    # The reference accepts none of the samples.
-    UNTRIED = 5
+    FAULT = 5
+    # The reference accepts none of the samples, or no statement shows the effect of a setting.
+    UNTRIED = 6
 
 
 @dataclass(frozen=True)
@@ -36,6 +39,14 @@ class Entry:
     detail: str = ""
     # Tells the entries of one name apart: the types of the arguments.
     form: str = ""
+
+
+@dataclass(frozen=True)
+class Effect:
+    """Statements whose answers depend on a setting."""
+    uses: Sequence[str] = ()
+    # Needed unless the reference lists the setting's values.
+    values: Sequence[str] = ()
 
 
 def matching(table: dict[str, Value], name: str) -> Value | None:
@@ -106,17 +117,41 @@ class Trials:
             return Verdict.DIFFERS, "; ".join(differences)
         return (Verdict.WORKS, "") if answered else refusals[0] if refusals else (Verdict.UNTRIED, "")
 
-    def setting(self, show: str, changes: Iterable[str], reset: str) -> tuple[Verdict, str]:
+    def setting(
+            self, show: str, changes: Iterable[str], reset: str, uses: Sequence[str] = (), why_harmless: str | None = None
+    ) -> tuple[Verdict, str]:
+        """A setting that can be changed works only if `uses` have the reference's answers after each change."""
         if (found := self.kunlog.run(Step(show))).sqlstate:
             return failed(show, found)
+        verdicts = [(Verdict.WORKS, "")]
+        is_changeable = False
         for sql in changes:
-            if self.accepts(sql):
-                found = self.kunlog.run(Step(sql))
-                self.reference.run(Step(reset))
-                self.kunlog.run(Step(reset))
-                if found.sqlstate:
-                    return failed(sql, found) if found.sqlstate in FAULTS else (Verdict.LIMITED, "refuse some or all changes")
-        return Verdict.WORKS, ""
+            expected = self.reference.run(Step(sql))
+            if expected.sqlstate and not uses:
+                continue
+            is_changeable = True
+            if not (found := self.kunlog.run(Step(sql))).sqlstate:
+                verdicts += [self.use(sql, Step(use), expected) for use in uses]
+            elif found.sqlstate in FAULTS:
+                verdicts.append(failed(sql, found))
+            elif not expected.sqlstate:
+                verdicts.append((Verdict.LIMITED, "refuse some or all changes"))
+            self.reference.run(Step(reset))
+            self.kunlog.run(Step(reset))
+        if max(verdicts)[0] is not Verdict.WORKS or uses or not is_changeable:
+            return max(verdicts)
+        return (Verdict.HARMLESS, f"have no effect, because {why_harmless}") if why_harmless else (Verdict.UNTRIED, "")
+
+    def use(self, change: str, step: Step, changed: Answer) -> tuple[Verdict, str]:
+        """`changed` is the reference's answer to the change."""
+        expected, found = changed if changed.sqlstate else self.reference.run(step), self.kunlog.run(step)
+        if (expected.sqlstate, expected.rows) == (found.sqlstate, found.rows):
+            return Verdict.WORKS, ""
+        if found.sqlstate in FAULTS:
+            return failed(step.sql, found)
+        if found.sqlstate in REFUSALS:
+            return Verdict.LIMITED, "refuse the statements that some values would change"
+        return Verdict.DIFFERS, f"{change}; {step.sql}: {found.rows or found.text()}, not {expected.rows or expected.text()}"
 
     def view(self, name: str, why_empty: str | None) -> Entry:
         step = Step(f"SELECT * FROM {name}")
