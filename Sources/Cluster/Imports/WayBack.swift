@@ -91,9 +91,12 @@ struct WayBack {
     // Its DDL and its lock bring the catalogs of all sessions up to that version.
     try cluster.prepareStop(plan, Array(streamed.prefix(1)))
     var privileges = try PrivilegeComparison(run, source: source, target: target)
-    try proof.checkSchemaAgain()
-    try privileges.check(since: .cutover)
-    try details.checkAgain()
+    func checkDefinitions() throws {
+      try proof.checkSchemaAgain()
+      try privileges.checkAgain(since: .cutover)
+      try details.checkAgain()
+    }
+    try checkDefinitions()
     let counters = try ClusterCounters(run, target)
     // Then only the counters that are in use are left for the time in which writes are stopped.
     try counters.copy(to: source, tables)
@@ -102,11 +105,7 @@ struct WayBack {
     try Cut.limited(run, spare: spare, streamed) {
       try cluster.stopWrites(plan, streamed)
       try follower.finish(at: cluster.endOfLog())
-      if try version == nil || run.control.definitionsVersion() != version {
-        try proof.checkSchemaAgain()
-        try privileges.checkAgain(since: .cutover)
-        try details.checkAgain()
-      }
+      if try version == nil || run.control.definitionsVersion() != version { try checkDefinitions() }
       try counters.copy(to: source, tables)
     }
     let decidedAt = nowMilliseconds
