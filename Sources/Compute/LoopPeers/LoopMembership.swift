@@ -96,6 +96,12 @@ package final class LoopMembership {
     if let unreadiness { throw Self.refusal(unreadiness) }
   }
 
+  /// Gives a fenced loop a moment to join again. After a stall, the log's silence does not mean that it is out of reach.
+  package func awaitRejoining() async {
+    guard current.hasEnded else { return }
+    _ = await changes.wait(until: loopTime(inMilliseconds: Self.joiningMilliseconds)) { !current.hasEnded || isCutOff }
+  }
+
   /// Returns when the loop serves under a lease, or is fenced and lacks the log; see `hasStaleLogin`. Throws 57P03.
   package func admitLogin() async throws(SQLError) {
     do throws(SQLError) {

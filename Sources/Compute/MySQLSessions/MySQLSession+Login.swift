@@ -32,7 +32,7 @@ extension MySQLSession {
 
   func logIn(_ request: LoginRequest) async throws(SQLError) {
     do throws(SQLError) {
-      try await logins.factory.awaitCatalog()
+      try await logins.factory.beginLogin()
       let database = logins.factory.image.databases[WellKnown.firstDatabase]?.name ?? ""
       let verifier = logins.factory.verifier(user: request.user)
       let isAccepted =

@@ -79,7 +79,7 @@ extension PostgresSession {
       return startup.failed(ClientListener.tooManyClients)
     }
     do {
-      // This comes first, because it also waits for the catalog that the rules need.
+      try await logins.factory.beginLogin()
       let text = try await logins.factory.authenticationVerifier(user: user)
       if try listener.gate.trusts(self, user: user, database: startup.request.database) { return startup.trusted() }
       checkedVerifier = text

@@ -133,6 +133,9 @@ extension SessionBackend {
 /// Authenticates clients and opens their sessions.
 @LoopActor
 package protocol SessionBackendFactory: AnyObject {
+  /// The first step of a login. Waits for a node that is about to serve again, or throws 57P03.
+  func beginLogin() async throws(SQLError)
+
   /// The role's password verifier in PostgreSQL's form (`SCRAM-SHA-256$4096:salt$StoredKey:ServerKey`).
   ///
   /// nil if the role does not exist or has no password. The client then goes through a mock exchange that fails with

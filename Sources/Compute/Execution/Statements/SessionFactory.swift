@@ -24,6 +24,11 @@ package final class SessionFactory: SessionBackendFactory {
     self.maximumSessions = maximumSessions
   }
 
+  package func beginLogin() async throws(SQLError) {
+    try await awaitCatalog()
+    await services.loop.membership.awaitRejoining()
+  }
+
   package func authenticationVerifier(user: String) async throws(SQLError) -> String? {
     try await awaitCatalog()
     return verifier(user: user).map { RoleVerifier.parts($0).scram }

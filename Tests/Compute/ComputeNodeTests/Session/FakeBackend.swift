@@ -287,6 +287,8 @@ final class FakeBackendFactory: SessionBackendFactory {
 
   nonisolated init() {}
 
+  func beginLogin() {}
+
   func authenticationVerifier(user: String) async throws(SQLError) -> String? {
     user == "abc" ? verifier.text : nil
   }
