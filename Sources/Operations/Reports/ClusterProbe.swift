@@ -92,7 +92,9 @@ package final class ClusterProbe {
         node.metadataIndex = status.metadataIndex
         node.tablets = status.tablets
         (node.sizeBytes, node.slotLagBytes) = (status.sizeBytes, status.slotLagBytes)
-        node.setAside = status.setAside.map { image.tableName(of: $0) ?? "tablet \($0)" }
+        node.setAside = status.setAside.map { id in
+          image.tablets[id].flatMap { image.tables[$0.tableID] }.map(image.commandArgument) ?? "tablet \(id)"
+        }
         if let shard, !status.awaitedNodes.isEmpty {
           node.outages.append(Self.fullsyncOutage(of: shard, awaiting: status.awaitedNodes, image))
         }

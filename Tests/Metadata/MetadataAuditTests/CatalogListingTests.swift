@@ -51,6 +51,8 @@ struct CatalogListingTests {
     let shards = try names.map { log.image.tableDetails(try ObjectReference(table: $0))?.tablets[0].shard }
     #expect(shards == [1, 2, 2, nil, nil])
     #expect(log.image.tablesLike(try ObjectReference(table: "b")) == ["shop.public.b"])
+    #expect(
+      log.image.tables.values.map(log.image.commandArgument).sorted() == ["public.a", "shop.public.a", "shop.public.b"])
     #expect(log.image.tableSummaries.map(\.database) == [nil, "shop", "shop"])
   }
 

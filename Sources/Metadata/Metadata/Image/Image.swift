@@ -249,6 +249,14 @@ extension Image {
   package func tableName(of tablet: TabletID) -> String? {
     tablets[tablet].flatMap { tables[$0.tableID] }.map { $0.qualifiedName(in: self) }
   }
+
+  /// What names the table in a `kunlog table` command. That is its id if a shell would need quotes, or if no name finds it.
+  package func commandArgument(for table: TableDefinition) -> String {
+    guard let schema = schemas[table.schemaID] else { return "\(table.id)" }
+    let database = schema.databaseID.flatMap { $0 == WellKnown.firstDatabase ? nil : databases[$0]?.name }
+    let name = [database, schema.name, table.name].compactMap { $0.map(quotedIdentifier) }.joined(separator: ".")
+    return name.contains(where: "\"$".contains) ? "\(table.id)" : name
+  }
 }
 
 /// A value behind a reference, with copy on write.

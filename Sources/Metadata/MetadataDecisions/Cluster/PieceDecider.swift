@@ -187,7 +187,7 @@ struct PieceDecider {
     throw Rejection(
       .featureNotSupported,
       "cannot convert column \"\(table.columns[position - 1].name)\", by which table \"\(table.name)\" is split",
-      hint: "Merge the pieces first: kunlog table merge \(table.name).")
+      hint: "Merge the pieces first: kunlog table merge \(image.commandArgument(for: table)).")
   }
 }
 

@@ -164,7 +164,7 @@ extension PlacementDecider {
       guard !image.isSplit(member.id) || image.tableGroup(of: table) == nil else {
         throw Rejection(
           .featureNotSupported, "table \"\(member.name)\" is split, so it cannot join a table group",
-          hint: "Merge its pieces first: kunlog table merge \(member.name).")
+          hint: "Merge its pieces first: kunlog table merge \(image.commandArgument(for: member)).")
       }
       for other in image.counterparts(of: member) {
         guard image.statedClass(of: member) == image.statedClass(of: other) else {
