@@ -172,6 +172,7 @@ let package = Package(
       [
         target("SQLTypes", ["BinaryCoding"]),
         target("MySQLValues", ["BinaryCoding", "SQLTypes"]),
+        target("RareFunctions", ["SQLTypes"], optimizedForSize),
         target("StreamFormats", ["SQLTypes"], optimizedForSize),
         tests("SQLTypesTests", ["SQLTypes"]),
         tests("StreamFormatsTests", ["SQLTypes", "StreamFormats", "TestChance"]),
@@ -266,7 +267,7 @@ let package = Package(
           ["CatalogLists", "Metadata", "MySQLParser", "MySQLValues", "SQLPlan", "SQLTypes"],
           optimizedForSize),
         target("TextSearch", ["SQLTypes", "CICU", "CStemmer"], optimizedForSize),
-        target("SQLite", ["MySQLValues", "SQLTypes", "TextSearch", "CCrypt", "CICU", "CSQLite"]),
+        target("SQLite", ["MySQLValues", "RareFunctions", "SQLTypes", "TextSearch", "CCrypt", "CICU", "CSQLite"]),
         target(
           "SQLRoutines", ["Metadata", "MySQLParser", "MySQLValues", "SQLParser", "SQLPlan", "SQLTree", "SQLTypes"]),
         target("TabletSQL", ["Metadata", "SQLTypes"]),

@@ -62,8 +62,11 @@ extension TableAlteration {
 
   private var recordedSession: RecordedSession {
     let shard = session.state.shardSession.settings
+    var formats = shard.formats
+    // An older replica would ignore them.
+    if session.image.featureLevel < FeatureLevel.moreFunctions { formats.modes = [] }
     return RecordedSession(
-      timeZone: shard.timeZone, formats: shard.formats,
+      timeZone: shard.timeZone, formats: formats,
       transactionMicroseconds: session.state.shardSession.transactionTimeMicroseconds,
       user: shard.user, sessionUser: shard.sessionUser.isEmpty ? shard.user : shard.sessionUser,
       database: shard.database)

@@ -224,9 +224,10 @@ final class LocalConnection {
 
   private static func catalogFunctions(_ current: CurrentContext) -> [ScalarFunction] {
     CatalogFunctions.sqliteNames.map { name in
-      ScalarFunction(name, -1, isStrict: false, isDeterministic: false) { (arguments, _) throws(SQLError) in
+      ScalarFunction(name, -1, isStrict: false, isDeterministic: false) { (arguments, session) throws(SQLError) in
         guard let context = current.context else { throw noSession }
-        return try CatalogFunctions.evaluate(name, arguments.all, in: context.catalog)
+        let value = try CatalogFunctions.evaluate(name, arguments.all, in: context.catalog)
+        return session.conversion.modes.contains(.quotesAllIdentifiers) ? QuotedDefinitions.result(value, of: name) : value
       }
     }
   }

@@ -77,14 +77,8 @@ package final class StatementPlans {
     return try await command(tree, text: sql, declaredTypes: declaredTypes)
   }
 
-  /// Old dumps turn `standard_conforming_strings` off, and write E'…' where it matters.
   private func checkStrings(_ sql: String) throws(SQLError) {
-    guard sql.utf8.contains(UInt8(ascii: "\\")), !session.settings.flag("standard_conforming_strings"),
-      SQLParser.hasPlainBackslash(sql)
-    else { return }
-    throw SQLError(
-      .featureNotSupported, "a backslash in a plain string is not supported while standard_conforming_strings is off",
-      hint: "Write E'…', or turn the setting on.")
+    try SQLParser.checkStrings(in: sql) { session.settings.value($0) }
   }
 
   /// The same for a parsed statement.
@@ -322,7 +316,7 @@ package final class StatementPlans {
       return analyzed
     }
     guard command.replanned?.searchPath ?? command.searchPath == session.plannedSearchPath,
-      analyzed.dependencies.user ?? session.user == session.user,
+      analyzed.dependencies.user ?? session.user == session.user, analyzed.dependencies.modes == session.formats.modes,
       index != nil && index == command.validAt?.catalogIndex || analyzed.isCurrent(in: session.image)
     else { return nil }
     command.validAt = index.map { ($0, session.contextVersion) }

@@ -1,4 +1,4 @@
-/// The settings of PostgreSQL that Kunlog never reads. Drivers, dumps and tuned applications set or show them.
+/// The settings of PostgreSQL that Kunlog never reads, or only if they are set. Drivers, dumps and tuned applications set or show them.
 ///
 /// An entry is `name=default`. A number is followed by `:minimum:maximum`, and an integer by `:unit` too, which may be empty.
 /// A choice is followed by `|` and the other values.
@@ -6,9 +6,17 @@ enum UnusedSettings {
   static let all =
     definitions(planner + " " + others) { _ in } + definitions(ofSuperusers) { $0.isForSuperusers = true }
     + definitions(fixed) { $0.acceptsOnlyDefault = true } + definitions(shown) { $0.isReadOnly = true }
+    + definitions(effective) { $0.summary = "" }
+
+  private static let effective = """
+    backslash_quote=safe_encoding|on|off lc_monetary=C lc_numeric=C lc_time=C plpgsql.check_asserts=on
+    plpgsql.variable_conflict=error|use_variable|use_column quote_all_identifiers=off transform_null_equals=off
+    xmloption=content|document
+    """
 
   private static let planner = """
-    constraint_exclusion=partition cpu_index_tuple_cost=0.005:0: cpu_operator_cost=0.0025:0: cpu_tuple_cost=0.01:0:
+    constraint_exclusion=partition|on|off
+    cpu_index_tuple_cost=0.005:0: cpu_operator_cost=0.0025:0: cpu_tuple_cost=0.01:0:
     cursor_tuple_fraction=0.1:0:1 default_statistics_target=100:1:10000: effective_cache_size=4GB:1::8kB
     enable_async_append=on enable_bitmapscan=on enable_gathermerge=on enable_hashagg=on enable_hashjoin=on
     enable_incremental_sort=on enable_indexonlyscan=on enable_indexscan=on enable_material=on enable_memoize=on
@@ -20,25 +28,26 @@ enum UnusedSettings {
     jit_optimize_above_cost=500000:-1: jit_tuple_deforming=on join_collapse_limit=8:1::
     max_parallel_maintenance_workers=0:0:1024: max_parallel_workers=0:0:1024: max_parallel_workers_per_gather=0:0:1024:
     min_parallel_index_scan_size=512kB:0::8kB min_parallel_table_scan_size=8MB parallel_leader_participation=on
-    parallel_setup_cost=1000:-1: parallel_tuple_cost=0.1:-1: plan_cache_mode=auto random_page_cost=4:0:
+    parallel_setup_cost=1000:-1: parallel_tuple_cost=0.1:-1: plan_cache_mode=auto|force_generic_plan|force_custom_plan
+    random_page_cost=4:0:
     recursive_worktable_factor=10:0.001:1e6 seq_page_cost=1:0:
     """
 
   private static let others = """
-    backend_flush_after=0:0:256:8kB backslash_quote=safe_encoding client_connection_check_interval=0:0::ms
+    backend_flush_after=0:0:256:8kB client_connection_check_interval=0:0::ms
     commit_siblings=5:0:1000: debug_pretty_print=on default_table_access_method=heap default_tablespace=
-    default_toast_compression=pglz|lz4 default_with_oids=off effective_io_concurrency=1:0:1000: escape_string_warning=on
-    gin_fuzzy_search_limit=0:0:: gin_pending_list_limit=4MB:64::kB lc_messages=C lc_monetary=C lc_numeric=C lc_time=C
+    default_toast_compression=pglz|lz4 effective_io_concurrency=1:0:1000: escape_string_warning=on
+    gin_fuzzy_search_limit=0:0:: gin_pending_list_limit=4MB:64::kB lc_messages=C
     lo_compat_privileges=off log_statement_stats=off logical_decoding_work_mem=64MB:64::kB
     maintenance_io_concurrency=10:0:1000: maintenance_work_mem=64MB:1024::kB max_stack_depth=2MB:100::kB
-    quote_all_identifiers=off stats_fetch_consistency=none|cache|snapshot synchronize_seqscans=on
+    plpgsql.extra_warnings=none plpgsql.print_strict_params=off stats_fetch_consistency=none|cache|snapshot synchronize_seqscans=on
     tcp_keepalives_count=0:0:: tcp_keepalives_idle=0:0::s tcp_keepalives_interval=0:0::s tcp_user_timeout=0:0::ms
-    temp_buffers=8MB:100::8kB temp_tablespaces= timezone_abbreviations=Default track_activities=on
-    transform_null_equals=off vacuum_cost_delay=0:0:100:ms vacuum_cost_limit=200:1:10000:
+    temp_buffers=8MB:100::8kB temp_tablespaces= track_activities=on
+    vacuum_cost_delay=0:0:100:ms vacuum_cost_limit=200:1:10000:
     vacuum_cost_page_dirty=20:0:10000: vacuum_cost_page_hit=1:0:10000: vacuum_cost_page_miss=2:0:10000:
     vacuum_failsafe_age=1600000000:0:: vacuum_freeze_min_age=50000000:0:: vacuum_freeze_table_age=150000000:0::
     vacuum_multixact_failsafe_age=1600000000:0:: vacuum_multixact_freeze_min_age=5000000:0::
-    vacuum_multixact_freeze_table_age=150000000:0:: wal_skip_threshold=2MB:0::kB xmlbinary=base64 xmloption=content
+    vacuum_multixact_freeze_table_age=150000000:0:: wal_skip_threshold=2MB:0::kB xmlbinary=base64|hex
     """
 
   private static let ofSuperusers = """
@@ -54,6 +63,7 @@ enum UnusedSettings {
     log_replication_commands=off log_statement=none|ddl|mod|all log_temp_files=-1:-1::kB
     password_encryption=scram-sha-256|md5 session_preload_libraries= temp_file_limit=-1:-1::kB trace_notify=off
     trace_sort=off track_functions=none|pl|all track_io_timing=off track_wal_io_timing=off zero_damaged_pages=off
+    default_with_oids=off plpgsql.extra_errors=none timezone_abbreviations=Default
     """
 
   private static let shown = """

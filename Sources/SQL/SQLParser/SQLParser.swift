@@ -48,15 +48,29 @@ package enum SQLParser {
     return result.fingerprint
   }
 
-  /// Whether a string without a prefix has a backslash, whose meaning depends on `standard_conforming_strings`.
-  package static func hasPlainBackslash(_ text: String) -> Bool {
+  /// Refuses the backslashes in strings that the session's settings forbid, or would read in another way.
+  package static func checkStrings(in text: String, setting: (String) -> String?) throws(SQLError) {
+    guard text.utf8.contains(UInt8(ascii: "\\")) else { return }
+    // Old dumps turn the setting off, and write E'…' where it matters.
+    if setting("standard_conforming_strings") == "off", hasToken(text, where: { $0.hasPrefix("'") && $0.contains("\\") }) {
+      throw SQLError(
+        .featureNotSupported, "a backslash in a plain string is not supported while standard_conforming_strings is off",
+        hint: "Write E'…', or turn the setting on.")
+    }
+    if setting("backslash_quote") == "off",
+      hasToken(text, where: { $0.lowercased().hasPrefix("e'") && $0.replacing(#"\\"#, with: "").contains(#"\'"#) })
+    {
+      throw SQLError(
+        SQLState(rawValue: "22P06"), #"unsafe use of \' in a string literal"#, hint: "Use '' to write quotes in strings.")
+    }
+  }
+
+  private static func hasToken(_ text: String, where test: (String) -> Bool) -> Bool {
     var text = text
     return text.withUTF8 { bytes in
       var scanner = SQLScanner(bytes)
       while let token = scanner.next() {
-        if bytes[token.start] == UInt8(ascii: "'"), bytes[token.start..<token.end].contains(UInt8(ascii: "\\")) {
-          return true
-        }
+        if test(String(decoding: bytes[token.start..<token.end], as: UTF8.self)) { return true }
       }
       return false
     }

@@ -51,6 +51,7 @@ extension Call {
       guard let text = try text(sql) else {
         throw SQLError(.nullValueNotAllowed, "query string argument of EXECUTE is null")
       }
+      try SQLParser.checkStrings(in: text) { interpreter.planner.session.settings[$0] }
       let values = try using.map { (sql) throws(SQLError) in try value(sql) }
       return try SQLParser.parse(text).map { (parsed) throws(SQLError) in
         try statement(text, parsed.statement, values.indices.map { .init("$\($0 + 1)", slot: $0) }, values)

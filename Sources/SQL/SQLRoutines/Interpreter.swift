@@ -39,7 +39,7 @@ package final class Interpreter {
     let session = planner.session
     (self.planner, self.conversion, self.limitBytes, allowed) = (planner, conversion, limitBytes, [])
     environment =
-      [session.user, session.database, session.timeZone, session.settings["datestyle"] ?? ""] + session.searchPath
+      [session.user, session.database, session.timeZone, session.settings["datestyle"] ?? "", String(conversion.modes.rawValue)] + session.searchPath
     generation += 1
     for call in calls { call.forgetPlans() }
   }
@@ -106,7 +106,9 @@ package final class Interpreter {
 
   /// DO.
   package func run(block text: String) throws(SQLError) {
-    _ = try Call(Routine(.block(text)), [.null], result: .void, self).run()
+    let routine = try Routine(.block(text))
+    try routine.apply(planner.session.settings)
+    _ = try Call(routine, [.null], result: .void, self).run()
   }
 
   func routine(_ id: ObjectID) throws(SQLError) -> Routine {
@@ -120,6 +122,7 @@ package final class Interpreter {
     }
     if routines.count > Self.maximumKept { routines = [:] }
     let routine = if let known = routines[id], known.function == function { known } else { try Routine(function) }
+    try routine.apply(planner.session.settings)
     (routine.generation, routine.types, routines[id]) = (generation, [:], routine)
     return routine
   }

@@ -9,7 +9,10 @@ import SQLTypes
 /// A parsed routine, with the plans that its expressions have had.
 final class Routine {
   let function: FunctionDefinition
-  let program: Program
+  private(set) var program: Program
+  private let hasBackslash: Bool
+  /// Whether `plpgsql.variable_conflict` applies, because the body does not choose for itself.
+  private let inheritsConflict: Bool
   let changesSession: Bool
   /// Whether it never asks how many rows a statement has met.
   let ignoresRowCounts: Bool
@@ -37,6 +40,18 @@ final class Routine {
     declaredTypes = program.mysql == nil ? [] : fits.map { $0?.type }
     resultFit = stored?.definition.result.map { program.fit($0, function.name + "()") }
     plans = Array(repeating: [], count: program.sqlCount)
+    hasBackslash = !function.isMySQL && function.traits["body"] == nil && function.body.contains("\\")
+    inheritsConflict = !function.isMySQL && function.isProcedural && !program.words.contains("variable_conflict")
+  }
+
+  /// Takes the settings that affect how the body is read.
+  func apply(_ settings: [ExactText: String]) throws(SQLError) {
+    func setting(_ name: String) -> String? {
+      (changesSession ? function.settings.first { $0.name == name }?.value : nil) ?? settings[name]
+    }
+    if hasBackslash { try SQLParser.checkStrings(in: function.body, setting: setting) }
+    guard inheritsConflict else { return }
+    program.conflict = setting("plpgsql.variable_conflict").flatMap { Program.Conflict(rawValue: $0) } ?? .error
   }
 }
 

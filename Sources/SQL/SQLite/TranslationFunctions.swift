@@ -1,3 +1,4 @@
+import RareFunctions
 import SQLTypes
 
 /// Functions that translated SQL calls and PostgreSQL does not have, see `PlannerFunctions.translation` in SQLPlan.
@@ -62,18 +63,7 @@ package enum TranslationFunctions {
     return .text(JSONValue.array(rows).text)
   }
 
-  /// `pg_size_pretty(bytes)`: the size in the unit that leaves two to five digits, rounded half up.
   private static let sizePretty = ScalarFunction("pg_size_pretty", 1) { (arguments, _) throws(SQLError) in
-    var size = arguments.integer(0)
-    if size.magnitude < 10 * 1024 { return .text("\(size) bytes") }
-    // Keep one bit more than the unit has, for rounding.
-    size /= 512
-    for unit in ["kB", "MB", "GB", "TB"] {
-      if size.magnitude < 20 * 1024 - 1 { return .text("\(halved(size)) \(unit)") }
-      size /= 1024
-    }
-    return .text("\(halved(size)) PB")
+    .text(try SizeText.text(arguments.numeric(0)))
   }
-
-  private static func halved(_ value: Int64) -> Int64 { value < 0 ? (value - 1) / 2 : (value + 1) / 2 }
 }

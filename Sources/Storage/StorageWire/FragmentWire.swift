@@ -215,6 +215,7 @@ extension ShardSession {
       wire.dateStyle, wire.intervalStyle, wire.byteaOutput
     )
     (formats.extraFloatDigits, formats.search) = (wire.extraFloatDigits, wire.searchSettings)
+    formats.modes = SessionModes(rawValue: wire.modes)
     self.init(
       transactionTimeMicroseconds: wire.transactionTimeMicroseconds,
       statementTimeMicroseconds: wire.statementTimeMicroseconds,
@@ -239,6 +240,7 @@ extension ShardSession {
       $0.byteaOutput = settings.formats.byteaOutput
       $0.extraFloatDigits = settings.formats.extraFloatDigits
       $0.searchSettings = settings.formats.search
+      $0.modes = settings.formats.modes.rawValue
     }
   }
 }

@@ -69,6 +69,7 @@ final class Analyzer: AnalyzerPart {
   var storedDepth: Int?
   /// How the session reads literals; nil if its time zone is unknown.
   lazy var conversion = planner.session.conversion
+  var modes: SessionModes { dependencies.modes }
   /// Aliases of relations in FROM.
   var aliases: [Int: String] = [:]
   /// The oids of tables, views and system relations that FROM names, by their entries of the range table.
@@ -130,6 +131,7 @@ final class Analyzer: AnalyzerPart {
     variables = planner.session.variables
     viewOwner = variables?.ruleOwner
     self.parameterTypes = parameterTypes
+    dependencies.modes = SessionModes(settings: planner.session.settings)
   }
 
   var analyzer: Analyzer { self }

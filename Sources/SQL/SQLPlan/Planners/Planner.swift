@@ -197,6 +197,7 @@ package struct Planner: Sendable {
     default: throw SQLError(.featureNotSupported, "this statement cannot be planned")
     }
     try analyzer.checkParameters()
+    try ModeEffects(analyzer: analyzer).checkResults(columns, of: statement)
     analyzer.dependencies.uses = TableUseCollector.uses(analyzer)
     return AnalyzedStatement(
       command: command, parameterTypes: analyzer.parameterTypes,

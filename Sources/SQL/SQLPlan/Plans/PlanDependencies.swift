@@ -1,4 +1,5 @@
 import Metadata
+import SQLTypes
 
 /// The catalog objects that a plan depends on, as they were at planning time.
 package struct PlanDependencies: Sendable, Hashable {
@@ -12,6 +13,8 @@ package struct PlanDependencies: Sendable, Hashable {
   package var partitions: [ObjectID: [ObjectID]] = [:]
   /// A higher feature level may choose other functions.
   var featureLevel: UInt32?
+  /// See `ModeEffects`.
+  package var modes: SessionModes = []
   /// Routes.
   package var tablets: [TabletID: TabletDefinition] = [:]
   package var views: [ObjectID: ViewDefinition] = [:]
@@ -89,6 +92,7 @@ package struct PlanDependencies: Sendable, Hashable {
     func merge<Key, Value>(_ path: WritableKeyPath<PlanDependencies, [Key: Value]>) {
       self[keyPath: path].merge(other[keyPath: path]) { own, _ in own }
     }
+    modes.formUnion(other.modes)
     merge(\.tables)
     merge(\.tableIndexes)
     merge(\.tableOptions)

@@ -127,10 +127,16 @@ enum JSONFunctions {
     ScalarFunction("pg_jsonb_insert", -1) { a, _ throws(SQLError) in
       try change(a, .insert(a.json(2), after: a.count > 3 && a.integer(3) != 0))
     },
-    ScalarFunction("pg_jsonb_set_lax", -1, isStrict: false) { a, _ throws(SQLError) in
+    setLax("pg_jsonb_set_lax", refusesNull: false), setLax("pg_jsonb_set_lax_24", refusesNull: true),
+    ScalarFunction("pg_jsonb_strip_nulls", 1) { a, _ throws(SQLError) in stored(try a.json(0).strippingNulls()) },
+  ]
+
+  /// - Parameter refusesNull: whether NULL as the treatment is an error even if the value is not NULL.
+  private static func setLax(_ name: String, refusesNull: Bool) -> ScalarFunction {
+    ScalarFunction(name, -1, isStrict: false) { a, _ throws(SQLError) in
       if a.isNull(0) || a.isNull(1) || (a.count > 3 && a.isNull(3)) { return .null }
       let creates = a.count < 4 || a.integer(3) != 0
-      if !a.isNull(2) { return try change(a, .set(a.json(2), creates: creates)) }
+      if !a.isNull(2), !(refusesNull && a.count > 4 && a.isNull(4)) { return try change(a, .set(a.json(2), creates: creates)) }
       switch a.count > 4 ? (a.isNull(4) ? "" : a.text(4)) : "use_json_null" {
       case "use_json_null": return try change(a, .set(.null, creates: creates))
       case "delete_key": return try change(a, .delete)
@@ -144,9 +150,8 @@ enum JSONFunctions {
           .invalidParameterValue,
           "null_value_treatment must be \"delete_key\", \"return_target\", \"use_json_null\", or \"raise_exception\"")
       }
-    },
-    ScalarFunction("pg_jsonb_strip_nulls", 1) { a, _ throws(SQLError) in stored(try a.json(0).strippingNulls()) },
-  ]
+    }
+  }
 
   private static func key(
     _ type: SQLType, _ value: StoredValue, _ position: Int, _ context: SessionContext, isBinary: Bool

@@ -88,9 +88,9 @@ enum SessionFunctions {
       let oid = UInt32(truncatingIfNeeded: a.integer(0))
       if oid == 0 { return .text("-") }
       if oid >= SQLType.firstUserOID || SQLType(oid: oid).isOfExtension {
-        return .text(context.conversion.nameObject(.regtype, oid) ?? "???")
+        return .text(context.conversion.nameObject(.regtype, oid).map(context.conversion.quoting) ?? "???")
       }
-      return .text(SQLType(oid: oid, modifier: modifier).displayName)
+      return .text(context.conversion.quoting(SQLType(oid: oid, modifier: modifier).displayName))
     },
     ScalarFunction("pg_num_nulls", -1, isStrict: false) { a, _ throws(SQLError) in
       .int((0..<a.count).filter { a.isNull($0) }.count)

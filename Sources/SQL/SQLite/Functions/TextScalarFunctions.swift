@@ -58,6 +58,10 @@ enum TextScalarFunctions {
         .int(TextFunctions.position(of: a.text(1), in: a.text(0)))
       },
       ScalarFunction("pg_left", 2) { a, _ throws(SQLError) in .text(TextFunctions.left(a.text(0), a.integer(1))) },
+      // PostgreSQL's negation of the smallest count overflows, so that it drops nothing.
+      ScalarFunction("pg_right_24", 2) { a, _ in
+        a.integer(1) == Int32.min ? a[0] : .text(TextFunctions.right(a.text(0), a.integer(1)))
+      },
       ScalarFunction("pg_right", 2) { a, _ throws(SQLError) in .text(TextFunctions.right(a.text(0), a.integer(1))) },
       ScalarFunction("pg_replace", 3) { a, _ throws(SQLError) in
         let (text, old, new) = (a.text(0), a.text(1), a.text(2))
@@ -211,7 +215,8 @@ enum TextScalarFunctions {
     ScalarFunction("pg_format", -1, isStrict: false) { a, context throws(SQLError) in
       guard a.count >= 2, !a.isNull(1) else { return .null }
       let arguments = a.typed(from: 2).map { TypeOutput.text($0.value, as: $0.type, context: context.conversion) }
-      return .text(try TextFunctions.format(a.text(1), arguments, admit: MemoryBudget.admit))
+      let quotesAll = context.conversion.modes.contains(.quotesAllIdentifiers)
+      return .text(try TextFunctions.format(a.text(1), arguments, quotesAll: quotesAll, admit: MemoryBudget.admit))
     },
     ScalarFunction("pg_quote_literal_any", 2) { a, context throws(SQLError) in
       .text(TextFunctions.quoteLiteral(TypeOutput.castText(a[1], as: a.type(0), context: context.conversion) ?? ""))

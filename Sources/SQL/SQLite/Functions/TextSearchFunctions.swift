@@ -31,6 +31,15 @@ enum TextSearchFunctions {
     },
     ScalarFunction("pg_ts_headline", -1) { a, context throws(SQLError) in .text(try headline(a.text(1), a, context)) },
     ScalarFunction("pg_json_headline", -1, jsonHeadline), ScalarFunction("pg_jsonb_headline", -1, jsonHeadline),
+    ScalarFunction("pg_json_headline_24", -1) { a, context throws(SQLError) in
+      if a.count > 3 { _ = try HeadlineOptions(a.text(3)) }
+      return .text(
+        try JSONParser.compacted(a.text(1), stripsNulls: false) { text throws(SQLError) in try headline(text, a, context) })
+    },
+    ScalarFunction("pg_jsonb_headline_24", -1) { a, context throws(SQLError) in
+      if a.count > 3 { _ = try HeadlineOptions(a.text(3)) }
+      return try jsonHeadline(a, context)
+    },
     ScalarFunction("pg_ts_lexize", 2) { a, _ throws(SQLError) in
       guard let language = SearchLanguage.all.first(where: { $0.dictionary.oid == a.integer(0) }) else {
         let plain = try unaccented(a)
@@ -105,6 +114,10 @@ enum TextSearchFunctions {
     editing("pg_ts_delete", 2) { a throws(SQLError) in
       let dropped = try words(a, 1)
       return { dropped.contains($0.word) ? nil : $0 }
+    },
+    editing("pg_ts_delete_word", 2) { a in
+      let dropped = Array(a.utf8(1))
+      return { $0.word == dropped ? nil : $0 }
     },
     editing("pg_ts_filter", 2) { a throws(SQLError) in
       let weights = try a.array(1).texts.map(weight)

@@ -22,10 +22,11 @@ enum AccessList {
     guard let privileges = defaults[kind] else {
       throw SQLError(.internalError, "unrecognized object type abbreviation: \(kind)")
     }
-    let name = Quoting.name(view.names.roleName(owner))
+    let exists = view.image.role(ObjectID(rawValue: owner)) != nil || owner == CatalogOID.bootstrapOwner
+    let name = exists ? Quoting.name(view.names.roleName(owner)) : String(owner)
     let items = [
       privileges.everybody.isEmpty ? nil : "=\(privileges.everybody)/\(name)",
-      privileges.owner.isEmpty ? nil : "\(name)=\(privileges.owner)/\(name)",
+      privileges.owner.isEmpty ? nil : "\(owner == 0 ? "" : name)=\(privileges.owner)/\(name)",
     ]
     return .text(ArrayText.text(items.compactMap { $0 }.map { Optional($0) }))
   }
@@ -46,6 +47,6 @@ enum AccessList {
 
   private static func role(_ name: Substring, _ view: CatalogView) -> UInt32 {
     guard !name.isEmpty, let plain = try? RelationNames.parts(String(name)).last else { return 0 }
-    return view.image.role(named: plain)?.id.rawValue ?? 0
+    return view.image.role(named: plain)?.id.rawValue ?? UInt32(name) ?? 0
   }
 }

@@ -1120,6 +1120,9 @@ package nonisolated struct Kunlog_Storage_V1_SessionContext: Sendable {
   /// The epoch of the compute node's loop in which the session acts; 0: the cluster is below feature level 18.
   package var epoch: UInt64 = 0
 
+  /// The bits of SessionModes: quote_all_identifiers, xmloption, lc_monetary and the like.
+  package var modes: UInt32 = 0
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -3390,7 +3393,7 @@ nonisolated extension Kunlog_Storage_V1_SnapshotPoint: SwiftProtobuf.Message, Sw
 
 nonisolated extension Kunlog_Storage_V1_SessionContext: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SessionContext"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}transaction_time_microseconds\0\u{3}statement_time_microseconds\0\u{3}time_zone\0\u{1}user\0\u{1}database\0\u{3}date_style\0\u{3}interval_style\0\u{3}bytea_output\0\u{3}extra_float_digits\0\u{3}session_user\0\u{3}work_memory_bytes\0\u{3}search_settings\0\u{1}epoch\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}transaction_time_microseconds\0\u{3}statement_time_microseconds\0\u{3}time_zone\0\u{1}user\0\u{1}database\0\u{3}date_style\0\u{3}interval_style\0\u{3}bytea_output\0\u{3}extra_float_digits\0\u{3}session_user\0\u{3}work_memory_bytes\0\u{3}search_settings\0\u{1}epoch\0\u{1}modes\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -3411,6 +3414,7 @@ nonisolated extension Kunlog_Storage_V1_SessionContext: SwiftProtobuf.Message, S
       case 11: try { try decoder.decodeSingularUInt64Field(value: &self.workMemoryBytes) }()
       case 12: try { try decoder.decodeSingularStringField(value: &self.searchSettings) }()
       case 13: try { try decoder.decodeSingularUInt64Field(value: &self.epoch) }()
+      case 14: try { try decoder.decodeSingularUInt32Field(value: &self.modes) }()
       default: break
       }
     }
@@ -3456,6 +3460,9 @@ nonisolated extension Kunlog_Storage_V1_SessionContext: SwiftProtobuf.Message, S
     if self.epoch != 0 {
       try visitor.visitSingularUInt64Field(value: self.epoch, fieldNumber: 13)
     }
+    if self.modes != 0 {
+      try visitor.visitSingularUInt32Field(value: self.modes, fieldNumber: 14)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -3473,6 +3480,7 @@ nonisolated extension Kunlog_Storage_V1_SessionContext: SwiftProtobuf.Message, S
     if lhs.workMemoryBytes != rhs.workMemoryBytes {return false}
     if lhs.searchSettings != rhs.searchSettings {return false}
     if lhs.epoch != rhs.epoch {return false}
+    if lhs.modes != rhs.modes {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

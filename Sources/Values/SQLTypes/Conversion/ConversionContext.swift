@@ -19,6 +19,7 @@ package struct ConversionContext: Sendable {
   package var byteaOutput = ByteaOutput.hexadecimal
   /// The setting `extra_float_digits`: above 0 floats are printed exactly, otherwise with 15 (6) digits plus this many.
   package var extraFloatDigits = 1
+  package private(set) var modes: SessionModes = []
   /// The start of the transaction, in microseconds since 2000-01-01 UTC: the meaning of `now` and `today`.
   package var transactionTimestamp: Int64
   /// What seldom changes. A class, because each statement copies its context several times.
@@ -107,6 +108,7 @@ package struct ConversionContext: Sendable {
     intervalStyle = IntervalStyle(rawValue: formats.intervalStyle) ?? .postgres
     byteaOutput = ByteaOutput(rawValue: formats.byteaOutput) ?? .hexadecimal
     extraFloatDigits = Int(formats.extraFloatDigits) ?? 1
+    modes = formats.modes
     change { $0.search = SearchSettings(formats.search) }
   }
 
@@ -118,6 +120,7 @@ package struct ConversionContext: Sendable {
     context.intervalStyle = .postgres
     context.byteaOutput = .hexadecimal
     context.extraFloatDigits = 1
+    context.modes = []
     context.isStored = true
     return context
   }

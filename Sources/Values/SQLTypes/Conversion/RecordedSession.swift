@@ -21,7 +21,7 @@ package struct RecordedSession: Sendable, Hashable {
     RecordText.text([
       timeZone, formats.dateStyle, formats.intervalStyle, formats.byteaOutput, formats.extraFloatDigits,
       String(transactionMicroseconds), user, sessionUser, database, formats.search,
-    ])
+    ] + (formats.modes.isEmpty ? [] : [String(formats.modes.rawValue)]))
   }
 
   /// Reads `text`; nil if it is malformed.
@@ -32,6 +32,7 @@ package struct RecordedSession: Sendable, Hashable {
     (formats.dateStyle, formats.intervalStyle) = (fields[1], fields[2])
     (formats.byteaOutput, formats.extraFloatDigits) = (fields[3], fields[4])
     if fields.count > 9 { formats.search = fields[9] }
+    if fields.count > 10 { formats.modes = SessionModes(rawValue: UInt32(fields[10]) ?? 0) }
     self.init(
       timeZone: fields[0], formats: formats, transactionMicroseconds: time, user: fields[6], sessionUser: fields[7],
       database: fields[8])

@@ -43,7 +43,7 @@ package enum TypeOutput {
     default:
       guard type.isRegistered else { return formed(.integer(integer), type, context) ?? String(integer) }
       if integer == 0 { return "-" }
-      return context.nameObject(type, UInt32(truncatingIfNeeded: integer)) ?? String(integer)
+      return context.nameObject(type, UInt32(truncatingIfNeeded: integer)).map(context.quoting) ?? String(integer)
     }
   }
 

@@ -7,6 +7,7 @@ package struct ValueFormats: Sendable, Hashable {
   package var extraFloatDigits = ""
   /// See `SearchSettings`.
   package var search = ""
+  package var modes: SessionModes = []
 
   package init() {}
 
@@ -17,6 +18,7 @@ package struct ValueFormats: Sendable, Hashable {
     }
     (dateStyle, intervalStyle) = (value("datestyle", unless: "ISO, MDY"), value("intervalstyle", unless: "postgres"))
     (byteaOutput, extraFloatDigits) = (value("bytea_output", unless: "hex"), value("extra_float_digits", unless: "1"))
+    modes = SessionModes(settings: settings)
     guard SearchSettings.defaults.contains(where: { !value($0.name, unless: $0.value).isEmpty }) else { return }
     search = SearchSettings.defaults.map { settings[$0.name] ?? $0.value }.joined(separator: " ")
   }

@@ -3,6 +3,10 @@ struct MoneyForm: TypeForm {
   var storedType: SQLType { .int8 }
 
   func parse(_ text: String, _ context: ConversionContext) throws(SQLError) -> StoredValue {
+    // Dumps have the format of the locale C, which no other locale reads as another amount.
+    if context.modes.contains(.otherMoney), (try? parse(text, .standard)).map({ self.text($0, context) }) != text {
+      try context.modes.refuse(.otherMoney, "reading money")
+    }
     func isPartOfNumber(_ byte: UInt8) -> Bool {
       isDigit(byte) || byte == UInt8(ascii: ".") || byte == UInt8(ascii: ",")
     }

@@ -7,22 +7,28 @@ struct XMLForm: TypeForm {
 
   func parse(_ text: String, _ context: ConversionContext) throws(SQLError) -> StoredValue {
     var (scanner, open) = (ByteScanner(text), [[UInt8]]())
+    var (rootCount, hasOuterText, isInDeclaration) = (0, false, false)
+    let isDocument = context.modes.contains(.xmlDocuments)
     func invalid(_ detail: String) -> SQLError {
-      SQLError(SQLState(rawValue: "2200N"), "invalid XML content", detail: detail)
+      SQLError(SQLState(rawValue: isDocument ? "2200M" : "2200N"), "invalid XML \(isDocument ? "document" : "content")", detail: detail)
     }
     while !scanner.isAtEnd {
       guard scanner.accept(UInt8(ascii: "<")) else {
+        if open.isEmpty, scanner.peek.map(isSpace) == false, !isInDeclaration { hasOuterText = true }
         scanner.advance()
         continue
       }
       if let end = Self.opaque.first(where: { scanner.accept($0.0) })?.1 {
+        if open.isEmpty, end == "]]>" { hasOuterText = true }
         while !scanner.accept(end) {
           guard !scanner.isAtEnd else { throw invalid("\(end) is missing.") }
           scanner.advance()
         }
         continue
       }
-      guard scanner.peek != UInt8(ascii: "!") else { continue }
+      isInDeclaration = scanner.peek == UInt8(ascii: "!")
+      if isInDeclaration { continue }
+      if open.isEmpty { rootCount += 1 }
       let isClosing = scanner.accept(UInt8(ascii: "/"))
       guard let (name, isEmpty) = Self.tag(&scanner) else { throw invalid("A tag has no name or no end.") }
       if isClosing {
@@ -34,6 +40,7 @@ struct XMLForm: TypeForm {
       }
     }
     if let name = open.last { throw invalid("<\(String(decoding: name, as: UTF8.self))> is not closed.") }
+    if isDocument, rootCount != 1 || hasOuterText { throw invalid("A document has one element at its top level.") }
     return .text(text)
   }
 

@@ -57,5 +57,5 @@ package struct JSONDocument: Sendable {
   }
 
   /// `json_strip_nulls`: without null members, at all levels, and without blanks.
-  package func strippingNulls() throws(SQLError) -> String { try JSONParser.strippingNulls(text) }
+  package func strippingNulls() throws(SQLError) -> String { try JSONParser.compacted(text, stripsNulls: true) }
 }

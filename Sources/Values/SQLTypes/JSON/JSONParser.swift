@@ -60,23 +60,25 @@ package struct JSONParser {
     return value
   }
 
-  /// A document without null members and without blanks; numbers are not changed.
-  static func strippingNulls(_ text: String) throws(SQLError) -> String {
+  /// A document without blanks. It keeps its numbers, and the order of its members.
+  package static func compacted(_ text: String, stripsNulls: Bool, strings change: StringChange = { $0 }) throws(SQLError) -> String {
     _ = try parseKeepingOrder(text)
     var parser = JSONParser(text, keepsDuplicates: true)
     var bytes: [UInt8] = []
-    try parser.copyStripping(to: &bytes)
+    try parser.copy(to: &bytes, stripsNulls: stripsNulls, change)
     return String(decoding: bytes, as: UTF8.self)
   }
 
+  package typealias StringChange = (String) throws(SQLError) -> String
+
   /// Copies the next value of a well-formed document.
-  private mutating func copyStripping(to bytes: inout [UInt8]) throws(SQLError) {
+  private mutating func copy(to bytes: inout [UInt8], stripsNulls: Bool, _ change: StringChange) throws(SQLError) {
     scanner.skipWhitespace()
     guard let open = scanner.peek, open == 0x7b || open == 0x5b else {
       let start = scanner.index
       let value = try value(at: 0)
       if case .string(let string) = value {
-        bytes.append(contentsOf: JSONValue.quoted(string).utf8)
+        bytes.append(contentsOf: JSONValue.quoted(try change(string)).utf8)
       } else {
         bytes.append(contentsOf: scanner.bytes[start..<scanner.index])
       }
@@ -97,12 +99,12 @@ package struct JSONParser {
         _ = scanner.accept(0x3a)
         scanner.skipWhitespace()
         bytes.append(0x3a)
-        if scanner.accept("null") {
+        if stripsNulls, scanner.accept("null") {
           bytes.removeSubrange(start...)
           continue
         }
       }
-      try copyStripping(to: &bytes)
+      try copy(to: &bytes, stripsNulls: stripsNulls, change)
       isFirst = false
     }
     bytes.append(open + 2)

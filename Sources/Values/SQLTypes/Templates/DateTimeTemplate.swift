@@ -18,6 +18,8 @@ package struct DateTimeTemplate: Sendable {
     var ordinal: Bool?
     /// Whether digits follow immediately on input, so that this field has a fixed width.
     var isFixedWidth = false
+    /// `TM` before the name of a month or a day.
+    var isTranslated = false
   }
 
   /// Longest first.
@@ -36,14 +38,21 @@ package struct DateTimeTemplate: Sendable {
 
   let nodes: [Node]
 
+  /// Whether it depends on `lc_time`.
+  package var translatesNames: Bool {
+    nodes.contains { if case .field(let field) = $0 { field.isTranslated } else { false } }
+  }
+
   /// Parses a template; anything but a pattern is literal text.
-  package init(_ text: String) {
+  ///
+  /// - Parameter isRevised: false for the rules before feature level 24, which ignore `TM` and letter case.
+  package init(_ text: String, isRevised: Bool = false) {
     var nodes: [Node] = []
     var scanner = ByteScanner(text)
     while let byte = scanner.peek {
       if byte == 0x22 || byte == 0x5c {
         nodes.append(.literal(NumberTemplate.quoted(&scanner)))
-      } else if let field = DateTimeTemplate.field(&scanner) {
+      } else if let field = isRevised ? Self.field(&scanner) : Self.formerField(&scanner) {
         nodes.append(.field(field))
       } else {
         var bytes = [byte]
@@ -67,7 +76,35 @@ package struct DateTimeTemplate: Sendable {
     self.nodes = nodes
   }
 
+  private static let words = ["month", "mon", "day", "dy"]
+
   private static func field(_ scanner: inout ByteScanner) -> Field? {
+    // Letter case cannot be mixed, except in `Month` and the like.
+    func accept(_ name: String) -> String? {
+      let start = scanner.index
+      guard scanner.accept(name) else { return nil }
+      let written = scanner.bytes[start..<scanner.index]
+      if written.allSatisfy({ $0 < 0x61 })
+        || written.dropFirst(words.contains(name) ? 1 : 0).allSatisfy({ lowercase($0) == $0 })
+      {
+        return String(decoding: written, as: UTF8.self)
+      }
+      scanner.index = start
+      return nil
+    }
+    let isTrimmed = accept("fm") != nil
+    let hasTM = !isTrimmed && accept("tm") != nil
+    for name in names {
+      guard let written = accept(name) else { continue }
+      let (ordinal, isTranslated) = (accept("th").map { $0 == "TH" }, hasTM && words.contains(name))
+      if ordinal == nil, scanner.peek == UInt8(ascii: "S") { _ = accept("sp") }
+      return Field(
+        name: name, written: written, isTrimmed: isTrimmed || isTranslated, ordinal: ordinal, isTranslated: isTranslated)
+    }
+    return accept("fx") != nil || isTrimmed || hasTM ? Field(name: "", written: "", isTrimmed: true, ordinal: nil) : nil
+  }
+
+  private static func formerField(_ scanner: inout ByteScanner) -> Field? {
     let start = scanner.index
     var isTrimmed = false
     while true {

@@ -1,4 +1,5 @@
-/// The templates of `to_char` and `to_number` for numbers (manual, 9.8, tables 9.29 and 9.30).
+/// The templates of `to_char` and `to_number` for numbers before feature level 24, which stored checks may still use.
+/// `NumberPattern` replaces it.
 package struct NumberTemplate: Sendable {
   enum Element: Sendable, Equatable {
     /// `9` or `0`.
@@ -397,7 +398,7 @@ private struct NumberBuilder {
 
 extension NumberTemplate {
   /// `st`, `nd`, `rd`, `th`.
-  static func ordinalSuffix(_ number: Int, _ isUpper: Bool) -> String {
+  package static func ordinalSuffix(_ number: Int, _ isUpper: Bool) -> String {
     let suffix: String
     switch (number % 100 / 10, number % 10) {
     case (1, _): suffix = "th"

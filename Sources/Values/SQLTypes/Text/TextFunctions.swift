@@ -246,9 +246,10 @@ package enum TextFunctions {
 
   /// `format(pattern, arguments…)`: `%s`, `%I`, `%L`, `%%`, positions `n$`, width and `-`.
   package static func format(
-    _ pattern: String, _ arguments: [String?], admit: @escaping SizeCheck = { _ in }
+    _ pattern: String, _ arguments: [String?], quotesAll: Bool = false, admit: @escaping SizeCheck = { _ in }
   ) throws(SQLError) -> String {
     var formatter = TextFormatter(pattern: pattern, arguments: arguments, admit: admit)
+    formatter.quotesAll = quotesAll
     return try formatter.run()
   }
 }
@@ -258,6 +259,7 @@ private struct TextFormatter {
   private let arguments: [String?]
   private let admit: TextFunctions.SizeCheck
   private var next = 0
+  var quotesAll = false
 
   init(pattern: String, arguments: [String?], admit: @escaping TextFunctions.SizeCheck) {
     self.admit = admit
@@ -321,7 +323,7 @@ private struct TextFormatter {
       guard let value else {
         throw SQLError(.nullValueNotAllowed, "null values cannot be formatted as an SQL identifier")
       }
-      text = TextFunctions.quoteIdentifier(value)
+      text = quotesAll ? value.quoted(with: "\"") : TextFunctions.quoteIdentifier(value)
     case 0x4c: text = value.map(TextFunctions.quoteLiteral) ?? "NULL"
     default:
       throw SQLError(

@@ -12,7 +12,8 @@ struct ExpressionAnalyzer: AnalyzerPart {
   func analyze(_ expression: Expression, _ scope: Scope) throws(SQLError) -> TypedExpression {
     if mysql != nil, let value = try mysqlExpression(expression, scope) { return value }
     if let stored = expression.storedContent { return try analyzer.analyze(stored: stored, scope) }
-    return try typing.collated(resolve(expression, scope))
+    let value = try typing.collated(resolve(expression, scope))
+    return analyzer.modes.isEmpty ? value : try ModeEffects(analyzer: analyzer).applied(to: value, written: expression)
   }
 
   private func resolve(_ expression: Expression, _ scope: Scope) throws(SQLError) -> TypedExpression {

@@ -11,9 +11,9 @@ extension TypeResolver {
 
   /// The signature with its newest implementation.
   func revised(_ signature: FunctionSignature, for arguments: [TypedExpression]) -> FunctionSignature {
-    guard usesRevisions, signature.kind == .function, let sql = Self.revision(of: signature, arguments) else {
-      return signature
-    }
+    guard usesRevisions, signature.kind == .function else { return signature }
+    let newest = functionLevel >= FeatureLevel.moreFunctions ? FunctionRevisions.sql(for: signature, arguments) : nil
+    guard let sql = newest ?? Self.revision(of: signature, arguments) else { return signature }
     return FunctionSignature(
       kind: .function, name: signature.name, argumentTypes: signature.argumentTypes, resultType: signature.resultType,
       isStrict: signature.isStrict, volatility: signature.volatility, implementation: .inline(sql))

@@ -1,0 +1,50 @@
+import SQLTree
+import SQLTypes
+
+/// Applies the `SessionModes` that functions cannot apply while they run, or refuses what they would change.
+struct ModeEffects: AnalyzerPart {
+  let analyzer: Analyzer
+
+  /// - Parameter value: the expression as it is analysed with the default settings.
+  func applied(to value: TypedExpression, written: Expression) throws(SQLError) -> TypedExpression {
+    guard mysql == nil else { return value }
+    // Definitions are stored as text, so a transformed comparison would change its meaning in the next session.
+    if analyzer.modes.contains(.transformsNullEquals), !analyzer.readsStoredText,
+      case .binary(["="], let left?, let right, let location) = written, Self.isNull(left) || Self.isNull(right)
+    {
+      throw unsupported("\"= NULL\" with transform_null_equals", at: location, hint: "Write IS NULL.")
+    }
+    guard case .call(let call) = value else { return value }
+    if call.arguments.contains(where: { Self.hasMoney($0.type) }), !call.isRoutine, !Self.hasMoney(call.type),
+      call.type != .bool
+    {
+      try analyzer.modes.refuse(.otherMoney, "converting money")
+    }
+    // What tablets store must not depend on a session.
+    guard analyzer.modes.contains(.quotesAllIdentifiers), call.signature.implementation == .sqlite("pg_quote_ident"),
+      analyzer.formerFunctionLevel == nil, ![.indexExpression, .indexPredicate, .generation, .check].contains(analyzer.clause)
+    else { return value }
+    let signature = FunctionSignature(
+      kind: .function, name: call.signature.name, argumentTypes: [.text], resultType: .text,
+      implementation: .inline(#"('"' || replace($1, '"', '""') || '"')"#))
+    return .call(TypedExpression.Call(signature: signature, arguments: call.arguments, type: call.type))
+  }
+
+  /// COPY of a whole table is exempt, like other queries that Kunlog builds, so that dumps always work.
+  func checkResults(_ columns: [Query.Column], of statement: Statement) throws(SQLError) {
+    guard analyzer.modes.contains(.otherMoney), columns.contains(where: { Self.hasMoney($0.type) }) else { return }
+    if case .select(let select) = statement, case .select(let core) = select.body,
+      case .table(let name, _)? = core.from.first, !name.includesDescendants,
+      core.targets.allSatisfy({ location($0.expression) < 0 })
+    {
+      return
+    }
+    try analyzer.modes.refuse(.otherMoney, "returning money")
+  }
+
+  private static func isNull(_ expression: Expression) -> Bool {
+    if case .constant(.null, _) = expression { true } else { false }
+  }
+
+  private static func hasMoney(_ type: SQLType) -> Bool { type.hasPart { $0.withoutDomain.oid == SQLType.money.oid } }
+}
