@@ -532,7 +532,7 @@ let package = Package(
           "LocalSQL",
           [
             "Cancellation", "EventLoop", "Metadata", "MySQLParser", "SQLParser", "SQLPlan", "SQLRoutines", "SQLTree",
-            "SQLTypes", "SQLite", "Settings", "SystemCatalog", "TabletSQL",
+            "SQLTypes", "SQLite", "Settings", "SystemCatalog",
           ], optimizedForSize),
         target("RowStreams", ["Cancellation", "EventLoop", "LocalSQL", "SQLTypes", "SessionModel", "ShardClient"]),
         target(

@@ -2,7 +2,6 @@ import Metadata
 import SQLPlan
 import SQLTypes
 import Settings
-import TabletSQL
 
 /// Translates between names and OIDs of `regclass` and similar types.
 package struct CatalogNames: Sendable {
@@ -76,11 +75,14 @@ package struct CatalogNames: Sendable {
     case SQLType.regclass.oid:
       guard let (schema, name) = relationName(id) else { return nil }
       let visible = searchPath.lazy.compactMap { relationOID(name, schema: $0) }.first == oid
-      return visible ? Self.quoted(name) : Self.quoted(schema) + "." + Self.quoted(name)
+      return visible
+        ? TextFunctions.quoteIdentifier(name)
+        : TextFunctions.quoteIdentifier(schema) + "." + TextFunctions.quoteIdentifier(name)
     case SQLType.regproc.oid, SQLType.regprocedure.oid: return FunctionNames.name(oid, as: type, names)
     case SQLType.regnamespace.oid:
-      return image.schemas[id].map { Self.quoted($0.name) } ?? CatalogOID.schemas.first { $0.value == oid }?.key
-    case SQLType.regrole.oid: return image.role(id).map { Self.quoted($0.name) }
+      return image.schemas[id].map { TextFunctions.quoteIdentifier($0.name) }
+        ?? CatalogOID.schemas.first { $0.value == oid }?.key
+    case SQLType.regrole.oid: return image.role(id).map { TextFunctions.quoteIdentifier($0.name) }
     case SQLType.regtype.oid where oid >= SQLType.firstUserOID || SQLType(oid: oid).isOfExtension:
       return names.userTypeName(oid) ?? name(.regclass, oid)
     default: return ConversionContext.typeName(type, oid)
@@ -99,16 +101,5 @@ package struct CatalogNames: Sendable {
       return SystemRelations.relation(oid: id.rawValue).map { ($0.schema, $0.name) }
     }
     return (image.schemas[schemaID]?.name ?? "", name)
-  }
-
-  /// Quotes a name unless it is plain lower case.
-  private static func quoted(_ name: String) -> String {
-    let isPlain =
-      !name.isEmpty
-      && name.utf8.enumerated().allSatisfy { index, byte in
-        (97...122).contains(byte) || byte == 95 || index > 0 && (48...57).contains(byte)
-      }
-    if isPlain { return name }
-    return TabletSchema.quoted(name)
   }
 }

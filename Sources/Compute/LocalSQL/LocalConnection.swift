@@ -227,7 +227,8 @@ final class LocalConnection {
       ScalarFunction(name, -1, isStrict: false, isDeterministic: false) { (arguments, session) throws(SQLError) in
         guard let context = current.context else { throw noSession }
         let value = try CatalogFunctions.evaluate(name, arguments.all, in: context.catalog)
-        return session.conversion.modes.contains(.quotesAllIdentifiers) ? QuotedDefinitions.result(value, of: name) : value
+        return session.conversion.modes.contains(.quotesAllIdentifiers)
+          ? QuotedDefinitions.result(value, of: name) : value
       }
     }
   }

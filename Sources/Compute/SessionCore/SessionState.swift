@@ -296,6 +296,7 @@ extension SessionState {
   /// The catalog as the session's statements read it.
   package var catalogView: CatalogView {
     var view = CatalogView(image: image, session: info, parse: CatalogText.parse)
+    (view.temporarySchema, view.nodeStartMicroseconds) = (temporary.schemaID, Int64(clamping: services.incarnation))
     view.unusedSettings = SettingTable.unusedDefaults
     view.settingColumns = { [defaults = settings.defaults] in
       SettingTable.definitions[$0]?.catalogColumns(value: $1, resetValue: defaults[ExactText($0)]) ?? [:]

@@ -20,10 +20,7 @@ package struct ClientEncoding: Sendable, Equatable {
   ///
   /// - Throws: 22023 for an unknown encoding, 0A000 for one that cannot be converted.
   package init(named text: String) throws(SQLError) {
-    let letters = text.utf8.filter { byte in
-      (0x30...0x39).contains(byte) || (0x41...0x5a).contains(byte & 0xdf)
-    }
-    guard let name = Self.names[String(decoding: letters, as: UTF8.self).lowercased()] else {
+    guard let name = Encodings.name(text) else {
       throw SQLError(.invalidParameterValue, "invalid value for parameter \"client_encoding\": \"\(text)\"")
     }
     if name == "UTF8" || name == "SQL_ASCII" {
@@ -135,28 +132,4 @@ package struct ClientEncoding: Sendable, Equatable {
       return all
     }()
   }
-
-  // MARK: Names
-
-  /// PostgreSQL's names by their normalized names and aliases.
-  private static let names: [String: String] = {
-    var names = [
-      "utf8": "UTF8", "unicode": "UTF8", "sqlascii": "SQL_ASCII", "abc": "WIN1258", "alt": "WIN866", "big5": "BIG5",
-      "euccn": "EUC_CN", "eucjis2004": "EUC_JIS_2004", "eucjp": "EUC_JP", "euckr": "EUC_KR", "euctw": "EUC_TW",
-      "gb18030": "GB18030", "gbk": "GBK", "iso885910": "LATIN6", "iso885913": "LATIN7", "iso885914": "LATIN8",
-      "iso885915": "LATIN9", "iso885916": "LATIN10", "iso88599": "LATIN5", "johab": "JOHAB", "koi8": "KOI8R",
-      "koi8r": "KOI8R", "koi8u": "KOI8U", "mskanji": "SJIS", "muleinternal": "MULE_INTERNAL", "shiftjis": "SJIS",
-      "shiftjis2004": "SHIFT_JIS_2004", "sjis": "SJIS", "tcvn": "WIN1258", "tcvn5712": "WIN1258", "uhc": "UHC",
-      "vscii": "WIN1258", "win": "WIN1251", "win932": "SJIS", "win936": "GBK", "win949": "UHC", "win950": "BIG5",
-      "windows932": "SJIS", "windows936": "GBK", "windows949": "UHC", "windows950": "BIG5",
-    ]
-    for number in 1...10 { names["latin\(number)"] = "LATIN\(number)" }
-    for number in 1...4 { names["iso8859\(number)"] = "LATIN\(number)" }
-    for number in 5...8 { names["iso8859\(number)"] = "ISO_8859_\(number)" }
-    for number in [866, 874] + Array(1250...1258) {
-      names["win\(number)"] = "WIN\(number)"
-      names["windows\(number)"] = "WIN\(number)"
-    }
-    return names
-  }()
 }

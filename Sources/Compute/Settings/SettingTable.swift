@@ -121,7 +121,8 @@ package enum SettingTable {
     SettingDefinition(name: "row_security", kind: .boolean, standard: "on"),
     SettingDefinition(
       name: "session_replication_role", kind: .choice(["origin", "replica", "local"]), standard: "origin"),
-    SettingDefinition(name: "synchronous_commit", kind: .choice(["local", "remote_write", "remote_apply", "on", "off"]), standard: "on"),
+    SettingDefinition(
+      name: "synchronous_commit", kind: .choice(["local", "remote_write", "remote_apply", "on", "off"]), standard: "on"),
     SettingDefinition(name: "transaction_deferrable", kind: .boolean, standard: "off"),
     SettingDefinition(name: "default_transaction_deferrable", kind: .boolean, standard: "off"),
   ]

@@ -52,7 +52,9 @@ package enum SQLParser {
   package static func checkStrings(in text: String, setting: (String) -> String?) throws(SQLError) {
     guard text.utf8.contains(UInt8(ascii: "\\")) else { return }
     // Old dumps turn the setting off, and write E'…' where it matters.
-    if setting("standard_conforming_strings") == "off", hasToken(text, where: { $0.hasPrefix("'") && $0.contains("\\") }) {
+    if setting("standard_conforming_strings") == "off",
+      hasToken(text, where: { $0.hasPrefix("'") && $0.contains("\\") })
+    {
       throw SQLError(
         .featureNotSupported, "a backslash in a plain string is not supported while standard_conforming_strings is off",
         hint: "Write E'…', or turn the setting on.")
@@ -61,7 +63,8 @@ package enum SQLParser {
       hasToken(text, where: { $0.lowercased().hasPrefix("e'") && $0.replacing(#"\\"#, with: "").contains(#"\'"#) })
     {
       throw SQLError(
-        SQLState(rawValue: "22P06"), #"unsafe use of \' in a string literal"#, hint: "Use '' to write quotes in strings.")
+        SQLState(rawValue: "22P06"), #"unsafe use of \' in a string literal"#,
+        hint: "Use '' to write quotes in strings.")
     }
   }
 

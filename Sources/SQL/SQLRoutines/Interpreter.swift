@@ -39,7 +39,10 @@ package final class Interpreter {
     let session = planner.session
     (self.planner, self.conversion, self.limitBytes, allowed) = (planner, conversion, limitBytes, [])
     environment =
-      [session.user, session.database, session.timeZone, session.settings["datestyle"] ?? "", String(conversion.modes.rawValue)] + session.searchPath
+      [
+        session.user, session.database, session.timeZone, session.settings["datestyle"] ?? "",
+        String(conversion.modes.rawValue),
+      ] + session.searchPath
     generation += 1
     for call in calls { call.forgetPlans() }
   }

@@ -33,7 +33,7 @@ package enum PostgresFunctions {
 
   private static let ofRareTypes = [
     CryptoFunctions.all, VectorFunctions.all, BitFunctions.all, MoneyFunctions.all, LabelPathFunctions.all,
-    MultirangeFunctions.all,
+    MultirangeFunctions.all, SizeFunctions.all,
   ].flatMap(\.self)
 
   package static let scalars: [ScalarFunction] =

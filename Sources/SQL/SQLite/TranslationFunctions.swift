@@ -1,10 +1,9 @@
-import RareFunctions
 import SQLTypes
 
 /// Functions that translated SQL calls and PostgreSQL does not have, see `PlannerFunctions.translation` in SQLPlan.
 package enum TranslationFunctions {
   package static let scalars =
-    [raise, recursionRow, arrayBuild, arrayElement, arrayRows, sizePretty] + IndexKeyFunctions.all
+    [raise, recursionRow, arrayBuild, arrayElement, arrayRows] + IndexKeyFunctions.all
 
   /// `pg_recursion_row()`: true. SQLite passes the rows of a recursive query on without keeping them, so an endless one
   /// would never end. Each row counts as if it were kept, as in PostgreSQL.
@@ -61,9 +60,5 @@ package enum TranslationFunctions {
       JSONValue.array(columns.map { $0.indices.contains(place) ? $0[place].map(JSONValue.string) ?? .null : .null })
     }
     return .text(JSONValue.array(rows).text)
-  }
-
-  private static let sizePretty = ScalarFunction("pg_size_pretty", 1) { (arguments, _) throws(SQLError) in
-    .text(try SizeText.text(arguments.numeric(0)))
   }
 }

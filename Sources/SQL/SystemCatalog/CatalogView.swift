@@ -15,6 +15,9 @@ package struct CatalogView: Sendable {
   package var settingColumns: @Sendable (_ name: String, _ value: String) -> [String: String] = { _, _ in [:] }
   /// The defaults of the settings that `session` has only if they are set.
   package var unusedSettings: [ExactText: String] = [:]
+  package var temporarySchema: ObjectID?
+  /// Since 2000-01-01 UTC.
+  package var nodeStartMicroseconds: Int64 = 0
   package init(image: Image, session: SessionInfo, parse: @escaping Planner.Parse) {
     names = SessionNames(image: image, session: session)
     self.parse = parse

@@ -14,7 +14,9 @@ extension NumberPattern {
     let exact = NumericValue(number)
     if has(.exponent) { return scientific(exact, asFloat: width == .int4) }
     if shift > 0, !has(.roman) {
-      _ = try (Self.powerOfTen(shift).integer(as: width), exact.multiplied(by: Self.powerOfTen(shift)).integer(as: width))
+      _ = try (
+        Self.powerOfTen(shift).integer(as: width), exact.multiplied(by: Self.powerOfTen(shift)).integer(as: width)
+      )
     }
     return try format(exact)
   }

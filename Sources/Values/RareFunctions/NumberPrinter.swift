@@ -34,7 +34,8 @@ struct NumberPrinter {
         placeCount -= 1
       }
     }
-    if pattern.has(.trimmed), pattern.hasPoint, digits.contains("."), let last = digits.lastIndex(where: { $0 != "0" }) {
+    if pattern.has(.trimmed), pattern.hasPoint, digits.contains("."), let last = digits.lastIndex(where: { $0 != "0" })
+    {
       lastShown = max(last, min(digits.count - 1, pattern.placesToLastZero - padding))
     }
   }
@@ -81,7 +82,8 @@ struct NumberPrinter {
       guard index < digits.count else { return false }
       let digit = place < padding ? "0" : digits[index]
       result.unicodeScalars.append(digit)
-      followsDigit = digit != "." && (index > 0 || digit != "0" || pattern.firstZero != nil || pattern.fractionPlaces == 0)
+      followsDigit =
+        digit != "." && (index > 0 || digit != "0" || pattern.firstZero != nil || pattern.fractionPlaces == 0)
     }
     place += 1
     if place == placeCount, lastShown != max(0, place - padding), opening == nil { result += closing }

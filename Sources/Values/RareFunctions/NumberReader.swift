@@ -40,7 +40,11 @@ package struct NumberReader {
     case .currency: skipWord(1)
     case .ordinal: if !pattern.hasPoint { skipWord(2) }
     case .minus, .plus, .eitherSign:
-      if let found = accept(keyword == .minus ? "-" : keyword == .plus ? "+" : "-+") { sign = found } else { skipWord(1) }
+      if let found = accept(keyword == .minus ? "-" : keyword == .plus ? "+" : "-+") {
+        sign = found
+      } else {
+        skipWord(1)
+      }
     default: break
     }
   }
@@ -49,7 +53,9 @@ package struct NumberReader {
 
   private mutating func readPlace(isDigit: Bool) {
     _ = accept(" ")
-    if isDigit, sign == nil, !hasDigits { sign = accept(pattern.has(.brackets) ? "-+<" : "-+").map { $0 == "<" ? "-" : $0 } }
+    if isDigit, sign == nil, !hasDigits {
+      sign = accept(pattern.has(.brackets) ? "-+<" : "-+").map { $0 == "<" ? "-" : $0 }
+    }
     switch rest.popFirst().map({ Unicode.Scalar($0) }) {
     case let digit? where ("0"..."9").contains(digit):
       guard fraction?.utf8.count != pattern.fractionPlaces else { return }

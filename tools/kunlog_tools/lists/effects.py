@@ -5,7 +5,6 @@ from .trials import Effect
 # The reference may lack a locale. Kunlog must then refuse it, or the statements that depend on it.
 LOCALES = ["C", "de_DE.UTF-8"]
 WRITE = "UPDATE abc SET n = n WHERE false"
-ISOLATION = "SHOW transaction_isolation"
 EFFECTS = {
     "application_name": Effect(["SELECT application_name FROM pg_stat_activity WHERE pid = pg_backend_pid()"], ["a", "b"]),
     "array_nulls": Effect(["SELECT '{NULL}'::text[]"]),
@@ -15,7 +14,7 @@ EFFECTS = {
     "client_encoding": Effect(["SELECT pg_client_encoding()"], ["UTF8", "LATIN1"]),
     "DateStyle": Effect(["SELECT date '01/02/03', (date '2024-02-03' + id)::text FROM abc WHERE id = 1"], ["ISO, YMD", "German", "SQL"]),
     "default_text_search_config": Effect(["SELECT to_tsvector('cats ' || id) FROM abc WHERE id = 1"], ["simple", "english"]),
-    "default_transaction_isolation": Effect([ISOLATION]),
+    "default_transaction_isolation": Effect(["SHOW transaction_isolation"]),
     "default_transaction_read_only": Effect([WRITE]),
     "extra_float_digits": Effect(["SELECT pi(), (pi() * id)::text FROM abc WHERE id = 1"], ["-3", "0", "3"]),
     "IntervalStyle": Effect(["SELECT interval '-1 2:03:04', (interval '1 month 1 day' * id)::text FROM abc WHERE id = 1"]),
@@ -35,8 +34,14 @@ EFFECTS = {
     "statement_timeout": Effect(["SELECT pg_sleep(2)"], ["0", "1s"]),
     "TimeZone": Effect(["SELECT to_timestamp(0), to_timestamp(id)::text FROM abc WHERE id = 1"], ["UTC", "Asia/Tokyo"]),
     "timezone_abbreviations": Effect(["SELECT extract(epoch FROM timestamptz '2024-01-01 IST')"], ["Default", "India"]),
+    "transaction_isolation": Effect(["SET LOCAL transaction_isolation = serializable; SHOW transaction_isolation"]),
+    "transaction_read_only": Effect([f"SET LOCAL transaction_read_only = on; {WRITE}"]),
     "transform_null_equals": Effect(["SELECT 1 = NULL"]),
-    "xmloption": Effect(["SELECT id::text::xml FROM abc WHERE id = 1", "SELECT '<a/><b/>'::xml", "SELECT ' <a>b<c/></a>'::xml"])}
+    "xmloption": Effect(["SELECT id::text::xml FROM abc WHERE id = 1", "SELECT '<a/><b/>'::xml", "SELECT ' <a>b<c/></a>'::xml"]),
+    # Kunlog refuses these values.
+    **dict.fromkeys(
+        ["local_preload_libraries", "session_preload_libraries", "log_min_duration_sample", "log_temp_files", "temp_file_limit"],
+        Effect(values=["100"]))}
 HARMLESS = {
     "enable_.*|geqo.*|jit.*|.*_cost|.*parallel.*|.*_collapse_limit|constraint_exclusion|cursor_tuple_fraction|plan_cache_mode"
     "|default_statistics_target|effective_cache_size|recursive_worktable_factor|synchronize_seqscans":

@@ -37,8 +37,10 @@ ARGUMENTS = {
     "jsonb?_populate_record": [samples("pair"), ["'{}'"]], "jsonb?_populate_recordset": [samples("pair"), ["'[{}]'"]],
     "jsonb?_to_recordset": [["'[{}]'"]], "generate_subscripts": [samples("_int4"), ["1"]],
     "ts_filter": [samples("tsvector"), ["'{a}'"]], "ts_stat": [["'SELECT to_tsvector(''abc'')'"]]}
-# Stable functions whose results do not depend on the server.
-COMPARED = re.compile(r"to_(?!reg)|json|date_|extract|timezone|concat|format$|array_|quote_|convert|make_|ts_(?!debug)|.*_tsquery")
+# Stable functions whose results depend on the server, the connection or the time.
+UNCOMPARED = re.compile(
+    r"now|(statement|transaction)_timestamp|version|current_setting|inet_(client|server)_.*|pg_backend_pid|pg_current_xact_id"
+    r"|txid_current.*|pg_postmaster_start_time|pg_relation_filenode|pg_stat_get_.*|pg_tablespace_location")
 EMPTY = {
     "pg_amop|pg_amproc|pg_conversion": "indexes and encodings are not built from SQL functions",
     "pg_init_privs|pg_stat.*_sys_.*": "the catalog is computed, not stored",
@@ -98,7 +100,7 @@ def functions(trials: Trials) -> Iterator[Entry]:
         usual = cases[0]
         probes = [
             f"{written(on_shard(usual))} FROM abc", f"* FROM {written(usual)}", written(usual[:-1]), written([*usual, "NULL"])]
-        compares = volatility == "i" or bool(COMPARED.match(name))
+        compares = volatility == "i" or volatility == "s" and not UNCOMPARED.fullmatch(name)
         yield Entry(name, *trials.expressions(map(written, cases), compares, probes), ", ".join(types.split()))
 
 

@@ -34,7 +34,7 @@ POLYMORPHIC = {
     "any": "int4", "anyelement": "int4", "anynonarray": "int4", "anyarray": "_int4", "anyenum": "mood", "record": "pair",
     "anyrange": "int4range", "anymultirange": "int4multirange", "anycompatible": "int4", "anycompatiblearray": "_int4"}
 # Many functions take a keyword or a name as a text.
-WORDS = ["hour", "UTC", "UTF8", "hex", "g", "SELECT", "USAGE", "CREATE", "EXECUTE", "NFC", "1", "work_mem", "[]", "default"]
+WORDS = ["hour", "UTC", "UTF8", "hex", "g", "SELECT", "USAGE", "CREATE", "EXECUTE", "SET", "NFC", "1", "work_mem", "[]", "default"]
 
 
 def literal(text: str) -> str:

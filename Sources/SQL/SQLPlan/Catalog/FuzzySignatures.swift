@@ -17,6 +17,4 @@ enum FuzzySignatures {
     """.split(separator: "\n").map {
       FunctionTableReader.signature(.function, $0, featureLevel: FeatureLevel.fuzzyMatching)
     }
-
-  static func has(_ name: String?) -> Bool { all.contains { $0.name == name } }
 }

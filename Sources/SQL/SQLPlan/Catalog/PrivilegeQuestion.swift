@@ -4,11 +4,20 @@ import SQLTypes
 package enum PrivilegeQuestion: String, CaseIterable {
   case table, sequence, schema, database, column, role, function, type
   case anyColumn = "any_column"
+  /// Privileges on these cannot be granted.
+  case language, tablespace, parameter
 
   package var sqliteName: String { "pg_catalog_has_\(rawValue)" }
 
   /// Lines for `FunctionTableReader`.
-  static let signatures: [Substring] = allCases.flatMap { question in
+  static let signatures = allCases.prefix { $0 != .language }.flatMap(lines)
+  /// Without the forms that `CatalogSignatures` has.
+  static let laterSignatures = [Self.language, .tablespace].flatMap(lines).filter {
+    !$0.contains("privilege oid text =>")
+  }
+  .joined(separator: "\n")
+
+  private static func lines(_ question: Self) -> [Substring] {
     let name = question == .role ? "pg_has_role" : "has_\(question.rawValue)_privilege"
     let objects =
       question == .column

@@ -38,6 +38,7 @@ package struct RecordFunction: Sendable {
     pg_catalog pg_logical_slot_peek_binary_changes name pg_lsn int4 => lsn:pg_lsn xid:xid data:bytea
     pg_catalog pg_logical_slot_get_changes name pg_lsn int4 => lsn:pg_lsn xid:xid data:text
     pg_catalog pg_logical_slot_get_binary_changes name pg_lsn int4 => lsn:pg_lsn xid:xid data:bytea
+    pg_catalog pg_partition_tree regclass => relid:regclass parentrelid:regclass isleaf:bool level:int4
     """
 
   /// The session computes its records, under its own name.

@@ -1,5 +1,18 @@
 import Metadata
+import SQLTree
 import SQLTypes
+
+extension Planner {
+  /// The oid of a type in any of its spellings; nil if there is no such type.
+  package func typeOID(named text: String) throws(SQLError) -> UInt32? {
+    guard
+      case .cast(.constant, let name, _)? = try? parse("SELECT CAST(NULL AS \(text))").first?.statement.onlyExpression
+    else { throw SQLError(.syntaxError, "invalid type name \"\(text)\"") }
+    if let type = try? resolve(name, text: "") { return type.rowRelation?.rawValue ?? type.oid }
+    // Statements cannot name pseudo-types.
+    return SQLType.named(text).flatMap { $0.isOfExtension ? nil : $0.oid }
+  }
+}
 
 // Types of users and extensions.
 extension SessionNames {

@@ -86,7 +86,7 @@ struct RepeatableQuery {
   private static func mayCall(_ name: String, in query: Query) -> Bool {
     query.ownExpressions.contains { value in
       value.contains {
-        if case .call(let call) = $0 { $0.isVolatileRoutine || call.signature.name == name } else { false }
+        if case .call(let call) = $0 { $0.isVolatileRoutine || call.signature.name.hasPrefix(name) } else { false }
       }
     }
   }

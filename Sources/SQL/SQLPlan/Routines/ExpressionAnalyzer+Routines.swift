@@ -81,7 +81,12 @@ extension ExpressionAnalyzer {
     var builtIn =
       isBuiltIn(call.name) && !isProcedure
       ? typing.candidates(catalog.functions(named: call.name.last ?? ""), count: given.count) : []
-    if FuzzySignatures.has(call.name.last), case .one = typing.choose(matches.map(\.candidate), types) { builtIn = [] }
+    // Users may have defined these themselves while Kunlog lacked them.
+    if builtIn.contains(where: { $0.signature.featureLevel >= FeatureLevel.fuzzyMatching }),
+      case .one = typing.choose(matches.map(\.candidate), types)
+    {
+      builtIn = []
+    }
     switch typing.choose(
       matches.map(\.candidate).reduce(builtIn) { known, own in
         // With a schema, the user's function comes first.

@@ -136,7 +136,9 @@ enum JSONFunctions {
     ScalarFunction(name, -1, isStrict: false) { a, _ throws(SQLError) in
       if a.isNull(0) || a.isNull(1) || (a.count > 3 && a.isNull(3)) { return .null }
       let creates = a.count < 4 || a.integer(3) != 0
-      if !a.isNull(2), !(refusesNull && a.count > 4 && a.isNull(4)) { return try change(a, .set(a.json(2), creates: creates)) }
+      if !a.isNull(2), !(refusesNull && a.count > 4 && a.isNull(4)) {
+        return try change(a, .set(a.json(2), creates: creates))
+      }
       switch a.count > 4 ? (a.isNull(4) ? "" : a.text(4)) : "use_json_null" {
       case "use_json_null": return try change(a, .set(.null, creates: creates))
       case "delete_key": return try change(a, .delete)

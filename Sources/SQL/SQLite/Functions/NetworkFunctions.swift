@@ -104,6 +104,10 @@ enum NetworkFunctions {
   private static let arithmetic: [ScalarFunction] = [
     ScalarFunction("pg_inet_and", 2) { a, _ throws(SQLError) in try combine(a, "AND") { $0 & $1 } },
     ScalarFunction("pg_inet_or", 2) { a, _ throws(SQLError) in try combine(a, "OR") { $0 | $1 } },
+    part("not") { NetworkAddress(bytes: $0.bytes.map { ~$0 }, prefixLength: $0.prefixLength).stored },
+    ScalarFunction("pg_bytes_and", 2) { a, _ in .blob(zip(a.blob(0), a.blob(1)).map { $0 & $1 }) },
+    ScalarFunction("pg_bytes_or", 2) { a, _ in .blob(zip(a.blob(0), a.blob(1)).map { $0 | $1 }) },
+    ScalarFunction("pg_bytes_not", 1) { a, _ in .blob(a.blob(0).map { ~$0 }) },
     ScalarFunction("pg_inet_add", 2) { a, _ throws(SQLError) in
       var address = try address(a)
       let (number, distance) = (Self.number(address.bytes), UInt128(a.integer(1).magnitude))

@@ -34,7 +34,9 @@ enum TextSearchFunctions {
     ScalarFunction("pg_json_headline_24", -1) { a, context throws(SQLError) in
       if a.count > 3 { _ = try HeadlineOptions(a.text(3)) }
       return .text(
-        try JSONParser.compacted(a.text(1), stripsNulls: false) { text throws(SQLError) in try headline(text, a, context) })
+        try JSONParser.compacted(a.text(1), stripsNulls: false) { text throws(SQLError) in
+          try headline(text, a, context)
+        })
     },
     ScalarFunction("pg_jsonb_headline_24", -1) { a, context throws(SQLError) in
       if a.count > 3 { _ = try HeadlineOptions(a.text(3)) }

@@ -30,7 +30,7 @@ package enum CatalogFunctions {
     return isSQL ? text(value.textValue.map(DefinitionText(catalog).withQualifiedTypes)) : value
   }
 
-  private typealias Implementation = @Sendable (CatalogView, [StoredValue]) throws(SQLError) -> StoredValue
+  typealias Implementation = @Sendable (CatalogView, [StoredValue]) throws(SQLError) -> StoredValue
 
   private static func oid(_ arguments: [StoredValue], _ position: Int = 0) -> UInt32? {
     position < arguments.count ? arguments[position].integerValue.flatMap { UInt32(exactly: $0) } : nil
@@ -38,7 +38,9 @@ package enum CatalogFunctions {
 
   private static func text(_ value: String?) -> StoredValue { value.map { .text($0) } ?? .null }
 
-  private static let implementations: [String: Implementation] = [
+  private static let implementations = ofDefinitions.merging(ObjectFunctions.all) { own, _ in own }
+
+  private static let ofDefinitions: [String: Implementation] = [
     "pg_catalog_vector_types": { view, arguments in
       let oids = arguments.first?.textValue?.split(separator: " ").compactMap { UInt32($0) }
       return text(oids?.map { view.image.described(SQLType(oid: $0)).displayName }.joined(separator: ", "))
@@ -114,9 +116,6 @@ package enum CatalogFunctions {
     "pg_catalog_get_function_sqlbody": { view, arguments in
       text(view.names.routine(oid(arguments)).flatMap { $0.traits["body"] == nil ? nil : $0.body })
     },
-    "pg_catalog_function_is_visible": { view, arguments in
-      .boolean(view.names.routine(oid(arguments)).map(view.names.isVisible) ?? true)
-    },
     "pg_catalog_get_ruledef": { view, arguments in
       text(
         view.attachments.first { $0.id.rawValue == oid(arguments) }.flatMap(DefinitionText(view).definition(ofRule:)))
@@ -132,17 +131,6 @@ package enum CatalogFunctions {
     "pg_catalog_get_triggerdef": { view, arguments in
       text(oid(arguments).flatMap { DefinitionText(view).triggerDefinition($0, isPretty: oid(arguments, 1) == 1) })
     },
-    // Such privileges cannot be granted, so only superusers have them.
-    "pg_catalog_has_parameter_privilege": { view, arguments in
-      let named =
-        arguments.count > 2
-        ? oid(arguments).map(ObjectID.init(rawValue:))
-          ?? arguments[0].textValue.flatMap { view.image.role(named: $0)?.id } : view.sessionRole
-      return .boolean(named.flatMap { view.image.roles[$0] }?.isSuperuser == true)
-    },
-    "pg_catalog_row_security_active": { view, arguments in
-      .boolean(view.isRowSecurityActive(ObjectID(rawValue: oid(arguments) ?? 0)))
-    },
     "pg_catalog_get_serial_sequence": { view, arguments throws(SQLError) in
       guard let table = arguments.first?.textValue, let column = arguments.last?.textValue else { return .null }
       let id = ObjectID(rawValue: try RelationNames.oid(table, view.names))
@@ -155,9 +143,6 @@ package enum CatalogFunctions {
         sequence.flatMap { view.names.relationName($0.rawValue) }.map {
           Quoting.name($0.schema) + "." + Quoting.name($0.name)
         })
-    },
-    "pg_catalog_encoding_to_char": { _, arguments in
-      text([0: "SQL_ASCII", 6: "UTF8"][arguments.first?.integerValue ?? -1] ?? "")
     },
     "pg_catalog_parse_ident": { _, arguments throws(SQLError) in
       guard var name = arguments[0].textValue, !arguments.contains(.null) else { return .null }
@@ -172,28 +157,10 @@ package enum CatalogFunctions {
       }
       return .text(ArrayText.text(parts))
     },
-    "pg_catalog_to_regclass": { view, arguments in
-      arguments.first?.textValue.flatMap { try? RelationNames.oid($0, view.names) }.map { .oid($0) } ?? .null
-    },
-    "pg_catalog_to_regtype": { view, arguments in
-      arguments.first?.textValue.flatMap { name in
-        TypeTable.entry(name: name)?.oid ?? SQLType.named(name)?.oid ?? view.names.userType(named: name)?.oid
-      }.map { .oid($0) }
-        ?? .null
-    },
-    "pg_catalog_to_regnamespace": { view, arguments in
-      arguments.first?.textValue.map(view.names.schemaOID).map { $0 == 0 ? .null : .oid($0) } ?? .null
-    },
-    "pg_catalog_to_regrole": { view, arguments in
-      arguments.first?.textValue.flatMap { view.image.role(named: $0) }.map { .oid($0.id.rawValue) } ?? .null
-    },
 
     "pg_sequence_last_value": { view, arguments in
       let sequence = oid(arguments).flatMap { view.image.sequences[ObjectID(rawValue: $0)] }
       return sequence?.lastReserved.map { .integer($0) } ?? .null
-    },
-    "pg_catalog_index_column_has_property": { _, arguments in
-      .boolean(["asc", "orderable", "nulls_last", "returnable"].contains(arguments.last?.textValue ?? ""))
     },
     // Conversions between text and the reg… types: called by casts, not by name.
     "pg_catalog_regclass_in": { view, arguments throws(SQLError) in

@@ -1,3 +1,4 @@
+import Metadata
 import SQLPlan
 import SQLTypes
 
@@ -5,19 +6,41 @@ extension RecordFunction {
   /// `pg_catalog_records`.
   static func values(_ view: CatalogView, _ arguments: [StoredValue]) throws(SQLError) -> StoredValue {
     guard arguments.count == 2, let number = arguments[0].integerValue, all.indices.contains(Int(number)),
-      let text = arguments[1].textValue
+      arguments[1] != .null
     else { return .null }
     let function = all[Int(number)]
+    let text = arguments[1].textValue ?? ""
     let rows =
-      function.name == "pg_get_publication_tables"
-      ? try PostgresCatalog(view).publishedTables(of: text) : try function.rows(try ArrayText.parse(text).texts, view)
+      switch function.name {
+      case "pg_get_publication_tables": try PostgresCatalog(view).publishedTables(of: text)
+      case "pg_partition_tree":
+        try partitionTree(ObjectID(rawValue: UInt32(clamping: arguments[1].integerValue ?? 0)), view.image)
+      default: try function.rows(try ArrayText.parse(text).texts, view)
+      }
     return .text(ArrayText.text(rows.map(RecordText.text)))
+  }
+
+  /// Level by level.
+  private static func partitionTree(_ id: ObjectID, _ image: Image) throws(SQLError) -> [[String?]] {
+    guard let top = try image.partitionedOrPartition(id) else { return [] }
+    let levels = sequence(first: [top]) {
+      $0.isEmpty ? nil : $0.flatMap { image.partitions(of: $0.id).sorted { $0.id < $1.id } }
+    }
+    return levels.enumerated().flatMap { level, tables in
+      tables.map { table -> [String?] in
+        let parent = table.partition.map { String($0.parentID.rawValue) }
+        return [String(table.id.rawValue), parent, table.partitioning == nil ? "t" : "f", String(level)]
+      }
+    }
   }
 
   private func rows(_ elements: [String?], _ view: CatalogView) throws(SQLError) -> [[String?]] {
     switch name {
     case "aclexplode": return elements.compactMap { $0 }.flatMap { AccessList.rows($0, view) }
     case "pg_options_to_table":
+      if elements.contains(nil) {
+        throw SQLError(.nullValueNotAllowed, "null array element not allowed in this context")
+      }
       return elements.compactMap { $0 }.map { option in
         let parts = option.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
         return [String(parts[0]), parts.count > 1 ? String(parts[1]) : nil]

@@ -140,15 +140,17 @@ extension PostgresCatalog {
   }
 
   /// The operators that the planner supports, numbered in the order of their table.
+  static let operatorsByOID = Dictionary(
+    uniqueKeysWithValues: zip(
+      UInt32(9000)...,
+      FunctionCatalog.planning.functions.filter { $0.kind == .infixOperator || $0.kind == .prefixOperator }))
+
   func operators() -> [CatalogRow] {
-    let operators = FunctionCatalog.standard.functions.filter {
-      $0.kind == .infixOperator || $0.kind == .prefixOperator
-    }
-    return operators.enumerated().compactMap { number, function -> CatalogRow? in
+    Self.operatorsByOID.sorted { $0.key < $1.key }.compactMap { oid, function -> CatalogRow? in
       guard lists(types: function.argumentTypes.map(\.oid) + [function.resultType.oid]) else { return nil }
       let isPrefix = function.kind == .prefixOperator
       return [
-        "oid": .oid(UInt32(9000 + number)), "oprname": .name(function.name),
+        "oid": .oid(oid), "oprname": .name(function.name),
         "oprnamespace": .oid(CatalogOID.catalogSchema), "oprowner": .oid(CatalogOID.bootstrapOwner),
         "oprkind": .text(isPrefix ? "l" : "b"), "oprleft": .oid(isPrefix ? 0 : function.argumentTypes[0].oid),
         "oprright": .oid(function.argumentTypes.last?.oid ?? 0), "oprresult": .oid(function.resultType.oid),

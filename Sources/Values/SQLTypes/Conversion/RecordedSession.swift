@@ -18,10 +18,11 @@ package struct RecordedSession: Sendable, Hashable {
 
   /// The form in the log: a record literal. New fields go at its end.
   package var text: String {
-    RecordText.text([
-      timeZone, formats.dateStyle, formats.intervalStyle, formats.byteaOutput, formats.extraFloatDigits,
-      String(transactionMicroseconds), user, sessionUser, database, formats.search,
-    ] + (formats.modes.isEmpty ? [] : [String(formats.modes.rawValue)]))
+    RecordText.text(
+      [
+        timeZone, formats.dateStyle, formats.intervalStyle, formats.byteaOutput, formats.extraFloatDigits,
+        String(transactionMicroseconds), user, sessionUser, database, formats.search,
+      ] + (formats.modes.isEmpty ? [] : [String(formats.modes.rawValue)]))
   }
 
   /// Reads `text`; nil if it is malformed.

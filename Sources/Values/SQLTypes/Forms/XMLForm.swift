@@ -10,7 +10,9 @@ struct XMLForm: TypeForm {
     var (rootCount, hasOuterText, isInDeclaration) = (0, false, false)
     let isDocument = context.modes.contains(.xmlDocuments)
     func invalid(_ detail: String) -> SQLError {
-      SQLError(SQLState(rawValue: isDocument ? "2200M" : "2200N"), "invalid XML \(isDocument ? "document" : "content")", detail: detail)
+      SQLError(
+        SQLState(rawValue: isDocument ? "2200M" : "2200N"), "invalid XML \(isDocument ? "document" : "content")",
+        detail: detail)
     }
     while !scanner.isAtEnd {
       guard scanner.accept(UInt8(ascii: "<")) else {

@@ -61,7 +61,9 @@ package struct JSONParser {
   }
 
   /// A document without blanks. It keeps its numbers, and the order of its members.
-  package static func compacted(_ text: String, stripsNulls: Bool, strings change: StringChange = { $0 }) throws(SQLError) -> String {
+  package static func compacted(_ text: String, stripsNulls: Bool, strings change: StringChange = { $0 })
+    throws(SQLError) -> String
+  {
     _ = try parseKeepingOrder(text)
     var parser = JSONParser(text, keepsDuplicates: true)
     var bytes: [UInt8] = []

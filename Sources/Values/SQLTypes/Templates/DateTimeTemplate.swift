@@ -99,7 +99,8 @@ package struct DateTimeTemplate: Sendable {
       let (ordinal, isTranslated) = (accept("th").map { $0 == "TH" }, hasTM && words.contains(name))
       if ordinal == nil, scanner.peek == UInt8(ascii: "S") { _ = accept("sp") }
       return Field(
-        name: name, written: written, isTrimmed: isTrimmed || isTranslated, ordinal: ordinal, isTranslated: isTranslated)
+        name: name, written: written, isTrimmed: isTrimmed || isTranslated, ordinal: ordinal, isTranslated: isTranslated
+      )
     }
     return accept("fx") != nil || isTrimmed || hasTM ? Field(name: "", written: "", isTrimmed: true, ordinal: nil) : nil
   }

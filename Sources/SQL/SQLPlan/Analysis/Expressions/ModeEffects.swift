@@ -22,7 +22,8 @@ struct ModeEffects: AnalyzerPart {
     }
     // What tablets store must not depend on a session.
     guard analyzer.modes.contains(.quotesAllIdentifiers), call.signature.implementation == .sqlite("pg_quote_ident"),
-      analyzer.formerFunctionLevel == nil, ![.indexExpression, .indexPredicate, .generation, .check].contains(analyzer.clause)
+      analyzer.formerFunctionLevel == nil,
+      ![.indexExpression, .indexPredicate, .generation, .check].contains(analyzer.clause)
     else { return value }
     let signature = FunctionSignature(
       kind: .function, name: call.signature.name, argumentTypes: [.text], resultType: .text,

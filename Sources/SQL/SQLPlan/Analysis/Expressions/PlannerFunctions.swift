@@ -12,16 +12,16 @@ package enum PlannerFunctions {
     setval regclass int8 => int8 volatile pg_setval
     setval regclass int8 bool => int8 volatile pg_setval
     pg_sequence_last_value regclass => int8 volatile pg_sequence_last_value
-    pg_opclass_is_visible oid => bool stable 1
-    pg_opfamily_is_visible oid => bool stable 1
-    pg_conversion_is_visible oid => bool stable 1
+    pg_opclass_is_visible oid => bool stable pg_catalog_opclass_is_visible
+    pg_opfamily_is_visible oid => bool stable pg_catalog_opfamily_is_visible
+    pg_conversion_is_visible oid => bool stable NULL
     pg_statistics_obj_is_visible oid => bool stable pg_catalog_statistics_is_visible
-    pg_ts_config_is_visible oid => bool stable 1
-    pg_ts_dict_is_visible oid => bool stable 1
-    pg_ts_parser_is_visible oid => bool stable 1
-    pg_ts_template_is_visible oid => bool stable 1
+    pg_ts_config_is_visible oid => bool stable pg_catalog_ts_config_is_visible
+    pg_ts_dict_is_visible oid => bool stable pg_catalog_ts_dict_is_visible
+    pg_ts_parser_is_visible oid => bool stable pg_catalog_ts_parser_is_visible
+    pg_ts_template_is_visible oid => bool stable pg_catalog_ts_template_is_visible
     pg_get_statisticsobjdef_expressions oid => text[] stable pg_catalog_statistics_expressions
-    pg_relation_filenode regclass => oid stable NULL
+    pg_relation_filenode regclass => oid stable pg_catalog_filenode
     pg_relation_size regclass => int8 volatile pg_relation_bytes
     pg_relation_size regclass text => int8 volatile pg_relation_bytes
     pg_table_size regclass => int8 volatile pg_relation_bytes
@@ -93,13 +93,15 @@ package enum PlannerFunctions {
     computeNode.split(separator: "\n").map { FunctionTableReader.signature(.function, $0) }
     + CatalogSignatures.all
 
-  private static let implementations: Set<String> = Set(signatures.compactMap { implementationName($0) })
-    .union(sessionNames).union(RecordFunction.ofSlots)
+  private static let implementations: Set<String> = Set(
+    (signatures + LaterSignatures.ofCatalog).compactMap { implementationName($0) }
+  )
+  .union(sessionNames).union(RecordFunction.ofSlots)
 
   private static func implementationName(_ signature: FunctionSignature) -> String? {
     switch signature.implementation {
     case .sqlite(let name), .sqliteTyped(let name): name
-    case .inline: nil
+    case .inline(let sql): sql.hasPrefix("pg_sleep(") ? "pg_sleep" : nil
     }
   }
 
@@ -123,6 +125,7 @@ package enum PlannerFunctions {
 }
 
 extension FunctionCatalog {
-  /// The standard catalog, the compute node's own functions, and those of `fuzzystrmatch`.
-  package static let planning = FunctionCatalog.standard.adding(PlannerFunctions.signatures + FuzzySignatures.all)
+  /// The standard catalog, the compute node's own functions, and later additions. Their order gives them their oids.
+  package static let planning = FunctionCatalog.standard.adding(
+    PlannerFunctions.signatures + FuzzySignatures.all + LaterSignatures.all)
 }
