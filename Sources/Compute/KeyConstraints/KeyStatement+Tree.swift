@@ -19,7 +19,13 @@ extension KeyStatement {
         let column = Expression.named(table.columns[number - 1].name)
         return collation.map { Expression.collate(column, [$0.name], location: -1) } ?? column
       }
-      let tree = tree(purpose, key, operands, TableRows(table, in: image, where: matches(operands)))
+      // A revised collation finds all that its former one does, and has the index.
+      let indexed = key.columns.indices.map { place -> Expression in
+        let column = table.columns[key.columns[place] - 1]
+        return column.type.folding?.former == parent.columns[key.referencedColumns[place] - 1].type.folding ? .named(column.name) : operands[place]
+      }
+      let condition = indexed == operands ? matches(operands) : .all([matches(indexed), matches(operands)])
+      let tree = tree(purpose, key, operands, TableRows(table, in: image, where: condition))
       guard purpose == .update else { return (tree, []) }
       // New values have the types of the referenced columns, whose range may be larger.
       return (tree, key.columns.map { _ in 0 } + key.referencedColumns.map { parent.columns[$0 - 1].type.oid })

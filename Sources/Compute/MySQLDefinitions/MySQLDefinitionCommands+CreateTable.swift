@@ -142,8 +142,9 @@ extension MySQLDefinitionCommands {
     let type = column.type.stored
     if let order = type.collation {
       let kept = old.flatMap { $0.declared.collation == column.type.collation ? $0.stored : nil }
-      let isBytewise = order.isFoldedWithCase && (kept != nil || column.isBytewise)
-      return type.with(collation: kept?.folding ?? (isBytewise ? .binary : session.image.available(order)))
+      let isBytewise = order.isFoldedWithCase && (kept != nil || column.olderOrder == .bytewise)
+      let wanted = column.olderOrder == .unrevised ? order.former : order
+      return type.with(collation: kept?.folding ?? (isBytewise ? .binary : session.image.available(wanted)))
     }
     let isLimited = old.map { $0.declared.stored == type && $0.stored != type } ?? false
     let level = column.type.name == .bit ? FeatureLevel.exactColumns : FeatureLevel.applications
@@ -157,7 +158,7 @@ extension MySQLDefinitionCommands {
     var type = column.type.completed(standard)
     let staysOpen = old?.repertoire == .unicode && old?.collation?.characterSet == type.collation?.characterSet
     if session.image.featureLevel >= FeatureLevel.exactColumns, !staysOpen { type.enforceCharacterSet() }
-    let keepsByteOrder = column.isBytewise || old?.name == .uuid && old?.hasUUIDOrder == false
+    let keepsByteOrder = column.olderOrder == .bytewise || old?.name == .uuid && old?.hasUUIDOrder == false
     type.hasUUIDOrder = type.name == .uuid && !keepsByteOrder && session.image.featureLevel >= FeatureLevel.mysqlOrders
     return type
   }

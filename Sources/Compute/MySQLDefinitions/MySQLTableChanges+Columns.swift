@@ -322,7 +322,7 @@ extension MySQLTableChanges {
     var changes: [MySQLDefinition.Change] = []
     let all = try definitions.copy(of: name).changes
     for case .addColumn(var column) in all where column.type.isText {
-      (column.type.collation, column.isBytewise) = (collation, false)
+      (column.type.collation, column.olderOrder) = (collation, nil)
       changes.append(.changeColumn(column.name, column))
       for case .addColumnCheck(column.name, let check) in all { changes.append(.addColumnCheck(column.name, check)) }
     }

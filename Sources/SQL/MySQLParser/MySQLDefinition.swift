@@ -56,11 +56,18 @@ package indirect enum MySQLDefinition: Sendable, Hashable {
     package var isAutoIncrement = false
     package var comment: String?
     package var position: Position?
-    /// A `_bin`, `_cs` or `uuid` column compares its bytes, like those from before feature level 23 and those of PostgreSQL's dialect.
-    package var isBytewise = false
+    package var olderOrder: OlderOrder?
 
-    /// Says so in a dump. Other servers skip it.
-    package static let bytewiseMark = "/*!\(MySQLLexer.ownVersion) BYTEWISE */"
+    /// How an older column compares its values.
+    package enum OlderOrder: String, Sendable {
+      /// A `_bin`, `_cs` or `uuid` column from before feature level 23, or of PostgreSQL's dialect.
+      case bytewise
+      /// See `TextCollation.former`.
+      case unrevised
+
+      /// Says so in a dump. Other servers skip it.
+      package var mark: String { "/*!\(MySQLLexer.ownVersion) \(rawValue.uppercased()) */" }
+    }
 
     package init(name: String, type: MySQLType) {
       self.name = name

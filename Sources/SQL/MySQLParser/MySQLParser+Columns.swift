@@ -93,7 +93,7 @@ extension MySQLParser {
       take("generated", "always")
       switch take(
         any: "not", "null", "default", "on", "auto_increment", "primary", "unique", "key", "comment", "collate",
-        "check", "as", "virtual", "stored", "persistent", "first", "after", "bytewise")
+        "check", "as", "virtual", "stored", "persistent", "first", "after", "bytewise", "unrevised")
       {
       case nil: return (column, others)
       case "not":
@@ -117,7 +117,8 @@ extension MySQLParser {
         others.append(constraint == nil ? .addColumnCheck(name, check) : .addCheck(name: constraint, check))
       case "as": (column.generation, column.type.isVirtual) = (try written(), true)
       case "stored", "persistent": column.type.isVirtual = false
-      case "bytewise": column.isBytewise = true
+      case "bytewise": column.olderOrder = .bytewise
+      case "unrevised": column.olderOrder = .unrevised
       case "first": column.position = .first
       case "after": column.position = .after(try self.name())
       default: break

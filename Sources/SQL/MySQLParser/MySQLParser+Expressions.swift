@@ -127,7 +127,7 @@ extension MySQLParser {
     var (type, order) = (MySQLType(.longtext), collation.order)
     // The catalog may store this tree for nodes that lack the collation. So only the cast names it.
     if order.isFoldedWithCase || order == .binary { (type.collation, order) = (collation, .binary) }
-    return .collate(value.cast(to: type), [order.name], location: -1)
+    return .collate(value.cast(to: type), [order.former.name], location: -1)
   }
 
   mutating func number(sign: String = "") throws(SQLError) -> Expression {

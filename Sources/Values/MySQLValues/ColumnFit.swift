@@ -198,7 +198,7 @@ package struct ColumnFit: Sendable {
 
   private func labels(_ source: MySQLValue, _ context: ConversionContext) throws(SQLError) -> String {
     let text = source.text(context)
-    func key(_ label: String) -> String { (type.collation?.order ?? .folded).key(label) }
+    func key(_ label: String) -> String { (type.collation?.order.former ?? .folded).key(label) }
     let isSet = type.name == .set
     let wanted = Set(texts: isSet ? text.split(separator: ",").map { key(String($0)) } : [key(text)])
     let found = MySQLValue.Kind(source.type).isNumber ? [] : type.labels.filter { wanted.contains(key($0)) }

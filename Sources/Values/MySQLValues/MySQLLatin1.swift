@@ -3,9 +3,7 @@ import SQLTypes
 /// MySQL's latin1: Windows' code page 1252, with control characters in its five gaps. Every byte is a character, so
 /// binary data survives the way to UTF-8 and back.
 package enum MySQLLatin1 {
-  /// The characters of 0x80 to 0x9F. All other bytes are their own code points.
-  private static let upper = Array(
-    "€\u{81}‚ƒ„…†‡ˆ‰Š‹Œ\u{8d}Ž\u{8f}\u{90}‘’“”•–—˜™š›œ\u{9d}žŸ".unicodeScalars)
+  private static let upper = Latin1Text.upper
 
   /// The text that the bytes stand for.
   package static func text(_ bytes: some Sequence<UInt8>) -> String {

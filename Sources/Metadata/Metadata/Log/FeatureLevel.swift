@@ -140,7 +140,8 @@ package enum FeatureLevel {
 extension Image {
   /// The collation, or the one that stands for it below its feature level.
   package func available(_ collation: TextCollation) -> TextCollation {
+    if featureLevel >= FeatureLevel.revisedColumns { return collation }
     if featureLevel < FeatureLevel.mysqlOrders, collation.isFoldedWithCase { return .binary }
-    return collation.isFolded && featureLevel < FeatureLevel.applications ? .folded : collation
+    return collation.isFolded && featureLevel < FeatureLevel.applications ? .folded : collation.former
   }
 }

@@ -225,7 +225,7 @@ extension ExpressionAnalyzer {
       function.volatility = .volatile
     }
     let result = resolved(function.result ?? .void)
-    let collation = planner.image.available(head.result?.collation?.order ?? .folded)
+    let collation = planner.image.available(head.result?.collation?.order ?? .general)
     let typed = RoutineCall(
       function: function, arguments: arguments, places: [],
       result: result.category == .string ? result.with(collation: collation) : result)

@@ -186,7 +186,11 @@ extension Analyzer {
   /// A declared type with the collation that stands for its own at the feature level.
   func available(_ type: SQLType) -> SQLType {
     guard let order = type.collation else { return type }
-    return type.with(collation: !hasMySQLOrders && order.isFoldedWithCase ? .binary : planner.image.available(order))
+    return type.with(collation: available(order))
+  }
+
+  func available(_ order: TextCollation) -> TextCollation {
+    hasRevisedColumns ? order : !hasMySQLOrders && order.isFoldedWithCase ? .binary : planner.image.available(order.former)
   }
 
   /// The query of a view, a subquery in FROM, or an entry of WITH that is not recursive.

@@ -123,20 +123,22 @@ extension TypeResolver {
     let strong = texts.filter { !$0.relations.isEmpty || $0.hasExplicitCollation || hasDeclaredCollation($0) }
     let found = try collations(of: strong)
     // MySQL converts latin1 to Unicode, and refuses to mix the others. Here the default gives way.
-    let folded = found.min { (Self.rank($0), $0.oid) < (Self.rank($1), $1.oid) }
-    return found.first { !$0.isFolded } ?? folded ?? (strong.isEmpty ? .folded : nil)
+    var folded = found.min { (Self.rank($0), $0.former.oid) < (Self.rank($1), $1.former.oid) }
+    // An older column keeps its rules and its index, also beside COLLATE.
+    if let former = folded?.former, former.revised == folded, strong.contains(where: { $0.type.folding == former }) { folded = former }
+    return found.first { !$0.isFolded } ?? folded ?? (strong.isEmpty ? analyzer.available(.general) : nil)
   }
 
   /// Whether a text gets a collation other than the default from a variable or a stored function.
   private func hasDeclaredCollation(_ value: TypedExpression) -> Bool {
-    guard let order = value.type.collation, order != .folded else { return false }
+    guard let order = value.type.collation, order.former != .folded else { return false }
     return value.contains(intoQueries: false) {
       declaredType(of: $0).flatMap { analyzer.available($0.stored).collation } == order
     }
   }
 
   private static func rank(_ collation: TextCollation) -> Int {
-    (collation == .folded ? 1 : collation.name.hasPrefix("latin1") ? 3 : 0) - (collation.isFoldedWithCase ? 1 : 0)
+    (collation.former == .folded ? 1 : collation.name.hasPrefix("latin1") ? 3 : 0) - (collation.isFoldedWithCase ? 1 : 0)
   }
 
   /// The type of the branches of CASE, COALESCE or UNION.

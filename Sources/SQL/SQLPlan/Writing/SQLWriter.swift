@@ -193,7 +193,7 @@ struct SQLWriter {
     case .collate(let value, let collation):
       // A folded column brings its collation along, also through a cast.
       let folding = expression.type.folding
-      guard folding ?? .folded != .folded || value.contains({ $0.type.isFolded && $0.type.folding != folding })
+      guard folding?.former ?? .folded != .folded || value.contains({ $0.type.isFolded && $0.type.folding != folding })
       else { return try self.expression(value) }
       return
         "(\(try self.expression(value)) COLLATE \(trusted: SQLType.text.with(collation: collation).sqliteCollation ?? "BINARY"))"

@@ -101,7 +101,7 @@ extension Call {
       if !mysql.isTopLevel, names[place] == "row_count()" { value = .integer(rowCount) }
       if let id = interpreter.nestedInsertID, names[place] == "last_insert_id()" { value = .integer(id) }
       let isText = MySQLValue.Kind(value.type) == .text
-      set(sql.sessionSlots[place], Value(value.value, isText ? .text.with(collation: .folded) : value.type))
+      set(sql.sessionSlots[place], Value(value.value, isText ? .text.with(collation: .general) : value.type))
     }
   }
 

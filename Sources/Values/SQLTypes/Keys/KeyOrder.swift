@@ -37,7 +37,7 @@ package enum KeyOrder {
   /// The same stored form for all equal values.
   package static func normalized(_ value: StoredValue, _ type: SQLType) -> StoredValue {
     switch (value, type.stored.oid) {
-    case (.text(let text), _) where type.isFolded: return .text(type.folding?.key(text) ?? text)
+    case (.text(let text), _) where type.isFolded: return .text(type.folding?.equalityKey(text) ?? text)
     case (.text(let text), SQLType.citext.oid): return .text(TextFunctions.lower(text))
     case (.text(let text), SQLType.numeric.oid): return .text(normalizedDecimal(text))
     case (.text(let text), SQLType.jsonb.oid): return .text(normalizedDocument(text))

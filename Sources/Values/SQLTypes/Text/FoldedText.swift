@@ -1,4 +1,4 @@
-/// Texts without letter case, accents and trailing blanks, as MySQL's `utf8mb4_general_ci` compares them.
+/// Texts without letter case, accents and trailing blanks, as `utf8mb4_general_ci` compared them before `GeneralText`.
 ///
 /// Indexes and hash partitions depend on it, so it must never change.
 package enum FoldedText {
@@ -32,7 +32,7 @@ package enum FoldedText {
     return (leftCount - rightCount).signum()
   }
 
-  private static func upper(_ byte: UInt8) -> UInt8 { byte &- 0x61 < 26 ? byte - 0x20 : byte }
+  static func upper(_ byte: UInt8) -> UInt8 { byte &- 0x61 < 26 ? byte - 0x20 : byte }
 
   private static let bases: [Unicode.Scalar: Unicode.Scalar] = groups.unicodeScalars.split { $0.value <= 0x20 }.reduce(
     into: [:]) { bases, group in

@@ -12,6 +12,23 @@ enum PaddedText {
     return 0
   }
 
+  /// The same order after each character is replaced. `others` gets the rest of a text from its first character outside of ASCII.
+  @inline(__always)
+  static func compare(
+    _ left: UnsafeRawBufferPointer, _ right: UnsafeRawBufferPointer, ascii: (UInt8) -> UInt8, others: (String) -> String
+  ) -> Int {
+    for place in 0..<max(left.count, right.count) {
+      let (one, other) = (place < left.count ? ascii(left[place]) : blank, place < right.count ? ascii(right[place]) : blank)
+      if one | other >= 0x80 {
+        var first = others(String(decoding: left.dropFirst(place), as: UTF8.self))
+        var second = others(String(decoding: right.dropFirst(place), as: UTF8.self))
+        return first.withUTF8 { bytes in second.withUTF8 { compare(.init(bytes), .init($0)) } }
+      }
+      if one != other { return one < other ? -1 : 1 }
+    }
+    return 0
+  }
+
   /// A text whose bytes have that order. Each blank gets a sign that compares the rest of the text with endless blanks.
   static func key(_ text: String) -> String {
     var (bytes, blanks) = ([UInt8](), 0)

@@ -16,6 +16,11 @@ package struct TextCollation: Sendable, Hashable {
   /// By code point, without trailing blanks: see `PaddedText`.
   package static let padded = TextCollation(oid: 12_339)
 
+  /// By the bytes of latin1, without trailing blanks: see `Latin1Text`.
+  package static let latin1 = TextCollation(oid: padded.oid + revisionOffset)
+  /// MySQL's default: the revision of `folded`.
+  package static let general = TextCollation(oid: folded.oid + revisionOffset)
+
   package static let all = names.keys.sorted().map(TextCollation.init(oid:))
 
   /// - Throws: 42704 for an unknown name.
@@ -36,60 +41,93 @@ package struct TextCollation: Sendable, Hashable {
     return Self.locales.indices.contains(place) ? Self.locales[place] : nil
   }
 
+  /// What new columns get in place of a `_ci` collation that ignores trailing blanks. It pads the shorter text with blanks, so `a\t`
+  /// sorts before `a`.
+  package var revised: TextCollation {
+    self == .folded || weightsPlace.map(WeightedText.hasRevision) == true
+      ? TextCollation(oid: former.oid + Self.revisionOffset) : self
+  }
+
+  /// The collation that stood for it before feature level 24. Texts that are equal there are equal here too.
+  package var former: TextCollation {
+    oid >= Self.latin1.oid ? TextCollation(oid: oid - Self.revisionOffset) : self
+  }
+
   package var isByCodePoint: Bool { locale == nil && !isFolded }
 
   /// Whether different texts can be equal. `Image.available` has the feature levels.
-  package var isFolded: Bool { self == .folded || self == .padded || weightsPlace != nil }
+  package var isFolded: Bool { former == .folded || former == .padded || weightsPlace != nil }
 
   /// Whether it is folded, but letter case counts: MySQL's `_bin` and `_cs`. Before feature level 23, these compared bytes.
   package var isFoldedWithCase: Bool {
-    self == .padded || weightsPlace.map { WeightedText.names[$0].hasSuffix("_cs") } == true
+    former == .padded || weightsPlace.map { WeightedText.names[$0].hasSuffix("_cs") } == true
   }
 
   private var weightsPlace: Int? {
-    oid >= Self.firstWeightedOID && oid < Self.firstLocaleOID
-      && Int(oid - Self.firstWeightedOID) < WeightedText.names.count
-      ? Int(oid - Self.firstWeightedOID) : nil
+    let place = Int(former.oid) - Int(Self.firstWeightedOID)
+    return place >= 0 && place < WeightedText.names.count ? place : nil
   }
 
   private var weights: WeightedText? { weightsPlace.map { WeightedText.all[$0] } }
 
   /// The same text for all texts that are equal. Unless it has a `locale`, keys are ordered like their texts.
   package func key(_ text: String) -> String {
-    self == .folded ? FoldedText.key(text) : self == .padded ? PaddedText.key(text) : weights?.key(text) ?? text
+    switch self {
+    case .general: PaddedText.key(GeneralText.letters(text))
+    case .folded: FoldedText.key(text)
+    case .padded: PaddedText.key(text)
+    case .latin1: PaddedText.key(Latin1Text.swapped(text))
+    default: weights?.key(text, pads: self != former) ?? text
+    }
+  }
+
+  /// A key without an order. A revision keeps its `former` keys where it can, and so the hash partitions of its rows.
+  func equalityKey(_ text: String) -> String {
+    self == .general ? GeneralText.letters(CharacterLength.trimmingTrailingBlanks(text)) : former.key(text)
   }
 
   /// The texts with one character for all that are equal.
   package func alike(_ texts: [String]) -> [String] {
-    self == .folded ? texts.map(FoldedText.letters) : weights?.alike(texts) ?? texts
+    if self == .general { return texts.map(GeneralText.letters) }
+    return self == .folded ? texts.map(FoldedText.letters) : weights?.alike(texts) ?? texts
   }
 
   /// The order of two texts in UTF-8; nil unless it is padded, or folded by weights.
   package var comparison: (@Sendable (UnsafeRawBufferPointer, UnsafeRawBufferPointer) -> Int)? {
+    if self == .general { return { GeneralText.compare($0, $1) } }
     if self == .padded { return { PaddedText.compare($0, $1) } }
+    if self == .latin1 { return { Latin1Text.compare($0, $1) } }
     guard let weights else { return nil }
-    return { weights.compare($0, $1) }
+    return { [pads = self != former] in weights.compare($0, $1, pads: pads) }
   }
 
   /// A range with all texts that LIKE finds by this prefix; nil if there is no simple one.
   package func range(beginningWith prefix: String) -> (from: String, to: String)? {
+    if self == .general { return GeneralText.range(beginningWith: prefix) }
     if self == .padded { return PaddedText.range(beginningWith: prefix) }
-    if let weights { return weights.range(beginningWith: prefix) }
+    if self == .latin1 { return Latin1Text.range(beginningWith: prefix) }
+    if let weights { return weights.range(beginningWith: prefix, pads: self != former) }
     let start = key(prefix)
     guard locale == nil, let end = LikePattern.successor(of: start), key(end) == end else { return nil }
     return (start, end)
   }
 
   private static let firstWeightedOID: UInt16 = 12_343
+  private static let revisionOffset: UInt16 = 1000
 
   private static let firstLocaleOID: UInt16 = 12_400
   private static let names: [UInt16: String] = locales.enumerated().reduce(
     into: [
       100: "default", 950: "C", 951: "POSIX", 12_339: "utf8mb4_pad_bin", 12_340: "ucs_basic", 12_341: "C.utf8",
-      12_342: "utf8mb4_general_ci",
+      12_342: "utf8mb4_general_ci", latin1.oid: "latin1_bin", general.oid: "utf8mb4_general_ci_pad",
     ]
   ) { $0[firstLocaleOID + UInt16($1.offset)] = $1.element + "-x-icu" }
   .merging(WeightedText.names.enumerated().map { (firstWeightedOID + UInt16($0), $1) }) { $1 }
+  .merging(revisedNames) { $1 }
+
+  private static let revisedNames = WeightedText.names.indices.filter(WeightedText.hasRevision).map {
+    (firstWeightedOID + revisionOffset + UInt16($0), WeightedText.names[$0] + "_pad")
+  }
 
   /// Their places give the oids: add new ones at the end.
   private static let locales = """

@@ -12,6 +12,9 @@ package final class WeightedText: Sendable {
     + ["swedish", "general", "german1", "german2", "danish", "spanish"].map { "latin1_\($0)_ci" }
     + ["latin1_general_cs", "utf8mb4_0900_as_cs"]
 
+  /// See `TextCollation.revised`.
+  static func hasRevision(_ place: Int) -> Bool { names[place].hasSuffix("_ci") && !names[place].contains("0900") }
+
   /// A table of weights is read only when a text needs it.
   static let all = names.map(WeightedText.init)
 
@@ -52,7 +55,7 @@ package final class WeightedText: Sendable {
   }
 
   /// The same text for all texts that are equal. Keys are ordered like their texts.
-  func key(_ text: String) -> String {
+  func key(_ text: String, pads: Bool) -> String {
     let kept = ignoresTrailingBlanks ? CharacterLength.trimmingTrailingBlanks(text) : text
     var weights = weights(kept.unicodeScalars.map(\.value))
     if countsCase, ignoresTrailingBlanks {
@@ -62,11 +65,28 @@ package final class WeightedText: Sendable {
     }
     // A character without weight may stand behind blanks, and others weigh like a blank.
     while ignoresTrailingBlanks, !countsAccents, weights.last == ascii[0x20] { weights.removeLast() }
+    if pads { weights = padded(weights.prefix { $0 != 0 || !countsAccents }) + (countsAccents ? weights : []) }
     return String(String.UnicodeScalarView(weights.map { Unicode.Scalar(0x10000 + UInt32($0))! }))
   }
 
+  /// Does for weights what `PaddedText.key` does for bytes.
+  private func padded(_ weights: ArraySlice<UInt16>) -> [UInt16] {
+    let blank = ascii[0x20]
+    var (result, blanks) = ([UInt16](), 0)
+    for weight in weights {
+      if weight == blank {
+        blanks += 1
+        continue
+      }
+      for _ in 0..<blanks { result += [blank, weight < blank ? 0 : 2] }
+      result.append(weight)
+      blanks = 0
+    }
+    return result + [blank, 1]
+  }
+
   /// The order of two texts in UTF-8.
-  func compare(_ left: UnsafeRawBufferPointer, _ right: UnsafeRawBufferPointer) -> Int {
+  func compare(_ left: UnsafeRawBufferPointer, _ right: UnsafeRawBufferPointer, pads: Bool) -> Int {
     var place = 0
     while place < left.count, place < right.count, left[place] | right[place] < 0x80 {
       let (one, other) = (ascii[Int(left[place])], ascii[Int(right[place])])
@@ -76,8 +96,8 @@ package final class WeightedText: Sendable {
       place += 1
     }
     if place == left.count, place == right.count, !countsCase || left.elementsEqual(right) { return 0 }
-    let (first, second) = (key(String(decoding: left, as: UTF8.self)), key(String(decoding: right, as: UTF8.self)))
-    return JSONValue.compareBytes(first, second)
+    let (first, second) = (String(decoding: left, as: UTF8.self), String(decoding: right, as: UTF8.self))
+    return JSONValue.compareBytes(key(first, pads: pads), key(second, pads: pads))
   }
 
   /// The texts with one character for all that weigh the same, for LIKE and searches. Signs of patterns and lists stay.
@@ -97,14 +117,14 @@ package final class WeightedText: Sendable {
   }
 
   /// The range of all texts whose first characters weigh like these; nil if there is no simple one.
-  func range(beginningWith prefix: String) -> (from: String, to: String)? {
+  func range(beginningWith prefix: String, pads: Bool) -> (from: String, to: String)? {
     guard pairStarts.isEmpty, !countsAccents || countsCase else { return nil }
     var bytes = Array(prefix.utf8)
     while let last = bytes.last {
       if last > 0x20, last < 0x7e, ascii[Int(last)] != 0, ascii[Int(last) + 1] > ascii[Int(last)] {
         let end = bytes.dropLast() + [last + 1]
         // A longer text can sort before its prefix, so the range starts at the next lighter character.
-        if countsCase { bytes[bytes.count - 1] = character(below: last) }
+        if countsCase || pads { bytes = bytes.dropLast() + [character(below: last), UInt8(ascii: "z")] }
         return (String(decoding: bytes, as: UTF8.self), String(decoding: end, as: UTF8.self))
       }
       bytes.removeLast()

@@ -322,7 +322,7 @@ struct TypeResolver: AnalyzerPart {
   func resolveUnknown(_ expression: TypedExpression) throws(SQLError) -> TypedExpression {
     guard expression.type.oid == SQLType.unknown.oid else { return expression }
     let text = try coerce(expression, to: .text, .implicit)
-    return mysql == nil ? text : retyped(text, .text.with(collation: .folded))
+    return mysql == nil ? text : retyped(text, .text.with(collation: analyzer.available(.general)))
   }
 
   // MARK: - Assignment
