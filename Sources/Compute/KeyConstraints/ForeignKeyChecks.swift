@@ -231,13 +231,14 @@ package struct ForeignKeyChecks {
     guard keys.first?.contains(where: { $0.blobValue != nil }) == true,
       let parent = access.image.tables[key.referencedTableID]
     else { return keys }
-    return keys.map { parent.stored($0, in: key.referencedColumns) }
+    return keys.map(KeyColumns(key.referencedColumns, of: parent).stored)
   }
 
   // MARK: Errors
 
   private func shown(_ key: [StoredValue], _ columns: [Int], of table: TableDefinition) -> String? {
-    access.detail(for: table)?.key(columns.map { IndexDefinition.Part(column: $0) }, table.stored(key, in: columns))
+    access.detail(for: table)?.key(
+      columns.map { IndexDefinition.Part(column: $0) }, KeyColumns(columns, of: table).stored(key))
   }
 
   private func violation(_ message: String, detail: String?, _ reference: Reference) -> SQLError {
@@ -302,10 +303,11 @@ extension ForeignKeyDefinition {
     newKey: [StoredValue] = []
   ) -> BoundKeyStatement {
     let integerTypes = [SQLType.int2.oid, SQLType.int4.oid, SQLType.int8.oid]
-    let isInteger = columns.map { integerTypes.contains(table.columns[$0 - 1].type.oid) }
+    let own = KeyColumns(columns, of: table)
+    let isInteger = own.types.map { integerTypes.contains($0.oid) }
     // An integer may refer to a numeric, which is stored as text. Only the integer leads to the right partition.
     let converted = keys.map { values in
-      zip(table.stored(values, in: columns), isInteger).map { value, isInteger -> StoredValue in
+      zip(own.stored(values), isInteger).map { value, isInteger -> StoredValue in
         guard isInteger, case .text(let text) = value else { return value }
         let fraction = text.drop { $0 != "." }
         guard fraction.dropFirst().allSatisfy({ $0 == "0" }) else { return value }
@@ -313,13 +315,6 @@ extension ForeignKeyDefinition {
       }
     }
     return BoundKeyStatement(.foreignKey(id, purpose), keys: converted, newKey: newKey)
-  }
-}
-
-extension TableDefinition {
-  /// A key as these columns store it. The two sides of a foreign key can have different types of UUID.
-  func stored(_ key: [StoredValue], in numbers: [Int]) -> [StoredValue] {
-    zip(key, numbers).map { $0.convertingUUID(to: columns[$1 - 1].type) }
   }
 }
 

@@ -22,7 +22,8 @@ extension KeyStatement {
       // A revised collation finds all that its former one does, and has the index.
       let indexed = key.columns.indices.map { place -> Expression in
         let column = table.columns[key.columns[place] - 1]
-        return column.type.folding?.former == parent.columns[key.referencedColumns[place] - 1].type.folding ? .named(column.name) : operands[place]
+        return column.type.folding?.former == parent.columns[key.referencedColumns[place] - 1].type.folding
+          ? .named(column.name) : operands[place]
       }
       let condition = indexed == operands ? matches(operands) : .all([matches(indexed), matches(operands)])
       let tree = tree(purpose, key, operands, TableRows(table, in: image, where: condition))

@@ -61,8 +61,6 @@ package final class NewReferences {
 
   private func normalized(_ values: [StoredValue], _ key: ForeignKeyDefinition) -> NormalizedKey {
     guard let parent = access.image.tables[key.referencedTableID] else { return values }
-    return zip(parent.stored(values, in: key.referencedColumns), key.referencedColumns).map {
-      KeyOrder.normalized($0, parent.columns[$1 - 1].type)
-    }
+    return KeyColumns(key.referencedColumns, of: parent).identity(values)
   }
 }

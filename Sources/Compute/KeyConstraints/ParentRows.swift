@@ -7,7 +7,7 @@ package struct ParentRows {
   private static let compatibleTypes = [[SQLType.int2, .int4, .int8].map(\.oid), [SQLType.text, .varchar].map(\.oid)]
 
   private let columns: [Int]
-  private let types: [SQLType]
+  private let referenced: KeyColumns
   private var numbers: [[StoredValue]: Int] = [:]
 
   /// nil if the two tables may store equal keys differently.
@@ -15,8 +15,8 @@ package struct ParentRows {
     guard let child = image.tables[reference.tableID], let parent = image.tables[reference.key.referencedTableID]
     else { return nil }
     columns = reference.key.columns
-    types = reference.key.referencedColumns.map { parent.columns[$0 - 1].type }
-    for (column, type) in zip(columns, types) {
+    referenced = KeyColumns(reference.key.referencedColumns, of: parent)
+    for (column, type) in zip(columns, referenced.types) {
       let own = child.columns[column - 1].type
       guard !image.mixesNamesAndOIDs(type),
         own == type || own.isUUID && type.isUUID
@@ -25,14 +25,10 @@ package struct ParentRows {
     }
     for (check, changes) in keys.flatMap({ zip($0.checks.referenced, $0.changes) })
     where check.reference.key.id == reference.key.id {
-      for change in changes { numbers[normalized(change.old)] = change.row }
+      for change in changes { numbers[referenced.identity(change.old)] = change.row }
     }
   }
 
   /// The number of the parent row in its statement.
-  package func number(of child: [StoredValue]) -> Int? { numbers[normalized(columns.map { child[$0 - 1] })] }
-
-  private func normalized(_ key: [StoredValue]) -> [StoredValue] {
-    zip(key, types).flatMap { Spellings(of: $0.convertingUUID(to: $1), as: $1).identity }
-  }
+  package func number(of child: [StoredValue]) -> Int? { numbers[referenced.identity(columns.map { child[$0 - 1] })] }
 }

@@ -18,17 +18,14 @@ package struct Subtrees {
       let place = rows.checks.referenced.firstIndex(where: { $0.reference.key.id == key.id }),
       case let given = rows.changes[place].map(\.old), given.count == rows.rowCount
     else { return nil }
-    let types = key.referencedColumns.map { table.columns[$0 - 1].type }
-    func normalized(_ values: Key) -> Key {
-      zip(values, types).map { KeyOrder.normalized($0.convertingUUID(to: $1), $1) }
-    }
+    let (parent, width) = (KeyColumns(key.referencedColumns, of: table), key.columns.count)
     var (children, level, seen) = ([Key: [Key]](), given, Set(given))
     while !level.isEmpty {
       for batch in BoundKeyStatement.batches(exchange(&level, with: []), of: access.batchSize) {
         for row in try await access.newestRows(of: key.statement(.findChildren, on: table, keys: batch)) {
-          let child = Array(row.suffix(types.count))
+          let child = Array(row.suffix(width))
           guard !child.contains(.null) else { continue }
-          children[normalized(Array(row.prefix(types.count))), default: []].append(child)
+          children[parent.identity(Array(row.prefix(width))), default: []].append(child)
           if seen.insert(child).inserted { level.append(child) }
         }
       }
@@ -38,7 +35,7 @@ package struct Subtrees {
       if reached.contains(row) { count += 1 }
       var pending = [row]
       while let next = pending.popLast() {
-        if reached.insert(next).inserted { pending += children[normalized(next)] ?? [] }
+        if reached.insert(next).inserted { pending += children[parent.identity(next)] ?? [] }
       }
     }
     return count
