@@ -52,6 +52,9 @@ package final class SequenceCache {
   /// Sequences of AUTO_INCREMENT columns that this node has advanced past the highest value in their table.
   package var caughtUp: Set<ObjectID> = []
 
+  /// The highest values that this loop has made all others skip.
+  private var announced: [ObjectID: Int64] = [:]
+
   package init(metadata: any MetadataAccess) {
     self.metadata = metadata
     metadata.observeSequences { [weak self] sequence, index in self?.reset(sequence, at: index) }
@@ -61,12 +64,12 @@ package final class SequenceCache {
   /// definitions is not enough.
   private func reset(_ sequence: ObjectID?, at index: UInt64) {
     for id in sequence.map({ [$0] }) ?? Array(waiting.keys) where waiting[id] != nil { resets[id] = index }
-    if let sequence { discard(sequence) } else { (ranges, caughtUp) = ([:], []) }
+    if let sequence { discard(sequence) } else { (ranges, announced, caughtUp) = ([:], [:], []) }
   }
 
   /// Gives up the reserved values, and what is known about the rows.
   package func discard(_ id: ObjectID) {
-    ranges[id] = nil
+    (ranges[id], announced[id]) = (nil, nil)
     caughtUp.remove(id)
   }
 
@@ -98,6 +101,19 @@ package final class SequenceCache {
     }
     let last = sequence.lastReserved ?? sequence.resumesAt - 1
     return value > last ? value - last : nil
+  }
+
+  /// Whether another loop may still hand out a value that this one has passed.
+  package func needsAnnouncement(_ value: Int64, _ id: ObjectID) -> Bool {
+    value > announced[id] ?? 0 && ranges[id].map { value > $0.last &- $0.count && value <= $0.last } != true
+  }
+
+  package func noteAnnounced(_ value: Int64, _ id: ObjectID) { announced[id] = max(value, announced[id] ?? 0) }
+
+  /// Skips up to a value that another loop has passed. Only a reservation that has already begun can still bring that value.
+  package func passAnnounced(_ value: Int64, _ id: ObjectID) async {
+    if waiting[id] != nil { await withUnsafeContinuation { waiting[id]?.append($0) } }
+    _ = pass(value, id)
   }
 
   /// How many values of all sequences it has handed out.

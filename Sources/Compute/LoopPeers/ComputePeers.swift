@@ -93,6 +93,8 @@ package final class ComputePeers {
     case .listTableLocks: answer = services.tableLocks.list(for: message.fromEpoch)
     case .listAdvisoryLocks:
       answer.advisoryHolders = try services.sessions.advisoryHolders.map { try $0.serializedBytes() }
+    case .explicitValue(let given):
+      await services.sequences.passAnnounced(given.value, ObjectID(rawValue: given.sequenceID))
     case .watchSender: services.tableLocks.advisoryHolders.insert(message.fromEpoch)
     case .notifications(let part): services.notifications.receive(part, from: message.fromEpoch)
     }

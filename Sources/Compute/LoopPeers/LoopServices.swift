@@ -11,6 +11,7 @@ import TableLocking
 @LoopActor
 package final class LoopServices {
   package let metadata: any MetadataAccess
+  let sequences: SequenceCache
   package let nodeID: NodeID
   /// The start of this process.
   let incarnation: UInt64
@@ -25,11 +26,21 @@ package final class LoopServices {
   package private(set) lazy var notifications = NodeNotifications(self)
 
   package init(
-    metadata: any MetadataAccess, nodeID: NodeID, incarnation: UInt64, clock: @escaping @LoopActor () -> Int64,
+    metadata: any MetadataAccess, sequences: SequenceCache, nodeID: NodeID, incarnation: UInt64,
+    clock: @escaping @LoopActor () -> Int64,
     sessions: any LoopSessions
   ) {
     (self.metadata, self.nodeID, self.incarnation) = (metadata, nodeID, incarnation)
-    (self.clock, self.sessions) = (clock, sessions)
+    (self.sequences, self.clock, self.sessions) = (sequences, clock, sessions)
+  }
+
+  /// Returns when no other loop can hand out this value of the sequence, or a lower one.
+  package func announce(_ value: Int64, of sequence: ObjectID) async throws(SQLError) {
+    let message = Kunlog_Operations_V1_ExplicitValue.with { ($0.sequenceID, $0.value) = (sequence.rawValue, value) }
+    guard await peers.broadcast(from: membership.number, { _ in .explicitValue(message) }) != nil else {
+      throw fences.unconfirmed
+    }
+    sequences.noteAnnounced(value, sequence)
   }
 }
 

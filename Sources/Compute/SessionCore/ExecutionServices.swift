@@ -36,7 +36,8 @@ package final class ExecutionServices {
   package private(set) lazy var briefExpressions = BriefExpressions()
   private let sessions: any LoopSessions
   package private(set) lazy var loop = LoopServices(
-    metadata: metadata, nodeID: nodeID, incarnation: incarnation, clock: clock, sessions: sessions)
+    metadata: metadata, sequences: sequences, nodeID: nodeID, incarnation: incarnation, clock: clock, sessions: sessions
+  )
   package private(set) lazy var advisoryLocks = NodeAdvisoryLocks(
     loop, shards: shards, deadlocks: deadlocks, local: local, counter: counter)
   package let nodeID: NodeID

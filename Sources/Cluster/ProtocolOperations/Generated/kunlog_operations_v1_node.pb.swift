@@ -229,6 +229,15 @@ package nonisolated struct Kunlog_Operations_V1_PeerMessage: Sendable {
     set {kind = .notifications(newValue)}
   }
 
+  /// Since feature level 24.
+  package var explicitValue: Kunlog_Operations_V1_ExplicitValue {
+    get {
+      if case .explicitValue(let v)? = kind {return v}
+      return Kunlog_Operations_V1_ExplicitValue()
+    }
+    set {kind = .explicitValue(newValue)}
+  }
+
   /// It has been passed on, which happens only once.
   package var isRelayed: Bool = false
 
@@ -243,8 +252,25 @@ package nonisolated struct Kunlog_Operations_V1_PeerMessage: Sendable {
     /// The sender holds advisory locks, so the receiver is to notice if it falls silent.
     case watchSender(Bool)
     case notifications(Kunlog_Operations_V1_NotificationPart)
+    /// Since feature level 24.
+    case explicitValue(Kunlog_Operations_V1_ExplicitValue)
 
   }
+
+  package init() {}
+}
+
+/// A row gets this value of an AUTO_INCREMENT column, so the receiver must generate only higher ones.
+package nonisolated struct Kunlog_Operations_V1_ExplicitValue: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var sequenceID: UInt32 = 0
+
+  package var value: Int64 = 0
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 }
@@ -1247,7 +1273,7 @@ nonisolated extension Kunlog_Operations_V1_IndexVerdict: SwiftProtobuf.Message, 
 
 nonisolated extension Kunlog_Operations_V1_PeerMessage: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".PeerMessage"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}from_epoch\0\u{3}to_epoch\0\u{3}to_loop\0\u{3}metadata_index\0\u{3}table_locks\0\u{3}list_table_locks\0\u{3}list_advisory_locks\0\u{3}watch_sender\0\u{1}notifications\0\u{3}is_relayed\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}from_epoch\0\u{3}to_epoch\0\u{3}to_loop\0\u{3}metadata_index\0\u{3}table_locks\0\u{3}list_table_locks\0\u{3}list_advisory_locks\0\u{3}watch_sender\0\u{1}notifications\0\u{3}is_relayed\0\u{3}explicit_value\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1310,6 +1336,19 @@ nonisolated extension Kunlog_Operations_V1_PeerMessage: SwiftProtobuf.Message, S
         }
       }()
       case 10: try { try decoder.decodeSingularBoolField(value: &self.isRelayed) }()
+      case 11: try {
+        var v: Kunlog_Operations_V1_ExplicitValue?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .explicitValue(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .explicitValue(v)
+        }
+      }()
       default: break
       }
     }
@@ -1353,11 +1392,14 @@ nonisolated extension Kunlog_Operations_V1_PeerMessage: SwiftProtobuf.Message, S
       guard case .notifications(let v)? = self.kind else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 9)
     }()
-    case nil: break
+    default: break
     }
     if self.isRelayed != false {
       try visitor.visitSingularBoolField(value: self.isRelayed, fieldNumber: 10)
     }
+    try { if case .explicitValue(let v)? = self.kind {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 11)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1368,6 +1410,41 @@ nonisolated extension Kunlog_Operations_V1_PeerMessage: SwiftProtobuf.Message, S
     if lhs.metadataIndex != rhs.metadataIndex {return false}
     if lhs.kind != rhs.kind {return false}
     if lhs.isRelayed != rhs.isRelayed {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Operations_V1_ExplicitValue: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".ExplicitValue"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}sequence_id\0\u{1}value\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt32Field(value: &self.sequenceID) }()
+      case 2: try { try decoder.decodeSingularInt64Field(value: &self.value) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.sequenceID != 0 {
+      try visitor.visitSingularUInt32Field(value: self.sequenceID, fieldNumber: 1)
+    }
+    if self.value != 0 {
+      try visitor.visitSingularInt64Field(value: self.value, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Operations_V1_ExplicitValue, rhs: Kunlog_Operations_V1_ExplicitValue) -> Bool {
+    if lhs.sequenceID != rhs.sequenceID {return false}
+    if lhs.value != rhs.value {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
