@@ -75,7 +75,7 @@ extension MySQLBackend {
     var insert = InsertStatement(
       table: load.table, columns: direct.map { AssignmentTarget(column: $0) } + assigned, source: .query(query))
     (insert.mysql, insert.replaces, insert.overriding) = (
-      variables.mode.subtracting(.strict), load.replaces, .systemValue
+      variables.mode.subtracting(.strict).union(load.replaces ? [] : .ignores), load.replaces, .systemValue
     )
     if !load.replaces { insert.onConflict = OnConflict(target: .none, action: .nothing) }
     return .insert(insert)

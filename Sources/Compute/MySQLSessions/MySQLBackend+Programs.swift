@@ -58,7 +58,7 @@ extension MySQLBackend: ProgramHost {
     outParameters.append((Field(column, declared: type, collation: variables.resultCollation), value.value))
   }
 
-  package func run(_ statement: TopLevelStatement, collect: (StatementResult) async throws(SQLError) -> Void)
+  package func run(_ statement: TopLevelStatement, collect: (StatementResult) async throws(SQLError) -> Int)
     async throws(SQLError) -> Int
   {
     switch statement.content {
@@ -70,7 +70,7 @@ extension MySQLBackend: ProgramHost {
   }
 
   /// Runs it with the program's role, database and mode.
-  private func runInContext(_ statement: TopLevelStatement, collect: (StatementResult) async throws(SQLError) -> Void)
+  private func runInContext(_ statement: TopLevelStatement, collect: (StatementResult) async throws(SQLError) -> Int)
     async throws(SQLError) -> Int
   {
     let former = (
@@ -103,11 +103,16 @@ extension MySQLBackend: ProgramHost {
       if known?.tree != planned.tree { known = try await command(planned.tree, text: planned.text, types: []) }
       guard let known else { return 0 }
       let (bound, changed) = (Bound(command: known, parameters: planned.values), session.state.routines.changedRows)
-      if planned.keptRows == 0 { try await run(bound) } else { try await execute(bound, consume: collect) }
+      var found = 0
+      if planned.keptRows == 0 {
+        try await run(bound)
+      } else {
+        try await execute(bound) { (result: StatementResult) throws(SQLError) in found = try await collect(result) }
+      }
       if planned.purpose == .expression { programRows += session.state.routines.changedRows - changed }
       variables.rowCount =
         planned.keptRows > 0
-        ? (planned.keptRows == 1 && planned.purpose != .expression ? 1 : 0)
+        ? (planned.keptRows == 1 && planned.purpose != .expression ? min(1, found) : 0)
         : client?.format == nil ? completion.affectedRows : -1
     }
     programRows += max(0, variables.rowCount)

@@ -47,6 +47,8 @@ package final class MySQLBackend {
   /// Set from `runShort` until the statement has ended, or a task has taken it over.
   var shortStatement: OpenStatement?
   var locks = Locks()
+  /// See `WholeNames`.
+  var temporaryWholeNames: [ObjectID: [String: String]] = [:]
   let generatedKeys = GeneratedKeys()
   private(set) lazy var definitions = logins.makeDefinitions()
 
@@ -122,7 +124,8 @@ package final class MySQLBackend {
 
   /// Warns of the values that a statement has made to fit, and of the rows that INSERT IGNORE has skipped.
   func warnOfChanges(by command: PreparedCommand) {
-    for warning in command.analyzed?.warnings ?? [] { warn(warning, level: "Warning") }
+    func report(_ warning: SQLError) { warn(warning, level: warning.cause == .allowedTruncation ? "Note" : "Warning") }
+    for warning in command.analyzed?.warnings ?? [] { report(warning) }
     let (kept, count) = session.state.valueWarnings?.take() ?? ([], 0)
     var skipped = 0
     if case .insert(let insert)? = command.tree, insert.onConflict?.action == .nothing {
@@ -131,7 +134,7 @@ package final class MySQLBackend {
     guard count + skipped > 0 else { return }
     let duplicate = SQLError(mysql: 1062, "Duplicate entry: a row was skipped")
     let shown = kept + repeatElement(duplicate, count: min(skipped, ValueWarnings.maximumKept))
-    for warning in shown { warn(warning, level: "Warning") }
+    for warning in shown { report(warning) }
     completion.warnings += count + skipped - shown.count
   }
 

@@ -19,7 +19,7 @@ struct WholeNames {
   /// Throws 1059 if a name leads only to objects that were declared with another name.
   func check() throws(SQLError) {
     for name in parsed.longNames {
-      let declared = options(for: name).map { session.image.properties(of: $0.objectID).option($0.name) ?? name.whole }
+      let declared = options(for: name).map { recorded($0) ?? name.whole }
       // An alias or a column's new name often begins with the name of the column beside it.
       let accepted = if case .other = name.kind { parsed.longNames.map(\.whole) } else { [name.whole] }
       guard let other = declared.first,
@@ -35,10 +35,14 @@ struct WholeNames {
     let names = parsed.longNames.filter(\.isNew)
     guard !names.isEmpty, session.image.featureLevel >= FeatureLevel.wholeNames else { return try await run() }
     // The whole name of an older object stays unknown.
-    let older = names.flatMap(options).filter { session.image.properties(of: $0.objectID).option($0.name) == nil }
+    let older = names.flatMap(options).filter { recorded($0) == nil }
     try await run()
     let commands = names.flatMap { name in
-      options(for: name).filter { option in !isTemporary(option.objectID) && !older.contains { $0 == option } }
+      let new = options(for: name).filter { option in !older.contains { $0 == option } }
+      for option in new where isTemporary(option.objectID) {
+        backend.temporaryWholeNames[option.objectID, default: [:]][option.name] = name.whole
+      }
+      return new.filter { !isTemporary($0.objectID) }
         .flatMap { session.image.properties(of: $0.objectID).setting(option: $0.name, to: name.whole) }
     }
     guard !commands.isEmpty else { return }
@@ -47,6 +51,11 @@ struct WholeNames {
         try await session.state.stating(text) { () throws(SQLError) in try await session.append(commands) }
       }
     }
+  }
+
+  private func recorded(_ option: Option) -> String? {
+    backend.temporaryWholeNames[option.objectID]?[option.name]
+      ?? session.image.properties(of: option.objectID).option(option.name)
   }
 
   private func isTemporary(_ id: ObjectID) -> Bool { session.image.tables[id] != nil && !session.image.isShared(id) }
@@ -58,22 +67,38 @@ struct WholeNames {
       switch name.kind {
       case .database: ("object", session.image.schema(named: stored).map { [$0.id] } ?? [])
       case .relation(let schema): ("object", objects(RelationName(schema: schema, name: stored), whole: name.whole))
+      case .partition: ("partition", partitions(stored))
       case .other: ("column", tables(withColumn: stored, isNew: name.isNew))
       }
-    return ids.map { ($0, "\(ObjectProperties.wholeNamePrefix)\(noun) \(stored.lowercased())") }
+    func option(_ noun: String) -> String { "\(ObjectProperties.wholeNamePrefix)\(noun) \(stored.lowercased())" }
+    guard case .other = name.kind, ids.isEmpty, !name.isNew else { return ids.map { ($0, option(noun)) } }
+    return programs(.function, RelationName(name: stored)).map { ($0, option("object")) }
   }
 
   private func objects(_ name: RelationName, whole: String) -> [ObjectID] {
+    let tables = (try? session.catalog.relation(name)).map { [$0.id] } ?? []
     let kind: MySQLProgram.Kind
     switch parsed.statement {
     case .definition(.createProgram(let program, _, _)), .definition(.alterProgram(let program)): kind = program.kind
     case .definition(.dropProgram(let dropped, _, _)): kind = dropped
-    case .program, .show: return []
-    default: return (try? session.catalog.relation(name)).map { [$0.id] } ?? []
+    case .program: return tables + programs(.procedure, name)
+    case .show: return []
+    default: return tables
     }
     // The program's own name comes first.
     let own = parsed.longNames.first { if case .relation = $0.kind { true } else { false } }
-    guard own?.whole == whole, parsed.relations.first?.name == name.name else { return [] }
+    guard own?.whole == whole, parsed.relations.first?.name == name.name else {
+      return tables + programs(.procedure, name)
+    }
+    return programs(kind, name)
+  }
+
+  private func partitions(_ name: String) -> [ObjectID] {
+    parsed.relations.compactMap { try? session.catalog.relation($0).id }.flatMap(session.image.partitions(of:))
+      .filter { MySQLTable.name(ofPartition: $0) == name }.map(\.id)
+  }
+
+  private func programs(_ kind: MySQLProgram.Kind, _ name: RelationName) -> [ObjectID] {
     let schema = (name.schema ?? backend.variables.database).flatMap { session.image.schema(named: $0) }
     return session.image.functions(named: MySQLProgram.functionName(kind, name.name)).filter {
       $0.schemaID == schema?.id && (kind != .function && kind != .procedure || $0.isProcedure == (kind == .procedure))

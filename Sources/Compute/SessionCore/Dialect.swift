@@ -64,8 +64,8 @@ package protocol ProgramHost: AnyObject {
   var sessionStatus: [String: UInt64] { get }
   /// An OUT parameter for the client of a prepared CALL.
   func returnParameter(_ name: String, _ value: MySQLValue, as type: MySQLType?)
-  /// - Parameter collect: takes the result of a query whose rows are not for the client.
-  func run(_ statement: TopLevelStatement, collect: (StatementResult) async throws(SQLError) -> Void)
+  /// - Parameter collect: takes the result of a query whose rows are not for the client, and returns their number.
+  func run(_ statement: TopLevelStatement, collect: (StatementResult) async throws(SQLError) -> Int)
     async throws(SQLError) -> Int
 }
 

@@ -46,10 +46,14 @@ extension RowwiseWrite {
 
   /// Does at once what the rows so far have left for the end.
   func finishRows(withKeys: Bool) async throws {
-    let now = StatementEnd(writes, scope)
-    if withKeys { now.add(WrittenRows(keys: takeKeys())) }
-    try await now.run()
+    if withKeys { try await finishKeys() }
     try await fireRowTriggers()
+  }
+
+  func finishKeys() async throws {
+    let now = StatementEnd(writes, scope)
+    now.add(WrittenRows(keys: takeKeys()))
+    try await now.run()
   }
 
   private func takeKeys() -> [CheckedKeys] {

@@ -95,6 +95,7 @@ extension RowwiseWrite {
       var change = given
       (change.new, change.destination) = (written.new, written.leaf)
       noteKeys(of: change)
+      if plan.skipping != nil { try await checkAtOnce([change]) }
       if showsMove(change) {
         try await noteTriggers(of: change.departure, step: .departure, movedTo: change.new)
         try await noteTriggers(of: change.arrival, step: .arrival)

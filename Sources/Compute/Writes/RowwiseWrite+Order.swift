@@ -61,7 +61,7 @@ extension RowwiseWrite {
     found.rowCount > 1 && found.sizeBytes <= session.statementSettings.workMemoryBytes / Self.shiftOverhead
       && search.oldColumns.count == plan.table.columns.count && !plan.isView
       && (plan.events.contains(.update) || plan.events.count > 1) && !plan.isStepwise && !hasMySQLTriggers
-      && !plan.isOneOfSeveral
+      && !plan.isOneOfSeveral && plan.skipping == nil
   }
 
   private func noteHeldKeys() async throws {

@@ -284,7 +284,7 @@ extension RowwiseWrite {
     guard let (search, count) = plan.conflict, let new = proposed.new else { return }
     var (misses, tries) = (0, ConflictTries())
     while misses < 20 {
-      let inserted = try await write([proposed])
+      guard let inserted = try await attempt([proposed]) else { return }
       guard inserted.isEmpty else { return try await record(inserted) }
       var first: Change?
       let values = Array(parameters.prefix(count)) + new + source

@@ -227,12 +227,15 @@ package final class RowwiseWrite {
         rows[place][automatic.column] = .integer(0)
       }
     }
-    let changes = try rows.map { Change(event: .insert, leaf: hasMySQLTriggers ? nil : try leaf(for: $0), new: $0) }
+    let changes = try rows.map {
+      Change(event: .insert, leaf: hasMySQLTriggers ? nil : try proposedLeaf(for: $0), new: $0)
+    }
     guard plan.conflict != nil else { return try await apply(changes) }
     if let batched = plan.upsert, !plan.isStepwise, !hasMySQLTriggers {
       return try await upsertOnPieces(changes, batched)
     }
     if changes.count >= session.services.batches.triedRows, !hasTriggers, !plan.isStepwise,
+      plan.skipping == nil || ownKeys.isEmpty,
       try await insertIfAllAreNew(changes)
     {
       return
@@ -251,7 +254,9 @@ package final class RowwiseWrite {
     var inserted: [Change] = []
     do { inserted = try await write(admit(changes)) } catch {
       // The update of an earlier row may take away what this one has met.
-      guard case .failed(let cause) = AttemptFailure(error), cause.sqlState.rawValue.hasPrefix("23") else {
+      guard case .failed(let cause) = AttemptFailure(error),
+        ["23", "44"].contains(where: cause.sqlState.rawValue.hasPrefix)
+      else {
         throw error
       }
     }
@@ -277,17 +282,25 @@ package final class RowwiseWrite {
     begunCount += given.count
     var changes = try await withLateValues(given)
     if !rules.isEmpty { changes = try await passRules(changes) }
-    guard let event = changes.first?.event else { return }
+    guard !changes.isEmpty else { return }
     if changes.count > 1, batchRows > 1, try await triggersTellBatches(changes) { batchRows = 1 }
     for start in stride(from: 0, to: changes.count, by: batchRows) {
       var admitted = try await admit(Array(changes[start...].prefix(batchRows)))
       let reinserts = plan.reinsertsRows && batchRows > 1 && mayReinsert && !reinsertsOnlySwaps
-      for place in admitted.indices where event == .update {
-        guard let leaf = try admitted[place].new.flatMap(leaf) else { continue }
-        if reinserts || !mayStay(admitted[place], ratherThanIn: leaf) { admitted[place].destination = leaf }
+      if plan.skipping != nil {
+        try await storeSkippingViolations(admitted)
+      } else {
+        try setDestinations(of: &admitted, reinserts: reinserts)
+        if reinserts || shifts == nil { try await store(admitted) } else { try await storeInShiftOrder(admitted) }
       }
-      if reinserts || shifts == nil { try await store(admitted) } else { try await storeInShiftOrder(admitted) }
       if batchRows == 1 { try await finishRowForMySQL() }
+    }
+  }
+
+  func setDestinations(of changes: inout [Change], reinserts: Bool = false) throws {
+    for place in changes.indices where changes[place].event == .update {
+      guard let leaf = try changes[place].new.flatMap(leaf) else { continue }
+      if reinserts || !mayStay(changes[place], ratherThanIn: leaf) { changes[place].destination = leaf }
     }
   }
 
@@ -342,7 +355,9 @@ package final class RowwiseWrite {
     if hasMySQLTriggers, changes.first?.event == .insert {
       var rows = admitted.compactMap(\.new)
       if case .rows(_, let automatic?) = plan.source { try await writes.number(&rows, automatic) }
-      for (place, row) in rows.enumerated() { (admitted[place].new, admitted[place].leaf) = (row, try leaf(for: row)) }
+      for (place, row) in rows.enumerated() {
+        (admitted[place].new, admitted[place].leaf) = (row, try proposedLeaf(for: row))
+      }
     }
     try await computeColumns(of: &admitted)
     try await check(.new, admitted)
@@ -385,10 +400,9 @@ package final class RowwiseWrite {
   package func write(_ changes: [Change]) async throws -> [Change] {
     guard !plan.isView, !changes.isEmpty else { return changes }
     let written = try await changes[0].event == .insert ? insertUnlessInConflict(changes) : sendChanges(changes)
-    for change in written {
-      noteKeys(of: change)
-      try await noteTriggers(of: change)
-    }
+    written.forEach(noteKeys)
+    if plan.skipping != nil { try await checkAtOnce(written) }
+    for change in written { try await noteTriggers(of: change) }
     return written
   }
 
@@ -428,9 +442,13 @@ package final class RowwiseWrite {
     try await after?.flush()
     guard !changes.isEmpty else { return }
     if let (column, sequence) = plan.search?.counter {
-      try await writes.advance(sequence, past: changes.compactMap { $0.new?[column].integerValue }.max() ?? 0)
+      let values = changes.compactMap { $0.new?[column].integerValue }
+      try await writes.advance(sequence, past: values.max() ?? 0)
+      if session.image.missesDuplicates(in: column, of: plan.table.id) {
+        try await writes.announce(values, of: sequence)
+      }
     }
-    try await check(.written, changes)
+    if plan.skipping == nil { try await check(.written, changes) }
     if !rules.isEmpty { try await noteForRules(written: changes) }
     if case .rows(_, let automatic?) = plan.source, automatic.isReturned {
       writtenKeys += changes.compactMap { $0.new?[automatic.column] }
@@ -482,7 +500,7 @@ package final class RowwiseWrite {
 
   // MARK: Queries over the rows
 
-  private func check(_ moment: RowwisePlan.Check.Moment, _ changes: [Change]) async throws {
+  func check(_ moment: RowwisePlan.Check.Moment, _ changes: [Change]) async throws {
     for check in plan.checks where check.moment == moment && check.event == changes.first?.event {
       guard try await rows(check.query, over: given(changes, areOld: moment == .old)).isEmpty else { throw check.error }
     }

@@ -20,7 +20,9 @@ extension WriteExecution {
       guard isOpen else {
         // From here on, a duplicate may be the statement's own.
         if let check = automatic.check { session.dialect.generatedKeys?.acrossPieces[check.tableID] = nil }
-        try await advance(id, past: run.compactMap { rows[$0][column].integerValue }.max() ?? 0)
+        let values = run.compactMap { rows[$0][column].integerValue }
+        try await advance(id, past: values.max() ?? 0)
+        if automatic.check?.announcesExplicitValues == true { try await announce(values, of: id) }
         session.sequences.givenInStatement = rows[start - 1][column].integerValue
         continue
       }
@@ -70,10 +72,12 @@ extension WriteExecution {
         return nil
       }
       row[automatic.column] = .integer(value)
-    } else if sequences.pass(row[automatic.column].integerValue ?? 0, id) != nil {
-      return nil
     } else {
-      session.sequences.used(row[automatic.column].integerValue ?? 0, id)
+      let value = row[automatic.column].integerValue ?? 0
+      guard sequences.pass(value, id) == nil,
+        automatic.check?.announcesExplicitValues != true || !sequences.needsAnnouncement(value, id)
+      else { return nil }
+      session.sequences.used(value, id)
     }
     guard automatic.check != nil else { return row }
     session.dialect.generatedKeys?.sequence = id
@@ -89,6 +93,15 @@ extension WriteExecution {
       }
     }
     session.sequences.used(value, id)
+  }
+
+  /// Follows `advance`. Keeps other loops from generating these values out of the ranges that they have reserved.
+  func announce(_ values: [Int64], of id: ObjectID) async throws(SQLError) {
+    let services = session.services
+    guard session.image.featureLevel >= FeatureLevel.announcedCounters, let highest = values.max(),
+      values.contains(where: { services.sequences.needsAnnouncement($0, id) })
+    else { return }
+    try await session.waiting { () throws(SQLError) in try await services.loop.announce(highest, of: id) }
   }
 
   /// The table's AUTO_INCREMENT column, if its counter is one of `SessionSequences.keptCounters`.

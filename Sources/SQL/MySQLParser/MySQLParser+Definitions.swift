@@ -202,7 +202,7 @@ extension MySQLParser {
     if take("coalesce", "partition") { return [.addHashPartitions(try -integer())] }
     if take("add", "partition", "partitions") { return [.addHashPartitions(try integer())] }
     if take("reorganize", "partition") {
-      let names = try list { try $0.name() }
+      let names = try list { try $0.name(of: .partition) }
       try expect("into")
       return [.replacePartitions(names, try enclosed { try $0.partition() })]
     }
@@ -213,7 +213,7 @@ extension MySQLParser {
       return [
         verb == "add"
           ? .addPartitions(try enclosed { try $0.partition() })
-          : .dropPartitions(try list { try $0.name() }, onlyRows: verb == "truncate")
+          : .dropPartitions(try list { try $0.name(of: .partition) }, onlyRows: verb == "truncate")
       ]
     }
     if verb == "drop", take("primary", "key") { return [.dropKey("PRIMARY")] }
@@ -284,7 +284,7 @@ extension MySQLParser {
 
   private mutating func partition() throws(SQLError) -> MySQLDefinition.Partition {
     try expect("partition")
-    var partition = MySQLDefinition.Partition(name: try newName())
+    var partition = MySQLDefinition.Partition(name: try name(of: .partition, isNew: true))
     if take("values", "less", "than") || take("values", "in") {
       partition.values = take("maxvalue") ? [nil] : try enclosed { $0.take("maxvalue") ? nil : try $0.expression() }
     }

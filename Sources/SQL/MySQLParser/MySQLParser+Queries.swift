@@ -243,7 +243,7 @@ extension MySQLParser {
   /// If `PARTITION (p)` follows, replaces the table with that partition, and returns the table's name as its alias.
   mutating func selectPartition(of table: inout RelationName) throws(SQLError) -> String? {
     guard take("partition") else { return nil }
-    let (partitions, alias) = (try names(), table.name)
+    let (partitions, alias) = (try enclosed { try $0.name(of: .partition) }, table.name)
     guard partitions.count == 1 else { throw unsupported("naming several partitions") }
     table.name = MySQLQuoting.table(ofPartition: partitions[0], in: alias)
     return alias

@@ -8,7 +8,7 @@ extension MySQLParser {
   private mutating func modifiers() -> Bool {
     while take(any: "low_priority", "high_priority", "delayed", "quick") != nil {}
     guard take("ignore") else { return false }
-    mode.remove(.strict)
+    mode = mode.subtracting(.strict).union(.ignores)
     return true
   }
 

@@ -24,6 +24,8 @@ package struct LongName: Sendable {
   package enum Kind: Sendable {
     case database
     case relation(schema: String?)
+    case partition
+    /// A column, an alias or a function.
     case other
   }
 

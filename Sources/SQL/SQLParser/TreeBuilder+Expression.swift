@@ -231,6 +231,9 @@ extension TreeBuilder {
       name: value.names("names"), modifiers: try expressions(value.list("typmods")),
       arrayDimensions: value.list("arrayBounds").count, location: value.location)
     type.isOfColumn = value.flag("pct_type")
+    if type.name == ["uuid"], bytes.dropFirst(max(0, type.location)).starts(with: SQLType.dumpedUUIDName.utf8) {
+      type.name = ["pg_catalog", "mysql_uuid"]
+    }
     return type
   }
 

@@ -1,4 +1,5 @@
 import SQLTypes
+import Synchronization
 
 /// Coerces a value to a column. What does not fit is an error in strict mode; otherwise it becomes the nearest value
 /// that fits.
@@ -18,6 +19,8 @@ package struct ColumnFit: Sendable {
   /// Whether a `bigint unsigned` or `bit(64)` column takes values from 2^63 on.
   package var takesLargeValues = true
   package var replaces = Replacement.nothing
+  /// Whether it follows the rules of feature level 24. Older stored expressions do not.
+  package var isRevised = true
   /// Whether it fails with `valueNeedsWarning` instead of warning.
   private var isProbing = false
 
@@ -43,7 +46,12 @@ package struct ColumnFit: Sendable {
     type.hasUUIDOrder ? 3 : !type.isUnsigned && type.name != .bit ? 0 : takesLargeValues ? 2 : 1
   }
 
-  private var flags: Int64 { type.repertoire.rawValue << 3 | replaces.rawValue | (refusesZeroDates ? 1 : 0) }
+  private var flags: Int64 {
+    (isRevised ? 32 : 0) | type.repertoire.rawValue << 3 | replaces.rawValue | (refusesZeroDates ? 1 : 0)
+  }
+
+  /// Stands for the column in a CAST.
+  package static let cast = "CAST"
 
   /// The third last argument of `_fit` is 0 to warn, 1 for strict mode, or this. Since feature level 15.
   package static let probing: Int64 = 2
@@ -66,7 +74,8 @@ package struct ColumnFit: Sendable {
         isUnsigned: (1...2).contains(a.integer(first + 3)))
     (column, isStrict, refusesZeroDates) = (a.text(first + 4), a.integer(first + 5) == 1, a.integer(first + 6) & 1 != 0)
     replaces = Replacement(rawValue: a.integer(first + 6) & 6) ?? .nothing
-    type.repertoire = Repertoire(rawValue: a.integer(first + 6) >> 3) ?? .unicode
+    type.repertoire = Repertoire(rawValue: a.integer(first + 6) >> 3 & 3) ?? .unicode
+    isRevised = a.integer(first + 6) & 32 != 0
     isProbing = a.integer(first + 5) == Self.probing
     (takesLargeValues, type.hasUUIDOrder) = (a.integer(first + 3) == 2, a.integer(first + 3) == 3)
   }
@@ -104,12 +113,27 @@ package struct ColumnFit: Sendable {
       if type.hasUUIDOrder, source.type.base == .bytea, source.bytes(context).count == 16 {
         return source.value.convertingUUID(to: .mysqlUUID)
       }
-      if let uuid = try? source.converted(to: type.stored, context) { return uuid }
+      let uuid =
+        isRevised && type.hasUUIDOrder
+        ? MySQLValue.uuid(source.text(context)) : try? source.converted(to: type.stored, context)
+      if let uuid { return uuid }
       let message = "Incorrect uuid value: '\(source.text(context).prefix(128))' for column '\(column)'"
       try report(SQLError(.invalidDatetimeFormat, message), context)
       return replaces == .nothing ? .null : implicitDefault
     default: return type.isText ? .text(try text(source, context)) : .blob(try bytes(source, context))
     }
+  }
+
+  /// The notes about a value that fits without a warning.
+  package func notes(for source: MySQLValue) -> [SQLError] {
+    guard type.name == .decimal || type.name == .date || source.value.textValue?.utf8.last ?? .max <= 0x20 else {
+      return []
+    }
+    var context = ConversionContext.standard
+    let notes = Mutex([SQLError]())
+    context.warn = { note in notes.withLock { $0.append(note) } }
+    _ = try? fitted(source, context)
+    return notes.withLock { $0 }
   }
 
   private func refuse(_ context: ConversionContext, _ state: SQLState, _ message: String) throws(SQLError) {
@@ -123,6 +147,12 @@ package struct ColumnFit: Sendable {
     if isStrict { throw error }
     if isProbing { throw SQLError(.valueNeedsWarning, error.message) }
     context.warn?(error)
+  }
+
+  /// Reports a loss that even strict mode allows.
+  private func noteTruncation(_ context: ConversionContext) {
+    guard column != Self.cast else { return }
+    context.warn?(SQLError(mysql: 1265, "Data truncated for column '\(column)'").caused(by: .allowedTruncation))
   }
 
   private func number(_ source: MySQLValue, _ context: ConversionContext) throws(SQLError) -> NumericValue {
@@ -167,7 +197,8 @@ package struct ColumnFit: Sendable {
   }
 
   private func fraction(_ source: MySQLValue, _ context: ConversionContext) throws(SQLError) -> StoredValue {
-    var number = try number(source, context)
+    let given = try number(source, context)
+    var number = given
     var largest = type.name == .float ? "3.4028234663852886e38" : "1.7976931348623157e308"
     if type.name == .decimal || type.scale != nil {
       number = number.rounded(toScale: type.scale ?? 0)
@@ -175,7 +206,11 @@ package struct ColumnFit: Sendable {
     }
     let highest = try NumericValue(parsing: largest)
     let fitting = min(max(number, type.isUnsigned ? .zero : highest.negated()), highest)
-    if fitting != number { try refuse(context, .numericValueOutOfRange, "Out of range value") }
+    if fitting != number {
+      try refuse(context, .numericValueOutOfRange, "Out of range value")
+    } else if type.name == .decimal, number != given {
+      noteTruncation(context)
+    }
     return try MySQLValue(.text(fitting.text), .numeric).converted(to: type.stored, context)
   }
 
@@ -192,6 +227,8 @@ package struct ColumnFit: Sendable {
         .invalidDatetimeFormat,
         "Incorrect \(type.name == .timestamp ? "datetime" : type.name.rawValue) value: '\(source.text(context).prefix(128))'"
       )
+    } else if type.name == .date, source.type != .date, context.warn != nil, source.moment(context)?.time ?? 0 != 0 {
+      noteTruncation(context)
     }
     return value.isNull ? zero : value
   }
@@ -234,6 +271,8 @@ package struct ColumnFit: Sendable {
     // Blanks, tabs and line ends are cut without an error.
     if text.unicodeScalars[kept.endIndex...].contains(where: { $0 != " " && !(9...13).contains($0.value) }) {
       try refuse(context, .stringDataRightTruncation, "Data too long")
+    } else if type.name != .char, kept.endIndex < text.endIndex {
+      noteTruncation(context)
     }
     return type.name == .char ? CharacterLength.trimmingTrailingBlanks(String(kept)) : String(kept)
   }

@@ -41,7 +41,9 @@ package struct MySQLCollation: Sendable, Hashable {
     .map(\.number)
 
   private static let orders = Dictionary(
-    uniqueKeysWithValues: all.filter { $0.name.hasSuffix("_ci") || $0.name.hasSuffix("_cs") || $0.name == TextCollation.latin1.name }.map {
+    uniqueKeysWithValues: all.filter {
+      $0.name.hasSuffix("_ci") || $0.name.hasSuffix("_cs") || $0.name == TextCollation.latin1.name
+    }.map {
       ($0.number, (try? TextCollation(named: $0.name.replacing("utf8mb3", with: "utf8mb4")))?.revised ?? .general)
     })
 

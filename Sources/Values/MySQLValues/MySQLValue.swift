@@ -93,8 +93,17 @@ package struct MySQLValue: Sendable, Hashable {
     case .date, .time, .moment:
       guard !isTruncated(as: target, context), let stored = try? converted(to: target, context) else { return nil }
       return stored.isNull ? nil : stored
+    case .other where target == .mysqlUUID: return Self.uuid(text)
     default: return try? converted(to: target, context)
     }
+  }
+
+  /// Reads 32 digits with any hyphens between them as a `SQLType.mysqlUUID`; nil for other texts.
+  static func uuid(_ text: String) -> StoredValue? {
+    let digits = text.utf8.filter { $0 != UInt8(ascii: "-") }
+    guard digits.count == 32, digits.first == text.utf8.first, digits.last == text.utf8.last else { return nil }
+    return try? StoredValue.blob(ByteaText.parseUUID(String(decoding: digits, as: UTF8.self))).convertingUUID(
+      to: .mysqlUUID)
   }
 
   /// The microseconds between two values of the type.

@@ -27,6 +27,7 @@ package struct SQLError: Error, Sendable, Hashable {
     package static let stillReferenced = Cause("still_referenced")
     package static let columnRange = Cause("column_range")
     package static let routinePrivilege = Cause("routine_privilege")
+    package static let allowedTruncation = Cause("allowed_truncation")
     package static let noPartition = Cause("no_partition")
     package static let otherPartition = Cause("other_partition")
     package static let keyLacksPartitionColumns = Cause("key_lacks_partition_columns")

@@ -38,6 +38,7 @@ extension SQLType {
     case SQLType.numeric.oid:
       guard let parts = numericPrecision else { return entry.displayName }
       return "numeric(\(parts.precision),\(parts.scale))"
+    case SQLType.dumpedUUID.oid: return Self.dumpedUUIDName
     case SQLType.time.oid:
       return "time(\(modifier)) without time zone"
     case SQLType.timetz.oid:

@@ -94,6 +94,7 @@ struct RoutineRequests {
       let kept = if case .planned(let planned) = statement.content { planned.keptRows } else { 0 }
       let count = try await host.run(statement) { result throws(SQLError) in
         answer = try await collect(result, keeping: kept)
+        return answer.rows.count
       }
       if answer.columns == nil { answer.count = count }
     default: return nil

@@ -26,9 +26,15 @@ extension MySQLParser {
   }
 
   private mutating func sqlStatement() throws(SQLError) -> Program.MySQLAction {
-    let (start, outer) = (beginSQL(), (mode, parsed))
+    let start = beginSQL()
+    var outer = (mode, parsed)
     defer { (mode, parsed, intoVariables, rowAlias, fieldVariables) = (outer.0, outer.1, [], nil, []) }
     let statement = try statement()
+    // The session checks the names of a definition when it runs.
+    if case .definition = statement {
+    } else {
+      (outer.1.longNames, outer.1.relations) = (parsed.longNames, parsed.relations)
+    }
     switch statement {
     case .into(let names, var query):
       query.mysql?.insert(.assigns)

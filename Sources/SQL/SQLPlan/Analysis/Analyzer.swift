@@ -14,7 +14,9 @@ final class Analyzer: AnalyzerPart {
   /// Within a stored expression of MySQL's dialect, the feature level whose results it keeps; 0 if it is older than level 22.
   var expressionLevel: UInt32?
   var isInOlderExpression: Bool { expressionLevel == 0 }
-  var hasRevisedColumns: Bool { min(expressionLevel ?? .max, planner.image.featureLevel) >= FeatureLevel.revisedColumns }
+  var hasRevisedColumns: Bool {
+    min(expressionLevel ?? .max, planner.image.featureLevel) >= FeatureLevel.revisedColumns
+  }
   var hasMySQLOrders: Bool { min(expressionLevel ?? .max, planner.image.featureLevel) >= FeatureLevel.mysqlOrders }
   /// The column whose default is being analysed, and the calls of `RAND(seed)` so far. Together they name a series.
   var randomSeries = (column: "", count: 0)

@@ -62,4 +62,8 @@ package struct SessionInfo: Sendable, Hashable {
     self.timeZone = timeZone
     self.settings = settings
   }
+
+  /// pg_dump empties its search path, and then turns this setting off.
+  package static let dumpSetting = "synchronize_seqscans"
+  package var isDumping: Bool { settings[Self.dumpSetting] == "off" && searchPath.allSatisfy(\.isEmpty) }
 }

@@ -21,7 +21,9 @@ extension InsertPlanner {
     let isLoose = image.leaves(of: table.id).contains { image.isSplit($0.id) && image.pieceKey(of: $0.id) == nil }
     let isElsewhere =
       isLoose || lookups == [[column]] && !analyzer.writes.partitionColumns(table).isSubset(of: [column])
-    return .init(tableID: analyzer.writes.root(of: table).id, missesOtherPartitions: isElsewhere)
+    return .init(
+      tableID: analyzer.writes.root(of: table).id, missesOtherPartitions: isElsewhere,
+      announcesExplicitValues: isElsewhere && image.missesDuplicates(in: column, of: table.id))
   }
 
   /// The value of the AUTO_INCREMENT column, which fails if it was generated and a row has it. Otherwise an upsert or
@@ -62,5 +64,13 @@ extension InsertPlanner {
     }
     let clauses = targets.map { target -> SQLText in " ON CONFLICT \(trusted: target)\(action)" }
     return "\(clauses.joined(separator: "")) ON CONFLICT\(action)"
+  }
+}
+
+extension Image {
+  /// Whether the table has several tablets, and no unique key keeps two of them from having the same value in this column.
+  package func missesDuplicates(in column: Int, of id: ObjectID) -> Bool {
+    guard let root = tables[id].map({ MySQLTable($0, self).table }), isDivided(root) else { return false }
+    return !indexes(of: root.id).contains { $0.isAlwaysUnique && $0.keyColumns == [column + 1] }
   }
 }

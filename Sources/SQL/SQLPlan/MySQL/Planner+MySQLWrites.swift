@@ -40,6 +40,17 @@ extension InsertStatement {
 }
 
 extension WriteAnalyzer {
+  /// Whether INSERT IGNORE may have to skip more than the duplicates that tablets skip: see `RowwisePlan.skipping`.
+  func maySkipViolations(_ insert: InsertStatement) throws(SQLError) -> Bool {
+    guard insert.mysql?.contains(.ignores) == true, !insert.replaces,
+      case .relation(.table(let table))? = try analyzer.findRelation(insert.table)
+    else { return false }
+    let image = planner.image
+    return insert.onConflict?.action != .nothing || !table.checks.isEmpty || !table.foreignKeys.isEmpty
+      || table.partition != nil || table.partitioning?.strategy ?? .hash != .hash
+      || !PostponedForeignKey.all(of: table.id, image).isEmpty
+  }
+
   /// Whether REPLACE may delete a row that others refer to.
   func replacesReferenced(_ insert: InsertStatement) throws(SQLError) -> Bool {
     guard insert.replaces, case .relation(.table(let table))? = try analyzer.findRelation(insert.table) else {

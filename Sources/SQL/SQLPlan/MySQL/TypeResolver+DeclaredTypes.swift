@@ -68,7 +68,9 @@ extension TypeResolver {
 
   func describedColumns(of query: Query) -> [Query.Column] {
     guard mysql?.contains(.assigns) == true, case .select(let select) = query.body else {
-      return described(query.columns) { declaredType(ofColumn: $0, in: query) }
+      return described(query.columns) {
+        declaredType(ofColumn: $0, in: query) ?? MixedSigns(analyzer: analyzer).type(ofColumn: $0, in: query)
+      }
     }
     return described(query.columns) { assignedType(of: select.targets[$0]) }
   }
@@ -190,7 +192,8 @@ extension Analyzer {
   }
 
   func available(_ order: TextCollation) -> TextCollation {
-    hasRevisedColumns ? order : !hasMySQLOrders && order.isFoldedWithCase ? .binary : planner.image.available(order.former)
+    hasRevisedColumns
+      ? order : !hasMySQLOrders && order.isFoldedWithCase ? .binary : planner.image.available(order.former)
   }
 
   /// The query of a view, a subquery in FROM, or an entry of WITH that is not recursive.
@@ -205,7 +208,7 @@ extension Analyzer {
 
 extension Query {
   /// The expressions that supply a column.
-  fileprivate func values(ofColumn index: Int) -> [TypedExpression] {
+  func values(ofColumn index: Int) -> [TypedExpression] {
     switch body {
     case .select(let select): [select.targets[index]]
     case .values(let rows): rows.map { $0[index] }

@@ -125,7 +125,9 @@ extension TypeResolver {
     // MySQL converts latin1 to Unicode, and refuses to mix the others. Here the default gives way.
     var folded = found.min { (Self.rank($0), $0.former.oid) < (Self.rank($1), $1.former.oid) }
     // An older column keeps its rules and its index, also beside COLLATE.
-    if let former = folded?.former, former.revised == folded, strong.contains(where: { $0.type.folding == former }) { folded = former }
+    if let former = folded?.former, former.revised == folded, strong.contains(where: { $0.type.folding == former }) {
+      folded = former
+    }
     return found.first { !$0.isFolded } ?? folded ?? (strong.isEmpty ? analyzer.available(.general) : nil)
   }
 
@@ -138,7 +140,8 @@ extension TypeResolver {
   }
 
   private static func rank(_ collation: TextCollation) -> Int {
-    (collation.former == .folded ? 1 : collation.name.hasPrefix("latin1") ? 3 : 0) - (collation.isFoldedWithCase ? 1 : 0)
+    (collation.former == .folded ? 1 : collation.name.hasPrefix("latin1") ? 3 : 0)
+      - (collation.isFoldedWithCase ? 1 : 0)
   }
 
   /// The type of the branches of CASE, COALESCE or UNION.
@@ -316,11 +319,14 @@ extension TypeResolver {
     var fit = ColumnFit(
       type, column: column, isStrict: mode.contains(.strict), refusesZeroDates: mode.contains(.noZeroDate))
     fit.takesLargeValues = stored == .unsignedBigint
-    fit.replaces = replacing
+    (fit.replaces, fit.isRevised) = (replacing, analyzer.hasRevisedColumns)
     let checked = try apply(
       "_fit",
       [source] + source.type.literals + fit.arguments.map { .constant($0, $0.textValue == nil ? .int8 : .text) }, stored
     )
+    if analyzer.clause == .values, let literal = source.literal, checked.literal != nil {
+      analyzer.warnings += fit.notes(for: MySQLValue(literal, source.type))
+    }
     // Most updates of counters need no call.
     if source.type == .int8, !source.relations.isEmpty, let range = type.range, type.name != .year, type.name != .bit {
       if range.lowerBound == .min { return source }

@@ -34,7 +34,8 @@ struct UUIDConversions: AnalyzerPart {
   func converted(_ value: TypedExpression, to type: SQLType) throws(SQLError) -> TypedExpression {
     // The session binds a parameter only if it is a valid UUID.
     let isString = value.type == .unknown ? value.literal != nil : value.kind == .text || value.kind == .bytes
-    let uuid = try isString ? typing.apply("_uuid", [value], .mysqlUUID) : value
+    let function = value.kind == .text && analyzer.hasRevisedColumns ? "_text_uuid" : "_uuid"
+    let uuid = try isString ? typing.apply(function, [value], .mysqlUUID) : value
     return try uuid.type.isUUID ? typing.coerce(uuid, to: type, .implicit) : uuid
   }
 

@@ -65,7 +65,8 @@ struct ModifyPlanner {
   }
 
   func plan(byRow: Bool) throws(SQLError) -> WritePlan {
-    guard !byRow, !isWatched, !cascadesToItself, analyzer.mysql?.contains(.warns) != true, var plan = try direct()
+    guard !byRow, !isWatched, !cascadesToItself, skipping == nil, analyzer.mysql?.contains(.warns) != true,
+      var plan = try direct()
     else {
       var plan = try rowwise()
       plan.replay = replay()
@@ -143,6 +144,19 @@ struct ModifyPlanner {
     return [plan]
   }
 
+  /// nil without IGNORE, and if the action of a foreign key could change the rows that are still to come.
+  private var skipping: RowwisePlan.Skipping? {
+    guard analyzer.mysql?.contains(.ignores) == true, !rows.target.isView, keysLeadingBack.isEmpty else { return nil }
+    let own = table.foreignKeys.filter { key in
+      key.referencedTableID == table.id
+        && (action.event == .delete || key.referencedColumns.contains { assigned[$0 - 1] != nil })
+    }
+    guard action.event == .delete || own.allSatisfy({ [.noAction, .restrict].contains($0.options.onUpdate) }) else {
+      return nil
+    }
+    return shiftsKeys || movesRows || !own.isEmpty ? .byRow : .inBatches
+  }
+
   private var movesRows: Bool { !analyzer.writes.partitionColumns(table).isDisjoint(with: action.values.keys) }
 
   /// Whether new values of unique columns depend on the row, as in `id = id + 1`. Then a row may get a key that another
@@ -177,6 +191,11 @@ struct ModifyPlanner {
     let scan = ScanOrder(
       target, condition?.conjuncts ?? [], unread: [target], analyzer.rangeTable, analyzer.planner.image)
     return scan?.selectivity == 0
+  }
+
+  private func scanOrder(after keys: [SortKey]) -> [SortKey] {
+    ScanOrder(target, condition?.conjuncts ?? [], unread: [target], analyzer.rangeTable, analyzer.planner.image)?
+      .keys(after: keys, reading: nil) ?? []
   }
 
   // MARK: - On the tablets
@@ -233,6 +252,7 @@ struct ModifyPlanner {
     }
     if let counter, let value = assigned[counter.column] {
       guard givesKey, value.relations.isEmpty, !value.isVolatile,
+        !image.missesDuplicates(in: counter.column, of: table.id),
         let parameter = try analyzer.writes.rowParameter(value.probingFits)
       else { return nil }
       plan.counter = (counter.sequence, parameter)
@@ -247,12 +267,7 @@ struct ModifyPlanner {
     planner.earlierRows = nil
     var query = Query(Select(targets: rows.identity, from: [.relation(target)], condition: condition))
     if analyzer.writes.staysAtTablet(orderBy.map(\.expression)) { query.orderBy = orderBy }
-    let conditions = condition?.conjuncts ?? []
-    if analyzer.mysql != nil,
-      let scan = ScanOrder(target, conditions, unread: [target], analyzer.rangeTable, planner.image)
-    {
-      query.orderBy += scan.keys(after: query.orderBy, reading: nil)
-    }
+    if analyzer.mysql != nil { query.orderBy += scanOrder(after: query.orderBy) }
     let lock = LockPlanner(analyzer: analyzer).rowLock(
       target, table, action.event == .delete ? .update : .noKeyUpdate, tabletColumn: 0,
       keyColumns: Array(1..<rows.identity.count))
@@ -316,14 +331,15 @@ struct ModifyPlanner {
     rows.others = analyzer.rangeTable.columns(in: rows.returning.values, of: joined)
     let (cascadesToItself, retested) = (cascadesToItself, retestedColumns)
     if let limit, !retested.isEmpty { rows.others = [limit] }
-    rows.reinsertsRows = !rows.target.isView && shiftsKeys
+    rows.skipping = isOneOfSeveral ? nil : skipping
+    rows.reinsertsRows = !rows.target.isView && shiftsKeys && rows.skipping == nil
     rows.counting = analyzer.writes.updateCounting
     rows.isOneOfSeveral = isOneOfSeveral
     if isOneOfSeveral, analyzer.mysql != nil, action.event == .delete, !cascadesToItself {
       try refuseReadsOfPendingNulls()
     }
     if !isWatched, counter == nil, !movesRows, !rows.reinsertsRows, !analyzer.dependencies.runsRoutines,
-      !rows.tracksRows, !maySkipRows, !limitsTableScan,
+      !rows.tracksRows, !maySkipRows, !limitsTableScan, rows.skipping == nil,
       !cascadesToItself || rows.returning.values.isEmpty && retested.isEmpty
     {
       try rows.narrow(to: action)
@@ -356,9 +372,11 @@ struct ModifyPlanner {
       analyzer.mysql != nil
       && (isWatched && rows.reinsertsRows || rows.postponesAllValues || cascadesToItself || lateLimit != nil)
       && orderBy.isEmpty || limitsTableScan && condition == nil && table.partitioning == nil
-    let order =
+    var order =
       isInKeyOrder
       ? rows.identity.dropFirst().map { SortKey(expression: $0, isDescending: false, nullsFirst: true) } : orderBy
+    // The order decides which of two conflicting rows is skipped.
+    if rows.skipping != nil, !isInKeyOrder { order += scanOrder(after: order) }
     var search = try rows.search(
       [action], from: items, where: test, order: order, limit: lateLimit == nil ? limit : nil, locking: locked)
     (search.lateLimit, search.counter) = (lateLimit, counter)

@@ -174,7 +174,8 @@ package struct Planner: Sendable {
     case .insert(let insert):
       let events: Trigger.Kind = insert.onConflict == nil && !insert.replaces ? .insert : [.insert, .update, .delete]
       let isReferenced = try analyzer.writes.replacesReferenced(insert)
-      if try analyzer.writes.isRowwise(insert.table, events) || byRow || isReferenced {
+      let maySkip = try analyzer.writes.maySkipViolations(insert)
+      if try analyzer.writes.isRowwise(insert.table, events) || byRow || isReferenced || maySkip {
         let planner = try RowwisePlanner(insert.table, alias: insert.alias, insert.with, .insert, analyzer)
         plan = .write(.rowwise(try planner.separatingRows(of: insert, planner.plan(insert))))
         columns = planner.returning.columns

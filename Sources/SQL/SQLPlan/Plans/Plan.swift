@@ -452,6 +452,8 @@ package struct InsertPlan: Sendable {
       package var tableID: ObjectID
       /// Whether a row with the same value can be in another partition than the new row.
       package var missesOtherPartitions: Bool
+      /// Whether no unique key would notice such a row either, so that other loops must learn of explicit values.
+      package var announcesExplicitValues: Bool
     }
   }
   package init(

@@ -92,6 +92,14 @@ package struct RowwisePlan: Sendable {
     package var refusal: SQLError?
   }
 
+  /// How MySQL's IGNORE finds the rows that violate a constraint.
+  package enum Skipping: Sendable {
+    /// It halves each batch that fails.
+    case inBatches
+    /// A batch could pass although its rows fail one by one.
+    case byRow
+  }
+
   package enum Returning: Sendable {
     case values([InsertSlot])
     case query(QueryPlan)
@@ -116,6 +124,8 @@ package struct RowwisePlan: Sendable {
   /// A row may get a unique key that another one is about to lose. So all are removed before any comes back.
   package var reinsertsRows = false
   package var checks: [Check] = []
+  /// nil: a violated constraint fails the statement.
+  package var skipping: Skipping?
   package var returning: Returning?
   /// How updated rows count; nil: once.
   package var counting: RowCounting?

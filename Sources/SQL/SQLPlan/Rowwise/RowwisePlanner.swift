@@ -32,6 +32,7 @@ final class RowwisePlanner {
   var (reinsertsRows, isOneOfSeveral) = (false, false)
   private(set) var keepsSourceOrder = false
   var counting: RowCounting?
+  var skipping: RowwisePlan.Skipping?
   /// Whether the row that is in the way of REPLACE is deleted. It is updated if nobody can tell.
   private var deletesReplaced = false
   let isHeir: Bool
@@ -162,6 +163,7 @@ final class RowwisePlanner {
     var statement = insert
     let image = analyzer.planner.image
     counting = insert.counting
+    if insert.mysql?.contains(.ignores) == true, !insert.replaces, !target.isView { skipping = .inBatches }
     deletesReplaced =
       insert.replaces
       && (!image.triggers(of: table.id).isEmpty || !image.references(to: table.id).isEmpty
@@ -210,7 +212,7 @@ final class RowwisePlanner {
     // This finds the statement's last parameters.
     _ = try conflictAction(assignments, condition)
     var plan = try complete(rows, conflict: self.conflict(assignments, condition, indexes), checksOldRows: true)
-    if !deletesReplaced, sourceColumns == nil, target.named.id == table.id {
+    if !deletesReplaced, skipping == nil, sourceColumns == nil, target.named.id == table.id {
       plan.upsert = inserter.upsertOnPieces(of: plan, source)
     }
     return plan

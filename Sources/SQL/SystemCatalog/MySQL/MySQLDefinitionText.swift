@@ -89,7 +89,9 @@ package struct MySQLDefinitionText: CatalogPart {
       type.collation?.order.isFoldedWithCase == true && column.type.category == .string && !column.type.isFolded
     if isBytewise || type.name == .uuid && !type.hasUUIDOrder {
       words.append(MySQLDefinition.Column.OlderOrder.bytewise.mark)
-    } else if let order = type.collation.map({ image.available($0.order) }), order != order.former, column.type.folding == order.former {
+    } else if let order = type.collation.map({ image.available($0.order) }), order != order.former,
+      column.type.folding == order.former
+    {
       words.append(MySQLDefinition.Column.OlderOrder.unrevised.mark)
     }
     return words.filter { !$0.isEmpty }.joined(separator: " ")

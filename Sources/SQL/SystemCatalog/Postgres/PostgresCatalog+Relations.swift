@@ -185,7 +185,7 @@ extension PostgresCatalog {
   private func attributeRow(_ relation: UInt32, _ number: Int, _ name: String, _ type: SQLType, isNotNull: Bool)
     -> CatalogRow
   {
-    let type = type.forClients
+    let type = type == .mysqlUUID && objects.session.isDumping ? .dumpedUUID : type.forClients
     let entry = type.entry
     // PostgreSQL can load a dump only with the user's name for such a collation.
     let named = type.folding.flatMap { folding in objects.functions.first { $0.collation == folding }?.id.rawValue }

@@ -118,7 +118,9 @@ extension MySQLFunction {
       guard a.integer(3) == 0 else { return a.decimal(1) == a.decimal(2) ? .null : a[1] }
       return a.collation.key(a.text(1)).utf8.elementsEqual(a.collation.key(a.text(2)).utf8) ? .null : a[1]
     },
-    // A text or bytes that are compared with a UUID; NULL if they are none.
+    // A text that is compared with a UUID; NULL if it is none.
+    MySQLFunction("_text_uuid", "t>b") { a in MySQLValue.uuid(a.text(0)) ?? .null },
+    // The same for bytes, and for texts before feature level 24.
     MySQLFunction("_uuid", "t>b") { a in
       let bytes = a.bytes(0).count == 16 ? a.bytes(0) : try? ByteaText.parseUUID(a.text(0))
       return bytes.map { StoredValue.blob($0).convertingUUID(to: .mysqlUUID) } ?? .null

@@ -37,6 +37,10 @@ extension SQLType {
   package static let mysqlUUID = SQLType(oid: 9950)
   static let mysqlUUIDArray = SQLType(oid: 9951)
 
+  /// How pg_dump sees a column of that type. Its name is `dumpedUUIDName`, which PostgreSQL reads as a plain `uuid`.
+  package static let dumpedUUID = uuid.with(modifier: 0)
+  package static let dumpedUUIDName = "uuid /* mysql_uuid */"
+
   /// Whether it is `uuid` or `mysqlUUID`.
   package var isUUID: Bool { oid == Self.uuid.oid || oid == Self.mysqlUUID.oid }
 

@@ -13,7 +13,7 @@ package enum PartitionHash {
   package static func hash(_ key: [StoredValue], types: [SQLType]) -> UInt64 {
     var hash = seed
     for (value, type) in zip(key, types) {
-      // pg_dump makes a column's UUIDs plain, and loads each row into its former partition.
+      // An older dump makes a column's UUIDs plain, and loads each row into its former partition.
       hash =
         mix(hash ^ self.hash(type.oid == SQLType.mysqlUUID.oid ? value.convertingUUID(to: .uuid) : value, type)) &+ seed
     }

@@ -18,7 +18,9 @@ enum PaddedText {
     _ left: UnsafeRawBufferPointer, _ right: UnsafeRawBufferPointer, ascii: (UInt8) -> UInt8, others: (String) -> String
   ) -> Int {
     for place in 0..<max(left.count, right.count) {
-      let (one, other) = (place < left.count ? ascii(left[place]) : blank, place < right.count ? ascii(right[place]) : blank)
+      let (one, other) = (
+        place < left.count ? ascii(left[place]) : blank, place < right.count ? ascii(right[place]) : blank
+      )
       if one | other >= 0x80 {
         var first = others(String(decoding: left.dropFirst(place), as: UTF8.self))
         var second = others(String(decoding: right.dropFirst(place), as: UTF8.self))

@@ -377,7 +377,8 @@ struct ExpressionAnalyzer: AnalyzerPart {
     do {
       let order = try operand.type.collated(by: self.collation(collation, at: location)).collation ?? .standard
       let isInCast = mysql != nil && order == .binary && operand.type.folding?.isFoldedWithCase == true
-      return .collate(operand, isInCast ? operand.type.folding ?? order : mysql == nil ? order : analyzer.available(order.revised))
+      return .collate(
+        operand, isInCast ? operand.type.folding ?? order : mysql == nil ? order : analyzer.available(order.revised))
     } catch {
       throw error.at(position(location))
     }

@@ -201,7 +201,9 @@ extension TypeResolver {
       return try rowComparison(symbol, leftFields, rightFields, at: location)
     }
     if let left, let test = try uuids.mixedComparison(symbol, left, right) { return test }
-    if symbol == "=", let left, let test = try RevisedCollations(analyzer: analyzer).equality(left, right) { return test }
+    if symbol == "=", let left, let test = try RevisedCollations(analyzer: analyzer).equality(left, right) {
+      return test
+    }
     if mysql != nil, name.count == 1 { return try mysqlOperator(symbol, left, right) }
     if let left, let call = try compositeComparison(symbol, left, right, at: location) { return .call(call) }
     let candidate = try operatorCandidate(symbol, left?.type, right.type, at: location)
