@@ -38,7 +38,7 @@ extension StatementPlans {
   private func plan(_ literals: LiteralText) -> PlanCache.Entry? {
     guard !session.services.planCache.isUnshared(literals.key, image: session.image) else { return nil }
     if let statements = try? SQLParser.parse(literals.text), statements.count == 1,
-      let analyzed = try? session.planner().analyze(
+      let analyzed = try? session.planner().analyzeOnLoop(
         statements[0].statement, text: literals.text, parameterTypes: literals.literals.map(\.type)),
       isShareable(literals, analyzed.parameterTypes)
     {

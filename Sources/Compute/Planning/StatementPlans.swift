@@ -200,7 +200,11 @@ package final class StatementPlans {
     let image = session.image
     let types = declaredTypes.map { $0 == 0 ? SQLType.unknown : image.described(SQLType(oid: $0)) }
     func analyze(_ planner: Planner) async throws(SQLError) -> AnalyzedStatement {
-      try await apart(bytes: bytes) { () throws(SQLError) in
+      if bytes <= Self.largeTextBytes, let analyzed = try planner.analyzeOnLoop(tree, text: text, parameterTypes: types)
+      {
+        return analyzed
+      }
+      return try await apart(bytes: .max) { () throws(SQLError) in
         try planner.analyze(tree, text: text, parameterTypes: types)
       }
     }

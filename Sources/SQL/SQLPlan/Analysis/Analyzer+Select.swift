@@ -110,6 +110,7 @@ extension Analyzer {
     }
     if sets.count > 1 {
       guard functions.isEmpty else { throw unsupported("a set-returning function with several grouping sets") }
+      try planner.budget?.charge(groupingSets: sets.count)
       return try rangeTable.run(GroupingSets.self) { (pass) throws(SQLError) in try pass.combined(query, select, sets) }
     }
     if isExpandedLate {

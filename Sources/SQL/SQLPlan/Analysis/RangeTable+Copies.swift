@@ -36,7 +36,7 @@ extension RangeTable {
     return nested(query)
   }
 
-  /// False if the query has WITH, a function in FROM, an effect, or a volatile subquery, which must run only once.
+  /// False if the query has WITH, a function in FROM that depends on rows, an effect, or a volatile subquery, which must run only once.
   func canCopy(_ query: Query) -> Bool {
     var (walker, isPossible) = (QueryWalker(rangeTable: self), true)
     walker.onQuery = { if !$0.commonTables.isEmpty || $0 != query && $0.isVolatile(self) { isPossible = false } }
@@ -44,6 +44,8 @@ extension RangeTable {
     walker.onRelation = {
       switch self[$0].source {
       case .table, .subquery: break
+      case .setFunction(let function) where function.arguments.allSatisfy({ $0.relations.isEmpty && $0.isPushable }):
+        break
       default: isPossible = false
       }
     }

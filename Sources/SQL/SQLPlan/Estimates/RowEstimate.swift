@@ -1,7 +1,7 @@
 import Metadata
 import SQLTypes
 
-/// What EXPLAIN expects of a step. Plans do not depend on it.
+/// What EXPLAIN expects of a step. No result depends on it.
 package struct RowEstimate: Sendable {
   /// PostgreSQL's `cpu_tuple_cost`, so that tools which compare costs with their own get numbers of the same size.
   private static let rowCost = 0.01

@@ -19,10 +19,11 @@ struct BreakTies {
     let root = isRepeatable ? orderingGroups(of: given) ?? given : given
     let stops = EarlyStops(rewriter: rewriter, predicates: predicates)
     guard case let limited = stops.queriesUnderLimit(in: root), !limited.isEmpty else { return root }
-    return rewriter.rewrite(root) { query, isRoot in
+    let ordered = rewriter.rewrite(root) { query, isRoot in
       !query.ownRelations.isEmpty && limited.contains(query) && mayOrder(query, in: root)
         ? orderingRows(of: query, hasPrefix: isRoot && query.allowsPrefix) : nil
     }
+    return orderingParts(of: ordered, limited: stops.queriesUnderLimit(in: ordered))
   }
 
   private func mayOrder(_ query: Query, in root: Query) -> Bool {
@@ -211,6 +212,48 @@ struct BreakTies {
       order.append(reached ?? next)
     }
     return order
+  }
+
+  /// Gives the rows of `PagedSubquery` and `FirstParts` the same order in pages as in the ordinary plan.
+  private func orderingParts(of root: Query, limited: Set<Query>) -> Query {
+    let parts = FirstParts(rewriter: rewriter, predicates: predicates, shared: shared)
+    let ties = TieKeys(rewriter: rewriter, select: Select(targets: [])) { predicates[$0] ?? [] }
+    func sortingTables(of query: Query) -> Query {
+      for id in query.ownRelations.compactMap(parts.table) { sortInputs([id], ties) }
+      return query
+    }
+    var (branches, firstSets) = ([PagedSubquery.Branch](), [Query]())
+    return rewriter.rewrite(root) { query, _ in
+      guard case .select(var select) = query.body else { return nil }
+      if let branch = branches.first(where: { query.ownRelations.contains($0.table) }) {
+        return sortingTables(of: query.orderBy.isEmpty ? fixingJoins(of: query, for: .pages(branch)) : query)
+      }
+      guard limited.contains(query) else { return nil }
+      if let first = parts.firstSet(of: query) { firstSets.append(first.set) }
+      if firstSets.contains(query) { return sorting(query, by: select.groupBy) }
+      if parts.leftJoin(of: query) != nil {
+        select.isOrdered = true
+        return sortingTables(of: query.with(select))
+      }
+      let isSorted =
+        select.hasWindows
+        || !query.orderBy.isEmpty && !query.ownRelations.allSatisfy(isTable) && rewriter.readsPieces(query)
+      let fixed = isSorted && !select.isGrouped ? fixingJoins(of: query, for: .allRows) : query
+      guard let paged = PagedSubquery(fixed, rewriter, shared: shared) else { return nil }
+      branches += paged.branches
+      return select.isOrdered ? nil : sortingTables(of: fixed)
+    }
+  }
+
+  private func fixingJoins(of query: Query, for demand: NestedLoops.Demand) -> Query {
+    guard query.ownRelations.count > 1, let loops = NestedLoops(query, demand: demand, rewriter, predicates: predicates)
+    else { return query }
+    // A fixed order must not make a product of tables that SQLite would join by a third.
+    let isConnected = loops.order.indices.dropFirst().allSatisfy { place in
+      let joins = loops.conjuncts(on: loops.order[place]).map(\.relations).filter { $0.count > 1 }
+      return joins.isEmpty || joins.contains { $0.isSubset(of: loops.order[...place]) }
+    }
+    return isConnected ? loops.fixed(in: loops.order) : query
   }
 
   private func sortInputs(_ joined: ArraySlice<Int>, _ ties: TieKeys) {

@@ -8,6 +8,8 @@ struct LateralKeys {
   /// See `MergeSubqueries`.
   let shared: Set<Int>
   let predicates: [Int: [TypedExpression]]
+  /// Whether `FetchSchedule` fetches the first rows of the root, so that it needs no pages.
+  let hasPrefix: Bool
 
   func apply(to query: Query) -> Query {
     shared.isDisjoint(with: query.ownRelations) ? query.ownRelations.reduce(query) { joining($1, in: $0) ?? $0 } : query
@@ -73,7 +75,16 @@ struct LateralKeys {
     func isLinked(_ conditions: [TypedExpression], _ id: Int) -> Bool {
       conditions.contains { !links.sources(of: $0, for: id).isSubset(of: lookedUp) }
     }
-    for search in loops.searches where !isLinked(search.conjuncts, search.relation) { lookedUp.insert(search.relation) }
+    var searches = loops.searches
+    if !(hasPrefix && loops.query == root),
+      EarlyStops(rewriter: rewriter, predicates: predicates).queries(in: root).contains(loops.query)
+    {
+      searches =
+        NestedLoops(
+          loops.query, demand: .result(isExistence: false, stopsEarly: true), rewriter, predicates: predicates)?
+        .searches ?? []
+    }
+    for search in searches where !isLinked(search.conjuncts, search.relation) { lookedUp.insert(search.relation) }
     return isLinked(keys, id)
   }
 

@@ -103,11 +103,14 @@ struct LookupPlanner {
   /// The query in a form in which `NestedLoops` finds more searches.
   private func prepared(_ given: Query) -> Query {
     var root = CommonTableMoves(rewriter: rewriter).storingVolatileSubqueries(in: given)
-    if rewriter.rules.contains(.fetchFirstRows) { root = startingFullJoins(in: root) }
+    if rewriter.rules.contains(.fetchFirstRows) {
+      root = FirstParts(rewriter: rewriter, predicates: shards.predicates, shared: shared).apply(to: root)
+    }
     let nested = IsolateJoins(rewriter, root: root)
     root = rewriter.rewrite(root) { query, _ in query.hasRightOrFullJoin ? nil : nested.apply(to: query) }
     let keys = SubqueryKeys(rewriter: rewriter, shared: shared)
-    let lateral = LateralKeys(rewriter: rewriter, root: root, shared: shared, predicates: shards.predicates)
+    let lateral = LateralKeys(
+      rewriter: rewriter, root: root, shared: shared, predicates: shards.predicates, hasPrefix: prefixTable != nil)
     var hasFullJoin = false
     root = rewriter.rewrite(root) { query, _ in
       if query.hasRightOrFullJoin {
@@ -121,15 +124,6 @@ struct LookupPlanner {
     guard hasFullJoin else { return root }
     let full = IsolateJoins(rewriter, root: root)
     return rewriter.rewrite(root) { query, _ in full.apply(to: query) }
-  }
-
-  private func startingFullJoins(in root: Query) -> Query {
-    rewriter.rewrite(root) { query, _ in
-      guard let start = FullJoinStart(query, rewriter, predicates: shards.predicates, shared: shared),
-        earlyStops.queries(in: root).contains(query)
-      else { return nil }
-      return start.marked(&rewriter.rangeTable)
-    }
   }
 
   /// By paged table, the order that the rows of its SELECT need for `KeepSpelling`.
@@ -182,6 +176,8 @@ struct LookupPlanner {
     let stopping = rewriter.rules.contains(.fetchFirstRows) ? earlyStops.queries(in: root) : []
     // `FetchSchedule` needs no dry runs to fetch the first rows.
     let hasPrefix = prefixTable != nil && !root.isVolatile(rewriter.rangeTable)
+    // `FirstParts` may have left only one grouping set.
+    let shared = shared.isEmpty ? [] : shared.intersection(root.sharedRelations(rewriter.rangeTable))
     let branches = usable.filter(stopping.contains).flatMap {
       PagedSubquery($0, rewriter, shared: shared)?.branches ?? []
     }

@@ -177,8 +177,7 @@ struct NestedLoops {
 
   /// Gives each row a page of its partners in `multiplyingTables`: see `PageBoundary`. False if no table can have such pages.
   mutating func pagePartners(isExistence: Bool) -> Bool {
-    guard case let tables = multiplyingTables, !tables.isEmpty, !select.isGrouped,
-      select.outputs(query).flatMap(\.windows).allSatisfy({ query.orderBy.isEmpty && $0.ignoresLaterRows(by: []) }),
+    guard case let tables = multiplyingTables, !tables.isEmpty,
       isStart(order[0]) || searches.contains(where: { $0.relation == order[0] })
         || indexes[order[0]]?.estimates.rows ?? 0 <= Self.fewRows,
       Paging.admits(query, select, rewriter.rangeTable),
@@ -189,7 +188,8 @@ struct NestedLoops {
       let anyRows = Paging(order: [], boundary: .init(owner: order[0], tests: []))
       // A left join must not pad a row whose partners are on a later page.
       guard left[id] == nil || ties[id]?.filter(\.isExact).map(\.conjunct) == conjuncts(on: id),
-        let paging = isExistence && indexes[order[0]] != nil ? anyRows : sortedPartners(at: place),
+        let paging = isExistence && !select.isGrouped && !select.hasWindows && indexes[order[0]] != nil
+          ? anyRows : sortedPartners(at: place),
         let paged = search(id, without: Set(order[place...]), first: FirstRows(paging, of: id, for: query))
       else { continue }
       searches = searches.filter { $0.relation != id } + [paged]
@@ -200,9 +200,9 @@ struct NestedLoops {
   /// nil unless the result is sorted by columns of earlier tables, and then by columns of this one.
   private func sortedPartners(at place: Int) -> Paging? {
     let keys = Array(resultOrder(through: place).prefix { $0.isMergedColumn(of: order[...place]) })
-    guard let start = keys.firstIndex(where: { $0.expression.relations == [order[place]] }), start > 0 else {
-      return nil
-    }
+    guard let start = keys.firstIndex(where: { $0.expression.relations == [order[place]] }), start > 0,
+      windowsFollowRows || select.outputs(query).flatMap(\.windows).allSatisfy({ $0.ignoresLaterRows(by: keys) })
+    else { return nil }
     // The first test saves the lookups of the rows behind the boundary.
     let tests = [keys[..<start].map(\.expression), keys.map(\.expression)]
     return Paging(order: keys, boundary: .init(owner: order[0], tests: tests))
@@ -210,12 +210,30 @@ struct NestedLoops {
 
   /// The first keys of the result's order. That of nested loops ends with the loop at this place.
   private func resultOrder(through place: Int) -> [SortKey] {
-    if case let sorted = Paging.resultOrder(query, select), !sorted.isEmpty {
-      return Array(sorted.prefix { select.distinct == .no || select.targets.contains($0.expression) })
+    if case let sorted = Paging.resultOrder(query, select), select.isGrouped || !sorted.isEmpty && !windowsFollowRows {
+      return Array(
+        sorted.prefix {
+          (select.distinct == .no || select.targets.contains($0.expression))
+            && (!select.isGrouped || select.groupBy.contains($0.expression))
+        })
     }
     guard select.rowOrder.isEmpty, select.isOrdered else { return select.rowOrder }
     return order[...place].prefix { !rewriter.rangeTable[$0].scanOrder.isEmpty || hasOneRow($0) }
       .flatMap { rewriter.rangeTable[$0].scanOrder }
+  }
+
+  /// Whether there are windows, which need no later row, and neither they nor ORDER BY change the order of the joined rows.
+  private var windowsFollowRows: Bool {
+    guard select.hasWindows, !select.isGrouped else { return false }
+    let single = order.prefix(while: hasOneRow)
+    func varying(_ keys: [SortKey]) -> [SortKey] { keys.filter { !$0.isMergedColumn(of: single) } }
+    func isKept(_ keys: [SortKey]) -> Bool { varying(select.rowOrder).starts(with: varying(keys)) }
+    return isKept(query.orderBy)
+      && select.outputs(query).flatMap(\.windows).allSatisfy { window in
+        var unsorted = window
+        unsorted.orderBy = []
+        return isKept(window.orderBy) && unsorted.ignoresLaterRows(by: [])
+      }
   }
 
   private mutating func flatten(_ node: FromNode) -> Bool {

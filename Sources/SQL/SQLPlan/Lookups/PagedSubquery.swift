@@ -49,7 +49,9 @@ struct PagedSubquery {
       keys = Array(keys.prefix { select.targets.contains($0.expression) })
     }
     let windows = select.outputs(query).flatMap(\.windows)
-    while !keys.isEmpty, !windows.allSatisfy({ $0.ignoresLaterRows(by: keys) }) { keys.removeLast() }
+    while !keys.isEmpty,
+      !windows.allSatisfy({ $0.ignoresLaterRows(by: keys) || OpenFrames.admits($0, by: keys, query, select) })
+    { keys.removeLast() }
     return keys
   }
 

@@ -55,7 +55,7 @@ struct Paging {
     {
       keys.append(key)
     }
-    while !windows.allSatisfy({ $0.ignoresLaterRows(by: keys) }) {
+    while !windows.allSatisfy({ $0.ignoresLaterRows(by: keys) || OpenFrames.admits($0, by: keys, query, select) }) {
       guard keys.popLast() != nil else { return nil }
     }
     guard !keys.isEmpty || wanted.isEmpty else { return nil }
@@ -63,9 +63,11 @@ struct Paging {
       // Shards should aggregate large groups themselves.
       let groups = keys.compactMap { estimates.column($0.expression) }.map(estimates.distinctValues).reduce(1, *)
       let areSmall = hasOneRowPerGroup || estimates.rows <= groups * (estimates.isAnalyzed ? NestedLoops.fewRows : 1)
-      guard let first = keys.first, areSmall, select.having == nil || index.isIndexed(first.expression) else {
-        return nil
-      }
+      guard let first = keys.first, case let isIndexed = index.isIndexed(first.expression),
+        areSmall
+          ? select.having == nil || isIndexed
+          : isIndexed && estimates.isAnalyzed && Self.takesFew(of: groups, query, select)
+      else { return nil }
     }
     // A window needs all peers of a row. Otherwise a page may end wherever the order of the rows allows.
     followsLoops = select.isOrdered && wanted.isEmpty
@@ -78,6 +80,13 @@ struct Paging {
     keepsTies =
       keys.count < wanted.count || order.count < rowOrder.count || select.isGrouped || !windows.isEmpty
       || !rangeTable[id].scanOrder.isEmpty
+  }
+
+  /// Whether it is a join, which shards may be unable to aggregate, and its LIMIT takes at most a quarter of its groups.
+  private static func takesFew(of groups: Double, _ query: Query, _ select: Select) -> Bool {
+    guard query.ownRelations.count > 1, select.having == nil else { return false }
+    guard case .constant(.integer(let count))? = query.limitPlusOffset?.planParameter else { return groups >= 4 }
+    return groups >= 4 * Double(count)
   }
 
   /// Whether the SELECT may run over a part of its rows, and without its LIMIT.
@@ -138,8 +147,9 @@ struct Paging {
     let ends =
       boundaries.prefix(1).map { call("pg_boundary_reached", number($0.owner)) }
       + single.map { call("pg_page_ended", $0) }
+    let rows = OpenFrames.marking(query.with(select), ends: ends, &rangeTable)
     return enclosing(
-      query.with(select), before: isCorrelated ? single.map { call("pg_page_began", $0) } : [], after: ends, &rangeTable
+      rows, before: isCorrelated ? single.map { call("pg_page_began", $0) } : [], after: ends, &rangeTable
     )
   }
 

@@ -13,6 +13,8 @@ struct KeepScanOrder {
   let shared: Set<Int>
   /// Whether unsplit tables are sorted too.
   let sortsAll: Bool
+  /// Whether unsorted scans of partitioned tables are merged too. Clients that page by `key > last LIMIT n` rely on it.
+  let mergesPartitions: Bool
   private var rangeTable: RangeTable { rewriter.rangeTable }
 
   func apply(to root: Query) -> Query {
@@ -173,9 +175,14 @@ struct KeepScanOrder {
   private func orderingGroups(_ given: Query, _ select: Select) -> Query {
     let groups = select.groupOrder(in: given)
     let (query, keys) = (orderingAggregates(given, select, groups), keys(select, after: groups))
-    guard query == given, !keys.isEmpty, shared.isDisjoint(with: query.ownRelations) else { return query }
+    guard query == given, !keys.isEmpty, canSortRows(query, select) else { return query }
     return showsFirstRows(query, select) || query.ownExpressions.contains(where: \.drawsFromSeries)
       ? rewriter.overSortedRows(query, select, by: keys) : query
+  }
+
+  /// Grouping sets share their subqueries, which cannot name the sorted rows of each.
+  func canSortRows(_ query: Query, _ select: Select) -> Bool {
+    shared.isDisjoint(with: query.ownRelations) || !select.outputs(query).contains(where: \.hasSubquery)
   }
 
   /// Whether it has a column outside of aggregates that can differ within a group.
@@ -267,7 +274,7 @@ struct KeepScanOrder {
     return result
   }
 
-  /// The order of nested loops over the tables of FROM. Empty if none of them is split.
+  /// The order of nested loops over the tables of FROM. Empty if none of them has tablets to merge.
   func keys(_ select: Select, after sorted: [SortKey], isWhole: Bool = false) -> [SortKey] {
     var (unread, isSplit) = ([Int](), false)
     for id in select.from.flatMap(\.relations) {
@@ -275,7 +282,7 @@ struct KeepScanOrder {
       if case .table(let table) = rangeTable[id].source, rewriter.image.hasPieces(table) { isSplit = true }
       unread.append(id)
     }
-    guard isSplit || sortsAll else { return [] }
+    guard isSplit || sortsAll || mergesPartitions && sorted.isEmpty && !select.isGrouped else { return [] }
     let conditions = select.from.flatMap(\.conditions) + [select.condition].compactMap(\.self) + implied(in: select)
     let order = joins.order(of: unread, in: select, sortedBy: sorted.first, rangeTable)
     let unindexed = unindexedTables(order, conditions)
@@ -283,6 +290,10 @@ struct KeepScanOrder {
     let scans = order.indices.map {
       ScanOrder(order[$0], conditions, unread: Set(order[$0...]), rangeTable, rewriter.image)
     }
+    guard
+      isSplit || sortsAll
+        || zip(order, scans).contains(where: { $1?.mergesPartitions(reading: usedColumns[$0] ?? []) == true })
+    else { return [] }
     let fansOut = scans.dropFirst().contains { $0?.findsOneRow == false }
     for (id, scan) in zip(order, scans) {
       guard let scan else { break }

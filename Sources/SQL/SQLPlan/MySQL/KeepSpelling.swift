@@ -46,10 +46,7 @@ struct KeepSpelling {
 
   /// - Parameter columns: those of an island, by the parts of `position` that they hold.
   func sortingRows(of query: Query, columns: [TypedExpression: TypedExpression] = [:]) -> Query? {
-    // Grouping sets share their subqueries, which cannot name the sorted rows of each.
-    guard case .select(let select) = query.body,
-      order.shared.isDisjoint(with: query.ownRelations) || !select.outputs(query).contains(where: \.hasSubquery)
-    else { return nil }
+    guard case .select(let select) = query.body, order.canSortRows(query, select) else { return nil }
     return order.rewriter.overSortedRows(
       query, select, by: position.map { $0.by(columns[$0.expression] ?? $0.expression) })
   }

@@ -84,6 +84,16 @@ struct ScanOrder {
   /// Greater if an index finds fewer rows; 0 if all must be read.
   var selectivity: Int { findsOneRow ? 1000 : indexes.map(selectivity).max() ?? 0 }
 
+  /// MariaDB merges partitions when it reads an index, and otherwise scans one after another. That is the key's order too if they are
+  /// ranges of the key. Hash partitions hold other rows than MariaDB's, so they have no order to keep.
+  func mergesPartitions(reading used: Set<Int>) -> Bool {
+    guard let partitioning = table.partitioning else { return false }
+    return partitioning.strategy == .hash || selectivity > 0
+      || partitioning.strategy == .range && partitioning.expressions.isEmpty
+        && partitioning.columns.first == key.parts[0].column
+      || indexes.contains { used.isSubset(of: parts($0).map { $0.column - 1 }) }
+  }
+
   /// Among equally good ones, SQLite takes the first of these.
   private var indexes: [IndexDefinition] {
     let others = estimates.indexes.filter { $0.id != key.id && $0.parts.allSatisfy { $0.expression == nil } }

@@ -8,8 +8,11 @@ struct GroupingSets: Pass {
   static let signature = FunctionSignature(
     kind: .function, name: "grouping", argumentTypes: [], resultType: .int4, implementation: .inline("0"))
 
+  /// Of the union in the range table.
+  static let name = "*GROUPS*"
+
   private static let longestChain = 64
-  /// Each set is planned as a query of its own, which blocks the loop.
+  /// Each set is planned as a query of its own.
   private static let maximumSets = 1024
 
   var rangeTable: RangeTable
@@ -53,7 +56,7 @@ struct GroupingSets: Pass {
     let branches = try sets.map { (set) throws(SQLError) in
       Query(body: .select(try grouped(select, by: set, parts)), columns: columns, outputRelation: -1)
     }
-    let id = rangeTable.add(Self.union(of: branches[...]), name: "*GROUPS*")
+    let id = rangeTable.add(Self.union(of: branches[...]), name: Self.name)
     func outside(_ expression: TypedExpression) -> TypedExpression {
       if let index = parts.firstIndex(of: expression) { return .column(relation: id, index: index, expression.type) }
       return expression.mapChildren(outside)

@@ -19,6 +19,8 @@ package struct Planner: Sendable {
   package var evaluate: Evaluate?
   /// Set only for `planCopyFrom`.
   package var verbatim: VerbatimCopy?
+  /// Set only for `analyzeOnLoop`.
+  var budget: LoopBudget?
   /// See `forStoredText`.
   var readsStoredText = false
   /// Set only for `StoredBody`.

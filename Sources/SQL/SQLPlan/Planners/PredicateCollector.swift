@@ -32,18 +32,21 @@ struct PredicateCollector {
   init(rangeTable: RangeTable, query: Query, rules: Set<Rule>) {
     (self.rangeTable, self.rules) = (rangeTable, rules)
     var (selects, tables, uses) = ([Select](), [CommonTableQuery](), [Int: Int]())
-    var (seen, shared) = (Set<Int>(), Set<Int>())
+    var (seen, hasRepeats) = (Set<Int>(), false)
     var walker = QueryWalker(rangeTable: rangeTable)
     walker.onQuery = {
       tables += $0.commonTables
       if case .select(let select) = $0.body { selects.append(select) }
     }
     walker.onRelation = { id in
-      if !seen.insert(id).inserted { shared.insert(id) }
+      if !seen.insert(id).inserted { hasRepeats = true }
       if case .commonTable(let common) = rangeTable[id].source { uses[common, default: 0] += 1 }
     }
     walker.walk(query)
-    self.shared = shared
+    if hasRepeats {
+      shared = query.sharedRelations(rangeTable)
+      selects = selects.map { Select(targets: [], from: $0.from, condition: $0.condition) }.withoutRepeats
+    }
     for table in tables where uses[table.id] == 1 && !table.isRecursive { commonTables[table.id] = table }
     for select in selects { collect(select) }
   }
@@ -215,6 +218,24 @@ struct PredicateCollector {
       }
     }
     return result
+  }
+}
+
+extension Query {
+  /// See `PredicateCollector.shared`. The relations within a subquery with LIMIT do not count: no reader changes its rows.
+  func sharedRelations(_ rangeTable: RangeTable) -> Set<Int> {
+    var (walker, uses) = (QueryWalker(rangeTable: rangeTable), [Int: Int]())
+    walker.onRelation = { uses[$0, default: 0] += 1 }
+    walker.walk(self)
+    var shared = Set(uses.filter { $0.value > 1 }.keys)
+    for id in shared {
+      guard case .subquery(let source) = rangeTable[id].source, source.limit != nil, !source.isVolatile(rangeTable),
+        QueryWalker.outerRelations(of: source, rangeTable).isEmpty
+      else { continue }
+      walker.onRelation = { if uses[$0] == uses[id] { shared.remove($0) } }
+      walker.walk(source)
+    }
+    return shared
   }
 }
 

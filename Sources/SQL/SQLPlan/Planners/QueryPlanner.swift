@@ -35,6 +35,10 @@ final class QueryPlanner {
     if rules.contains(.turnRightJoins) {
       query = rewriter.rewrite(query) { query, _ in TurnRightJoins(rewriter: rewriter).apply(to: query) }
     }
+    if written.entries.count > 1, !isMySQL, rules.contains(.splitFullJoins), rules.contains(.lookUpRows) {
+      let rule = SmallFullJoins(rewriter: rewriter, root: query)
+      query = rewriter.rewrite(query) { query, _ in rule.apply(to: query) }
+    }
     if written.entries.count > 3, rules.contains(.splitLimit), rules.contains(.lookUpRows) {
       query = JoinBranches.apply(to: query, rewriter)
     }
@@ -207,8 +211,6 @@ final class QueryPlanner {
         rewriter: rewriter, predicates: collector.predicates, shared: collector.shared,
         joins: isMySQL ? joinOrders : nil, isRepeatable: isRepeatable
       ).apply(to: query)
-      query = StableInputs(rewriter: rewriter, predicates: collector.predicates, shared: collector.shared).apply(
-        to: query)
     }
     let merged = shards(rewriter.rangeTable)
     if let colocation = rewriter.colocation(of: query),
@@ -244,9 +246,15 @@ final class QueryPlanner {
   private func scanOrder(_ rewriter: Rewriter) -> KeepScanOrder? {
     // The compute node draws the values of `RAND(seed)`, and its copy of a table has no index for ORDER BY to follow.
     let draws = isMySQL && !query.orderBy.isEmpty && query.ownExpressions.contains(where: \.drawsFromSeries)
-    guard keepsScanOrder || draws else { return nil }
+    let mergesPartitions =
+      isMySQL && parts.hasLimit
+      && parts.tables.contains {
+        if case .table(let table) = rangeTable[$0].source { table.partitioning != nil } else { false }
+      }
+    guard keepsScanOrder || draws || mergesPartitions else { return nil }
     return KeepScanOrder(
-      rewriter: rewriter, joins: joinOrders, usedColumns: parts.usedColumns, shared: collector.shared, sortsAll: draws)
+      rewriter: rewriter, joins: joinOrders, usedColumns: parts.usedColumns, shared: collector.shared, sortsAll: draws,
+      mergesPartitions: mergesPartitions)
   }
 
   /// The query with islands.

@@ -25,7 +25,8 @@ final class SplitFullJoins {
     var query = given
     while case .select(let select) = query.body, let node = select.from.lazy.compactMap(candidate).first {
       let columns = rewriter.columns(of: node, among: usedColumns)
-      guard let (id, union) = unions[node] ?? union(of: node, columns, isOrdered: select.isOrdered) else { break }
+      guard let union = unions[node]?.query ?? Self.union(of: node, columns, isOrdered: select.isOrdered) else { break }
+      let id = unions[node]?.id ?? rewriter.rangeTable.add(union, name: "")
       unions[node] = (id, union)
       rewriter.rangeTable.replace(id, .subquery(union))
       query = rewriter.replace(node, in: query, bySubquery: id, returning: columns)
@@ -37,7 +38,7 @@ final class SplitFullJoins {
   private func candidate(_ node: FromNode) -> FromNode? {
     guard case .join(let kind, let left, let right, let condition) = node else { return nil }
     if kind == .full, unions[node] != nil || unions.count < Self.maximumJoins, node.isMovable(rewriter.rangeTable),
-      case let keys = keys(condition, left, right), !keys.isEmpty,
+      case let keys = Self.keys(condition, left, right), !keys.isEmpty,
       !keys.contains(where: { isIndexed($0.right, right) }),
       !Query(Select(targets: [], from: [node])).isVolatile(rewriter.rangeTable)
     {
@@ -46,7 +47,7 @@ final class SplitFullJoins {
     return candidate(left) ?? candidate(right)
   }
 
-  private func keys(_ condition: TypedExpression?, _ left: FromNode, _ right: FromNode) -> [Key] {
+  private static func keys(_ condition: TypedExpression?, _ left: FromNode, _ right: FromNode) -> [Key] {
     (condition?.conjuncts ?? []).compactMap { conjunct in
       guard case .call(let call) = conjunct, call.signature.isNativeEquality, !conjunct.hasSubquery else { return nil }
       return zip(call.arguments, call.arguments.reversed()).first {
@@ -63,7 +64,7 @@ final class SplitFullJoins {
     return isLocal || table.indexes.contains { $0.parts[0].column - 1 == index }
   }
 
-  private func union(of node: FromNode, _ columns: [TypedExpression], isOrdered: Bool) -> (Int, Query)? {
+  static func union(of node: FromNode, _ columns: [TypedExpression], isOrdered: Bool) -> Query? {
     guard case .join(_, let left, let right, let condition?) = node else { return nil }
     let keys = keys(condition, left, right)
     // IN makes an index of any expressions.
@@ -80,9 +81,8 @@ final class SplitFullJoins {
       Select(targets: columns, from: [.join(.left, left, right, condition: condition)], isOrdered: isOrdered))
     let padded = columns.map { $0.relations.isSubset(of: right.relations) ? $0 : .constant(.null, $0.type) }
     let others = Query(Select(targets: padded, from: [right], condition: isAlone))
-    let union = Query(
+    return Query(
       body: .setOperation(.union, isAll: true, left: matched, right: others), columns: matched.columns,
       outputRelation: -1)
-    return (rewriter.rangeTable.add(union, name: ""), union)
   }
 }

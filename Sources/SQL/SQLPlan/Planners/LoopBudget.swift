@@ -1,0 +1,31 @@
+import SQLTree
+import SQLTypes
+import Synchronization
+
+/// Bounds the work of planning a statement on a loop. A short text can have a thousand grouping sets, also through a view.
+final class LoopBudget: Sendable {
+  private let remainingSets = Atomic(32)
+
+  var isSpent: Bool { remainingSets.load(ordering: .relaxed) < 0 }
+
+  func charge(groupingSets count: Int) throws(SQLError) {
+    remainingSets.subtract(count, ordering: .relaxed)
+    if isSpent { throw SQLError(.programLimitExceeded, "the statement takes too long to plan on a loop") }
+  }
+}
+
+extension Planner {
+  /// Like `analyze`, but returns nil if the statement should be planned on a thread.
+  package func analyzeOnLoop(_ statement: Statement, text: String, parameterTypes: [SQLType]) throws(SQLError)
+    -> AnalyzedStatement?
+  {
+    let budget = LoopBudget()
+    var planner = self
+    planner.budget = budget
+    let result = Result { () throws(SQLError) in
+      try planner.analyze(statement, text: text, parameterTypes: parameterTypes)
+    }
+    // A trial within the analysis may have swallowed the budget's error.
+    return budget.isSpent ? nil : try result.get()
+  }
+}
