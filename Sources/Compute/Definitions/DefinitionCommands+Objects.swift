@@ -133,7 +133,7 @@ extension DefinitionCommands {
   {
     let planner = session.state.planner()
     try session.catalog.checkAccess(
-      planner.analyze(.select(statement.query), text: text, parameterTypes: []).dependencies)
+      planner.checking.analyze(.select(statement.query), text: text, parameterTypes: []).dependencies)
     let view = try planner.view(statement.query, columnNames: statement.columnNames, text: text)
     let draft = ViewDraft(
       schemaID: schema.id, name: statement.name.name, ownerID: session.roleID,
@@ -164,7 +164,8 @@ extension DefinitionCommands {
   /// Whether a view's query depends on a temporary object, with which the view has to go.
   private func readsTemporaryObjects(_ query: SelectStatement, text: String) throws(SQLError) -> Bool {
     guard session.state.temporary.schemaID != nil else { return false }
-    let dependencies = try session.state.planner().analyze(.select(query), text: text, parameterTypes: []).dependencies
+    let dependencies = try session.state.planner().checking.analyze(.select(query), text: text, parameterTypes: [])
+      .dependencies
     let schemas =
       dependencies.tables.keys.compactMap { session.image.tables[$0]?.schemaID }
       + dependencies.views.values.map(\.schemaID)

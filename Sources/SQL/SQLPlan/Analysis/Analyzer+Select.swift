@@ -110,6 +110,10 @@ extension Analyzer {
     }
     if sets.count > 1 {
       guard functions.isEmpty else { throw unsupported("a set-returning function with several grouping sets") }
+      guard sets.count <= GroupingSets.maximumSets else {
+        throw SQLError(.programLimitExceeded, "too many grouping sets present (maximum \(GroupingSets.maximumSets))")
+      }
+      let sets = planner.onlyChecks ? Array(sets.prefix(2)) : sets
       try planner.budget?.charge(groupingSets: sets.count)
       return try rangeTable.run(GroupingSets.self) { (pass) throws(SQLError) in try pass.combined(query, select, sets) }
     }

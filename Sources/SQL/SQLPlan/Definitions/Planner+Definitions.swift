@@ -151,7 +151,7 @@ extension Planner {
   package func view(
     _ select: SelectStatement, columnNames: [String], text: String
   ) throws(SQLError) -> (columns: [ViewDefinition.Column], dependencies: [ObjectID]) {
-    let analyzer = Analyzer(planner: self, text: text)
+    let analyzer = Analyzer(planner: checking, text: text)
     let columns = try viewColumns(select, names: columnNames, analyzer)
     let tables = analyzer.dependencies.tables.keys.filter { !isPartitionOf($0, analyzer.dependencies) }
     let all = Set(tables).union(analyzer.dependencies.views.keys).union(analyzer.dependencies.sequences)

@@ -161,7 +161,7 @@ extension Planner {
     defer { found.all = [] }
     var planner = self
     (planner.session.variables, planner.session.ignoresPolicies, planner.bodyAnalyzers) = (variables, true, found)
-    _ = try planner.analyze(statement, text: text)
+    _ = try planner.checking.analyze(statement, text: text)
     for write in [statement] + (statement.with?.tables.map(\.statement) ?? []) {
       guard let name = write.writtenRelation, let analyzer = found.all.last,
         case .relation(let relation)? = try analyzer.findRelation(name)

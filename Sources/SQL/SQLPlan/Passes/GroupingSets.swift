@@ -13,15 +13,12 @@ struct GroupingSets: Pass {
 
   private static let longestChain = 64
   /// Each set is planned as a query of its own.
-  private static let maximumSets = 1024
+  static let maximumSets = 1024
 
   var rangeTable: RangeTable
 
   /// The query with several grouping sets. `select` has the keys of all of them.
   mutating func combined(_ query: Query, _ select: Select, _ sets: [[TypedExpression]]) throws(SQLError) -> Query {
-    guard sets.count <= Self.maximumSets else {
-      throw SQLError(.programLimitExceeded, "too many grouping sets present (maximum \(Self.maximumSets))")
-    }
     let own = Set(select.from.flatMap(\.relations))
     var parts: [TypedExpression] = []
     var hasOuterColumns = false

@@ -15,6 +15,13 @@ final class LoopBudget: Sendable {
 }
 
 extension Planner {
+  /// For the columns, dependencies and errors of a definition's query. Its plans must not run: they have only two grouping sets.
+  package var checking: Planner {
+    var planner = self
+    planner.onlyChecks = true
+    return planner
+  }
+
   /// Like `analyze`, but returns nil if the statement should be planned on a thread.
   package func analyzeOnLoop(_ statement: Statement, text: String, parameterTypes: [SQLType]) throws(SQLError)
     -> AnalyzedStatement?

@@ -21,6 +21,8 @@ package struct Planner: Sendable {
   package var verbatim: VerbatimCopy?
   /// Set only for `analyzeOnLoop`.
   var budget: LoopBudget?
+  /// See `checking`.
+  var onlyChecks = false
   /// See `forStoredText`.
   var readsStoredText = false
   /// Set only for `StoredBody`.

@@ -84,7 +84,7 @@ extension Planner {
     for sql in all {
       if case .select = sql.tree {} else if sql.tree.writtenRelation == nil { return }
       planner.session.variables = RoutineVariables(sql.names, function.inputs.map { image.resolved($0.type) } + [.void])
-      do { columns = try planner.analyze(sql.tree, text: sql.text).columns.map(\.type) } catch var error {
+      do { columns = try planner.checking.analyze(sql.tree, text: sql.text).columns.map(\.type) } catch var error {
         // A dump must be restored even if one of its functions cannot run.
         if error.sqlState == .featureNotSupported { return }
         // PostgreSQL looks for the index of ON CONFLICT only when the statement runs.
