@@ -71,7 +71,9 @@ extension TypeResolver {
     for (letter, argument) in zip(letters, arguments) {
       switch letter {
       case "s" where isBinary: values.append(try apply("_characters", [converted(argument, to: .bytea)], .text))
-      case "s" where argument.kind == .bytes: values.append(try apply("_text", [argument, .integer(1)], .text))
+      case "s" where argument.kind == .bytes:
+        let text = try latin1.text(argument, as: .text.with(collation: collation))
+        if let text { values.append(text) } else { values.append(try apply("_text", [argument, .integer(1)], .text)) }
       case "j": values.append(try json(argument))
       default:
         values.append(
@@ -115,7 +117,8 @@ extension TypeResolver {
     case ("_double", 1): return try convertedBranch(number(a[0]), to: .float8)
     case ("_div", 2): return try integerResult(mysqlFunction(name, a), of: "div", a)
     case ("pi", 0): return declaring(.constant(.real(.pi), .float8), as: .double(scales: [6]))
-    case ("ord", 1) where isBit(a[0]): return try mysqlFunction("ascii", a)
+    case ("ord", 1) where isBit(a[0]) || latin1.marked(a[0]).type == .latin1Literal:
+      return try mysqlFunction("ascii", a)
     case ("ceil", 1), ("ceiling", 1), ("floor", 1):
       let value = try number(unrounded(a[0]))
       if value.kind == .integer || value.type == .unsignedInteger {
@@ -258,7 +261,7 @@ extension TypeResolver {
     case .bigint where value.type == .unsignedInteger || value.type == .unsignedBigint:
       return try apply("_signed", [number(value)], .int8)
     case .longtext:
-      let text = try converted(value, to: .text)
+      let text = try converted(latin1.text(value, as: type.stored) ?? value, to: .text)
       guard let order = analyzer.available(type.stored).collation else { return text }
       return text.type.folding ?? order != order ? .collate(text, order) : retyped(text, .text.with(collation: order))
     case .varchar, .binary, .json, .uuid:

@@ -21,6 +21,9 @@ extension TypeResolver {
     if source == target || source.base == target { return value }
     if kind == .other { return try cast(source == .unknown ? value : converted(value, to: .text), to: target, at: -1) }
     if value.kind == .other { return try converted(cast(value, to: .text, at: -1), to: target) }
+    if kind == .bytes, case let marked = latin1.marked(value), marked.type != source {
+      return try converted(marked, to: target)
+    }
     if kind.isNumber, let number = try labelNumber(value) { return try converted(number, to: target) }
     if kind == .text || kind == .bytes, let text = try isBit(value) ? bitBytes(value) : formatted(value) {
       return try converted(text, to: target)
@@ -184,7 +187,10 @@ extension TypeResolver {
         return try compared(value, as: type, MissingDay(symbol, isLeft: place == 0))
       }
       if MySQLValue.Kind(type) == .text, value.kind == .bytes {
-        value = try apply("_text", [value, .integer(0)], .text)
+        value =
+          if let text = try latin1.text(value, as: type) { text } else {
+            try apply("_text", [value, .integer(0)], .text)
+          }
       }
       if type.base == .int8, [.int2, .int4, .int8, .unsignedBigint].contains(value.type) { return value }
       if type == .unsignedBigint {
@@ -313,6 +319,7 @@ extension TypeResolver {
       try value.type.isUUID && stored == .bytea && value.isColumn && declaredType(of: value) != nil
       ? uuids.bytes(value) : value
     var source = try value.type == .unknown || value.kind == .other ? converted(value, to: .text) : value
+    source = try stored == .bytea ? latin1.marked(source) : latin1.text(source, as: stored) ?? source
     source = withHiddenDigits(source) ?? source
     if MySQLValue.Kind(stored).isNumber, !source.isRoutineCall { source = try labelNumber(source) ?? source }
     source = try refusingInvalidDates(source, for: stored)

@@ -5,9 +5,9 @@ import SQLTree
 extension Call {
   /// Runs a statement whose error a handler may catch. The error undoes only that statement.
   func runGuarded(_ action: Program.Action) throws(SQLError) -> Jump? {
-    let savepoint = !mysql.isTopLevel && mayWrite(action) ? try ask(.setSavepoint).count : nil
+    var savepoint = !mysql.isTopLevel && mayWrite(action) ? try ask(.setSavepoint).count : nil
     do {
-      let jump = try run(action)
+      let jump = try insertRowByRow(action, &savepoint) ? nil : run(action)
       if let savepoint { try ask(.endSavepoint(savepoint, keeps: true)) }
       return jump
     } catch {
@@ -17,6 +17,31 @@ extension Call {
       mysql.isFailing = true
       throw error
     }
+  }
+
+  /// Within a function or trigger, MySQL keeps the rows of VALUES before the one that fails. So the savepoint follows each row.
+  /// false for other statements, and if no handler can catch an error.
+  private func insertRowByRow(_ action: Program.Action, _ savepoint: inout Int?) throws(SQLError) -> Bool {
+    guard savepoint != nil, case .mysql(.run(let sql, _)) = action, case .insert(var insert) = sql.tree,
+      case .query(var select) = insert.source, case .values(let rows) = select.body, rows.count > 1,
+      select.limit == nil, select.orderBy.isEmpty, rows.allSatisfy({ $0.count == rows[0].count }),
+      mysql.handlers.joined().contains(where: { $0.conditions != [.notFound] })
+    else { return false }
+    var answers: [RoutineAnswer] = []
+    for (place, row) in rows.enumerated() {
+      select.body = .values([row])
+      insert.source = .query(select)
+      // Plans are cached by their text, and no client's text has a zero byte.
+      let one = Program.SQL(
+        "\(sql.text)\n-- row \(place + 1)\0", .insert(insert), names: sql.names, number: sql.number,
+        sessionSlots: sql.sessionSlots)
+      answers.append(try run(.query(one), keeping: 0))
+      if let passed = savepoint.take() { try ask(.endSavepoint(passed, keeps: true)) }
+      savepoint = try ask(.setSavepoint).count
+    }
+    (rowCount, mysql.condition) = (answers.reduce(0) { $0 + $1.count }, caught)
+    if let id = answers.compactMap(\.insertID).first { interpreter.nestedInsertID = id }
+    return true
   }
 
   private func canHandle(_ error: SQLError) -> Bool {

@@ -141,6 +141,7 @@ extension MySQLFunction {
     // Functions for texts work on bytes as characters below 256.
     MySQLFunction("_characters", "b>t") { a in StoredValue(scalars: a.bytes(0).map { Unicode.Scalar($0) }) },
     MySQLFunction("_bytes", "t>b") { a in .blob(a.text(0).unicodeScalars.map { UInt8(truncatingIfNeeded: $0.value) }) },
+    MySQLFunction("_latin1_text", "b>t") { a in .text(MySQLLatin1.text(a.bytes(0))) },
     // Bytes as a text. If they are not UTF-8, the second argument chooses between an error and NULL.
     MySQLFunction("_text", "bi>t") { a throws(SQLError) in
       let text = String(validating: a.bytes(0), as: UTF8.self)
