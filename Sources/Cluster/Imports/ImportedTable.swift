@@ -13,7 +13,7 @@ struct ImportedTable: Sendable, Equatable {
     var characterSet = ""
     /// MySQL's: a foreign key with an action refers to it. The binlog lacks what such actions change.
     var cascades = false
-    /// PostgreSQL's: a float, or a domain of one. The cluster stores its negative zero as 0.
+    /// PostgreSQL's: a float, or a domain of one. Proofs count its -0 as 0.
     var isFloat = false
   }
 

@@ -193,7 +193,7 @@ final class ChangeEncoder {
       guard attribute > 0, let position = written.column(ofAttribute: attribute) else { continue }
       let (type, isKey) = (image.described(written.columns[position - 1].type), key?.contains(attribute) ?? true)
       columns.append((attribute, type, isKey))
-      named.append(.init(name: column.name, isKey: isKey, typeID: type.forClients.oid, modifier: type.modifier))
+      named.append(.init(name: column.name, isKey: isKey, typeID: type.forClients.oid, modifier: type.typmod))
     }
     let identity = key == nil ? ReplicaIdentity.full : publications.identity(of: leaf.id)
     let relation = LogicalMessage.relation(

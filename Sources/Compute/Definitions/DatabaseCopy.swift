@@ -107,10 +107,21 @@ struct DatabaseCopy {
     // The copy has other oids, and other numbers for the labels of enums. So such values pass as text.
     let types = table.columns.map { source.session.image.resolved($0.type) }
     let converted = types.indices.filter { types[$0].hasPart { $0.isRegistered || $0.category == .enumeration } }
+    let numbered = types.indices.filter { types[$0].hasPart { $0 == .oid } }
     let contexts = (source: source.session.conversionContext, target: target.session.conversionContext)
     do throws(SQLError) {
       while let batch = try await rows.nextBatch(maximumRows: Self.batchRows) {
         var values = (0..<batch.rowCount).map { Array(batch[$0]) }
+        for place in numbered {
+          guard
+            let id = values.flatMap({ Self.oids(in: $0[place], types[place]) }).first(
+              where: source.session.image.hasObject)
+          else { continue }
+          throw SQLError(
+            .featureNotSupported, "cannot copy the OID \(id) in column \"\(table.columns[place].name)\"",
+            detail: "It belongs to an object of the template, and the object's copy has another OID.",
+            hint: "Give the column the type regclass, regtype or a similar one.")
+        }
         for place in converted {
           for row in values.indices {
             guard let text = TypeOutput.text(values[row][place], as: types[place], context: contexts.source)
@@ -126,6 +137,19 @@ struct DatabaseCopy {
       sink.fail()
       throw error
     }
+  }
+
+  /// The parts of a value that have the type `oid`.
+  private static func oids(in value: StoredValue, _ type: SQLType) -> [ObjectID] {
+    let type = type.withoutDomain
+    if let form = type.composite { return zip(form.fields(value), form.attributes).flatMap { oids(in: $0, $1.type) } }
+    if let element = type.elementType, let array = try? ArrayText.parse(value.textValue ?? "{}") {
+      return array.texts.compactMap { try? TypeInput.parse($0 ?? "", as: element, context: .stored) }.flatMap {
+        oids(in: $0, element)
+      }
+    }
+    guard type == .oid, let number = value.integerValue else { return [] }
+    return [ObjectID(rawValue: UInt32(truncatingIfNeeded: number))]
   }
 
   /// nil if the sequence is still at its start.
@@ -195,5 +219,13 @@ private struct CopySession {
   func run(_ sql: String) async throws(SQLError) {
     guard case .rows(let rows) = try await start(sql) else { return }
     while try await rows.nextBatch(maximumRows: 1) != nil {}
+  }
+}
+
+extension Image {
+  /// Whether the id is that of an object in the session's database.
+  fileprivate func hasObject(_ id: ObjectID) -> Bool {
+    let schema = relation(tableOfForeignKey[id] ?? id)?.schemaID ?? types[id]?.schemaID ?? functions[id]?.schemaID ?? id
+    return schemas[schema] != nil && id.rawValue >= SQLType.firstUserOID
   }
 }

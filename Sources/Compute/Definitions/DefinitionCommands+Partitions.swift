@@ -52,6 +52,16 @@ extension DefinitionCommands {
           .featureNotSupported, "range partitions in the order of a language are not supported",
           hint: "Give column \"\(name)\" the collation \"C\", or utf8mb4_bin in MySQL's dialect.", position: place)
       }
+      if clause.strategy == .range, type.textCollations(default: .standard).contains(.standard),
+        let locale = session.image.properties(
+          of: session.image.database(named: session.state.planner().session.database)?.id
+        ).collate
+      {
+        session.report(
+          .warning(
+            .warning, "the bounds of partition key \"\(name)\" are ordered by code point, not as in \(locale)",
+            detail: "Declare the column with COLLATE \"C\" to get the same partitions as in PostgreSQL."))
+      }
       guard !type.isArray, expressions.isEmpty || type.isStorable && type.sqliteKeyFunction == nil else {
         throw SQLError(
           .featureNotSupported, "partition keys of type \(type.displayName) are not supported", position: place)

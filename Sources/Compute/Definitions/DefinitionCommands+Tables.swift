@@ -303,7 +303,8 @@ extension DefinitionCommands {
   /// The type of a column or domain with what its COLLATE says, if it has one.
   func collated(_ type: SQLType, by name: QualifiedName?) throws(SQLError) -> SQLType {
     guard let name else { return type }
-    let collated = try type.collated(by: session.state.planner().collation(name))
+    let collated = try type.collated(
+      by: session.state.planner().collation(name), ordersParts: session.image.featureLevel >= FeatureLevel.exactValues)
     if collated.collation?.isByCodePoint == false {
       try session.requireLevel(FeatureLevel.collations, for: "collation \"\(name.last ?? "")\"")
     }

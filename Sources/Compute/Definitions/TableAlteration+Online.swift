@@ -34,7 +34,7 @@ extension TableAlteration {
     }
     // In the order of the index.
     let type = table.columns[part.column - 1].type
-    let isText = type.category == .string && !type.isFolded && type.stored.oid != SQLType.citext.oid
+    let isText = type.category == .string && !type.isFolded
     let key = TabletSchema.quoted(table.columns[part.column - 1].name) + (isText ? " COLLATE \"C\"" : "")
     var last: StoredValue?
     repeat {

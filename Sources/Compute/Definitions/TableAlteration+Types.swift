@@ -33,6 +33,12 @@ extension TableAlteration {
     let conversion = try planner.conversion(
       using, of: position, in: formerTypes, to: type, by: recordedSession, text: text)
     try checkIndexes(onColumn: position, getting: type)
+    if conversion.storageExpression != nil, type.category == .string {
+      for column in before.tables[id]?.columns ?? []
+      where column.type.holdsNames && StoredExpression(conversion.expression).reads(column.name) {
+        try await checkStoredNames(in: column)
+      }
+    }
     conversions[number] = conversion
     retypedColumns[name] = old.type
     if conversion.storageExpression != nil { isRewritten = true }
@@ -40,6 +46,28 @@ extension TableAlteration {
     try add(.setType(name, type, storageExpression: conversion.storageExpression))
     try restore(indexes, renaming: name, to: name)
     try convertDefault(of: old, to: type)
+  }
+
+  /// Shards print the objects of a `regclass[]` by their stored names. Fails if the session would print other names.
+  private func checkStoredNames(in column: ColumnDefinition) async throws(SQLError) {
+    guard let table = before.tables[id].map(before.sqlName), before.hasOIDsInArrays else { return }
+    let (session, scope, name) = (session, scope, Quoting.name(column.name))
+    try await apart { () throws(SQLError) in
+      let source = try await session.internalStatements.open(InternalStatement("SELECT \(name) FROM \(table)"), scope)
+        .source
+      defer { source.close() }
+      let (type, context) = (column.type.withoutDomain, session.conversionContext)
+      while let batch = try await source.next() {
+        try scope.check()
+        for value in batch.values
+        where TypeOutput.text(value, as: type, context: .standard) != TypeOutput.text(value, as: type, context: context)
+        {
+          throw SQLError(
+            .featureNotSupported, "cannot convert column \"\(column.name)\", because its objects have other names now",
+            hint: "First run UPDATE \(table) SET \(name) = \(name)::text::\(type.displayName).")
+        }
+      }
+    }
   }
 
   /// The table with the types that it had before the statement: every USING reads the former row.

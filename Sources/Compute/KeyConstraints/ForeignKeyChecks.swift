@@ -228,7 +228,7 @@ package struct ForeignKeyChecks {
   }
 
   private func asReferenced(_ keys: [[StoredValue]], _ key: ForeignKeyDefinition) -> [[StoredValue]] {
-    guard keys.first?.contains(where: { $0.blobValue != nil }) == true,
+    guard keys.joined().contains(where: { $0.blobValue != nil || $0.textValue?.utf8.last == UInt8(ascii: " ") }),
       let parent = access.image.tables[key.referencedTableID]
     else { return keys }
     return keys.map(KeyColumns(key.referencedColumns, of: parent).stored)

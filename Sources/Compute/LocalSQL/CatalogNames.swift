@@ -23,6 +23,7 @@ package struct CatalogNames: Sendable {
     context.setFormats(formats ?? ValueFormats(session.settings))
     context.findObject = { (type, name) throws(SQLError) in try find(type, name) }
     context.nameObject = { type, oid in name(type, oid) }
+    if !image.hasOIDsInArrays { context.storesOIDs = false }
     context.findType = { oid in image.describedTypes[ObjectID(rawValue: oid)] }
     return context
   }

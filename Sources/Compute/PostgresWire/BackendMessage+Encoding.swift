@@ -94,9 +94,9 @@ extension MessageWriter {
         $0.append(terminated: column.name)
         $0.append(column.tableOID)
         $0.append(column.columnNumber)
-        $0.append(column.type.forClients.oid)
+        $0.append(column.type.composite?.relationOID ?? column.type.forClients.oid)
         $0.append(column.type.lengthBytes)
-        $0.append(column.type.modifier)
+        $0.append(column.type.typmod)
         $0.append(formats.code(at: index).rawValue)
       }
     }

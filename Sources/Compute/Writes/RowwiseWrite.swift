@@ -494,7 +494,8 @@ package final class RowwiseWrite {
     let columns = Set(plan.search?.actions.filter { $0.event == .update }.flatMap(\.columns) ?? [])
     armed[key] = writes.triggers.armed(
       moment, event, on: leaf ?? plan.table.id, columns: columns,
-      rowType: .record(of: plan.table.columns.map { .init(name: $0.name, type: $0.type) }))
+      rowType: .record(
+        of: plan.table.columns.map { .init(name: $0.name, type: $0.type) }, relationOID: plan.table.id.rawValue))
     return armed[key] ?? []
   }
 

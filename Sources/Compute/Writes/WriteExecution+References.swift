@@ -83,7 +83,9 @@ extension WriteExecution {
     for check in checks.referencing {
       let key = check.reference.key
       // The tablet may change values to fit `char(3)` and the like.
-      guard key.columns.allSatisfy({ plan.columnTypes[$0 - 1].modifier < 0 }), !check.convertsUUIDs else { return nil }
+      guard key.columns.allSatisfy({ plan.columnTypes[$0 - 1].modifier == -1 }), !check.convertsUUIDs else {
+        return nil
+      }
       var needed = KeySet()
       for row in rows {
         let values = key.columns.map { row[$0 - 1] }

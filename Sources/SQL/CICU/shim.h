@@ -1,4 +1,4 @@
-// ICU's collators and transliterators, whose functions have the library's version in their names. They are declared here, because the types of
+// ICU's collators, transliterators and case mappings, whose functions have the library's version in their names. They are declared here, because the types of
 // <unicode/ucol.h> clash with those of Foundation's copy of ICU.
 #include <stdint.h>
 #include <unicode/uconfig.h>
@@ -43,4 +43,21 @@ static inline int32_t kunlog_transliterate(
   int32_t limit = length;
   U_ICU_ENTRY_POINT_RENAME(utrans_transUChars)(transliterator, text, &length, capacity, 0, &limit, &status);
   return status > 0 ? -1 : length;
+}
+
+int32_t U_ICU_ENTRY_POINT_RENAME(u_strToLower)(
+    uint16_t *result, int32_t capacity, const uint16_t *text, int32_t length, const char *locale, int *status);
+int32_t U_ICU_ENTRY_POINT_RENAME(u_strToUpper)(
+    uint16_t *result, int32_t capacity, const uint16_t *text, int32_t length, const char *locale, int *status);
+int32_t U_ICU_ENTRY_POINT_RENAME(u_strToTitle)(
+    uint16_t *result, int32_t capacity, const uint16_t *text, int32_t length, void *words, const char *locale, int *status);
+
+// Converts a text to lower case (0), upper case (1) or title case (2). Returns the result's length, or -1.
+static inline int32_t kunlog_convert_case(
+    int kind, uint16_t *result, int32_t capacity, const uint16_t *text, int32_t length, const char *locale) {
+  int status = 0;
+  int32_t count = kind == 0   ? U_ICU_ENTRY_POINT_RENAME(u_strToLower)(result, capacity, text, length, locale, &status)
+                  : kind == 1 ? U_ICU_ENTRY_POINT_RENAME(u_strToUpper)(result, capacity, text, length, locale, &status)
+                              : U_ICU_ENTRY_POINT_RENAME(u_strToTitle)(result, capacity, text, length, 0, locale, &status);
+  return status > 0 ? -1 : count;
 }

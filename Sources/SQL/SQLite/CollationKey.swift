@@ -9,6 +9,7 @@ package enum CollationKey {
     guard case .text(let text) = value else { return value }
     switch collation {
     case "BINARY": return value
+    case "RTRIM": return .text(CharacterLength.trimmingTrailingBlanks(text))
     case "PG_CITEXT": return .text(TextFunctions.lower(text))
     case "PG_NUMERIC": return .text((try? NumericValue(stored: text)).map(key) ?? text)
     case "PG_JSONB": return .text((try? JSONParser.parse(text)).map(key) ?? text)

@@ -18,10 +18,9 @@ enum NeededCollations {
   static func collation(named name: String, context: SessionContext? = nil) -> Collation? {
     if let compare = TextCollation(sqliteName: name)?.comparison { return Collation(name) { compare($0, $1) } }
     if name.hasPrefix(SQLType.localeCollationPrefix) {
-      guard let oid = UInt16(name.dropFirst(SQLType.localeCollationPrefix.count)),
-        let collator = TextCollation(oid: oid).locale.flatMap(Collator.init)
-      else { return nil }
-      return Collation(name) { collator.compare($0, $1) }
+      let words = name.dropFirst(SQLType.localeCollationPrefix.count).split(separator: "_" as Character)
+      guard words.count < 2 else { return collation(named: name, ofParts: words) }
+      return words.first.flatMap(Collator.init).map { collator in Collation(name) { collator.compare($0, $1) } }
     }
     guard let type = comparedType(name) else { return nil }
     // Unsafe: only the connection's running statement uses its context.
@@ -32,6 +31,25 @@ enum NeededCollations {
       )
       guard let session else { return ValueOrder.compare(left, right, as: type) }
       return ValueOrder.compareByValue(left, right, as: type, in: session.conversion)
+    }
+  }
+
+  /// - Parameter words: the oids of the collations, then the type.
+  private static func collation(named name: String, ofParts words: [Substring]) -> Collation? {
+    guard let last = words.last,
+      let type = UInt32(last).map({ SQLType(oid: $0) })
+        ?? comparedType(SQLType.recordCollationPrefix + last.dropFirst())
+    else { return nil }
+    let orders = words.dropLast().map { oid -> (@Sendable (String, String) -> Int)? in
+      guard let collator = Collator(oid: oid) else { return nil }
+      return { left, right in
+        Array(left.utf8).withUnsafeBytes { left in Array(right.utf8).withUnsafeBytes { collator.compare(left, $0) } }
+      }
+    }
+    return Collation(name) {
+      ValueOrder.compare(
+        .text(String(decoding: $0, as: UTF8.self)), .text(String(decoding: $1, as: UTF8.self)), as: type,
+        textsBy: orders[...])
     }
   }
 
@@ -50,8 +68,10 @@ enum NeededCollations {
 private final class Collator: @unchecked Sendable {
   private let pointer: OpaquePointer
 
-  init?(locale: String) {
-    guard let pointer = kunlog_collator_open(locale) else { return nil }
+  init?(oid: Substring) {
+    guard let locale = UInt16(oid).flatMap({ TextCollation(oid: $0).locale }),
+      let pointer = kunlog_collator_open(locale)
+    else { return nil }
     self.pointer = pointer
   }
 

@@ -40,7 +40,8 @@ package enum PostgresFunctions {
     ofRareTypes + NumberFunctions.all + FloatFunctions.all + DegreeFunctions.all + TextScalarFunctions.all
     + DateTimeScalarFunctions.all
     + TimeWithZoneFunctions.all + SessionFunctions.all + JSONFunctions.all + ArrayFunctions.all + RegexFunctions.all
-    + TemplateFunctions.all + RowFunctions.all + KeptValueFunctions.all + JSONMemberFunctions.all
+    + TemplateFunctions.all + LetterCaseFunctions.all + RowFunctions.all + KeptValueFunctions.all
+    + JSONMemberFunctions.all
     + EnumFunctions.all + NetworkFunctions.all + JSONPathFunctions.all + RangeFunctions.all
     + RecordFunctions.all + ArrayPartFunctions.all + HstoreFunctions.all + MySQLCalls.all
     + TextSearchFunctions.all + RecordedSessionFunctions.all + FrameFunctions.all

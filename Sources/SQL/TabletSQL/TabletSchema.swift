@@ -10,6 +10,9 @@ package enum TabletSchema {
   /// The first column of a table without a primary key.
   package static let hiddenKeyColumn = "_kunlog_row_id"
 
+  /// The declared type of a float column without an affinity. REAL stores whole numbers as integers, and so -0 as 0.
+  package static let exactFloatType = "REAL_BLOB"
+
   /// The name of a tablet's table.
   package static func tableName(_ id: TabletID) -> String { "t\(id.rawValue)" }
   /// The name of an index in its tablet's file.
@@ -151,12 +154,14 @@ package enum TabletSchema {
   }
 
   private static func columnText(_ column: ColumnDefinition) -> String {
-    var text = "\(quoted(column.name)) \(column.type.sqliteColumnType)"
+    var text = "\(quoted(column.name)) \(column.keepsNegativeZero ? exactFloatType : column.type.sqliteColumnType)"
     if let collation = column.type.sqliteCollation { text += " COLLATE \(collation)" }
     if column.isNotNull { text += " NOT NULL" }
     // The default is the value for rows older than the column. New rows always have a value for every column.
-    if let value = column.missingValue { text += " DEFAULT \(literal(value))" }
-    return text
+    guard let value = column.missingValue else { return text }
+    guard column.keepsNegativeZero, case .real = value else { return text + " DEFAULT \(literal(value))" }
+    // SQLite would read the default 1.0 as an integer, and -0.0 as 0.
+    return text + " DEFAULT (CAST(\(literal(.blob(Array(literal(value).utf8)))) AS REAL))"
   }
 
   /// A value as an SQL literal.

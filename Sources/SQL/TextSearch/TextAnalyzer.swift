@@ -6,16 +6,20 @@ package final class TextAnalyzer {
   private static let stemmedBytes = 1000
 
   package let language: SearchLanguage
+  /// Whether only ASCII letters have a case.
+  package let isInCLocale: Bool
   private var stemmers: [UInt32: OpaquePointer] = [:]
 
-  package init(_ language: SearchLanguage) { self.language = language }
+  package init(_ language: SearchLanguage, isInCLocale: Bool = false) {
+    (self.language, self.isInCLocale) = (language, isInCLocale)
+  }
 
   deinit { for stemmer in stemmers.values { sb_stemmer_delete(stemmer) } }
 
   /// What a language's dictionary makes of a word; nil for a stop word.
   package func lexeme(_ word: ArraySlice<UInt8>, in language: SearchLanguage) throws(SQLError) -> [UInt8]? {
     let lower =
-      word.allSatisfy { $0 < 0x80 }
+      isInCLocale || word.allSatisfy { $0 < 0x80 }
       ? word.map { $0 &- 0x41 < 26 ? $0 | 0x20 : $0 }
       : Array(TextFunctions.lower(String(decoding: word, as: UTF8.self)).utf8)
     guard !lower.isEmpty, StopWords.byLanguage[language.oid]?.contains(lower) != true else { return nil }
@@ -38,7 +42,7 @@ package final class TextAnalyzer {
   func forEachToken(_ text: String, _ body: (TokenKind, ArraySlice<UInt8>, _ lexeme: [UInt8]?, _ place: Int) -> Void)
     throws(SQLError) -> Int
   {
-    let tokenizer = Tokenizer(text)
+    let tokenizer = Tokenizer(text, isInCLocale: isInCLocale)
     var place = 0
     for token in tokenizer.tokens where token.range.count <= TextVector.maximumWordBytes {
       let word = tokenizer.bytes[token.range]

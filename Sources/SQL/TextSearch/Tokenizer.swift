@@ -18,12 +18,13 @@ package struct Tokenizer {
   /// Within `<script>` or `<style>`.
   private var isInCode = false
 
-  package init(_ text: String) {
+  /// - Parameter isInCLocale: there, all characters outside of ASCII are letters.
+  package init(_ text: String, isInCLocale: Bool = false) {
     bytes = Array(text.utf8)
     var classes: [Class] = []
     classes.reserveCapacity(bytes.count)
     for scalar in text.unicodeScalars {
-      let found = Self.classify(scalar)
+      let found = isInCLocale && !scalar.isASCII ? .letter : Self.classify(scalar)
       for _ in 0..<UTF8.width(scalar) { classes.append(found) }
     }
     self.classes = classes

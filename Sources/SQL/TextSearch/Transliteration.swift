@@ -32,12 +32,28 @@ package enum Transliteration {
     return try known.withLock { known throws(SQLError) in try apply("Any-" + form.uppercased(), text, &known.opened) }
   }
 
+  /// The characters that ICU replaces, and PostgreSQL 15 keeps.
+  private static func isKept(_ scalar: Unicode.Scalar) -> Bool {
+    switch scalar.value {
+    case 0x1e2, 0x1e3, 0x1ee, 0x1ef, 0x1fc...0x1ff, 0x1e9b, 0x2190, 0x2192, 0x2194: true
+    // Those that Unicode's normal form C does not use.
+    case 0x374...: scalar.properties.isFullCompositionExclusion || scalar.properties.isWhitespace
+    default: scalar.properties.isWhitespace
+    }
+  }
+
   /// Latin letters and signs in ASCII, Greek letters and Ё without their marks.
-  package static func unaccented(_ text: String) throws(SQLError) -> String {
+  ///
+  /// - Parameter isExact: with PostgreSQL's exceptions, which indexes from before feature level 24 lack.
+  package static func unaccented(_ text: String, isExact: Bool = false) throws(SQLError) -> String {
     var result = ""
     for scalar in text.unicodeScalars {
-      guard !scalar.isASCII else {
+      guard !scalar.isASCII, !(isExact && isKept(scalar)) else {
         result.unicodeScalars.append(scalar)
+        continue
+      }
+      if isExact, scalar == "℃" || scalar == "℉" {
+        result += scalar == "℃" ? "°C" : "°F"
         continue
       }
       result += try known.withLock { known throws(SQLError) in

@@ -31,7 +31,7 @@ extension SQLType {
   package var displayName: String {
     guard let entry else { return "???" }
     if isArray, let element = elementType, entry.name.hasPrefix("_") { return element.displayName + "[]" }
-    guard modifier >= 0 else { return oid == SQLType.bpchar.oid && modifier == -1 ? "character" : entry.displayName }
+    guard modifier >= 0 else { return oid == SQLType.bpchar.oid && typmod == -1 ? "character" : entry.displayName }
     switch oid {
     case SQLType.varchar.oid, SQLType.bpchar.oid:
       return "\(entry.displayName)(\(modifier - 4))"

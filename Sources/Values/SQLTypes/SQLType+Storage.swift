@@ -45,6 +45,7 @@ extension SQLType {
     case SQLType.numeric.oid: return "PG_NUMERIC"
     case SQLType.jsonb.oid: return "PG_JSONB"
     case SQLType.citext.oid: return "PG_CITEXT"
+    case SQLType.bpchar.oid where withoutDomain.keepsBlanks: return "RTRIM"
     default: return nil
     }
   }
@@ -52,7 +53,13 @@ extension SQLType {
   /// The collation for stored values in ORDER BY, `<` and similar operators, nil for SQLite's own order. It differs
   /// from ``sqliteCollation`` if the columns and indexes of stored tables have another order, but the same equality.
   package var sqliteOrderCollation: String? {
-    if let collation, collation.locale != nil { return "\(Self.localeCollationPrefix)\(collation.oid)" }
+    if let collation {
+      if !isOrderedByParts {
+        if collation.locale != nil { return "\(Self.localeCollationPrefix)\(collation.oid)" }
+      } else if case let parts = textCollations(default: collation), parts.contains(where: { $0.locale != nil }) {
+        return Self.localeCollationPrefix + parts.map { "\($0.oid)_" }.joined() + argument.filter { $0 != "'" }
+      }
+    }
     if definition?.composite != nil { return Self.recordCollationPrefix + argument.dropFirst(2).dropLast() }
     let stored = stored
     switch stored.oid {
@@ -68,7 +75,7 @@ extension SQLType {
   package static let foldedCollation = "FOLDED"
 
   /// Names of collations that are made when a statement needs them. A `TextCollation`'s oid follows the first two, a type's
-  /// `argument` the third.
+  /// `argument` the third. For a type that `isOrderedByParts`, the second has the oids of its `textCollations`, then its `argument`.
   package static let weightedCollationPrefix = "FOLDED_"
   package static let localeCollationPrefix = "PG_LOCALE_"
   package static let recordCollationPrefix = "PG_RECORD_"

@@ -46,6 +46,15 @@ package struct SQLType: Hashable, Sendable {
   /// `character varying(length)`, `character(length)`: the modifier for a length in characters.
   package static func lengthModifier(_ length: Int) -> Int32 { Int32(length) + 4 }
 
+  /// The modifier of a `bpchar` without a length whose values keep their trailing blanks. Clients see -1.
+  package static let blanksModifier: Int32 = -2
+
+  /// Whether it is such a `bpchar`, or an array of it. Other values of `bpchar` are stored without trailing blanks.
+  package var keepsBlanks: Bool { modifier == Self.blanksModifier }
+
+  /// The modifier as PostgreSQL has it.
+  package var typmod: Int32 { max(modifier, -1) }
+
   /// The modifier of `numeric(precision, scale)`; a scale may be negative (PostgreSQL 15).
   package static func numericModifier(precision: Int, scale: Int) -> Int32 {
     Int32(precision) << 16 | Int32(scale & 0x7ff) + 4

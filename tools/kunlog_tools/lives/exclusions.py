@@ -187,11 +187,6 @@ def can_be_hashed(family: str) -> bool:
     return family not in ("bits", "money", "tsvector")
 
 
-def as_default(value: str) -> str:
-    """sql.md: -0 is stored as 0. A default of -0 would still become the text -0 after ALTER TYPE."""
-    return value.replace("'-0e0'", "'0e0'")
-
-
 def converts_differently(old: Type, new: Type) -> bool:
     """mysql.md, bit: MODIFY to `text` gives digits. Lives leave that out."""
     return old.family == "bit" and new.name == "text"
@@ -260,9 +255,7 @@ def loadable(dump: bytes) -> bytes:
 def for_reference(sql: str) -> str:
     """The statement that gives the reference server the behaviour that Kunlog's docs describe."""
     # sql.md: JSON has the dates of a range in ISO's style.
-    sql = sql.replace("LANGUAGE plpgsql AS $$ BEGIN INSERT", "LANGUAGE plpgsql SET DateStyle = 'ISO' AS $$ BEGIN INSERT")
-    # sql.md: -0 is stored as 0. Lives spell it in only one way. A query stores nothing.
-    return sql if sql.startswith("SELECT") else re.sub(r"(?<![\"\w])-0e0", "0e0", sql)
+    return sql.replace("LANGUAGE plpgsql AS $$ BEGIN INSERT", "LANGUAGE plpgsql SET DateStyle = 'ISO' AS $$ BEGIN INSERT")
 
 
 def comparable(step: Step, answer: Answer) -> Answer:

@@ -239,9 +239,7 @@ class Life(ABC):
             value = self.chance.choice(values)
             return self.literal(column.type, self.twin(value) if self.happens(0.2) else value)
         type_ = self.themes.get(column.name, column.type) if column.type.family == "text" else column.type
-        value = type_.values(self.chance)
-        # The reference server gets 0 for the float -0, so a text must not look like that.
-        return self.literal(column.type, value if type_ is column.type else value.replace("-0e0", "0e0"))
+        return self.literal(column.type, type_.values(self.chance))
 
     def takes_null(self, _: Column, /) -> bool:
         """Whether a life may try to write NULL to the column."""

@@ -165,7 +165,7 @@ class PostgreSQLLife(Life):
         column = self.new_column(table)
         text = f"{column.name} {column.type.name}"
         if self.happens(has_default):
-            text += f" DEFAULT {exclusions.as_default(self.value(table, column))}" + (" NOT NULL" if self.happens(0.2) else "")
+            text += f" DEFAULT {self.value(table, column)}" + (" NOT NULL" if self.happens(0.2) else "")
         if self.happens(0.12):
             text += f" CONSTRAINT {self.new_name('k')} CHECK ({self.check(table, column)})"
         return column, text
@@ -266,7 +266,7 @@ class PostgreSQLLife(Life):
 
     def change_column(self, table: Table) -> Iterator[str]:
         column = self.chance.choice(table.writable)
-        default = f"SET DEFAULT {exclusions.as_default(self.value(table, column))}"
+        default = f"SET DEFAULT {self.value(table, column)}"
         change = self.chance.choice([default, default, "DROP DEFAULT", "SET NOT NULL", "DROP NOT NULL"])
         yield f"ALTER TABLE {table.name} ALTER {column.name} {change}"
 

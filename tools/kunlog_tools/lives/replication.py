@@ -86,7 +86,7 @@ class Course:
 
 
 def unsigned_zeros(answer: Answer) -> Answer:
-    """sql.md: -0 is stored as 0. Answers in MySQL's protocol have no types."""
+    """import.md: -0 counts as 0. Answers in MySQL's protocol have no types."""
     def plain(place: int, value: str | None) -> str | None:
         return "0" if value == "-0" and (not answer.types or answer.types[place] in FLOAT_TYPES) else value
     return replace(answer, types=[], rows=answer.rows and [tuple(map(plain, range(len(row)), row)) for row in answer.rows])

@@ -72,13 +72,6 @@ extension PostgresDatabase {
     }
     findings +=
       try PostgresRoles(of: self, plan).findings + PostgresPrivileges(database: self, plan: plan).ownerFindings()
-    let floats = tables.flatMap { table in table.stored.filter(\.isFloat).map { "\(table.fullName).\($0.name)" } }
-    if !floats.isEmpty {
-      findings.append(
-        .note(
-          "A negative zero (-0) becomes 0, which the proof counts as equal, in these float columns: \(Proof.list(floats))."
-        ))
-    }
     if plan.keepsSource, plan.tables.isEmpty, try !texts("SELECT 1 FROM pg_matviews").isEmpty {
       findings.append(.note("The way back cannot write materialized views. Refresh them after kunlog import reverse."))
     }
@@ -94,7 +87,7 @@ extension PostgresDatabase {
     table.columns.filter(\.isFloat).map {
       ValueLimit(
         column: $0.name, condition: "\(quoted($0.name)) = 0 AND \(quoted($0.name))::text = '-0'",
-        text: "-0, which becomes 0", effect: .normalized)
+        text: "-0, which becomes 0 below feature level 24", effect: .normalized)
     }
   }
 

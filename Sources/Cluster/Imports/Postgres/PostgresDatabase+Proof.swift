@@ -133,7 +133,11 @@ extension PostgresDatabase: Provable {
   }
 
   func scanForComparison(_ table: ImportedTable, each: ([UInt8], () -> [Field]) throws -> Void) throws {
-    try scan(table) { line in try each(line) { Self.fields(ofLine: line) } }
+    let floats = table.stored.enumerated().filter(\.element.isFloat).map(\.offset)
+    try scan(table) {
+      let line = Self.withPlainZeros($0, at: floats)
+      try each(line) { Self.fields(ofLine: line) }
+    }
   }
 
   func unpublished(_ plan: ImportPlan, among tables: [ImportedTable]) throws -> ImportedTable? {

@@ -118,8 +118,8 @@ final class PostgresDatabase: Database {
     "COPY \(name(of: table)) " + (table.stored.isEmpty ? "" : "(\(columnList(table)))")
   }
 
-  /// The line as the cluster writes it, which has no negative zero.
-  private static func withPlainZeros(_ line: [UInt8], at floats: [Int]) -> [UInt8] {
+  /// The line with 0 for -0, as columns from before feature level 24 store it.
+  static func withPlainZeros(_ line: [UInt8], at floats: [Int]) -> [UInt8] {
     guard !floats.isEmpty, line.indices.dropFirst(2).contains(where: { line[$0] <= 10 && line[$0 - 2] == 45 }) else {
       return line
     }
@@ -129,13 +129,12 @@ final class PostgresDatabase: Database {
   }
 
   func scan(_ table: ImportedTable, each: ([UInt8]) throws -> Void) throws {
-    let floats = table.stored.enumerated().filter(\.element.isFloat).map(\.offset)
     try run(
       (table.condition.isEmpty && !table.isPartitioned
         ? copy(table) : "COPY (SELECT \(columnList(table)) FROM \(from(table)))") + " TO STDOUT")
     while true {
       switch try connection.receive(waitingMilliseconds: 1000) {
-      case .data(let line): try each(Self.withPlainZeros(line, at: floats))
+      case .data(let line): try each(line)
       case .nothing: break
       case .end: return
       }

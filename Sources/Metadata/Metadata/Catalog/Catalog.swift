@@ -47,6 +47,8 @@ package struct ColumnDefinition: Sendable, Hashable {
   package var missingValue: StoredValue?
   /// GENERATED ALWAYS AS … STORED: `defaultExpression` is computed from the row's other columns, whenever these change.
   package var isGenerated = false
+  /// Whether it is a float column that stores -0 with its sign. Those from before feature level 24 store 0.
+  package var keepsNegativeZero = false
   package init(
     name: String, type: SQLType, isNotNull: Bool = false, defaultExpression: String? = nil, identity: Identity? = nil,
     sequenceID: ObjectID? = nil

@@ -136,7 +136,7 @@ extension Image {
   /// The type of the rows of a table or view.
   package func rowType(of id: ObjectID) -> SQLType? {
     let columns = tables[id]?.columns.map { ($0.name, $0.type) } ?? views[id]?.columns.map { ($0.name, $0.type) }
-    return columns.map { .record(of: $0.map { .init(name: $0, type: $1) }) }
+    return columns.map { .record(of: $0.map { .init(name: $0, type: $1) }, relationOID: id.rawValue) }
   }
 
   /// In all schemas, by id.

@@ -131,6 +131,8 @@ package enum FeatureLevel {
   package static let moreFunctions: UInt32 = 24
   /// New unique keys compare composite values and numeric ranges by value (`Spellings`).
   package static let keysByValue: UInt32 = 23
+  /// Floats keep -0, `bpchar` keeps its blanks, arrays of `regclass` follow renames, and more operations follow collations.
+  package static let exactValues: UInt32 = 24
   /// Aggregates with DISTINCT compare texts by their collation.
   package static let collatedAggregates: UInt32 = 21
   /// MySQL's new views list the columns of USING and NATURAL in MySQL's order.
@@ -138,6 +140,11 @@ package enum FeatureLevel {
 }
 
 extension Image {
+  /// `ColumnDefinition.keepsNegativeZero` for a new column of this type.
+  package func keepsNegativeZero(_ type: SQLType) -> Bool {
+    featureLevel >= FeatureLevel.exactValues && described(type).sqliteColumnType == "REAL"
+  }
+
   /// The collation, or the one that stands for it below its feature level.
   package func available(_ collation: TextCollation) -> TextCollation {
     if featureLevel >= FeatureLevel.revisedColumns { return collation }

@@ -16,6 +16,11 @@ extension ClusterDecider {
       decision.emit(.settingChanged(name: "sql.former_oids", value: "on"))
     }
     if decision.image.featureLevel < FeatureLevel.keysByValue, level >= FeatureLevel.keysByValue { noteFormerObjects() }
+    if decision.image.featureLevel < FeatureLevel.exactValues, level >= FeatureLevel.exactValues {
+      // Their stored lexemes have all letters in lower case: see `LetterRules`.
+      let image = decision.image
+      list(image.databases.keys.filter { image.properties(of: $0).characterClasses != nil }, in: "sql.former_searches")
+    }
     decision.emit(.featureLevelRaised(level))
     if bringsEpochs { try EpochDecider(decision).beginAll() }
   }

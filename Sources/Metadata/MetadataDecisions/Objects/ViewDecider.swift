@@ -45,7 +45,7 @@ struct ViewDecider {
           .invalidTableDefinition, "cannot change name of view column \"\(before.name)\" to \"\(after.name)\"",
           hint: "Use ALTER VIEW ... RENAME COLUMN ... to change name of view column instead.")
       }
-      guard before.type == after.type else {
+      guard before.type.oid == after.type.oid, before.type.typmod == after.type.typmod else {
         throw Rejection(
           .invalidTableDefinition,
           "cannot change data type of view column \"\(before.name)\" from \(before.type.displayName) "

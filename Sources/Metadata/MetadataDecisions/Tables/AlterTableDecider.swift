@@ -112,6 +112,7 @@ struct AlterTableDecider {
       identity: draft.identity)
     column.missingValue = value == .null ? nil : value
     column.isGenerated = draft.isGenerated
+    column.keepsNegativeZero = decision.image.keepsNegativeZero(draft.type)
     var sequence: SequenceDefinition?
     if let owned = draft.sequence {
       let made = try ownedSequence(owned, of: table, column: draft.name, type: draft.type, at: table.columns.count + 1)
@@ -304,10 +305,11 @@ struct AlterTableDecider {
     }
     try ForeignKeyDecider(decision).checkForeignKeys(
       ofColumn: position, in: table, getting: type, isConverted: expression != nil)
-    let root = table
+    let (root, keepsNegativeZero) = (table, decision.image.keepsNegativeZero(type))
     try alterFamily(of: table.id, changesTablets: true) { table in
       table.columns[position - 1].type = type
       guard let expression else { return }
+      table.columns[position - 1].keepsNegativeZero = keepsNegativeZero
       // The rows are written anew, with the missing value that they had. It stays for a tablet that refuses, and keeps its rows.
       table.conversions.append(
         ColumnConversion(

@@ -86,7 +86,9 @@ struct EntryTableDecider {
   private func copies(_ columns: [Int], of table: TableDefinition) -> [ColumnDefinition] {
     var seen: Set<Int> = []
     return columns.filter { seen.insert($0).inserted }.map {
-      ColumnDefinition(name: table.entryName(ofColumn: $0), type: table.columns[$0 - 1].type.withoutDomain)
+      var copy = ColumnDefinition(name: table.entryName(ofColumn: $0), type: table.columns[$0 - 1].type.withoutDomain)
+      copy.keepsNegativeZero = table.columns[$0 - 1].keepsNegativeZero
+      return copy
     }
   }
 

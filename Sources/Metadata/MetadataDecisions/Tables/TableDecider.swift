@@ -108,6 +108,7 @@ struct TableDecider {
         name: column.name, type: column.type, isNotNull: column.isNotNull,
         defaultExpression: column.defaultExpression, identity: column.identity)
       definition.isGenerated = column.isGenerated
+      definition.keepsNegativeZero = decision.image.keepsNegativeZero(column.type)
       if let owned = column.sequence {
         let name =
           owned.name ?? decision.chosenRelationName(draft.name, column.name, "seq", in: draft.schemaID, taken: taken)

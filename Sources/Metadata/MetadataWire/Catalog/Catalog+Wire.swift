@@ -88,6 +88,7 @@ extension ColumnDefinition {
       $0.sequenceID = sequenceID?.rawValue ?? 0
       if let missingValue { $0.missingValue = missingValue.wire }
       $0.generated = isGenerated
+      $0.keepsNegativeZero = keepsNegativeZero
     }
   }
 
@@ -99,6 +100,7 @@ extension ColumnDefinition {
       identity: try Identity.from(wire.identity), sequenceID: objectID(wire.sequenceID))
     if wire.hasMissingValue { missingValue = StoredValue(wire: wire.missingValue) }
     isGenerated = wire.generated
+    keepsNegativeZero = wire.keepsNegativeZero
   }
 }
 

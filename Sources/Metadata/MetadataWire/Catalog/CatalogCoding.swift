@@ -87,6 +87,7 @@ extension ColumnDefinition {
     writer.integer(5, UInt64(Identity.wire(identity).rawValue))
     writer.integer(6, UInt64(sequenceID?.rawValue ?? 0))
     writer.integer(8, isGenerated ? 1 : 0)
+    writer.integer(9, keepsNegativeZero ? 1 : 0)
   }
 
   fileprivate init(_ fields: inout FieldReader) {
@@ -101,6 +102,7 @@ extension ColumnDefinition {
     }
     sequenceID = objectID(fields.uint32(6))
     isGenerated = fields.flag(8)
+    keepsNegativeZero = fields.flag(9)
   }
 }
 

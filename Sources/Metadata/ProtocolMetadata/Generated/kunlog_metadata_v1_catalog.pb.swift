@@ -391,6 +391,9 @@ package nonisolated struct Kunlog_Metadata_V1_Column: Sendable {
   /// GENERATED ALWAYS AS (…) STORED: `default_expression` is computed from the row's other columns.
   package var generated: Bool = false
 
+  /// Whether a float column stores -0 with its sign. Since feature level 24.
+  package var keepsNegativeZero: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -1464,7 +1467,7 @@ nonisolated extension Kunlog_Metadata_V1_DataType: SwiftProtobuf.Message, SwiftP
 
 nonisolated extension Kunlog_Metadata_V1_Column: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Column"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}type\0\u{3}not_null\0\u{3}default_expression\0\u{1}identity\0\u{3}sequence_id\0\u{3}missing_value\0\u{1}generated\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}type\0\u{3}not_null\0\u{3}default_expression\0\u{1}identity\0\u{3}sequence_id\0\u{3}missing_value\0\u{1}generated\0\u{3}keeps_negative_zero\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1480,6 +1483,7 @@ nonisolated extension Kunlog_Metadata_V1_Column: SwiftProtobuf.Message, SwiftPro
       case 6: try { try decoder.decodeSingularUInt32Field(value: &self.sequenceID) }()
       case 7: try { try decoder.decodeSingularMessageField(value: &self._missingValue) }()
       case 8: try { try decoder.decodeSingularBoolField(value: &self.generated) }()
+      case 9: try { try decoder.decodeSingularBoolField(value: &self.keepsNegativeZero) }()
       default: break
       }
     }
@@ -1514,6 +1518,9 @@ nonisolated extension Kunlog_Metadata_V1_Column: SwiftProtobuf.Message, SwiftPro
     if self.generated != false {
       try visitor.visitSingularBoolField(value: self.generated, fieldNumber: 8)
     }
+    if self.keepsNegativeZero != false {
+      try visitor.visitSingularBoolField(value: self.keepsNegativeZero, fieldNumber: 9)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1526,6 +1533,7 @@ nonisolated extension Kunlog_Metadata_V1_Column: SwiftProtobuf.Message, SwiftPro
     if lhs.sequenceID != rhs.sequenceID {return false}
     if lhs._missingValue != rhs._missingValue {return false}
     if lhs.generated != rhs.generated {return false}
+    if lhs.keepsNegativeZero != rhs.keepsNegativeZero {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

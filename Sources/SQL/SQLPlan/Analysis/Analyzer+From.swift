@@ -168,7 +168,12 @@ extension Analyzer {
     if case .relation(let relation) = found, viewDepth == 0 {
       schema = schema ?? planner.image.schemas[relation.schemaID].flatMap { $0.session == nil ? $0.name : nil }
     }
-    return (id, try scopeItem(id, name.name, alias, schema: schema, at: name.location))
+    var item = try scopeItem(id, name.name, alias, schema: schema, at: name.location)
+    switch found {
+    case .relation(.table), .relation(.view): item.relationOID = found.oid
+    default: break
+    }
+    return (id, item)
   }
 
   /// A sequence can be read as a table with one row.
@@ -348,7 +353,8 @@ extension Analyzer {
         return setFunction(.elements(ranges), of: range)
       }
       let array = try arrayArgument(call, scope)
-      return setFunction(.elements(array), of: array.type.elementType?.withoutDomain.paddedBase ?? .text)
+      let element = array.type.elementType?.withoutDomain.paddedBase ?? .text
+      return setFunction(.elements(array), of: element.with(collation: array.type.collation))
     case "generate_subscripts": return setFunction(try subscripts(call, scope), of: .int4)
     case "jsonb_array_elements", "jsonb_array_elements_text", "json_array_elements", "json_array_elements_text":
       guard call.arguments.count == 1, let name = call.name.last else { return nil }
@@ -553,8 +559,8 @@ extension Analyzer {
     let b = try typing.coerceToCommon(right.expression, type, context: "JOIN/USING", at: join.location)
     var column = join.kind == .right ? right : left
     switch join.kind {
-    case .inner, .left: column.expression = a
-    case .right: column.expression = b
+    case .inner, .left: column.expression = a.beforeBlanks ?? a
+    case .right: column.expression = b.beforeBlanks ?? b
     case .full:
       column.expression = .coalesce([a, b], type)
       column.tableOID = 0

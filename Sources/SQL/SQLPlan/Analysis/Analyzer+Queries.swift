@@ -310,7 +310,7 @@ extension Analyzer {
         throw failure(.syntaxError, "subquery must return only one column", at: subquery.location).caused(
           by: .subqueryColumnCount)
       }
-      let element = query.columns[0].type.base
+      let element = query.columns[0].type.paddedBase
       guard let type = element.isArray ? element : element.arrayType else {
         throw failure(
           .undefinedObject, "could not find array type for data type \(query.columns[0].type.displayName)",
@@ -350,10 +350,12 @@ extension Analyzer {
         (value, column.type) = (pair[0], pair[1].type)
       }
       let candidate = try typing.operatorCandidate(symbol, value.type, column.type, at: subquery.location)
-      operators.append(
-        try typing.collated(candidate.signature, [value, .constant(.null, column.type)], at: subquery.location)
-          ?? candidate.signature)
-      values.append(try typing.coerce(value, to: candidate.types[0], .implicit, at: subquery.location))
+      let operands = [value, .constant(.null, column.type)]
+      let signature = try LetterRules(analyzer: self).revised(candidate.signature, for: operands) ?? candidate.signature
+      operators.append(try typing.collated(signature, operands, at: subquery.location) ?? signature)
+      let seesBlanks = value.type.keepsBlanks && TrailingBlanks.areSeen(by: candidate.signature)
+      values.append(
+        try seesBlanks ? value : typing.coerce(value, to: candidate.types[0], .implicit, at: subquery.location))
       let isKept =
         typing.isArrayPolymorphic(candidate.types[1]) || column.type == .unsignedBigint && candidate.types[1] == .int8
       types.append(isKept ? column.type : candidate.types[1])

@@ -68,15 +68,16 @@ extension Analyzer {
       arguments[index] = try typing.coerce(
         arguments[index], to: type, .implicit, at: expressions.location(call.arguments[index], call.location))
     }
-    return elements(function.implementation, arguments, of: function.type)
+    return try elements(function.implementation, arguments, of: function.type)
   }
 
   private func elements(
     _ implementation: String, _ arguments: [TypedExpression], of type: SQLType
-  ) -> RangeTable.SetFunction {
-    let signature = FunctionSignature(
+  ) throws(SQLError) -> RangeTable.SetFunction {
+    var signature = FunctionSignature(
       kind: .function, name: implementation, argumentTypes: arguments.map(\.type), resultType: .textArray,
       implementation: .sqlite(implementation))
+    signature = try LetterRules(analyzer: self).revised(signature, for: arguments) ?? signature
     return setFunction(
       .elements(.call(TypedExpression.Call(signature: signature, arguments: arguments, type: .textArray))), of: type)
   }
@@ -106,7 +107,7 @@ extension Analyzer {
     let type = SQLType.record(of: [
       .init(name: "key", type: .text), .init(name: "value", type: name.hasSuffix("text") ? .text : document.type),
     ])
-    return elements("pg_json_members", [document, .constant(.text(name), .text)], of: type)
+    return try elements("pg_json_members", [document, .constant(.text(name), .text)], of: type)
   }
 
   /// `json_populate_record(base, object)` in an expression; nil for other functions.

@@ -32,6 +32,8 @@ final class Scope {
     var isScalar = false
     /// Whether it is a join with an alias. In PostgreSQL 15, its missing row is a row of NULLs rather than NULL.
     var isJoin = false
+    /// The table or view whose rows it has.
+    var relationOID: UInt32?
   }
 
   let parent: Scope?

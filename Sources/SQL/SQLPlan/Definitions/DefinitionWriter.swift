@@ -56,6 +56,7 @@ struct DefinitionWriter {
   }
 
   mutating func write(_ expression: TypedExpression) throws(SQLError) {
+    if let value = expression.beforeBlanks { return try write(value) }
     switch expression {
     case .constant(let value, let type): text += constant(value, type)
     case .parameter(let number, _): text += "$\(number)"

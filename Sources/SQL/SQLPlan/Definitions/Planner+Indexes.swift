@@ -25,7 +25,7 @@ extension Planner {
     let scope = Scope(parent: nil)
     let id = analyzer.writes.addWritten(table, alias: nil, scope)
     let location = analyzer.location(expression)
-    var typed = try analyzer.expressions.analyze(expression, scope)
+    var typed = try analyzer.typing.blanks.trimmed(analyzer.expressions.analyze(expression, scope))
     if place == .condition { typed = try analyzer.typing.coerceToBoolean(typed, clause: "WHERE", at: location) }
     guard analyzer.parameterTypes.isEmpty else {
       throw analyzer.failure(.undefinedParameter, "there is no parameter $1", at: location)

@@ -170,6 +170,8 @@ extension MergeKey {
     self.init(
       column: column, isDescending: key.isDescending, nullsFirst: key.nullsFirst,
       comparison: type.sqliteCollation == "PG_NUMERIC"
-        ? .numeric : type.sqliteCollation == "PG_CITEXT" ? .lowercase : type.folding.map { .folded($0) } ?? .stored)
+        ? .numeric
+        : type.sqliteCollation == "PG_CITEXT"
+          ? .lowercase : type.folding.map { .folded($0) } ?? (type.keepsBlanks ? .trimmed : .stored))
   }
 }

@@ -104,7 +104,8 @@ struct LocalPlanner {
       let column = rangeTable[id].columns[index]
       let collation = column.type.sqliteCollation.map { " COLLATE \($0)" } ?? ""
       let name = rangeTable[id].isIsland ? "c\(index + 1)" : TabletSchema.quoted(column.name)
-      return "\(name) \(column.type.sqliteColumnType)\(collation)"
+      let type = column.type.sqliteColumnType
+      return "\(name) \(type == "REAL" ? TabletSchema.exactFloatType : type)\(collation)"
     }
     return "CREATE TABLE \(name) (\(list.joined(separator: ", ")))"
   }

@@ -7,9 +7,13 @@ extension Image {
   /// Whether tables may hold oids as older versions stored them: with a sign, or as a name within a composite value.
   var hasFormerOIDs: Bool { featureLevel < FeatureLevel.revisedFunctions || settings["sql.former_oids"] != nil }
 
-  /// Whether stored values of the type may hold the same object both as a name and as an oid.
+  /// Whether new arrays of `regclass` and similar types store oids. Checks from before feature level 22 may compare their bytes.
+  package var hasOIDsInArrays: Bool { featureLevel >= FeatureLevel.exactValues && !hasFormerOIDs }
+
+  /// Whether stored values of the type may hold the same object in several forms: under its names, or as an oid.
   package func mixesNamesAndOIDs(_ type: SQLType) -> Bool {
-    type.holdsNames && hasFormerOIDs && type.hasPart { $0.composite != nil }
+    type.holdsNames
+      && type.hasPart { hasFormerOIDs ? $0.composite != nil : hasOIDsInArrays && $0.isArray && $0.holdsNames }
   }
 
   /// Whether an equal key can have other bytes.

@@ -75,9 +75,14 @@ extension ExpressionAnalyzer {
       if case .parameter(_, .void) = $0 { isProcedure } else { true }
     }
     let types = given.map(\.type)
-    let matches = known.compactMap { match($0, call, types) }.sorted {
+    var matches = known.compactMap { match($0, call, types) }.sorted {
       !$0.candidate.signature.isVariadic && $1.candidate.signature.isVariadic
     }
+    // All row types have the oid of `record`.
+    let ofOwnRows = matches.filter { match in
+      zip(match.candidate.types, types).allSatisfy { Set([$0, $1].compactMap { $0.composite?.relationOID }).count < 2 }
+    }
+    if !ofOwnRows.isEmpty { matches = ofOwnRows }
     var builtIn =
       isBuiltIn(call.name) && !isProcedure
       ? typing.candidates(catalog.functions(named: call.name.last ?? ""), count: given.count) : []
@@ -198,7 +203,7 @@ extension ExpressionAnalyzer {
       _ = try typing.resolveUnknown(value)
     }
     func concrete(_ declared: SQLType) throws(SQLError) -> SQLType {
-      guard declared.isPolymorphic else { return declared }
+      guard declared.isPolymorphic else { return function.isMySQL ? declared : blanks.keeping(declared) }
       let family = inputs.filter { $0.type.isPolymorphic && $0.type.isCompatibleFamily == declared.isCompatibleFamily }
       let ranges = family.filter(\.type.isPolymorphicRange).map { $0.values[0].type }
       if declared.isPolymorphicRange, let range = ranges.compactMap(declared.concreteRange).first { return range }
@@ -219,7 +224,7 @@ extension ExpressionAnalyzer {
       guard let type = typing.isArrayPolymorphic(declared) ? element.arrayType : element else {
         throw failure(.undefinedObject, "could not find array type for data type \(element.displayName)")
       }
-      return type
+      return blanks.keeping(type)
     }
     let arguments = try inputs.map { (input) throws(SQLError) -> TypedExpression in
       let type = try concrete(input.type)

@@ -62,7 +62,7 @@ extension Planner {
       }
     }
     guard parts.count == 1, !written.contains("@") else { return nil }
-    if words == ["c"] { return .binary }
+    if words == ["c"] { return written.contains(".") ? try? TextCollation(named: "C.utf8") : .binary }
     let names =
       words.isEmpty || words == ["root"]
       ? ["und"] : words.indices.reversed().map { words[...$0].joined(separator: "-") }

@@ -21,7 +21,7 @@ struct WriteTarget {
   var access: [(place: Int, attributes: [Int: Int])]
 
   func item(_ alias: String?) -> Scope.Item {
-    Scope.Item(name: alias ?? named.name, columns: columns, visibleColumns: columns)
+    Scope.Item(name: alias ?? named.name, columns: columns, visibleColumns: columns, relationOID: named.id.rawValue)
   }
 }
 

@@ -156,6 +156,10 @@ struct SQLWriter {
     case .parameter(let number, _): return parameter(.parameter(number))
     case .column(let relation, let index, _): return try columnValue(relation, index)
     case .call(let call):
+      if call.type.isPadded, call.signature.name == TrailingBlanks.trimming, let plain = neverPadded(call.arguments[0])
+      {
+        return try self.expression(plain)
+      }
       if let like = try likeWithRange(call) { return like }
       if let equality = try equalityWithRange(call) { return equality }
       if let formula = try formula(expression) { return formula }
@@ -183,12 +187,14 @@ struct SQLWriter {
     case .array(let items, let type):
       if items.isEmpty { return "'{}'" }
       if items[0].type.isArray, place == .storage {
-        return "pg_in(\(type.stored.oid), '{' || \(try list(items).joined(separator: " || ',' || ")) || '}', -1)"
+        return
+          "pg_in(\(type.stored.oid), '{' || \(try list(items).joined(separator: " || ',' || ")) || '}', \(type.readingModifier))"
       }
       let element = items[0].type.isArray ? type.stored.oid : type.elementType?.stored.oid ?? 0
       return SQLText.call("pg_array_build", ["\(element)"] + (try list(items)), isStored: inlinesConstants)
     case .element(let array, let index, let type):
-      return "pg_in(\(type.stored.oid), pg_array_get(\(try self.expression(array)), \(try self.expression(index))), -1)"
+      let text: SQLText = "pg_array_get(\(try self.expression(array)), \(try self.expression(index)))"
+      return "pg_in(\(type.stored.oid), \(text), \(type.readingModifier))"
     case .row(let items): return try record(items)
     case .collate(let value, let collation):
       // A folded column brings its collation along, also through a cast.
@@ -233,6 +239,8 @@ struct SQLWriter {
 
   mutating func constant(_ value: StoredValue, _ type: SQLType) -> SQLText {
     if value.isNull { return "NULL" }
+    // As a parameter, -0 would share the place of 0.
+    if case .real(let real) = value, real == 0, real.sign == .minus { return "(-0.0)" }
     // By default, SQLite allows 32766 parameters.
     let isInline = inlinesConstants || parameters.count >= Self.maximumParameters
     return isInline ? SQLText(value: value) : parameter(.constant(value))

@@ -50,6 +50,7 @@ enum TextSearchFunctions {
       return .text(try lexemes(Array(a.utf8(1))[...], TextAnalyzer(language), in: language))
     },
     ScalarFunction("pg_unaccent", 2) { a, _ throws(SQLError) in .text(try unaccented(a)) },
+    ScalarFunction("pg_unaccent_exactly", 2) { a, _ throws(SQLError) in .text(try unaccented(a, isExact: true)) },
     ScalarFunction("pg_normalize", 2) { a, _ throws(SQLError) in
       .text(try Transliteration.normalized(a.text(0), form: a.text(1)))
     },
@@ -66,11 +67,11 @@ enum TextSearchFunctions {
     .text(try a.json(1).mapStrings { text throws(SQLError) in try headline(text, a, context) }.text)
   }
 
-  private static func unaccented(_ a: SQLiteArguments) throws(SQLError) -> String {
+  private static func unaccented(_ a: SQLiteArguments, isExact: Bool = false) throws(SQLError) -> String {
     guard a.integer(0) == SearchLanguage.unaccentOID else {
       throw SQLError(.invalidParameterValue, "the dictionary must be \"unaccent\"")
     }
-    return try Transliteration.unaccented(a.text(1))
+    return try Transliteration.unaccented(a.text(1), isExact: isExact)
   }
 
   /// As an array.
@@ -275,7 +276,7 @@ enum TextSearchFunctions {
         tokenizer.tokens.map { [String($0.kind.rawValue), String(decoding: tokenizer.bytes[$0.range], as: UTF8.self)] })
     },
     ScalarFunction("pg_ts_debug", 2) { a, context throws(SQLError) in
-      let (analyzer, tokenizer) = (try context.analyzer(a), Tokenizer(a.text(1)))
+      let (analyzer, tokenizer) = (try context.analyzer(a), Tokenizer(a.text(1), isInCLocale: a.integer(0) < 0))
       return records(
         try tokenizer.tokens.map { token throws(SQLError) -> [String?] in
           let word = tokenizer.bytes[token.range]
@@ -292,8 +293,12 @@ enum TextSearchFunctions {
 extension SessionContext {
   /// For the configuration that the first argument names.
   fileprivate func analyzer(_ a: SQLiteArguments) throws(SQLError) -> TextAnalyzer {
-    if let lastAnalyzer, lastAnalyzer.language.oid == a.integer(0) { return lastAnalyzer }
-    let analyzer = TextAnalyzer(try .of(oid: a.integer(0)))
+    // The planner negates the configuration in a database with the C locale.
+    let (oid, isInCLocale) = (Int64(clamping: a.integer(0).magnitude), a.integer(0) < 0)
+    if let lastAnalyzer, lastAnalyzer.language.oid == oid, lastAnalyzer.isInCLocale == isInCLocale {
+      return lastAnalyzer
+    }
+    let analyzer = TextAnalyzer(try .of(oid: oid), isInCLocale: isInCLocale)
     lastAnalyzer = analyzer
     return analyzer
   }

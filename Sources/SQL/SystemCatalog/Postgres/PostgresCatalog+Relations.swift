@@ -193,7 +193,7 @@ extension PostgresCatalog {
       "attrelid": .oid(relation), "attname": .name(name), "atttypid": .oid(type.oid), "attstattarget": .integer(-1),
       "attlen": .number(Int(entry?.lengthBytes ?? -1)), "attnum": .number(number), "attcacheoff": .integer(-1),
       "attacl": CatalogGrants(objects).accessList(ObjectID(rawValue: relation), .column(attribute: number)),
-      "atttypmod": .integer(Int64(type.modifier)), "attbyval": .boolean(entry?.isByValue ?? false),
+      "atttypmod": .integer(Int64(type.typmod)), "attbyval": .boolean(entry?.isByValue ?? false),
       "attalign": .text(Self.alignment(of: entry)),
       "attstorage": .text(Self.storage(of: type)), "attcompression": .text(""),
       "attndims": .number(entry?.category == .array ? 1 : 0), "attnotnull": .boolean(isNotNull),

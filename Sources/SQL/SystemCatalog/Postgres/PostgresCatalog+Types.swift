@@ -108,7 +108,7 @@ extension PostgresCatalog {
     row["typcollation"] = .oid(Self.collation(of: type))
     guard let domain = type.definition?.domain, entry.elementOID == 0 else { return row }
     row["typbasetype"] = .oid(domain.base.oid)
-    row["typtypmod"] = .integer(Int64(domain.base.modifier))
+    row["typtypmod"] = .integer(Int64(domain.base.typmod))
     row["typnotnull"] = .boolean(domain.isNotNull)
     row["typcollation"] = .oid(Self.collation(of: domain.base))
     if let expression = domain.defaultExpression {

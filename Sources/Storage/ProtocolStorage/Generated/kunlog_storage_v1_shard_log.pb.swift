@@ -898,6 +898,9 @@ package nonisolated struct Kunlog_Storage_V1_LoggedColumn: Sendable {
   /// With is_folded: the oid of the collation, unless it is utf8mb4_general_ci. Since feature level 15.
   package var collationOid: UInt32 = 0
 
+  /// See Column in kunlog/metadata/v1/catalog.proto.
+  package var keepsNegativeZero: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -2645,7 +2648,7 @@ nonisolated extension Kunlog_Storage_V1_LoggedConversion: SwiftProtobuf.Message,
 
 nonisolated extension Kunlog_Storage_V1_LoggedColumn: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".LoggedColumn"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{3}type_oid\0\u{3}type_modifier\0\u{3}is_not_null\0\u{3}missing_value\0\u{3}is_folded\0\u{3}collation_oid\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{3}type_oid\0\u{3}type_modifier\0\u{3}is_not_null\0\u{3}missing_value\0\u{3}is_folded\0\u{3}collation_oid\0\u{3}keeps_negative_zero\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2660,6 +2663,7 @@ nonisolated extension Kunlog_Storage_V1_LoggedColumn: SwiftProtobuf.Message, Swi
       case 5: try { try decoder.decodeSingularBytesField(value: &self.missingValue) }()
       case 6: try { try decoder.decodeSingularBoolField(value: &self.isFolded) }()
       case 7: try { try decoder.decodeSingularUInt32Field(value: &self.collationOid) }()
+      case 8: try { try decoder.decodeSingularBoolField(value: &self.keepsNegativeZero) }()
       default: break
       }
     }
@@ -2687,6 +2691,9 @@ nonisolated extension Kunlog_Storage_V1_LoggedColumn: SwiftProtobuf.Message, Swi
     if self.collationOid != 0 {
       try visitor.visitSingularUInt32Field(value: self.collationOid, fieldNumber: 7)
     }
+    if self.keepsNegativeZero != false {
+      try visitor.visitSingularBoolField(value: self.keepsNegativeZero, fieldNumber: 8)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -2698,6 +2705,7 @@ nonisolated extension Kunlog_Storage_V1_LoggedColumn: SwiftProtobuf.Message, Swi
     if lhs.missingValue != rhs.missingValue {return false}
     if lhs.isFolded != rhs.isFolded {return false}
     if lhs.collationOid != rhs.collationOid {return false}
+    if lhs.keepsNegativeZero != rhs.keepsNegativeZero {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

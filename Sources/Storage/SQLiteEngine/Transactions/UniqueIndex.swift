@@ -42,7 +42,7 @@ struct UniqueIndex: Sendable {
     var declared: [(type: String, collation: String)] = []
     for input in inputs { declared.append(try database.column(names[input], of: table)) }
     let isPlain = condition.isEmpty && places.allSatisfy { $0 >= 0 }
-    isExact = isPlain && collations.allSatisfy { $0 == "BINARY" } && declared.allSatisfy { $0.type != "REAL" }
+    isExact = isPlain && collations.allSatisfy { $0 == "BINARY" } && declared.allSatisfy { !$0.type.hasPrefix("REAL") }
     columns = isPlain ? places : nil
     let tests = (keys.isEmpty ? places.map { TabletSchema.quoted(names[$0]) } : keys).map { "(\($0)) = ?" }
     test = (tests + (condition.isEmpty ? [] : ["(\(condition.dropFirst(" WHERE ".count)))"])).joined(separator: " AND ")

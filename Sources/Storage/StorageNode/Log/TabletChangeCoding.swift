@@ -84,8 +84,9 @@ enum TabletChangeCoding {
           $0.name = column.name
           // Tablets know nothing of types that users define.
           $0.typeOid = column.type.stored.oid
-          $0.typeModifier = column.type.modifier
+          $0.typeModifier = column.type.withoutDomain.keepsBlanks ? SQLType.blanksModifier : column.type.modifier
           $0.isNotNull = column.isNotNull
+          $0.keepsNegativeZero = column.keepsNegativeZero
           $0.isFolded = column.type.isFolded
           if let folding = column.type.folding, folding != .folded { $0.collationOid = UInt32(folding.oid) }
           if let value = column.missingValue { $0.missingValue = .init(RowCodec.encode([value])) }
@@ -133,7 +134,9 @@ enum TabletChangeCoding {
       ColumnConversion(
         recordIndex: $0.recordIndex, attribute: Int($0.attribute), storageExpression: $0.storageExpression)
     }
-    for (place, column) in message.columns.enumerated() where !column.missingValue.isEmpty {
+    for (place, column) in message.columns.enumerated() {
+      table.columns[place].keepsNegativeZero = column.keepsNegativeZero
+      guard !column.missingValue.isEmpty else { continue }
       table.columns[place].missingValue = try RowCodec.decode([UInt8](column.missingValue)).first
     }
     return table

@@ -32,6 +32,7 @@ package struct ConversionContext: Sendable {
       var warn: (@Sendable (SQLError) -> Void)?
       var search = SearchSettings("")
       var hasCatalog = false
+      var storesOIDs = true
     }
 
     static let standard = Lookups(Fields())
@@ -65,6 +66,11 @@ package struct ConversionContext: Sendable {
   package var nameObject: @Sendable (SQLType, UInt32) -> String? {
     get { lookups.fields.nameObject }
     set { change { $0.nameObject = newValue } }
+  }
+  /// Whether arrays store users' objects with their oids: see `StoredObject`.
+  package var storesOIDs: Bool {
+    get { lookups.fields.storesOIDs }
+    set { change { $0.storesOIDs = newValue } }
   }
   /// A user's type as the catalog defines it now; nil if there is none.
   package var findType: @Sendable (UInt32) -> SQLType? {

@@ -133,7 +133,9 @@ package enum TypeInput {
   ) throws(SQLError) -> Int64 {
     if text == "-" { return 0 }
     if let number = UInt32(text) { return Int64(number) }
-    return Int64(try context.findObject(type, text))
+    let object = StoredObject(text: text)
+    if let object, context.hasCatalog { return Int64(object.oid) }
+    return Int64(try context.findObject(type, object?.name ?? text))
   }
 }
 
@@ -142,7 +144,7 @@ package enum CharacterLength {
   /// Fits a text to a type's length. A stored `char(n)` has no trailing blanks.
   /// - Throws: 22001 if anything but blanks would be lost, unless the cast is explicit.
   package static func fit(_ text: String, to type: SQLType, isExplicit: Bool) throws(SQLError) -> String {
-    let blankPadded = type.oid == SQLType.bpchar.oid
+    let blankPadded = type.oid == SQLType.bpchar.oid && !type.keepsBlanks
     let body = blankPadded ? trimmingTrailingBlanks(text) : text
     guard let limit = type.characterLength, body.utf8.count > limit else { return body }
     let scalars = body.unicodeScalars

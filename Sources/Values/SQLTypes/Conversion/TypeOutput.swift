@@ -43,7 +43,10 @@ package enum TypeOutput {
     default:
       guard type.isRegistered else { return formed(.integer(integer), type, context) ?? String(integer) }
       if integer == 0 { return "-" }
-      return context.nameObject(type, UInt32(truncatingIfNeeded: integer)).map(context.quoting) ?? String(integer)
+      let oid = UInt32(truncatingIfNeeded: integer)
+      guard let name = context.nameObject(type, oid) else { return String(integer) }
+      return context.isStored && context.storesOIDs && oid >= SQLType.firstUserOID
+        ? StoredObject(oid: oid, name: name).text : context.quoting(name)
     }
   }
 
@@ -58,7 +61,10 @@ package enum TypeOutput {
     guard let element = type.elementType, !context.isStored else { return text }
     let storing = context.forElements
     let elements = try? ArrayText.parse(text).mapped { text throws(SQLError) in
-      self.text(try TypeInput.parse(text, as: element, context: storing), as: element, context: context)
+      guard let value = try? TypeInput.parse(text, as: element, context: storing) else {
+        return StoredObject(text: text)?.name ?? text
+      }
+      return self.text(value, as: element, context: context)
     }
     return elements.map(ArrayText.text) ?? text
   }

@@ -47,6 +47,10 @@ package enum ValueOrder {
     if let form = type.composite { return form.compare(.text(left), .text(right)) }
     if let folding = type.folding { return JSONValue.compareBytes(folding.key(left), folding.key(right)) }
     let oid = type.stored.oid
+    if oid == SQLType.bpchar.oid {
+      return JSONValue.compareBytes(
+        CharacterLength.trimmingTrailingBlanks(left), CharacterLength.trimmingTrailingBlanks(right))
+    }
     if oid == SQLType.citext.oid {
       return JSONValue.compareBytes(TextFunctions.lower(left), TextFunctions.lower(right))
     }
@@ -69,7 +73,7 @@ package enum ValueOrder {
     return JSONValue.compareBytes(left, right)
   }
 
-  private static func compare(
+  static func compare(
     _ left: ArrayText.Elements, _ right: ArrayText.Elements, _ element: SQLType,
     by ordering: (StoredValue, StoredValue, SQLType) -> Int
   ) -> Int {

@@ -12,6 +12,8 @@ package struct CompositeForm: TypeForm {
   package let attributes: [Attribute]
   /// Whether the scales of numeric ranges in its fields do not matter. Checks, indexes and partitions on older types rely on them.
   let comparesByValue: Bool
+  /// The table or view whose row type it is.
+  package fileprivate(set) var relationOID: UInt32?
 
   package init(attributes: [Attribute], comparesByValue: Bool = false) {
     (self.attributes, self.comparesByValue) = (attributes, comparesByValue)
@@ -152,10 +154,12 @@ package enum RecordText {
 
 extension SQLType {
   /// The type `record` of rows with these fields.
-  package static func record(of attributes: [CompositeForm.Attribute]) -> SQLType {
-    UserType(
+  package static func record(of attributes: [CompositeForm.Attribute], relationOID: UInt32? = nil) -> SQLType {
+    var form = CompositeForm(attributes: attributes)
+    form.relationOID = relationOID
+    return UserType(
       oid: record.oid, arrayOID: recordArray.oid, name: "record", displayName: "record", category: .composite,
-      form: CompositeForm(attributes: attributes)
+      form: form
     ).type
   }
 
@@ -163,9 +167,10 @@ extension SQLType {
   package func isSame(as other: SQLType) -> Bool {
     guard self == other else { return false }
     return definition === other.definition
-      || (definition?.composite?.attributes ?? []).elementsEqual(other.definition?.composite?.attributes ?? []) {
-        $0.name == $1.name && $0.type.isSame(as: $1.type)
-      }
+      || definition?.composite?.relationOID == other.definition?.composite?.relationOID
+        && (definition?.composite?.attributes ?? []).elementsEqual(other.definition?.composite?.attributes ?? []) {
+          $0.name == $1.name && $0.type.isSame(as: $1.type)
+        }
   }
 
   /// The form of a composite type or record; nil for other types, and for arrays.

@@ -6,6 +6,8 @@ package enum KeyOrder {
     case numeric
     /// Texts without regard to letter case.
     case lowercase
+    /// Texts without their trailing blanks.
+    case trimmed
     case folded(TextCollation)
   }
 
@@ -14,6 +16,7 @@ package enum KeyOrder {
     switch (comparison, left, right) {
     case (.lowercase, .text(let left), .text(let right)):
       compare(.text(TextFunctions.lower(left)), .text(TextFunctions.lower(right)), isNumeric: false)
+    case (.trimmed, _, _): compare(normalized(left, .bpchar), normalized(right, .bpchar), isNumeric: false)
     case (.folded(let collation), .text(let left), .text(let right)):
       compare(.text(collation.key(left)), .text(collation.key(right)), isNumeric: false)
     default: compare(left, right, isNumeric: comparison == .numeric)
@@ -38,6 +41,7 @@ package enum KeyOrder {
   package static func normalized(_ value: StoredValue, _ type: SQLType) -> StoredValue {
     switch (value, type.stored.oid) {
     case (.text(let text), _) where type.isFolded: return .text(type.folding?.equalityKey(text) ?? text)
+    case (.text(let text), SQLType.bpchar.oid): return .text(CharacterLength.trimmingTrailingBlanks(text))
     case (.text(let text), SQLType.citext.oid): return .text(TextFunctions.lower(text))
     case (.text(let text), SQLType.numeric.oid): return .text(normalizedDecimal(text))
     case (.text(let text), SQLType.jsonb.oid): return .text(normalizedDocument(text))

@@ -30,7 +30,14 @@ struct RegexCompiler {
   /// Also counts repetitions that emit nothing.
   private var steps = 0
 
-  init(ignoresCase: Bool) { program.ignoresCase = ignoresCase }
+  private let referencedGroups: [Int: RegexNode]?
+  private var isInReference = false
+
+  /// - Parameter referencedGroups: if set, a back reference matches whatever its group could match anywhere.
+  init(ignoresCase: Bool, referencedGroups: [Int: RegexNode]? = nil) {
+    self.referencedGroups = referencedGroups
+    program.ignoresCase = ignoresCase
+  }
 
   mutating func compile(_ node: RegexNode, groupCount: Int) throws(SQLError) -> RegexProgram {
     program.groupCount = groupCount
@@ -64,11 +71,17 @@ struct RegexCompiler {
       try append(.save(capture * 2 + 1))
     case .repetition(let inner, let minimum, let maximum, let isGreedy, _):
       try emitRepetition(inner, minimum, maximum, isGreedy)
+    case .assertion where isInReference, .look where isInReference: break
     case .assertion(let assertion): try append(.assertion(assertion))
     case .look(let inner, let isBehind, let isNegated):
       var compiler = RegexCompiler(ignoresCase: program.ignoresCase)
       program.subprograms.append(try compiler.compile(inner, groupCount: 0))
       try append(.look(program.subprograms.count - 1, isBehind: isBehind, isNegated: isNegated))
+    case .backReference(let number) where referencedGroups != nil:
+      guard let group = referencedGroups?[number] else { throw RegexParser.invalid("invalid backreference number") }
+      let outer = exchange(&isInReference, with: true)
+      try emit(group)
+      isInReference = outer
     case .backReference(let number):
       program.hasBackReferences = true
       try append(.backReference(number))

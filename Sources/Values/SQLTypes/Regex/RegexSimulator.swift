@@ -42,9 +42,7 @@ struct RegexSimulator {
             best.map { thread.start < $0.start || (program.prefersLongest && position > $0.end) } ?? true
           if isBetter { best = (thread.start, position, thread.slots) }
         case .set(let set):
-          guard position < text.count, set.contains(text.scalars[position], ignoresCase: program.ignoresCase) else {
-            continue
-          }
+          guard text.has(set, at: position, ignoresCase: program.ignoresCase) else { continue }
           var advanced = thread
           advanced.instruction += 1
           add(advanced, position + 1, generation, &next)
@@ -78,6 +76,12 @@ struct RegexSimulator {
   }
 
   private mutating func matches(from start: Int, to end: Int?) -> Bool {
+    hasMatch(in: start..<(end ?? text.count)) { end == nil || $0 == end }
+  }
+
+  /// Whether a match starts with the range, and has an end within it that passes the test.
+  mutating func hasMatch(in range: Range<Int>, endingWhere test: (Int) -> Bool) -> Bool {
+    let start = range.lowerBound
     for index in visited.indices { visited[index] = -1 }
     var current: [Thread] = []
     var position = start
@@ -88,17 +92,14 @@ struct RegexSimulator {
       var next: [Thread] = []
       for thread in current {
         switch program.instructions[thread.instruction] {
-        case .match: if end == nil || end == position { return true }
+        case .match: if test(position) { return true }
         case .set(let set):
-          guard position < text.count, set.contains(text.scalars[position], ignoresCase: program.ignoresCase) else {
-            continue
-          }
+          guard text.has(set, at: position, ignoresCase: program.ignoresCase) else { continue }
           add(Thread(instruction: thread.instruction + 1, start: start, slots: []), position + 1, generation, &next)
         default: break
         }
       }
-      if let end, position >= end { return false }
-      if position >= text.count || Interruption.isRequested { return false }
+      if position >= range.upperBound || Interruption.isRequested { return false }
       current = next
       position += 1
     }
@@ -152,6 +153,7 @@ struct RegexSimulator {
   static func holds(_ assertion: RegexAssertion, _ text: RegexText, _ position: Int) -> Bool {
     func isWord(_ index: Int) -> Bool {
       text.scalars.indices.contains(index) && RegexSet.belongs(text.scalars[index], to: .word)
+        && (text.scalars[index].isASCII || !text.hasASCIIClasses)
     }
     switch assertion {
     case .textStart: return position == 0
@@ -167,6 +169,7 @@ struct RegexSimulator {
 }
 
 /// Runs a program with back references by trying one thread after the other, with a limit on steps.
+/// It serves MySQL's dialect, and the checks and indexes from before feature level 24.
 struct RegexBacktracker {
   private static let maximumSteps = 1_000_000
 

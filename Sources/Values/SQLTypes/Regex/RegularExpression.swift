@@ -2,6 +2,21 @@
 /// text's length times the expression's. With back references it backtracks instead, with a limit on steps.
 package struct RegularExpression: Sendable {
   let program: RegexProgram
+  /// Set if PostgreSQL's rules for groups apply, and could matter.
+  private var root: RegexPart?
+  private let hasASCIIClasses: Bool
+
+  /// Before a pattern, it selects PostgreSQL's rules for groups and back references. Without it, the first way to match wins.
+  package static let postgresPrefix = "***p"
+  /// The same in the C locale, where only ASCII characters have a class and a case.
+  package static let asciiPrefix = "***c"
+
+  /// Whether `postgresPrefix` could change what the pattern matches, or what its groups get.
+  package static func needsPostgresPrefix(_ pattern: String, forGroups: Bool) -> Bool {
+    guard pattern.utf8.contains(UInt8(ascii: "(")) else { return false }
+    var parser = RegexParser(pattern, RegexOptions())
+    return (try? parser.parse()).map { $0.hasBackReference || forGroups && $0.hasAmbiguousGroups } ?? true
+  }
 
   /// Compiles an expression.
   /// - Parameter flags: PostgreSQL's letters; `g` is handled by the caller.
@@ -13,10 +28,15 @@ package struct RegularExpression: Sendable {
         throw SQLError(.invalidParameterValue, "invalid regular expression option: \"\(flag)\"")
       }
     }
-    var parser = RegexParser(pattern, options)
+    hasASCIIClasses = pattern.utf8.starts(with: Self.asciiPrefix.utf8)
+    let hasPrefix = hasASCIIClasses || pattern.utf8.starts(with: Self.postgresPrefix.utf8)
+    var parser = RegexParser(String(pattern.unicodeScalars.dropFirst(hasPrefix ? Self.asciiPrefix.count : 0)), options)
     let tree = try parser.parse()
     var compiler = RegexCompiler(ignoresCase: parser.options.ignoresCase)
     program = try compiler.compile(tree, groupCount: parser.groupCount)
+    guard hasPrefix, tree.hasBackReference || tree.hasAmbiguousGroups else { return }
+    var divider = RegexDivider(ignoresCase: parser.options.ignoresCase)
+    root = try divider.divide(tree)
   }
 
   /// The number of capturing groups.
@@ -30,6 +50,12 @@ package struct RegularExpression: Sendable {
   /// The leftmost match at or after a position, as ranges of characters: the whole, then each group (nil if not part of
   /// it). Of several matches there it is the longest, unless the expression prefers the shortest.
   package func find(in text: RegexText, from start: Int, wantsGroups: Bool = true) throws(SQLError) -> [Range<Int>?]? {
+    var text = text
+    text.hasASCIIClasses = hasASCIIClasses
+    if let root, wantsGroups || program.hasBackReferences {
+      var dissector = RegexDissector(root, text, groupCount: groupCount)
+      return try dissector.find(from: start)
+    }
     if program.hasBackReferences {
       var matcher = RegexBacktracker(program, text)
       return try matcher.find(from: start)
@@ -123,12 +149,22 @@ package struct RegularExpression: Sendable {
 /// A text as an array of characters, for matching.
 package struct RegexText: Sendable {
   let scalars: [Unicode.Scalar]
+  /// Whether only its ASCII characters have a class and a case.
+  var hasASCIIClasses = false
 
   /// From a string.
   package init(_ text: String) { scalars = Array(text.unicodeScalars) }
 
   /// The number of characters.
   package var count: Int { scalars.count }
+
+  /// Whether a character of the set is at the position.
+  func has(_ set: RegexSet, at position: Int, ignoresCase: Bool) -> Bool {
+    guard position < count else { return false }
+    let scalar = scalars[position]
+    guard hasASCIIClasses, !scalar.isASCII else { return set.contains(scalar, ignoresCase: ignoresCase) }
+    return (!set.negatedClasses.isEmpty || set.ranges.contains { $0.contains(scalar.value) }) != set.isNegated
+  }
 
   /// A part as a string.
   package func string(_ range: Range<Int>) -> String { String(String.UnicodeScalarView(scalars[range])) }

@@ -147,14 +147,31 @@ extension SQLType {
 
   package var isFolded: Bool { folding != nil }
 
+  /// Whether a language cannot just compare its stored texts.
+  package var isOrderedByParts: Bool {
+    let type = withoutDomain
+    return type.isArray || type.composite != nil || type.keepsBlanks || type.oid == SQLType.citext.oid
+  }
+
+  /// The collations of the texts that a value consists of: one for an array, and one for each such field.
+  package func textCollations(default outer: TextCollation) -> [TextCollation] {
+    let type = withoutDomain
+    let own = type.collation.flatMap { $0 == .standard ? nil : $0 } ?? outer
+    if let element = type.elementType { return element.textCollations(default: own) }
+    if let form = type.composite { return form.attributes.flatMap { $0.type.textCollations(default: own) } }
+    return type == .name ? [.binary] : type.category == .string || type == .unknown ? [own] : []
+  }
+
   /// The type with the collation that COLLATE names.
   ///
+  /// - Parameter ordersParts: whether all nodes can sort arrays and `citext` by a language.
   /// - Throws: 42804 for a type that is no text.
-  package func collated(by collation: TextCollation) throws(SQLError) -> SQLType {
+  package func collated(by collation: TextCollation, ordersParts: Bool) throws(SQLError) -> SQLType {
     guard (elementType ?? self).category == .string else {
       throw SQLError(.datatypeMismatch, "collations are not supported by type \(displayName)")
     }
-    guard collation.isByCodePoint || !isArray && stored.oid != SQLType.citext.oid else {
+    guard collation.isByCodePoint || ordersParts && !collation.isFolded || !isArray && stored.oid != SQLType.citext.oid
+    else {
       throw SQLError(.featureNotSupported, "collation \"\(collation.name)\" for type \(displayName) is not supported")
     }
     return with(collation: collation)

@@ -46,6 +46,15 @@ import Testing
     #expect(await cluster.failure("create database copy template shop")?.sqlState == .duplicateDatabase)
   }
 
+  @Test func `A plain oid is copied unless it belongs to an object of the template`() async throws {
+    let cluster = try await cluster(
+      withTemplate: "create table item (one oid, many oid[])",
+      "insert into item values (23, array['item'::regclass::oid])")
+    #expect(await cluster.failure("create database copy template shop")?.sqlState == .featureNotSupported)
+    try await cluster.run("update item set many = '{4000000000}'")
+    #expect(try await cluster.run("create database copy template shop") == "CREATE DATABASE")
+  }
+
   @Test func `Only the template's owner may copy it`() async throws {
     let cluster = try await cluster(
       withTemplate: "create table item (id int)", "create role tester createdb", "set role tester")

@@ -54,6 +54,9 @@ import Testing
       """)
     for (sql, answer) in [
       ("show lc_collate", "sv_SE.UTF-8"), ("select a from t order by a", "a B Z å ä"),
+      ("select a from t order by array[a]", "a B Z å ä"), ("select a from t order by array[c]", "B Z a ä å"),
+      ("select a from t where a ilike 'Ä' or a ~ '\\w' order by a", "a B Z"),
+      ("select to_tsvector('simple', 'ÄB')", "'Äb':1"),
       ("select c from t order by c", "B Z a ä å"), ("select distinct a || '' from t order by 1 desc limit 2", "ä å"),
       ("select a from t where a > 'b' and a < 'ä' order by a", "B Z å"), ("select min(a) || max(a) from t", "aä"),
       ("select a from t where a < all (array['b', 'c'])", "a"), ("select least('B', 'a')", "a"),

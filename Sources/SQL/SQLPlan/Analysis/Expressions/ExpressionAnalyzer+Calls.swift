@@ -32,8 +32,12 @@ extension ExpressionAnalyzer {
     if name == "set_limit", call.arguments.count == 1 { return try setLimit(call, scope) }
     if name == "overlaps", call.arguments.count == 4 { return try overlaps(call, scope) }
     let signatures = catalog.functions(named: name)
-    if signatures.contains(where: { $0.kind == .aggregate }) { return try aggregate(name, signatures, call, scope) }
-    if signatures.contains(where: { $0.kind == .window }) { return try windowFunction(name, signatures, call, scope) }
+    if signatures.contains(where: { $0.kind == .aggregate }) {
+      return try blanks.withoutLength(aggregate(name, signatures, call, scope))
+    }
+    if signatures.contains(where: { $0.kind == .window }) {
+      return try blanks.withoutLength(windowFunction(name, signatures, call, scope))
+    }
     if signatures.isEmpty, call.isStar || call.isDistinct || !call.orderBy.isEmpty || call.filter != nil {
       throw typing.noFunction(call, try all(call.arguments, scope).map(\.type))
     }
@@ -83,8 +87,8 @@ extension ExpressionAnalyzer {
       if name == "pg_typeof", arguments[0].type.oid == SQLType.unknown.oid, case .constant = arguments[0] {
         return .constant(.integer(Int64(SQLType.unknown.oid)), .regtype)
       }
-      if ["upper", "lower"].contains(name), candidate.types == [.text], hasASCIILetters {
-        return typing.call(name, [try typing.coerce(arguments[0], to: .text, .implicit)], .text, .sqlite(name))
+      if name == "pg_typeof", let relation = arguments[0].type.composite?.relationOID {
+        return typing.call(name, arguments, .regtype, .inline("pg_typeof(\(relation), $1)"))
       }
       for index in arguments.indices where typing.isAnyType(candidate.types[index]) {
         arguments[index] = try typing.resolveUnknown(arguments[index])
@@ -99,13 +103,6 @@ extension ExpressionAnalyzer {
         at: call.location,
         hint: "Could not choose a best candidate function. You might need to add explicit type casts.")
     }
-  }
-
-  /// Whether only ASCII's letters have a case in this database.
-  private var hasASCIILetters: Bool {
-    planner.image.database(named: planner.session.database).flatMap {
-      planner.image.properties(of: $0.id).characterClasses
-    } != nil
   }
 
   /// `set_limit` of `pg_trgm` is another way to set its threshold.
@@ -278,6 +275,11 @@ extension ExpressionAnalyzer {
   /// SQLite's name of the collation for an aggregate that sorts texts itself; nil if they sort by code point.
   func aggregateCollation(of value: TypedExpression) -> String? {
     if value.type.holdsNames { return value.type.namesCollation }
+    if value.type.isOrderedByParts, let language = typing.language(of: [value]) ?? value.type.collation,
+      value.type.textCollations(default: language).contains(where: { $0.locale != nil })
+    {
+      return value.type.with(collation: language).sqliteOrderCollation
+    }
     guard planner.image.featureLevel >= FeatureLevel.collatedAggregates, !value.type.isArray else { return nil }
     let collation = typing.language(of: [value]) ?? value.type.collation ?? value.type.withoutDomain.collation
     return collation?.isByCodePoint == false ? SQLType.text.with(collation: collation).sqliteOrderCollation : nil

@@ -84,7 +84,7 @@ extension ExpressionAnalyzer {
       filter = try typing.coerceToBoolean(analyze(written, scope), clause: "FILTER", at: location(written))
     }
     analyzer.hasAggregates = true
-    let element = value.type.base
+    let element = value.type.paddedBase
     let type = fraction.type.isArray ? element.arrayType ?? .textArray : element
     let collation: [TypedExpression] = aggregateCollation(of: value).map { [.constant(.text($0), .text)] } ?? []
     let signature = FunctionSignature(

@@ -11,7 +11,8 @@ extension ExpressionAnalyzer {
       analyzer.noteName { $0.rowFields.insert(item.columns.map(\.name)) }
     }
     if item.isScalar { return fields[0] }
-    let type = SQLType.record(of: item.columns.map { .init(name: $0.name, type: $0.expression.type) })
+    let type = SQLType.record(
+      of: item.columns.map { .init(name: $0.name, type: $0.expression.type) }, relationOID: item.relationOID)
     let value = typing.call(TypeResolver.rowFunction, [try typing.row(fields)], type, .inline("($1)"))
     guard item.mayBeMissing, !item.isJoin, !fields.isEmpty else { return value }
     return typing.unless(

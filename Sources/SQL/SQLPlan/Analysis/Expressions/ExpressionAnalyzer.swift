@@ -110,7 +110,8 @@ struct ExpressionAnalyzer: AnalyzerPart {
       throw failure(.undefinedParameter, "there is no parameter $\(number)", at: location)
     }
     while analyzer.parameterTypes.count < number { analyzer.parameterTypes.append(.unknown) }
-    return .parameter(number, analyzer.parameterTypes[number - 1].withoutDomain.base)
+    let type = analyzer.parameterTypes[number - 1].withoutDomain
+    return .parameter(number, type.keepsBlanks ? type.paddedBase : type.base)
   }
 
   private func castExpression(
@@ -118,7 +119,8 @@ struct ExpressionAnalyzer: AnalyzerPart {
   ) throws(SQLError) -> TypedExpression {
     let target = try typing.type(typeName)
     if case .array(let items, let arrayLocation) = value, let element = target.withoutDomain.elementType {
-      let array = try array(items, of: element.base, target.withoutDomain.base, scope, at: arrayLocation)
+      let type = target.keepsBlanks ? target : target.withoutDomain.base
+      let array = try array(items, of: type.elementType ?? element, type, scope, at: arrayLocation)
       return target.elementType == nil || target.modifier >= 0
         ? try typing.cast(array, to: target, at: location) : array
     }
@@ -183,12 +185,19 @@ struct ExpressionAnalyzer: AnalyzerPart {
       throw failure(.wrongObjectType, "op ANY/ALL (array) requires operator to yield boolean", at: location)
     }
     let isEnum = candidate.types[0].oid == SQLType.anyenum.oid
-    let left = try typing.coerce(value, to: isEnum ? element.base : candidate.types[0], .implicit, at: location)
+    let keepsBlanks =
+      value.type.keepsBlanks && candidate.types[0] == .bpchar && TrailingBlanks.areSeen(by: candidate.signature)
+    let left =
+      try keepsBlanks
+      ? value : typing.coerce(value, to: isEnum ? element.base : candidate.types[0], .implicit, at: location)
+    array = blanks.trimmed(array)
     if candidate.types[1].oid != element.oid, let wanted = candidate.types[1].arrayType {
       array = try typing.coerce(array, to: wanted, .implicit, at: location)
     }
+    let signature =
+      try LetterRules(analyzer: analyzer).revised(candidate.signature, for: [value, array]) ?? candidate.signature
     return .quantified(
-      try typing.collated(candidate.signature, [left], at: location) ?? candidate.signature, isAll: isAll, left,
+      try typing.collated(candidate.signature, [left], at: location) ?? signature, isAll: isAll, left,
       array: array)
   }
 
@@ -239,7 +248,11 @@ struct ExpressionAnalyzer: AnalyzerPart {
   private func nullIf(
     _ left: Expression, _ right: Expression, _ scope: Scope, at location: SourceLocation
   ) throws(SQLError) -> TypedExpression {
-    let (signature, first, second) = try equality(analyze(left, scope), analyze(right, scope), at: location)
+    let value = try analyze(left, scope)
+    let (signature, first, second) = try equality(value, analyze(right, scope), at: location)
+    if value.type.keepsBlanks, first.type.isPadded {
+      return .nullIf(value, second, equality: value.type.isArray ? signature : TrailingBlanks.equality)
+    }
     return .nullIf(first, second, equality: signature)
   }
 
@@ -249,11 +262,12 @@ struct ExpressionAnalyzer: AnalyzerPart {
     let operand = try analyze(value, scope)
     let typed = try all(items, scope)
     if mysql == nil, operand.type.composite == nil,
-      let type = try? typing.commonType([operand] + typed, context: "IN", at: location),
+      var type = try? typing.commonType([operand] + typed, context: "IN", at: location),
       ![SQLType.numrange, .nummultirange].contains(type.withoutDomain),
       typing.canCoerce(operand.type, type, .implicit), typed.allSatisfy({ typing.canCoerce($0.type, type, .implicit) })
     {
       _ = try typing.operatorCandidate("=", type, type, at: location)
+      if type.keepsBlanks, !blanks.searchesColumn([operand] + typed) { type.modifier = -1 }
       // Integers compare as they are. A cast would stay in a check when its column gets another type.
       let areIntegers = [operand.type, type].allSatisfy { [.int2, .int4, .int8].contains($0) }
       let left = areIntegers ? operand : try typing.coerce(operand, to: type, .implicit, at: location)
@@ -363,10 +377,14 @@ struct ExpressionAnalyzer: AnalyzerPart {
     }
     // PostgreSQL checks ELSE first.
     let sources = (otherwise.map { [$0] } ?? []) + branches.map(\.result)
-    let (results, type) = try common(sources, "CASE", scope, at: location)
+    var (results, type) = try common(sources, "CASE", scope, at: location)
+    if otherwise == nil, type.isPadded {
+      type = blanks.keeping(type.base)
+      results = try results.map { value throws(SQLError) in try typing.coerce(value, to: type, .implicit) }
+    }
     let values = otherwise == nil ? results[...] : results.dropFirst()
     let typed = zip(conditions, values).map { TypedExpression.TypedBranch(condition: $0.0, result: $0.1) }
-    let keepsModifier = otherwise != nil || mysql != nil && results[0].kind.isNumber
+    let keepsModifier = otherwise != nil || type.keepsBlanks || mysql != nil && results[0].kind.isNumber
     return .caseWhen(typed, otherwise: otherwise == nil ? nil : results[0], keepsModifier ? type : type.base)
   }
 
@@ -375,7 +393,9 @@ struct ExpressionAnalyzer: AnalyzerPart {
   ) throws(SQLError) -> TypedExpression {
     let operand = try typing.resolveUnknown(analyze(value, scope))
     do {
-      let order = try operand.type.collated(by: self.collation(collation, at: location)).collation ?? .standard
+      let order =
+        try operand.type.collated(by: self.collation(collation, at: location), ordersParts: typing.ordersParts)
+        .collation ?? .standard
       let isInCast = mysql != nil && order == .binary && operand.type.folding?.isFoldedWithCase == true
       return .collate(
         operand, isInCast ? operand.type.folding ?? order : mysql == nil ? order : analyzer.available(order.revised))

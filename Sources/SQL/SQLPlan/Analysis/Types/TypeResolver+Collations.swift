@@ -7,8 +7,9 @@ extension TypeResolver {
   /// The expression with the collation of its operands, if it is a text.
   func collated(_ expression: TypedExpression) throws(SQLError) -> TypedExpression {
     let collation = try collations(of: expression.collatedOperands).first
-    guard expression.type.category == .string,
-      let order = collation ?? (expression.isExtreme ? language(of: expression.collatedOperands) : nil)
+    guard let order = collation ?? (expression.isExtreme ? language(of: expression.collatedOperands) : nil),
+      expression.type.category == .string
+        || ordersParts && !order.isFolded && (collation == nil || expression.type.elementType?.category == .string)
     else { return expression }
     let type = expression.type.with(collation: order)
     switch expression {
@@ -24,6 +25,8 @@ extension TypeResolver {
     case .caseWhen(let branches, let otherwise, _): return .caseWhen(branches, otherwise: otherwise, type)
     case .coalesce(let items, _): return .coalesce(items, type)
     case .extreme(let isGreatest, let items, _): return .extreme(isGreatest: isGreatest, items, type)
+    case .array(let items, _): return .array(items, type)
+    case .element(let array, let index, _): return .element(array, index: index, type)
     default: return expression
     }
   }
@@ -40,21 +43,32 @@ extension TypeResolver {
         implementation: .inline("($1 COLLATE \(name) \(signature.name) $2)"))
     }
     guard ["<", "<=", ">", ">="].contains(signature.name) else { return nil }
-    if let language = language(of: operands) { return signature.ordered(as: SQLType.text.with(collation: language)) }
+    let type = operands[0].type.isOrderedByParts ? operands[0].type : .text
+    if let language = language(of: operands) { return signature.ordered(as: type.with(collation: language)) }
     guard found.contains(where: { $0.locale != nil }) else { return nil }
     guard found.count == 1 else {
       throw failure(
         .indeterminateCollation, "could not determine which collation to use for string comparison", at: location,
         hint: "Use the COLLATE clause to set the collation explicitly.")
     }
-    return signature.ordered(as: SQLType.text.with(collation: found[0]))
+    return signature.ordered(as: type.with(collation: found[0]))
   }
 
-  /// The database's collation, if that is a language's and the operands are texts without another one.
+  /// Whether arrays, composite values and `citext` sort by the languages of their texts.
+  var ordersParts: Bool { mysql == nil && functionLevel >= FeatureLevel.exactValues }
+
+  /// The database's collation, if the operands have no other, and a language then orders them or their parts.
   func language(of operands: [TypedExpression]) -> TextCollation? {
+    if let type = operands.first?.type, type.isOrderedByParts {
+      guard ordersParts, !type.holdsNames, operands.allSatisfy({ $0.type.collation ?? .standard == .standard }) else {
+        return nil
+      }
+      let language = planner.session.language(in: planner.image) ?? .standard
+      return type.textCollations(default: language).contains { $0.locale != nil } ? language : nil
+    }
     let texts = [SQLType.text, .varchar, .bpchar, .unknown].map(\.oid)
     let types = operands.map { $0.type.isArray ? $0.type.elementType ?? $0.type : $0.type }
-    guard mysql == nil, types.allSatisfy({ texts.contains($0.stored.oid) }), operands.first?.type.isArray == false,
+    guard mysql == nil, types.allSatisfy({ texts.contains($0.stored.oid) }), !operands.isEmpty,
       types.allSatisfy({ $0.collation ?? $0.withoutDomain.collation ?? .standard == .standard })
     else { return nil }
     return planner.session.language(in: planner.image)
@@ -95,7 +109,7 @@ extension TypedExpression {
     case .call(let call): call.arguments
     case .aggregate(let call): call.arguments
     case .window(let call): call.arguments
-    case .caseWhen, .coalesce, .extreme: children
+    case .caseWhen, .coalesce, .extreme, .array, .element: children
     default: []
     }
   }

@@ -25,6 +25,7 @@ extension TypeResolver {
       try requireLevel(FeatureLevel.streams, for: "type \(last)", at: name.location)
     }
     type.modifier = try modifier(type, name)
+    type = blanks.keeping(type)
     if type != type.forClients { try requireLevel(FeatureLevel.mysqlOrders, for: "this type", at: name.location) }
     if type.category == .pseudo,
       ![SQLType.record.oid, SQLType.void.oid, SQLType.anyarray.oid].contains(type.oid) || name.arrayDimensions > 0

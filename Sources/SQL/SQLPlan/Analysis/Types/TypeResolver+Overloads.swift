@@ -71,11 +71,11 @@ extension TypeResolver {
   /// Steps 4a to 4f of the manual's 10.2.
   private func select(_ viable: [Candidate], _ arguments: [SQLType]) -> Choice {
     let unknown = SQLType.unknown.oid
-    var left = best(viable) { candidate in
+    var left = viable.best { candidate in
       zip(candidate.types, arguments).count { $0.1.oid != unknown && $0.0.oid == $0.1.oid }
     }
     if left.count == 1 { return .one(left[0]) }
-    left = best(left) { candidate in
+    left = left.best { candidate in
       zip(candidate.types, arguments).count { type, argument in
         guard argument.oid != unknown else { return false }
         return type.oid == argument.oid || (type.isPreferred && type.category == argument.category)
@@ -84,7 +84,7 @@ extension TypeResolver {
     if left.count == 1 { return .one(left[0]) }
     let unknowns = arguments.indices.filter { arguments[$0].oid == unknown }
     guard !unknowns.isEmpty else { return .several }
-    if let narrowed = byCategory(left, unknowns) {
+    if let narrowed = left.byCategory(unknowns) {
       left = narrowed
       if left.count == 1 { return .one(left[0]) }
     }
@@ -98,38 +98,6 @@ extension TypeResolver {
       if accepting.count == 1 { return .one(accepting[0]) }
     }
     return .several
-  }
-
-  private func best(_ candidates: [Candidate], _ score: (Candidate) -> Int) -> [Candidate] {
-    let scores = candidates.map(score)
-    let highest = scores.max() ?? 0
-    return zip(candidates, scores).filter { $0.1 == highest }.map(\.0)
-  }
-
-  /// Step 4e: one category for each argument of unknown type; nil if candidates disagree.
-  private func byCategory(_ candidates: [Candidate], _ unknowns: [Int]) -> [Candidate]? {
-    var wanted: [Int: (category: TypeCategory, preferred: Bool)] = [:]
-    for index in unknowns {
-      let types = candidates.map { $0.types[index] }
-      let categories = Set(types.map(\.category))
-      let category: TypeCategory
-      if categories.contains(.string) {
-        category = .string
-      } else if let only = categories.first, categories.count == 1 {
-        category = only
-      } else {
-        return nil
-      }
-      let hasPreferred = types.contains { $0.category == category && $0.isPreferred }
-      wanted[index] = (category, hasPreferred)
-    }
-    let kept = candidates.filter { candidate in
-      wanted.allSatisfy { index, want in
-        let type = candidate.types[index]
-        return type.category == want.category && (!want.preferred || type.isPreferred)
-      }
-    }
-    return kept.isEmpty ? nil : kept
   }
 
   /// A call with its arguments converted for the signature.
@@ -184,7 +152,9 @@ extension TypeResolver {
         kind: signature.kind, name: signature.name, argumentTypes: signature.argumentTypes, resultType: result,
         implementation: signature.implementation)
     }
-    return TypedExpression.Call(signature: signature, arguments: coerced, type: result)
+    var call = TypedExpression.Call(signature: signature, arguments: coerced, type: result)
+    if coerced.contains(where: \.type.isPadded) { call = try blanks.restored(in: call, from: arguments) }
+    return try LetterRules(analyzer: analyzer).applied(to: call, from: arguments)
   }
 
   // MARK: - Operators
@@ -362,5 +332,39 @@ extension TypeResolver {
     let name = call.name.joined(separator: ".")
     if call.isStar { return "\(name)(*)" }
     return "\(name)(\(types.map(\.base.displayName).joined(separator: ", ")))"
+  }
+}
+
+extension [TypeResolver.Candidate] {
+  fileprivate func best(_ score: (Element) -> Int) -> Self {
+    let scores = map(score)
+    let highest = scores.max() ?? 0
+    return zip(self, scores).filter { $0.1 == highest }.map(\.0)
+  }
+
+  /// Step 4e: one category for each argument of unknown type; nil if candidates disagree.
+  fileprivate func byCategory(_ unknowns: [Int]) -> Self? {
+    var wanted: [Int: (category: TypeCategory, preferred: Bool)] = [:]
+    for index in unknowns {
+      let types = map { $0.types[index] }
+      let categories = Set(types.map(\.category))
+      let category: TypeCategory
+      if categories.contains(.string) {
+        category = .string
+      } else if let only = categories.first, categories.count == 1 {
+        category = only
+      } else {
+        return nil
+      }
+      let hasPreferred = types.contains { $0.category == category && $0.isPreferred }
+      wanted[index] = (category, hasPreferred)
+    }
+    let kept = filter { candidate in
+      wanted.allSatisfy { index, want in
+        let type = candidate.types[index]
+        return type.category == want.category && (!want.preferred || type.isPreferred)
+      }
+    }
+    return kept.isEmpty ? nil : kept
   }
 }

@@ -14,7 +14,8 @@ extension TypeResolver {
       let type = attribute.type.oid == SQLType.unknown.oid ? .text : attribute.type.withoutDomain
       let text = "pg_record_field($1, \(place))"
       return call(
-        Self.rowFunction, [value], type, .inline(type.isArray ? text : "pg_in(\(type.stored.oid), \(text), -1)"))
+        Self.rowFunction, [value], type,
+        .inline(type.isArray ? text : "pg_in(\(type.stored.oid), \(text), \(type.readingModifier))"))
     }
   }
 
@@ -74,7 +75,9 @@ extension TypeResolver {
     let arguments = try [
       coerce(left, to: type, .implicit, at: location), coerce(right, to: type, .implicit, at: location),
     ]
-    return TypedExpression.Call(signature: signature.ordered(as: type), arguments: arguments, type: .bool)
+    let language = symbol == "=" || symbol == "<>" ? nil : language(of: arguments)
+    return TypedExpression.Call(
+      signature: signature.ordered(as: type.with(collation: language)), arguments: arguments, type: .bool)
   }
 
   func row(_ fields: [TypedExpression]) throws(SQLError) -> TypedExpression {

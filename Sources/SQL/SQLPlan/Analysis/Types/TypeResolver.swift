@@ -47,9 +47,15 @@ struct TypeResolver: AnalyzerPart {
     }
     let expression = expression.type == .unsignedBigint ? unsigned(expression, for: target, context) : expression
     let source = expression.type
+    if source.isPadded || target.keepsBlanks,
+      let value = try blanks.coerce(expression, to: target, context, at: location)
+    {
+      return value
+    }
     if source.composite != nil, source.oid == SQLType.record.oid || target.oid == SQLType.record.oid {
       if target.oid == SQLType.record.oid, target.definition == nil || target.hasFields(of: source) {
-        return expression
+        guard context == .explicit, target.composite?.relationOID != nil else { return expression }
+        return call(Self.rowFunction, [expression], target, .inline("$1"))
       }
       if let form = target.composite { return try compositeValue(expression, target, form, context, at: location) }
     }
@@ -284,7 +290,7 @@ struct TypeResolver: AnalyzerPart {
       return .unsignedBigint
     }
     if types.allSatisfy({ $0.oid == first.oid }), first.oid != SQLType.unknown.oid {
-      return (types.allSatisfy { $0 == first } ? first : first.base).with(collation: collation)
+      return (types.allSatisfy { $0 == first } ? first : blanks.keeping(first.base)).with(collation: collation)
     }
     var chosen = SQLType.unknown
     for type in types where type.oid != SQLType.unknown.oid && type.oid != chosen.oid {
@@ -298,7 +304,7 @@ struct TypeResolver: AnalyzerPart {
         chosen = type.base
       }
     }
-    return chosen.oid == SQLType.unknown.oid ? .text : chosen.with(collation: collation)
+    return chosen.oid == SQLType.unknown.oid ? .text : blanks.keeping(chosen).with(collation: collation)
   }
 
   /// A branch converted to the common type; 42846 if there is no implicit cast.

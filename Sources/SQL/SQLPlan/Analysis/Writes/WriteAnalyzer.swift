@@ -97,7 +97,9 @@ struct WriteAnalyzer: AnalyzerPart {
     // RETURNING * follows MySQL's FIRST and AFTER.
     let visible = mysql == nil ? columns : MySQLTable(table, planner.image).order.map { columns[$0] }
     scope.items.append(
-      Scope.Item(name: alias ?? table.name, schema: nil, columns: columns, visibleColumns: visible))
+      Scope.Item(
+        name: alias ?? table.name, schema: nil, columns: columns, visibleColumns: visible,
+        relationOID: table.id.rawValue))
     return id
   }
 

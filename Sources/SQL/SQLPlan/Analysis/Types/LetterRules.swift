@@ -1,0 +1,170 @@
+import Metadata
+import SQLTypes
+
+/// Chooses the implementations of functions on letters: their case, accents, regular expressions and text search. Most depend
+/// on the collation. The catalog's tables name those from before feature level 24, which ignore it.
+struct LetterRules: AnalyzerPart {
+  private enum Alphabet: Equatable {
+    /// The C locale: only ASCII characters are letters.
+    case ascii
+    /// The C library's other locales, which convert letter by letter.
+    case unicode
+    /// The same, with a dotted and a dotless i.
+    case turkish
+    case icu(locale: String)
+  }
+
+  private enum Operation { case conversion, likeness, matching, capturing, parsing, unaccenting }
+
+  private static let operations: [String: Operation] = [
+    Operation.conversion: "upper lower initcap", .likeness: "~~* !~~*", .unaccenting: "unaccent",
+    .matching: "~ !~ ~* !~* regexp_like regexp_count regexp_split_to_array pg_regexp_split_to_array",
+    .capturing: "substring regexp_match pg_regexp_matches regexp_replace regexp_substr regexp_instr",
+    .parsing: """
+    to_tsvector json_to_tsvector jsonb_to_tsvector to_tsquery plainto_tsquery phraseto_tsquery websearch_to_tsquery \
+    ts_headline pg_ts_debug @@
+    """,
+  ].reduce(into: [:]) { all, entry in
+    for name in entry.value.split(whereSeparator: \.isWhitespace) { all[String(name)] = entry.key }
+  }
+
+  let analyzer: Analyzer
+
+  /// - Parameter written: the arguments before their conversion, which have their own collations.
+  func applied(to call: TypedExpression.Call, from written: [TypedExpression]) throws(SQLError) -> TypedExpression.Call
+  {
+    guard Self.operations[call.signature.name] != nil else { return call }
+    var call = call
+    let signature = try revised(call.signature, for: written)
+    // Before feature level 24, only these two followed the database's locale, whatever the operand's collation.
+    if ["upper", "lower"].contains(call.signature.name), call.type == .text, properties.characterClasses != nil {
+      let general = call.signature
+      call.signature = general.with(.sqlite(general.name))
+      if signature == nil, isAvailable, !isIndexed(call) { call.signature = general }
+    }
+    if let signature, !isIndexed(call) { call.signature = signature }
+    return call
+  }
+
+  /// nil if the signature's own implementation is right.
+  func revised(_ signature: FunctionSignature, for operands: [TypedExpression]) throws(SQLError) -> FunctionSignature? {
+    guard isAvailable, let operation = Self.operations[signature.name], !operands.isEmpty else { return nil }
+    let general = signature.implementation.sql(arguments: operands.indices.map { "$\($0 + 1)" }, types: [])
+    var sql: String?
+    switch operation {
+    case .parsing: sql = parsing(general, signature)
+    case .unaccenting:
+      // Both sides of a search must agree with an older index.
+      let isFormer = planner.image.indexes.values.contains {
+        $0.storageExpressions.contains { $0.contains("pg_unaccent(") }
+      }
+      if !isFormer { sql = general.replacing("pg_unaccent(", with: "pg_unaccent_exactly(") }
+    case _ where signature.argumentTypes.prefix(2).contains { $0.category != .string }: break
+    case .conversion: sql = conversion(signature.name, try alphabet(of: operands))
+    case .likeness:
+      guard let text = conversion("lower", try alphabet(of: operands)) else { break }
+      sql = general.replacing("pg_ilike($1, $2)", with: "pg_like(\(text), \(text.replacing("$1", with: "$2")))")
+    case .matching, .capturing:
+      guard let prefix = prefix(signature, operands, isCapturing: operation == .capturing, try alphabet(of: operands))
+      else { break }
+      let pattern = general.contains("pg_similar_regex") ? "pg_similar_regex($2, $3)" : "$2"
+      sql = general.replacing(pattern, with: "'\(prefix)' || \(pattern)")
+    }
+    return sql.map { signature.with(.inline($0)) }
+  }
+
+  private var isAvailable: Bool { mysql == nil && typing.functionLevel >= FeatureLevel.exactValues }
+  private var databaseID: ObjectID? { planner.image.database(named: planner.session.database)?.id }
+  private var properties: ObjectProperties { planner.image.properties(of: databaseID) }
+
+  private func conversion(_ name: String, _ alphabet: Alphabet) -> String? {
+    switch alphabet {
+    case .unicode: nil
+    case .ascii: name == "initcap" ? "pg_initcap_ascii($1)" : "\(name)($1)"
+    case .turkish: "pg_\(name)_turkish($1)"
+    case .icu(let locale): "pg_\(name)_icu($1, '\(locale)')"
+    }
+  }
+
+  /// nil for a constant pattern that means the same without a prefix.
+  private func prefix(
+    _ signature: FunctionSignature, _ operands: [TypedExpression], isCapturing: Bool, _ alphabet: Alphabet
+  ) -> String? {
+    guard alphabet != .ascii else { return RegularExpression.asciiPrefix }
+    let texts = operands.map {
+      if case .constant(.text(let text), _) = $0.unwrapped, !$0.type.isArray { text } else { String?.none }
+    }
+    let ignoresGroups = signature.name == "regexp_replace" && texts[2]?.contains("\\") == false
+    guard let pattern = texts[1], signature.name != "substring" || operands.count == 2 else {
+      return RegularExpression.postgresPrefix
+    }
+    return RegularExpression.needsPostgresPrefix(pattern, forGroups: isCapturing && !ignoresGroups)
+      ? RegularExpression.postgresPrefix : nil
+  }
+
+  /// Text search follows the database's locale. A negated configuration stands for the C locale.
+  private func parsing(_ sql: String, _ signature: FunctionSignature) -> String? {
+    guard properties.characterClasses != nil, let databaseID,
+      !planner.image.isFormer(databaseID, listedIn: "sql.former_searches")
+    else { return nil }
+    let configuration = signature.argumentTypes[0] == .regconfig ? "$1" : "pg_ts_configuration()"
+    return sql.contains(configuration) ? sql.replacing(configuration, with: "(0 - \(configuration))") : nil
+  }
+
+  private func alphabet(of operands: [TypedExpression]) throws(SQLError) -> Alphabet {
+    func hasName(_ value: TypedExpression) -> Bool {
+      value.type == .name || value.type.category == .string && value.children.contains(where: hasName)
+    }
+    let collation =
+      try typing.collations(of: operands).first ?? (operands.contains(where: hasName) ? .binary : .standard)
+    if collation == .standard {
+      let properties = properties
+      guard let locale = properties.collate, let language = planner.session.language(in: planner.image)?.locale else {
+        return properties.characterClasses == nil ? .unicode : .ascii
+      }
+      // The catalog does not record a database's provider. The C library's locales look like `de_DE.utf8`.
+      guard locale.contains("_") || locale.contains(".") else { return .icu(locale: language) }
+      return properties.characterClasses == nil ? ofCLibrary(language) : .ascii
+    }
+    if collation.isFolded || collation.name == "C.utf8" { return .unicode }
+    // A value does not tell a collation from a user's alias for it.
+    let standsForLibrary = planner.image.functions.values.contains {
+      $0.collation == collation && $0.traits["provider"] == "libc" && planner.image.schemas[$0.schemaID] != nil
+        && $0.traits["locale"] != collation.name
+    }
+    return standsForLibrary ? ofCLibrary(collation.locale ?? "") : collation.locale.map { .icu(locale: $0) } ?? .ascii
+  }
+
+  private func ofCLibrary(_ language: String) -> Alphabet {
+    ["tr", "az"].contains(language.prefix(2)) ? .turkish : .unicode
+  }
+
+  /// Whether an older index has the call. It then keeps its implementation, so that the index still serves.
+  private func isIndexed(_ call: TypedExpression.Call) -> Bool {
+    let relations = TypedExpression.call(call).relations
+    guard relations.count == 1, let relation = relations.first,
+      case .table(let table) = analyzer.rangeTable[relation].source
+    else { return false }
+    let stored = planner.image.indexes(of: table.id).flatMap(\.storageExpressions)
+    guard !stored.isEmpty,
+      let text = SQLWriter(definitionOver: analyzer.rangeTable, relation).definitionText(
+        .call(call), of: relation, isKey: false)?.plain
+    else { return false }
+    // `lower(a)` is also the end of `pg_lower(a)`.
+    return stored.contains { $0.replacing("_" + text, with: "").contains(text) }
+  }
+}
+
+extension FunctionSignature {
+  fileprivate func with(_ implementation: FunctionImplementation) -> FunctionSignature {
+    FunctionSignature(
+      kind: kind, name: name, argumentTypes: argumentTypes, resultType: resultType, isStrict: isStrict,
+      volatility: volatility, implementation: implementation)
+  }
+}
+
+extension IndexDefinition {
+  fileprivate var storageExpressions: [String] {
+    (parts.map(\.expression) + [options.condition]).compactMap { $0?.storageExpression }
+  }
+}

@@ -1,0 +1,27 @@
+extension ValueOrder {
+  /// Compares two values whose texts are ordered as in languages.
+  ///
+  /// - Parameter orders: a comparison for each of the type's `textCollations`; nil: by code point.
+  package static func compare(
+    _ left: StoredValue, _ right: StoredValue, as type: SQLType,
+    textsBy orders: ArraySlice<(@Sendable (String, String) -> Int)?>
+  ) -> Int {
+    guard case .text(let a) = left, case .text(let b) = right, let order = orders.lazy.compactMap({ $0 }).first else {
+      return compareByValue(left, right, as: type)
+    }
+    if let element = type.elementType, let a = try? ArrayText.parse(a), let b = try? ArrayText.parse(b) {
+      return compare(a, b, element) { compare($0, $1, as: $2, textsBy: orders) }
+    }
+    guard let form = type.composite else {
+      return order(KeyOrder.normalized(left, type).textValue ?? a, KeyOrder.normalized(right, type).textValue ?? b)
+    }
+    var rest = orders
+    for (attribute, (left, right)) in zip(form.attributes, zip(form.fields(left), form.fields(right))) {
+      let count = attribute.type.textCollations(default: .standard).count
+      let order = compare(left, right, as: attribute.type, textsBy: rest.prefix(count))
+      if order != 0 { return order }
+      rest = rest.dropFirst(count)
+    }
+    return 0
+  }
+}
