@@ -403,6 +403,10 @@ def bytewise_columns() -> None:
     ask(session, "DELETE FROM older_copy WHERE c = 'a'")
     same(ask(session, "SELECT c FROM newer"), [("a ",)])
     ask(session, "DROP TABLE newer, older, older_copy")
+    ask(session, "CREATE TABLE older (c varchar(5) PRIMARY KEY /*!999023 UNREVISED */)")
+    ask(session, "CREATE TABLE older_copy LIKE older")
+    ask(session, "INSERT INTO older_copy VALUES ('😀'), ('😁')")
+    ask(session, "DROP TABLE older, older_copy")
 
 
 def orders_in_both_dialects() -> None:
@@ -415,6 +419,12 @@ def orders_in_both_dialects() -> None:
         found = pg.execute("SELECT u, ARRAY[u] FROM token WHERE u = ANY (%s) ORDER BY u", [[second, first]], binary=binary)
         same(found.fetchall(), [(first, [first]), (second, [second])])
     same(ask(my, "SELECT word, word > 'b', word = 'A' FROM token ORDER BY word"), [("a", 0, 0), ("B", 1, 0)])
+    dump = subprocess.run(["pg_dump", "--schema-only", "--table=token", f"postgresql://abc:abc@127.0.0.1:{PORT}/postgres"],
+                          capture_output=True, text=True, check=True)
+    assert "u uuid /* mysql_uuid */ NOT NULL" in dump.stdout, dump.stdout
+    ask(pg, "CREATE TEMP TABLE restored (u uuid /* mysql_uuid */); INSERT INTO restored SELECT u FROM token")
+    same(ask(pg, "SELECT u FROM restored ORDER BY u"), [(first,), (second,)])
+    ask(pg, "DROP TABLE restored")
     ask(my, "DROP TABLE token")
 
 
@@ -428,7 +438,18 @@ def truncated_names() -> None:
         with fails(1059):
             ask(session, sql)
     same(ask(session, f"SELECT count({name}a) AS {name}b, count({name[:31]}) FROM {name[:31]}"), [(0, 0)])
+    with fails(1059):
+        ask(session, f"CREATE PROCEDURE misnamed() DELETE FROM {name}2")
     ask(session, f"DROP TABLE {name}")
+    ask(session, f"CREATE TEMPORARY TABLE {name} (a int)")
+    ask(session, f"CREATE PROCEDURE p{name}() DO 1")
+    ask(session, f"CREATE TABLE long_parts (a int) PARTITION BY LIST (a) (PARTITION {name} VALUES IN (1), PARTITION b VALUES IN (2))")
+    for sql in (f"DELETE FROM {name}2", f"CALL p{name}2()", f"ALTER TABLE long_parts DROP PARTITION {name}2"):
+        with fails(1059):
+            ask(session, sql)
+    ask(session, f"CALL p{name}()")
+    ask(session, f"DROP PROCEDURE p{name}")
+    ask(session, f"DROP TABLE long_parts, {name}")
 
 
 def missing_parent() -> None:
@@ -441,7 +462,7 @@ def missing_parent() -> None:
             ask(pg, write)
     with fails("23503", "absent"), pg.cursor().copy("COPY orphan FROM STDIN") as copy:
         copy.write_row((2, 1))
-    dump = subprocess.run(["pg_dump", "--schema-only", "--table=orphan", f"postgresql://abc:abc@127.0.0.1:{PORT}/postgres"],
+    dump = subprocess.run(["pg_dump", "--schema-only", "--table=orphan", f"postgresql://abc:abc@127.0.0.1:{PORT}/postgres?application_name=x"],
                           capture_output=True, text=True, check=False)
     assert "pg_dump omits foreign key orphan_ibfk_1 of public.orphan" in dump.stderr, dump.stderr
     ask(my, "DROP TABLE orphan")
