@@ -169,10 +169,35 @@ package struct ColumnFit: Sendable {
     return number
   }
 
+  /// The cases in which an integer column does not get the nearest integer.
+  private func adaptedToInteger(_ source: MySQLValue, _ context: ConversionContext) throws(SQLError) -> MySQLValue {
+    switch (type.name, MySQLValue.Kind(source.type)) {
+    case (.bit, .integer):
+      guard let number = source.value.integerValue, number < 0 else { return source }
+      return MySQLValue(.text(String(UInt64(bitPattern: number))), .numeric)
+    case (.bit, .double), (.year, .double):
+      guard let whole = Int64(exactly: source.double(context).rounded(.towardZero)) else { return source }
+      return try adaptedToInteger(.integer(whole), context)
+    case (.bit, let kind):
+      return !kind.isNumber && source.bytes(context).drop { $0 == 0 }.count > 8
+        ? MySQLValue(.real(0x1p65), .float8) : source
+    case (.year, .text):
+      // Only `0000` is the year zero.
+      let isZero = !source.numberText(context).text.isEmpty && abs(source.double(context)) < 0.5
+      return isZero && source.text(context).utf8.count != 4 && source.decimal(context).isExact ? .integer(2000) : source
+    case (.year, .date), (.year, .moment):
+      try refuse(context, .dataException, "Data truncated")
+      return .integer(source.moment(context)?.year ?? 0)
+    case (_, .time), (_, .moment):
+      return MySQLValue(.text(String(source.decimal(context).0.text.prefix { $0 != "." })), .numeric)
+    default: return source
+    }
+  }
+
   private func integer(_ source: MySQLValue, _ range: ClosedRange<Int64>, _ context: ConversionContext) throws(SQLError)
     -> StoredValue
   {
-    var source = source
+    var source = try isRevised ? adaptedToInteger(source, context) : source
     let kind = MySQLValue.Kind(source.type)
     if type.name == .bit, !kind.isNumber { source = MySQLValue(.blob(source.bytes(context)), .hexadecimalLiteral) }
     // A float is rounded to the even integer; a decimal and a text are rounded away from zero.
@@ -240,14 +265,23 @@ package struct ColumnFit: Sendable {
     let wanted = Set(texts: isSet ? text.split(separator: ",").map { key(String($0)) } : [key(text)])
     let found = MySQLValue.Kind(source.type).isNumber ? [] : type.labels.filter { wanted.contains(key($0)) }
     if found.count == wanted.count { return found.joined(separator: ",") }
-    if let number = UInt64(text) {
+    if let number = isRevised ? labelNumber(source, text) : UInt64(text) {
       if !isSet, number >= 1, number <= type.labels.count { return type.labels[Int(number) - 1] }
-      if isSet, number >> type.labels.count == 0 {
+      if isSet, isRevised || number >> type.labels.count == 0 {
+        if number >> type.labels.count != 0 { try refuse(context, .dataException, "Data truncated") }
         return type.labels.enumerated().filter { number >> $0.offset & 1 == 1 }.map(\.element).joined(separator: ",")
       }
     }
     try refuse(context, .dataException, "Data truncated")
     return found.joined(separator: ",")
+  }
+
+  /// A label's number, or the bits of a SET.
+  private func labelNumber(_ source: MySQLValue, _ text: String) -> UInt64? {
+    var digits = text.drop { $0 == " " }
+    while type.name == .enumeration, digits.last == " " { digits.removeLast() }
+    let truncated = MySQLValue.Kind(source.type).isNumber ? Int64(exactly: source.double().rounded(.towardZero)) : nil
+    return UInt64(digits) ?? (Int64(digits) ?? truncated).map(UInt64.init(bitPattern:))
   }
 
   private func text(_ source: MySQLValue, _ context: ConversionContext) throws(SQLError) -> String {

@@ -104,7 +104,6 @@ REFUSALS = [
     Exclusion("sql.md: a row that refers to an older one may fail by that one's NOT VALID check", kunlog='^23514: .*"unchecked'),
     Exclusion("MariaDB makes the largest bigint of a larger float", re.escape(FLOAT_TO_BIGINT), kunlog="^1264: "),
     Exclusion("mysql.md, json: it is a type, so even a value that is not stored must be valid", kunlog="^4025: Invalid JSON"),
-    Exclusion("mysql.md, IGNORE: foreign keys and checks still fail", "^INSERT IGNORE", kunlog="^(1452|4025): "),
     Exclusion("sql.md: rows come in any order, so RESTRICT may come before the cascade on another path", kunlog=CONTESTED_ERROR),
 ]
 

@@ -171,6 +171,7 @@ extension ExpressionAnalyzer {
       else { throw typing.noFunction(call, others.map(\.type)) }
       let mode = MySQLMode(rawValue: UInt32(clamping: others[2].literal?.integerValue ?? 0))
       var value = try analyze(call.arguments[0], scope)
+      if typing.isBit(value) { value = try typing.copied(value, to: type) }
       // MODIFY keeps leading and trailing zeros, unlike an assignment.
       if type.isText || type.stored == .bytea, type.labels.isEmpty { value = try typing.formatted(value) ?? value }
       value = try typing.fitted(

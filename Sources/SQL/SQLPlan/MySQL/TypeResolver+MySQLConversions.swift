@@ -319,14 +319,18 @@ extension TypeResolver {
       try value.type.isUUID && stored == .bytea && value.isColumn && declaredType(of: value) != nil
       ? uuids.bytes(value) : value
     var source = try value.type == .unknown || value.kind == .other ? converted(value, to: .text) : value
-    source = try stored == .bytea ? latin1.marked(source) : latin1.text(source, as: stored) ?? source
+    // A generated column keeps its results, whichever dialect writes the row.
+    let isRevised = analyzer.hasRevisedColumns && mysql != nil && analyzer.clause != .generation
+    if isRevised {
+      source = try stored == .bytea ? latin1.marked(source) : latin1.text(source, as: stored) ?? source
+    }
     source = withHiddenDigits(source) ?? source
     if MySQLValue.Kind(stored).isNumber, !source.isRoutineCall { source = try labelNumber(source) ?? source }
     source = try refusingInvalidDates(source, for: stored)
     var fit = ColumnFit(
       type, column: column, isStrict: mode.contains(.strict), refusesZeroDates: mode.contains(.noZeroDate))
     fit.takesLargeValues = stored == .unsignedBigint
-    (fit.replaces, fit.isRevised) = (replacing, analyzer.hasRevisedColumns)
+    (fit.replaces, fit.isRevised) = (replacing, isRevised)
     let checked = try apply(
       "_fit",
       [source] + source.type.literals + fit.arguments.map { .constant($0, $0.textValue == nil ? .int8 : .text) }, stored

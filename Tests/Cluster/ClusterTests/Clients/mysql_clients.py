@@ -208,6 +208,23 @@ def taken_ids() -> None:
             same(ask(far, f"SELECT v, count(*) FROM {table} GROUP BY v ORDER BY v"), [("given", 10), ("new", 5), ("own", 20)])
 
 
+def ids_across_partitions() -> None:
+    """No key would notice the duplicate, and the explicit row is not even committed."""
+    near, far = connect(), connect(port=PORT + 4)
+    ask(near, "CREATE TABLE dated (id int AUTO_INCREMENT, day int, PRIMARY KEY (id, day)) "
+              "PARTITION BY LIST (day) (PARTITION a VALUES IN (1), PARTITION b VALUES IN (2))")
+    for write in ("INSERT dated VALUES (%s, 2)", "UPDATE dated SET id = %s WHERE day = 2"):
+        ask(near, "INSERT dated (day) VALUES (1), (1), (1)")
+        ask(near, "INSERT dated (day) VALUES (1)")
+        ask(far, "SET TRANSACTION ISOLATION LEVEL READ COMMITTED")
+        ask(far, "BEGIN")
+        ask(far, write, near.insert_id() + 1)
+        ask(near, "INSERT dated (day) VALUES (1)")
+        ask(far, "COMMIT")
+        same(ask(near, "SELECT count(*) - count(DISTINCT id) FROM dated"), [(0,)])
+    ask(near, "DROP TABLE dated")
+
+
 def binary_parameters() -> None:
     ask(connect(), "CREATE TABLE picture (name varchar(9), raw blob)")
     every = bytes(range(256))
@@ -523,6 +540,6 @@ def reflection() -> None:
 for check in (both_protocols, logins, grants, texts, counters, status_flags, taken_ids, binary_parameters, definitions,
               referring_column, renaming_busy_tables, references_between_collations, packets, bad_input, stored_programs,
               searching_partitions, bytewise_columns, orders_in_both_dialects, truncated_names, missing_parent,
-              ranks_under_row_security, out_parameters, plans_and_status, reflection):
+              ids_across_partitions, ranks_under_row_security, out_parameters, plans_and_status, reflection):
     check()
     print(check.__name__, flush=True)

@@ -45,3 +45,13 @@ SET time_zone = '+02:00';
 SELECT * FROM visit;
 SELECT h, count(*) AS n FROM noted LEFT JOIN visit USING (id) GROUP BY h;
 DELETE FROM visit WHERE h = 12;
+-- Values that are not simply rounded.
+CREATE TABLE odd (id int PRIMARY KEY, y year DEFAULT 0, b bit(64), e enum('a', 'b'), s set('a', 'b'), n bigint, letter bit(8));
+INSERT IGNORE INTO odd VALUES (1, '0', -1, 2.6, -1, TIME '01:02:03.6', 65), (2, '0000', 2.6e0, ' 1', 6, 0, 66),
+  (3, 2.6e0, 'ninebytes', 3, '5', 0, 67), (4, DATE '2020-01-02', 0, 1, 1.9, 0, 68);
+ALTER TABLE odd MODIFY letter text;
+SELECT id, y + 0 AS y, hex(b) AS b, e, s, n, letter FROM odd;
+CREATE TABLE odd_copy LIKE odd;
+INSERT INTO odd_copy (id, e) VALUES (1, 'b');
+ALTER TABLE odd_copy MODIFY e int;
+SELECT y + 0 AS y, e FROM odd_copy;
