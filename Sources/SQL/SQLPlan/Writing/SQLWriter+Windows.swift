@@ -3,6 +3,7 @@ import SQLTypes
 // Calls with OVER.
 extension SQLWriter {
   mutating func window(_ call: TypedExpression.WindowCall) throws(SQLError) -> SQLText {
+    if let calendar = call.frame?.calendar { return try expression(calendar.expanding(call)) }
     var values = try arguments(call.arguments, of: call.signature)
     let over =
       try (call.filter.map { (test) throws(SQLError) in " FILTER (WHERE \(try expression(test)))" } ?? "") + over(call)

@@ -27,7 +27,7 @@ enum FrameFunctions {
       guard offset.months == 0 else {
         throw SQLError(
           .programLimitExceeded, "RANGE with this offset of months or years is not supported",
-          hint: "Give each offset as a constant with only months and years, or give it in days.")
+          hint: "Give the offset in days, or as a constant in a window without volatile functions.")
       }
       guard offset.days == 0 || type != .timestamptz || context.conversion.timeZone.isFixed else {
         throw SQLError(

@@ -335,7 +335,11 @@ extension ExpressionAnalyzer {
     }
     var orderBy = try sortKeys(definition.orderBy, scope)
     var frame: TypedFrame?
-    if let written = definition.frame { frame = try typedFrame(written, &orderBy, scope, at: definition.location) }
+    if let written = definition.frame {
+      let inputs = typed.arguments + partitionBy + orderBy.map(\.expression) + [filter].compactMap(\.self)
+      frame = try typedFrame(
+        written, &orderBy, scope, isVolatile: inputs.contains(where: \.isVolatile), at: definition.location)
+    }
     return .window(
       TypedExpression.WindowCall(
         signature: typed.signature, arguments: typed.arguments, isStar: isStar, filter: filter,

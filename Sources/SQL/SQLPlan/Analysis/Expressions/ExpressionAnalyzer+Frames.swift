@@ -5,7 +5,7 @@ import SQLTypes
 extension ExpressionAnalyzer {
   /// - Parameter orderBy: its key is replaced by the one that RANGE measures.
   func typedFrame(
-    _ frame: WindowFrame, _ orderBy: inout [SortKey], _ scope: Scope, at location: SourceLocation
+    _ frame: WindowFrame, _ orderBy: inout [SortKey], _ scope: Scope, isVolatile: Bool, at location: SourceLocation
   ) throws(SQLError) -> TypedFrame {
     let keys = orderBy
     var rangePlace: SourceLocation?
@@ -39,7 +39,9 @@ extension ExpressionAnalyzer {
       throw failure(.windowingError, "GROUPS mode requires an ORDER BY clause", at: location)
     }
     guard let rangePlace else { return typed }
-    let measured = try RangeMeasure(analyzer: analyzer, key: keys[0], frame: typed, place: rangePlace).measured()
+    let measured = try RangeMeasure(
+      analyzer: analyzer, key: keys[0], frame: typed, place: rangePlace, isVolatile: isVolatile
+    ).measured()
     orderBy[0].expression = measured.key
     return measured.frame
   }

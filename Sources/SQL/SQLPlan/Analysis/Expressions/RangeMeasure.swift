@@ -12,6 +12,8 @@ struct RangeMeasure: AnalyzerPart {
   /// With the offsets as they were written.
   let frame: TypedFrame
   let place: SourceLocation
+  /// Whether an input of the window is volatile. A `CalendarFrame` would compute it several times.
+  let isVolatile: Bool
 
   func measured() throws(SQLError) -> (key: TypedExpression, frame: TypedFrame) {
     let (value, type) = (key.expression, key.expression.type.withoutDomain)
@@ -39,7 +41,7 @@ struct RangeMeasure: AnalyzerPart {
     case SQLType.numeric.oid:
       let sql = "pg_range_units($1, \(Self.scale))"
       return (try number(sql, value, as: .numeric), try offsets(sql, as: .numeric))
-    case SQLType.time.oid: return (value, try offsets("pg_range_microseconds($1, \(type.oid))", as: .interval))
+    case SQLType.time.oid: return (value, try offsets(Self.microseconds(for: type), as: .interval))
     case SQLType.date.oid, SQLType.timestamp.oid, SQLType.timestamptz.oid: return try moments(type)
     case SQLType.interval.oid:
       try requireLevel(FeatureLevel.rangeFrames, for: "RANGE with an offset over intervals", at: place)
@@ -72,20 +74,37 @@ struct RangeMeasure: AnalyzerPart {
     var moment = key.expression
     if type.oid == SQLType.date.oid { moment = try typing.coerce(moment, to: .timestamp, .implicit, at: place) }
     let intervals = try offsets(as: .interval)
-    if let start = months(intervals.start), let end = months(intervals.end), start != 0 || end != 0 {
-      try requireLevel(FeatureLevel.rangeFrames, for: "RANGE with an offset of months", at: place)
+    var measured = try offsets(Self.microseconds(for: type), as: .interval)
+    if intervals.offsets.contains(where: { $0.intervalConstant?.months ?? 0 != 0 }) {
       let local = try typing.coerce(moment, to: .timestamp, .explicit, at: place)
-      return (
-        try number("pg_range_calendar($1, \(type.oid), \(start), \(end))", local, as: .timestamp),
-        try offsets("pg_range_calendar_offset($1)", as: .interval)
-      )
+      if !isVolatile, case .call(let sum) = try typing.operatorCall(["+"], local, intervals.offsets[0], at: place) {
+        measured.calendar = CalendarFrame(intervals, over: key, sum: sum.signature)
+        return (try number("$1", local, as: .timestamp), measured)
+      }
+      if let start = months(intervals.start), let end = months(intervals.end) {
+        try requireLevel(FeatureLevel.rangeFrames, for: "RANGE with an offset of months", at: place)
+        return (
+          try number("pg_range_calendar($1, \(type.oid), \(start), \(end))", local, as: .timestamp),
+          try offsets("pg_range_calendar_offset($1)", as: .interval)
+        )
+      }
     }
-    if excludesCurrentRow {
-      // No offset leads away from infinity, which is stored as an integer.
-      moment = try number(
-        "(CASE $1 WHEN \(Int64.max) THEN 9e999 WHEN \(Int64.min) THEN -9e999 ELSE $1 END)", moment, as: moment.type)
-    }
-    return (moment, try offsets("pg_range_microseconds($1, \(type.oid))", as: .interval))
+    return (excludesCurrentRow ? Self.withRealInfinity(moment) : moment, measured)
+  }
+
+  /// The SQL that measures an interval without months, for a key of this type.
+  static func microseconds(for type: SQLType) -> String { "pg_range_microseconds($1, \(type.oid))" }
+
+  /// No offset leads away from infinity, which is stored as an integer.
+  static func withRealInfinity(_ moment: TypedExpression) -> TypedExpression {
+    inline("(CASE $1 WHEN \(Int64.max) THEN 9e999 WHEN \(Int64.min) THEN -9e999 ELSE $1 END)", [moment])
+  }
+
+  static func inline(_ sql: String, _ arguments: [TypedExpression], _ type: SQLType = .int8) -> TypedExpression {
+    let signature = FunctionSignature(
+      kind: .function, name: "range", argumentTypes: arguments.map(\.type), resultType: type, volatility: .stable,
+      implementation: .inline(sql))
+    return .call(TypedExpression.Call(signature: signature, arguments: arguments, type: type))
   }
 
   /// What the bound adds to a row's key; nil unless that is a constant number of months.
@@ -94,20 +113,14 @@ struct RangeMeasure: AnalyzerPart {
     case .unboundedPreceding, .currentRow, .unboundedFollowing: return 0
     case .preceding(let offset): return months(.following(offset)).map { -$0 }
     case .following(let offset):
-      guard case .constant(.blob(let bytes), _) = offset.unwrapped, let interval = try? IntervalValue(stored: bytes),
-        interval == IntervalValue(months: interval.months)
+      guard let interval = offset.intervalConstant, interval == IntervalValue(months: interval.months)
       else { return nil }
       return Int(interval.months) * (key.isDescending ? -1 : 1)
     }
   }
 
   private func number(_ sql: String, _ value: TypedExpression, as type: SQLType) throws(SQLError) -> TypedExpression {
-    let signature = FunctionSignature(
-      kind: .function, name: "range", argumentTypes: [type], resultType: .int8, volatility: .stable,
-      implementation: .inline(sql))
-    return .call(
-      TypedExpression.Call(
-        signature: signature, arguments: [try typing.coerce(value, to: type, .implicit, at: place)], type: .int8))
+    Self.inline(sql, [try typing.coerce(value, to: type, .implicit, at: place)])
   }
 
   private func offsets(_ sql: String? = nil, as type: SQLType) throws(SQLError) -> TypedFrame {

@@ -121,6 +121,8 @@ struct TypedFrame: Hashable {
   var start: Bound
   var end: Bound
   var exclusion: WindowFrame.Exclusion
+  /// Set if an offset has months.
+  var calendar: CalendarFrame?
 }
 
 struct TypedSubquery: Hashable {
