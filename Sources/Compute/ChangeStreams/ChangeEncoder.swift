@@ -186,7 +186,7 @@ final class ChangeEncoder {
   ) -> Shape {
     let key = publications.identityIndex(of: leaf.id)?.parts.map { leaf.attributeNumber(ofColumn: $0.column) }
     var (columns, named): ([(attribute: Int, type: SQLType, isKey: Bool)], [LogicalMessage.Column]) = ([], [])
-    for (place, column) in target.columns.enumerated() where !column.isGenerated {
+    for (place, column) in zip(target.declaredOrder, target.declaredColumns) where !column.isGenerated {
       guard listed.isEmpty || listed.contains(target.attributeNumber(ofColumn: place + 1)) else { continue }
       // A partition may have its columns in another order. Below feature level 21, `leaf` is as of the commit.
       let attribute = leaf.columnNumber(column.name).map { leaf.attributeNumber(ofColumn: $0) } ?? 0

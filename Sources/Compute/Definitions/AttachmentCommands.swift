@@ -4,6 +4,7 @@ import Metadata
 import SQLPlan
 import SQLTree
 import SQLTypes
+import SessionModel
 import Settings
 
 /// Statements about the triggers, policies and options of a table or view.
@@ -128,6 +129,11 @@ struct AttachmentCommands {
         .featureNotSupported, "rules with ALSO beside rules with INSTEAD are not supported for INSERT",
         hint: "Use a trigger.")
     }
+    let known = given.orReplace ? session.image.attachment("rule", named: name, of: table.id) : nil
+    if given.runsForEachRow || known?.rule?.kind.contains(.formerRule) == true {
+      try session.requireLevel(FeatureLevel.markedRules, for: "a rule that runs for each row")
+      rule.kind.insert(.formerRule)
+    }
     let rows = rule.kind.rowNames
     let condition = try planner.condition(given.condition, on: table, rows: rows)
     let statements = try given.statements.map { (text) throws(SQLError) in
@@ -137,10 +143,22 @@ struct AttachmentCommands {
     var attachment = Attachment(of: table.id, name: name, .trigger(rule))
     attachment.columns = condition.columns + statements.flatMap(\.columns)
     attachment.dependencies = condition.dependencies + statements.flatMap(\.dependencies)
-    if given.orReplace, let known = session.image.attachment("rule", named: name, of: table.id) {
-      attachment.id = known.id
+    if let known { attachment.id = known.id }
+    if event == .insert, !given.isInstead, !session.image.isFormerRule(attachment.id, rule) {
+      warnOfVolatileDefault(readBy: attachment, of: table)
     }
     return attachment
+  }
+
+  /// The rule may come from the dump of a version that gave it the stored value.
+  private func warnOfVolatileDefault(readBy rule: Attachment, of table: TableDefinition) {
+    guard let column = table.columns.first(where: { rule.columns.contains($0.name) && planner.hasVolatileDefault($0) })
+    else { return }
+    let warning = SQLError(
+      SQLState(rawValue: "01000"), "rule \"\(rule.name)\" computes the default of column \"\(column.name)\" again",
+      detail: "As in PostgreSQL, the rule then gets another value than the inserted row.",
+      hint: "To read the stored value, use a trigger, or write \(AttachmentStatement.Rule.eachRowMark) after DO.")
+    session.report(SQLNotice(severity: .warning, fields: warning))
   }
 
   /// - Parameter id: nil for the view that the same request creates.

@@ -54,7 +54,7 @@ extension TableAlteration {
     for bound in BoundFunction.all(using: Set(changed.map(\.id)).contains, session.state.alterationPlanner(before))
     where after.functions[bound.function.id] != nil {
       let needed = changed.flatMap { table in
-        table.columns.indices.filter { bound.body.needs(table.attributeNumber(ofColumn: $0 + 1), of: table.id) }
+        table.declaredOrder.filter { bound.body.needs(table.attributeNumber(ofColumn: $0 + 1), of: table.id) }
           .map { table.columns[$0].name }
       }
       if let column = needed.first(where: { retypedColumns[$0] != nil }) {

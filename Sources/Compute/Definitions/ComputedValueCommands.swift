@@ -101,7 +101,9 @@ extension TableAlteration {
     guard !table.valueAttributes.isEmpty else { return [] }
     let members = Set(before.family(of: id).map(\.id))
     let changesRow =
-      before.tables[id]?.columns.elementsEqual(table.columns) { $0.name == $1.name && $0.type == $1.type } != true
+      before.tables[id]?.declaredColumns.elementsEqual(table.declaredColumns) {
+        $0.name == $1.name && $0.type == $1.type
+      } != true
       || !retypedColumns.isEmpty
     func readsRow(_ value: IndexValue) -> Bool {
       planner.references(of: value.expression, on: table, rows: [table.name])?.namesOwnRow == true

@@ -86,7 +86,7 @@ struct StatisticsCommands {
       try planner.condition(text, on: table, rows: [table.name], isValue: true)
     }
     var object = given
-    object.columns = table.columns.map(\.name).filter(given.columns.contains)
+    object.columns = table.declaredColumns.map(\.name).filter(given.columns.contains)
     object.expressions = expressions.map(\.text)
     if given.columns.count + expressions.count > 1 {
       object.kinds = StatisticsObject.allKinds.filter { given.kinds.isEmpty || given.kinds.contains($0) }

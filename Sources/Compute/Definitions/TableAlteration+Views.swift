@@ -11,7 +11,9 @@ extension TableAlteration {
     for old in before.family(of: id) {
       guard let new = after.tables[old.id] else { continue }
       let losesKey = before.rowKey(of: old.id).map { after.indexes[$0.id] == nil } ?? false
-      guard losesKey || !old.columns.elementsEqual(new.columns, by: { $0.name == $1.name && $0.type == $1.type })
+      guard
+        losesKey
+          || !old.declaredColumns.elementsEqual(new.declaredColumns, by: { $0.name == $1.name && $0.type == $1.type })
       else { continue }
       // A view that was dropped has taken those with it that read it.
       for view in before.viewsOfBothKinds where view.dependencies.contains(old.id) && after.relation(view.id) != nil {
@@ -28,7 +30,7 @@ extension TableAlteration {
     else { return }
     let isMaterialized = before.materializedViews[view.id] != nil
     // Only these columns get into the text, so the others can still be dropped.
-    let names = table.columns.indices.compactMap { place -> (old: String, new: String)? in
+    let names = table.declaredOrder.compactMap { place -> (old: String, new: String)? in
       let attribute = table.attributeNumber(ofColumn: place + 1)
       guard meaning.needs(attribute, of: table.id), let position = new.column(ofAttribute: attribute) else {
         return nil

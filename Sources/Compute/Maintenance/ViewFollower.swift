@@ -91,10 +91,11 @@ final class ViewFollower {
       request.watches = watched.map { place, tablet in
         // Without a primary key, a hidden one comes first.
         let (source, key) = (plan.sources[place], session.image.rowKey(of: tablet.tableID))
+        let table = session.image.tables[tablet.tableID] ?? source.table
         return .with {
           ($0.tabletID, $0.column, $0.keyColumn) = (
-            tablet.tabletID.rawValue, UInt32(source.column + (key == nil ? 1 : 0)),
-            UInt32((key?.parts[0].column ?? 1) - 1)
+            tablet.tabletID.rawValue, UInt32(table.attributeNumber(ofColumn: source.column + 1) - (key == nil ? 0 : 1)),
+            UInt32(key.map { table.attributeNumber(ofColumn: $0.parts[0].column) - 1 } ?? 0)
           )
         }
       }

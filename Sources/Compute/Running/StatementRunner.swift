@@ -177,7 +177,8 @@ package final class StatementRunner {
         options.mayCommit && session.transaction?.isBlock != true && !session.hasOwnCatalog && analyzed.parts.isEmpty
         && !analyzed.dependencies.runsRoutines
       let sharesSnapshot =
-        !analyzed.parts.isEmpty && analyzed.searchesInParts && session.transaction?.writesNewest == false
+        (analyzed.parts.isEmpty ? analyzed.searchesForRules : analyzed.searchesInParts)
+        && session.transaction?.writesNewest == false
       guard let transaction = session.transaction, !transaction.isRepeatableRead,
         case let followsRows = analyzed.followsMovedRows(in: session.image), sharesSnapshot || followsRows
       else { return try await run(analyzed, parameters, scope, options) }

@@ -1,3 +1,4 @@
+import Metadata
 import MySQLValues
 import RowStreams
 import SQLRoutines
@@ -27,6 +28,8 @@ package struct RoutineState {
   package var writtenRows: [[StoredValue]] = []
   /// The `RuleRows` of the running command of a rule.
   package var ruleRows: RowStore?
+  /// The rules whose commands are running, outermost first.
+  package var runningRules: [ObjectID] = []
 }
 
 extension SessionState {

@@ -63,7 +63,7 @@ struct CopyCommands {
       if takesAll, case .table(let table) = try session.catalog.relation(name),
         table.columns.contains(where: \.isGenerated)
       {
-        (columns, takesAll) = (table.columns.filter { !$0.isGenerated }.map(\.name), false)
+        (columns, takesAll) = (table.declaredColumns.filter { !$0.isGenerated }.map(\.name), false)
       }
       let targets =
         takesAll

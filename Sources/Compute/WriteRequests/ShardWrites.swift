@@ -310,6 +310,7 @@ package struct ShardWrites {
       return worded
     }
     var row = violation.failingRow
+    if row.count == table.columns.count { row = table.inColumnOrder(row) }
     if row.isEmpty, chunk.sources.indices.contains(violation.fragment) {
       let (source, firstRow) = chunk.sources[violation.fragment]
       let index = firstRow + violation.parameterRow

@@ -14,11 +14,16 @@ struct ActionObservers {
   private let session: SessionState
   /// The triggers that the actions may fire, without BEFORE triggers that only compute their row.
   private var fired: [ArmedTrigger]
+  /// The commands of rules run once for each parent row.
+  private let firesRules: Bool
 
   init(of keys: [CheckedKeys], _ writes: WriteExecution, _ scope: StatementScope) async throws(SQLError) {
     (self.keys, session) = (keys, writes.session)
     actions = KeyActions(writes.keyAccess(scope)).possible(after: keys)
     fired = actions.flatMap(writes.triggers.armed)
+    firesRules = actions.contains {
+      !$0.event.isEmpty && !writes.triggers.rules(ofAction: $0.event, on: $0.reference.tableID).isEmpty
+    }
     let before = fired.filter { $0.trigger.kind.contains(.before) }
     guard !before.isEmpty, !before.contains(where: \.conditionUsesState) else { return }
     let functions = Set(before.map(\.trigger.functionID))
@@ -32,7 +37,7 @@ struct ActionObservers {
   ///
   /// - Parameter waiting: the AFTER triggers of the writes.
   func needBreadthFirst(_ waiting: [ArmedTrigger]) async throws(SQLError) -> Bool {
-    if fired.isEmpty, try await !useTables(waiting) { return false }
+    if fired.isEmpty, !firesRules, try await !useTables(waiting) { return false }
     guard let shared = actions.first(where: { actions.contains(where: $0.overlaps) }), passesKeys else { return true }
     guard try await useTables(waiting + fired) else { return false }
     let table = session.catalog.name(of: shared.reference.tableID)
@@ -46,6 +51,7 @@ struct ActionObservers {
   ///
   /// - Parameter own: its row-level AFTER triggers.
   func needTurns(_ own: [ArmedTrigger]) async throws(SQLError) -> Bool {
+    if firesRules { return true }
     if fired.contains(where: { $0.trigger.kind.contains(.row) || !own.isEmpty && $0.trigger.kind.contains(.before) }) {
       return true
     }
@@ -57,7 +63,7 @@ struct ActionObservers {
   /// Whether triggers can tell only the order in which they fire, and `ActionBatch` can restore it.
   func allowSortedBatches(_ own: [ArmedTrigger]) async throws(SQLError) -> Bool {
     let direct = actions.filter(\.isDirect)
-    guard keys.count == 1, keys[0].rowCount > 1, !keys[0].hasUpdates,
+    guard !firesRules, keys.count == 1, keys[0].rowCount > 1, !keys[0].hasUpdates,
       case let tables = direct.flatMap({ session.image.family(of: $0.reference.tableID).map(\.id) }),
       Set(tables).count == tables.count, !fired.contains(where: { $0.trigger.kind.contains(.before) }),
       fired.allSatisfy({ $0.trigger.kind.contains(.row) }) || actions.count == 1, direct.allSatisfy(canSortRows)
@@ -100,6 +106,10 @@ extension Triggers {
     let writes = Set(tables).map { PlannedWrite(table: $0, events: .update) }
     let functions = Set(triggers.map(\.trigger.functionID))
     return try await session.interpreting { try $0.mayUseTables(of: writes, from: functions) }
+  }
+
+  fileprivate func rules(ofAction event: Trigger.Kind, on table: ObjectID) -> [ArmedTrigger] {
+    armed([.row, .rule], event, on: table).filter { !session.image.isFormerRule($0.id, $0.trigger) }
   }
 
   /// Actions fire no triggers of MySQL's dialect.

@@ -80,12 +80,8 @@ package final class RowwiseWrite {
   var groups: [Trigger.Kind: StatementEnd.WriteGroup] = [:]
   /// The row triggers that may wait for the end of the statement. If there are any, `after` has each row that has keys.
   lazy var queuedRowTriggers = findQueuedRowTriggers()
-  lazy var rules = findRules()
-  /// The places of the columns of NEW and OLD in the table's rows.
-  lazy var ruleColumns = Array(plan.table.columns.indices)
-  lazy var ruleValues = plan.ruleValues
-  /// The `RuleRows` whose rules have yet to run.
-  var pendingRuleRows: RowStore?
+  /// nil if it fires none. As in PostgreSQL, COPY never does.
+  var rules: WriteRules?
   /// For the rows that stay in memory: those of transition tables, deferrable triggers and ON CONFLICT.
   private var roomBytes: Int
   lazy var hasTriggers = ([plan.table] + session.image.leaves(of: plan.table.id)).contains {
@@ -136,11 +132,24 @@ package final class RowwiseWrite {
       try await applyAll(found, search)
       try await reinsert()
       try await checkSkippedRows(of: search)
-    case .rows(.values(let rows), let automatic):
-      for group in plan.isStepwise ? rows.map({ [$0] }) : [rows] {
-        try await insert(writes.completed(group.map { $0.map { $0.bound(parameters) } }))
+    case .rows(let source, let automatic):
+      try await forEachProposal { given in
+        let rows = if let rules { try await rules.unreplaced(given, of: self) } else { given }
+        try await insert(writes.completed(rows))
       }
-      if let automatic, automatic.isReturned { writes.note(writtenKeys: writtenKeys, outcome, automatic) }
+      if case .values = source, let automatic, automatic.isReturned {
+        writes.note(writtenKeys: writtenKeys, outcome, automatic)
+      }
+    }
+  }
+
+  /// Passes on the rows of an INSERT, whose values have yet to be computed.
+  func forEachProposal(_ body: ([[PlanParameter]]) async throws -> Void) async throws {
+    switch plan.source {
+    case .rows(.values(let rows), _):
+      for group in plan.isStepwise ? rows.map({ [$0] }) : [rows] {
+        try await body(group.map { $0.map { $0.bound(parameters) } })
+      }
     case .rows(.query(let query, let slots), _):
       var queries = writes.queries
       queries.isStepwise = plan.isStepwise
@@ -148,12 +157,11 @@ package final class RowwiseWrite {
       defer { source.close() }
       let slices = RowSlices(source, scope.cancellation, size: batchRows)
       while let rows = try await slices.next() {
-        try await insert(writes.completed(rows.map { row in slots.map { $0.parameter(row, parameters) } }))
+        try await body(rows.map { row in slots.map { $0.parameter(row, parameters) } })
         if plan.isStepwise { (source as? LocalSource)?.enter(session.localContext) }
       }
-    case .rows(.rows, _): break
+    case .rows(.rows, _), .search: break
     }
-    if !rules.isEmpty { try await runPendingRules() }
   }
 
   package func begin() async throws {
@@ -197,7 +205,7 @@ package final class RowwiseWrite {
   }
 
   /// The tables that the statements of routines may have changed while the body ran.
-  func tablesChanged(by body: () async throws -> Void) async throws -> Set<ObjectID> {
+  private func tablesChanged(by body: () async throws -> Void) async throws -> Set<ObjectID> {
     let earlier = exchange(&scope.changedByRoutines, with: [])
     defer { scope.changedByRoutines.formUnion(earlier) }
     try await body()
@@ -281,7 +289,7 @@ package final class RowwiseWrite {
     }
     begunCount += given.count
     var changes = try await withLateValues(given)
-    if !rules.isEmpty { changes = try await passRules(changes) }
+    if let rules { changes = try await rules.unreplaced(changes, of: self) }
     guard !changes.isEmpty else { return }
     if changes.count > 1, batchRows > 1, try await triggersTellBatches(changes) { batchRows = 1 }
     for start in stride(from: 0, to: changes.count, by: batchRows) {
@@ -449,7 +457,7 @@ package final class RowwiseWrite {
       }
     }
     if plan.skipping == nil { try await check(.written, changes) }
-    if !rules.isEmpty { try await noteForRules(written: changes) }
+    if let rules { try await rules.note(written: changes, of: self) }
     if case .rows(_, let automatic?) = plan.source, automatic.isReturned {
       writtenKeys += changes.compactMap { $0.new?[automatic.column] }
     }

@@ -187,22 +187,21 @@ package final class WriteExecution {
       RowwiseWrite($0, parameters, columnCount: columnCount, self, end)
     }
     do {
-      if let replay = plan.replay.first {
-        try await begin(writes) { _ = try await write(replay, parameters, columnCount, end) }
-      } else {
-        for write in writes { try await write.begin() }
-      }
-      for write in writes {
-        if !write.plan.isHeir, !write.rules.isEmpty { try await write.runRules(with: writes.filter(\.plan.isHeir)) }
-        try await write.run()
-      }
-      if writes.contains(where: { $0.plan.isHeir && $0.outcome.affected > 0 }) {
-        try writes[0].refuseTransitionTables()
+      try await WriteRules.run(around: writes) { writes in
+        if let replay = plan.replay.first {
+          try await begin(writes) { _ = try await write(replay, parameters, columnCount, end) }
+        } else {
+          for write in writes { try await write.begin() }
+        }
+        for write in writes { try await write.run() }
+        if writes.contains(where: { $0.plan.isHeir && $0.outcome.affected > 0 }) {
+          try writes[0].refuseTransitionTables()
+        }
+        writes[0].finish(with: writes.dropFirst())
       }
     } catch {
       throw AttemptFailure(error)
     }
-    writes[0].finish(with: writes.dropFirst())
     var outcome = writes[0].outcome
     for other in writes.dropFirst() {
       try await failingAsync { () throws(SQLError) in try await outcome.add(other.outcome) }

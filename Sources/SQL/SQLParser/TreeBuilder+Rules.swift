@@ -13,6 +13,9 @@ extension TreeBuilder {
     let head = tokens.prefix { $0.depth > 0 || $0.keyword != "do" }
     let condition = head.drop { $0.keyword != "where" }.dropFirst()
     rule.condition = condition.first.map { text($0.start, condition.last!.end) } ?? ""
+    if let word = tokens.dropFirst(head.count).first, let next = tokens.dropFirst(head.count + 1).first {
+      rule.runsForEachRow = text(word.end, next.start).contains(AttachmentStatement.Rule.eachRowMark)
+    }
     guard !body.list("actions").isEmpty else { return rule }
     var rest = tokens.dropFirst(head.count + 1).drop { ["instead", "also"].contains($0.keyword) }
     func isSign(_ token: SQLToken?, _ sign: String) -> Bool { token.map { text($0.start, $0.end) } == sign }

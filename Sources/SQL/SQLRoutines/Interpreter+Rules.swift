@@ -28,33 +28,17 @@ extension Interpreter {
     return try host.ask(.run(statement)).count
   }
 
-  /// Runs all rules for one row after another. Returns each row's share of the row count; nil if no rule replaces its change.
-  package func run(_ rules: [ArmedTrigger], forEach rows: [[StoredValue]]) throws -> [Int?] {
-    let commands = try rules.map { rule in try rule.trigger.arguments.compactMap { try command($0, of: rule) } }
-    return try rows.map { row in
-      var share: Int?
-      for (rule, commands) in zip(rules, commands) where try applies(rule: rule, to: row) {
-        if rule.trigger.kind.contains(.instead), share == nil { share = 0 }
-        for command in commands {
-          let count = try run(command, of: rule, for: row)
-          if rule.takesRowCount(from: command) { share = count }
-        }
-      }
-      return share
-    }
-  }
-
   /// Runs a command once for the session's `RuleRows`. nil if it cannot join them, for example because its WITH reads NEW.
   package func runJoined(_ command: NestedStatement) throws(SQLError) -> Int? {
     guard var variables = command.variables else { return try host.ask(.run(command)).count }
     guard let tree = RuleRows.joined(with: command.tree, planner(variables)) else { return nil }
     variables.names = []
-    guard (try? planner(variables).analyze(tree, text: command.text)) != nil else { return nil }
     // Plans are cached by their text, and no client's text has a zero byte.
     let joined = NestedStatement(
       text: command.text + "\n-- all rows\0", tree: tree, variables: variables,
-      values: variables.places.map { _ in .null }, keptRows: 0)
-    return try host.ask(.run(joined)).count
+      values: variables.places.map { _ in .null }, keptRows: 0, purpose: .joinedCommand)
+    let answer = try host.ask(.run(joined))
+    return answer.cannotJoin ? nil : answer.count
   }
 
   private func values(of row: [StoredValue], _ rule: ArmedTrigger) -> [Value] {

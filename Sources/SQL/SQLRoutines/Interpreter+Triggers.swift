@@ -10,6 +10,8 @@ package final class ArmedTrigger: Sendable {
   package let trigger: Trigger
   package let relation: ObjectID
   let rowType: SQLType
+  /// Set if NEW and OLD have another order of columns than the rows of plans.
+  private let reordered: TableDefinition?
   /// TG_NAME and the variables after it.
   let facts: [Value]
   package let conditionMayRead: Bool
@@ -22,7 +24,11 @@ package final class ArmedTrigger: Sendable {
   package init?(_ attachment: Attachment, on id: ObjectID, _ event: Trigger.Kind, rowType: SQLType, _ image: Image) {
     guard let trigger = attachment.trigger, trigger.kind.contains(event), let relation = image.relation(id)
     else { return nil }
-    (self.id, self.trigger, self.relation, self.rowType) = (attachment.id, trigger, id, rowType)
+    (self.id, self.trigger, self.relation) = (attachment.id, trigger, id)
+    // MySQL's triggers cannot use a whole row.
+    let isReordered = image.tables[id]?.declaredPositions.isEmpty == false && image.mysqlOrder(of: attachment) == nil
+    reordered = isReordered ? image.tables[id] : nil
+    self.rowType = (isReordered ? image.rowType(of: id) : nil) ?? rowType
     (name, conditionMayRead) = (attachment.name, attachment.conditionMayRead(in: image))
     conditionUsesState = conditionMayRead || !Mentions(trigger.condition, in: image).state.isEmpty
     let names = [relation.name, relation.name, image.schemas[relation.schemaID]?.name ?? ""].map {
@@ -39,6 +45,14 @@ package final class ArmedTrigger: Sendable {
       [Value(.integer(Int64(trigger.arguments.count)), .int4), Value(arguments, .textArray)],
     ].flatMap { $0 }
   }
+
+  /// NEW or OLD for a row of a plan.
+  fileprivate func value(of row: [StoredValue]?) -> Value {
+    Value(row: row.map { reordered?.inDeclaredOrder($0) ?? $0 }, rowType)
+  }
+
+  /// The inverse of `value(of:)`.
+  fileprivate func row(of value: Value) -> [StoredValue]? { value.fields.map { reordered?.inColumnOrder($0) ?? $0 } }
 }
 
 /// The triggers to run for a row or a statement, in their order.
@@ -62,7 +76,7 @@ extension Interpreter {
     var new = firing.new
     var nulled: Set<Int> = []
     for armed in firing.triggers {
-      let (trigger, rows) = (armed.trigger, [Value(row: new, armed.rowType), Value(row: firing.old, armed.rowType)])
+      let (trigger, rows) = (armed.trigger, [armed.value(of: new), armed.value(of: firing.old)])
       if !armed.conditionUsesState, try !applies(armed, rows) { continue }
       let decides = trigger.kind.contains(.row) && trigger.kind.moment != .row
       let routine = try routine(of: armed)
@@ -73,7 +87,7 @@ extension Interpreter {
       if !trigger.newTable.isEmpty { call.tables[trigger.newTable] = (armed.relation, firing.newRows) }
       let result = try call.run()
       guard decides else { continue }
-      guard let row = result.fields else { return nil }
+      guard let row = armed.row(of: result) else { return nil }
       if new != nil { new = row }
       nulled.formUnion(call.mysql.nulledColumns)
     }
@@ -90,7 +104,7 @@ extension Interpreter {
   package func skippedTriggers(of firing: Firing) throws(SQLError) -> [ObjectID] {
     var skipped: [ObjectID] = []
     for armed in firing.triggers where armed.conditionUsesState {
-      if try !applies(armed, [firing.new, firing.old].map { Value(row: $0, armed.rowType) }) {
+      if try !applies(armed, [firing.new, firing.old].map(armed.value)) {
         skipped.append(armed.id)
       }
     }

@@ -72,6 +72,8 @@ package struct NestedStatement: Sendable {
     case loop(mayPrefetch: Bool)
     /// FETCH or CLOSE of that cursor.
     case loopStep
+    /// The command of a rule, joined with `RuleRows`.
+    case joinedCommand
   }
 
   /// Which commits a query sees under READ COMMITTED.
@@ -101,6 +103,8 @@ package struct RoutineAnswer: Sendable {
   package var values: [MySQLValue] = []
   /// Whether several runs of this write can travel together.
   package var runsTogether = false
+  /// Set if a joined command has not run: see `RuleRows.misplacedRowStates`.
+  package var cannotJoin = false
 
   package init(count: Int = 0) { self.count = count }
 }

@@ -81,6 +81,10 @@ package struct AttachmentStatement: Sendable, Hashable {
     package var isInstead = false
     package var statements: [String] = []
     package var orReplace = false
+    /// Whether `eachRowMark` follows DO.
+    package var runsForEachRow = false
+    /// A comment, so that PostgreSQL can load a dump that has it.
+    package static let eachRowMark = "/* kunlog: for each row */"
     package init() {}
   }
 

@@ -109,7 +109,7 @@ package struct KeyTable: Sendable, Hashable {
     _ tablet: TabletID, _ table: TableDefinition, key: [String]
   ) -> [String] {
     let target = TabletSchema.quoted(TabletSchema.tableName(tablet))
-    let names = table.columns.map(\.name) + table.valueNumbers.map(IndexValue.columnName)
+    let names = table.declaredColumns.map(\.name) + table.valueNumbers.map(IndexValue.columnName)
     let read = names.filter { value.contains(TabletSchema.quoted($0)) && !key.contains($0) } + key
     let columns = read.map(TabletSchema.quoted)
     func row(_ state: String) -> String {

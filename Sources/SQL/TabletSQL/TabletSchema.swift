@@ -39,7 +39,7 @@ package enum TabletSchema {
   /// The names of the tablet's columns by number, without a hidden key. Dropped columns keep their place, so that rows
   /// need not be rewritten.
   package static func columnNames(_ table: TableDefinition) -> [String] {
-    guard !table.droppedAttributes.isEmpty else { return table.columns.map(\.name) }
+    guard !table.droppedAttributes.isEmpty else { return table.declaredColumns.map(\.name) }
     return (1...table.attributeCount).map { number in
       table.column(ofAttribute: number).map { table.columns[$0 - 1].name } ?? table.valueColumn(ofAttribute: number)
         ?? "\(droppedColumnPrefix)\(number)"
@@ -57,7 +57,8 @@ package enum TabletSchema {
   /// The columns that identify a row, in the table's order.
   package static func keyColumns(_ table: TableDefinition, indexes: [IndexDefinition]) -> [String] {
     guard let key = indexes.first(where: { $0.isRowKey }) else { return [hiddenKeyColumn] }
-    return key.parts.map(\.column).sorted().map { table.columns[$0 - 1].name }
+    return table.names(
+      of: key.parts.map(\.column).sorted { table.attributeNumber(ofColumn: $0) < table.attributeNumber(ofColumn: $1) })
   }
 
   /// The statement that creates the table.

@@ -49,6 +49,7 @@ struct DescriberTests {
       TableDefinition(id: id, schemaID: id, name: "t", ownerID: id, columns: []),
       ignoring: [
         "version", "definitionIndex", "droppedAttributes", "valueAttributes", "conversions", "splitKeyVersion",
+        "declaredPositions",
       ],
       [
         { $0.schemaID = other }, { $0.name = "x" }, { $0.ownerID = other }, { $0.columns = [column] },

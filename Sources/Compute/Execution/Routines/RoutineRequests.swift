@@ -166,15 +166,20 @@ struct RoutineRequests {
         session.state.sequences.firstOfStatement
       ) = around
     }
+    var answer = RoutineAnswer()
+    var command: PreparedCommand
+    do { command = try await prepared(statement.tree, text: statement.text) } catch {
+      answer.cannotJoin = statement.purpose == .joinedCommand && RuleRows.misplacedRowStates.contains(error.sqlState)
+      guard answer.cannotJoin else { throw scope.reason(for: error) }
+      return answer
+    }
     do {
-      var command = try await prepared(statement.tree, text: statement.text)
       if statement.purpose == .firstRow { command = try await limitedToFirstRow(command) }
       guard let tree = command.tree else { return RoutineAnswer() }
       session.runner.log.measure(command, calls: runs?.count ?? 1)
       if command.kind != .select && statement.purpose != .loopStep || command.analyzed?.parts.isEmpty == false {
         session.state.routines.effects += 1
       }
-      var answer = RoutineAnswer()
       if case .loop(let mayPrefetch) = statement.purpose {
         // PostgreSQL does not prefetch where the routine could commit.
         let mayCommit = outer.mayCommit && statement.mayCommit && !session.state.settings.isInFunction

@@ -102,6 +102,8 @@ package struct Trigger: Sendable, Hashable {
 
     /// Not PostgreSQL's: CREATE RULE has made it. Its `arguments` are its statements. Since feature level 15.
     package static let rule = Kind(rawValue: 128)
+    /// A copy of a rule from before feature level 23, which runs once for each row. Since feature level 24.
+    package static let formerRule = Kind(rawValue: 256)
 
     /// Without the events.
     package var moment: Kind { intersection([.row, .before, .instead, .rule]) }

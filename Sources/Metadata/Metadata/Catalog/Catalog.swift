@@ -146,6 +146,9 @@ package struct TableDefinition: Sendable, Hashable {
   /// For each `IndexValue.number` from 1, the attribute of its hidden column, or 0. These attributes count as dropped, so only
   /// tablets and the planner see them.
   package var valueAttributes: [Int] = []
+  /// A partition has `columns` in its parent's order. If it was declared in another order, these are their declared positions
+  /// from 1. Columns beyond this list are at their declared positions.
+  package var declaredPositions: [Int] = []
   /// What the latest changes of types do with values.
   package var conversions: [ColumnConversion] = []
   /// Rises when a new type of the split key leaves rows in the wrong pieces: see `Piece.keyVersion`. Since feature level 20.

@@ -135,7 +135,8 @@ extension Image {
 
   /// The type of the rows of a table or view.
   package func rowType(of id: ObjectID) -> SQLType? {
-    let columns = tables[id]?.columns.map { ($0.name, $0.type) } ?? views[id]?.columns.map { ($0.name, $0.type) }
+    let columns =
+      tables[id]?.declaredColumns.map { ($0.name, $0.type) } ?? views[id]?.columns.map { ($0.name, $0.type) }
     return columns.map { .record(of: $0.map { .init(name: $0, type: $1) }, relationOID: id.rawValue) }
   }
 

@@ -59,10 +59,11 @@ package struct ColumnConversion: Sendable, Hashable {
   /// What `storageExpression` calls the column with that number.
   package static func columnName(_ attribute: Int) -> String { "_kunlog_column_\(attribute)" }
 
-  /// An expression over one table's columns for another one with the same columns, of which it may have dropped others.
+  /// An expression over one table's columns for another one with the same columns, whose attribute numbers may differ.
   package static func renumbered(_ expression: String, from table: TableDefinition, to other: TableDefinition) -> String
   {
-    guard table.droppedAttributes != other.droppedAttributes else { return expression }
+    guard (table.droppedAttributes, table.declaredPositions) != (other.droppedAttributes, other.declaredPositions)
+    else { return expression }
     let prefix = Array(columnName(0).utf8.dropLast())
     var result: [UInt8] = []
     var rest = Array(expression.utf8)[...]
@@ -84,22 +85,4 @@ package struct ColumnConversion: Sendable, Hashable {
 
   /// A definition keeps the conversions of this many earlier records. No tablet lags further behind.
   package static let maximumRecords = 16
-}
-
-extension TableDefinition {
-  /// A column's number in PostgreSQL's catalog (`pg_attribute.attnum`): its position among all columns that there ever were.
-  package func attributeNumber(ofColumn position: Int) -> Int {
-    var number = position
-    for dropped in droppedAttributes where dropped <= number { number += 1 }
-    return number
-  }
-
-  /// The position of the column with that number; nil: it was dropped, or never was.
-  package func column(ofAttribute number: Int) -> Int? {
-    guard (1...attributeCount).contains(number), !droppedAttributes.contains(number) else { return nil }
-    return number - droppedAttributes.count { $0 < number }
-  }
-
-  /// How many columns there ever were (`pg_class.relnatts`).
-  package var attributeCount: Int { columns.count + droppedAttributes.count }
 }

@@ -93,6 +93,10 @@ package enum FeatureLevel {
   package static let databaseCopies: UInt32 = 23
   /// RANGE frames with offsets of months, and over intervals and times with time zones.
   package static let rangeFrames: UInt32 = 23
+  /// Partitions whose columns have another order than their parent's.
+  package static let reorderedPartitions: UInt32 = 24
+  /// Rules from before level 23 stay what they are in dumps and copies of databases (`Trigger.Kind.formerRule`).
+  package static let markedRules: UInt32 = 24
   /// `anyrange` and the like in users' functions.
   package static let polymorphicRanges: UInt32 = 23
   /// CREATE STATISTICS.

@@ -95,6 +95,7 @@ package enum AttachmentChange: Sendable, Hashable {
       case .statisticsObject: FeatureLevel.statisticsObjects
       case _ where topic != nil: FeatureLevel.typedProperties
       case .publication, .membership: FeatureLevel.streams
+      case .trigger(let rule) where rule.kind.contains(.formerRule): FeatureLevel.markedRules
       case .trigger where attachment.rule != nil: FeatureLevel.applications
       case .trigger, .policy, .property, .option: FeatureLevel.routines
       }

@@ -66,7 +66,7 @@ extension Describer {
   // MARK: Tables
 
   private func fields(_ table: TableDefinition) -> [Field] {
-    var fields = table.columns.enumerated().map { Field("column \($0 + 1)", text($1)) }
+    var fields = table.declaredColumns.enumerated().map { Field("column \($0 + 1)", text($1)) }
     fields += table.checks.map { Field("check \($0.name)", $0.expression) }
     fields += table.foreignKeys.map { Field("foreign key \($0.name)", text($0, of: table)) }
     let key = table.partitionKey.map(\.text).joined(separator: ", ")

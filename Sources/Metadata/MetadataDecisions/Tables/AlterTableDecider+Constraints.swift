@@ -166,8 +166,9 @@ extension AlterTableDecider {
       throw Rejection(
         .featureNotSupported, "attaching mirror tables, or tables of a table group, is not supported")
     }
-    try ForeignKeyDecider(decision).checkForeignKeys(of: table, attachedTo: parent)
     try checkColumns(of: table, fit: parent)
+    try orderColumns(of: table, like: parent.columns)
+    try ForeignKeyDecider(decision).checkForeignKeys(of: decision.table(id), attachedTo: decision.table(parent.id))
     let checked = try rules.checked(bound, name: table.name)
     // Those of the partitioned table hold for it now.
     let inherited = decision.image.foreignKeys(of: parent.id).map(\.key)
@@ -181,6 +182,13 @@ extension AlterTableDecider {
     }
     try attachIndexes(of: parent, to: id)
     try ForeignKeyDecider(decision).announcePartition(id, of: parent.id)
+  }
+
+  private func orderColumns(of table: TableDefinition, like columns: [ColumnDefinition]) throws(Rejection) {
+    let positions = columns.compactMap { table.columnNumber($0.name) }
+    guard positions != positions.sorted() else { return }
+    try decision.require(FeatureLevel.reorderedPartitions, "partitions with another order of columns")
+    try ColumnArrangement(decision: decision, positions: positions).apply(to: table.id)
   }
 
   private func checkColumns(of table: TableDefinition, fit parent: TableDefinition) throws(Rejection) {
@@ -202,11 +210,6 @@ extension AlterTableDecider {
         throw Rejection(
           .datatypeMismatch, "column \"\(column.name)\" in child table must be marked NOT NULL")
       }
-    }
-    guard table.columns.map(\.name) == parent.columns.map(\.name) else {
-      throw Rejection(
-        .featureNotSupported, "attaching a table whose columns have another order is not supported",
-        detail: "The order is \(parent.columns.map(\.name).joined(separator: ", ")).")
     }
     for check in parent.checks where !table.checks.contains(where: { $0.name == check.name }) {
       throw Rejection(.datatypeMismatch, "child table is missing constraint \"\(check.name)\"")
@@ -250,5 +253,6 @@ extension AlterTableDecider {
     }
     try ForeignKeyDecider(decision).keepForeignKeys(inherited, on: id)
     try TableFactDecider(decision).keepUnvalidatedChecks(of: table, leaving: parent)
+    try orderColumns(of: table, like: table.declaredColumns)
   }
 }

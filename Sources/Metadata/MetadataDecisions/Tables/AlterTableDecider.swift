@@ -169,39 +169,8 @@ struct AlterTableDecider {
       throw Rejection(.featureNotSupported, "mirror tables without a primary key are not supported")
     }
     try ForeignKeyDecider(decision).checkReferences(toColumn: position, of: table)
-    for member in decision.family(of: table.id) { try removeColumn(position, of: member) }
-    for member in decision.family(of: table.id) {
-      try ForeignKeyDecider(decision).moveReferences(to: member, behind: position)
-    }
-  }
-
-  /// Takes a column from one table; others that follow it move up.
-  private func removeColumn(_ position: Int, of id: ObjectID) throws(Rejection) {
-    for index in decision.image.indexes(of: id) where index.columns.contains(position) {
-      IndexDecider(decision).dropIndexTree(index.id)
-    }
-    try decision.alter(id, changesTablets: true) { table in
-      let number = table.attributeNumber(ofColumn: position)
-      table.droppedAttributes = (table.droppedAttributes + [number]).sorted()
-      table.columns.remove(at: position - 1)
-      table.removeForeignKeys(ofColumn: position)
-      guard var partitioning = table.partitioning else { return }
-      partitioning.columns = partitioning.columns.map { $0 > position ? $0 - 1 : $0 }
-      table.partitioning = partitioning
-    }
-    for var index in decision.image.indexes(of: id) where index.columns.contains(where: { $0 > position }) {
-      for place in index.parts.indices where index.parts[place].column > position { index.parts[place].column -= 1 }
-      index.options.includedColumns = index.options.includedColumns.map { $0 > position ? $0 - 1 : $0 }
-      decision.emit(.indexAltered(index))
-    }
-    for var sequence in decision.ownedSequences(of: id) where sequence.ownerColumn >= position {
-      guard sequence.ownerColumn > position else {
-        decision.emit(.sequenceDropped(sequence.id))
-        continue
-      }
-      sequence.ownerColumn -= 1
-      decision.emit(.sequenceAltered(sequence))
-    }
+    let kept = (1...table.columns.count).filter { $0 != position }
+    try ColumnArrangement(decision: decision, positions: kept).apply(to: table.id)
   }
 
   private func renameColumn(

@@ -130,13 +130,6 @@ extension ForeignKeyDecider {
       hint: "Use DROP ... CASCADE to drop the dependent objects too.")
   }
 
-  /// After a column was dropped: foreign keys of other tables name the columns behind it by their new numbers.
-  func moveReferences(to id: ObjectID, behind position: Int) throws(Rejection) {
-    for other in decision.image.referencingTables[id] ?? [] where other != id {
-      try decision.alter(other, changesTablets: false) { $0.moveReferences(to: id, behind: position) }
-    }
-  }
-
   /// Both sides of a foreign key must keep comparable types, and their values.
   func checkForeignKeys(
     ofColumn position: Int, in table: TableDefinition, getting type: SQLType, isConverted: Bool
@@ -174,30 +167,5 @@ extension ForeignKeyDefinition {
   func hasColumns(of other: ForeignKeyDefinition) -> Bool {
     columns == other.columns && referencedTableID == other.referencedTableID
       && referencedColumns == other.referencedColumns
-  }
-}
-
-extension TableDefinition {
-  /// Called after a column was removed: its foreign keys go, others name the columns behind it by their new numbers.
-  mutating func removeForeignKeys(ofColumn position: Int) {
-    let id = self.id
-    foreignKeys.removeAll {
-      $0.columns.contains(position) || $0.referencedTableID == id && $0.referencedColumns.contains(position)
-    }
-    for place in foreignKeys.indices {
-      foreignKeys[place].columns = Self.moved(foreignKeys[place].columns, behind: position)
-      foreignKeys[place].setColumns = Self.moved(foreignKeys[place].setColumns, behind: position)
-    }
-    moveReferences(to: id, behind: position)
-  }
-
-  fileprivate mutating func moveReferences(to id: ObjectID, behind position: Int) {
-    for place in foreignKeys.indices where foreignKeys[place].referencedTableID == id {
-      foreignKeys[place].referencedColumns = Self.moved(foreignKeys[place].referencedColumns, behind: position)
-    }
-  }
-
-  private static func moved(_ columns: [Int], behind position: Int) -> [Int] {
-    columns.map { $0 > position ? $0 - 1 : $0 }
   }
 }

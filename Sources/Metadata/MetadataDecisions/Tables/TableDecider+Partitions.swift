@@ -33,7 +33,7 @@ extension TableDecider {
     guard let partitioning = parent.partitioning else {
       throw Rejection(.invalidObjectDefinition, "table \"\(parent.name)\" is not partitioned")
     }
-    table.columns = parent.columns
+    (table.columns, table.declaredPositions) = (parent.columns, parent.declaredPositions)
     for place in table.columns.indices { table.columns[place].missingValue = nil }
     table.checks = parent.checks
     var seen: Set<ExactText> = []

@@ -155,6 +155,7 @@ extension TableDefinition {
       $0.splitKeyVersion = splitKeyVersion
       $0.droppedAttributes = droppedAttributes.map { UInt32(clamping: $0) }
       $0.valueAttributes = valueAttributes.map { UInt32(clamping: $0) }
+      $0.declaredPositions = declaredPositions.map { UInt32(clamping: $0) }
       $0.conversions = conversions.map(\.wire)
       $0.foreignKeys = foreignKeys.map(\.wire)
     }
@@ -173,6 +174,10 @@ extension TableDefinition {
     splitKeyVersion = wire.splitKeyVersion
     droppedAttributes = wire.droppedAttributes.map { Int($0) }
     valueAttributes = wire.valueAttributes.map { Int($0) }
+    declaredPositions = wire.declaredPositions.map { Int($0) }
+    guard columns.indices.starts(with: declaredPositions.map { $0 - 1 }.sorted()) else {
+      throw .malformed("order of columns")
+    }
     conversions = wire.conversions.map(ColumnConversion.init)
     foreignKeys = try mapped(wire.foreignKeys, ForeignKeyDefinition.init(wire:))
     let numbers = partitioning?.columns ?? []

@@ -818,6 +818,13 @@ package nonisolated struct Kunlog_Metadata_V1_Table: @unchecked Sendable {
     set {_uniqueStorage()._valueAttributes = newValue}
   }
 
+  /// Since feature level 24. A partition lists `columns` in its parent's order. If it was declared in another order, these are
+  /// their declared positions from 1, which their attribute numbers follow. Columns beyond this list are at their declared positions.
+  package var declaredPositions: [UInt32] {
+    get {_storage._declaredPositions}
+    set {_uniqueStorage()._declaredPositions = newValue}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -2079,7 +2086,7 @@ nonisolated extension Kunlog_Metadata_V1_Option: SwiftProtobuf.Message, SwiftPro
 
 nonisolated extension Kunlog_Metadata_V1_Table: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Table"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{3}schema_id\0\u{1}name\0\u{3}owner_id\0\u{1}columns\0\u{1}checks\0\u{1}partitioning\0\u{1}partition\0\u{1}options\0\u{1}version\0\u{3}definition_index\0\u{3}dropped_attributes\0\u{1}conversions\0\u{3}foreign_keys\0\u{3}value_attributes\0\u{4}\u{5}split_key_version\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{3}schema_id\0\u{1}name\0\u{3}owner_id\0\u{1}columns\0\u{1}checks\0\u{1}partitioning\0\u{1}partition\0\u{1}options\0\u{1}version\0\u{3}definition_index\0\u{3}dropped_attributes\0\u{1}conversions\0\u{3}foreign_keys\0\u{3}value_attributes\0\u{4}\u{5}split_key_version\0\u{3}declared_positions\0")
 
   fileprivate class _StorageClass {
     var _id: UInt32 = 0
@@ -2098,6 +2105,7 @@ nonisolated extension Kunlog_Metadata_V1_Table: SwiftProtobuf.Message, SwiftProt
     var _splitKeyVersion: UInt32 = 0
     var _foreignKeys: [Kunlog_Metadata_V1_ForeignKey] = []
     var _valueAttributes: [UInt32] = []
+    var _declaredPositions: [UInt32] = []
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -2124,6 +2132,7 @@ nonisolated extension Kunlog_Metadata_V1_Table: SwiftProtobuf.Message, SwiftProt
       _splitKeyVersion = source._splitKeyVersion
       _foreignKeys = source._foreignKeys
       _valueAttributes = source._valueAttributes
+      _declaredPositions = source._declaredPositions
     }
   }
 
@@ -2158,6 +2167,7 @@ nonisolated extension Kunlog_Metadata_V1_Table: SwiftProtobuf.Message, SwiftProt
         case 14: try { try decoder.decodeRepeatedMessageField(value: &_storage._foreignKeys) }()
         case 15: try { try decoder.decodeRepeatedUInt32Field(value: &_storage._valueAttributes) }()
         case 20: try { try decoder.decodeSingularUInt32Field(value: &_storage._splitKeyVersion) }()
+        case 21: try { try decoder.decodeRepeatedUInt32Field(value: &_storage._declaredPositions) }()
         default: break
         }
       }
@@ -2218,6 +2228,9 @@ nonisolated extension Kunlog_Metadata_V1_Table: SwiftProtobuf.Message, SwiftProt
       if _storage._splitKeyVersion != 0 {
         try visitor.visitSingularUInt32Field(value: _storage._splitKeyVersion, fieldNumber: 20)
       }
+      if !_storage._declaredPositions.isEmpty {
+        try visitor.visitPackedUInt32Field(value: _storage._declaredPositions, fieldNumber: 21)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -2243,6 +2256,7 @@ nonisolated extension Kunlog_Metadata_V1_Table: SwiftProtobuf.Message, SwiftProt
         if _storage._splitKeyVersion != rhs_storage._splitKeyVersion {return false}
         if _storage._foreignKeys != rhs_storage._foreignKeys {return false}
         if _storage._valueAttributes != rhs_storage._valueAttributes {return false}
+        if _storage._declaredPositions != rhs_storage._declaredPositions {return false}
         return true
       }
       if !storagesAreEqual {return false}

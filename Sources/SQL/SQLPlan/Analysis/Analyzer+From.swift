@@ -88,6 +88,15 @@ extension Analyzer {
     return found
   }
 
+  /// The table whose columns an entry of FROM has: its own, or that of a transition table's trigger.
+  private func table(of id: Int) -> TableDefinition? {
+    var table = relations[id].map(ObjectID.init(rawValue:))
+    if case .virtual(let rows) = rangeTable[id].source, rows.schema == VirtualRelation.given {
+      table = variables?.tables[rows.name]
+    }
+    return table.flatMap { planner.image.tables[$0] }
+  }
+
   private func scopeItem(
     _ id: Int, _ name: String, _ alias: TableAlias?, schema: String? = nil, at location: SourceLocation
   ) throws(SQLError) -> Scope.Item {
@@ -103,6 +112,8 @@ extension Analyzer {
     }
     if mysql != nil, case .table(let table) = rangeTable[id].source {
       columns = MySQLTable(table, planner.image).order.map { columns[$0] }
+    } else if let table = table(of: id) {
+      columns = table.inDeclaredOrder(columns)
     }
     let count = columns.count
     guard names.count <= count else {

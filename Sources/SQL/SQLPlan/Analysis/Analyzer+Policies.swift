@@ -26,10 +26,9 @@ extension Analyzer {
     let place = accessPlaces.removeValue(forKey: relation)
     defer { accessPlaces[relation] = place }
     let scope = Scope(parent: nil)
-    scope.items = [
-      Scope.Item(
-        name: rangeTable[relation].name, columns: scopeColumns(relation), visibleColumns: scopeColumns(relation))
-    ]
+    var columns = scopeColumns(relation)
+    if case .table(let table) = rangeTable[relation].source { columns = table.inDeclaredOrder(columns) }
+    scope.items = [Scope.Item(name: rangeTable[relation].name, columns: columns, visibleColumns: columns)]
     var (any, all) = ([TypedExpression](), [TypedExpression]())
     for policy in policies where policy.command == command || policy.command == "all" {
       let text = isCheck && !policy.check.isEmpty ? policy.check : policy.condition

@@ -47,5 +47,5 @@ extension SQLType {
   }
 
   /// Whether the meaning of its texts depends on TimeZone, DateStyle, IntervalStyle or the clock.
-  var isTemporal: Bool { hasPart { $0.category == .dateTime || $0.category == .timespan } }
+  package var isTemporal: Bool { hasPart { $0.category == .dateTime || $0.category == .timespan } }
 }

@@ -55,9 +55,12 @@ package struct MySQLTable {
   /// For a partition, the partitioned table.
   package private(set) var table: TableDefinition
   package let image: Image
+  /// Set for a partition that was declared with another order of columns.
+  private let ownOrder: [Int]?
 
   package init(_ table: TableDefinition, _ image: Image) {
     (self.table, self.image) = (table, image)
+    ownOrder = table.declaredPositions.isEmpty ? nil : table.declaredOrder
     while let parent = self.table.partition.flatMap({ image.tables[$0.parentID] }) { self.table = parent }
   }
 
@@ -94,6 +97,7 @@ package struct MySQLTable {
 
   /// The indexes of the columns in the order of `*`.
   package var order: [Int] {
+    if let ownOrder { return ownOrder }
     let listed = (table.options[Self.orderOption] ?? "").split(separator: ",").compactMap {
       Int($0).flatMap(table.column(ofAttribute:)).map { $0 - 1 }
     }

@@ -36,7 +36,7 @@ extension InsertPlanner {
     let updateScope = Scope(parent: nil)
     updateScope.items = scope.items
     // Unqualified names refer to the existing row.
-    updateScope.items.append(Scope.Item(name: "excluded", columns: columns, visibleColumns: []))
+    updateScope.items.append(Scope.Item(name: "excluded", columns: table.inDeclaredOrder(columns), visibleColumns: []))
     let values = try analyzer.writes.assignments(items, table, updateScope)
     let keyColumns = try fixedColumns(under: values, id, excluded: excluded, hasSeveralRows: hasSeveralRows)
     // The existing and the new row have equal values in the conflict columns.

@@ -53,7 +53,8 @@ struct InsertPlanner {
     let columns = table.columns
     var all =
       statement.mysql != nil
-      ? MySQLTable(table, analyzer.planner.image).order : columns.indices.filter { !columns[$0].isGenerated || !isCopy }
+      ? MySQLTable(table, analyzer.planner.image).order
+      : table.declaredOrder.filter { !columns[$0].isGenerated || !isCopy }
     // A bound body does not depend on the columns that it leaves out.
     if analyzer.planner.isBindingBody, case .query(let select) = statement.source, case .values(let rows) = select.body
     {
@@ -88,15 +89,12 @@ struct InsertPlanner {
   func source(_ scope: Scope, _ common: [CommonTableQuery]) throws(SQLError) -> InsertPlan.Source {
     switch statement.source {
     case .defaultValues:
+      if joinsRuleRows { return try values([[]], scope, common) }
       var row: [PlanParameter] = []
       for column in table.columns { row.append(try parameter(analyzer.writes.defaultValue(column))) }
       return .values([row])
     case .query(let select):
-      if case .values(let rows) = select.body, select.with == nil, select.orderBy.isEmpty, select.limit == nil,
-        select.offset == nil, common.isEmpty
-      {
-        return try values(rows, scope)
-      }
+      if let rows = select.plainValues, common.isEmpty || joinsRuleRows { return try values(rows, scope, common) }
       return try query(select, scope, common)
     }
   }
@@ -112,11 +110,16 @@ struct InsertPlanner {
     .value(try parameter(analyzer.writes.defaultValue(index, of: table)))
   }
 
-  private func values(_ rows: [[Expression]], _ scope: Scope) throws(SQLError) -> InsertPlan.Source {
+  private func values(_ rows: [[Expression]], _ outer: Scope, _ common: [CommonTableQuery]) throws(SQLError)
+    -> InsertPlan.Source
+  {
+    let scope = joinsRuleRows ? Scope(parent: outer) : outer
+    let joined =
+      joinsRuleRows ? try analyzer.analyzeFrom([.table(RuleRows.relation, alias: nil)], scope, outer: outer) : []
     analyzer.clause = .values
     var typedRows: [[TypedExpression]] = []
     var parameterRows: [[PlanParameter]] = []
-    var readsTables = false
+    var readsTables = joinsRuleRows
     let width = rows.first?.count ?? 0
     // Defaults are analysed once for all rows.
     var defaults: [Int: TypedExpression] = [:]
@@ -144,7 +147,7 @@ struct InsertPlanner {
         typed.append(try isInParts ? valueOfParts(row, index, scope) : value(at: place, in: row, scope))
       }
       var parameters: [PlanParameter] = []
-      for (index, item) in typed.enumerated() {
+      for (index, item) in typed.enumerated() where !joinsRuleRows {
         if !compared.contains(index), let bare = unfitted(item, index) {
           parameters.append(bare)
         } else if let parameter = try analyzer.writes.rowParameter(item) {
@@ -157,13 +160,16 @@ struct InsertPlanner {
       parameterRows.append(parameters)
     }
     guard readsTables else { return .values(parameterRows) }
-    let query = Query(
-      body: .values(typedRows), columns: table.columns.map { Query.Column(name: $0.name, type: $0.type) },
+    let slots = try slots(takingValuesOf: &typedRows)
+    var query = Query(
+      body: joinsRuleRows ? .select(select(typedRows, from: joined)) : .values(typedRows),
+      columns: table.columns.map { Query.Column(name: $0.name, type: $0.type) },
       outputRelation: -1)
+    query.commonTables = common
     analyzer.noteFrozenReads(of: query, insertedInto: table)
     return .query(
       try LockPlanner(analyzer: analyzer).planWithReadLocks(query, locking: [], insertingInto: table.id),
-      slots: table.columns.indices.map { .source($0) })
+      slots: slots)
   }
 
   /// A value of VALUES. In MySQL's dialect it may name columns: they have the values before it, or their defaults.

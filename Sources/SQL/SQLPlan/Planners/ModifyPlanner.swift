@@ -325,9 +325,26 @@ struct ModifyPlanner {
     }
   }
 
+  private var joined: Set<Int> { Set(from.flatMap(\.relations)).subtracting([target]) }
+
+  private func search(
+    _ action: RowwisePlanner.Action, where condition: TypedExpression, order: [SortKey], limit: TypedExpression?
+  )
+    throws(SQLError) -> RowwisePlan.Search
+  {
+    var (items, test) = ([.relation(target)] + from, condition)
+    if !rows.joined.isEmpty {
+      // An outer join may find no row of the table.
+      (items, test) = (from, .and(test.conjuncts + [.isNull(rows.identity[1], isNegated: true)]))
+    }
+    // Two statements that each share a row which they are about to change would deadlock.
+    let strength: RowLockStrength = rows.isOneOfSeveral ? .noKeyUpdate : .share
+    let locked = analyzer.mysql == nil ? [] : joined.sorted().map { (relation: $0, strength: strength) }
+    return try rows.search([action], from: items, where: test, order: order, limit: limit, locking: locked)
+  }
+
   /// - Parameter isOneOfSeveral: MySQL's statement changes other tables too.
   func rowwise(isOneOfSeveral: Bool = false) throws(SQLError) -> RowwisePlan {
-    let joined = Set(from.flatMap(\.relations)).subtracting([target])
     rows.others = analyzer.rangeTable.columns(in: rows.returning.values, of: joined)
     let (cascadesToItself, retested) = (cascadesToItself, retestedColumns)
     if let limit, !retested.isEmpty { rows.others = [limit] }
@@ -347,6 +364,12 @@ struct ModifyPlanner {
     let commands = [action.event == .delete ? "delete" : "update"] + (rows.reads ? ["select"] : [])
     var (action, own) = (action, condition ?? .constant(.boolean(true), .bool))
     var lateLimit: Int?
+    let ruled = rows.postponesAllValues ? nil : RulePlanner(rows, action.event)
+    // LIMIT must take the same rows in each search.
+    let ruledOrder = ruled == nil || limit == nil || rows.target.isView ? nil : orderBy + scanOrder(after: orderBy)
+    let rules = try ruled?.plan(action, from: from, where: condition) { (action) throws(SQLError) in
+      try self.search(action, where: rows.visible(own, for: commands), order: ruledOrder ?? orderBy, limit: limit)
+    }
     if let limit, countsRowsLate {
       lateLimit = rows.others.count
       rows.others.append(limit)
@@ -358,14 +381,6 @@ struct ModifyPlanner {
     }
     var test = try rows.visible(own, for: commands)
     if limit == nil, orderBy.isEmpty { test = rows.postponeVisibility(test, to: &action) }
-    var items = [.relation(target)] + from
-    if !rows.joined.isEmpty {
-      // An outer join may find no row of the table.
-      (items, test) = (from, .and(test.conjuncts + [.isNull(rows.identity[1], isNegated: true)]))
-    }
-    // Two statements that each share a row which they are about to change would deadlock.
-    let strength: RowLockStrength = isOneOfSeveral ? .noKeyUpdate : .share
-    let locked = analyzer.mysql == nil ? [] : joined.sorted().map { (relation: $0, strength: strength) }
     action.values = action.values.mapValues(\.warningOfFits)
     // With triggers, keys are checked row by row. MySQL shifts them, and cascades, in the order of the primary key.
     let isInKeyOrder =
@@ -377,12 +392,12 @@ struct ModifyPlanner {
       ? rows.identity.dropFirst().map { SortKey(expression: $0, isDescending: false, nullsFirst: true) } : orderBy
     // The order decides which of two conflicting rows is skipped.
     if rows.skipping != nil, !isInKeyOrder { order += scanOrder(after: order) }
-    var search = try rows.search(
-      [action], from: items, where: test, order: order, limit: lateLimit == nil ? limit : nil, locking: locked)
+    var search = try search(action, where: test, order: ruledOrder ?? order, limit: lateLimit == nil ? limit : nil)
     (search.lateLimit, search.counter) = (lateLimit, counter)
     (search.cascadesToItself, search.isLimited) = (cascadesToItself, limit != nil)
     (search.nullingKeys, search.retestedColumns, search.regenerated) = (nullingKeys, retested, regenerated)
     var plan = try rows.complete(.search(search))
+    if let rules { plan.rules = rules }
     if maySkipRows, search.actions[0].late == nil, !isVolatile(where: test) {
       // Only a tablet can compute a generated column that reads a system column.
       search.skippedRowChecks = try? SkippedRowChecks(table, assigned: search.newColumns, analyzer)

@@ -253,7 +253,7 @@ package struct Planner: Sendable {
         .invalidColumnReference, "column \"\(column.name)\" is a generated column",
         detail: "Generated columns cannot be used in COPY.")
     }
-    let chosen = columns.isEmpty ? definitions.filter { !$0.isGenerated }.map(\.name) : columns
+    let chosen = columns.isEmpty ? named.declaredColumns.filter { !$0.isGenerated }.map(\.name) : columns
     let outputs = chosen.compactMap { name in
       named.columnNumber(name).map { number in
         OutputColumn(

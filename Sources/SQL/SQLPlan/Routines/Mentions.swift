@@ -101,7 +101,12 @@ package struct Mentions {
 extension Attachment {
   /// Whether this is a row trigger whose WHEN calls a function that may read tables.
   package func conditionMayRead(in image: Image) -> Bool {
-    guard let trigger, trigger.kind.contains(.row), rule == nil else { return false }
+    guard let trigger, trigger.kind.contains(.row) else { return false }
+    if let rule {
+      // The condition of an INSTEAD rule is tested between the statement's writes.
+      return rule.kind.contains(.instead) && !rule.condition.isEmpty && !dependencies.isEmpty
+        && !image.isFormerRule(id, rule)
+    }
     return dependencies.contains { id in
       id != trigger.functionID && image.functions[id].map { $0.volatility != .immutable } == true
     }

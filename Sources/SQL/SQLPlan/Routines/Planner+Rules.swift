@@ -24,7 +24,7 @@ extension Planner {
     }
     let fields = Set(analyzer.dependencies.variables.compactMap { variables.places[$0].field })
     return (
-      try replacingNames(in: text, analyzer, qualifiedName), fields.sorted().map { table.columns[$0].name },
+      try replacingNames(in: text, analyzer, qualifiedName), fields.sorted().map { table.declaredColumns[$0].name },
       analyzer.dependencies.called.union(analyzer.references.map(\.id)).sorted()
     )
   }
@@ -38,8 +38,13 @@ extension Planner {
     return StoredReferences(analyzer: analyzer, statement: text, ownRows: []).constants
   }
 
+  /// Whether each use of the column's default may give another value, as with a serial key.
+  package func hasVolatileDefault(_ column: ColumnDefinition) -> Bool {
+    (try? Analyzer(planner: self, text: nil).writes.defaultValue(column))?.isVolatile == true
+  }
+
   private static func variables(_ rows: [String], of table: TableDefinition) -> RoutineVariables {
-    let row = SQLType.record(of: table.columns.map { .init(name: $0.name, type: $0.type) })
+    let row = SQLType.record(of: table.declaredColumns.map { .init(name: $0.name, type: $0.type) })
     return RoutineVariables(rows.enumerated().map { .init($1, slot: $0) }, rows.map { _ in row })
   }
 

@@ -13,6 +13,8 @@ package struct RoutineVariables: Sendable, Hashable {
   package var tables: [String: ObjectID]
   /// In a rule: the owner of its relation, whose privileges count as in a view.
   package var ruleOwner: ObjectID?
+  /// Whether NEW and OLD are columns of `RuleRows` instead of variables.
+  var joinsRuleRows: Bool { ruleOwner != nil && names.isEmpty && !types.isEmpty }
   /// Whether the statement is part of a `StoredBody`.
   package var isBound = false
   /// In MySQL's dialect: the declared types by slot, and the table of a trigger's NEW and OLD.

@@ -147,7 +147,7 @@ struct TableExpressions {
     analyzer = Analyzer(planner: planner, text: nil)
     analyzer.clause = .generation
     relation = analyzer.addTable(table, name: table.name)
-    let columns = analyzer.scopeColumns(relation)
+    let columns = table.inDeclaredOrder(analyzer.scopeColumns(relation))
     scope.items = [Scope.Item(name: table.name, columns: columns, visibleColumns: columns)]
   }
 

@@ -132,8 +132,7 @@ package struct RowwisePlan: Sendable {
   /// The columns with ON UPDATE CURRENT_TIMESTAMP that the statement does not assign, and their value if the row changes.
   package var updateTimes: [(column: Int, value: PlanParameter)] = []
   package var nullReplacements: [NullReplacement] = []
-  /// The generated columns that rules read before the row is written.
-  package var ruleValues: [ComputedValues.Generated] = []
+  package var rules = RulePlan()
   /// Each row is written before the next one is computed.
   package var isStepwise = false
   /// See `Attachment.conditionMayRead`.

@@ -139,7 +139,6 @@ extension RowwisePlanner {
       plan.nullReplacements += try analyzer.writes.nullReplacements(after: event, table)
       plan.checks += try checks(event, ofOldRows: checksOldRows, isMerge: plan.search?.isMerge == true)
     }
-    plan.ruleValues = try RuleRows.generatedValues(of: plan, analyzer)
     plan.isRepeatable = neededColumns != nil && !isOneOfSeveral && plan.search?.rowLocks?.targets.count == 1
     guard !returning.values.isEmpty else { return plan }
     try refuseRules(Trigger.Kind(plan.events), only: .instead, in: "RETURNING")

@@ -203,7 +203,9 @@ final class RowwisePlanner {
     let arbiter = if let conflict { try inserter.inference.arbiter(conflict, scope) } else { IndexDefinition?.none }
     if let arbiter, insert.mysql == nil { require(.select, try analyzer.conflictColumns(of: arbiter, table)) }
     guard let conflict, case .update(let assignments, let condition) = conflict.action else {
-      return try complete(rows)
+      var plan = try complete(rows)
+      if let rules = try RulePlanner(self, .insert)?.plan(source, of: inserter) { plan.rules = rules }
+      return plan
     }
     guard arbiter != nil || insert.mysql != nil else {
       throw analyzer.failure(.syntaxError, "ON CONFLICT DO UPDATE requires inference specification or constraint name")
@@ -239,7 +241,8 @@ final class RowwisePlanner {
         name: $0.name, expression: analyzer.typing.declaring(value, as: declared),
         access: analyzer.mysql == nil ? $0.access : nil)
     }
-    seen.items = scope.items + [Scope.Item(name: "excluded", columns: excluded, visibleColumns: [])]
+    seen.items =
+      scope.items + [Scope.Item(name: "excluded", columns: target.named.inDeclaredOrder(excluded), visibleColumns: [])]
     seen.items += sourceColumns?.items(firstParameter: count + row.count + 1, analyzer) ?? []
     var action = deletesReplaced ? delete() : try update(assignments, seen)
     action.condition = try test(condition, seen)
@@ -254,7 +257,7 @@ final class RowwisePlanner {
     var action = given
     own.items = [
       Scope.Item(
-        name: table.name, columns: analyzer.scopeColumns(target.relation),
+        name: table.name, columns: table.inDeclaredOrder(analyzer.scopeColumns(target.relation)),
         visibleColumns: analyzer.scopeColumns(target.relation))
     ]
     analyzer.planner.earlierRows?.parameterCount = count

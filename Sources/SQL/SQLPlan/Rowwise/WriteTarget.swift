@@ -21,7 +21,9 @@ struct WriteTarget {
   var access: [(place: Int, attributes: [Int: Int])]
 
   func item(_ alias: String?) -> Scope.Item {
-    Scope.Item(name: alias ?? named.name, columns: columns, visibleColumns: columns, relationOID: named.id.rawValue)
+    let declared = named.inDeclaredOrder(columns)
+    return Scope.Item(
+      name: alias ?? named.name, columns: declared, visibleColumns: declared, relationOID: named.id.rawValue)
   }
 }
 
@@ -146,6 +148,7 @@ extension WriteAnalyzer {
     defer { analyzer.viewOwner = outer }
     try refuseHeirs(of: name, event, in: "a write through a view")
     var target = try writeTarget(name, event)
+    (target.columns, target.named.declaredPositions) = (target.item(nil).columns, [])
     for targets in layers {
       target.columns = try targets.map { (item) throws(SQLError) in
         guard case .column(let name, false, _) = item.expression, own?.columnNames.isEmpty != false,

@@ -44,10 +44,12 @@ extension DefinitionText {
     }
     let statements =
       rule.arguments.count > 1 ? "(\(rule.arguments.joined(separator: "; ")))" : rule.arguments.first ?? "NOTHING"
+    let isMarked = image.featureLevel >= FeatureLevel.markedRules && image.isFormerRule(attachment.id, rule)
+    let mark = isMarked ? Trigger.formerRuleMark + " " : ""
     return
       "CREATE RULE \(Quoting.name(attachment.name)) AS\n    ON \(rule.kind.events[0]) TO \(Quoting.name(schema)).\(Quoting.name(table))"
       + (rule.condition.isEmpty ? "" : "\n   WHERE \(rule.condition)")
-      + " DO \(rule.kind.contains(.instead) ? "INSTEAD " : "")\(statements);"
+      + " DO \(mark)\(rule.kind.contains(.instead) ? "INSTEAD " : "")\(statements);"
   }
 
   func arguments(of function: FunctionDefinition, withDefaults: Bool) -> String {

@@ -60,7 +60,8 @@ struct InformationSchema: CatalogPart {
       }
     }
     for table in objects.tables {
-      for (position, column) in table.columns.enumerated() where objects.isShown(column.name, of: table.id) {
+      for (position, column) in zip(table.declaredOrder, table.declaredColumns)
+      where objects.isShown(column.name, of: table.id) {
         var row = columnRow(
           names.schemaName(table.schemaID), table.name, table.attributeNumber(ofColumn: position + 1), column.name,
           column.type,

@@ -137,7 +137,7 @@ extension PostgresCatalog {
       }
     }
     for table in objects.tables {
-      for (position, column) in table.columns.enumerated() {
+      for (position, column) in zip(table.declaredOrder, table.declaredColumns) {
         let number = table.attributeNumber(ofColumn: position + 1)
         var row = attributeRow(table.id.rawValue, number, column.name, column.type, isNotNull: column.isNotNull)
         row["attislocal"] = .boolean(

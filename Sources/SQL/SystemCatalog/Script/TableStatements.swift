@@ -22,12 +22,13 @@ struct TableStatements: CatalogPart {
     let tail =
       (partitioning.partitionKeyDefinition(table.id.rawValue).map { "\nPARTITION BY " + create.sql($0) } ?? "")
       + options
-    if let parent = table.partition?.parentID {
-      let bound = partitioning.partitionBoundText(table) ?? ""
-      return ["CREATE TABLE \(name) PARTITION OF \(create.name(parent)) \(bound)" + tail] + identities(of: table)
+    let bound = partitioning.partitionBoundText(table) ?? ""
+    let whole = table.partition.flatMap { image.tables[$0.parentID] }
+    if let whole, whole.declaredOrder == table.declaredOrder {
+      return ["CREATE TABLE \(name) PARTITION OF \(create.name(whole.id)) \(bound)" + tail] + identities(of: table)
     }
     let parents = image.inheritance.parents(of: table.id).map { create.name($0.id) }
-    let own = table.columns.filter { image.inheritance.isLocal(column: $0.name, of: table) }
+    let own = table.declaredColumns.filter { whole != nil || image.inheritance.isLocal(column: $0.name, of: table) }
     // INHERITS puts the parents' columns first, so only a table that needs it for its inherited columns gets it.
     let inherits = own.count < table.columns.count
     var lines = own.map { column($0, of: table) }
@@ -36,6 +37,9 @@ struct TableStatements: CatalogPart {
     }
     lines += image.indexes(of: table.id).filter(isInline).compactMap(constraint)
     let head = "CREATE TABLE \(name) (\n\(lines.map { "    " + $0 }.joined(separator: ",\n"))\n)"
+    if let whole {
+      return [head + tail] + identities(of: table) + altering(whole, ["ATTACH PARTITION \(name) \(bound)"])
+    }
     guard !inherits else {
       return inColumnOrder(table) { head + " INHERITS (\(($0 + parents).joined(separator: ", ")))" + tail }
         + identities(of: table)
@@ -111,8 +115,8 @@ struct TableStatements: CatalogPart {
     for attribute in 0..<table.columns.count + table.droppedAttributes.count {
       options[MySQLTable.columnOption(attribute + 1)] = nil
     }
-    for place in table.columns.indices {
-      options[MySQLTable.columnOption(place + 1)] =
+    for (number, place) in zip(1..., table.declaredOrder) {
+      options[MySQLTable.columnOption(number)] =
         table.options[MySQLTable.columnOption(table.attributeNumber(ofColumn: place + 1))]
     }
     if options[MySQLTable.orderOption] != nil {

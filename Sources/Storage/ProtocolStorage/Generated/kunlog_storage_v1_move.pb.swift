@@ -341,31 +341,28 @@ package nonisolated struct Kunlog_Storage_V1_ReadChangesRequest: Sendable {
   fileprivate var _after: Kunlog_Storage_V1_MovePosition? = nil
 }
 
-package nonisolated struct Kunlog_Storage_V1_ReadChangesResponse: @unchecked Sendable {
+package nonisolated struct Kunlog_Storage_V1_ReadChangesResponse: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
   package var changes: Kunlog_Storage_V1_ArrivedChanges {
-    get {_storage._changes ?? Kunlog_Storage_V1_ArrivedChanges()}
-    set {_uniqueStorage()._changes = newValue}
+    get {_changes ?? Kunlog_Storage_V1_ArrivedChanges()}
+    set {_changes = newValue}
   }
   /// Returns true if `changes` has been explicitly set.
-  package var hasChanges: Bool {_storage._changes != nil}
+  package var hasChanges: Bool {self._changes != nil}
   /// Clears the value of `changes`. Subsequent reads from it will return its default value.
-  package mutating func clearChanges() {_uniqueStorage()._changes = nil}
+  package mutating func clearChanges() {self._changes = nil}
 
   /// The last applied index of the shard's log.
-  package var appliedIndex: UInt64 {
-    get {_storage._appliedIndex}
-    set {_uniqueStorage()._appliedIndex = newValue}
-  }
+  package var appliedIndex: UInt64 = 0
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 
-  fileprivate var _storage = _StorageClass.defaultInstance
+  fileprivate var _changes: Kunlog_Storage_V1_ArrivedChanges? = nil
 }
 
 // MARK: - Code below here is support for the SwiftProtobuf runtime.
@@ -950,74 +947,36 @@ nonisolated extension Kunlog_Storage_V1_ReadChangesResponse: SwiftProtobuf.Messa
   package static let protoMessageName: String = _protobuf_package + ".ReadChangesResponse"
   package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}changes\0\u{3}applied_index\0")
 
-  fileprivate class _StorageClass {
-    var _changes: Kunlog_Storage_V1_ArrivedChanges? = nil
-    var _appliedIndex: UInt64 = 0
-
-      // This property is used as the initial default value for new instances of the type.
-      // The type itself is protecting the reference to its storage via CoW semantics.
-      // This will force a copy to be made of this reference when the first mutation occurs;
-      // hence, it is safe to mark this as `nonisolated(unsafe)`.
-      static nonisolated(unsafe) let defaultInstance = _StorageClass()
-
-    private init() {}
-
-    init(copying source: _StorageClass) {
-      _changes = source._changes
-      _appliedIndex = source._appliedIndex
-    }
-  }
-
-  fileprivate mutating func _uniqueStorage() -> _StorageClass {
-    if !isKnownUniquelyReferenced(&_storage) {
-      _storage = _StorageClass(copying: _storage)
-    }
-    return _storage
-  }
-
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    _ = _uniqueStorage()
-    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
-      while let fieldNumber = try decoder.nextFieldNumber() {
-        // The use of inline closures is to circumvent an issue where the compiler
-        // allocates stack space for every case branch when no optimizations are
-        // enabled. https://github.com/apple/swift-protobuf/issues/1034
-        switch fieldNumber {
-        case 1: try { try decoder.decodeSingularMessageField(value: &_storage._changes) }()
-        case 2: try { try decoder.decodeSingularUInt64Field(value: &_storage._appliedIndex) }()
-        default: break
-        }
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularMessageField(value: &self._changes) }()
+      case 2: try { try decoder.decodeSingularUInt64Field(value: &self.appliedIndex) }()
+      default: break
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every if/case branch local when no optimizations
-      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-      // https://github.com/apple/swift-protobuf/issues/1182
-      try { if let v = _storage._changes {
-        try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
-      } }()
-      if _storage._appliedIndex != 0 {
-        try visitor.visitSingularUInt64Field(value: _storage._appliedIndex, fieldNumber: 2)
-      }
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._changes {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    } }()
+    if self.appliedIndex != 0 {
+      try visitor.visitSingularUInt64Field(value: self.appliedIndex, fieldNumber: 2)
     }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Storage_V1_ReadChangesResponse, rhs: Kunlog_Storage_V1_ReadChangesResponse) -> Bool {
-    if lhs._storage !== rhs._storage {
-      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
-        let _storage = _args.0
-        let rhs_storage = _args.1
-        if _storage._changes != rhs_storage._changes {return false}
-        if _storage._appliedIndex != rhs_storage._appliedIndex {return false}
-        return true
-      }
-      if !storagesAreEqual {return false}
-    }
+    if lhs._changes != rhs._changes {return false}
+    if lhs.appliedIndex != rhs.appliedIndex {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

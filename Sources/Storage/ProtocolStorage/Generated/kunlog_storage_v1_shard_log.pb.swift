@@ -411,49 +411,55 @@ package nonisolated struct Kunlog_Storage_V1_MovePosition: Sendable {
   package init() {}
 }
 
-package nonisolated struct Kunlog_Storage_V1_ArrivedChanges: Sendable {
+package nonisolated struct Kunlog_Storage_V1_ArrivedChanges: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
   package var after: Kunlog_Storage_V1_MovePosition {
-    get {_after ?? Kunlog_Storage_V1_MovePosition()}
-    set {_after = newValue}
+    get {_storage._after ?? Kunlog_Storage_V1_MovePosition()}
+    set {_uniqueStorage()._after = newValue}
   }
   /// Returns true if `after` has been explicitly set.
-  package var hasAfter: Bool {self._after != nil}
+  package var hasAfter: Bool {_storage._after != nil}
   /// Clears the value of `after`. Subsequent reads from it will return its default value.
-  package mutating func clearAfter() {self._after = nil}
+  package mutating func clearAfter() {_uniqueStorage()._after = nil}
 
   package var upTo: Kunlog_Storage_V1_MovePosition {
-    get {_upTo ?? Kunlog_Storage_V1_MovePosition()}
-    set {_upTo = newValue}
+    get {_storage._upTo ?? Kunlog_Storage_V1_MovePosition()}
+    set {_uniqueStorage()._upTo = newValue}
   }
   /// Returns true if `upTo` has been explicitly set.
-  package var hasUpTo: Bool {self._upTo != nil}
+  package var hasUpTo: Bool {_storage._upTo != nil}
   /// Clears the value of `upTo`. Subsequent reads from it will return its default value.
-  package mutating func clearUpTo() {self._upTo = nil}
+  package mutating func clearUpTo() {_uniqueStorage()._upTo = nil}
 
-  package var kind: Kunlog_Storage_V1_ArrivedChanges.OneOf_Kind? = nil
+  package var kind: OneOf_Kind? {
+    get {return _storage._kind}
+    set {_uniqueStorage()._kind = newValue}
+  }
 
   package var changes: Data {
     get {
-      if case .changes(let v)? = kind {return v}
+      if case .changes(let v)? = _storage._kind {return v}
       return Data()
     }
-    set {kind = .changes(newValue)}
+    set {_uniqueStorage()._kind = .changes(newValue)}
   }
 
   package var schema: Kunlog_Storage_V1_LoggedTabletChange {
     get {
-      if case .schema(let v)? = kind {return v}
+      if case .schema(let v)? = _storage._kind {return v}
       return Kunlog_Storage_V1_LoggedTabletChange()
     }
-    set {kind = .schema(newValue)}
+    set {_uniqueStorage()._kind = .schema(newValue)}
   }
 
   /// As in BeginArrival, for the following changes; 0: unchanged.
-  package var logFrom: UInt64 = 0
+  package var logFrom: UInt64 {
+    get {_storage._logFrom}
+    set {_uniqueStorage()._logFrom = newValue}
+  }
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -465,8 +471,7 @@ package nonisolated struct Kunlog_Storage_V1_ArrivedChanges: Sendable {
 
   package init() {}
 
-  fileprivate var _after: Kunlog_Storage_V1_MovePosition? = nil
-  fileprivate var _upTo: Kunlog_Storage_V1_MovePosition? = nil
+  fileprivate var _storage = _StorageClass.defaultInstance
 }
 
 /// Carries out the decision on a prepared transaction: applies or drops its changes. Has no effect if the transaction is
@@ -848,12 +853,14 @@ package nonisolated struct Kunlog_Storage_V1_LoggedTable: Sendable {
   /// The record of the metadata log that last changed the definition; 0: unchanged since the table was created.
   package var definitionIndex: UInt64 = 0
 
-  /// For this field and the next two, see Table in kunlog/metadata/v1/catalog.proto.
+  /// For this field and the next three, see Table in kunlog/metadata/v1/catalog.proto.
   package var droppedAttributes: [UInt32] = []
 
   package var conversions: [Kunlog_Storage_V1_LoggedConversion] = []
 
   package var valueAttributes: [UInt32] = []
+
+  package var declaredPositions: [UInt32] = []
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -1818,74 +1825,116 @@ nonisolated extension Kunlog_Storage_V1_ArrivedChanges: SwiftProtobuf.Message, S
   package static let protoMessageName: String = _protobuf_package + ".ArrivedChanges"
   package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}after\0\u{3}up_to\0\u{1}changes\0\u{1}schema\0\u{3}log_from\0")
 
+  fileprivate class _StorageClass {
+    var _after: Kunlog_Storage_V1_MovePosition? = nil
+    var _upTo: Kunlog_Storage_V1_MovePosition? = nil
+    var _kind: Kunlog_Storage_V1_ArrivedChanges.OneOf_Kind?
+    var _logFrom: UInt64 = 0
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _after = source._after
+      _upTo = source._upTo
+      _kind = source._kind
+      _logFrom = source._logFrom
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
+
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    while let fieldNumber = try decoder.nextFieldNumber() {
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every case branch when no optimizations are
-      // enabled. https://github.com/apple/swift-protobuf/issues/1034
-      switch fieldNumber {
-      case 1: try { try decoder.decodeSingularMessageField(value: &self._after) }()
-      case 2: try { try decoder.decodeSingularMessageField(value: &self._upTo) }()
-      case 3: try {
-        var v: Data?
-        try decoder.decodeSingularBytesField(value: &v)
-        if let v = v {
-          if self.kind != nil {try decoder.handleConflictingOneOf()}
-          self.kind = .changes(v)
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularMessageField(value: &_storage._after) }()
+        case 2: try { try decoder.decodeSingularMessageField(value: &_storage._upTo) }()
+        case 3: try {
+          var v: Data?
+          try decoder.decodeSingularBytesField(value: &v)
+          if let v = v {
+            if _storage._kind != nil {try decoder.handleConflictingOneOf()}
+            _storage._kind = .changes(v)
+          }
+        }()
+        case 4: try {
+          var v: Kunlog_Storage_V1_LoggedTabletChange?
+          var hadOneofValue = false
+          if let current = _storage._kind {
+            hadOneofValue = true
+            if case .schema(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._kind = .schema(v)
+          }
+        }()
+        case 5: try { try decoder.decodeSingularUInt64Field(value: &_storage._logFrom) }()
+        default: break
         }
-      }()
-      case 4: try {
-        var v: Kunlog_Storage_V1_LoggedTabletChange?
-        var hadOneofValue = false
-        if let current = self.kind {
-          hadOneofValue = true
-          if case .schema(let m) = current {v = m}
-        }
-        try decoder.decodeSingularMessageField(value: &v)
-        if let v = v {
-          if hadOneofValue {try decoder.handleConflictingOneOf()}
-          self.kind = .schema(v)
-        }
-      }()
-      case 5: try { try decoder.decodeSingularUInt64Field(value: &self.logFrom) }()
-      default: break
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    // The use of inline closures is to circumvent an issue where the compiler
-    // allocates stack space for every if/case branch local when no optimizations
-    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-    // https://github.com/apple/swift-protobuf/issues/1182
-    try { if let v = self._after {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
-    } }()
-    try { if let v = self._upTo {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
-    } }()
-    switch self.kind {
-    case .changes?: try {
-      guard case .changes(let v)? = self.kind else { preconditionFailure() }
-      try visitor.visitSingularBytesField(value: v, fieldNumber: 3)
-    }()
-    case .schema?: try {
-      guard case .schema(let v)? = self.kind else { preconditionFailure() }
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
-    }()
-    case nil: break
-    }
-    if self.logFrom != 0 {
-      try visitor.visitSingularUInt64Field(value: self.logFrom, fieldNumber: 5)
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      try { if let v = _storage._after {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+      } }()
+      try { if let v = _storage._upTo {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+      } }()
+      switch _storage._kind {
+      case .changes?: try {
+        guard case .changes(let v)? = _storage._kind else { preconditionFailure() }
+        try visitor.visitSingularBytesField(value: v, fieldNumber: 3)
+      }()
+      case .schema?: try {
+        guard case .schema(let v)? = _storage._kind else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
+      }()
+      case nil: break
+      }
+      if _storage._logFrom != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._logFrom, fieldNumber: 5)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Storage_V1_ArrivedChanges, rhs: Kunlog_Storage_V1_ArrivedChanges) -> Bool {
-    if lhs._after != rhs._after {return false}
-    if lhs._upTo != rhs._upTo {return false}
-    if lhs.kind != rhs.kind {return false}
-    if lhs.logFrom != rhs.logFrom {return false}
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._after != rhs_storage._after {return false}
+        if _storage._upTo != rhs_storage._upTo {return false}
+        if _storage._kind != rhs_storage._kind {return false}
+        if _storage._logFrom != rhs_storage._logFrom {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -2543,7 +2592,7 @@ nonisolated extension Kunlog_Storage_V1_CreateTabletIndex: SwiftProtobuf.Message
 
 nonisolated extension Kunlog_Storage_V1_LoggedTable: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".LoggedTable"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}table_id\0\u{1}name\0\u{1}columns\0\u{1}checks\0\u{3}definition_index\0\u{3}dropped_attributes\0\u{1}conversions\0\u{3}value_attributes\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}table_id\0\u{1}name\0\u{1}columns\0\u{1}checks\0\u{3}definition_index\0\u{3}dropped_attributes\0\u{1}conversions\0\u{3}value_attributes\0\u{3}declared_positions\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2559,6 +2608,7 @@ nonisolated extension Kunlog_Storage_V1_LoggedTable: SwiftProtobuf.Message, Swif
       case 6: try { try decoder.decodeRepeatedUInt32Field(value: &self.droppedAttributes) }()
       case 7: try { try decoder.decodeRepeatedMessageField(value: &self.conversions) }()
       case 8: try { try decoder.decodeRepeatedUInt32Field(value: &self.valueAttributes) }()
+      case 9: try { try decoder.decodeRepeatedUInt32Field(value: &self.declaredPositions) }()
       default: break
       }
     }
@@ -2589,6 +2639,9 @@ nonisolated extension Kunlog_Storage_V1_LoggedTable: SwiftProtobuf.Message, Swif
     if !self.valueAttributes.isEmpty {
       try visitor.visitPackedUInt32Field(value: self.valueAttributes, fieldNumber: 8)
     }
+    if !self.declaredPositions.isEmpty {
+      try visitor.visitPackedUInt32Field(value: self.declaredPositions, fieldNumber: 9)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -2601,6 +2654,7 @@ nonisolated extension Kunlog_Storage_V1_LoggedTable: SwiftProtobuf.Message, Swif
     if lhs.droppedAttributes != rhs.droppedAttributes {return false}
     if lhs.conversions != rhs.conversions {return false}
     if lhs.valueAttributes != rhs.valueAttributes {return false}
+    if lhs.declaredPositions != rhs.declaredPositions {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

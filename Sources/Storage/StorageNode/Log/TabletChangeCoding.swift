@@ -102,6 +102,7 @@ enum TabletChangeCoding {
       $0.definitionIndex = table.definitionIndex
       $0.droppedAttributes = table.droppedAttributes.map { UInt32(clamping: $0) }
       $0.valueAttributes = table.valueAttributes.map { UInt32(clamping: $0) }
+      $0.declaredPositions = table.declaredPositions.map { UInt32(clamping: $0) }
       $0.conversions = table.conversions.map { conversion in
         .with {
           $0.recordIndex = conversion.recordIndex
@@ -130,6 +131,7 @@ enum TabletChangeCoding {
     table.definitionIndex = message.definitionIndex
     table.droppedAttributes = message.droppedAttributes.map { Int($0) }
     table.valueAttributes = message.valueAttributes.map { Int($0) }
+    table.declaredPositions = message.declaredPositions.map { Int($0) }
     table.conversions = message.conversions.map {
       ColumnConversion(
         recordIndex: $0.recordIndex, attribute: Int($0.attribute), storageExpression: $0.storageExpression)

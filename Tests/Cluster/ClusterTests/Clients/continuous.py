@@ -60,9 +60,10 @@ def rows(sql):
 
 db = connect(port)
 db.execute("""create table shop (id int primary key, region int) with (shard = 1);
-    create table sale (id int primary key, shop int, amount int) partition by range (id); create table visit (n int, shop int);
+    create table sale (id int primary key, shop int, amount int) partition by range (id);
+    create table visit (gone int, n int, shop int); alter table visit drop gone;
     create table sale1 partition of sale for values from (0) to (150) with (shard = 1);
-    create table sale2 partition of sale default with (shard = 2);
+    create table sale2 (amount int, id int not null, shop int) with (shard = 2); alter table sale attach partition sale2 default;
     insert into shop select g, g % 9 from generate_series(1, 29) g; insert into visit values (-1, 1);
     insert into sale select g, g % 30, g % 100 from generate_series(0, 299, 2) g""")
 for view, query in VIEWS.items():

@@ -94,11 +94,12 @@ struct WriteAnalyzer: AnalyzerPart {
     analyzer.guardAccess(to: id, table.id, [])
     if let alias { analyzer.aliases[id] = alias }
     let columns = analyzer.scopeColumns(id)
+    let declared = table.inDeclaredOrder(columns)
     // RETURNING * follows MySQL's FIRST and AFTER.
-    let visible = mysql == nil ? columns : MySQLTable(table, planner.image).order.map { columns[$0] }
+    let visible = mysql == nil ? declared : MySQLTable(table, planner.image).order.map { columns[$0] }
     scope.items.append(
       Scope.Item(
-        name: alias ?? table.name, schema: nil, columns: columns, visibleColumns: visible,
+        name: alias ?? table.name, schema: nil, columns: declared, visibleColumns: visible,
         relationOID: table.id.rawValue))
     return id
   }
@@ -180,7 +181,9 @@ struct WriteAnalyzer: AnalyzerPart {
       for (place, (target, source)) in zip(item.targets, sources).enumerated() {
         let index = try targetColumn(target, table)
         let column = table.columns[index]
-        if !target.indirection.isEmpty, !column.isGenerated, let own = scope.items.first?.columns[index].expression {
+        if !target.indirection.isEmpty, !column.isGenerated,
+          case let own = table.inColumnOrder(scope.items[0].columns)[index].expression
+        {
           let value = if let fields { fields[place] } else { try expressions.analyze(source, scope) }
           values[index] = try expressions.assignment(
             of: value, to: target.indirection[...], of: values[index] ?? own, column.type,

@@ -1,0 +1,125 @@
+import EventLoop
+import Metadata
+import Queries
+import RowStreams
+import SQLPlan
+import SQLRoutines
+import SQLTypes
+import SessionCore
+import SessionModel
+
+/// Finds the rows of one command of a rule, and runs it.
+@LoopActor
+struct RuleCommand {
+  let rules: WriteRules
+  let rule: ArmedTrigger
+  /// In `RulePlan.commands`.
+  let place: Int
+  /// The write of the rule's table, then those of its child tables.
+  let writes: [RowwiseWrite]
+
+  private var session: SessionState { rules.session }
+  private var command: RulePlan.Command { rules.plan.rules.commands[place] }
+
+  func run() async throws {
+    let (text, rule) = (command.text, rule)
+    guard let statement = try await session.interpreting({ try $0.command(text, of: rule) }) else { return }
+    let rows = try await rows()
+    var reads = command.reads
+    // A search computes one value for both the condition and the command.
+    if case .found = command.rows { reads.merge(rules.plan.rules.conditionReads[rule.id] ?? [:], uniquingKeysWith: +) }
+    try await refuseVarying(rules.varyingColumns(reads).filter { reads[$0] != 1 }, in: rows)
+    let count = try await run(statement, for: rows)
+    if count > rows.rowCount, case let columns = rules.varyingColumns(command.reads), !columns.isEmpty {
+      try await refuseVarying(columns, in: self.rows())
+    }
+    if rules.replacesAll, rule.takesRowCount(from: statement) { writes[0].outcome.affected = count }
+  }
+
+  private func run(_ statement: NestedStatement, for rows: RowStore) async throws -> Int {
+    guard rows.rowCount > 0 || mayActWithoutRows(statement) else { return 0 }
+    let (outer, rule) = (exchange(&session.routines.ruleRows, with: rows), rule)
+    session.routines.runningRules.append(rule.id)
+    defer {
+      session.routines.ruleRows = outer
+      session.routines.runningRules.removeLast()
+    }
+    if rows.rowCount != 1, let count = try await session.interpreting({ try $0.runJoined(statement) }) { return count }
+    var count = 0
+    let source = rows.source()
+    while let batch = try await source.next()?.rows {
+      count += try await session.interpreting { interpreter in
+        try batch.reduce(0) { try $0 + interpreter.run(statement, of: rule, for: $1) }
+      }
+    }
+    return count
+  }
+
+  /// NOTIFY, aggregates and statement triggers need no row. PostgreSQL refuses recursive rules, and NOTIFY with a condition.
+  private func mayActWithoutRows(_ statement: NestedStatement) -> Bool {
+    guard !session.routines.runningRules.contains(rule.id) else { return false }
+    switch statement.tree {
+    case .notify: return rule.trigger.condition.isEmpty
+    case .select: return true
+    case .insert(let insert): if case .query(let query) = insert.source, case .select = query.body { return true }
+    default: break
+    }
+    let image = session.image
+    let named = image.attachment("rule", named: rule.name, of: rule.relation)?.dependencies ?? []
+    return named.contains { image.views[$0] != nil || !image.triggers(of: $0).isEmpty }
+  }
+
+  // MARK: Rows
+
+  /// Those that meet the rule's condition.
+  private func rows() async throws -> RowStore {
+    let store = rules.emptyRows()
+    try await writes[0].seeingEarlierSteps { for write in writes { try await addRows(of: write, to: store) } }
+    return store
+  }
+
+  private func addRows(of write: RowwiseWrite, to store: RowStore) async throws {
+    func add(_ rows: [[StoredValue]]) async throws {
+      try await store.append(RowBatch(columnCount: store.columnCount, rows: rows))
+    }
+    func addIfApplying(_ rows: [[StoredValue]]) async throws {
+      try await add(zip(rows, rules.applies(rule, to: rows)).filter(\.1).map(\.0))
+    }
+    switch (write.plan.rules.commands[place].rows, rules.keptRows?.source()) {
+    case (_, let kept?): while let rows = try await kept.next()?.rows { try await addIfApplying(rows) }
+    case (.inserted, nil):
+      try await write.forEachProposal {
+        let proposed = try await rules.filter(rules.fixingValues(of: $0, write), where: rule, applies: true, write)
+        try await add(rules.rows(proposed, reading: command.reads, write))
+      }
+    case (.found(let search), nil):
+      try await write.forEachSlice(of: write.lockedRows(search, write.parameters), search, keepsRepeated: true) {
+        try await addIfApplying(rules.rows($0, of: write))
+      }
+    case (.withoutTable(let query), nil):
+      guard !write.plan.isHeir else { return }
+      let source = try await write.writes.queries.openForInsert(query, write.parameters, write.scope)
+      defer { source.close() }
+      while let count = try await source.next()?.rowCount {
+        try await addIfApplying(Array(repeating: Array(repeating: .null, count: store.columnCount), count: count))
+      }
+    }
+  }
+
+  /// Throws 0A000 if the statement gives these columns other values the next time. A VOLATILE function need not do so.
+  private func refuseVarying(_ columns: [Int], in rows: RowStore) async throws {
+    guard !columns.isEmpty, rows.rowCount > 0 else { return }
+    let others = try await self.rows()
+    for column in columns where try await checksum(of: column, in: rows) != checksum(of: column, in: others) {
+      throw rules.repeatedValue(of: column, in: rule)
+    }
+  }
+
+  /// It does not depend on the order of the rows.
+  private func checksum(of column: Int, in rows: RowStore) async throws -> Int {
+    let (source, place) = (rows.source(), rules.plan.table.declaredOrder.firstIndex(of: column) ?? column)
+    var sum = 0
+    while let batch = try await source.next()?.rows { for row in batch { sum &+= row[place].hashValue } }
+    return sum
+  }
+}

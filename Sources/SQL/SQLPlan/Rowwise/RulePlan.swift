@@ -1,0 +1,52 @@
+import Metadata
+import SQLTree
+import SQLTypes
+
+/// What a write needs for the rules of its table. PostgreSQL copies a statement's text into each command of a rule. So each command
+/// computes the statement's rows anew, and a volatile value only if it reads it.
+package struct RulePlan: Sendable {
+  package struct Command: Sendable {
+    package var ruleID: ObjectID
+    package var text: String
+    /// How often it reads each of the `volatileColumns`.
+    package var reads: [Int: Int]
+    package var rows = Rows.inserted
+  }
+
+  package enum Rows: Sendable {
+    case inserted
+    case found(RowwisePlan.Search)
+    /// If neither the rule nor WHERE reads the table, PostgreSQL joins the command only with the statement's other tables.
+    case withoutTable(QueryPlan)
+  }
+
+  package var commands: [Command] = []
+  /// By rule: how often its condition reads each of the `volatileColumns`.
+  package var conditionReads: [ObjectID: [Int: Int]] = [:]
+  /// The columns of NEW whose value is computed only where it is read.
+  package var volatileColumns: Set<Int> = []
+  /// The generated columns that rules read.
+  package var generated: [ComputedValues.Generated] = []
+  /// Set for an INSERT of MySQL's dialect. Its rules get the rows that it has computed, with their AUTO_INCREMENT values.
+  package var keepsRows = false
+  var repeatsSearch = false
+}
+
+extension AnalyzedStatement {
+  /// Whether the commands of rules repeat its search. They must all start from one snapshot.
+  package var searchesForRules: Bool {
+    if case .write(.rowwise(let write)) = plan { write.rules.repeatsSearch } else { false }
+  }
+}
+
+extension Trigger {
+  /// After DO, it makes a new rule a former one.
+  package static let formerRuleMark = AttachmentStatement.Rule.eachRowMark
+}
+
+extension Image {
+  /// Whether the rule is from a version that ran it once for each row, or a copy of such a rule.
+  package func isFormerRule(_ id: ObjectID, _ rule: Trigger) -> Bool {
+    rule.kind.contains(.formerRule) || isFormer(id, listedIn: "sql.former_rules")
+  }
+}
