@@ -32,9 +32,34 @@ struct AttachmentCommands {
     } else {
       try session.catalog.checkOwner(of: relation)
     }
+    for case .firing(let name, let firing) in statement.actions {
+      try refuseSharedTriggers(named: name, of: table, getting: firing, isOnly: !statement.relation.includesDescendants)
+    }
     var commands: [Command] = []
     for action in statement.actions { commands += try self.commands(action, on: table, text: text) }
     if !commands.isEmpty { try await session.append(commands) }
+  }
+
+  /// A row trigger of a partitioned table has one state for all partitions.
+  ///
+  /// - Parameter name: nil for ALL and USER.
+  private func refuseSharedTriggers(
+    named name: String?, of table: TableDefinition, getting firing: String, isOnly: Bool
+  )
+    throws(SQLError)
+  {
+    let sparesPartitions = isOnly && !session.image.partitions(of: table.id).isEmpty
+    for part in session.image.triggers(of: table.id) where part.parentID != table.id || sparesPartitions {
+      guard part.rule == nil, let trigger = part.trigger, trigger.kind.contains(.row), trigger.firing != firing,
+        part.name == name ?? part.name
+      else { continue }
+      throw SQLError(
+        .featureNotSupported,
+        "enabling or disabling trigger \"\(part.name)\" for a part of a partitioned table is not supported",
+        hint:
+          "Alter table \"\(session.catalog.name(of: part.parentID))\" without ONLY, or set session_replication_role to replica."
+      )
+    }
   }
 
   private func commands(_ action: AttachmentStatement.Action, on table: TableDefinition, text: String) throws(SQLError)

@@ -23,4 +23,18 @@ import Testing
     let index = try #require(fixture.image.indexes.values.first { $0.name == "t_c_key" })
     #expect(fixture.image.settings["sql.former_keys"] == (isFormer ? String(index.id.rawValue) : nil))
   }
+
+  @Test func `The rise to feature level 23 records the existing rules, and no later ones`() throws {
+    var fixture = try Fixture.cluster()
+    fixture.image.featureLevel = 22
+    try fixture.append(.createTable(draft("t", [ColumnDraft(name: "c", type: .int4)])))
+    let table = try #require(fixture.image.tables.values.first { $0.name == "t" }).id
+    let rule = Trigger([.row, .rule, .instead, .delete], functionID: table)
+    try fixture.append(.attachment(.set(Attachment(of: table, name: "former", .trigger(rule)))))
+    try fixture.append(.raiseFeatureLevel(23))
+    try fixture.append(.attachment(.set(Attachment(of: table, name: "later", .trigger(rule)))))
+    try fixture.append(.raiseFeatureLevel(24))
+    let former = try #require(fixture.image.attachment("rule", named: "former", of: table))
+    #expect(fixture.image.settings["sql.former_rules"] == String(former.id.rawValue))
+  }
 }

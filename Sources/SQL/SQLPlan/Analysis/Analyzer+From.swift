@@ -563,6 +563,7 @@ extension Analyzer {
     let left = try only(leftColumns, "left")
     let right = try only(rightColumns, "right")
     requireReading([left, right])
+    try expressions.userOperators.refuse(["="], left.expression, [right.expression], at: join.location)
     let test = try typing.operatorCall(["="], left.expression, right.expression, at: join.location)
     let type = try typing.commonType(
       [left.expression, right.expression], context: "JOIN/USING", at: join.location)

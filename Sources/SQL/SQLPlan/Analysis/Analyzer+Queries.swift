@@ -349,6 +349,8 @@ extension Analyzer {
         let pair = try typing.comparable([value, sample(query, index)])
         (value, column.type) = (pair[0], pair[1].type)
       }
+      try expressions.userOperators.refuse(
+        name.dropLast() + [symbol], value, [.constant(.null, column.type)], at: subquery.location)
       let candidate = try typing.operatorCandidate(symbol, value.type, column.type, at: subquery.location)
       let operands = [value, .constant(.null, column.type)]
       let signature = try LetterRules(analyzer: self).revised(candidate.signature, for: operands) ?? candidate.signature

@@ -26,7 +26,7 @@ extension AnalyzedStatement {
 
   /// Whether each run writes at most one row, and only the order of the runs within a tablet can matter.
   package func canBeBatched(in image: @autoclosure () -> Image) -> Bool {
-    guard fitsOneRequest else { return false }
+    guard fitsOneRequest, !dependencies.readsStatementTime else { return false }
     switch plan {
     case .write(.modify(let plan)):
       // On several shards, rows would be locked in another order than the client has chosen.

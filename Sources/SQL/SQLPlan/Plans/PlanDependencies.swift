@@ -59,6 +59,8 @@ package struct PlanDependencies: Sendable, Hashable {
   package var runsStableRoutines = false
   /// Whether it may call `current_setting`, itself or in one of those.
   package var readsSettings = false
+  /// Whether it calls `statement_timestamp`, which the runs of a batch would share.
+  var readsStatementTime = false
   /// Those that are VOLATILE, and the VOLATILE ones that the others may call.
   package var volatileRoutines: Set<ObjectID> = []
   /// The schemas of those that the statement names itself.

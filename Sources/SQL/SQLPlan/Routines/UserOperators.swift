@@ -87,34 +87,76 @@ extension FunctionDefinition {
 }
 
 extension ExpressionAnalyzer {
+  var userOperators: UserOperators { UserOperators(analyzer: analyzer) }
+}
+
+/// Chooses between built-in operators and those of users.
+struct UserOperators: AnalyzerPart {
+  let analyzer: Analyzer
+
   /// nil unless the best operator for these operands is one of users.
-  func userOperator(_ name: QualifiedName, _ operands: [TypedExpression], at location: SourceLocation) throws(SQLError)
+  func call(_ name: QualifiedName, _ operands: [TypedExpression], at location: SourceLocation) throws(SQLError)
     -> TypedExpression?
   {
+    guard let (function, chosen) = best(name, operands.map(\.type)) else {
+      if operands.count == 2, case (.row, .row) = (operands[0], operands[1]) {
+        try refuse(name, operands[0], [operands[1]], at: location)
+      }
+      return nil
+    }
+    expressions.noteCall(of: function, at: name.count > 1 ? -1 : location)
+    return try expressions.value(
+      of: expressions.bind(function, operands, to: Array(operands.indices), chosen, at: location), at: location)
+  }
+
+  /// For IN, BETWEEN and the like, which can use only built-in operators. Throws 0A000 if PostgreSQL would choose another one.
+  func refuse(_ name: QualifiedName, _ left: TypedExpression, _ others: [TypedExpression], at location: SourceLocation)
+    throws(SQLError)
+  {
+    guard !defined(name).isEmpty else { return }
+    for right in others {
+      if case .row(let lefts) = left, case .row(let rights) = right {
+        for (one, other) in zip(lefts, rights) { try refuse(name, one, [other], at: location) }
+      } else if let (function, _) = best(name, Self.typingLiterals([left.type, right.type])) {
+        throw unsupported(
+          "the user-defined operator \(function.name) in this kind of expression", at: location,
+          hint: "Write each comparison as a \(function.name) b.")
+      }
+    }
+  }
+
+  /// A literal is first taken to have the other operand's type.
+  private static func typingLiterals(_ types: [SQLType]) -> [SQLType] {
+    types.map { $0 == .unknown ? types.first { $0 != .unknown } ?? $0 : $0 }
+  }
+
+  private func defined(_ name: QualifiedName) -> [FunctionDefinition] {
     // The catalog's texts name them with their schemas.
     let isSearched = !analyzer.readsStoredText && !planner.session.ignoresUserOperators
-    guard mysql == nil, name.count > 1 || isSearched else { return nil }
-    let symbol = name.last == "!=" ? "<>" : name.last ?? ""
-    let known = routines(named: name.dropLast() + [symbol]).filter {
-      $0.kind == "operator" && $0.arguments.count == operands.count
+    guard mysql == nil, name.count > 1 || isSearched else { return [] }
+    return expressions.routines(named: name.last == "!=" ? name.dropLast() + ["<>"] : name).filter {
+      $0.kind == "operator"
     }
-    guard !known.isEmpty else { return nil }
+  }
+
+  private func best(_ name: QualifiedName, _ types: [SQLType]) -> (FunctionDefinition, TypeResolver.Candidate)? {
+    let known = defined(name).filter { $0.arguments.count == types.count }
+    guard let symbol = known.first?.name else { return nil }
     let own = known.map { function in
       FunctionSignature(
-        kind: .function, name: symbol, argumentTypes: function.arguments.map { resolved($0.type).withoutDomain.base },
+        kind: .function, name: symbol,
+        argumentTypes: function.arguments.map { expressions.resolved($0.type).withoutDomain.base },
         resultType: .void, implementation: .inline(""))
     }
     let builtIn =
       !isBuiltIn(name)
-      ? [] : operands.count == 2 ? catalog.infixOperators(named: symbol) : catalog.prefixOperators(named: symbol)
-    let (all, types) = (typing.candidates(builtIn + own, count: operands.count), operands.map(\.type))
-    // A literal is first taken to have the other operand's type.
-    let assumed = types.map { $0 == .unknown ? types.first { $0 != .unknown } ?? $0 : $0 }
+      ? [] : types.count == 2 ? catalog.infixOperators(named: symbol) : catalog.prefixOperators(named: symbol)
+    let all = typing.candidates(builtIn + own, count: types.count)
+    let assumed = Self.typingLiterals(types)
     var chosen = all.first { $0.types.map(\.oid) == assumed.map(\.oid) }
     if chosen == nil, case .one(let best) = typing.choose(all, types) { chosen = best }
     guard let chosen, let place = own.firstIndex(where: { $0 === chosen.signature }) else { return nil }
-    noteCall(of: known[place], at: name.count > 1 ? -1 : location)
-    return try value(of: bind(known[place], operands, to: Array(operands.indices), chosen, at: location), at: location)
+    return (known[place], chosen)
   }
 }
 

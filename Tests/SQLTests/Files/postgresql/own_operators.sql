@@ -197,3 +197,11 @@ SELECT opcname FROM pg_opclass WHERE opcname LIKE '%trgm%' OR opcname LIKE '%hst
 --> [opcname name]
 --> gin_trgm_ops
 --> gist_trgm_ops
+-- Comparisons without a written operator must not ignore one of users.
+CREATE FUNCTION alike(a varchar, b varchar) RETURNS boolean LANGUAGE sql IMMUTABLE AS $$ SELECT lower(a) = lower(b) $$;
+CREATE OPERATOR = (LEFTARG = varchar, RIGHTARG = varchar, FUNCTION = alike);
+SELECT 'a'::varchar = 'A', 'a'::text IN ('A', 'B');
+SELECT 'a'::varchar IN ('A', 'B');
+-- differs: IN can use only built-in operators
+SELECT 'a'::varchar IS DISTINCT FROM 'A';
+-- differs: so can IS DISTINCT FROM

@@ -95,8 +95,7 @@ INSERT INTO journal VALUES (100, 1, 'Nice');
 --> INSERT 0 1
 INSERT INTO journal (id) VALUES (1);
 --> INSERT 0 1
--- differs: PostgreSQL gives the rule another number than the row
---< ERROR 0A000: a volatile value for column "number" is not supported with rule "copied"
+SELECT id - (SELECT number FROM journal WHERE id = 1 AND note IS NULL) AS ahead FROM city WHERE name IS NULL;
 -- A rule sees new generated values, each row of a join, and the rows of a cascade.
 CREATE TABLE stay (id int PRIMARY KEY REFERENCES visit ON DELETE CASCADE, days int, hours int GENERATED ALWAYS AS (days * 24) STORED);
 --> CREATE TABLE

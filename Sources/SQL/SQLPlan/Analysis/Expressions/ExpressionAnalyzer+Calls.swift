@@ -57,6 +57,7 @@ extension ExpressionAnalyzer {
     if name == "nextval", let sequence = try sequenceArgument(arguments) { return sequence }
     if name == "currval" || name == "lastval" { noteReadSequence(arguments.first) }
     if name == "current_setting" { analyzer.dependencies.readsSettings = true }
+    if name == "statement_timestamp" { analyzer.dependencies.readsStatementTime = true }
     if name == "set_config" { analyzer.searchChangesSettings = true }
     let value = try plainCall(name, signatures, arguments, call)
     // MariaDB's SETVAL only moves forwards, and its LASTVAL is NULL at first.

@@ -139,12 +139,15 @@ struct ExpressionAnalyzer: AnalyzerPart {
     // `(a, b) = (SELECT x, y …)`.
     if case .row(let items, _)? = left, case .subquery(let subquery) = right, subquery.kind == .scalar {
       let (row, fields) = (try row(items, scope), try fields(ofOnlyRow: subquery, scope))
+      try userOperators.refuse(name, row, [.row(fields)], at: location)
       return try typing.operatorCall(name, row, .row(fields), at: location)
     }
     let leftTyped: TypedExpression?
     if let left { leftTyped = try analyze(left, scope) } else { leftTyped = nil }
     let rightTyped = try analyze(right, scope)
-    if let value = try userOperator(name, [leftTyped, rightTyped].compactMap { $0 }, at: location) { return value }
+    if let value = try userOperators.call(name, [leftTyped, rightTyped].compactMap { $0 }, at: location) {
+      return value
+    }
     return try typing.operatorCall(
       name, leftTyped, rightTyped, at: location,
       places: [left, right].compactMap { $0 }.map { self.location($0) })
@@ -156,6 +159,7 @@ struct ExpressionAnalyzer: AnalyzerPart {
   ) throws(SQLError) -> TypedExpression {
     let value = try analyze(left, scope)
     var array = try analyze(right, scope)
+    try userOperators.refuse(name, value, [.constant(.null, array.type.elementType ?? .unknown)], at: location)
     let symbol = name.last == "!=" ? "<>" : name.last ?? ""
     if let items = array.arrayItems, !items.isEmpty {
       if let list = try listTest(value, items, symbol, isAll, at: location) { return list }
@@ -216,6 +220,7 @@ struct ExpressionAnalyzer: AnalyzerPart {
   private func equality(
     _ left: TypedExpression, _ right: TypedExpression, at location: SourceLocation
   ) throws(SQLError) -> (FunctionSignature, TypedExpression, TypedExpression) {
+    try userOperators.refuse(["="], left, [right], at: location)
     let pair = mysql == nil ? [left, right] : try typing.comparable(typing.roundedAlike([left, right]))
     let (left, right) = (pair[0], pair[1])
     let call =
@@ -261,6 +266,7 @@ struct ExpressionAnalyzer: AnalyzerPart {
   ) throws(SQLError) -> TypedExpression {
     let operand = try analyze(value, scope)
     let typed = try all(items, scope)
+    try userOperators.refuse([isNegated ? "<>" : "="], operand, typed, at: location)
     if mysql == nil, operand.type.composite == nil,
       var type = try? typing.commonType([operand] + typed, context: "IN", at: location),
       ![SQLType.numrange, .nummultirange].contains(type.withoutDomain),
@@ -292,8 +298,10 @@ struct ExpressionAnalyzer: AnalyzerPart {
     case .ilike: symbol = isNegated ? "!~~*" : "~~*"
     case .similar: symbol = isNegated ? "!~" : "~"
     }
+    let (left, right) = (try analyze(value, scope), try analyze(pattern, scope))
+    try userOperators.refuse([symbol], left, [right], at: location)
     return try typing.operatorCall(
-      [symbol], try analyze(value, scope), try analyze(pattern, scope), at: location,
+      [symbol], left, right, at: location,
       places: [self.location(value), self.location(pattern)])
   }
 
@@ -308,6 +316,8 @@ struct ExpressionAnalyzer: AnalyzerPart {
     func range(
       _ low: TypedExpression, _ lowPlaces: [SourceLocation], _ high: TypedExpression, _ highPlaces: [SourceLocation]
     ) throws(SQLError) -> TypedExpression {
+      try userOperators.refuse([isNegated ? "<" : ">="], operand, [low], at: location)
+      try userOperators.refuse([isNegated ? ">" : "<="], operand, [high], at: location)
       let above = try typing.operatorCall([isNegated ? "<" : ">="], operand, low, at: location, places: lowPlaces)
       // PostgreSQL computes the operand for each bound, MySQL once.
       let again = if mysql == nil, operand.isVolatile { try analyze(value, scope) } else { operand }
@@ -368,6 +378,7 @@ struct ExpressionAnalyzer: AnalyzerPart {
     for branch in branches {
       let condition = try unrounded(branch.condition, scope)
       if let subject {
+        try userOperators.refuse(["="], subject, [condition], at: location)
         conditions.append(
           try typing.operatorCall(["="], subject, condition, at: self.location(branch.condition, location)))
       } else {
