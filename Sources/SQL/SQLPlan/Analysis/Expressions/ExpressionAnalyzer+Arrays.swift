@@ -35,7 +35,9 @@ extension ExpressionAnalyzer {
       let typed = try analyze(item, scope)
       // Beside an array, a quoted literal is one too: ARRAY['{NULL}', ARRAY[1]].
       let isArray = typed.type.isArray || isNested && typed.type.oid == SQLType.unknown.oid
-      elements.append(try typing.cast(typed, to: isArray ? type : element, at: self.location(item, location)))
+      let target = isArray ? type : element
+      let value = try typing.cast(typed, to: target, at: self.location(item, location))
+      elements.append(try target.keepsBlanks ? typing.coerce(value, to: target, .implicit) : value)
     }
     return try checkedArray(elements, type, at: location)
   }
