@@ -67,7 +67,11 @@ extension MySQLBackend {
   /// Changes nothing if a value is refused.
   private func adopt(_ changed: MySQLVariables) throws(SQLError) {
     session.state.settings = try sessionSettings(for: changed)
-    variables = changed
+    (variables, session.state.fixedMicroseconds) = (changed, changed.fixedTime)
+    // Stored programs keep their mode, and older nodes cannot read these bits.
+    if session.image.featureLevel < FeatureLevel.mysqlFunctions {
+      variables.mode.subtract([.zeroInDate, .realAsFloat])
+    }
     session.writes.checksForeignKeys = variables.text("foreign_key_checks") == "1"
     for name in Self.replicaSettings where variables.values["@@kunlog_" + name] != nil {
       variables.values["@@kunlog_" + name] = .text(session.state.settings.known("kunlog." + name))
@@ -77,6 +81,10 @@ extension MySQLBackend {
   private static let replicaSettings = ["as_of", "max_staleness"]
 
   private func sessionSettings(for variables: MySQLVariables) throws(SQLError) -> SessionSettings {
+    // Policies and audit columns rely on the clock.
+    guard variables.fixedTime == nil || variables.fixedTime == self.variables.fixedTime || session.isSuperuser else {
+      throw SQLError(mysql: 1227, "Access denied; only a superuser can set 'timestamp'")
+    }
     let timeout = min(max(Double(variables.text("max_statement_time")) ?? 0, 0), 2_000_000)
     var settings = session.state.settings
     for (name, value) in [

@@ -18,17 +18,23 @@ package struct MySQLVariables: Sendable {
 
   // What follows from system variables.
   package var mode: MySQLMode = [.strict, .noZeroDate, .errorForDivisionByZero]
+  /// See `MySQLMode.variables`. Unlike `mode`, they stay the same within a stored program.
+  private var planVariables: MySQLMode = []
+  var statementMode: MySQLMode { mode.union(planVariables) }
   private(set) var isAutocommit = true
   private(set) var refusesUnsafeUpdates = false
   /// For queries without a LIMIT.
   private(set) var selectLimit: Int?
+  /// `timestamp`, in microseconds since 2000.
+  private(set) var fixedTime: Int64?
   private(set) var clientEncoding = ClientEncoding.utf8
   private(set) var resultEncoding = ClientEncoding.utf8
   private(set) var resultCollation = MySQLCollation.standard
 
   func value(_ name: String) -> MySQLValue? {
     switch name {
-    case "last_insert_id()", "@@last_insert_id", "@@identity": return .integer(lastInsertID)
+    case "last_insert_id()", "@@last_insert_id", "@@identity":
+      return MySQLValue(StoredValue(unsigned: UInt64(bitPattern: lastInsertID)), .int8)
     case "found_rows()": return .integer(foundRows)
     case "row_count()": return .integer(rowCount)
     case "database()", "schema()": return .text(database)
@@ -76,11 +82,20 @@ package struct MySQLVariables: Sendable {
       if name == "event_scheduler", place % 2 == 0 {
         throw SQLError(.featureNotSupported, "The scheduler is always on. Disable its events instead")
       }
+      if name == "sql_auto_is_null" {
+        planVariables = planVariables.subtracting(.autoIsNull).union(place % 2 == 1 ? .autoIsNull : [])
+      }
       if name == "autocommit" { isAutocommit = place % 2 == 1 }
       if name == "sql_safe_updates" { refusesUnsafeUpdates = place % 2 == 1 }
     case _ where standard.type == .int8:
       guard MySQLValue.Kind(value.type).isNumber else {
         throw SQLError(mysql: 1232, "Incorrect argument type to variable '\(name)'")
+      }
+      if name == "group_concat_max_len" { planVariables.groupConcatLimit = max(4, Int(value.integer())) }
+      if name == "timestamp" {
+        guard value.double() < 1e10 else { throw refusal }
+        fixedTime =
+          value.double() > 0 ? Int64((value.double() * 1e6).rounded()) - CivilCalendar.unixEpochMicroseconds : nil
       }
       if name == "sql_select_limit" { selectLimit = value.integer() == .max ? nil : max(0, Int(value.integer())) }
     case "sql_mode":
@@ -89,6 +104,7 @@ package struct MySQLVariables: Sendable {
       let known = Self.modes.filter { names.contains($0.key) }
       guard known.count == names.count else { throw refusal }
       mode = known.reduce(mode.intersection([.foundRows, .latin1Client])) { $0.union($1.value) }
+      if !names.contains("NO_ZERO_IN_DATE") { mode.insert(.zeroInDate) }
       value = .text(known.map(\.key).joined(separator: ","))
     case "tx_isolation":
       guard ["READ-UNCOMMITTED", "READ-COMMITTED", "REPEATABLE-READ", "SERIALIZABLE"].contains(text.uppercased()) else {
@@ -102,6 +118,13 @@ package struct MySQLVariables: Sendable {
     case "character_set_client":
       clientEncoding = ClientEncoding(try .of(characterSet: text))
       mode = clientEncoding.isConverted ? mode.union(.latin1Client) : mode.subtracting(.latin1Client)
+    case "collation_connection", "character_set_connection":
+      // Dumps name the collation of each view and program, even one that Kunlog lacks.
+      let collation: MySQLCollation? = try? name == "collation_connection" ? .named(text) : .of(characterSet: text)
+      planVariables.connectionCollation = collation == .standard ? nil : collation?.number
+      guard let collation else { break }
+      values["@@collation_connection"] = .text(collation.name)
+      values["@@character_set_connection"] = .text(collation.characterSet)
     case "character_set_results":
       resultCollation = value.value.isNull || text == "binary" ? .standard : try .of(characterSet: text)
       resultEncoding = ClientEncoding(resultCollation)
@@ -119,7 +142,7 @@ package struct MySQLVariables: Sendable {
 
   /// In the order in which they are shown.
   private static let modes: KeyValuePairs<String, MySQLMode> = [
-    "REAL_AS_FLOAT": [], "PIPES_AS_CONCAT": .pipesAsConcat, "ANSI_QUOTES": .ansiQuotes, "IGNORE_SPACE": [],
+    "REAL_AS_FLOAT": .realAsFloat, "PIPES_AS_CONCAT": .pipesAsConcat, "ANSI_QUOTES": .ansiQuotes, "IGNORE_SPACE": [],
     "ONLY_FULL_GROUP_BY": .onlyFullGroupBy, "NO_UNSIGNED_SUBTRACTION": .noUnsignedSubtraction,
     "NO_DIR_IN_CREATE": [], "ANSI": [], "NO_AUTO_VALUE_ON_ZERO": .noAutoValueOnZero,
     "NO_BACKSLASH_ESCAPES": .noBackslashEscapes, "STRICT_TRANS_TABLES": .strict, "STRICT_ALL_TABLES": .strict,
@@ -197,7 +220,7 @@ package struct MySQLVariables: Sendable {
     session_track_schema=ON session_track_state_change=OFF session_track_system_variables=* sql_auto_is_null=OFF sql_big_selects=ON
     sql_log_bin=ON sql_notes=ON sql_quote_show_create=ON sql_select_limit=9223372036854775807 sql_warnings=OFF time_zone=SYSTEM
     sql_mode=STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE,ERROR_FOR_DIVISION_BY_ZERO,NO_ENGINE_SUBSTITUTION
-    tx_isolation=REPEATABLE-READ tx_read_only=OFF unique_checks=ON wait_timeout=28800 kunlog_as_of= kunlog_max_staleness=
+    tx_isolation=REPEATABLE-READ tx_read_only=OFF timestamp=0 unique_checks=ON wait_timeout=28800 kunlog_as_of= kunlog_max_staleness=
     \(tuning)
     """
   ).merging(fixed) { first, _ in first }

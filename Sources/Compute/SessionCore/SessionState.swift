@@ -136,6 +136,8 @@ package final class SessionState: CatalogUser {
   package var usedAdvisoryLocks: AdvisoryLocks? { knownAdvisoryLocks }
   /// When the running statement began: microseconds since 2000-01-01 UTC.
   package var statementMicroseconds: Int64 = 0
+  /// MySQL's `SET timestamp`: the time that statements see instead of the clock's.
+  package var fixedMicroseconds: Int64?
 
   package init(
     services: ExecutionServices, dialect: any Dialect, role: RoleDefinition, database: DatabaseDefinition,
@@ -273,10 +275,12 @@ extension SessionState {
     context.transactionTimestamp = transactionMicroseconds
   }
 
-  package var moment: BriefExpressions.Moment { (conversionContext, statementMicroseconds) }
+  package var moment: BriefExpressions.Moment { (conversionContext, fixedMicroseconds ?? statementMicroseconds) }
 
   /// The result of now(): microseconds since 2000-01-01 UTC.
-  package var transactionMicroseconds: Int64 { transaction?.startMicroseconds ?? statementMicroseconds }
+  package var transactionMicroseconds: Int64 {
+    fixedMicroseconds ?? transaction?.startMicroseconds ?? statementMicroseconds
+  }
 
   /// The session's state for functions that run on shards.
   package var shardSession: ShardSession {
@@ -290,7 +294,8 @@ extension SessionState {
         formats: formats, workMemoryBytes: statementSettings.workMemoryBytes, epoch: epoch.number)
     cachedShardSettings = shared
     return ShardSession(
-      transactionTimeMicroseconds: transactionMicroseconds, statementTimeMicroseconds: statementMicroseconds, shared)
+      transactionTimeMicroseconds: transactionMicroseconds,
+      statementTimeMicroseconds: fixedMicroseconds ?? statementMicroseconds, shared)
   }
 
   /// The catalog as the session's statements read it.
@@ -312,7 +317,8 @@ extension SessionState {
     }
     var context = LocalContext(
       catalog: catalog, functions: functions, sessionUser: settings.sessionUser ?? user, currentSchemas: schemas,
-      transactionTimeMicroseconds: transactionMicroseconds, statementTimeMicroseconds: statementMicroseconds,
+      transactionTimeMicroseconds: transactionMicroseconds,
+      statementTimeMicroseconds: fixedMicroseconds ?? statementMicroseconds,
       transactionNumber: transaction?.number ?? 0)
     context.stamp = stamp
     if let frozen = scope?.frozenValues {

@@ -21,7 +21,9 @@ extension MySQLParser {
     }
     call.orderBy = try order()
     if call.name == ["group_concat"] { call.arguments.append(.string(take("separator") ? try string() : ",")) }
-    if call.name == ["char"], ["utf16", "utf32", "ucs2"].contains(where: { take("using", $0) }) { call.name = ["chr"] }
+    if call.name == ["char"], ["utf16", "utf32", "ucs2"].contains(where: { take("using", $0) }) {
+      (call.name, call.arguments) = (["chr"], call.arguments + [.integer(-1)])
+    }
     let type = call.name == ["char"] && take("using") ? try characterSetType() : nil
     try expect(")")
     if take("over") { call.over = try window() }
@@ -40,6 +42,9 @@ extension MySQLParser {
       let unit = try unit()
       try expect(function == "extract" ? "from" : ",")
       return .function(FunctionCall(name: [function], arguments: [unit] + (try expressions())))
+    case "get_format":
+      guard let kind = take(any: "date", "time", "datetime", "timestamp"), take(",") else { throw unexpected() }
+      return .call(function, .string(kind), try expression())
     case "position":
       let part = try arithmetic()
       try expect("in")

@@ -149,7 +149,8 @@ extension MySQLParser {
   mutating func type(isOfColumn: Bool) throws(SQLError) -> MySQLType {
     take("national")
     let word = try take(.word, "a type").key
-    guard let name = MySQLType.Name(rawValue: word) ?? Self.typeSynonyms[word] else {
+    let isFloat = word == "real" && mode.contains(.realAsFloat)
+    guard let name = isFloat ? .float : MySQLType.Name(rawValue: word) ?? Self.typeSynonyms[word] else {
       throw SQLError(mysql: 4161, "Unknown data type: '\(word)'")
     }
     var type = MySQLType(

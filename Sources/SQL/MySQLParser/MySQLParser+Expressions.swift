@@ -60,6 +60,9 @@ extension MySQLParser {
 
   private mutating func predicate() throws(SQLError) -> Expression {
     let value = try arithmetic()
+    if take("sounds", "like") {
+      return .binary(["="], left: .call("soundex", value), right: .call("soundex", try arithmetic()), location: -1)
+    }
     let isNegated = peek().key != "null" && take("not")
     let test: Expression
     switch take(any: "in", "between", "like", "regexp", "rlike") {
@@ -188,6 +191,9 @@ extension MySQLParser {
     try expect("{")
     let (type, value) = (["d": "date", "t": "time", "ts": "timestamp"][try word().lowercased()], try expression())
     try expect("}")
+    if let type, case .constant(.string(let text), _) = value, !MySQLValue.text(text).isLiteral(after: type) {
+      return value
+    }
     return type.map { .call($0, value) } ?? value
   }
 
@@ -207,7 +213,7 @@ extension MySQLParser {
       return .call("_interval", amount, try unit())
     case "date", "time", "timestamp":
       guard next.kind == .string else { break }
-      return .call(word, .string(try string()))
+      return try .temporalLiteral(word, string(), isChecked: session != nil)
     case "current_timestamp", "current_date", "current_time", "localtime", "localtimestamp", "utc_timestamp",
       "utc_date", "utc_time", "current_user":
       guard next.key != "(" else { break }
@@ -276,6 +282,7 @@ extension MySQLParser {
     guard session != nil || programScope != nil else {
       throw SQLError(mysql: 1351, "A view, default or check cannot contain a variable")
     }
+    if name == "@@timestamp" { return .call("unix_timestamp", .call("now", .integer(6))) }
     guard let value = sessionValue(name) else {
       throw SQLError(mysql: 1193, "Unknown system variable '\(name.dropFirst(2))'")
     }
@@ -313,5 +320,17 @@ extension MySQLParser {
 }
 
 extension Expression {
+  /// - Parameter isChecked: false for stored definitions, which must stay readable.
+  fileprivate static func temporalLiteral(_ keyword: String, _ text: String, isChecked: Bool) throws(SQLError)
+    -> Expression
+  {
+    // Unlike MariaDB, a date with a time can stand for a date, and the other way round.
+    let keywords = keyword == "time" ? [keyword] : ["date", "timestamp"]
+    guard !isChecked || keywords.contains(where: MySQLValue.text(text).isLiteral) else {
+      throw SQLError(mysql: 1525, "Incorrect \(keyword.uppercased()) value: '\(text.prefix(128))'")
+    }
+    return .call(keyword, .string(text))
+  }
+
   fileprivate var isInterval: Bool { if case .function(let call) = self { call.name == ["_interval"] } else { false } }
 }

@@ -61,10 +61,12 @@ package final class SessionContext {
 
   /// A compiled regular expression, from a cache.
   /// - Throws: 2201B for a malformed one.
-  func regularExpression(_ pattern: String, flags: String = "") throws(SQLError) -> RegularExpression {
-    let key = "\(flags)/\(pattern)"
+  func regularExpression(_ pattern: String, flags: String = "", isPerl: Bool = false) throws(SQLError)
+    -> RegularExpression
+  {
+    let key = "\(isPerl ? "P" : "A")\(flags)/\(pattern)"
     if let known = regularExpressions[key] { return known }
-    let expression = try RegularExpression(pattern, flags: flags)
+    let expression = try RegularExpression(pattern, flags: flags, isPerl: isPerl)
     if regularExpressions.count >= 50 { regularExpressions.removeAll() }
     regularExpressions[key] = expression
     return expression

@@ -312,7 +312,7 @@ package struct ColumnFit: Sendable {
   }
 
   /// The text with a question mark for each byte that begins no character.
-  private static func repaired(_ bytes: [UInt8]) -> String {
+  static func repaired(_ bytes: [UInt8]) -> String {
     var (text, rest) = ("", bytes[...])
     while !rest.isEmpty {
       let character = (1...4).lazy.compactMap { String(validating: rest.prefix($0), as: UTF8.self) }.first

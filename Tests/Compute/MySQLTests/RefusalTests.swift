@@ -31,6 +31,8 @@ private let statements = """
   comparison | SELECT a IS b | NULL, TRUE or FALSE
   predicate | SELECT a NOT b | SQL syntax
   operand | SELECT 1 + FROM | an expression
+  temporalLiteral | SELECT DATE '2024-13-01' | Incorrect DATE value: '2024-13-01'
+  specialCall | SELECT get_format(colour, 'iso') | near 'colour
   unit | SELECT a + INTERVAL 1 colour | a unit such as DAY
   placeholder | SELECT ?, ? | near '?
   variable | CREATE VIEW v AS SELECT @a | A view, default or check cannot contain a variable

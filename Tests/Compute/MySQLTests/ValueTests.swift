@@ -26,12 +26,16 @@ import Testing
       "i": Self.integers, "d": Self.integers, "h": Self.integers, "m": Self.integers, "f": Self.doubles,
       "n": Self.decimals, "b": Self.blobs,
     ]
+    let types: [(Character, SQLType)] = Array(
+      zip("tidhmfnb", [.text, .int8, .date, .time, .timestamp, .float8, .numeric, .bytea]))
     var chance = Chance()
     for function in MySQLFunction.all where function.sql == nil {
       let forms = (0...5).compactMap(function.letters)
       for _ in 0..<100 * Chance.factor where !forms.isEmpty {
-        let values = ((function.needsCollation ? ["i"] : []) + chance.pick(forms)).map {
-          chance.pick(pools[$0] ?? Self.texts)
+        let values: [StoredValue] = ((function.needsCollation ? ["i"] : []) + chance.pick(forms)).flatMap { letter in
+          guard "vw".contains(letter) else { return [chance.pick(pools[letter] ?? Self.texts)] }
+          let (pool, type) = chance.pick(types)
+          return [chance.pick(pools[pool] ?? Self.texts), .integer(Int64(type.oid)), .integer(-1)]
         }
         guard let result = try? MySQLFunction.call(function.name, values, .standard), !result.isNull else { continue }
         #expect((result.integerValue != nil) == "idhm".contains(function.result), "\(function.name) \(values)")

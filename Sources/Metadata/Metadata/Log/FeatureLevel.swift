@@ -129,6 +129,8 @@ package enum FeatureLevel {
   package static let computedEntries: UInt32 = 21
   /// MySQL's MATCH ranks rows, its JSON functions read `\u0000`, and its new checks and generated columns name their level.
   package static let mysqlExpressions: UInt32 = 22
+  /// More of MySQL's functions, and MariaDB's rules for fractions of seconds, JSON texts and regular expressions.
+  package static let mysqlFunctions: UInt32 = 24
   /// Casts between `integer` and `oid` wrap around; SIMILAR patterns and web searches are read as in PostgreSQL.
   package static let revisedFunctions: UInt32 = 22
   /// More of PostgreSQL's functions and operators; `to_char` and a few others follow PostgreSQL for unusual arguments.

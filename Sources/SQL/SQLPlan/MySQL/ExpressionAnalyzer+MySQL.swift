@@ -43,12 +43,15 @@ extension ExpressionAnalyzer {
     case ("group_concat", 2...):
       let isSorted = call.isDistinct || !call.orderBy.isEmpty
       let parts = a.dropLast().map { isSorted ? Self.call("_bit_number", [$0]) : $0 }
-      return try joined(Self.cast(Self.call("concat", parts), .longtext), by: a[a.count - 1], call, scope)
+      let text = try joined(Self.cast(Self.call("concat", parts), .longtext), by: a[a.count - 1], call, scope)
+      return try RevisedCalls(analyzer)?.limited(text) ?? text
     case ("json_arrayagg", 1), ("json_objectagg", 2):
       let isArray = a.count == 1
       let item = Self.call(
         "concat",
-        (isArray ? [] : [Self.call("json_quote", [a[0]]), Self.string(":")]) + [Self.call("json_text", a.suffix(1))])
+        (isArray ? [] : [Self.call("json_quote", [Self.cast(a[0], .longtext)]), Self.string(":")]) + [
+          Self.call("json_text", a.suffix(1))
+        ])
       return try typing.apply(
         "concat",
         [
@@ -128,6 +131,7 @@ extension ExpressionAnalyzer {
     case .inList(let value, let items, let isNegated, _):
       if case .row = value { return nil }
       let operands = try all([value] + items, scope)
+      if let test = try MixedComparisons(analyzer: analyzer).inList(operands, isNegated: isNegated) { return test }
       // A list of one value means `=`.
       let compared =
         try items.count == 1 ? typing.roundedAlike(operands) : typing.withHiddenDigits(operands) ?? operands
@@ -169,7 +173,7 @@ extension ExpressionAnalyzer {
       guard ["fitted", "warning"].contains(call.name[1]), others.count == 3,
         let type = others[0].literal?.textValue.flatMap(MySQLType.init(encoded:))
       else { throw typing.noFunction(call, others.map(\.type)) }
-      let mode = MySQLMode(rawValue: UInt32(clamping: others[2].literal?.integerValue ?? 0))
+      let mode = MySQLMode(rawValue: UInt64(clamping: others[2].literal?.integerValue ?? 0))
       var value = try analyze(call.arguments[0], scope)
       if typing.isBit(value) { value = try typing.copied(value, to: type) }
       // MODIFY keeps leading and trailing zeros, unlike an assignment.
@@ -181,7 +185,7 @@ extension ExpressionAnalyzer {
   }
 
   func mysqlCall(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> TypedExpression? {
-    if let value = try mysqlAggregate(call, scope) { return value }
+    if let value = try mysqlAggregate(call, scope) { return RevisedCalls(analyzer)?.window(value) ?? value }
     guard call.over == nil else { return nil }
     let name = call.name[0]
     if let other = try typing.rewritten(call) {
@@ -189,10 +193,13 @@ extension ExpressionAnalyzer {
       return name == "_value" && call.arguments.count > 1 ? typing.userVariable(value) : value
     }
     let arguments = try all(call.arguments, scope)
+    if let value = try RevisedCalls(analyzer)?.call(name, arguments) { return value }
     if let value = try typing.numberCall(name, arguments) { return value }
-    if let value = try typing.dateCall(name, arguments) { return value }
+    if let value = try DateCalls(analyzer: analyzer).call(name, arguments) { return value }
     if let value = try typing.otherCall(name, arguments) { return value }
-    guard MySQLFunction.named(name).isEmpty else { return try typing.mysqlFunction(name, arguments) }
+    guard MySQLFunction.named(name, isRevised: analyzer.hasRevisedCalls).isEmpty else {
+      return try typing.mysqlFunction(name, arguments)
+    }
     if let value = try storedFunction(call, scope) { return value }
     // MySQL's SOUNDEX gives other codes than PostgreSQL's.
     return try plainCall(name, name == "soundex" ? [] : catalog.functions(named: name), arguments, call)

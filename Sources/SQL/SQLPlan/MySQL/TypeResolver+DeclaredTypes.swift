@@ -171,6 +171,12 @@ extension TypeResolver {
     case .isNull(let value, false) where [.date, .timestamp].contains(value.type.base) && isDeclaredNotNull(value):
       let zero = StoredValue.integer(value.kind == .date ? CivilCalendar.dateNegativeInfinity : .min)
       return .or([condition, try mysqlOperator("=", value, .constant(zero, value.type))])
+    case .isNull(.column(let relation, let index, _), false) where mysql?.contains(.autoIsNull) == true:
+      guard analyzer.rangeTable.entries.count == 1, case .table(let table) = analyzer.rangeTable[relation].source,
+        table.columns.dropFirst(index).first?.sequenceID != nil
+      else { return condition }
+      throw SQLError(
+        .featureNotSupported, "sql_auto_is_null is not supported. Compare the column with LAST_INSERT_ID()")
     default: return condition
     }
   }

@@ -23,6 +23,7 @@ extension TypeResolver {
       return .caseWhen(
         operand: nil, branches: [CaseBranch(condition: a[0], result: a[1])], otherwise: a[2], location: -1)
     case ("ifnull", 2), ("nvl", 2), ("coalesce", 1...): return .coalesce(a, location: -1)
+    case ("nvl2", 3) where analyzer.hasRevisedCalls: return other("if", other("isnull", a[0]), a[2], a[1])
     case ("isnull", 1): return .isNull(a[0], isNegated: false, location: -1)
     case ("_xor", 2):
       return .binary(["<>"], left: .not(a[0], location: -1), right: .not(a[1], location: -1), location: -1)
@@ -47,8 +48,12 @@ extension TypeResolver {
     }
   }
 
-  func mysqlFunction(_ name: String, _ arguments: [TypedExpression]) throws(SQLError) -> TypedExpression {
-    guard let function = MySQLFunction.named(name).first(where: { $0.letters(count: arguments.count) != nil }),
+  /// - Parameter resultType: if the signature does not tell it.
+  func mysqlFunction(_ name: String, _ arguments: [TypedExpression], as resultType: SQLType? = nil) throws(SQLError)
+    -> TypedExpression
+  {
+    let forms = MySQLFunction.named(name, isRevised: analyzer.hasRevisedCalls)
+    guard let function = forms.first(where: { $0.letters(count: arguments.count) != nil }),
       let letters = function.letters(count: arguments.count)
     else {
       throw SQLError(mysql: 1582, "Incorrect parameter count in the call to native function '\(name)'")
@@ -66,7 +71,8 @@ extension TypeResolver {
     let isBinary = areBinary(zip(letters, arguments).filter { $0.0 == "s" }.map(\.1))
     let collation = isBinary ? nil : try mysqlCollation(arguments)
     // The functions in SQL ask only whether to ignore letter case.
-    let order = function.sql != nil && collation?.isFoldedWithCase == true ? nil : collation
+    var order = try isBinary || !function.needsCollation ? nil : mysqlCollation(arguments, isCompared: true)
+    if function.sql != nil, order?.isFoldedWithCase == true { order = nil }
     var values: [TypedExpression] = function.needsCollation ? [.integer(order?.argument ?? 0)] : []
     for (letter, argument) in zip(letters, arguments) {
       switch letter {
@@ -74,6 +80,10 @@ extension TypeResolver {
       case "s" where argument.kind == .bytes:
         let text = try latin1.text(argument, as: .text.with(collation: collation))
         if let text { values.append(text) } else { values.append(try apply("_text", [argument, .integer(1)], .text)) }
+      case "v", "w":
+        let isText = argument.type == .unknown || argument.kind == .other
+        let value = try isText ? converted(argument, to: .text) : argument
+        values += [try letter == "w" ? refusingInvalidDates(value, for: .timestamp) : value] + value.type.literals
       case "j": values.append(try json(argument))
       default:
         values.append(
@@ -81,7 +91,7 @@ extension TypeResolver {
         )
       }
     }
-    let type = Self.types[function.result] ?? .text.with(collation: collation)
+    let type = resultType ?? Self.types[function.result] ?? .text.with(collation: collation)
     let result =
       if let sql = function.sql { call(name, values, type, .inline(sql)) } else {
         try apply(function.name, values, type)
@@ -190,15 +200,14 @@ extension TypeResolver {
     case ("nullif", 2): return try nullIf(resolveUnknown(a[0]), a[1])
     case ("find_in_set", 2): return try labelPosition(a)
     case ("greatest", 2...), ("least", 2...):
-      let a = try uuids.converted(a)
-      var type = try a.allSatisfy(\.kind.isNumber) ? mysqlCommonType(a) : comparisonType(a)
-      if type == .numeric, a.contains(where: { !$0.kind.isNumber && !$0.isInteger && $0.type != .unknown }) {
-        type = .float8
-      }
-      let values = try a.map { value throws(SQLError) in try convertedBranch(value, to: type) }
+      let (type, values) = try MixedComparisons(analyzer: analyzer).extremes(uuids.converted(a))
       let others = (2...a.count).map { ", $\($0)" }.joined()
       let sql = "\(name == "least" ? "min" : "max")($1 COLLATE \(type.sqliteOrderCollation ?? "BINARY")\(others))"
       return try computing(type, from: values) { call(name, $0, type, .inline(sql)) }
+    case ("like", 3)
+    where analyzer.hasRevisedCalls && mysql?.contains(.noBackslashEscapes) != true
+      && (a[2].isNullLiteral || a[2].literal == .text("")):
+      return try otherCall(name, a.dropLast())
     case ("like", 2...3): return .and(try prefixRange(a) + [retyped(mysqlFunction(name, a), .bool)])
     case ("match", _): return try MatchRanks(analyzer: analyzer).call(a)
     case ("rand", 1): return try random(seed: a[0])
@@ -252,6 +261,8 @@ extension TypeResolver {
     // A double is rounded to the even integer.
     var value = try type.name == .bigint && value.kind == .double ? builtIn("round", number(value)) : value
     if value.type.isUUID, type.stored == .bytea { value = try uuids.bytes(value) }
+    value = try CharacterSetCalls(analyzer: analyzer).recoded(value, to: type.collation)
+    if let result = try RevisedCalls(analyzer)?.cast(value, to: type) { return result }
     switch type.name {
     case .bigint where type.isUnsigned:
       return try mysqlFunction(

@@ -6,13 +6,15 @@ import SQLTypes
 // MySQL converts every type to every other one. These functions make the conversions explicit, so that the rest of the
 // planner sees only what PostgreSQL's rules allow.
 extension TypeResolver {
-  func converted(_ value: TypedExpression, to target: SQLType) throws(SQLError) -> TypedExpression {
+  func converted(_ value: TypedExpression, to target: SQLType, _ rules: DateRules = []) throws(SQLError)
+    -> TypedExpression
+  {
     let (source, kind) = (value.type, MySQLValue.Kind(target))
     if value.isNullLiteral { return .constant(.null, target) }
     if case .parameter = value, source == .unknown {
       // The session converts the text, if nothing is lost; see `MySQLValue.exactly`.
       let isDirect = target.modifier < 0 && kind != .text && (kind != .integer || target == .int8)
-      return try converted(coerce(value, to: isDirect ? target : .text, .implicit), to: target)
+      return try converted(coerce(value, to: isDirect ? target : .text, .implicit), to: target, rules)
     }
     guard source.oid != SQLType.record.oid else { throw SQLError(mysql: 1241, "Operand should contain 1 column(s)") }
     if source == .unsignedBigint, target == .int8 {
@@ -23,6 +25,9 @@ extension TypeResolver {
     if value.kind == .other { return try converted(cast(value, to: .text, at: -1), to: target) }
     if kind == .bytes, case let marked = latin1.marked(value), marked.type != source {
       return try converted(marked, to: target)
+    }
+    if kind == .double || kind == .decimal, let number = try DateCalls(analyzer: analyzer).number(ofText: value) {
+      return try converted(number, to: target)
     }
     if kind.isNumber, let number = try labelNumber(value) { return try converted(number, to: target) }
     if kind == .text || kind == .bytes, let text = try isBit(value) ? bitBytes(value) : formatted(value) {
@@ -35,6 +40,13 @@ extension TypeResolver {
       return try collated(retyped(value, target.with(collation: target.collation ?? source.collation)))
     }
     let checked = try kind.isNumber ? numericText(value, for: target) : refusingInvalidDates(value, for: target)
+    if kind.isTemporal, !value.kind.isTemporal, analyzer.hasRevisedCalls {
+      let arguments = [checked] + source.literals + target.literals + [.integer(rules.rawValue)]
+      return try apply("_temporal" + MySQLFunction.revisedSuffix, arguments, target)
+    }
+    if target == .int8, value.kind == .double || value.kind == .text && source != .json, analyzer.hasRevisedCalls {
+      return try apply("_integer" + MySQLFunction.revisedSuffix, [checked] + source.literals, target)
+    }
     return try apply("_convert", [checked] + source.literals + target.literals, target)
   }
 
@@ -57,7 +69,7 @@ extension TypeResolver {
   }
 
   /// See `MySQLMode.allowInvalidDates`.
-  private func refusingInvalidDates(_ value: TypedExpression, for target: SQLType) throws(SQLError) -> TypedExpression {
+  func refusingInvalidDates(_ value: TypedExpression, for target: SQLType) throws(SQLError) -> TypedExpression {
     guard mysql?.contains(.allowInvalidDates) == true, [.date, .timestamp].contains(target.base), !value.kind.isTemporal
     else { return value }
     guard value.literal != nil || planner.image.featureLevel >= FeatureLevel.mysqlExpressions else {
@@ -68,22 +80,26 @@ extension TypeResolver {
 
   /// A call of a `MySQLFunction` with a body, or its result if that is known now.
   func apply(_ name: String, _ arguments: [TypedExpression], _ type: SQLType) throws(SQLError) -> TypedExpression {
-    // A `json` column could not hold `\u0000` when older expressions were stored.
-    if name.hasPrefix("json_"), planner.image.featureLevel >= FeatureLevel.mysqlExpressions,
-      !analyzer.isInOlderExpression || arguments.first?.unwrapped.type == .json
-    {
-      return try apply("_" + name, arguments, type)
+    if name.hasPrefix("json_"), !name.hasSuffix(MySQLFunction.revisedSuffix) {
+      if analyzer.hasRevisedCalls { return try apply(name + MySQLFunction.revisedSuffix, arguments, type) }
+      // A `json` column could not hold `\u0000` when older expressions were stored.
+      if planner.image.featureLevel >= FeatureLevel.mysqlExpressions,
+        !analyzer.isInOlderExpression || arguments.first?.unwrapped.type == .json
+      {
+        return try apply("_" + name, arguments, type)
+      }
     }
     let values = arguments.compactMap { if case .constant(let value, _) = $0 { value } else { nil } }
     let readsSession =
-      ["from_unixtime", "convert_tz"].contains(name) || type.base == .timestamptz
+      name == "from_unixtime" || name.hasPrefix("convert_tz") || type.base == .timestamptz
       || arguments.first.map { $0.type.base == .timestamptz || $0.kind == .time } == true
     if values.count == arguments.count, !readsSession {
       // A value that is made to fit must warn each time.
       let strict = name == "_fit" ? ColumnFit.strict(values) : values
       do { return .constant(try MySQLFunction.call(name, strict, .standard), type) } catch {
         // A value of SET is an error only if a row gets it.
-        guard analyzer.clause == .updateSource || strict != values || name == "_numeric_text" else { throw error }
+        let mayBeUnused = name == "_numeric_text" || name.hasSuffix(MySQLFunction.revisedSuffix)
+        guard analyzer.clause == .updateSource || strict != values || mayBeUnused else { throw error }
       }
     }
     let isBrief = ["_fit", "_within_unsigned", "_nullif"].contains(name)
@@ -106,8 +122,10 @@ extension TypeResolver {
     if value.kind == .decimal { return value }
     if value.type == .unsignedBigint { return try converted(value, to: .unsignedInteger) }
     if let number = try labelNumber(value) { return number }
+    let fraction =
+      value.kind.isTemporal && analyzer.hasRevisedCalls ? SQLType.decimal([max(0, Int(value.type.modifier))]) : .numeric
     return try convertedBranch(
-      value, to: value.isInteger ? .int8 : !value.kind.isTemporal ? .float8 : value.type.modifier > 0 ? .numeric : .int8
+      value, to: value.isInteger ? .int8 : !value.kind.isTemporal ? .float8 : value.type.modifier > 0 ? fraction : .int8
     )
   }
 
@@ -121,9 +139,14 @@ extension TypeResolver {
   // MARK: Several values
 
   /// The collation in which texts are compared. Columns of PostgreSQL's dialect keep theirs, so that their indexes apply.
-  func mysqlCollation(_ values: [TypedExpression]) throws(SQLError) -> TextCollation? {
+  func mysqlCollation(_ values: [TypedExpression], isCompared: Bool = false) throws(SQLError) -> TextCollation? {
     let texts = values.filter { $0.kind == .text }
     let strong = texts.filter { !$0.relations.isEmpty || $0.hasExplicitCollation || hasDeclaredCollation($0) }
+    if isCompared, strong.isEmpty, let number = mysql?.connectionCollation, analyzer.hasRevisedCalls,
+      values.allSatisfy({ $0.relations.isEmpty && !$0.hasSubquery })
+    {
+      return MySQLCollation.all.first { $0.number == number }?.order
+    }
     let found = try collations(of: strong)
     // MySQL converts latin1 to Unicode, and refuses to mix the others. Here the default gives way.
     var folded = found.min { (Self.rank($0), $0.former.oid) < (Self.rank($1), $1.former.oid) }
@@ -171,10 +194,15 @@ extension TypeResolver {
     {
       return type
     }
-    if kinds == [.time] { return .time }
-    if kinds.allSatisfy(\.isTemporal) { return .timestamp }
+    if kinds.allSatisfy(\.isTemporal) { return withFraction(kinds == [.time] ? .time : .timestamp, of: values) }
     if kinds.contains(.bytes) || values.contains(where: isBit) { return .bytea }
     return values.allSatisfy { $0.type == .json } ? .json : .text.with(collation: try mysqlCollation(values))
+  }
+
+  /// A time or timestamp type with as many digits of a second as any of the values.
+  func withFraction(_ type: SQLType, of values: [TypedExpression]) -> SQLType {
+    guard [.time, .moment].contains(MySQLValue.Kind(type)), analyzer.hasRevisedCalls else { return type }
+    return type.with(modifier: DateCalls(analyzer: analyzer).digits(values))
   }
 
   /// The values in a type in which they can be compared. Literals give way to columns.
@@ -184,7 +212,8 @@ extension TypeResolver {
     return try values.enumerated().map { place, value throws(SQLError) in
       var value = value
       if MySQLValue.Kind(type).isTemporal {
-        return try compared(value, as: type, MissingDay(symbol, isLeft: place == 0))
+        return try compared(
+          DateCalls(analyzer: analyzer).comparand(value), as: type, MissingDay(symbol, isLeft: place == 0))
       }
       if MySQLValue.Kind(type) == .text, value.kind == .bytes {
         value =
@@ -236,7 +265,7 @@ extension TypeResolver {
   }
 
   /// A value as the date or time that it is compared with.
-  private func compared(_ value: TypedExpression, as type: SQLType, _ missing: MissingDay) throws(SQLError)
+  func compared(_ value: TypedExpression, as type: SQLType, _ missing: MissingDay) throws(SQLError)
     -> TypedExpression
   {
     // The session binds a parameter only if it is a valid date.
@@ -307,7 +336,7 @@ extension TypeResolver {
       return kinds.contains(.double) || hasDecimal && hasTextColumn ? .float8 : .numeric
     }
     if areBinary(values) { return .bytea }
-    return .text.with(collation: try mysqlCollation(values))
+    return .text.with(collation: try mysqlCollation(values, isCompared: true))
   }
 
   func fitted(

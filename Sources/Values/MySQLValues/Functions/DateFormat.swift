@@ -2,11 +2,11 @@ import SQLTypes
 
 /// A format of DATE_FORMAT and STR_TO_DATE, such as `%Y-%m-%d`.
 package struct DateFormat {
-  private var parts: [(character: Character, isField: Bool)] = []
+  private(set) var parts: [(character: Character, isField: Bool)] = []
 
-  private static let months = "January February March April May June July August September October November December"
+  static let months = "January February March April May June July August September October November December"
     .split(separator: " ")
-  private static let days = "Sunday Monday Tuesday Wednesday Thursday Friday Saturday".split(separator: " ")
+  static let days = "Sunday Monday Tuesday Wednesday Thursday Friday Saturday".split(separator: " ")
 
   package init(_ format: String) {
     var rest = format.unicodeScalars.map(Character.init)[...]
@@ -19,8 +19,7 @@ package struct DateFormat {
     }
   }
 
-  package var hasDate: Bool { parts.contains { $0.isField && "YymcMbdeDj".contains($0.character) } }
-  package var hasTime: Bool { parts.contains { $0.isField && "HkhIlisSf".contains($0.character) } }
+  func hasField(among letters: String) -> Bool { parts.contains { $0.isField && letters.contains($0.character) } }
 
   func text(_ date: MySQLMoment) -> String {
     parts.map { $0.isField ? Self.field($0.character, date) : String($0.character) }.joined()
@@ -51,45 +50,6 @@ package struct DateFormat {
     default: return String(letter)
     }
   }
-
-  /// nil if the text does not have the format. A time alone is on 2000-01-01.
-  func read(_ text: String) -> MySQLMoment? {
-    var rest = Array(text.lowercased().utf8)[...]
-    var (year, month, day) = hasDate ? (0, 0, 0) : (2000, 1, 1)
-    var (seconds, microseconds) = (0, Int64(0))
-    for (letter, isField) in parts where letter != " " {
-      rest = rest.drop { $0 == 0x20 }
-      if rest.isEmpty { break }
-      guard isField else {
-        guard rest.starts(with: letter.lowercased().utf8) else { return nil }
-        rest.removeFirst(letter.lowercased().utf8.count)
-        continue
-      }
-      let isWord = "MbWap".contains(letter)
-      let field =
-        isWord
-        ? rest.prefix { (0x61...0x7a).contains($0) }
-        : rest.prefix(letter == "Y" ? 4 : letter == "f" ? 6 : 2).prefix(while: isDigit)
-      guard !field.isEmpty else { return nil }
-      rest = rest.dropFirst(field.count + (letter == "D" ? 2 : 0))
-      let value = isWord ? 0 : Int(number(field))
-      switch letter {
-      case "Y", "y": year = field.count > 2 ? value : value + (value < 70 ? 2000 : 1900)
-      case "m", "c": month = value
-      case "M", "b": month = (Self.months.firstIndex { $0.lowercased().utf8.starts(with: field) } ?? -1) + 1
-      case "d", "e", "D": day = value
-      case "H", "k": seconds += value * 3600
-      case "h", "I", "l": seconds += value % 12 * 3600
-      case "p": if field.first == UInt8(ascii: "p") { seconds += 12 * 3600 }
-      case "i" where value < 60: seconds += value * 60
-      case "s" where value < 60, "S" where value < 60: seconds += value
-      case "f": microseconds = fraction(field)
-      case "W", "a", "w": break
-      default: return nil
-      }
-    }
-    return MySQLMoment(year: year, month: month, day: day, time: Int64(seconds) * MySQLMoment.second + microseconds)
-  }
 }
 
 extension MySQLMoment {
@@ -99,11 +59,13 @@ extension MySQLMoment {
   /// The week in one of the eight modes of WEEK. Bit 0: weeks begin on Monday. Bit 1: days before the first week belong
   /// to the last year. If bits 0 and 2 differ, the first week is the first with four days, else the first whole one.
   func week(mode: Int) -> (year: Int, week: Int) {
-    func start(_ year: Int) -> Int64 {
-      let day = CivilCalendar.days(year: year, month: 1, day: mode & 1 != mode >> 2 & 1 ? 4 : 7)
-      return day - Int64((CivilCalendar.weekday(days: day) + 7 - mode & 1) % 7)
-    }
+    func start(_ year: Int) -> Int64 { Self.startOfFirstWeek(year, mode: mode) }
     let counted = mode & 2 == 0 ? year : [year + 1, year].first { start($0) <= days } ?? year - 1
     return (counted, Int(days - start(counted) + 7) / 7)
+  }
+
+  static func startOfFirstWeek(_ year: Int, mode: Int) -> Int64 {
+    let day = CivilCalendar.days(year: year, month: 1, day: mode & 1 != mode >> 2 & 1 ? 4 : 7)
+    return day - Int64((CivilCalendar.weekday(days: day) + 7 - mode & 1) % 7)
   }
 }

@@ -16,7 +16,7 @@ extension MySQLFunction {
       atan2,atan ff>f pg_float8_atan2($1, $2)
       sign f>i (($1 > 0) - ($1 < 0))
       """)
-    + ["exp", "sin", "cos", "tan", "cot", "atan", "degrees", "radians"].flatMap {
+    + ["exp", "sin", "cos", "tan", "atan"].flatMap {
       table("\($0) f>f pg_float8_\($0)($1)")
     }
 
@@ -79,56 +79,20 @@ extension MySQLFunction {
     },
     MySQLFunction("_truncate", "ni>n") { a in .text(a.decimal(0).truncated(digits: min(38, max(-99, a.small(1)))).text)
     },
-    MySQLFunction("interval", "ff*f>i", acceptsNull: true) { a in
-      StoredValue(a[0].isNull ? -1 : a.values.indices.dropFirst().prefix { a.double($0) <= a.double(0) }.count)
-    },
-    MySQLFunction("format", "ni>t") { a in
-      let number = a.decimal(0).rounded(toScale: min(38, max(0, a.small(1))))
-      var digits = Array(number.absolute().text)
-      for place in stride(from: (digits.firstIndex(of: ".") ?? digits.count) - 3, to: 0, by: -3) {
-        digits.insert(",", at: place)
-      }
-      return .text((number.isNegative ? "-" : "") + digits)
-    },
   ]
 
-  private static func bitwise(_ name: String, _ operation: @escaping @Sendable (UInt64, UInt64) -> UInt64)
+  static func bitwise(_ name: String, _ operation: @escaping @Sendable (UInt64, UInt64) -> UInt64)
     -> MySQLFunction
   {
     MySQLFunction(name, "n|n>u") { a in .text(String(operation(a.bits(0), a.bits(1)))) }
   }
 
   private static let bits: [MySQLFunction] = [
-    bitwise("_&") { $0 & $1 }, bitwise("_|") { $0 | $1 }, bitwise("_^") { $0 ^ $1 }, bitwise("_<<") { $0 << $1 },
-    bitwise("_>>") { $0 >> $1 },
+    bitwise("_&") { $0 & $1 }, bitwise("_|") { $0 | $1 }, bitwise("_^") { $0 ^ $1 },
     bitwise("_~") { bits, _ in ~bits }, bitwise("_unsigned") { bits, _ in bits },
     MySQLFunction("_signed", "n>i") { a in .integer(Int64(bitPattern: a.bits(0))) },
     MySQLFunction("bit_count", "n>i") { a in StoredValue(a.bits(0).nonzeroBitCount) },
-    MySQLFunction("bin", "n>t") { a in .text(String(a.bits(0), radix: 2)) },
-    MySQLFunction("oct", "n>t") { a in .text(String(a.bits(0), radix: 8)) },
     MySQLFunction("_hex", "n>t") { a in .text(String(a.bits(0), radix: 16, uppercase: true)) },
-    MySQLFunction("conv", "tii>t") { a in
-      let (from, to, text) = (abs(a.small(1)), abs(a.small(2)), a.text(0))
-      guard (2...36).contains(from), (2...36).contains(to) else { return .null }
-      var bits =
-        UInt64("0" + text.drop { $0 == "-" }.prefix { Int(String($0), radix: from) != nil }, radix: from) ?? .max
-      if text.first == "-" { bits = 0 &- bits }
-      return .text(
-        a.small(2) < 0
-          ? String(Int64(bitPattern: bits), radix: to, uppercase: true) : String(bits, radix: to, uppercase: true))
-    },
-    MySQLFunction("crc32", "b>i") { a in
-      var sum = UInt32.max
-      for byte in a.bytes(0) {
-        sum ^= UInt32(byte)
-        for _ in 0..<8 { sum = sum & 1 == 0 ? sum >> 1 : sum >> 1 ^ 0xedb8_8320 }
-      }
-      return StoredValue(~sum)
-    },
-    MySQLFunction("inet_aton", "t>i") { a in
-      let parts = a.text(0).split(separator: ".").map { UInt8($0) }
-      return parts.count == 4 && !parts.contains(nil) ? StoredValue(parts.reduce(0) { $0 << 8 | Int($1 ?? 0) }) : .null
-    },
     MySQLFunction("inet_ntoa", "i>t") { a in
       guard let address = UInt32(exactly: a.integer(0)) else { return .null }
       return .text([24, 16, 8, 0].map { (shift: UInt32) in String(address >> shift & 255) }.joined(separator: "."))

@@ -21,10 +21,6 @@ extension MySQLFunction {
       space i>t pg_repeat(' ', min($1, 2147483647))
       md5 b>t pg_md5($1)
       hex b>t (CASE WHEN $1 IS NOT NULL THEN hex($1) END)
-      regexp,regexp_like css>i pg_regexp_like($2, replace($3, '\\b', '\\y'), iif($1, 'i', 'c'))
-      regexp_replace csss>s pg_regexp_replace($2, replace($3, '\\b', '\\y'), $4, iif($1, 'gi', 'g'))
-      regexp_substr css>s coalesce(pg_regexp_substr($2, $3, 1, 1, iif($1, 'i', 'c')), substr($2 || $3, 1, 0))
-      regexp_instr css>i pg_regexp_instr($2, $3, 1, 1, 0, iif($1, 'i', 'c'))
       """)
 
   private static func pad(_ name: String, onLeft: Bool) -> MySQLFunction {
@@ -46,11 +42,6 @@ extension MySQLFunction {
       let start = place > 0 ? place - 1 : text.count + place
       return StoredValue(scalars: start < 0 ? [] : text.dropFirst(start).prefix(max(0, a.small(2, or: .max))))
     },
-    MySQLFunction("substring_index", "ssi>s") { a in
-      guard !a.text(1).isEmpty else { return .text("") }
-      let (parts, count) = (TextFunctions.split(a.text(0), a.text(1)), a.small(2))
-      return .text((count < 0 ? parts.suffix(-count) : parts.prefix(count)).joined(separator: a.text(1)))
-    },
     MySQLFunction("insert", "siis>s") { a in
       let (text, start, count) = (a.scalars(0), a.small(1) - 1, a.small(2))
       guard text.indices.contains(start) else { return a[0] }
@@ -66,12 +57,6 @@ extension MySQLFunction {
       return StoredValue(scalars: text)
     },
     MySQLFunction("elt", "is*s>s", acceptsNull: true) { a in a.small(0) > 0 ? a[a.small(0)] : .null },
-    MySQLFunction("make_set", "ns*s>s", acceptsNull: true) { a in
-      let bits = a.bits(0)
-      return .text(
-        a.values.dropFirst().enumerated().filter { bits >> $0.offset & 1 == 1 }.compactMap(\.element.textValue).joined(
-          separator: ","))
-    },
     MySQLFunction("quote", "s>s", acceptsNull: true) { a in
       let escapes: [Unicode.Scalar: String] = ["'": "\\'", "\\": "\\\\", "\0": "\\0", "\u{1a}": "\\Z"]
       return .text(a[0].isNull ? "NULL" : "'" + a.scalars(0).map { escapes[$0] ?? String($0) }.joined() + "'")
@@ -97,20 +82,9 @@ extension MySQLFunction {
       let texts = a.collation.alike([pattern, a.text(1)])
       return .boolean(try LikePattern(texts[0]).matches(texts[1]))
     },
-    MySQLFunction("locate", "css|i>i") { a in
-      let texts = a.collation.alike([a.text(1), a.text(2)])
-      let (skipped, text) = (a.small(3, or: 1) - 1, texts[1].unicodeScalars)
-      guard (0...text.count).contains(skipped) else { return .integer(0) }
-      let place = TextFunctions.position(of: texts[0], in: String(text.dropFirst(skipped)))
-      return StoredValue(place == 0 ? 0 : place + skipped)
-    },
     MySQLFunction("instr", "css>i") { a in
       let texts = a.collation.alike([a.text(1), a.text(2)])
       return StoredValue(TextFunctions.position(of: texts[1], in: texts[0]))
-    },
-    MySQLFunction("find_in_set", "css>i") { a in
-      let texts = a.collation.alike([a.text(1), a.text(2)])
-      return StoredValue((TextFunctions.split(texts[1], ",").firstIndex(of: texts[0]) ?? -1) + 1)
     },
     // The last argument says whether the texts are decimals.
     MySQLFunction("_nullif", "cssi>s", acceptsNull: true) { a in
@@ -159,9 +133,6 @@ extension MySQLFunction {
           return bytes.dropLast().drop { $0 == 0 } + bytes.suffix(1)
         })
     },
-    MySQLFunction("chr", "i*i>t") { a in
-      StoredValue(scalars: a.values.indices.compactMap { Unicode.Scalar(a.small($0)) })
-    },
     MySQLFunction("unhex", "b>b") { a in
       let digits = a.bytes(0)
       return (try? ByteaText.parseHexadecimal(ArraySlice(digits.count % 2 == 1 ? [0x30] + digits : digits))).map {
@@ -172,19 +143,12 @@ extension MySQLFunction {
     MySQLFunction("from_base64", "b>b") { a in Base64.decode(a.bytes(0).filter { $0 > 0x20 }).map { .blob($0) } ?? .null
     },
     MySQLFunction("sha1,sha", "b>t") { a in .text(ByteaText.hexadecimal(Digest.sha1(a.bytes(0)))) },
-    MySQLFunction("sha2", "bi>t") { a in
-      let (bytes, bits) = (a.bytes(0), a.integer(1))
-      guard [0, 224, 256, 384, 512].contains(bits) else { return .null }
-      return .text(
-        ByteaText.hexadecimal(
-          bits > 256 ? Digest.sha512(bytes, is384: bits == 384) : Digest.sha256(bytes, is224: bits == 224)))
-    },
   ]
 }
 
 extension MySQLArguments {
   /// The text as the collation compares it, which the first argument tells.
-  fileprivate var collation: TextCollation {
+  var collation: TextCollation {
     integer(0) == 1 ? .folded : TextCollation(oid: UInt16(clamping: integer(0)))
   }
 }

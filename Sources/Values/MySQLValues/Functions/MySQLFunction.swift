@@ -7,19 +7,20 @@ import SQLTypes
 ///
 ///     i integer   u unsigned integer   n decimal   f double    t text   b bytes
 ///     s text, or bytes if one of these arguments is   j a value as JSON   d date   h time   m date and time
+///     v a value of any type; the body gets three arguments for it: see `MySQLArguments.value`   w the same, for a date or time
 ///     c how texts are compared: see `TextCollation.argument`; the caller does not write this argument
 ///
 /// Names that begin with `_` are the planner's.
 package struct MySQLFunction: Sendable {
   typealias Body = @Sendable (MySQLArguments) throws(SQLError) -> StoredValue
 
-  let names: [String]
+  private(set) var names: [String]
   package var name: String { names[0] }
-  private let signature: String
+  let signature: String
   /// SQLite's SQL with `$1`, `$2` …, for a function without a body.
   package private(set) var sql: String?
-  private var body: Body?
-  private var acceptsNull = false
+  private(set) var body: Body?
+  private(set) var acceptsNull = false
 
   init(_ names: String, _ signature: String, acceptsNull: Bool = false, _ body: Body?) {
     self.names = names.split(separator: ",").map(String.init)
@@ -38,20 +39,24 @@ package struct MySQLFunction: Sendable {
     }
   }
 
-  package static let all = conversions + numbers + texts + dates + json + json.map(\.readingEscapedZero) + ranks
+  package static let all = conversions + numbers + texts + dates + ranks + former + revised
+  /// The functions of feature level 24. Their names have a suffix, because some of them replace a `former` one.
+  private static let revised = [
+    DateFunctions.all, NumberFunctions.all, StringFunctions.all, AddressFunctions.all, DocumentFunctions.all,
+  ].joined().map { function in
+    var function = function
+    function.names = function.names.map { $0 + revisedSuffix }
+    return function
+  }
+  package static let revisedSuffix = "@24"
   private static let byName = Dictionary(
     grouping: all.flatMap { function in function.names.map { ($0, function) } }, by: \.0
   ).mapValues { $0.map(\.1) }
 
-  /// A JSON function under its name with a leading `_`. The plain one takes `\u0000` for invalid, as older stored expressions expect.
-  private var readingEscapedZero: MySQLFunction {
-    MySQLFunction("_" + name, signature, acceptsNull: acceptsNull) { a throws(SQLError) in
-      try body?(MySQLArguments(values: a.values, context: a.context, readsEscapedZero: true)) ?? .null
-    }
-  }
-
   /// The forms of a function; empty if there is none of this name.
-  package static func named(_ name: String) -> [MySQLFunction] { byName[name] ?? [] }
+  package static func named(_ name: String, isRevised: Bool) -> [MySQLFunction] {
+    (isRevised ? byName[name + revisedSuffix] : nil) ?? byName[name] ?? []
+  }
 
   package var result: Character { signature.last! }
   /// Whether it needs to be told the collation, before its other arguments.
@@ -119,6 +124,10 @@ struct MySQLArguments {
   func small(_ place: Int, or standard: Int = 0) -> Int {
     place < count ? Int(Int32(clamping: integer(place))) : standard
   }
+  /// The low 32 bits, which are all that MariaDB reads of some counts.
+  func wrapped(_ place: Int) -> Int { Int(Int32(truncatingIfNeeded: integer(place))) }
+  /// A value that is followed by its type's oid and modifier.
+  func value(_ place: Int) -> MySQLValue { MySQLValue(self[place], type(place + 1)) }
   func double(_ place: Int) -> Double { MySQLValue(self[place], .float8).double() }
   func decimal(_ place: Int) -> NumericValue { MySQLValue(self[place], .numeric).decimal(context).value }
   func time(_ place: Int) -> Int64 { MySQLTime.clamped(integer(place)) }

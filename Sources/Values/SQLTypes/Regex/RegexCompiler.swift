@@ -19,6 +19,8 @@ struct RegexProgram: Sendable {
   var groupCount = 0
   var ignoresCase = false
   var prefersLongest = true
+  /// The match is the one that backtracking would find first.
+  var prefersFirst = false
   var hasBackReferences = false
 }
 
@@ -34,14 +36,14 @@ struct RegexCompiler {
   private var isInReference = false
 
   /// - Parameter referencedGroups: if set, a back reference matches whatever its group could match anywhere.
-  init(ignoresCase: Bool, referencedGroups: [Int: RegexNode]? = nil) {
+  init(ignoresCase: Bool, prefersFirst: Bool = false, referencedGroups: [Int: RegexNode]? = nil) {
     self.referencedGroups = referencedGroups
-    program.ignoresCase = ignoresCase
+    (program.ignoresCase, program.prefersFirst) = (ignoresCase, prefersFirst)
   }
 
   mutating func compile(_ node: RegexNode, groupCount: Int) throws(SQLError) -> RegexProgram {
     program.groupCount = groupCount
-    program.prefersLongest = node.prefersLongest ?? true
+    program.prefersLongest = program.prefersFirst || node.prefersLongest ?? true
     try emit(node)
     try append(.match)
     return program

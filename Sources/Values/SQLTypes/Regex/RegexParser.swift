@@ -37,10 +37,15 @@ struct RegexParser {
 
   /// `(?flags)` at the start.
   private mutating func embeddedOptions() throws(SQLError) {
-    guard starts(with: "(?"), index + 2 < scalars.count, scalars[index + 2].properties.isAlphabetic else { return }
+    guard starts(with: "(?"), index + 2 < scalars.count,
+      scalars[index + 2].properties.isAlphabetic || options.isPerl && starts(with: "(?-")
+    else { return }
     index += 2
     while let scalar = peek, scalar != ")" {
-      guard options.apply(Character(scalar)) else { throw RegexParser.invalid("invalid embedded option") }
+      let isKnown =
+        options.isPerl
+        ? options.set(perl: scalar, to: !scalars[..<index].contains("-")) : options.apply(Character(scalar))
+      guard isKnown else { throw RegexParser.invalid("invalid embedded option") }
       index += 1
     }
     if peek == nil { throw RegexParser.invalid("invalid embedded option") }
@@ -150,7 +155,7 @@ struct RegexParser {
     index += 1
     switch scalar {
     case "^": return .assertion(options.anchorsAtNewline ? .lineStart : .textStart)
-    case "$": return .assertion(options.anchorsAtNewline ? .lineEnd : .textEnd)
+    case "$": return .assertion(options.anchorsAtNewline ? .lineEnd : options.isPerl ? .lastLineEnd : .textEnd)
     case ".": return .set(any)
     case "(": return try group()
     case "[": return try bracket()
@@ -206,7 +211,7 @@ struct RegexParser {
     if peek == "^" {
       set.isNegated = true
       index += 1
-      if options.dotStopsAtNewline { set.ranges.append(0x0a...0x0a) }
+      if options.dotStopsAtNewline, !options.isPerl { set.ranges.append(0x0a...0x0a) }
     }
     var isFirst = true
     while let scalar = peek, scalar != "]" || isFirst {
@@ -255,7 +260,7 @@ struct RegexParser {
     guard scalar == "\\" else { return scalar }
     guard let escaped = peek else { throw RegexParser.invalid("invalid escape \\ sequence") }
     index += 1
-    if let (kind, isNegated) = RegexParser.classEscape(escaped) {
+    if let (kind, isNegated) = classEscape(escaped) {
       if isNegated { set.negatedClasses.append(kind) } else { set.classes.append(kind) }
       return nil
     }
@@ -264,7 +269,7 @@ struct RegexParser {
 
   // MARK: Escapes
 
-  private static func classEscape(_ scalar: Unicode.Scalar) -> (RegexSet.Class, Bool)? {
+  private mutating func classEscape(_ scalar: Unicode.Scalar) -> (RegexSet.Class, Bool)? {
     switch scalar {
     case "d": return (.digit, false)
     case "D": return (.digit, true)
@@ -272,6 +277,12 @@ struct RegexParser {
     case "S": return (.space, true)
     case "w": return (.word, false)
     case "W": return (.word, true)
+    case _ where !options.isPerl: return nil
+    case "p", "P":
+      let classes: [String: RegexSet.Class] = ["{L}": .letter, "{N}": .number, "{Nd}": .digit]
+      guard let (name, kind) = classes.first(where: { starts(with: $0.key) }) else { return nil }
+      index += name.count
+      return (kind, scalar == "P")
     default: return nil
     }
   }
@@ -279,10 +290,14 @@ struct RegexParser {
   private mutating func escape() throws(SQLError) -> RegexNode {
     guard let scalar = peek else { throw RegexParser.invalid("invalid escape \\ sequence") }
     index += 1
-    if let (kind, isNegated) = RegexParser.classEscape(scalar) {
+    if let (kind, isNegated) = classEscape(scalar) {
       return .set(isNegated ? RegexSet(classes: [kind], isNegated: true) : RegexSet(classes: [kind]))
     }
     switch scalar {
+    case "b" where options.isPerl: return .assertion(.wordBoundary)
+    case "B" where options.isPerl: return .assertion(.notWordBoundary)
+    case "z" where options.isPerl: return .assertion(.textEnd)
+    case "Z" where options.isPerl: return .assertion(.lastLineEnd)
     case "y": return .assertion(.wordBoundary)
     case "Y": return .assertion(.notWordBoundary)
     case "m": return .assertion(.wordStart)
@@ -309,6 +324,13 @@ struct RegexParser {
     case "t": return "\t"
     case "v": return "\u{0b}"
     case "0": return "\u{0}"
+    case "x" where options.isPerl:
+      guard peek == "{", let end = scalars[index...].prefix(8).firstIndex(of: "}") else {
+        return try hexadecimal(count: scalars[index...].prefix(2).prefix(while: \.properties.isASCIIHexDigit).count)
+      }
+      index += 1
+      defer { index += 1 }
+      return try hexadecimal(count: end - index)
     case "x":
       // Any number of digits.
       let digits = scalars[index...].prefix { $0.isASCII && $0.properties.isASCIIHexDigit }.drop { $0 == "0" }

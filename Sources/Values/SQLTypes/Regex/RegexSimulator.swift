@@ -50,6 +50,8 @@ struct RegexSimulator {
         }
         // If only the existence of a match matters, the answer is known.
         if best != nil, slotCount == 0, !anchored { return [] }
+        // Only threads of a higher priority can replace this match.
+        if program.prefersFirst, best?.end == position { break }
         if best != nil, !program.prefersLongest, best?.start == thread.start { break }
       }
       if let found = best, !program.prefersLongest { next.removeAll { $0.start >= found.start } }
@@ -158,6 +160,7 @@ struct RegexSimulator {
     switch assertion {
     case .textStart: return position == 0
     case .textEnd: return position == text.count
+    case .lastLineEnd: return position == text.count || position == text.count - 1 && text.scalars[position] == "\n"
     case .lineStart: return position == 0 || text.scalars[position - 1] == "\n"
     case .lineEnd: return position == text.count || text.scalars[position] == "\n"
     case .wordStart: return !isWord(position - 1) && isWord(position)
@@ -206,7 +209,7 @@ struct RegexBacktracker {
         switch program.instructions[instruction] {
         case .match:
           if best == nil || (program.prefersLongest && position > best!.end) { best = (position, slots) }
-          if !program.prefersLongest { pending.removeAll() }
+          if !program.prefersLongest || program.prefersFirst { pending.removeAll() }
           break thread
         case .set(let set):
           guard position < text.count, set.contains(text.scalars[position], ignoresCase: program.ignoresCase) else {

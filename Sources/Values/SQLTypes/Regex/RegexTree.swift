@@ -30,6 +30,8 @@ enum RegexAssertion: Sendable {
   case lineEnd
   case textStart
   case textEnd
+  /// The end of the text, or before its final newline.
+  case lastLineEnd
   case wordStart
   case wordEnd
   case wordBoundary
@@ -40,6 +42,8 @@ enum RegexAssertion: Sendable {
 struct RegexSet: Sendable {
   enum Class: Sendable {
     case alpha, digit, alnum, upper, lower, space, blank, punct, print, graph, cntrl, xdigit, word
+    /// Unicode's general categories L and N.
+    case letter, number
   }
 
   var ranges: [ClosedRange<UInt32>] = []
@@ -73,6 +77,10 @@ struct RegexSet: Sendable {
     switch kind {
     case .digit: return value < 0x80 ? (0x30...0x39).contains(value) : properties.numericType == .decimal
     case .alpha: return properties.isAlphabetic
+    case .letter:
+      return [.uppercaseLetter, .lowercaseLetter, .titlecaseLetter, .modifierLetter, .otherLetter].contains(
+        properties.generalCategory)
+    case .number: return [.decimalNumber, .letterNumber, .otherNumber].contains(properties.generalCategory)
     case .alnum: return belongs(scalar, to: .alpha) || belongs(scalar, to: .digit)
     case .word: return value == 0x5f || belongs(scalar, to: .alnum)
     case .upper: return properties.isUppercase

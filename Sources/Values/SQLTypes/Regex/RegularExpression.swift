@@ -20,9 +20,11 @@ package struct RegularExpression: Sendable {
 
   /// Compiles an expression.
   /// - Parameter flags: PostgreSQL's letters; `g` is handled by the caller.
+  /// - Parameter isPerl: the escapes, options and choice among matches are those of PCRE, as in MariaDB.
   /// - Throws: 2201B for a malformed expression, 22023 for an unknown flag.
-  package init(_ pattern: String, flags: String = "") throws(SQLError) {
+  package init(_ pattern: String, flags: String = "", isPerl: Bool = false) throws(SQLError) {
     var options = RegexOptions()
+    (options.isPerl, options.dotStopsAtNewline) = (isPerl, isPerl)
     for flag in flags {
       guard flag == "g" || options.apply(flag) else {
         throw SQLError(.invalidParameterValue, "invalid regular expression option: \"\(flag)\"")
@@ -32,7 +34,7 @@ package struct RegularExpression: Sendable {
     let hasPrefix = hasASCIIClasses || pattern.utf8.starts(with: Self.postgresPrefix.utf8)
     var parser = RegexParser(String(pattern.unicodeScalars.dropFirst(hasPrefix ? Self.asciiPrefix.count : 0)), options)
     let tree = try parser.parse()
-    var compiler = RegexCompiler(ignoresCase: parser.options.ignoresCase)
+    var compiler = RegexCompiler(ignoresCase: parser.options.ignoresCase, prefersFirst: isPerl)
     program = try compiler.compile(tree, groupCount: parser.groupCount)
     guard hasPrefix, tree.hasBackReference || tree.hasAmbiguousGroups else { return }
     var divider = RegexDivider(ignoresCase: parser.options.ignoresCase)
@@ -174,6 +176,19 @@ package struct RegexText: Sendable {
 struct RegexOptions: Sendable {
   var ignoresCase = false
   var isLiteral = false
+  var isPerl = false
+
+  /// Sets or clears one of PCRE's options; false if it is unknown.
+  mutating func set(perl flag: Unicode.Scalar, to isOn: Bool) -> Bool {
+    switch flag {
+    case "i": ignoresCase = isOn
+    case "m": anchorsAtNewline = isOn
+    case "s": dotStopsAtNewline = !isOn
+    case "x": isExpanded = isOn
+    default: return flag == "-"
+    }
+    return true
+  }
   var isExpanded = false
   /// `.` and negated brackets do not match a newline.
   var dotStopsAtNewline = false

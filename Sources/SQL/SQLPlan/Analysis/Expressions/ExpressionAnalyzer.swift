@@ -309,8 +309,8 @@ struct ExpressionAnalyzer: AnalyzerPart {
     _ value: Expression, _ low: Expression, _ high: Expression, _ isNegated: Bool, _ isSymmetric: Bool, _ scope: Scope,
     at location: SourceLocation
   ) throws(SQLError) -> TypedExpression {
-    let operand = try unrounded(value, scope)
-    let (first, second) = (try unrounded(low, scope), try unrounded(high, scope))
+    let (written, first, second) = try (unrounded(value, scope), unrounded(low, scope), unrounded(high, scope))
+    let operand = try MixedComparisons(analyzer: analyzer).operand(written, between: first, second)
     let lowPlaces = [self.location(value), self.location(low)]
     let highPlaces = [self.location(value), self.location(high)]
     func range(

@@ -3,17 +3,8 @@ import SQLTree
 import SQLTypes
 
 extension TypeResolver {
-  /// The functions of dates and times whose result's type depends on the arguments; nil for others.
-  func dateCall(_ name: String, _ a: [TypedExpression]) throws(SQLError) -> TypedExpression? {
-    if let type = Self.clocks[name], a.count <= 1 {
-      guard let digits = (a.first ?? .integer(0)).literal?.integerValue, (0...6).contains(digits) else {
-        throw SQLError(mysql: 1426, "The precision of '\(name)' is a number from 0 to 6")
-      }
-      let now = try builtIn(name == "sysdate" ? "clock_timestamp" : "statement_timestamp")
-      return try converted(
-        name.hasPrefix("utc_") ? retyped(now, .timestamp) : now,
-        to: type == .date ? type : type.with(modifier: Int32(digits)))
-    }
+  /// `DateCalls` before feature level 24, which stored expressions still use.
+  func formerDateCall(_ name: String, _ a: [TypedExpression]) throws(SQLError) -> TypedExpression? {
     switch (name, a.count) {
     case ("date", 1): return try converted(a[0], to: .date)
     case ("time", 1): return try converted(a[0], to: .time.with(modifier: a[0].fractionDigits))
@@ -58,13 +49,6 @@ extension TypeResolver {
     default: return nil
     }
   }
-
-  private static let clocks: [String: SQLType] = [
-    "now": .timestamptz, "current_timestamp": .timestamptz, "localtime": .timestamptz, "localtimestamp": .timestamptz,
-    "sysdate": .timestamptz, "utc_timestamp": .timestamp,
-    "curdate": .date, "current_date": .date, "utc_date": .date, "curtime": .time, "current_time": .time,
-    "utc_time": .time,
-  ]
 }
 
 extension TypedExpression {

@@ -1,8 +1,8 @@
 import SQLTypes
 
-/// As in MariaDB, a document keeps the order of its members, and one that is not valid gives NULL.
-extension MySQLFunction {
-  static let json = readers + writers
+/// The JSON functions before feature level 24, which stored expressions still call. They rewrite numbers and escapes.
+enum FormerJSONFunctions {
+  static let all = readers + writers
 
   /// A function of the value at a path, which is the argument at `path` if there is one.
   private static func reading(
@@ -11,7 +11,7 @@ extension MySQLFunction {
   ) -> MySQLFunction {
     MySQLFunction(names, signature) { a in
       guard let document = a.json(0),
-        let value = path < a.count ? DocumentPath(a.text(path))?.values(in: document).first : document
+        let value = path < a.count ? FormerDocumentPath(a.text(path))?.values(in: document).first : document
       else { return .null }
       return body(value, a)
     }
@@ -19,7 +19,7 @@ extension MySQLFunction {
 
   private static let readers: [MySQLFunction] = [
     reading("json_extract", "tt*t>j", path: .max) { document, a in
-      let paths = a.values.indices.dropFirst().compactMap { DocumentPath(a.text($0)) }
+      let paths = a.values.indices.dropFirst().compactMap { FormerDocumentPath(a.text($0)) }
       let found = paths.flatMap { $0.values(in: document) }
       return found.isEmpty
         ? .null : .text(paths.count > 1 || paths[0].hasWildcard ? JSONValue.array(found).text : found[0].text)
@@ -44,10 +44,12 @@ extension MySQLFunction {
       a.json(1).map { .boolean(!Set(value.asArray).isDisjoint(with: $0.asArray)) } ?? .null
     },
     reading("json_exists", "tt>i", path: .max) { document, a in
-      DocumentPath(a.text(1)).map { .boolean(!$0.values(in: document).isEmpty) } ?? .null
+      FormerDocumentPath(a.text(1)).map { .boolean(!$0.values(in: document).isEmpty) } ?? .null
     },
     reading("json_contains_path", "ttt*t>i", path: .max) { document, a in
-      let found = a.values.indices.dropFirst(2).map { DocumentPath(a.text($0))?.values(in: document).isEmpty == false }
+      let found = a.values.indices.dropFirst(2).map {
+        FormerDocumentPath(a.text($0))?.values(in: document).isEmpty == false
+      }
       return .boolean(a.text(1).lowercased() == "all" ? !found.contains(false) : found.contains(true))
     },
     reading("json_pretty,json_detailed", "t>j") { value, _ in .text(value.prettyText) },
@@ -66,7 +68,7 @@ extension MySQLFunction {
     MySQLFunction(name, "ttj*tj>j", acceptsNull: true) { a in
       var document = a.json(0)
       for place in stride(from: 1, to: a.count, by: 2) where document != nil {
-        document = DocumentPath(a.text(place))?.changing(document) { change($0, a.json(place + 1) ?? .null) }
+        document = FormerDocumentPath(a.text(place))?.changing(document) { change($0, a.json(place + 1) ?? .null) }
       }
       return StoredValue(document?.text)
     }
@@ -87,7 +89,8 @@ extension MySQLFunction {
     merging("json_merge_patch", isPatch: true), merging("json_merge_preserve,json_merge", isPatch: false),
     MySQLFunction("json_remove", "tt*t>j") { a in
       StoredValue(
-        a.values.indices.dropFirst().reduce(a.json(0)) { DocumentPath(a.text($1))?.changing($0) { _ in nil } }?.text)
+        a.values.indices.dropFirst().reduce(a.json(0)) { FormerDocumentPath(a.text($1))?.changing($0) { _ in nil } }?
+          .text)
     },
     MySQLFunction("json_array", "*j>j", acceptsNull: true) { a in
       .text("[" + a.values.map { $0.textValue ?? "null" }.joined(separator: ", ") + "]")

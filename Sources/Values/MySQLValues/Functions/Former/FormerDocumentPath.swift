@@ -1,7 +1,7 @@
 import SQLTypes
 
-/// A path into a JSON document: `$.a[0]."b c"`, with the wildcards `.*`, `[*]` and `**`.
-struct DocumentPath {
+/// A path of `FormerJSONFunctions`: `$.a[0]."b c"`, with the wildcards `.*`, `[*]` and `**`.
+struct FormerDocumentPath {
   private enum Step: Equatable {
     case member(String)
     /// Negative: from the end.

@@ -1,0 +1,178 @@
+import MySQLValues
+import SQLTree
+import SQLTypes
+
+/// MySQL's functions of dates and times whose result's type depends on the arguments.
+struct DateCalls: AnalyzerPart {
+  let analyzer: Analyzer
+
+  private static let clocks: [String: SQLType] = [
+    "now": .timestamptz, "current_timestamp": .timestamptz, "localtime": .timestamptz, "localtimestamp": .timestamptz,
+    "sysdate": .timestamptz, "utc_timestamp": .timestamp,
+    "curdate": .date, "current_date": .date, "utc_date": .date, "curtime": .time, "current_time": .time,
+    "utc_time": .time,
+  ]
+
+  /// nil for other functions.
+  func call(_ name: String, _ a: [TypedExpression]) throws(SQLError) -> TypedExpression? {
+    if let type = Self.clocks[name], a.count <= 1 { return try clock(name, type, digits: a.first ?? .integer(0)) }
+    guard analyzer.hasRevisedCalls else { return try typing.formerDateCall(name, a) }
+    func result(digits: Int32) throws(SQLError) -> TypedExpression {
+      let value = try typing.mysqlFunction(name, a)
+      return try typing.converted(value, to: value.type.with(modifier: digits))
+    }
+    switch (name, a.count) {
+    case ("date", 1): return try cast(a[0], to: .date)
+    case ("time", 1): return try cast(a[0], to: .time.with(modifier: digits(a)))
+    case ("timestamp", 1): return try cast(a[0], to: .timestamp.with(modifier: digits(a)))
+    case ("timestamp", 2):
+      return try addingTime(a[1], to: cast(a[0], to: .timestamp.with(modifier: digits([a[0]]))), sign: 1)
+    case ("addtime", 2), ("subtime", 2): return try addingTime(a[1], to: a[0], sign: name == "addtime" ? 1 : -1)
+    case ("_date_add", 4): return try adding(a[1], a[2].literal?.textValue ?? "", to: a[0], sign: a[3])
+    case ("add_months", 2): return try adding(a[1], "month", to: a[0], sign: .integer(1))
+    case ("timediff", 2): return try result(digits: digits(a))
+    case ("convert_tz", 3): return try result(digits: digits([a[0]]))
+    case ("sec_to_time", 1), ("maketime", 3): return try result(digits: scale(a[a.count - 1]) ?? 6)
+    case ("from_unixtime", 1): return try result(digits: scale(a[0]) ?? -1)
+    case ("unix_timestamp", 1), ("time_to_sec", 1): return try seconds(a[0], isTime: name == "time_to_sec")
+    case ("str_to_date", 2):
+      if case .parameter = a[1] { analyzer.dependencies.needsLiterals = true }
+      let type = a[1].unwrapped.literal?.textValue.map { DateFormat($0).resultType } ?? .timestamp.with(modifier: 6)
+      return nonzero(try typing.mysqlFunction("_str_to_date", a + type.literals + [.integer(rules.rawValue)], as: type))
+    case ("extract", 2):
+      let unit = a[0].literal?.textValue ?? ""
+      if ["year", "quarter", "month", "week"].contains(unit) { return try typing.mysqlFunction(unit, [a[1]]) }
+      return try unit == "year_month"
+        ? typing.mysqlFunction("_year_month", [a[1]]) : typing.mysqlFunction("_extract", [a[1], a[0]])
+    default: return nil
+    }
+  }
+
+  private func clock(_ name: String, _ type: SQLType, digits: TypedExpression) throws(SQLError) -> TypedExpression {
+    guard let digits = digits.literal?.integerValue, (0...6).contains(digits) else {
+      throw SQLError(mysql: 1426, "The precision of '\(name)' is a number from 0 to 6")
+    }
+    let now = try typing.builtIn(name == "sysdate" ? "clock_timestamp" : "statement_timestamp")
+    return try typing.converted(
+      name.hasPrefix("utc_") ? typing.retyped(now, .timestamp) : now,
+      to: type == .date ? type : type.with(modifier: Int32(digits)))
+  }
+
+  // MARK: Sums
+
+  private func adding(_ amount: TypedExpression, _ unit: String, to start: TypedExpression, sign: TypedExpression)
+    throws(SQLError) -> TypedExpression
+  {
+    let isWhole = unit != "second" && MySQLInterval.fields(unit).count == 1
+    let a = [start, try isWhole ? typing.converted(amount, to: .int8) : amount, .text(unit), sign]
+    let own = unit.hasSuffix("microsecond") ? 6 : unit == "second" ? scale(amount) ?? 6 : 0
+    guard start.kind.isTemporal else {
+      return dateText(try typing.mysqlFunction("_add_to_text", a + [.integer(Int(max(own, digits([start]))))]))
+    }
+    let type = start.kind == .time ? SQLType.time : .timestamp
+    let sum = try typing.mysqlFunction(
+      type == .time ? "_add_to_time" : "_add", a, as: type.with(modifier: Self.most([own, digits([start])])))
+    return try start.kind == .date && MySQLInterval.isOfDays(unit) ? typing.converted(sum, to: .date) : sum
+  }
+
+  private func addingTime(_ amount: TypedExpression, to start: TypedExpression, sign: Int) throws(SQLError)
+    -> TypedExpression
+  {
+    let digits = start.kind.isTemporal || scale(start) != nil ? digits([start, amount]) : -1
+    let sum = try typing.mysqlFunction("_add_time", [start, amount, .integer(sign), .integer(Int(digits))])
+    guard start.kind.isTemporal else { return dateText(sum) }
+    return try typing.converted(sum, to: (start.kind == .time ? SQLType.time : .timestamp).with(modifier: digits))
+  }
+
+  /// Marks a text that counts as a date or time in arithmetic.
+  private func dateText(_ text: TypedExpression) -> TypedExpression {
+    typing.call("_date_text", [text], text.type, .inline("$1"))
+  }
+
+  /// The digits of such a text as a decimal; nil for other values.
+  func number(ofText value: TypedExpression) throws(SQLError) -> TypedExpression? {
+    guard let text = value.marked(as: "_date_text") else { return nil }
+    return try typing.mysqlFunction("_date_number", [text])
+  }
+
+  /// ROUND, TRUNCATE, FLOOR or CEILING of a time or timestamp; nil for other calls.
+  func rounding(_ name: String, _ a: [TypedExpression]) throws(SQLError) -> TypedExpression? {
+    guard a[0].kind == .time || a[0].kind == .moment else { return nil }
+    let wanted = try typing.converted(a.count > 1 ? a[1] : .integer(0), to: .int8)
+    let digits = wanted.literal?.integerValue.map { Int32(min(6, max(0, $0))) } ?? a[0].type.modifier
+    let arguments = [typing.retyped(a[0], .int8), wanted, .text(name), .integer(a[0].kind == .time ? 1 : 0)]
+    return try typing.mysqlFunction("_round_time", arguments, as: a[0].type.with(modifier: digits))
+  }
+
+  /// TIME_TO_SEC or UNIX_TIMESTAMP.
+  private func seconds(_ source: TypedExpression, isTime: Bool) throws(SQLError) -> TypedExpression {
+    let (digits, epoch) = (digits([source]), CivilCalendar.unixEpochMicroseconds)
+    var value = try typing.converted(source, to: isTime ? .time.with(modifier: digits) : .timestamptz)
+    if !isTime {
+      value = typing.call(
+        "unix_timestamp", [value], .int8, .inline("(CASE WHEN $1 >= -\(epoch) THEN $1 + \(epoch) END)"))
+    }
+    return try typing.converted(
+      typing.apply("_seconds", [value], .numeric), to: digits == 0 ? .int8 : .decimal([digits < 0 ? 6 : Int(digits)]))
+  }
+
+  // MARK: Casts
+
+  private var rules: DateRules {
+    guard let mode = analyzer.mysql else { return [] }
+    let isStored = mode.contains(.strictComparisons) && [.values, .updateSource].contains(analyzer.clause)
+    return [isStored ? .strict : [], mode.contains(.zeroInDate) ? .zeroInDate : []]
+  }
+
+  /// A conversion that the statement has written, to which `sql_mode` applies.
+  func cast(_ value: TypedExpression, to type: SQLType) throws(SQLError) -> TypedExpression {
+    let result = try typing.converted(value, to: type, rules)
+    return value.kind.isTemporal && value.relations.isEmpty ? result : nonzero(result)
+  }
+
+  /// With NO_ZERO_DATE, the zero date becomes NULL. A strict write keeps it, so that its column rejects it.
+  private func nonzero(_ date: TypedExpression) -> TypedExpression {
+    let zero = StoredValue.integer(date.kind == .date ? CivilCalendar.dateNegativeInfinity : .min)
+    guard analyzer.mysql?.intersection([.noZeroDate, .strictComparisons]) == .noZeroDate, date.kind != .time,
+      date.literal ?? zero == zero
+    else { return date }
+    return typing.call("_nonzero", [date, .constant(zero, date.type)], date.type, .inline("nullif($1, $2)"))
+  }
+
+  /// A comparison sees the zero date that a cast shows as NULL. An expression that may be a group's key stays as it is.
+  func comparand(_ value: TypedExpression) -> TypedExpression {
+    guard value.relations.isEmpty || [.whereClause, .joinOn].contains(analyzer.clause) else { return value }
+    return value.marked(as: "_nonzero") ?? value.marked(as: "_date_text") ?? value
+  }
+
+  // MARK: Fractions of seconds
+
+  /// The digits of a second's fraction in a result that is computed from these dates or times; -1 if they are not known.
+  func digits(_ values: [TypedExpression]) -> Int32 {
+    Self.most(
+      values.map { value in
+        if value.isNullLiteral { return 0 }
+        guard value.kind == .text, value.relations.isEmpty else { return scale(value) ?? 6 }
+        if case .parameter = value, analyzer.clause == .select { analyzer.dependencies.needsLiterals = true }
+        return value.unwrapped.literal.map { Int32(MySQLValue($0, .text).writtenFractionDigits) } ?? -1
+      })
+  }
+
+  /// The same for a number of seconds; nil for a text, and for a double without a fixed scale.
+  private func scale(_ value: TypedExpression) -> Int32? {
+    if value.kind.isTemporal { return value.kind == .date ? 0 : value.type.modifier }
+    if value.kind == .decimal, value.scale == nil { analyzer.dependencies.needsUnknownScale = true }
+    return typing.scale(of: value).map { Int32(min(6, $0)) }
+  }
+
+  private static func most(_ digits: [Int32]) -> Int32 {
+    digits.contains(-1) && !digits.contains(6) ? -1 : digits.max() ?? 0
+  }
+}
+
+extension TypedExpression {
+  /// The first argument, if this is a call of that name.
+  fileprivate func marked(as name: String) -> TypedExpression? {
+    if case .call(let call) = self, call.signature.name == name { call.arguments.first } else { nil }
+  }
+}

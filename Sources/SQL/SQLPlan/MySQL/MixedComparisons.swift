@@ -1,0 +1,54 @@
+import MySQLValues
+import SQLTypes
+
+/// Compares several values of different kinds.
+struct MixedComparisons: AnalyzerPart {
+  let analyzer: Analyzer
+
+  private static func isString(_ value: TypedExpression) -> Bool { value.kind == .text || value.kind == .bytes }
+
+  /// IN compares each item by its own type, so `'b' IN ('a', 1)` is false. nil if one type serves for all.
+  func inList(_ operands: [TypedExpression], isNegated: Bool) throws(SQLError) -> TypedExpression? {
+    let (value, items) = (operands[0], operands.dropFirst())
+    guard Self.isString(value), !items.allSatisfy(Self.isString), analyzer.hasRevisedCalls, !value.isVolatile,
+      items.contains(where: { Self.isString($0) && !$0.isNullLiteral })
+    else { return nil }
+    let tests = try [true, false].map { areStrings throws(SQLError) in
+      let values = try typing.comparable([value] + items.filter { Self.isString($0) == areStrings })
+      return TypedExpression.inList(values[0], Array(values.dropFirst()), isNegated: isNegated)
+    }
+    return isNegated ? .and(tests) : .or(tests)
+  }
+
+  /// BETWEEN compares both bounds as numbers if one is a number.
+  func operand(_ value: TypedExpression, between low: TypedExpression, _ high: TypedExpression) throws(SQLError)
+    -> TypedExpression
+  {
+    guard analyzer.mysql != nil, value.kind == .text, analyzer.hasRevisedCalls,
+      low.kind.isNumber && high.kind == .text || low.kind == .text && high.kind.isNumber
+    else { return value }
+    return try typing.converted(value, to: .numeric)
+  }
+
+  /// The arguments of GREATEST or LEAST in the type of the result.
+  func extremes(_ values: [TypedExpression]) throws(SQLError) -> (type: SQLType, values: [TypedExpression]) {
+    let temporal = values.filter(\.kind.isTemporal)
+    guard !temporal.isEmpty, analyzer.hasRevisedCalls else {
+      var type = try values.allSatisfy(\.kind.isNumber) ? typing.mysqlCommonType(values) : typing.comparisonType(values)
+      let texts = values.filter { !$0.kind.isNumber && !$0.isInteger }
+      let isDouble =
+        analyzer.hasRevisedCalls
+        ? MySQLValue.Kind(type).isNumber && !texts.allSatisfy(\.isNullLiteral)
+        : type == .numeric && texts.contains { $0.type != .unknown }
+      if isDouble { type = .float8 }
+      return (type, try values.map { value throws(SQLError) in try typing.convertedBranch(value, to: type) })
+    }
+    let type = try typing.withFraction(typing.comparisonType(temporal), of: values)
+    let converted = try values.map { value throws(SQLError) in
+      let isValid = value.kind.isTemporal || value.literal == nil && value.type == .unknown
+      return try typing.converted(
+        isValid ? value : typing.compared(value, as: type == .date ? .timestamp : type.base, .momentBefore), to: type)
+    }
+    return (type, converted)
+  }
+}

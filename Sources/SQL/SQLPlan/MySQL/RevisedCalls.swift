@@ -1,0 +1,96 @@
+import Metadata
+import MySQLValues
+import SQLTree
+import SQLTypes
+
+extension Analyzer {
+  /// False in a stored expression from before that level, whose results must not change.
+  var hasRevisedCalls: Bool { min(expressionLevel ?? .max, planner.image.featureLevel) >= FeatureLevel.mysqlFunctions }
+}
+
+/// MySQL's calls and casts that begin at `FeatureLevel.mysqlFunctions` and are more than a `MySQLFunction`.
+struct RevisedCalls: AnalyzerPart {
+  let analyzer: Analyzer
+
+  init?(_ analyzer: Analyzer) {
+    guard analyzer.hasRevisedCalls else { return nil }
+    self.analyzer = analyzer
+  }
+
+  /// nil for other functions.
+  func call(_ name: String, _ a: [TypedExpression]) throws(SQLError) -> TypedExpression? {
+    switch (name, a.count) {
+    case ("json_quote", 1) where a[0].kind.isNumber: return .constant(.null, .text)
+    case ("json_length", 2) where a[1].kind.isNumber:
+      throw SQLError(mysql: 4079, "Illegal parameter data type for operation 'json_length'")
+    // CHAR(… USING utf16) is parsed as `chr` with a last argument of -1, and takes code points.
+    case ("chr", 2...): return try typing.apply(name, a.map(integer), .text)
+    case ("bin", 1) where a[0].type == .hexadecimalLiteral, ("oct", 1) where a[0].type == .hexadecimalLiteral,
+      ("conv", 3) where a[0].type == .hexadecimalLiteral:
+      let number = try typing.converted(a[0], to: .numeric)
+      return try typing.mysqlFunction(name, a.count == 1 ? [number] : [number, .integer(10), a[2]])
+    case ("format", 2...3):
+      return try typing.mysqlFunction(name, [typing.number(typing.unrounded(a[0]))] + a.dropFirst())
+    case ("last_insert_id", 1):
+      let bits = try typing.isUnsigned(a[0]) ? typing.mysqlFunction("_signed", a) : integer(a[0])
+      return try typing.mysqlFunction("_unsigned", [typing.sessionCall(name, [bits], .int8)])
+    case ("round", 1...2), ("truncate", 2), ("floor", 1), ("ceil", 1), ("ceiling", 1):
+      return try DateCalls(analyzer: analyzer).rounding(name, a)
+    case ("charset", 1), ("collation", 1):
+      // The argument can still make the query an aggregate.
+      let collation = try CharacterSetCalls(analyzer: analyzer).collation(of: a[0])
+      let text = TypedExpression.text(name == "charset" ? collation.characterSet : collation.name)
+      return try typing.mysqlFunction("elt", [.integer(1), text, typing.converted(a[0], to: .text)])
+    case ("name_const", 2): return a[1]
+    case ("random_bytes", 1):
+      return try typing.builtIn("gen_random_bytes", typing.cast(integer(a[0]), to: .int4, at: -1))
+    case ("sys_guid", 0):
+      return try typing.mysqlFunction("replace", [typing.builtIn("gen_random_uuid"), .text("-"), .text("")])
+    default: return nil
+    }
+  }
+
+  private func integer(_ value: TypedExpression) throws(SQLError) -> TypedExpression {
+    try typing.converted(value, to: .int8)
+  }
+
+  /// nil if the cast has not changed.
+  func cast(_ value: TypedExpression, to type: MySQLType) throws(SQLError) -> TypedExpression? {
+    switch type.name {
+    case .date, .time, .datetime: return try DateCalls(analyzer: analyzer).cast(value, to: type.stored)
+    case .bigint where value.kind == .text && value.type != .json:
+      guard try typing.labelNumber(value) == nil else { return nil }
+      let bits = try typing.mysqlFunction("_text_bits", [typing.numericText(value, for: .int8)])
+      return try type.isUnsigned ? typing.mysqlFunction("_unsigned", [bits]) : bits
+    case .bigint where !type.isUnsigned && value.type == .hexadecimalLiteral:
+      return try typing.mysqlFunction("_signed", [value])
+    case .bigint
+    where type.isUnsigned && [.decimal, .double, .time].contains(value.kind) && value.type != .wholeNumber:
+      return try typing.mysqlFunction("_not_negative", [value])
+    case .double where type.scale != nil, .float:
+      let fitted = try typing.fitted(typing.converted(value, to: .float8), type, type.stored, column: "CAST", [])
+      return typing.declaring(fitted, as: type.computed)
+    default: return nil
+    }
+  }
+
+  /// GROUP_CONCAT within `group_concat_max_len`.
+  func limited(_ text: TypedExpression) throws(SQLError) -> TypedExpression {
+    guard let mode = analyzer.mysql, let limit = mode.groupConcatLimit else { return text }
+    let isStrict = mode.contains(.strictComparisons)
+    return try typing.mysqlFunction("_cut", [text, .integer(limit), .integer(isStrict ? 1 : 0)], as: text.type)
+  }
+
+  /// One of PostgreSQL's window functions, with MariaDB's scale and its meaning of NULL as a count.
+  func window(_ value: TypedExpression) -> TypedExpression {
+    guard case .window(var call) = value else { return value }
+    let name = call.signature.name
+    if name == "cume_dist" || name == "percent_rank" { return typing.declaring(value, as: .double(scales: [10])) }
+    guard let place = ["ntile": 0, "lag": 1, "lead": 1, "nth_value": 1][name], place < call.arguments.count,
+      case let count = call.arguments[place], count.isNullLiteral || !count.relations.isEmpty
+    else { return value }
+    let standard = TypedExpression.constant(.integer(name == "nth_value" ? 1 : 0), count.type)
+    call.arguments[place] = count.isNullLiteral ? standard : .coalesce([count, standard], count.type)
+    return .window(call)
+  }
+}
