@@ -16,7 +16,7 @@ struct DateCalls: AnalyzerPart {
   /// nil for other functions.
   func call(_ name: String, _ a: [TypedExpression]) throws(SQLError) -> TypedExpression? {
     if let type = Self.clocks[name], a.count <= 1 { return try clock(name, type, digits: a.first ?? .integer(0)) }
-    guard analyzer.hasRevisedCalls else { return try typing.formerDateCall(name, a) }
+    guard analyzer.hasRevisedCalls else { return try FormerDateCalls(analyzer: analyzer).call(name, a) }
     func result(digits: Int32) throws(SQLError) -> TypedExpression {
       let value = try typing.mysqlFunction(name, a)
       return try typing.converted(value, to: value.type.with(modifier: digits))
@@ -147,8 +147,14 @@ struct DateCalls: AnalyzerPart {
 
   // MARK: Fractions of seconds
 
+  /// A time or timestamp type with as many digits of a second as any of the values.
+  func withFraction(_ type: SQLType, of values: [TypedExpression]) -> SQLType {
+    guard [.time, .moment].contains(MySQLValue.Kind(type)), analyzer.hasRevisedCalls else { return type }
+    return type.with(modifier: digits(values))
+  }
+
   /// The digits of a second's fraction in a result that is computed from these dates or times; -1 if they are not known.
-  func digits(_ values: [TypedExpression]) -> Int32 {
+  private func digits(_ values: [TypedExpression]) -> Int32 {
     Self.most(
       values.map { value in
         if value.isNullLiteral { return 0 }
@@ -168,6 +174,10 @@ struct DateCalls: AnalyzerPart {
   private static func most(_ digits: [Int32]) -> Int32 {
     digits.contains(-1) && !digits.contains(6) ? -1 : digits.max() ?? 0
   }
+}
+
+extension AnalyzerPart {
+  var dates: DateCalls { DateCalls(analyzer: analyzer) }
 }
 
 extension TypedExpression {

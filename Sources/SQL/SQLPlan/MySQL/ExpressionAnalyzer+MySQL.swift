@@ -195,7 +195,7 @@ extension ExpressionAnalyzer {
     let arguments = try all(call.arguments, scope)
     if let value = try RevisedCalls(analyzer)?.call(name, arguments) { return value }
     if let value = try typing.numberCall(name, arguments) { return value }
-    if let value = try DateCalls(analyzer: analyzer).call(name, arguments) { return value }
+    if let value = try dates.call(name, arguments) { return value }
     if let value = try typing.otherCall(name, arguments) { return value }
     guard MySQLFunction.named(name, isRevised: analyzer.hasRevisedCalls).isEmpty else {
       return try typing.mysqlFunction(name, arguments)

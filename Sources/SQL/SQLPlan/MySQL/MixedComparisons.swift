@@ -43,7 +43,7 @@ struct MixedComparisons: AnalyzerPart {
       if isDouble { type = .float8 }
       return (type, try values.map { value throws(SQLError) in try typing.convertedBranch(value, to: type) })
     }
-    let type = try typing.withFraction(typing.comparisonType(temporal), of: values)
+    let type = try dates.withFraction(typing.comparisonType(temporal), of: values)
     let converted = try values.map { value throws(SQLError) in
       let isValid = value.kind.isTemporal || value.literal == nil && value.type == .unknown
       return try typing.converted(

@@ -35,7 +35,7 @@ struct RevisedCalls: AnalyzerPart {
       let bits = try typing.isUnsigned(a[0]) ? typing.mysqlFunction("_signed", a) : integer(a[0])
       return try typing.mysqlFunction("_unsigned", [typing.sessionCall(name, [bits], .int8)])
     case ("round", 1...2), ("truncate", 2), ("floor", 1), ("ceil", 1), ("ceiling", 1):
-      return try DateCalls(analyzer: analyzer).rounding(name, a)
+      return try dates.rounding(name, a)
     case ("charset", 1), ("collation", 1):
       // The argument can still make the query an aggregate.
       let collation = try CharacterSetCalls(analyzer: analyzer).collation(of: a[0])
@@ -57,7 +57,7 @@ struct RevisedCalls: AnalyzerPart {
   /// nil if the cast has not changed.
   func cast(_ value: TypedExpression, to type: MySQLType) throws(SQLError) -> TypedExpression? {
     switch type.name {
-    case .date, .time, .datetime: return try DateCalls(analyzer: analyzer).cast(value, to: type.stored)
+    case .date, .time, .datetime: return try dates.cast(value, to: type.stored)
     case .bigint where value.kind == .text && value.type != .json:
       guard try typing.labelNumber(value) == nil else { return nil }
       let bits = try typing.mysqlFunction("_text_bits", [typing.numericText(value, for: .int8)])

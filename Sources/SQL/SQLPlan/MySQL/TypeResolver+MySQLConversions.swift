@@ -26,7 +26,7 @@ extension TypeResolver {
     if kind == .bytes, case let marked = latin1.marked(value), marked.type != source {
       return try converted(marked, to: target)
     }
-    if kind == .double || kind == .decimal, let number = try DateCalls(analyzer: analyzer).number(ofText: value) {
+    if kind == .double || kind == .decimal, let number = try dates.number(ofText: value) {
       return try converted(number, to: target)
     }
     if kind.isNumber, let number = try labelNumber(value) { return try converted(number, to: target) }
@@ -194,15 +194,9 @@ extension TypeResolver {
     {
       return type
     }
-    if kinds.allSatisfy(\.isTemporal) { return withFraction(kinds == [.time] ? .time : .timestamp, of: values) }
+    if kinds.allSatisfy(\.isTemporal) { return dates.withFraction(kinds == [.time] ? .time : .timestamp, of: values) }
     if kinds.contains(.bytes) || values.contains(where: isBit) { return .bytea }
     return values.allSatisfy { $0.type == .json } ? .json : .text.with(collation: try mysqlCollation(values))
-  }
-
-  /// A time or timestamp type with as many digits of a second as any of the values.
-  func withFraction(_ type: SQLType, of values: [TypedExpression]) -> SQLType {
-    guard [.time, .moment].contains(MySQLValue.Kind(type)), analyzer.hasRevisedCalls else { return type }
-    return type.with(modifier: DateCalls(analyzer: analyzer).digits(values))
   }
 
   /// The values in a type in which they can be compared. Literals give way to columns.
@@ -213,7 +207,7 @@ extension TypeResolver {
       var value = value
       if MySQLValue.Kind(type).isTemporal {
         return try compared(
-          DateCalls(analyzer: analyzer).comparand(value), as: type, MissingDay(symbol, isLeft: place == 0))
+          dates.comparand(value), as: type, MissingDay(symbol, isLeft: place == 0))
       }
       if MySQLValue.Kind(type) == .text, value.kind == .bytes {
         value =
