@@ -51,6 +51,7 @@ package final class ClientListener {
   private var sessions: [Int32: any ClientSession] = [:]
   private var lastProcessID: Int32 = 0
   private var isClosed = false
+  private var (acceptedCount, refusedCount, peakSessionCount) = (0, 0, 0)
   package var gate = LoginGate()
   /// Whether sessions end as soon as they are between transactions.
   package private(set) var isDraining = false
@@ -95,6 +96,15 @@ package final class ClientListener {
   /// Number of connections, including those that have not logged in yet.
   package var connectionCount: Int { connections.count }
 
+  /// The counters of MySQL's SHOW STATUS. The peak is that of the whole node, as this loop has seen it.
+  package var status: [String: UInt64] {
+    let own = [
+      "Connections": acceptedCount, "Connection_errors_max_connections": refusedCount,
+      "Max_used_connections": peakSessionCount,
+    ]
+    return statistics.status.byName.merging(own.mapValues { UInt64($0) }) { $1 }
+  }
+
   /// Accepts no new connections; existing sessions continue.
   package func stopAccepting() {
     for listener in listeners { listener.close() }
@@ -126,6 +136,7 @@ package final class ClientListener {
 
   private func accept(_ session: any ClientSession) {
     guard !isClosed else { return session.connection.abort(nil) }
+    acceptedCount += 1
     guard connections.count - sessions.count < Self.maximumNewcomers else {
       return session.terminate(Self.tooManyClients)
     }
@@ -146,7 +157,12 @@ package final class ClientListener {
     // Counted first, so that two loops cannot both take the last place.
     sessions[session.processID] = session
     publishCounts()
-    if configuration.sharing?.sessionCount ?? sessions.count <= configuration.maximumSessions { return true }
+    let count = configuration.sharing?.sessionCount ?? sessions.count
+    if count <= configuration.maximumSessions {
+      peakSessionCount = max(peakSessionCount, count)
+      return true
+    }
+    refusedCount += 1
     sessions[session.processID] = nil
     publishCounts()
     return false

@@ -164,7 +164,7 @@ package final class ComputeNode {
   package func start() async throws {
     server.health.set("", .notServing)
     let gate = try configuration.accessFile.map { try LoginGate(file: $0) { [metadata] in metadata.image } }
-    host.activity.counters = { [weak self] in self?.listener?.statistics.status.byName ?? [:] }
+    host.activity.counters = { [weak self] in self?.listener?.status ?? [:] }
     host.activity.serve(on: server, tls: configuration.nodeTLS)
     services.loop.peers.serve(on: server, tls: configuration.nodeTLS)
     services.loop.olderPeers.serve(on: server, tls: configuration.nodeTLS)

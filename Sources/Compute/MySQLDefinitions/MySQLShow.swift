@@ -24,11 +24,7 @@ struct MySQLShow {
     let title = show.pattern.map { " (\($0))" } ?? ""
     switch show.subject {
     case "databases": try await list("schemata", "schema_name \(MySQLQuoting.name("Database" + title))", order: "1")
-    case "tables":
-      try await list(
-        "tables",
-        "table_name \(MySQLQuoting.name("Tables_in_\(database())" + title))" + (show.isFull ? ", Table_type" : ""),
-        where: ofDatabase(), order: "1")
+    case "tables": try await tables(title)
     case "table status": try await list("tables", Self.statusColumns, where: ofDatabase(), order: "1")
     case "columns":
       let (collation, more) =
@@ -49,9 +45,17 @@ struct MySQLShow {
     case "triggers", "events", "function status", "procedure status", "package status", "package body status":
       try await programs()
     case "create function", "create procedure", "create trigger", "create event": try await programDefinition()
-    case "slave status", "replica status", "all slaves status", "all replicas status", "slave hosts", "replica hosts",
-      "master status", "plugins":
-      try await backend.send(["Name"], [])
+    case "slave status", "replica status", "all slaves status", "all replicas status":
+      try await backend.send(["Master_Host", "Slave_IO_Running", "Slave_SQL_Running", "Seconds_Behind_Master"], [])
+    case "slave hosts", "replica hosts": try await backend.send(["Server_id", "Host", "Port", "Master_id"], [])
+    case "master status", "binlog status":
+      try await backend.send(["File", "Position", "Binlog_Do_DB", "Binlog_Ignore_DB"], [])
+    case "binary logs", "master logs": throw SQLError(mysql: 1381, "You are not using binary logging")
+    case "plugins": try await backend.send(["Name", "Status", "Type", "Library", "License"], [])
+    case "profiles": try await backend.send(["Query_ID", "Duration", "Query"], [])
+    case "profile": try await backend.send(["Status", "Duration"], [])
+    case "privileges": try await list(Self.privileges, ["Privilege", "Context", "Comment"])
+    case "user_variables": try await list("user_variables", "Variable_name, variable_value Value")
     case "variables": try await list(backend.variables.shown(isGlobal: show.isGlobal))
     case "status": try await list(MySQLTables(session).status(isGlobal: show.isGlobal))
     case "warnings", "errors", "count warnings", "count errors": try await warnings()
@@ -78,6 +82,36 @@ struct MySQLShow {
     }
   }
 
+  private func tables(_ title: String) async throws(SQLError) {
+    let name = show.database ?? backend.variables.database ?? ""
+    let system = MySQLSchema.names(in: name.lowercased())
+    guard system.isEmpty || session.image.schema(named: name) != nil else {
+      try backend.checkAccess(toDatabase: name)
+      return try await list(
+        system.map { show.isFull ? [$0, "SYSTEM VIEW"] : [$0] },
+        ["Tables_in_" + name + title] + (show.isFull ? ["Table_type"] : []))
+    }
+    try await list(
+      "tables",
+      "table_name \(MySQLQuoting.name("Tables_in_\(database())" + title))" + (show.isFull ? ", Table_type" : ""),
+      where: ofDatabase(), order: "1")
+  }
+
+  /// The privileges that GRANT gives an effect.
+  private static let privileges = [
+    ["Alter", "Databases", "With Drop, to act as the owner of all tables"],
+    ["Create", "Databases", "To create objects"],
+    ["Create routine", "Databases", "To create functions and procedures"],
+    ["Create temporary tables", "Databases", "To create temporary tables"],
+    ["Create view", "Databases", "To create views"],
+    ["Delete", "Tables", "To delete rows"], ["Drop", "Databases", "With Alter, to act as the owner of all tables"],
+    ["Event", "Databases", "To create events"], ["Execute", "Functions,Procedures", "To call routines"],
+    ["Grant option", "Databases,Tables,Functions,Procedures", "To pass privileges on"],
+    ["Insert", "Tables", "To insert rows"],
+    ["References", "Databases,Tables", "To reference a table in a foreign key"], ["Select", "Tables", "To read rows"],
+    ["Trigger", "Tables", "To create triggers"], ["Update", "Tables", "To update rows"],
+    ["Usage", "Server Admin", "To log in"],
+  ]
   private static let statusColumns = """
     table_name Name, Engine, Version, Row_format, table_rows `Rows`, Avg_row_length, Data_length, Max_data_length, Index_length,
     Data_free, Auto_increment, Create_time, Update_time, Check_time, table_collation Collation, Checksum, Create_options,
@@ -120,10 +154,10 @@ struct MySQLShow {
     try await filter(query, core.targets.map { $0.alias ?? "" }, matched: matched)
   }
 
-  private func list(_ variables: [[String]]) async throws(SQLError) {
-    var query = SelectStatement(body: .values(variables.map { $0.map(Expression.string) }))
+  private func list(_ rows: [[String]], _ names: [String] = ["Variable_name", "Value"]) async throws(SQLError) {
+    var query = SelectStatement(body: .values(rows.map { $0.map(Expression.string) }))
     query.mysql = []
-    try await filter(query, ["Variable_name", "Value"])
+    try await filter(query, names)
   }
 
   private func filter(_ query: SelectStatement, _ names: [String], matched: Int = 0) async throws(SQLError) {
@@ -149,8 +183,8 @@ struct MySQLShow {
   }
 
   private func processes() async throws(SQLError) {
-    let rows = await MySQLTables(session).processes()
-    try await backend.send(["Id", "User", "Host", "db", "Command", "Time", "State", "Info"], rows)
+    let names = ["Id", "User", "Host", "db", "Command", "Time", "State", "Info"]
+    try await backend.send(names, MySQLTables(session).processes(columns: names))
   }
 
   private func definition() async throws(SQLError) {

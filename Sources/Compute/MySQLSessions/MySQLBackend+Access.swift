@@ -68,11 +68,13 @@ extension MySQLBackend {
     }
   }
 
-  /// Throws if the statement reads `mysql.user` and the user may not.
+  /// Throws if the statement reads a system table of the database `mysql` and the user may not.
   func checkSystemTables(_ command: PreparedCommand) throws(SQLError) {
     guard command.analyzed?.dependencies.readsMySQLUsers == true, !session.image.readsMySQLUsers(session.roleID) else {
       return
     }
-    throw SQLError(mysql: 1142, "SELECT command denied to user '\(session.user)'@'%' for table `mysql`.`user`")
+    throw SQLError(
+      mysql: 1142,
+      "SELECT command denied to user '\(session.user)'@'%' for table `mysql`.`user` and the other system tables")
   }
 }

@@ -14,7 +14,9 @@ import SessionModel
 extension MySQLBackend: ProgramHost {
   package var sessionStatus: [String: UInt64] { counters.byName }
 
-  package func systemVariables(isGlobal: Bool) -> [[String]] { variables.shown(isGlobal: isGlobal) }
+  package func variableRows(of view: String) -> [[String: StoredValue]] {
+    variables.rows(of: view, session.conversionContext)
+  }
 
   /// - Parameter receivers: see `MySQLParser.receivers`.
   func runProgram(_ text: String, _ arguments: [MySQLValue], receivers: [String?]) async throws(SQLError) {

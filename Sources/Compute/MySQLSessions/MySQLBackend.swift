@@ -79,6 +79,7 @@ package final class MySQLBackend {
       "connection_id()": .integer(session.state.info.processID), "current_user()": .text(user + "@%"),
       "@@collation_connection": .text(collation.name),
       "@@max_connections": .integer(listener.configuration.maximumSessions),
+      "@@require_secure_transport": MySQLValue(.boolean(listener.configuration.requiresTLS), .bool),
       "@@port": .integer(logins.port),
     ]
     for (name, value) in initial { variables.values[name] = value }

@@ -40,6 +40,8 @@ package struct MySQLVariables: Sendable {
     case "database()", "schema()": return .text(database)
     case "version()": return .text(Greeting.version)
     case _ where name.hasPrefix("unset @"): return .integer(values[String(name.dropFirst(6))] == nil ? 1 : 0)
+    case "@@global.max_connections", "@@global.port", "@@global.require_secure_transport":
+      return value("@@" + name.dropFirst(9))
     case _ where name.hasPrefix("@@global."): return Self.defaults[Self.canonical(name.dropFirst(9))]
     case _ where name.hasPrefix("@@"):
       return values["@@" + Self.canonical(name.dropFirst(2))] ?? Self.defaults[Self.canonical(name.dropFirst(2))]
@@ -58,6 +60,39 @@ package struct MySQLVariables: Sendable {
   func shown(_ variable: String) -> String {
     guard let value = value("@@" + variable), value.type == .bool else { return text(variable) }
     return value.integer() == 0 ? "OFF" : "ON"
+  }
+
+  /// The rows of `global_variables`, `session_variables`, `system_variables` or `user_variables`.
+  func rows(of view: String, _ context: ConversionContext) -> [[String: StoredValue]] {
+    if view == "user_variables" { return userRows(context) }
+    return shown(isGlobal: view == "global_variables").map { entry in
+      let (name, global) = (Self.canonical(entry[0][...]), StoredValue.text(shown("global." + entry[0])))
+      let (isFixed, type) = (Self.fixed[name] != nil, Self.defaults[name]?.type)
+      return [
+        "variable_name": .text(entry[0].uppercased()), "variable_value": .text(entry[1]),
+        "session_value": .text(entry[1]),
+        "global_value": global, "default_value": global, "variable_scope": .text(isFixed ? "GLOBAL" : "SESSION"),
+        "variable_type": .text(type == .bool ? "BOOLEAN" : type == .int8 ? "BIGINT" : "VARCHAR"),
+        "read_only": .text(isFixed ? "YES" : "NO"),
+      ]
+    }
+  }
+
+  private func userRows(_ context: ConversionContext) -> [[String: StoredValue]] {
+    let own = values.filter { $0.key.text.hasPrefix("@") && !$0.key.text.hasPrefix("@@") }
+    return own.sorted { $0.key < $1.key }.map { name, value in
+      let type =
+        switch MySQLValue.Kind(value.type) {
+        case .integer: "INT"
+        case .decimal: "DECIMAL"
+        case let kind: kind.isNumber ? "DOUBLE" : "VARCHAR"
+        }
+      return [
+        "variable_name": .text(String(name.text.dropFirst())), "variable_type": .text(type),
+        "variable_value": value.value.isNull ? .null : .text(value.text(context)),
+        "character_set_name": .text(value.type == .bytea ? "binary" : "utf8mb4"),
+      ]
+    }
   }
 
   /// Sets a system variable; nil is its default.
@@ -166,7 +201,7 @@ package struct MySQLVariables: Sendable {
     default_week_format=0 div_precision_increment=4 explicit_defaults_for_timestamp=ON idle_readonly_transaction_timeout=0
     idle_transaction_timeout=0 idle_write_transaction_timeout=0 innodb_snapshot_isolation=OFF lc_time_names=en_US
     log_queries_not_using_indexes=OFF old=OFF old_passwords=OFF profiling=OFF slow_query_log=OFF sql_if_exists=OFF
-    standard_compliant_cte=ON
+    standard_compliant_cte=ON wsrep_on=OFF gtid_domain_id=0 log_slow_query=OFF optimizer_trace=enabled=off skip_replication=OFF
     """)
 
   /// They tune parts of MariaDB that Kunlog does not have.
@@ -206,6 +241,15 @@ package struct MySQLVariables: Sendable {
     innodb_stats_auto_recalc=ON innodb_stats_on_metadata=OFF key_buffer_size=0 log_slave_updates=OFF max_user_connections=0
     query_cache_limit=0 skip_grant_tables=OFF skip_name_resolve=ON skip_networking=OFF sync_binlog=0 table_definition_cache=0
     table_open_cache=0 thread_cache_size=0 userstat=OFF
+    basedir= datadir= tmpdir= plugin_dir= pid_file= character_sets_dir= log_error= general_log_file= slow_query_log_file=
+    log_output=NONE log_slow_query_time=10 log_bin_basename= log_bin_index= relay_log= report_host= expire_logs_days=0
+    binlog_expire_logs_seconds=0 binlog_cache_size=0 binlog_stmt_cache_size=0 binlog_checksum=NONE max_binlog_size=0
+    gtid_binlog_pos= gtid_binlog_state= gtid_current_pos= gtid_slave_pos= gtid_strict_mode=OFF slave_parallel_threads=0
+    rpl_semi_sync_master_enabled=OFF rpl_semi_sync_slave_enabled=OFF wsrep_provider=none wsrep_cluster_address=
+    innodb_adaptive_hash_index=OFF innodb_log_buffer_size=0 innodb_log_file_size=0 innodb_encrypt_tables=OFF
+    innodb_print_all_deadlocks=OFF innodb_rollback_on_timeout=OFF aria_pagecache_buffer_size=0 host_cache_size=0
+    connect_timeout=60 require_secure_transport=OFF secure_auth=ON skip_show_database=OFF default_password_lifetime=0
+    date_format=%Y-%m-%d time_format=%H:%i:%s large_files_support=ON large_pages=OFF thread_handling=pool-of-threads
     """
   ).merging(restatable) { first, _ in first }
 
@@ -227,7 +271,7 @@ package struct MySQLVariables: Sendable {
 
   private static func table(_ text: String) -> [String: MySQLValue] {
     text.split(whereSeparator: \.isWhitespace).reduce(into: [:]) { all, entry in
-      let parts = entry.split(separator: "=", omittingEmptySubsequences: false).map(String.init)
+      let parts = entry.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
       all[parts[0]] =
         parts[1] == "ON" || parts[1] == "OFF"
         ? MySQLValue(.boolean(parts[1] == "ON"), .bool) : Int(parts[1]).map { .integer($0) } ?? .text(parts[1])

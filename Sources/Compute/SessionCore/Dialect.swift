@@ -58,8 +58,8 @@ package protocol ProgramHost: AnyObject {
   /// `@name`, `@@name` or `name()`; nil if there is no such thing.
   func variable(_ name: String) -> MySQLValue?
   func setVariable(_ name: String, to value: MySQLValue)
-  /// The rows of SHOW VARIABLES.
-  func systemVariables(isGlobal: Bool) -> [[String]]
+  /// The rows of one of `information_schema`'s views of variables, by the names of its columns.
+  func variableRows(of view: String) -> [[String: StoredValue]]
   /// The session's own counters, by the names of SHOW STATUS.
   var sessionStatus: [String: UInt64] { get }
   /// An OUT parameter for the client of a prepared CALL.

@@ -14,7 +14,7 @@ struct ClusterTables {
 
   /// The rows of a table; nil if it is another.
   func rows(of relation: VirtualRelation) async -> [[StoredValue]]? {
-    if relation.content == .mysqlCatalog { return await MySQLTables(session).rows(of: relation.name) }
+    if relation.content == .mysqlCatalog { return await MySQLTables(session).rows(of: relation) }
     if relation.schema == "pg_catalog", let rows = SessionTables(session: session).rows(of: relation.name) {
       return rows
     }

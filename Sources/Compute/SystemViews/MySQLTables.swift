@@ -1,39 +1,72 @@
 import EventLoop
 import Execution
 import ProtocolOperations
+import SQLPlan
 import SQLTypes
+import SQLite
 import SessionCore
+import Settings
 
 /// The views of MySQL's `information_schema` that show what runs. SHOW has the same rows.
 @LoopActor
 package struct MySQLTables {
+  private typealias Row = [String: StoredValue]
   private let session: ComputeSession
 
   package init(_ session: ComputeSession) { self.session = session }
 
   /// nil for other relations.
-  func rows(of name: String) async -> [[StoredValue]]? {
-    let values: [[String]]
-    switch name {
-    case "processlist": return await processes()
-    case "global_status", "session_status": values = await status(isGlobal: name == "global_status")
-    case "global_variables", "session_variables":
-      values = session.state.dialect.programHost?.systemVariables(isGlobal: name == "global_variables") ?? []
+  func rows(of relation: VirtualRelation) async -> [[StoredValue]]? {
+    let rows: [Row]
+    switch relation.name {
+    case "processlist": rows = await processes()
+    case "innodb_trx", "innodb_lock_waits": rows = await transactions(onlyWaits: relation.name != "innodb_trx")
+    case "global_status", "session_status":
+      return await status(isGlobal: relation.name == "global_status").map { [.text($0[0].uppercased()), .text($0[1])] }
+    case "global_variables", "session_variables", "system_variables", "user_variables":
+      rows = session.state.dialect.programHost?.variableRows(of: relation.name) ?? []
+    case "time_zone_name": return TimeZoneDatabase.names.enumerated().map { [.text($1), .integer(Int64($0 + 1))] }
     default: return nil
     }
-    return values.map { [.text($0[0].uppercased()), .text($0[1])] }
+    return rows.map { row in relation.columns.map { row[$0.name.lowercased()] ?? .null } }
   }
 
   /// The rows of SHOW PROCESSLIST.
-  package func processes() async -> [[StoredValue]] {
-    await session.host.activity.allSessions(for: session).filter { session.sees($0.user) }.map {
-      other -> [StoredValue] in
-      let isActive = other.state == "active"
+  package func processes(columns: [String]) async -> [[StoredValue]] {
+    await processes().map { row in columns.map { row[$0.lowercased()] ?? .null } }
+  }
+
+  private func processes() async -> [Row] {
+    await session.host.activity.allSessions(for: session).filter { session.sees($0.user) }.map { other -> Row in
+      let (isActive, microseconds) = (other.state == "active", session.services.clock() - other.stateChange)
+      let query: StoredValue = isActive ? .text(other.query) : .null
       return [
-        .integer(Int64(other.pid)), .text(other.user), .text(other.client),
-        other.schema.isEmpty ? .null : .text(other.schema), .text(isActive ? "Query" : "Sleep"),
-        .integer((session.services.clock() - other.stateChange) / 1_000_000), .text(other.state),
-        isActive ? .text(other.query) : .null,
+        "id": .integer(Int64(other.pid)), "user": .text(other.user), "host": .text(other.client),
+        "db": other.schema.isEmpty ? .null : .text(other.schema), "command": .text(isActive ? "Query" : "Sleep"),
+        "time": .integer(microseconds / 1_000_000), "time_ms": .real(Double(microseconds) / 1000),
+        "state": .text(other.state), "info": query, "info_binary": query,
+        "stage": .integer(0), "max_stage": .integer(0), "progress": .real(0),
+      ]
+    }
+  }
+
+  /// A transaction has the ID of its session.
+  private func transactions(onlyWaits: Bool) async -> [Row] {
+    let nodes = await session.host.activity.all(for: session).map(\.activity)
+    let blockers = await session.host.activity.blockers(nodes)
+    return nodes.flatMap(\.sessions).filter { $0.pid != 0 && session.sees($0.user) }.flatMap { other -> [Row] in
+      let (id, awaited) = (StoredValue.integer(Int64(other.pid)), blockers[other.pid] ?? [])
+      if onlyWaits { return awaited.map { ["requesting_trx_id": id, "blocking_trx_id": .integer(Int64($0))] } }
+      let isOpen =
+        other.pid == session.state.info.processID ? session.transaction?.isBlock == true : other.state != "idle"
+      guard isOpen else { return [] }
+      let start = (other.transactionStart == 0 ? other.stateChange : other.transactionStart) - postgresEpochMicroseconds
+      return [
+        [
+          "trx_id": id, "trx_mysql_thread_id": id, "trx_state": .text(awaited.isEmpty ? "RUNNING" : "LOCK WAIT"),
+          "trx_started": .integer(start - start % 1_000_000),
+          "trx_query": other.state == "active" ? .text(other.query) : .null,
+        ]
       ]
     }
   }
@@ -43,9 +76,11 @@ package struct MySQLTables {
     let loops = await session.host.activity.ofThisNode()
     let sessions = loops.flatMap(\.sessions).filter { $0.pid != 0 }
     var values = Dictionary(loops.flatMap { $0.counters.map { ($0, $1) } }, uniquingKeysWith: +)
+    values["Max_used_connections"] = loops.compactMap { $0.counters["Max_used_connections"] }.max()
     values["Queries"] = values["Questions"]
     if !isGlobal, let own = session.state.dialect.programHost?.sessionStatus { values.merge(own) { $1 } }
     (values["Uptime"], values["Threads_connected"]) = (session.host.activity.uptimeSeconds, UInt64(sessions.count))
+    values["Uptime_since_flush_status"] = values["Uptime"]
     values["Threads_running"] = UInt64(
       sessions.count { $0.state == "active" || $0.pid == session.state.info.processID })
     for name in Self.absent.split(whereSeparator: \.isWhitespace) { values[String(name)] = 0 }

@@ -110,7 +110,8 @@ package struct MySQLProgram: Sendable, Hashable {
       + traits.compactMap { $0.map { "    \($0)\n" } }.joined() + (body ?? "")
   }
 
-  private var resultText: String? {
+  /// What follows RETURNS.
+  package var resultText: String? {
     result.map { $0.text + ($0.collation.map { " CHARSET \($0.characterSet) COLLATE \($0.name)" } ?? "") }
   }
 

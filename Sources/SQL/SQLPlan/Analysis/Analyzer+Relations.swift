@@ -41,17 +41,24 @@ extension Analyzer {
     if let table = transitionTable(name) { return .virtual(table) }
     for schema in name.schema.map({ [$0] }) ?? effectiveSearchPath {
       if mysql != nil, let virtual = MySQLSchema.relation(schema: schema, name: name.name) {
-        if virtual.schema == "mysql" { dependencies.readsMySQLUsers = true }
+        guard virtual.schema == "mysql" else { return .virtual(virtual) }
+        // A dump of all databases creates tables with these names.
+        if virtual.name != "user", let stored = storedRelation(name.name, in: schema) { return .relation(stored) }
+        dependencies.readsMySQLUsers = true
         return .virtual(virtual)
       }
       if let virtual = SystemRelations.relation(schema: schema, name: name.name) { return .virtual(virtual) }
-      guard let definition = planner.image.schema(named: schema) else { continue }
-      let key = RelationKey(schemaID: definition.id, name: name.name)
-      let id = planner.image.relationNames[key]
-      dependencies.names[key] = .some(id)
-      if let id, let relation = planner.image.relation(id) { return .relation(relation) }
+      if let stored = storedRelation(name.name, in: schema) { return .relation(stored) }
     }
     return nil
+  }
+
+  private func storedRelation(_ name: String, in schema: String) -> Relation? {
+    guard let definition = planner.image.schema(named: schema) else { return nil }
+    let key = RelationKey(schemaID: definition.id, name: name)
+    let id = planner.image.relationNames[key]
+    dependencies.names[key] = .some(id)
+    return id.flatMap { planner.image.relation($0) }
   }
 
   func noRelation(_ name: RelationName) -> SQLError {

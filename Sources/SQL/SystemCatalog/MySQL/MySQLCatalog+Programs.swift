@@ -2,7 +2,7 @@ import Metadata
 import MySQLParser
 import MySQLValues
 
-// `routines`, `parameters`, `triggers` and `events`.
+// `routines`, `mysql.proc`, `parameters`, `triggers` and `events`.
 extension MySQLCatalog {
   func programRows(_ relation: String) -> [CatalogRow] {
     let attachments = relation == "triggers" ? objects.attachments : []
@@ -18,6 +18,7 @@ extension MySQLCatalog {
     }
     switch relation {
     case "routines": return routines.map(routineRow)
+    case "proc": return routines.map(procRow)
     case "parameters": return routines.flatMap(parameterRows)
     case "events": return programs.filter { $0.definition.kind == .event }.map(eventRow)
     default: return triggerRows(programs.filter { $0.attachment != nil })
@@ -62,6 +63,21 @@ extension MySQLCatalog {
       ])
     describe(definition.result, in: &row)
     return row
+  }
+
+  private func procRow(_ program: StoredProgram) -> CatalogRow {
+    let (definition, routine) = (program.definition, routineRow(program))
+    var row: CatalogRow = [
+      "language": .text("SQL"), "param_list": .text(definition.parameterText), "aggregate": .text("NONE"),
+      "returns": .text(definition.resultText ?? ""),
+      "sql_data_access": .text((definition.access ?? "CONTAINS SQL").replacing(" ", with: "_")),
+    ]
+    let sources: KeyValuePairs = [
+      "db": "routine_schema", "name": "routine_name", "type": "routine_type", "body": "routine_definition",
+      "body_utf8": "routine_definition", "comment": "routine_comment", "db_collation": "database_collation",
+    ]
+    for (name, source) in sources { row[name] = routine[source] }
+    return row + routine
   }
 
   /// A function's result has the position 0.

@@ -28,7 +28,7 @@ struct MySQLCatalog: CatalogPart {
     case "key_column_usage": rows(keyColumns)
     case "partitions": rows(partitionRows)
     case "views": viewRows
-    case "routines", "parameters", "triggers", "events": programRows(relation)
+    case "routines", "proc", "parameters", "triggers", "events": programRows(relation)
     case "engines":
       [
         [
@@ -38,7 +38,9 @@ struct MySQLCatalog: CatalogPart {
       ]
     case "collations", "collation_character_set_applicability": MySQLCollation.all.map(collationRow)
     case "character_sets": MySQLCollation.all.filter(\.isDefault).map(collationRow)
-    case "user": visibleUsers.map(userRow)
+    case "table_stats", "innodb_table_stats": rows(analyzedRows)
+    case "user", "db", "tables_priv", "columns_priv", "procs_priv", "roles_mapping":
+      visibleUsers.flatMap { MySQLGrantTables(objects: objects, role: $0).rows(of: relation) }
     case "user_privileges", "schema_privileges", "table_privileges", "column_privileges": privilegeRows(relation)
     default: []
     }
@@ -104,6 +106,16 @@ struct MySQLCatalog: CatalogPart {
     ]
     row["auto_increment"] = seen.autoIncrement.map { .integer($0.sequence.nextUnreserved) }
     return row
+  }
+
+  private func analyzedRows(_ seen: MySQLTable) -> [CatalogRow] {
+    guard let statistics = image.statistics(of: seen.table.id) else { return [] }
+    let database = StoredValue.text(names.schemaName(seen.table.schemaID))
+    let count = StoredValue.integer(Int64(statistics.rowCount))
+    let time = StoredValue.integer(Int64(statistics.timeMicroseconds) / 1_000_000 * 1_000_000)
+    return [
+      ["db_name": database, "database_name": database, "cardinality": count, "n_rows": count, "last_update": time]
+    ]
   }
 
   private var viewRows: [CatalogRow] {
@@ -256,17 +268,6 @@ struct MySQLCatalog: CatalogPart {
       "character_set_name": .text(collation.characterSet), "description": .text("Stored as UTF-8"),
       "id": .number(collation.number), "is_default": .text(collation.isDefault ? "Yes" : ""),
       "is_compiled": .text("Yes"), "sortlen": .integer(1), "maxlen": .number(collation.bytesPerCharacter),
-    ]
-  }
-
-  /// Verifiers are never shown.
-  private func userRow(_ role: RoleDefinition) -> CatalogRow {
-    let hasNative = role.verifier.flatMap { RoleVerifier.parts($0).native } != nil
-    return [
-      "Host": .text("%"), "User": .text(role.name), "Super_priv": .text(role.isSuperuser ? "Y" : "N"),
-      "Create_user_priv": .text(role.canCreateRole ? "Y" : "N"),
-      "plugin": .text(hasNative ? "mysql_native_password" : "caching_sha2_password"),
-      "is_role": .text(role.canLogin ? "N" : "Y"), "max_user_connections": .number(max(0, Int(role.connectionLimit))),
     ]
   }
 }

@@ -5,7 +5,7 @@ import SQLTypes
 /// MySQL's privileges to create certain objects. PostgreSQL's grants lack them, so they are access settings of the role.
 ///
 /// Earlier versions did not record them. So a role that is not strict also has them wherever they were not revoked.
-enum CreationPrivilege: String, CaseIterable {
+package enum CreationPrivilege: String, CaseIterable {
   case temporaryTable = "create temporary tables"
   case view = "create view"
   case routine = "create routine"
@@ -18,7 +18,7 @@ enum CreationPrivilege: String, CaseIterable {
   }
 
   /// What GRANT and REVOKE have said about exactly this grantee and database; nil if nothing.
-  func isGranted(to role: ObjectID?, on schema: SchemaDefinition?, _ image: Image) -> Bool? {
+  package func isGranted(to role: ObjectID?, on schema: SchemaDefinition?, _ image: Image) -> Bool? {
     if let role, let flag = RoleAccess(role, image).flag(setting(for: schema)) { return flag }
     // Only GRANT ALL gives USAGE in this scope.
     let hasAll = (image.grants[schema?.id ?? WellKnown.firstDatabase] ?? []).contains {
@@ -27,7 +27,7 @@ enum CreationPrivilege: String, CaseIterable {
     return hasAll ? true : nil
   }
 
-  func isHeld(by role: ObjectID, on schema: SchemaDefinition?, _ image: Image) -> Bool {
+  package func isHeld(by role: ObjectID, on schema: SchemaDefinition?, _ image: Image) -> Bool {
     let container = schema?.id ?? WellKnown.firstDatabase
     if let owner = image.owner(of: container), image.acts(role, as: owner) { return true }
     let grantees: [ObjectID?] = image.inheritedRoles(of: role) + [nil]
@@ -38,7 +38,9 @@ enum CreationPrivilege: String, CaseIterable {
   }
 
   /// - Parameter flag: nil after GRANT ALL and REVOKE ALL.
-  func commands(setting flag: Bool?, for role: ObjectID, on schema: SchemaDefinition?, _ image: Image) -> [Command] {
+  package func commands(setting flag: Bool?, for role: ObjectID, on schema: SchemaDefinition?, _ image: Image)
+    -> [Command]
+  {
     image.properties(of: role).setting(
       .setting(name: RoleAccess.settingPrefix + setting(for: schema), value: flag == true ? "on" : "off"), flag != nil)
   }
