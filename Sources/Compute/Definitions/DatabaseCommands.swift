@@ -28,6 +28,11 @@ struct DatabaseCommands {
       switch option.name {
       case "owner": owner = try session.definitions.owner(value)
       case "template": template = try self.template(named: value)
+      case "encoding" where ["sql_ascii", "sqlascii", "0"].contains(value.lowercased()):
+        session.report(
+          .warning(
+            .warning, "database \"\(name)\" gets the encoding UTF8, not SQL_ASCII",
+            detail: "It rejects text that is not valid UTF-8, and counts characters instead of bytes."))
       case "encoding":
         guard ["utf8", "utf-8", "unicode", "6", ""].contains(value.lowercased()) else {
           throw SQLError(

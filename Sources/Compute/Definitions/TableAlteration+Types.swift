@@ -251,6 +251,7 @@ extension TableAlteration {
     else { return nil }
     var new = table
     new.checks.removeAll { !readsConvertedColumn($0.expression) }
+    if new.checks.contains(where: { ComputedCheck.isPlaceholder($0.storageExpression) }) { return nil }
     let values = Dictionary(uniqueKeysWithValues: columns.map { ($0.name, $0.conversion.expression) })
     let former = session.state.alterationPlanner(before)
     guard let storage = try? former.conversionCheck(from: old, to: new, values: values, by: recordedSession) else {

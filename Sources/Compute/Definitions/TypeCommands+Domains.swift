@@ -68,6 +68,10 @@ extension TypeCommands {
     }
     let column = ColumnDefinition(name: "value", type: domain.base)
     let check = try session.state.planner().check(expression, table: name, columns: [column], text: text)
+    guard !ComputedCheck.isPlaceholder(check.storageExpression) else {
+      throw SQLError(
+        .featureNotSupported, "a function that only compute nodes can run in a domain's CHECK is not supported")
+    }
     var chosen = constraint.name ?? name + "_check"
     var number = 0
     while domain.constraints.contains(where: { $0.name == chosen }) {

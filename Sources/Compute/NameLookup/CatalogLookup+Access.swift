@@ -132,6 +132,10 @@ extension CatalogLookup {
   }
 
   package func denial(_ id: ObjectID) -> SQLError {
+    guard id != WellKnown.template.id else {
+      return SQLError(
+        .insufficientPrivilege, "permission denied for database template1", detail: "This database is always empty.")
+    }
     let image = session.image
     let kind = image.views[id] != nil ? "view" : image.privilegeTarget(id)?.name ?? "relation"
     return SQLError(.insufficientPrivilege, "permission denied for \(kind) \(name(of: id))")

@@ -1,3 +1,4 @@
+import Metadata
 import Queries
 import SQLPlan
 import SQLTypes
@@ -12,6 +13,27 @@ extension RowwiseWrite {
       let results = try await writes.expressions.evaluate(changes.map { value.bound($0.new ?? []) })
       for (place, result) in results.enumerated() { changes[place].new?[column] = result }
     }
+  }
+
+  /// Tests the CHECK constraints that tablets cannot, for changes of one event.
+  func testComputedChecks(on changes: [Change]) async throws {
+    guard let event = changes.first?.event else { return }
+    for check in (event == .insert ? plan.insertion?.computed : plan.changes[event]?.computed)?.checks ?? [] {
+      let rows = try changes.compactMap { change -> (table: ObjectID, values: [StoredValue])? in
+        guard let new = change.new, let id = try (leaf(for: new) ?? change.leaf)?.tableID else { return nil }
+        return check.tables.contains(id) ? (id, new) : nil
+      }
+      let results = try await writes.expressions.evaluate(rows.map { check.condition.bound($0.values) })
+      if let place = results.firstIndex(of: .boolean(false)) {
+        throw violation(ofCheck: check.name, session.image.tables[rows[place].table] ?? plan.table)
+      }
+    }
+  }
+
+  func violation(ofCheck name: String, _ table: TableDefinition) -> SQLError {
+    SQLError(
+      .checkViolation, "new row for relation \"\(table.name)\" violates check constraint \"\(name)\"",
+      schema: session.image.schemas[table.schemaID]?.name, table: table.name, constraint: name)
   }
 
   /// Computes the index values of updated rows that are about to be inserted again, and keeps them for the key checks.

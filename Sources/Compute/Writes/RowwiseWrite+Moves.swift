@@ -74,6 +74,7 @@ extension RowwiseWrite {
     guard change.new == nil else {
       var arrivals = [change.arrival]
       try await computeColumns(of: &arrivals)
+      try await testComputedChecks(on: arrivals)
       change.new = arrivals[0].new
       return try await arrive([change])
     }

@@ -59,9 +59,7 @@ extension RowwiseWrite {
       guard let condition = checks.conditions[ExactText(check.expression)],
         try await writes.expressions.evaluate(rows.map { condition.bound($0) }).contains(.boolean(false))
       else { continue }
-      throw SQLError(
-        .checkViolation, "new row for relation \"\(table.name)\" violates check constraint \"\(check.name)\"",
-        schema: schema, table: table.name, constraint: check.name)
+      throw violation(ofCheck: check.name, table)
     }
   }
 }

@@ -369,6 +369,7 @@ package final class RowwiseWrite {
     }
     try await computeColumns(of: &admitted)
     try await check(.new, admitted)
+    try await testComputedChecks(on: admitted)
     return admitted
   }
 

@@ -99,7 +99,8 @@ package final class SessionFactory: SessionBackendFactory {
     guard role.canLogin else {
       throw SQLError(.invalidAuthorizationSpecification, "role \"\(user)\" is not permitted to log in")
     }
-    guard let opened = image.database(named: database) else {
+    let template = WellKnown.template
+    guard let opened = image.database(named: database) ?? (database == template.name ? template : nil) else {
       throw SQLError(.invalidCatalogName, "database \"\(database)\" does not exist")
     }
     guard
@@ -108,7 +109,7 @@ package final class SessionFactory: SessionBackendFactory {
       throw Self.tooManyConnections(user)
     }
     let session = ComputeSession(host: host, dialect: dialect, role: role, database: opened, client: client)
-    try session.catalog.check(.connect, on: opened.id)
+    try session.catalog.check(.connect, on: opened.id == template.id ? WellKnown.firstDatabase : opened.id)
     session.state.hasStaleLogin = session.state.epoch.hasEnded
     // With target_session_attrs, libpq then tries the next host of its list.
     if session.state.hasStaleLogin {

@@ -10,4 +10,6 @@ package enum WellKnown {
   package static let informationSchema = ObjectID(rawValue: 13000)
   /// The database `postgres` of PostgreSQL 15.
   package static let firstDatabase = ObjectID(rawValue: 5)
+  /// Installers connect to it to create roles and databases. It is in no image, so it stays empty.
+  package static let template = DatabaseDefinition(id: ObjectID(rawValue: 1), name: "template1", ownerID: firstRole)
 }

@@ -99,6 +99,8 @@ package enum FeatureLevel {
   package static let markedRules: UInt32 = 24
   /// `anyrange` and the like in users' functions.
   package static let polymorphicRanges: UInt32 = 23
+  /// Compute nodes test the CHECK constraints that tablets cannot evaluate.
+  package static let computedChecks: UInt32 = 24
   /// CREATE STATISTICS.
   package static let statisticsObjects: UInt32 = 23
   /// The functions of the extension `fuzzystrmatch`.

@@ -45,9 +45,6 @@ extension Planner {
       throw analyzer.failure(.undefinedParameter, "there is no parameter $1", at: analyzer.location(expression))
     }
     try analyzer.refuseUseOfNames(in: typed)
-    guard !typed.needsComputeNode else {
-      throw analyzer.unsupported("a function that only compute nodes can run in CHECK")
-    }
     // Tablets get the values that the stored text has: `'today'` is the day of the definition.
     let stored = try analyzer.expressions.storedText(expression, on: definition)
     analyzer.text = nil
@@ -56,16 +53,21 @@ extension Planner {
     analyzer.text = text
     var writer = SQLWriter(rangeTable: analyzer.rangeTable, place: .storage, tables: [id: .bare])
     writer.inlinesConstants = true
-    let storage = try writer.expression(resolved)
-    guard writer.parameters.isEmpty else {
-      throw analyzer.unsupported("a function of the session in CHECK", at: analyzer.location(expression))
+    var storage = try typed.needsComputeNode ? nil : writer.expression(resolved).plain
+    if storage == nil || !writer.parameters.isEmpty {
+      let subject = "a function that only compute nodes can run in CHECK"
+      guard !StoredExpression(stored).isMySQL else { throw analyzer.unsupported(subject) }
+      try analyzer.requireLevel(FeatureLevel.computedChecks, for: subject, at: analyzer.location(expression))
+      // Refuses now what no write could test.
+      let row = TableExpressions(definition, self)
+      (_, storage) = (try row.parameter(row.analyze(stored)), nil)
     }
     var read: Set<Int> = []
     typed.visit { if case .column(_, let index, _) = $0 { read.insert(index) } }
     return CheckTranslation(
       column: read.count == 1 ? read.first.map { columns[$0].name } : nil,
       expression: stored,
-      storageExpression: storage.plain)
+      storageExpression: storage ?? ComputedCheck.placeholder(for: stored))
   }
 
   /// A column's default as stored in the catalog, checked against the column's type.

@@ -14,6 +14,9 @@ package struct VerbatimCopy: Sendable {
     (self.checksDomains, self.checksMySQLTypes) = (checksDomains, checksMySQLTypes)
   }
 
+  /// Like the types, the checks may come from an existing parent.
+  func skipsComputedChecks(of table: TableDefinition) -> Bool { tables.contains(table.id) && !checksMySQLTypes }
+
   /// Whether the rows have values for this generated column.
   func supplies(_ column: ColumnDefinition, of table: TableDefinition) -> Bool {
     tables.contains(table.id) && columns.contains(column.name)

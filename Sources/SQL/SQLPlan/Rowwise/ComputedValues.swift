@@ -13,8 +13,10 @@ package struct ComputedValues: Sendable {
   private(set) var indexColumns: [SQLText] = []
   /// The positions of these columns: see `position(ofValue:)`.
   package private(set) var indexPositions: [Int] = []
+  /// As in PostgreSQL, an update tests them all, whichever columns it assigns.
+  package private(set) var checks: [ComputedCheck] = []
 
-  var isEmpty: Bool { columns.isEmpty && indexValues.isEmpty }
+  var isEmpty: Bool { columns.isEmpty && indexValues.isEmpty && checks.isEmpty }
 
   /// Which values a write computes.
   enum Selection {
@@ -29,6 +31,8 @@ package struct ComputedValues: Sendable {
   /// - Parameter statement: its plan comes to depend on the routines.
   init(_ selection: Selection, of table: TableDefinition, _ statement: Analyzer) throws(SQLError) {
     let image = statement.planner.image
+    let isFill = if case .all = selection { false } else { statement.planner.session.isFillingColumn }
+    if !isFill { checks = try ComputedCheck.all(of: table, statement) }
     guard !table.valueAttributes.isEmpty || !image.functions.isEmpty && table.columns.contains(where: \.isGenerated)
     else { return }
     let stored = TableExpressions(table, statement.planner)

@@ -25,10 +25,9 @@ struct UnvalidatedChecks {
   static func sets(_ values: [(column: Int, value: SQLText)], of table: TableDefinition, _ planner: Planner)
     -> [SQLText]
   {
-    // A definition that fills a column leaves the rest of the row alone.
-    let isFill =
-      planner.session.ignoresPolicies && !planner.session.ignoresUserOperators && planner.session.variables == nil
-    let all = isFill || values.isEmpty ? values : UnvalidatedChecks(of: table, in: planner.image).enforced(by: values)
+    let all =
+      planner.session.isFillingColumn || values.isEmpty
+      ? values : UnvalidatedChecks(of: table, in: planner.image).enforced(by: values)
     return all.map { "\(name: table.columns[$0.column].name) = \($0.value)" }
   }
 
@@ -45,6 +44,11 @@ struct UnvalidatedChecks {
     }
     return all
   }
+}
+
+extension SessionInfo {
+  /// A definition that fills a column leaves the rest of the row alone.
+  var isFillingColumn: Bool { ignoresPolicies && !ignoresUserOperators && variables == nil }
 }
 
 extension Image {

@@ -10,6 +10,8 @@ CREATE FUNCTION twice(x int) RETURNS int LANGUAGE sql IMMUTABLE AS 'SELECT x * 2
 CREATE TABLE item (id int CHECK (twice(id) > 0)) PARTITION BY LIST (id);
 --> CREATE TABLE
 CREATE OR REPLACE FUNCTION twice(x int) RETURNS int LANGUAGE plpgsql IMMUTABLE AS 'BEGIN x := -x; RETURN x; END';
---> ERROR 0A000: a function that cannot be inlined is not supported in CHECK
+--> CREATE FUNCTION
+CREATE DOMAIN small AS int CHECK (twice(VALUE) > 0);
+--> ERROR 0A000: a function that only compute nodes can run in a domain's CHECK is not supported
 CREATE INDEX ON item (kind(item));
 --> ERROR 0A000: an index on the whole row of a partitioned table is not supported
