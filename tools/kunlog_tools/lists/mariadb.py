@@ -34,7 +34,9 @@ FORMS = {
     "PERCENTILE_.*": "(0.5) WITHIN GROUP (ORDER BY n) OVER () FROM abc", "TO_CHAR": f"({MOMENT})",
     "SLEEP": "(0)", "BENCHMARK": "(0, 0)", ".*_WAIT.*": "('', 0)"}
 EMPTY = {
-    "information_schema.innodb_cmp(mem)?": "Kunlog compresses no pages", "information_schema.plugins": "Kunlog has no plugins"}
+    "information_schema.innodb_cmp(mem)?": "Kunlog compresses no pages",
+    "information_schema.(all_)?plugins|mysql.(plugin|func)": "Kunlog has no plugins",
+    "information_schema.(key_caches|innodb_metrics|spatial_ref_sys)|mysql.(help_topic|proxies_priv)": "Kunlog lacks what they describe"}
 
 
 def entry(trials: Trials, name: str, templates: list[str]) -> Entry:

@@ -56,7 +56,7 @@ extension Planner {
     var storage = try typed.needsComputeNode ? nil : writer.expression(resolved).plain
     if storage == nil || !writer.parameters.isEmpty {
       let subject = "a function that only compute nodes can run in CHECK"
-      guard !StoredExpression(stored).isMySQL else { throw analyzer.unsupported(subject) }
+      guard !StoredExpression(stored, parse: parse).isMySQL else { throw analyzer.unsupported(subject) }
       try analyzer.requireLevel(FeatureLevel.computedChecks, for: subject, at: analyzer.location(expression))
       // Refuses now what no write could test.
       let row = TableExpressions(definition, self)

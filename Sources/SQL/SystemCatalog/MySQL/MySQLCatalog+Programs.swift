@@ -44,9 +44,7 @@ extension MySQLCatalog {
   }
 
   private func describe(_ type: MySQLType?, in row: inout CatalogRow) {
-    row["data_type"] = .text(type?.name.rawValue ?? "")
-    row["dtd_identifier"] = type.map { .text($0.text) }
-    row["character_maximum_length"] = type?.maximumLength.map(StoredValue.number)
+    row.add(type.map(typeCells) ?? ["data_type": .text("")])
   }
 
   private func routineRow(_ program: StoredProgram) -> CatalogRow {

@@ -147,7 +147,6 @@ struct MySQLCatalog: CatalogPart {
       var row: CatalogRow = [
         "column_name": .text(column.name), "ordinal_position": .number(place + 1),
         "is_nullable": .yes(!column.isNotNull),
-        "data_type": .text(type.name.rawValue), "column_type": .text(type.text),
         "column_key": .text(seen.keyKind(index)),
         "extra": .text(
           column.sequenceID != nil
@@ -160,24 +159,41 @@ struct MySQLCatalog: CatalogPart {
       row[column.isGenerated ? "generation_expression" : "column_default"] =
         (standard?.sql ?? (column.isNotNull ? nil : "NULL")).map(StoredValue.text)
       if !column.isGenerated { row["default_value"] = standard.map { .text($0.value) } }
-      row["character_set_name"] = type.collation.map { .text($0.characterSet) }
-      row["collation_name"] = type.collation.map { .text($0.name) }
-      if let length = type.maximumLength {
-        let width = type.name.rawValue.hasSuffix("text") ? 1 : type.collation?.bytesPerCharacter ?? 1
-        row.add(["character_maximum_length": .number(length), "character_octet_length": .number(length * width)])
-      }
-      let precisions: [MySQLType.Name: Int] = [
-        .tinyint: 3, .smallint: 5, .mediumint: 7, .int: 10, .bigint: type.isUnsigned ? 20 : 19, .bit: type.length ?? 1,
-        .decimal: type.length ?? 10, .float: type.length ?? 12, .double: type.length ?? 22,
-      ]
-      if let precision = precisions[type.name] {
-        row["numeric_precision"] = .number(precision)
-        row["numeric_scale"] = (type.scale ?? ([.float, .double, .bit].contains(type.name) ? nil : 0)).map(
-          StoredValue.number)
-      }
-      row["datetime_precision"] = type.stored.fractionalSecondDigits.map(StoredValue.number)
-      return row
+      return row + typeCells(type)
     }
+  }
+
+  /// What columns, parameters and results say about their types.
+  func typeCells(_ type: MySQLType) -> CatalogRow {
+    var row: CatalogRow = [
+      "data_type": .text(type.name.rawValue), "column_type": .text(type.text), "dtd_identifier": .text(type.text),
+    ]
+    row["character_set_name"] = type.collation.map { .text($0.characterSet) }
+    row["collation_name"] = type.collation.map { .text($0.name) }
+    if let length = type.maximumLength {
+      let width = type.name.rawValue.hasSuffix("text") ? 1 : type.collation?.bytesPerCharacter ?? 1
+      row.add(["character_maximum_length": .number(length), "character_octet_length": .number(length * width)])
+    }
+    let precisions: [MySQLType.Name: Int] = [
+      .tinyint: 3, .smallint: 5, .mediumint: 7, .int: 10, .bigint: type.isUnsigned ? 20 : 19, .bit: type.length ?? 1,
+      .decimal: type.length ?? 10, .float: type.length ?? 12, .double: type.length ?? 22,
+    ]
+    if let precision = precisions[type.name] {
+      row["numeric_precision"] = .number(precision)
+      row["numeric_scale"] = (type.scale ?? ([.float, .double, .bit].contains(type.name) ? nil : 0)).map(
+        StoredValue.number)
+    }
+    row["datetime_precision"] = type.stored.fractionalSecondDigits.map(StoredValue.number)
+    return row
+  }
+
+  /// Estimates the number of distinct values in an index's first columns, as if they were independent.
+  private func cardinality(of columns: [Int], _ table: TableDefinition) -> StoredValue {
+    guard let statistics = image.statistics(of: table.id) else { return .integer(0) }
+    let counts = table.names(of: columns).map { name in
+      Double(max(1, statistics.columns.first { $0.name == name }?.distinctCount ?? 1))
+    }
+    return .integer(Int64(min(counts.reduce(1, *), Double(statistics.rowCount))))
   }
 
   private func statistics(_ seen: MySQLTable) -> [CatalogRow] {
@@ -192,7 +208,8 @@ struct MySQLCatalog: CatalogPart {
           "index_comment": .text(""), "ignored": .yes(false),
         ]
         if !index.isFulltext {
-          row.add(["collation": .text(part.isDescending ? "D" : "A"), "cardinality": .integer(0)])
+          row["collation"] = .text(part.isDescending ? "D" : "A")
+          row["cardinality"] = cardinality(of: index.definition.parts[...place].map(\.column), seen.table)
         }
         row["sub_part"] = index.length(place).map(StoredValue.number)
         return row

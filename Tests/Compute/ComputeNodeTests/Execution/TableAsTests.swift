@@ -67,6 +67,16 @@ import Testing
     }
   }
 
+  @Test func `An installer creates its database from template1, which stays empty`() async throws {
+    let cluster = try await SQLCluster()
+    try await cluster.run("create table t (a int)")
+    try await cluster.newSession(database: "template1")
+    #expect(await cluster.failure("select * from t")?.sqlState == .undefinedTable)
+    #expect(await cluster.failure("create schema s")?.sqlState == .insufficientPrivilege)
+    try await cluster.run("create database backups encoding 'SQL_ASCII' template template0")
+    #expect(try await cluster.query("select encoding from pg_database where datname = 'backups'") == [["6"]])
+  }
+
   @Test func `Databases do not see each other's tables`() async throws {
     let cluster = try await SQLCluster()
     try await cluster.run("create table t (a int)")
