@@ -27,6 +27,7 @@ struct MySQLShow {
     case "tables": try await tables(title)
     case "table status": try await list("tables", Self.statusColumns, where: ofDatabase(), order: "1")
     case "columns":
+      if let view = try systemView() { return try await columns(of: view) }
       let (collation, more) =
         show.isFull ? ("collation_name Collation,", ", Privileges, column_comment Comment") : ("", "")
       try await list(
@@ -97,6 +98,30 @@ struct MySQLShow {
       where: ofDatabase(), order: "1")
   }
 
+  private func systemView() throws(SQLError) -> VirtualRelation? {
+    guard let view = MySQLSchema.relation(schema: show.database ?? backend.variables.database ?? "", name: show.name),
+      session.image.schema(named: view.schema) == nil
+    else { return nil }
+    try backend.checkAccess(toDatabase: view.schema)
+    return view
+  }
+
+  private func columns(of view: VirtualRelation) async throws(SQLError) {
+    let types: [SQLType: String] = [.int8: "bigint(20)", .float8: "double", .timestamptz: "timestamp"]
+    let names =
+      show.isFull
+      ? ["Field", "Type", "Collation", "Null", "Key", "Default", "Extra", "Privileges", "Comment"]
+      : ["Field", "Type", "Null", "Key", "Default", "Extra"]
+    let rows = view.columns.map { column in
+      let cells = [
+        "Field": column.name, "Type": types[column.type.base] ?? "longtext", "Null": "YES", "Key": "", "Extra": "",
+        "Privileges": "select", "Comment": "",
+      ]
+      return names.map { cells[$0] }
+    }
+    try await list(rows, names)
+  }
+
   /// The privileges that GRANT gives an effect.
   private static let privileges = [
     ["Alter", "Databases", "With Drop, to act as the owner of all tables"],
@@ -154,8 +179,8 @@ struct MySQLShow {
     try await filter(query, core.targets.map { $0.alias ?? "" }, matched: matched)
   }
 
-  private func list(_ rows: [[String]], _ names: [String] = ["Variable_name", "Value"]) async throws(SQLError) {
-    var query = SelectStatement(body: .values(rows.map { $0.map(Expression.string) }))
+  private func list(_ rows: [[String?]], _ names: [String] = ["Variable_name", "Value"]) async throws(SQLError) {
+    var query = SelectStatement(body: .values(rows.map { $0.map { $0.map(Expression.string) ?? .null } }))
     query.mysql = []
     try await filter(query, names)
   }

@@ -11,4 +11,6 @@ CREATE USER reader IDENTIFIED BY 'abc'
 GRANT SELECT ON shop.* TO reader
 GRANT INSERT, UPDATE (n) ON abc TO reader
 INSERT INTO abc (n) VALUES (1), (2)
+GRANT EXECUTE ON FUNCTION twice TO reader
+ANALYZE TABLE abc
 SET @n = 1
