@@ -49,7 +49,7 @@ extension MySQLBackend {
   func parse(_ text: String, arguments: [MySQLValue]?) async throws(SQLError) -> ParsedMySQL {
     let (variables, isInBlock, levels, locals) = (variables, session.state.isInBlock, warnings.map(\.level), locals)
     let parsed = try await session.plans.apart(bytes: text.utf8.count) { () throws(SQLError) in
-      try MySQLParser.parse(text, mode: variables.statementMode, arguments: arguments, locals: locals) { name in
+      try MySQLParser.parse(text, mode: variables.mode, arguments: arguments, locals: locals) { name in
         Self.value(name, variables, isInBlock: isInBlock, levels: levels)
       }
     }
@@ -70,13 +70,13 @@ extension MySQLBackend {
   }
 
   /// The plan cache knows statements by their texts. None of PostgreSQL's dialect begins with a zero.
-  private func cacheText(_ text: MySQLText) -> String { "\0\(variables.statementMode.rawValue) \(text.template)" }
+  private func cacheText(_ text: MySQLText) -> String { "\0\(variables.mode.rawValue) \(text.template)" }
 
   /// The statement with a plan that is there already.
   func sharedPlan(_ text: MySQLText, last: LastPlan?) -> Bound? {
     guard variables.selectLimit == nil else { return nil }
     let types = text.values.map(\.type.oid)
-    if let entry = last?.entry, entry.mode == variables.statementMode, entry.types == types,
+    if let entry = last?.entry, entry.mode == variables.mode, entry.types == types,
       session.plans.valid(entry.command) != nil
     {
       return bind(entry.command, text.values)
@@ -84,7 +84,7 @@ extension MySQLBackend {
     guard text.template.utf8.count <= StatementPlans.largeTextBytes,
       let command = session.plans.cachedCommand(cacheText(text), declaredTypes: types)
     else { return nil }
-    last?.entry = (variables.statementMode, types, command)
+    last?.entry = (variables.mode, types, command)
     return bind(command, text.values)
   }
 

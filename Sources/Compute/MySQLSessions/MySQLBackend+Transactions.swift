@@ -326,7 +326,7 @@ extension MySQLBackend {
     }
     return literals.count == expressions.count
       ? literals
-      : try await rows(of: SelectStatement(expressions, mode: variables.statementMode), check: check).first
+      : try await rows(of: SelectStatement(expressions, mode: variables.mode), check: check).first
         ?? expressions.map { _ in .null }
   }
 

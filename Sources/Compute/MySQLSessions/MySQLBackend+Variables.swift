@@ -4,6 +4,7 @@ import Metadata
 import MySQLParser
 import MySQLValues
 import MySQLWire
+import SQLPlan
 import SQLTypes
 import Settings
 
@@ -68,6 +69,7 @@ extension MySQLBackend {
   private func adopt(_ changed: MySQLVariables) throws(SQLError) {
     session.state.settings = try sessionSettings(for: changed)
     (variables, session.state.fixedMicroseconds) = (changed, changed.fixedTime)
+    session.state.mysqlSettings = changed.planSettings
     // Stored programs keep their mode, and older nodes cannot read these bits.
     if session.image.featureLevel < FeatureLevel.mysqlFunctions {
       variables.mode.subtract([.zeroInDate, .realAsFloat])
@@ -81,6 +83,12 @@ extension MySQLBackend {
   private static let replicaSettings = ["as_of", "max_staleness"]
 
   private func sessionSettings(for variables: MySQLVariables) throws(SQLError) -> SessionSettings {
+    for name in ["div_precision_increment", "default_week_format"]
+    where session.image.featureLevel < FeatureLevel.mysqlFunctions
+      && variables.text(name) != variables.text("global." + name)
+    {
+      throw SQLError(.featureNotSupported, "Changing '\(name)' needs feature level \(FeatureLevel.mysqlFunctions)")
+    }
     // Policies and audit columns rely on the clock.
     guard variables.fixedTime == nil || variables.fixedTime == self.variables.fixedTime || session.isSuperuser else {
       throw SQLError(mysql: 1227, "Access denied; only a superuser can set 'timestamp'")

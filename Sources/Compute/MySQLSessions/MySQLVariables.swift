@@ -2,6 +2,7 @@ import Execution
 import LocalSQL
 import MySQLValues
 import MySQLWire
+import SQLPlan
 import SQLTree
 import SQLTypes
 import SessionModel
@@ -18,9 +19,6 @@ package struct MySQLVariables: Sendable {
 
   // What follows from system variables.
   package var mode: MySQLMode = [.strict, .noZeroDate, .errorForDivisionByZero]
-  /// See `MySQLMode.variables`. Unlike `mode`, they stay the same within a stored program.
-  private var planVariables: MySQLMode = []
-  var statementMode: MySQLMode { mode.union(planVariables) }
   private(set) var isAutocommit = true
   private(set) var refusesUnsafeUpdates = false
   /// For queries without a LIMIT.
@@ -51,6 +49,17 @@ package struct MySQLVariables: Sendable {
 
   package func text(_ variable: String) -> String { value("@@" + variable)?.text() ?? "" }
   func seconds(_ variable: String) -> Int { min(max(Int(text(variable)) ?? 0, 1), 2_000_000) }
+
+  var planSettings: MySQLSettings {
+    func number(_ name: String) -> Int { max(0, Int(value("@@" + name)?.integer() ?? 0)) }
+    var settings = MySQLSettings()
+    let (collation, limit) = (try? MySQLCollation.named(text("collation_connection")), number("group_concat_max_len"))
+    settings.collation = collation == .standard ? nil : collation?.number
+    settings.groupConcatLimit = limit < number("global.group_concat_max_len") ? max(4, limit) : nil
+    settings.quotientDigits = min(38, number("div_precision_increment"))
+    (settings.weekMode, settings.isAutoNull) = (min(7, number("default_week_format")), number("sql_auto_is_null") != 0)
+    return settings
+  }
 
   /// The rows of SHOW VARIABLES.
   package func shown(isGlobal: Bool) -> [[String]] {
@@ -117,16 +126,12 @@ package struct MySQLVariables: Sendable {
       if name == "event_scheduler", place % 2 == 0 {
         throw SQLError(.featureNotSupported, "The scheduler is always on. Disable its events instead")
       }
-      if name == "sql_auto_is_null" {
-        planVariables = planVariables.subtracting(.autoIsNull).union(place % 2 == 1 ? .autoIsNull : [])
-      }
       if name == "autocommit" { isAutocommit = place % 2 == 1 }
       if name == "sql_safe_updates" { refusesUnsafeUpdates = place % 2 == 1 }
     case _ where standard.type == .int8:
       guard MySQLValue.Kind(value.type).isNumber else {
         throw SQLError(mysql: 1232, "Incorrect argument type to variable '\(name)'")
       }
-      if name == "group_concat_max_len" { planVariables.groupConcatLimit = max(4, Int(value.integer())) }
       if name == "timestamp" {
         guard value.double() < 1e10 else { throw refusal }
         fixedTime =
@@ -156,7 +161,6 @@ package struct MySQLVariables: Sendable {
     case "collation_connection", "character_set_connection":
       // Dumps name the collation of each view and program, even one that Kunlog lacks.
       let collation: MySQLCollation? = try? name == "collation_connection" ? .named(text) : .of(characterSet: text)
-      planVariables.connectionCollation = collation == .standard ? nil : collation?.number
       guard let collation else { break }
       values["@@collation_connection"] = .text(collation.name)
       values["@@character_set_connection"] = .text(collation.characterSet)
@@ -198,7 +202,7 @@ package struct MySQLVariables: Sendable {
     """
     auto_increment_increment=1 auto_increment_offset=1 character_set_filesystem=binary character_set_server=utf8mb4
     check_constraint_checks=ON collation_server=utf8mb4_general_ci completion_type=NO_CHAIN default_regex_flags=
-    default_week_format=0 div_precision_increment=4 explicit_defaults_for_timestamp=ON idle_readonly_transaction_timeout=0
+    explicit_defaults_for_timestamp=ON idle_readonly_transaction_timeout=0
     idle_transaction_timeout=0 idle_write_transaction_timeout=0 innodb_snapshot_isolation=OFF lc_time_names=en_US
     log_queries_not_using_indexes=OFF old=OFF old_passwords=OFF profiling=OFF slow_query_log=OFF sql_if_exists=OFF
     standard_compliant_cte=ON wsrep_on=OFF gtid_domain_id=0 log_slow_query=OFF optimizer_trace=enabled=off skip_replication=OFF
@@ -265,7 +269,7 @@ package struct MySQLVariables: Sendable {
     sql_log_bin=ON sql_notes=ON sql_quote_show_create=ON sql_select_limit=9223372036854775807 sql_warnings=OFF time_zone=SYSTEM
     sql_mode=STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE,ERROR_FOR_DIVISION_BY_ZERO,NO_ENGINE_SUBSTITUTION
     tx_isolation=REPEATABLE-READ tx_read_only=OFF timestamp=0 unique_checks=ON wait_timeout=28800 kunlog_as_of= kunlog_max_staleness=
-    \(tuning)
+    default_week_format=0 div_precision_increment=4 \(tuning)
     """
   ).merging(fixed) { first, _ in first }
 

@@ -321,6 +321,7 @@ package final class StatementPlans {
     }
     guard command.replanned?.searchPath ?? command.searchPath == session.plannedSearchPath,
       analyzed.dependencies.user ?? session.user == session.user, analyzed.dependencies.modes == session.formats.modes,
+      analyzed.dependencies.mysqlSettings ?? session.mysqlSettings == session.mysqlSettings,
       index != nil && index == command.validAt?.catalogIndex || analyzed.isCurrent(in: session.image)
     else { return nil }
     command.validAt = index.map { ($0, session.contextVersion) }

@@ -44,6 +44,7 @@ package final class PlanCache {
     /// Plans contain literals of times and dates as values.
     var timeZone: String
     var formats: ValueFormats
+    var mysql: MySQLSettings
     package var variables: RoutineVariables?
     package var ignoresPolicies: Bool
     var disabledRules: [Rule]
@@ -54,7 +55,7 @@ package final class PlanCache {
     ) {
       (user, database, searchPath, timeZone) = (session.user, session.database, session.searchPath, session.timeZone)
       (self.declaredTypes, self.formats, self.variables) = (declaredTypes, formats, variables)
-      (self.ignoresPolicies, self.disabledRules) = (ignoresPolicies, disabledRules)
+      (self.ignoresPolicies, self.disabledRules, mysql) = (ignoresPolicies, disabledRules, session.mysql)
     }
   }
 

@@ -56,6 +56,7 @@ package final class SessionState: CatalogUser {
   var knownFacts: CatalogFacts?
   /// Retained until the session is closed. A weak reference would slow down every retain of the client.
   package var client: (any SessionClient)?
+  package var mysqlSettings = MySQLSettings() { didSet { cachedInfo = nil } }
   package var settings = SessionSettings() {
     didSet {
       cachedInfo = nil
@@ -242,6 +243,7 @@ extension SessionState {
       processID: client?.processID ?? 0,
       timeZone: settings.known("TimeZone"), settings: settings.all)
     info.timeZones = TimeZoneSource { TimeZones.found($0) }
+    info.mysql = mysqlSettings
     cachedInfo = info
     return info
   }

@@ -1,7 +1,7 @@
 /// Marks a statement as one of MySQL's dialect, with the parts of `sql_mode` that have an effect.
 package struct MySQLMode: OptionSet, Sendable, Hashable {
-  package var rawValue: UInt64
-  package init(rawValue: UInt64) { self.rawValue = rawValue }
+  package var rawValue: UInt32
+  package init(rawValue: UInt32) { self.rawValue = rawValue }
 
   /// A value that does not fit its column is an error.
   package static let strict = MySQLMode(rawValue: 1)
@@ -33,37 +33,6 @@ package struct MySQLMode: OptionSet, Sendable, Hashable {
   /// NO_ZERO_IN_DATE is off.
   package static let zeroInDate = MySQLMode(rawValue: 1 << 29)
   package static let realAsFloat = MySQLMode(rawValue: 1 << 30)
-}
-
-// The high bits hold the other variables that a plan depends on. They are never stored.
-extension MySQLMode {
-  package static let variables = MySQLMode(rawValue: .max << 31)
-  /// `sql_auto_is_null`.
-  package static let autoIsNull = MySQLMode(rawValue: 1 << 31)
-
-  /// The number of `collation_connection`; nil for the default.
-  package var connectionCollation: Int? {
-    get { self[bits: 32..<44] }
-    set { self[bits: 32..<44] = newValue }
-  }
-
-  /// `group_concat_max_len`, if it is below its default of 1 MiB.
-  package var groupConcatLimit: Int? {
-    get { self[bits: 44..<64] }
-    set { self[bits: 44..<64] = newValue }
-  }
-
-  /// A positive number; one that does not fit becomes nil.
-  private subscript(bits bits: Range<Int>) -> Int? {
-    get {
-      let value = Int(rawValue >> bits.lowerBound) % (1 << bits.count)
-      return value == 0 ? nil : value
-    }
-    set {
-      let value = newValue.flatMap { $0 >> bits.count == 0 ? $0 : nil } ?? 0
-      rawValue ^= UInt64(value ^ (self[bits: bits] ?? 0)) << bits.lowerBound
-    }
-  }
 }
 
 /// What MySQL's UPDATE and DELETE have beyond PostgreSQL's.

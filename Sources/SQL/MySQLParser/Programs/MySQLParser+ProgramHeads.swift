@@ -20,7 +20,7 @@ extension MySQLParser {
   private static func head(stored text: String) throws(SQLError) -> (rest: MySQLParser, definition: MySQLProgram) {
     let words =
       text.hasPrefix("/*mysql ") ? text.dropFirst(2).prefix { $0 != "*" }.split(separator: " " as Character) : []
-    let mode = MySQLMode(rawValue: words.count > 1 ? UInt64(words[1]) ?? 0 : 0)
+    let mode = MySQLMode(rawValue: words.count > 1 ? UInt32(words[1]) ?? 0 : 0)
     var parser = try MySQLParser(text, mode: mode)
     guard let kind = MySQLProgram.Kind(rawValue: parser.key) else {
       throw parser.unexpected("FUNCTION, PROCEDURE, TRIGGER or EVENT")

@@ -117,7 +117,7 @@ package struct MySQLProgram: Sendable, Hashable {
 
   /// `text`, behind a comment with the modes in which it is read and run.
   package var stored: String {
-    "/*mysql \(mode.subtracting([.foundRows, .latin1Client, .variables]).rawValue) \(modeText)*/ \(text)"
+    "/*mysql \(mode.subtracting([.foundRows, .latin1Client]).rawValue) \(modeText)*/ \(text)"
   }
 }
 

@@ -41,6 +41,7 @@ package struct SessionInfo: Sendable, Hashable {
   package var timeZone: String
   /// Settings by lower-case name, for `pg_settings` and `current_setting`.
   package var settings: [ExactText: String]
+  package var mysql = MySQLSettings()
   /// For a statement within a routine.
   package var variables: RoutineVariables?
   /// For what the compute node itself asks, for foreign keys and the like.

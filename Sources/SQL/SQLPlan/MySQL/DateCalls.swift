@@ -39,9 +39,11 @@ struct DateCalls: AnalyzerPart {
       if case .parameter = a[1] { analyzer.dependencies.needsLiterals = true }
       let type = a[1].unwrapped.literal?.textValue.map { DateFormat($0).resultType } ?? .timestamp.with(modifier: 6)
       return nonzero(try typing.mysqlFunction("_str_to_date", a + type.literals + [.integer(rules.rawValue)], as: type))
+    case ("week", 1): return try typing.mysqlFunction(name, a + [.integer(analyzer.mysqlSettings.weekMode)])
     case ("extract", 2):
       let unit = a[0].literal?.textValue ?? ""
-      if ["year", "quarter", "month", "week"].contains(unit) { return try typing.mysqlFunction(unit, [a[1]]) }
+      if unit == "week" { return try call(unit, [a[1]]) }
+      if ["year", "quarter", "month"].contains(unit) { return try typing.mysqlFunction(unit, [a[1]]) }
       return try unit == "year_month"
         ? typing.mysqlFunction("_year_month", [a[1]]) : typing.mysqlFunction("_extract", [a[1], a[0]])
     default: return nil

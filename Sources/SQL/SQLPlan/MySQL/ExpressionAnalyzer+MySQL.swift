@@ -173,7 +173,7 @@ extension ExpressionAnalyzer {
       guard ["fitted", "warning"].contains(call.name[1]), others.count == 3,
         let type = others[0].literal?.textValue.flatMap(MySQLType.init(encoded:))
       else { throw typing.noFunction(call, others.map(\.type)) }
-      let mode = MySQLMode(rawValue: UInt64(clamping: others[2].literal?.integerValue ?? 0))
+      let mode = MySQLMode(rawValue: UInt32(clamping: others[2].literal?.integerValue ?? 0))
       var value = try analyze(call.arguments[0], scope)
       if typing.isBit(value) { value = try typing.copied(value, to: type) }
       // MODIFY keeps leading and trailing zeros, unlike an assignment.

@@ -76,8 +76,8 @@ struct RevisedCalls: AnalyzerPart {
 
   /// GROUP_CONCAT within `group_concat_max_len`.
   func limited(_ text: TypedExpression) throws(SQLError) -> TypedExpression {
-    guard let mode = analyzer.mysql, let limit = mode.groupConcatLimit else { return text }
-    let isStrict = mode.contains(.strictComparisons)
+    guard let limit = analyzer.mysqlSettings.groupConcatLimit else { return text }
+    let isStrict = analyzer.mysql?.contains(.strictComparisons) == true
     return try typing.mysqlFunction("_cut", [text, .integer(limit), .integer(isStrict ? 1 : 0)], as: text.type)
   }
 

@@ -93,7 +93,7 @@ extension TypeResolver {
       function.name == "sum" && type != .float8
         ? nil : commonDeclaredType(Array(arguments.prefix(1) + arguments.dropFirst(2)), type)
     case "stddev_pop", "stddev_samp", "var_pop", "var_samp":
-      type == .float8 ? .double(scales: arguments.map(scale), adding: MySQLType.quotientDigits) : nil
+      type == .float8 ? .double(scales: arguments.map(scale), adding: analyzer.mysqlSettings.quotientDigits) : nil
     default: nil
     }
   }
@@ -171,7 +171,7 @@ extension TypeResolver {
     case .isNull(let value, false) where [.date, .timestamp].contains(value.type.base) && isDeclaredNotNull(value):
       let zero = StoredValue.integer(value.kind == .date ? CivilCalendar.dateNegativeInfinity : .min)
       return .or([condition, try mysqlOperator("=", value, .constant(zero, value.type))])
-    case .isNull(.column(let relation, let index, _), false) where mysql?.contains(.autoIsNull) == true:
+    case .isNull(.column(let relation, let index, _), false) where analyzer.mysqlSettings.isAutoNull:
       guard analyzer.rangeTable.entries.count == 1, case .table(let table) = analyzer.rangeTable[relation].source,
         table.columns.dropFirst(index).first?.sequenceID != nil
       else { return condition }

@@ -142,7 +142,7 @@ extension TypeResolver {
   func mysqlCollation(_ values: [TypedExpression], isCompared: Bool = false) throws(SQLError) -> TextCollation? {
     let texts = values.filter { $0.kind == .text }
     let strong = texts.filter { !$0.relations.isEmpty || $0.hasExplicitCollation || hasDeclaredCollation($0) }
-    if isCompared, strong.isEmpty, let number = mysql?.connectionCollation, analyzer.hasRevisedCalls,
+    if isCompared, strong.isEmpty, let number = analyzer.mysqlSettings.collation,
       values.allSatisfy({ $0.relations.isEmpty && !$0.hasSubquery })
     {
       return MySQLCollation.all.first { $0.number == number }?.order

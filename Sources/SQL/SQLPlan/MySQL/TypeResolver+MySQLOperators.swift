@@ -46,13 +46,15 @@ extension TypeResolver {
     let full = withHiddenDigits(operands)
     var pair = try (full ?? operands).map { value throws(SQLError) in try converted(value, to: type) }
     if symbol == "/" || symbol == "%" { pair[1] = try divisor(pair[1], givesNull: symbol == "/" && type == .numeric) }
+    let extra = symbol == "/" ? analyzer.mysqlSettings.quotientDigits : 0
     let result: TypedExpression
     switch (symbol, type) {
+    case ("/", .numeric) where extra != MySQLType.quotientDigits:
+      result = try apply("_quotient", pair + [.integer(extra)], type)
     case ("%", .float8): result = try apply("_remainder", pair, type)
     case ("/", .numeric): result = try apply(hasExactFunctions ? "_quotient" : "_divide", pair, type)
     default: result = try operatorCall(["pg_catalog", symbol], pair[0], pair[1], at: -1)
     }
-    let extra = symbol == "/" ? MySQLType.quotientDigits : 0
     if type == .float8 { return declaring(result, as: doubleType(from: operands, adding: extra)) }
     if symbol != "/", operands.allSatisfy({ $0.isInteger || $0.type == .unsignedInteger || $0.type == .wholeNumber }) {
       return try integerResult(result, of: symbol, operands)

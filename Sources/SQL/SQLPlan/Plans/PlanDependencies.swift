@@ -15,6 +15,8 @@ package struct PlanDependencies: Sendable, Hashable {
   var featureLevel: UInt32?
   /// See `ModeEffects`.
   package var modes: SessionModes = []
+  /// nil if the plan holds for any.
+  package var mysqlSettings: MySQLSettings?
   /// Routes.
   package var tablets: [TabletID: TabletDefinition] = [:]
   package var views: [ObjectID: ViewDefinition] = [:]
@@ -95,6 +97,7 @@ package struct PlanDependencies: Sendable, Hashable {
       self[keyPath: path].merge(other[keyPath: path]) { own, _ in own }
     }
     modes.formUnion(other.modes)
+    mysqlSettings = mysqlSettings ?? other.mysqlSettings
     merge(\.tables)
     merge(\.tableIndexes)
     merge(\.tableOptions)

@@ -21,12 +21,12 @@ extension MySQLFunction {
     }
 
   private static let arithmetic: [MySQLFunction] = [
-    // MySQL divides in groups of nine digits, and cuts off the rest.
-    MySQLFunction("_quotient", "nn>n") { a throws(SQLError) in
+    // MySQL divides in groups of nine digits, and cuts off the rest. From feature level 24 on, `div_precision_increment` can follow.
+    MySQLFunction("_quotient", "nn|i>n") { a throws(SQLError) in
       let (dividend, divisor) = (a.decimal(0), a.decimal(1))
       if dividend.isZero || divisor.isZero { return divisor.isZero ? .null : .text("0") }
       func groups(_ digits: Int) -> Int { (digits + 8) / 9 }
-      let needed = groups(dividend.scale + divisor.scale + MySQLType.quotientDigits)
+      let needed = groups(dividend.scale + divisor.scale + a.small(2, or: MySQLType.quotientDigits))
       let unit = try NumericValue(
         parsing: "1e-\(9 * min(8, max(needed, groups(dividend.scale) + groups(divisor.scale))))")
       return .text(try dividend.dividedTruncating(by: divisor.multiplied(by: unit)).multiplied(by: unit).text)

@@ -97,7 +97,7 @@ enum StringFunctions {
       let length = digits.count - 1
       let prefix =
         length < 27
-        ? String(repeating: "9", count: length / 9) + String(length % 9) : "999" + naturalSortKey(String(length))
+        ? String(repeating: "9", count: length / 9) + String(length % 9) : "9990" + naturalSortKey(String(length))
       key += Array(prefix.utf8) + digits
     }
     return String(decoding: key, as: UTF8.self)

@@ -1,0 +1,28 @@
+import MySQLValues
+
+/// The variables of a MySQL session that plans depend on. Unlike a `MySQLMode`, they are not stored with views and programs.
+package struct MySQLSettings: Sendable, Hashable {
+  /// The number of `collation_connection`; nil for the default.
+  package var collation: Int?
+  /// `group_concat_max_len`, if it is below its default.
+  package var groupConcatLimit: Int?
+  /// `div_precision_increment`.
+  package var quotientDigits = MySQLType.quotientDigits
+  /// `default_week_format`.
+  package var weekMode = 0
+  /// `sql_auto_is_null`.
+  package var isAutoNull = false
+
+  package init() {}
+}
+
+extension Analyzer {
+  /// The defaults within a stored expression. Reading them makes the plan depend on them.
+  var mysqlSettings: MySQLSettings {
+    guard expressionLevel == nil, hasRevisedCalls else { return MySQLSettings() }
+    var settings = planner.session.mysql
+    dependencies.mysqlSettings = settings
+    if viewDepth > 0 || planner.session.variables != nil { settings.collation = nil }
+    return settings
+  }
+}
