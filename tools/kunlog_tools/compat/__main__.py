@@ -5,6 +5,7 @@
   tools/compat --joins 2000         generated joins of larger tables
   tools/compat --files DIR [NAME…]  the SQL files of a folder, such as PostgreSQL's own regression tests
   tools/compat --mysql              a dump of MariaDB 10.11, to Kunlog and back
+  tools/compat --mariadb-suite 30 --seed 7   30 of MariaDB's own test files, drawn at random (or those named)
 
 It starts a quick start of Kunlog (or uses one: --port) and a scratch PostgreSQL, and ends them. The exit status is 1 if a
 difference is found. The project's own SQL files have their answers in them, and tools/test-sql runs those.
@@ -25,7 +26,7 @@ from kunlog_tools.bench.common import Failure
 from kunlog_tools.bench.postgresql import newest_postgresql, scratch_postgresql
 from kunlog_tools.bench.sharded import quick_start
 
-from . import mysql
+from . import mariadb_suite, mysql
 from .comparison import KINDS, failure
 from .connection import Connection, Lost
 from .joins import Joins
@@ -110,12 +111,13 @@ def parse() -> argparse.Namespace:
     parser.add_argument("names", nargs="*", metavar="NAME", help="SQL files, without .sql (all)")
     parser.add_argument("--files", type=Path, metavar="DIR", help="a folder of SQL files")
     parser.add_argument("--mysql", action="store_true", help="compare with MariaDB; --port is one of MySQL's protocol then")
+    parser.add_argument("--mariadb-suite", type=int, metavar="N", help="draw N of MariaDB's test files; --port as for --mysql")
     parser.add_argument("--no-files", action="store_true", help="only generated statements")
     parser.add_argument(
         "--generated", type=int, metavar="N", help="generated statements per layout (1000; with --files or --joins: 0)"
     )
     parser.add_argument("--joins", type=int, default=0, metavar="N", help="generated joins per layout (0)")
-    parser.add_argument("--seed", type=int, default=1, help="of the generated statements (1)")
+    parser.add_argument("--seed", type=int, default=1, help="of the generated statements or the draw (1)")
     parser.add_argument("--seconds", type=float, default=3600, help="no new generated statement after so long")
     parser.add_argument("--layouts", default=",".join(LAYOUTS), help="how Kunlog's tables lie (%(default)s)")
     parser.add_argument("--port", type=int, help="a compute node that runs; its user's tables are dropped")
@@ -125,7 +127,7 @@ def parse() -> argparse.Namespace:
     arguments = parser.parse_args()
     if unknown := set(arguments.layouts.split(",")) - set(LAYOUTS):
         parser.error(f"--layouts knows no {', '.join(sorted(unknown))}")
-    if arguments.names and not arguments.files:
+    if arguments.names and not arguments.files and not arguments.mariadb_suite:
         parser.error("names need --files; tools/test-sql runs the project's own files")
     if arguments.generated is None:
         arguments.generated = 0 if arguments.files or arguments.joins else 1000
@@ -134,6 +136,8 @@ def parse() -> argparse.Namespace:
 
 def main() -> int:
     arguments = parse()
+    if arguments.mariadb_suite:
+        return mariadb_suite.compare(arguments)
     if arguments.mysql:
         return mysql.compare(arguments)
     names: list[str] = []

@@ -58,7 +58,8 @@ def ports(arguments: argparse.Namespace) -> Iterator[tuple[int, int]]:
         mariadb, port = stack.enter_context(scratch_mariadb(arguments.scratch)), arguments.port
         if port is None:
             directory = stack.enter_context(tempfile.TemporaryDirectory(prefix="kunlog-compat-", dir=arguments.scratch))
-            port = stack.enter_context(quick_start(find_kunlog(arguments.kunlog, str(ROOT)), directory, loops=2))[1] + 3
+            program = find_kunlog(arguments.kunlog, str(ROOT))
+            port = stack.enter_context(quick_start(program, directory, loops=2, tolerates_stalls=True))[1] + 3
         yield mariadb, port
 
 
