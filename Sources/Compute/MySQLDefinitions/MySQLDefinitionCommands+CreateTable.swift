@@ -24,6 +24,17 @@ extension MySQLDefinitionCommands {
       try backend.checkCanReplace(existing.id)
       try await dropTables([name], ifExists: false, isTemporary: false)
     }
+    if written.isTemporary, written.query != nil,
+      try session.catalog.optionalRelation(RelationName(name: name.name)) != nil
+    {
+      // The query may read the table that the new one is going to hide.
+      var unnamed = written
+      unnamed.name = RelationName(name: "#new")
+      if name.name != unnamed.name.name {
+        try await create(unnamed)
+        return try await rename(unnamed.name, to: name)
+      }
+    }
     let table = if let source = written.like { try copy(of: source) } else { written }
     var statement = CreateTableStatement(name: written.isTemporary ? RelationName(name: name.name) : name)
     statement.isTemporary = written.isTemporary
@@ -43,8 +54,15 @@ extension MySQLDefinitionCommands {
       if let query = table.query { try await backend.plan(.select(query)).command.columns ?? [] } else {
         [ResultColumn]()
       }
-    let added = selected.filter { result in !columns.contains { $0.name.lowercased() == result.name.lowercased() } }
-    columns += added.map(column)
+    if let query = table.query {
+      // The selected columns come last, in the query's order, even if they are declared.
+      var fromQuery: [MySQLDefinition.Column] = []
+      for (result, source) in zip(selected, try session.state.planner().selectedColumns(of: query)) {
+        let declared = columns.firstIndex { $0.name.lowercased() == result.name.lowercased() }
+        fromQuery.append(declared.map { columns.remove(at: $0) } ?? column(result, from: source))
+      }
+      columns += fromQuery
+    }
     try check(columns, table.changes)
     for (place, var column) in columns.enumerated() {
       column.type = completed(column, collation)
@@ -124,7 +142,7 @@ extension MySQLDefinitionCommands {
     return table
   }
 
-  private func column(_ result: ResultColumn) -> MySQLDefinition.Column {
+  private func column(_ result: ResultColumn, from source: SelectedColumn?) -> MySQLDefinition.Column {
     var type =
       result.origin(in: session.image).map { $0.type($1) }
       ?? result.declaredType ?? MySQLType(showing: result.type)
@@ -132,7 +150,21 @@ extension MySQLDefinitionCommands {
     if let scale = type.scale, type.length == nil { type.length = 17 + scale }
     type.followsUpdates = false
     for warning in LongName.warnings(forNewName: result.name) { backend.warn(warning, level: "Warning") }
-    return MySQLDefinition.Column(name: CharacterLength.name(result.name), type: type)
+    var column = MySQLDefinition.Column(name: CharacterLength.name(result.name), type: type)
+    guard let source, let declared = MySQLTable(source.table, session.image).declared(source.index),
+      case let original = source.table.columns[source.index], !original.isGenerated
+    else { return column }
+    (column.isNotNull, column.type.followsUpdates) = (source.isNotNull, declared.followsUpdates)
+    column.comment = session.image.comment(
+      on: source.table.id, .column(source.table.attributeNumber(ofColumn: source.index + 1)))
+    let planner = session.state.planner()
+    if let text = original.sequenceID == nil
+      ? planner.mysqlDefault(original, declared, session.conversionContext)?.sql : "0"
+    {
+      // A PostgreSQL client may have set a default that this dialect cannot read.
+      column.defaultValue = try? MySQLDefinition.Written(copying: text)
+    }
+    return column
   }
 
   // MARK: Columns
@@ -192,7 +224,8 @@ extension MySQLDefinitionCommands {
     default: return written.stored(as: stored(column), level: session.image.featureLevel)
     }
     let fit = ColumnFit(
-      column.type, column: column.name, isStrict: true, refusesZeroDates: backend.variables.mode.contains(.noZeroDate))
+      column.type, column: column.name, isStrict: true,
+      refusesZeroDates: !written.isCopied && backend.variables.mode.contains(.noZeroDate))
     guard let fitted = try? fit.fitted(value, session.conversionContext),
       let text = TypeOutput.text(fitted, as: column.type.stored, context: .standard)
     else {

@@ -22,7 +22,7 @@ extension MySQLDefinitionCommands {
       if case .select(let query)? = try MySQLParser.parse(view: view.queryText)?.first?.statement { view.query = query }
     }
     if isInvoker ?? (image.properties(of: kept?.id).option("security_invoker") == "true") {
-      view.options = [DefinitionOption(name: "security_invoker", value: .string("true"))]
+      view.options += [DefinitionOption(name: "security_invoker", value: .string("true"))]
     }
     try await session.atomically { () throws(SQLError) in
       if view.orReplace, let old { try await drop(.view, [.view(old)]) }

@@ -93,8 +93,7 @@ struct MySQLDefinitionCommands {
       if ifNotExists, try session.catalog.optionalRelation(view.name) != nil { return }
       try await create(view, definer: definer, isInvoker: isInvoker, isAlter: isAlter)
     case .dropViews(let names, let ifExists):
-      try await drop(
-        .view, existing(names, ifExists: ifExists, error: 4092) { if case .view = $0 { true } else { false } })
+      try await drop(.view, named: names, ifExists: ifExists) { if case .view = $0 { true } else { false } }
     case .createProgram(let program, let orReplace, let ifNotExists):
       try await MySQLProgramCommands(definitions: self).create(program, orReplace: orReplace, ifNotExists: ifNotExists)
     case .alterProgram(let change): try await MySQLProgramCommands(definitions: self).alter(change)
@@ -241,10 +240,13 @@ struct MySQLDefinitionCommands {
     try backend.applyVariables()
   }
 
-  private func existing(_ names: [RelationName], ifExists: Bool, error: Int, where isMeant: (Relation) -> Bool)
-    async throws(SQLError) -> [Relation]
+  /// As in MariaDB, a missing name is reported after the others have been dropped.
+  private func drop(
+    _ kind: DropStatement.Kind, named names: [RelationName], ifExists: Bool, where isMeant: (Relation) -> Bool
+  )
+    async throws(SQLError)
   {
-    var found: [Relation] = []
+    var (found, missing) = ([Relation](), [String]())
     for name in names {
       if let relation = try session.catalog.optionalRelation(name), isMeant(relation) {
         found.append(relation)
@@ -253,26 +255,25 @@ struct MySQLDefinitionCommands {
       guard let schema = name.schema ?? backend.variables.database else {
         throw SQLError(mysql: 1046, "No database selected")
       }
-      if error != 1051, let id = session.image.schema(named: schema)?.id,
+      if kind == .view, let id = session.image.schema(named: schema)?.id,
         let view = PostponedView(named: name.name, in: id, session.image)
       {
         try session.catalog.checkOwner(of: .view(view.definition))
         try await record(view.removal(in: session.image))
       } else {
-        try refuse(
-          SQLError(mysql: error, "Unknown \(error == 1051 ? "table" : "view") '\(schema).\(name.name)'"),
-          onlyWarns: ifExists)
+        missing.append("\(schema).\(name.name)")
       }
     }
-    return found
+    try await drop(kind, found)
+    guard !missing.isEmpty else { return }
+    let (number, noun) = kind == .view ? (4092, "view") : (1051, "table")
+    try refuse(SQLError(mysql: number, "Unknown \(noun) '\(missing.joined(separator: ","))'"), onlyWarns: ifExists)
   }
 
   func dropTables(_ names: [RelationName], ifExists: Bool, isTemporary: Bool) async throws(SQLError) {
-    try await drop(
-      .table,
-      existing(names, ifExists: ifExists, error: 1051) {
-        session.image.tables[$0.id] != nil && (!isTemporary || session.image.schemas[$0.schemaID]?.session != nil)
-      })
+    try await drop(.table, named: names, ifExists: ifExists) {
+      session.image.tables[$0.id] != nil && (!isTemporary || session.image.schemas[$0.schemaID]?.session != nil)
+    }
   }
 
   /// Drops relations, and postpones what depends on them.

@@ -215,7 +215,7 @@ struct MySQLShow {
   private func definition() async throws(SQLError) {
     if let view = backend.postponedView(RelationName(schema: show.database, name: show.name)) {
       backend.warn(view.failure(session.image), level: "Warning")
-      return try await definition(of: view.definition, security: view.security)
+      return try await definition(of: view.definition, security: view.security, check: view.checkOption)
     }
     switch try relation(.anyOnRelation, command: "SHOW") {
     case .table(let table) where show.subject == "create table":
@@ -235,12 +235,14 @@ struct MySQLShow {
       try await backend.send(["Table", "Create Table"], [[.text(sequence.name), .text(text)]])
     case .view(let view):
       try session.catalog.check(.select, on: view.id)
-      try await definition(of: view, security: session.image.mysqlSecurity(of: view.id))
+      try await definition(
+        of: view, security: session.image.mysqlSecurity(of: view.id),
+        check: session.image.properties(of: view.id).option("check_option"))
     default: throw SQLError(.wrongObjectType, "'\(show.name)' is not a \(show.subject.dropFirst(7))")
     }
   }
 
-  private func definition(of view: ViewDefinition, security: String) async throws(SQLError) {
+  private func definition(of view: ViewDefinition, security: String, check: String?) async throws(SQLError) {
     let schema = session.image.schemas[view.schemaID]?.name
     let owner = session.image.roles[view.ownerID]?.name ?? ""
     let isRenamed =
@@ -252,6 +254,7 @@ struct MySQLShow {
     let text =
       "CREATE ALGORITHM=UNDEFINED DEFINER=\(MySQLQuoting.name(owner))@`%` SQL SECURITY \(security) "
       + "VIEW \(MySQLQuoting.name(view.name))\(columns) AS \(query)"
+      + (check.map { " WITH \($0.uppercased()) CHECK OPTION" } ?? "")
     try await backend.send(
       ["View", "Create View", "character_set_client", "collation_connection"],
       [[view.name, text, "utf8mb4", MySQLCollation.standard.name].map(StoredValue.text)])

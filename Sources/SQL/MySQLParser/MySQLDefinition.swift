@@ -42,8 +42,18 @@ package indirect enum MySQLDefinition: Sendable, Hashable {
   package struct Written: Sendable, Hashable {
     package var expression: Expression
     package var text: String
+    /// Set for a default that another table already has. NO_ZERO_DATE does not reject it.
+    package var isCopied = false
 
     package init(expression: Expression, text: String) { (self.expression, self.text) = (expression, text) }
+
+    /// Reads a default as SHOW CREATE TABLE prints it.
+    package init(copying text: String) throws(SQLError) {
+      var parser = try MySQLParser(text, mode: [])
+      self = try parser.written()
+      try parser.expectEnd()
+      isCopied = true
+    }
   }
 
   package struct Column: Sendable, Hashable {

@@ -80,12 +80,16 @@ struct MySQLLexer {
       token.content = Array(bytes[token.start..<place])
       if token.content.count == 1, ["'", "\"", "`"].contains(peek()) { token.content += try quoted(hasEscapes: false) }
     case "." where Self.isDigit(peek(1)) && !followsName, "0"..."9": try number(&token)
+    case "\\" where peek(1) == "N":
+      (token.kind, token.key) = (.word, "null")
+      place += 2
     case let first where Self.isInName(first): try word(&token)
     default:
       token.kind = .symbol
       switch (peek(), peek(1)) {
       case ("<", "="), ("-", ">"): place += peek(2) == ">" ? 3 : 2
-      case (">", "="), ("!", "="), (":", "="), ("<", ">"), ("<", "<"), (">", ">"), ("|", "|"), ("&", "&"): place += 2
+      case (">", "="), ("!", "="), (":", "="), ("<", ">"), ("<", "<"), (">", ">"), ("|", "|"), ("&", "&"), (".", "."):
+        place += 2
       default: place += 1
       }
       token.key = text(token.start..<place)
@@ -132,7 +136,7 @@ struct MySQLLexer {
     token.kind = .number
     skip(while: Self.isDigit)
     let whole = place
-    if peek() == "." { place += 1 }
+    if peek() == ".", peek(1) != "." { place += 1 }
     skip(while: Self.isDigit)
     if peek() == "e" || peek() == "E", Self.isDigit(peek(peek(1) == "-" || peek(1) == "+" ? 2 : 1)) {
       place += 2
@@ -184,14 +188,15 @@ struct MySQLLexer {
 
   private mutating func comment() throws(SQLError) {
     let start = place
-    place += peek(2) == "M" ? 3 : 2
+    let isForMariaDB = peek(2) == "M"
+    place += isForMariaDB ? 3 : 2
     if peek() == "!" {
       place += 1
       let digits = bytes[place...].prefix(6).prefix { Self.isDigit(Unicode.Scalar($0)) }
       let version = digits.count >= 5 ? Int(text(digits.indices)) ?? 0 : 0
       // MariaDB does not follow MySQL from 5.7 on.
       if readsAllVersions || version == Self.ownVersion
-        || version <= Self.version && !(50_700..<100_000).contains(version)
+        || version <= Self.version && (isForMariaDB || !(50_700..<100_000).contains(version))
       {
         if digits.count >= 5 { place += digits.count }
         isInVersionComment = true

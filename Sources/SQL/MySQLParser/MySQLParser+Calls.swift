@@ -26,6 +26,11 @@ extension MySQLParser {
     }
     let type = call.name == ["char"] && take("using") ? try characterSetType() : nil
     try expect(")")
+    if take("within", "group", "(") {
+      (call.isWithinGroup, call.orderBy) = (true, try order())
+      try expect(")")
+      guard key == "over" else { throw unexpected("OVER") }
+    }
     if take("over") { call.over = try window() }
     return type.map(Expression.function(call).cast) ?? .function(call)
   }
@@ -96,8 +101,10 @@ extension MySQLParser {
       let hasEnd = take("between")
       let start = try frameBound()
       if hasEnd { try expect("and") }
-      window.frame = WindowFrame(
-        unit: unit == "rows" ? .rows : .range, start: start, end: hasEnd ? try frameBound() : .currentRow)
+      window.frame = try WindowFrame(
+        unit: unit == "rows" ? .rows : .range, start: start, end: hasEnd ? frameBound() : .currentRow
+      ).inOrder()
+      take("exclude", "no", "others")
     }
     try expect(")")
     return window
@@ -109,5 +116,21 @@ extension MySQLParser {
     if take("preceding") { return offset.map { .preceding($0) } ?? .unboundedPreceding }
     try expect("following")
     return offset.map { .following($0) } ?? .unboundedFollowing
+  }
+}
+
+extension WindowFrame {
+  /// The same rows, with bounds that SQLite accepts. A frame from FOLLOWING to PRECEDING is empty unless both offsets are 0.
+  fileprivate func inOrder() throws(SQLError) -> WindowFrame {
+    switch (start, end) {
+    case (.following(.constant(.integer(0), _)), .preceding):
+      WindowFrame(unit: unit, start: .preceding(.integer(0)), end: end)
+    case (.following(.constant(.integer, _)), .preceding):
+      WindowFrame(unit: unit, start: start, end: .following(.integer(0)))
+    case (.unboundedFollowing, _), (_, .unboundedPreceding), (.following, .currentRow), (.following, .preceding),
+      (.currentRow, .preceding):
+      throw SQLError(mysql: 4014, "Unacceptable combination of window frame bound specifications")
+    default: self
+    }
   }
 }

@@ -142,13 +142,20 @@ extension MySQLParser {
     try expect("as")
     session = nil
     let (start, query) = (place, try query())
-    guard key != "with" else { throw unsupported("WITH CHECK OPTION") }
     let keys = Set(tokens[start..<place].map(\.key))
     let listsJoin = keys.contains("*") && !keys.isDisjoint(with: ["using", "natural"])
     let text =
       (mode.contains(.pipesAsConcat) ? Self.pipesMark : Self.viewMark) + (listsJoin ? Self.joinsMark : "")
       + lexer.requoted(tokens[start..<place], quote: "\"")
-    return CreateViewStatement(name: name, columnNames: columns, query: query, queryText: text, orReplace: orReplace)
+    var view = CreateViewStatement(
+      name: name, columnNames: columns, query: query, queryText: text, orReplace: orReplace)
+    if take("with") {
+      view.options = [
+        DefinitionOption(name: "check_option", value: .string(take(any: "local", "cascaded") ?? "cascaded"))
+      ]
+      try expect("check", "option")
+    }
+    return view
   }
 
   // MARK: Tables
@@ -273,6 +280,7 @@ extension MySQLParser {
       guard case .column(let name, false, _) = key else { throw unsupported("partitioning by this expression") }
       partitioning.columns += name.suffix(1)
     }
+    guard method != "list" || partitioning.columns.count < 2 else { throw unsupported("LIST with several columns") }
     let count = take("partitions") ? try integer() : 1
     guard (1...8192).contains(count) else { throw SQLError(mysql: 1499, "A table has 1 to 8192 partitions") }
     guard key != "subpartition" else { throw unsupported("SUBPARTITION") }

@@ -59,24 +59,33 @@ extension MySQLParser {
   }
 
   private mutating func predicate() throws(SQLError) -> Expression {
-    let value = try arithmetic()
+    var value = try arithmetic()
+    while let test = try predicate(on: value) { value = test }
+    return value
+  }
+
+  /// nil if none follows.
+  private mutating func predicate(on value: Expression) throws(SQLError) -> Expression? {
     if take("sounds", "like") {
+      try descend()
       return .binary(["="], left: .call("soundex", value), right: .call("soundex", try arithmetic()), location: -1)
     }
     let isNegated = peek().key != "null" && take("not")
     let test: Expression
-    switch take(any: "in", "between", "like", "regexp", "rlike") {
+    let word = take(any: "in", "between", "like", "regexp", "rlike")
+    if word != nil { try descend() }
+    switch word {
     case "in" where isAtSubquery: test = try subquery(.any(test: value, operatorName: ["="]))
     case "in": return .inList(value, try enclosed { try $0.expression() }, isNegated: isNegated, location: -1)
     case "between":
-      let low = try arithmetic()
+      let low = try predicate()
       try expect("and")
-      return .between(value, low: low, high: try arithmetic(), isNegated: isNegated, isSymmetric: false, location: -1)
+      return .between(value, low: low, high: try predicate(), isNegated: isNegated, isSymmetric: false, location: -1)
     case "like":
       let pattern = try arithmetic()
-      test = take("escape") ? .call("like", value, pattern, try unary()) : .call("like", value, pattern)
+      test = take("escape") ? .call("like", value, pattern, try arithmetic()) : .call("like", value, pattern)
     case nil where isNegated: throw unexpected()
-    case nil: return value
+    case nil: return nil
     default: test = .call("regexp", value, try arithmetic())
     }
     return isNegated ? .not(test, location: -1) : test
@@ -302,7 +311,9 @@ extension MySQLParser {
   /// Whether the parenthesis here encloses a query, and not an expression or a join that begins with one.
   var isAtSubquery: Bool {
     let count = tokens[place...].prefix(100).prefix { $0.key == "(" }.count
-    guard count > 0, ["select", "with"].contains(peek(count).key) else { return false }
+    guard count > 0, ["select", "with"].contains(peek(count).key) || peek(count).key == "values" && !isInUpsert else {
+      return false
+    }
     var (open, lowest) = (count, count)
     for next in (place + count)..<(tokens.count - 1) {
       if lowest == 1 { break }

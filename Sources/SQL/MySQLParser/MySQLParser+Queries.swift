@@ -3,7 +3,7 @@ import SQLTree
 import SQLTypes
 
 extension MySQLParser {
-  var isAtQuery: Bool { key == "select" || key == "with" || isAtSubquery }
+  var isAtQuery: Bool { key == "select" || key == "with" || key == "values" || isAtSubquery }
 
   mutating func enclosedQuery() throws(SQLError) -> SelectStatement {
     try expect("(")
@@ -187,7 +187,9 @@ extension MySQLParser {
     let outer = depth
     defer { depth = outer }
     try descend()
-    var item = try table()
+    let first = try table()
+    // Their left sides are set at the end.
+    var joins: [JoinedTable] = []
     while ["join", "inner", "cross", "left", "right", "natural", "straight_join"].contains(key) {
       try descend()
       let isNatural = take("natural")
@@ -195,17 +197,24 @@ extension MySQLParser {
       take("outer")
       if !take("straight_join") { try expect("join") }
       var join = JoinedTable(
-        kind: side == "left" ? .left : side == "right" ? .right : .inner, isNatural: isNatural, left: item,
+        kind: side == "left" ? .left : side == "right" ? .right : .inner, isNatural: isNatural, left: first,
         right: try table())
-      if peek().key != "duplicate", take("on") {
-        join.condition = try expression()
-      } else if take("using") {
-        join.using = try names()
-      }
       join.ordersLikeMySQL = !isOlderView
-      item = .join(join)
+      joins.append(join)
+      // In `a JOIN b JOIN c ON x ON y`, the last condition joins a with all that follows it.
+      while key == "using" || key == "on" && peek().key != "duplicate",
+        let open = joins.lastIndex(where: { $0.condition == nil && $0.using.isEmpty && !$0.isNatural })
+      {
+        joins[open].right = joins[open].right.followed(by: joins[(open + 1)...])
+        joins.removeSubrange((open + 1)...)
+        if take(any: "on", "using") == "on" {
+          joins[open].condition = try expression()
+        } else {
+          joins[open].using = try names()
+        }
+      }
     }
-    return item
+    return first.followed(by: joins[...])
   }
 
   private mutating func table() throws(SQLError) -> FromItem {
@@ -247,6 +256,16 @@ extension MySQLParser {
     guard partitions.count == 1 else { throw unsupported("naming several partitions") }
     table.name = MySQLQuoting.table(ofPartition: partitions[0], in: alias)
     return alias
+  }
+}
+
+extension FromItem {
+  fileprivate func followed(by joins: ArraySlice<JoinedTable>) -> FromItem {
+    joins.reduce(self) { left, next in
+      var join = next
+      join.left = left
+      return .join(join)
+    }
   }
 }
 

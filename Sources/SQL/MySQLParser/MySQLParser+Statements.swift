@@ -7,7 +7,7 @@ extension MySQLParser {
   mutating func statement() throws(SQLError) -> MySQLStatement {
     try descend()
     if token.kind == .end { return .nothing }
-    if isAtQuery || key == "values" {
+    if isAtQuery {
       let query = try query()
       return intoVariables.isEmpty ? .planned(.select(query)) : .into(intoVariables, query)
     }
@@ -40,9 +40,16 @@ extension MySQLParser {
     case "kill":
       let onlyQuery = take(any: "query", "connection") == "query"
       return .kill(try expression(), onlyQuery: onlyQuery)
+    case "analyze" where isAtQuery || ["format", "insert", "replace", "update", "delete"].contains(key):
+      place -= 1
+      return try explain()
     case "analyze", "optimize", "check", "repair":
+      take(any: "local", "no_write_to_binlog")
       guard take(any: "table", "tables") != nil else { throw unexpected("TABLE") }
-      return .maintenance(word, try list { try $0.relation() })
+      let tables = try list { try $0.relation() }
+      while take(any: "quick", "fast", "medium", "extended", "changed") != nil || take("for", "upgrade") {}
+      take("persistent", "for", "all")
+      return .maintenance(word, tables)
     case "flush":
       let words = tokens[place...].prefix { $0.kind != .end && $0.key != ";" }
       guard !words.contains(where: { $0.key == "lock" || $0.key == "export" }) else {

@@ -53,6 +53,8 @@ extension MySQLParser {
     }
     if take("as") { rowAlias = try name() }
     if !replaces, take("on", "duplicate", "key", "update") {
+      isInUpsert = true
+      defer { isInUpsert = false }
       insert.onConflict = OnConflict(
         target: .none, action: .update(try assignments().map(\.assignment), condition: nil))
     } else if ignores {

@@ -83,7 +83,9 @@ package struct MySQLError: Sendable, Equatable {
     .activeSQLTransaction: 1568, .readOnlySQLTransaction: 1792, .duplicateObject: 1826, .generatedAlways: 1906,
     .checkViolation: 4025, .invalidJSONText: 4025, .generatedValueTaken: 1467, .numericValueOutOfRange: 1690,
     .queryCanceled: 1317, .groupingError: 1111, .invalidArgumentForNtile: 4024, .invalidArgumentForNthValue: 1210,
-    .programLimitExceeded: 1041,
+    .programLimitExceeded: 1041, .withCheckOptionViolation: 1369, .windowingError: 4015,
+    .invalidRowCountInLimitClause: 1210,
+    .invalidRowCountInResultOffsetClause: 1210,
   ]
 
   private static let states: [Int: String] = """
@@ -115,6 +117,7 @@ package struct MySQLError: Sendable, Equatable {
     42S02 1051 1109 1146 4092
     42S21 1060
     42S22 1054
+    44000 1369
     70100 1317 1969
     """.split(separator: "\n").reduce(into: [:]) { states, line in
       for number in line.split(separator: " ").dropFirst() { states[Int(number)!] = String(line.prefix(5)) }

@@ -21,7 +21,11 @@ private let statements = """
   definition | CREATE ROLE r | CREATE ROLE is not supported
   definition | CREATE colour | near 'colour
   definition | ALTER INDEX i | ALTER INDEX is not supported
-  view | CREATE VIEW v AS SELECT 1 WITH CHECK OPTION | WITH CHECK OPTION
+  call | SELECT f(1) WITHIN GROUP (ORDER BY a) | OVER
+  inOrder | SELECT f() OVER (ROWS 1 FOLLOWING) | Unacceptable combination of window frame bound specifications
+  head | CREATE FUNCTION f(OUT a int) | an OUT parameter of a function
+  countingLoop | CREATE PROCEDURE p() FOR r IN c DO | a FOR loop over a cursor or a query
+  partitioning | CREATE TABLE t (a int) PARTITION BY LIST COLUMNS (a, b) | LIST with several columns
   alteration | ALTER TABLE t colour | near 'colour
   alteration | ALTER TABLE t TRUNCATE a | near 'a
   partitioning | CREATE TABLE t (a int) PARTITION BY chance (a) | HASH, KEY, RANGE or LIST

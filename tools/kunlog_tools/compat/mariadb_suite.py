@@ -1,39 +1,45 @@
-"""Gives MariaDB's own test files to MariaDB and to Kunlog, and counts the differences. docs/testing/mariadb-suite.md has the rules."""
+"""Gives MariaDB's own test files to MariaDB and to Kunlog. docs/testing/mariadb-suite.md has the rules."""
 
 import argparse
 import json
 import random
 import re
+import subprocess
 import time
 from collections import Counter
 from collections.abc import Iterator
 from contextlib import closing, suppress
 from dataclasses import dataclass
+from pathlib import Path
 
 import pymysql
 
 from kunlog_tools.bench.common import Failure
 
 from .mariadb_files import QUERY, plain_files, statements
-from .mysql import ports
+from .mysql import login, ports
 
 # MariaDB's default, for which the files are written.
 SQL_MODE = "STRICT_TRANS_TABLES,ERROR_FOR_DIVISION_BY_ZERO,NO_AUTO_CREATE_USER,NO_ENGINE_SUBSTITUTION"
 GOAL_PERCENT = 95
 SHOWN = 400
-# Internal errors have this number.
-UNKNOWN_ERROR = 1105
+# The number of internal errors, and of some that have none of their own.
+UNKNOWN_ERROR = "1105 "
+TIME_ZONES = Path("/usr/share/mysql/mysql_test_data_timezone.sql")
 # Statements that reach beyond the file's databases: files, other hosts, accounts and the server itself.
 OUTSIDE = re.compile(
     r"\b(outfile|dumpfile|infile|load_file|directory|soname|shutdown|kill|grant|revoke|(change|start|stop)\s+(master|slave|replica)"
-    r"|(create|alter|drop|rename|replace)\s+(user|role|server)|set\s+(global|password|@@global))\b|\bconnection\s*=|\b(mysql|mtr)\.", re.I)
+    r"|(create|alter|drop|rename|replace)\s+(user|role|server)|set\s+(global|password|@@global))\b"
+    r"|\bconnection\s*=|\b(mysql|mtr)\.", re.I)
 REPORT = re.compile(r"\s*(explain|desc|describe|show|analyze(?!\s+(table|update|delete|insert)))\b", re.I)
 VOLATILE = re.compile(r"\b(rand|uuid|uuid_short|sys_guid|curtime|unix_timestamp|connection_id|version|\w*user)\s*\(\s*\)", re.I)
 OTHER_ENGINE = re.compile(r"(engine\s*=?\s*['\"]?)(myisam|aria|maria|memory|heap)\b", re.I)
-WRITE = re.compile(r"\s*(insert|replace|update|delete|alter|truncate|call|execute|rollback|create\b.*\btable\b.*\bselect)\b", re.I | re.S)
+WRITE = re.compile(
+    r"\s*(insert|replace|update|delete|alter|truncate|call|execute|rollback|analyze|begin"
+    r"|create\b.*\btable\b.*\bselect)\b", re.I | re.S)
 # The object or variable that a statement defines.
 TARGET = re.compile(
-    r"\s*(?:(?:create|alter)\b.*?\b(?:table|view|function|procedure|sequence|on)\s+(?:if\s+(?:not\s+)?exists\s+)?(?:\w+\.)?`?"
+    r"\s*(?:(?:create|alter)\b.*?\b(?:table|view|function|procedure|sequence|database|on)\s+(?:if\s+(?:not\s+)?exists\s+)?(?:\w+\.)?`?"
     r"|prepare\s+|set\s+(?:session\s+|local\s+|@@(?:\w+\.)?)?)(@?\w+)", re.I | re.S)
 # After one of these is refused, any result can differ.
 SETTINGS = {"names", "sql_mode", "timestamp", "time_zone", "div_precision_increment", "lc_time_names", "auto_increment_increment"}
@@ -43,7 +49,7 @@ SETTINGS = {"names", "sql_mode", "timestamp", "time_zone", "div_precision_increm
 class Answer:
     rows: list[tuple[bytes | None, ...]] | None = None
     error: str = ""
-    is_fault: bool = False
+    is_lost: bool = False
 
     def has_rows_of(self, other: "Answer") -> bool:
         return Counter(self.rows or []) == Counter(other.rows or []) and bool(self.error) == bool(other.error)
@@ -78,7 +84,8 @@ class Session:
         try:
             with self.connection.cursor() as cursor:
                 cursor.execute(sql)
-                return Answer([tuple(value and now.sub(b"now", value) for value in row) for row in cursor] if cursor.description else None)
+                rows = [tuple(value and now.sub(b"now", value) for value in row) for row in cursor]
+                return Answer(rows if cursor.description else None)
         except (pymysql.Error, UnicodeDecodeError) as error:
             number = error.args[0]
             is_lost = number in (0, 2006, 2013)
@@ -86,7 +93,7 @@ class Session:
                 # A server process that has crashed is restarted.
                 time.sleep(3)
                 self.connect()
-            return Answer(error=f"{number} {error.args[-1]}", is_fault=is_lost or number == UNKNOWN_ERROR)
+            return Answer(error=f"{number} {error.args[-1]}", is_lost=is_lost)
 
     def names(self, sql: str) -> set[str]:
         return {(row[0] or b"").decode(errors="replace") for row in self.run(sql).rows or []}
@@ -101,19 +108,19 @@ class Session:
 
 
 def verdict(sql: str, expected: Answer, found: Answer) -> str:
-    if found.is_fault:
+    if found.is_lost or found.error.startswith(UNKNOWN_ERROR) and not expected.error:
         return "fault"
     if expected.error:
         return "agree" if found.error else "accepted"
     if found.error:
         return "refused"
-    if not QUERY.match(sql) and not WRITE.match(sql):
+    if not QUERY.match(sql) and not WRITE.match(sql) or sql.lower().startswith("analyze"):
         return "agree"
     if not found.has_rows_of(expected):
         return "different"
     while (outer := re.sub(r"\([^()]*\)", "", sql)) != sql:
         sql = outer
-    return "reordered" if found.rows != expected.rows and re.search(r"\border\s+by\b", sql, re.I) else "agree"
+    return "reordered" if found.rows != expected.rows and re.search(r"\border\s+by\b(?!\s+null$)", sql, re.I) else "agree"
 
 
 class Comparison:
@@ -143,11 +150,13 @@ class Comparison:
         expected, found = self.mariadb.run(sql), self.kunlog.run(sql)
         is_query = QUERY.match(sql) and expected.rows is not None
         kind, words = verdict(sql, expected, found), self.reach(sql)
-        cause = min((self.causes[word] for word in (words | SETTINGS) & set(self.causes)), default=0)
+        cause = min((self.causes[word] for word in (words if found.error else words | SETTINGS) & set(self.causes)), default=0)
         if not expected.error and sql.lower().startswith("drop"):
             for word in re.findall(r"\w+", sql.lower()):
                 self.uses.pop(word, None)
                 self.causes.pop(word, None)
+        if kind in ("refused", "accepted"):
+            self.causes |= dict.fromkeys(re.findall(r"(@\w+)\s*:?=", sql.lower()), cause or line)
         if target := TARGET.match(sql):
             name = target[1].lower()
             if re.search(r"\b(view|function|procedure|trigger|prepare)\b", target[0], re.I):
@@ -163,7 +172,8 @@ class Comparison:
         if kind in ("different", "reordered", "stored") and VOLATILE.search(sql):
             kind, is_query = "volatile", False
         return {
-            "group": "queries" if is_query else "other statements", "kind": "following" if cause and kind not in ("agree", "fault") else kind,
+            "group": "queries" if is_query else "other statements",
+            "kind": "following" if cause and kind not in ("agree", "fault") else kind,
             "cause": str(cause), "sql": " ".join(sql.split()), "mariadb": expected.text(found), "kunlog": found.text(expected)}
 
 
@@ -184,6 +194,7 @@ def compare(arguments: argparse.Namespace) -> int:
     names = arguments.names or random.Random(arguments.seed).sample(pool, min(arguments.mariadb_suite, len(pool)))
     counts: dict[str, Counter[str]] = {"queries": Counter(), "other statements": Counter()}
     with ports(arguments) as (mariadb, kunlog), open(arguments.json or "/dev/null", "w", encoding="utf-8") as file:
+        subprocess.run(["mariadb", *login(mariadb), "mysql"], input=TIME_ZONES.read_bytes(), check=True, timeout=60)
         for name in names:
             before = counts["queries"].copy()
             for outcome in outcomes(name, mariadb, kunlog):

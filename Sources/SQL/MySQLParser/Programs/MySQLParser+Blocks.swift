@@ -42,14 +42,15 @@ extension MySQLParser {
         throw SQLError(mysql: 1309, "Redefining label \(label ?? "")")
       }
       place += 1
-      guard ["begin", "loop", "while", "repeat"].contains(key) else { throw unexpected("BEGIN or a loop") }
+      guard ["begin", "loop", "while", "repeat", "for"].contains(key) else { throw unexpected("BEGIN or a loop") }
       scope.declared.labels.append((label ?? "", key != "begin"))
     }
-    let word = take(any: "begin", "loop", "while", "repeat", "if", "case", "leave", "iterate", "return")
+    let word = take(any: "begin", "loop", "while", "repeat", "for", "if", "case", "leave", "iterate", "return")
     let action: Program.Action =
       switch word {
       case "begin": try block(label)
       case "loop", "while", "repeat": try loop(word ?? "", label)
+      case "for": try countingLoop(label)
       case "if", "case": try choice(word ?? "")
       case "leave", "iterate": try jump(continues: word == "iterate")
       case "return": try result()
@@ -99,6 +100,32 @@ extension MySQLParser {
     if take("until") { body.append(step("until", .leave(label: nil, continues: false, try condition()))) }
     try expect("end", word)
     return .loop(label: label, .while(test), body)
+  }
+
+  /// `FOR i IN 1..n DO`. The counter advances at the top, where ITERATE continues.
+  private mutating func countingLoop(_ label: String?) throws(SQLError) -> Program.Action {
+    let (counter, end) = (try name().lowercased(), "end \(location)")
+    try expect("in")
+    let (isReversed, low) = (take("reverse"), try sqlExpression())
+    guard take("..") else { throw unsupported("a FOR loop over a cursor or a query") }
+    let high = try sqlExpression()
+    try expect("do")
+    let slots = [counter, end].map { Program.Target(scope.declare($0, MySQLType(.bigint))) }
+    func compute(_ text: String) throws(SQLError) -> Program.SQL {
+      var parser = try MySQLParser(text, mode: mode)
+      return scope.takeSQL(text, .select(SelectStatement([try parser.expression()], mode: mode.union(.assigns))))
+    }
+    let (quoted, stride) = (MySQLQuoting.name(counter), isReversed ? -1 : 1)
+    let (back, next) = (try compute("\(quoted) - \(stride)"), try compute("\(quoted) + \(stride)"))
+    let isPast = try compute("(\(quoted) \(isReversed ? ">=" : "<=") `\(end)`) IS NOT TRUE")
+    let top = [.mysql(.set(slots[0], next)), .leave(label: nil, continues: false, isPast)].map { step("for", $0) }
+    let body = try steps(until: "end")
+    try expect("end", "for")
+    let actions: [Program.Action] = [
+      .mysql(.set(slots[0], isReversed ? high : low)), .mysql(.set(slots[1], isReversed ? low : high)),
+      .mysql(.set(slots[0], back)), .loop(label: label, .while(nil), top + body),
+    ]
+    return sequence(actions.map { step("for", $0) })
   }
 
   private mutating func choice(_ word: String) throws(SQLError) -> Program.Action {

@@ -79,8 +79,9 @@ extension MySQLParser {
     case .function, .procedure:
       let start = token.end
       definition.parameters = try enclosed(mayBeEmpty: true) { parser in
-        let mode = kind == .procedure ? parser.take(any: "in", "out", "inout") : nil
-        return .init(name: try parser.name(), mode: mode ?? "in", type: try parser.variableType())
+        let mode = parser.take(any: "in", "out", "inout") ?? "in"
+        guard kind == .procedure || mode == "in" else { throw parser.unsupported("an OUT parameter of a function") }
+        return .init(name: try parser.name(), mode: mode, type: try parser.variableType())
       }
       definition.parameterText = lexer.text(start..<peek(-1).start)
       if kind == .function {

@@ -325,7 +325,7 @@ extension Analyzer {
   private func compared(
     _ test: Expression, _ name: QualifiedName, isAll: Bool, _ subquery: Subquery, _ scope: Scope
   ) throws(SQLError) -> TypedExpression {
-    let typed = try expressions.analyze(test, scope)
+    let typed = try QueryForms(analyzer: self, scope: scope).operand(test, beside: .subquery(subquery))
     var tests = [typed]
     if case .row(let items) = typed { tests = items }
     let query = try analyzeQuery(subquery.query, parent: scope)

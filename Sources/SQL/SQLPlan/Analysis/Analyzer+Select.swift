@@ -30,6 +30,9 @@ extension Analyzer {
     var having: TypedExpression?
     columnLocations = [:]
     if var written = core.having {
+      let outputs = scope.outputs
+      defer { scope.outputs = outputs }
+      if mysql != nil { scope.outputs = try namesInHaving(core, scope) }
       clause = .having
       if !changing.variables.isEmpty, core.groupBy.isEmpty { written = written.rereading(changing.variables) }
       having = try typing.coerceToBoolean(expressions.analyze(written, scope), clause: "HAVING", at: location(written))
@@ -93,6 +96,18 @@ extension Analyzer {
     return try afterPasses(query, select, scope, sets: sets, functions: functions, isExpandedLate: isExpandedLate)
   }
 
+  /// MySQL's HAVING prefers a column of GROUP BY, then the alias of a computed value, then the rest of the select list.
+  private func namesInHaving(_ core: SelectCore, _ scope: Scope) throws(SQLError) -> [Scope.Column] {
+    clause = .groupBy
+    var grouped: [Scope.Column] = []
+    for case .column(let name, false, let location) in try groupingSets(core.groupBy)[0] {
+      grouped.append(try expressions.column(name, scope, at: location))
+    }
+    // Two keys with one name leave the choice to the select list.
+    return grouped.filter { key in grouped.count { isSameName($0.name, key.name) } == 1 }
+      + scope.outputs.filter { if case .column = $0.expression { false } else { true } } + scope.outputs
+  }
+
   private func checkGroupingKeys(_ keys: [TypedExpression], at location: SourceLocation) throws(SQLError) {
     if keys.contains(where: { $0.contains(intoQueries: false) { if case .aggregate = $0 { true } else { false } } }) {
       throw failure(.groupingError, "aggregate functions are not allowed in GROUP BY", at: location)
@@ -154,6 +169,7 @@ extension Analyzer {
   ) throws(SQLError) -> ([TypedExpression], [Query.Column]) {
     var typed: [TypedExpression] = []
     var columns: [Query.Column] = []
+    defer { scope.earlierOutputs = [] }
     for target in targets {
       if target.alias == nil, case .column = target.expression { noteName { $0.bareTargets.insert(target.location) } }
       if let all = try expressions.expanded(target.expression, scope) {
@@ -183,6 +199,7 @@ extension Analyzer {
       output.type = value.type
       typed.append(value)
       columns.append(output)
+      if mysql != nil { scope.earlierOutputs.append(Scope.Column(name: output.name, expression: value)) }
     }
     return (typed, columns)
   }

@@ -43,6 +43,8 @@ final class Scope {
   var windows: [WindowDefinition] = []
   /// The select list, whose names MySQL's dialect finds in HAVING and within expressions of GROUP BY and ORDER BY.
   var outputs: [Column] = []
+  /// While MySQL's select list is analysed: its earlier entries, whose names its subqueries find.
+  var earlierOutputs: [Column] = []
   /// The set-returning calls of the select list, which other clauses may repeat.
   var setCalls: [(name: QualifiedName, arguments: [TypedExpression], column: TypedExpression)] = []
   /// Whether it belongs to a SELECT whose FROM is analysed, and the clause whose subquery is being analysed.

@@ -129,7 +129,8 @@ struct MySQLCatalog: CatalogPart {
     named(
       view.schemaID, view.name,
       [
-        "view_definition": .text(showsQuery ? view.query : ""), "check_option": .text("NONE"),
+        "view_definition": .text(showsQuery ? view.query : ""),
+        "check_option": .text(image.properties(of: view.id).option("check_option")?.uppercased() ?? "NONE"),
         "is_updatable": .yes(false),
         "definer": .text(names.roleName(view.ownerID.rawValue) + "@%"),
         "security_type": .text(security), "character_set_client": .text("utf8mb4"),

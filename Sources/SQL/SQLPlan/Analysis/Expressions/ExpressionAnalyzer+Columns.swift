@@ -36,6 +36,12 @@ extension ExpressionAnalyzer {
         throw failure(.ambiguousColumn, "column reference \"\(name)\" is ambiguous", at: location)
       }
       if let column = found.first { return column }
+      if current !== scope, let output = current.earlierOutputs.first(where: { isSameName($0.name, name) }) {
+        guard output.expression.hasAggregate || output.expression.hasWindow || output.expression.isVolatile else {
+          return output
+        }
+        throw SQLError(mysql: 1247, "Reference '\(name)' not supported (an aggregate, a window or a volatile function)")
+      }
       if Self.systemColumns.contains(name), let item = current.items.first(where: \.hasName) {
         guard current.items.count(where: \.hasName) == 1 else {
           throw failure(.ambiguousColumn, "column reference \"\(name)\" is ambiguous", at: location)

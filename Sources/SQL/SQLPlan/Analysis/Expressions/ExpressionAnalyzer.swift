@@ -142,9 +142,9 @@ struct ExpressionAnalyzer: AnalyzerPart {
       try userOperators.refuse(name, row, [.row(fields)], at: location)
       return try typing.operatorCall(name, row, .row(fields), at: location)
     }
-    let leftTyped: TypedExpression?
-    if let left { leftTyped = try analyze(left, scope) } else { leftTyped = nil }
-    let rightTyped = try analyze(right, scope)
+    let forms = QueryForms(analyzer: analyzer, scope: scope)
+    let leftTyped = try left.map { left throws(SQLError) in try forms.operand(left, beside: right) }
+    let rightTyped = try forms.operand(right, beside: left ?? .constant(.null, location: -1))
     if let value = try userOperators.call(name, [leftTyped, rightTyped].compactMap { $0 }, at: location) {
       return value
     }
@@ -234,7 +234,8 @@ struct ExpressionAnalyzer: AnalyzerPart {
   private func distinct(
     _ left: Expression, _ right: Expression, _ isNegated: Bool, _ scope: Scope, at location: SourceLocation
   ) throws(SQLError) -> TypedExpression {
-    let (a, b) = (try analyze(left, scope), try analyze(right, scope))
+    let forms = QueryForms(analyzer: analyzer, scope: scope)
+    let (a, b) = (try forms.operand(left, beside: right), try forms.operand(right, beside: left))
     if case .row(let leftItems) = a, case .row(let rightItems) = b {
       guard leftItems.count == rightItems.count else {
         throw failure(.syntaxError, "unequal number of entries in row expressions", at: location)

@@ -1,0 +1,122 @@
+import Metadata
+import MySQLParser
+import MySQLValues
+import SQLTree
+import SQLTypes
+
+/// MySQL's expressions that depend on more than the values of their arguments: windows, DEFAULT() and subqueries as rows.
+struct QueryForms: AnalyzerPart {
+  let analyzer: Analyzer
+  let scope: Scope
+
+  /// nil for another function.
+  func call(_ call: FunctionCall) throws(SQLError) -> TypedExpression? {
+    let (name, a) = (call.name[0], call.arguments)
+    guard let over = call.over else {
+      switch (name, a.count) {
+      case ("default", 1): return try defaultValue(of: a[0])
+      case ("last_value", 1...):
+        // Each test is true, but SQLite has to compute its value.
+        let tests = a.dropLast().map {
+          Expression.binary(["<"], left: .call("isnull", $0), right: .integer(2), location: -1)
+        }
+        let branch = CaseBranch(condition: .and(tests, location: -1), result: a[a.count - 1])
+        return try expressions.analyze(
+          tests.isEmpty ? a[0] : .caseWhen(operand: nil, branches: [branch], otherwise: nil, location: -1), scope)
+      default: return nil
+      }
+    }
+    switch (name, a.count) {
+    case ("median", 1):
+      return try percentile("percentile_cont", .string("0.5"), of: SortItem(expression: a[0]), over)
+    case ("percentile_cont", 1), ("percentile_disc", 1):
+      guard call.isWithinGroup, call.orderBy.count == 1 else { return nil }
+      return try percentile(name, a[0], of: call.orderBy[0], over)
+    default: return nil
+    }
+  }
+
+  private func defaultValue(of argument: Expression) throws(SQLError) -> TypedExpression {
+    // A stored expression would change with the default.
+    guard analyzer.expressionLevel == nil, case .column = argument,
+      case let value = try expressions.analyze(argument, scope), let source = SelectedColumn(value, analyzer)
+    else { throw unsupported("DEFAULT() in a table's definition, or of anything but a table's column,") }
+    let (column, seen) = (source.table.columns[source.index], MySQLTable(source.table, planner.image))
+    var result = TypedExpression.constant(.null, column.type)
+    if seen.autoIncrement?.column == source.index {
+      result = .constant(.integer(0), column.type)
+    } else if !column.isGenerated {
+      result = try analyzer.writes.defaultValue(column)
+    }
+    if column.isNotNull {
+      guard !result.isNullLiteral else { throw SQLError(noDefaultFor: column.name) }
+      // As in MariaDB, for the missing row of an outer join.
+      result = typing.unless(.isNull(value, isNegated: false), result)
+    }
+    return typing.declaring(typing.retyped(result, value.type), as: seen.declared(source.index))
+  }
+
+  /// PostgreSQL's ordered-set aggregate, over each whole partition.
+  private func percentile(_ name: String, _ fraction: Expression, of key: SortItem, _ over: WindowDefinition)
+    throws(SQLError) -> TypedExpression
+  {
+    var count = FunctionCall(name: ["count"], arguments: [key.expression])
+    count.over = over
+    guard case .window(var window) = try expressions.function(count, scope), window.orderBy.isEmpty, window.frame == nil
+    else { throw failure(.syntaxError, "the window of a percentile can have only PARTITION BY") }
+    let share = try typing.converted(expressions.analyze(fraction, scope), to: .float8)
+    guard share.relations.isEmpty else {
+      throw SQLError(mysql: 4102, "Argument to the \(name) function is not a constant")
+    }
+    var value = try typing.resolveUnknown(window.arguments[0])
+    let isContinuous = name == "percentile_cont"
+    guard value.kind.isNumber || !isContinuous else {
+      throw SQLError(mysql: 4101, "Numeric datatype is required for \(name) function")
+    }
+    guard try typing.labelNumber(value) == nil else { throw unsupported("a percentile of an ENUM or SET") }
+    if isContinuous { value = try typing.converted(value, to: .float8) }
+    window.arguments = [share, .constant(.boolean(key.isDescending), .bool), value]
+    if let collation = expressions.aggregateCollation(of: value) { window.arguments.append(.text(collation)) }
+    window.type = value.type
+    window.signature = FunctionSignature(
+      kind: .aggregate, name: name, argumentTypes: window.arguments.map(\.type), resultType: value.type,
+      isStrict: false,
+      implementation: .sqliteTyped("pg_\(name)"))
+    return typing.declaring(
+      .window(window), as: isContinuous ? MySQLType(.double, scale: 10) : typing.declaredType(of: value)?.computed)
+  }
+
+  /// An operand of a comparison. In MySQL's dialect, a subquery with several columns is a row.
+  func operand(_ value: Expression, beside other: Expression) throws(SQLError) -> TypedExpression {
+    guard mysql != nil, case .subquery(let subquery) = value, subquery.kind == .scalar, other.isRow != false,
+      value.isRow ?? other.isRow ?? false
+    else { return try expressions.analyze(value, scope) }
+    return .row(try expressions.fields(ofOnlyRow: subquery, scope))
+  }
+}
+
+extension Expression {
+  /// Whether it has several columns; nil for `SELECT *`.
+  fileprivate var isRow: Bool? {
+    switch self {
+    case .row: true
+    case .subquery(let subquery): subquery.query.hasSeveralColumns
+    default: false
+    }
+  }
+}
+
+extension SelectStatement {
+  fileprivate var hasSeveralColumns: Bool? {
+    switch body {
+    case .select(let core):
+      if core.targets.count == 1, case .column(_, true, _) = core.targets[0].expression {
+        nil
+      } else {
+        core.targets.count > 1
+      }
+    case .values(let rows): rows.first.map { $0.count > 1 }
+    case .setOperation(_, _, let left, _): left.hasSeveralColumns
+    }
+  }
+}
