@@ -92,7 +92,11 @@ extension MySQLDefinitionCommands {
     guard let query = table.query else { return }
     var insert = InsertStatement(
       table: name, columns: selected.map { AssignmentTarget(column: $0.name) }, source: .query(query))
-    insert.mysql = backend.variables.mode
+    (insert.mysql, insert.replaces) = (backend.variables.mode, table.replaces)
+    if table.ignores {
+      insert.mysql = backend.variables.mode.subtracting(.strict).union(.ignores)
+      insert.onConflict = OnConflict(target: .none, action: .nothing)
+    }
     if written.isTemporary, session.transaction?.isBlock == true { return try await runKeepingRows(insert) }
     try await backend.execute(backend.plan(.insert(insert)))
   }

@@ -41,6 +41,41 @@ extension MySQLDefinitionCommands {
     }
   }
 
+  /// ALTER TABLE. The catalog refuses a new type for a column of a view, so MySQL's views are then made anew around the change.
+  func alter(_ table: TableDefinition, _ changes: [MySQLDefinition.Change]) async throws(SQLError) {
+    do {
+      try await MySQLTableChanges(self, table).apply(changes)
+    } catch let refusal {
+      guard refusal.sqlState == .featureNotSupported, changes.allSatisfy(\.keepsNames),
+        !views(reading: table.id).isEmpty,
+        session.image.featureLevel >= FeatureLevel.transactionalDefinitions
+      else { throw refusal }
+      try await session.atomically { () throws(SQLError) in
+        try await session.catalogWriter.lockForDefinition([table.id])
+        var saved = views(reading: table.id).map { PostponedView($0, session.state.alterationPlanner(session.image)) }
+        try await record([.dropViews(saved.map(\.definition.id), isCascade: false)])
+        try await MySQLTableChanges(self, table).apply(changes)
+        while let place = saved.firstIndex(where: canRestore) { try await restore(saved.remove(at: place)) }
+        guard saved.isEmpty else { throw refusal }
+      }
+    }
+  }
+
+  /// The views of MySQL's dialect that read a table, also through each other, unless a PostgreSQL client has added to them.
+  private func views(reading table: ObjectID) -> [ViewDefinition] {
+    let image = session.image
+    var rest = image.views.values.filter {
+      MySQLParser.isView($0.query)
+        && (image.attachments[$0.id] ?? []).allSatisfy { ["security_invoker", "check_option"].contains($0.name) }
+    }.sorted { $0.id < $1.id }
+    var (found, ids) = ([ViewDefinition](), Set([table]))
+    while let place = rest.firstIndex(where: { !ids.isDisjoint(with: $0.dependencies) }) {
+      ids.insert(rest[place].id)
+      found.append(rest.remove(at: place))
+    }
+    return found
+  }
+
   /// Runs renames as one. Afterwards the views of MySQL's dialect read the relations that now have the old names.
   func renaming(_ body: () async throws(SQLError) -> Void) async throws(SQLError) {
     try await session.atomically { () throws(SQLError) in
@@ -129,6 +164,18 @@ extension MySQLDefinitionCommands {
     }
     if !commands.isEmpty { try await session.append(commands) }
     return true
+  }
+}
+
+extension MySQLDefinition.Change {
+  /// Whether each name in a view's query goes on meaning the same table or column.
+  fileprivate var keepsNames: Bool {
+    switch self {
+    case .changeColumn(let old, let column): old.lowercased() == column.name.lowercased()
+    case .addColumn, .dropColumn, .renameColumn, .rename, .repartition: false
+    case .ifPossible(let change): change.keepsNames
+    default: true
+    }
   }
 }
 

@@ -36,6 +36,9 @@ package indirect enum MySQLDefinition: Sendable, Hashable {
     package var partitioning: Partitioning?
     package var like: RelationName?
     package var query: SelectStatement?
+    /// IGNORE or REPLACE before the query.
+    package var ignores = false
+    package var replaces = false
   }
 
   /// An expression that the catalog keeps, and its text for SHOW CREATE TABLE.

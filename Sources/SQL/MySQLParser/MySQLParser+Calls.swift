@@ -20,7 +20,11 @@ extension MySQLParser {
       for word in ["from", "for"] where take(word) { call.arguments.append(try expression()) }
     }
     call.orderBy = try order()
-    if call.name == ["group_concat"] { call.arguments.append(.string(take("separator") ? try string() : ",")) }
+    if call.name == ["group_concat"] {
+      let separator = Expression.string(take("separator") ? try string() : ",")
+      call.arguments.append(
+        try limit().map { .row([separator, $0.offset ?? .integer(0), $0.count], location: -1) } ?? separator)
+    }
     if call.name == ["char"], ["utf16", "utf32", "ucs2"].contains(where: { take("using", $0) }) {
       (call.name, call.arguments) = (["chr"], call.arguments + [.integer(-1)])
     }

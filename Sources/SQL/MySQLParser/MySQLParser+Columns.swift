@@ -99,6 +99,7 @@ extension MySQLParser {
       case "not":
         try expect("null")
         column.isNotNull = true
+      case "null": column.isNotNull = false
       case "default": column.defaultValue = try written()
       case "on":
         try expect("update")
@@ -141,6 +142,7 @@ extension MySQLParser {
 
   private static let typeSynonyms: [String: MySQLType.Name] = [
     "integer": .int, "int1": .tinyint, "int2": .smallint, "int3": .mediumint, "int4": .int, "int8": .bigint,
+    "middleint": .mediumint,
     "bool": .tinyint, "boolean": .tinyint,
     "numeric": .decimal, "dec": .decimal, "fixed": .decimal, "real": .double, "float4": .float, "float8": .double,
     "character": .char, "nchar": .char, "nvarchar": .varchar, "long": .mediumtext,

@@ -173,6 +173,7 @@ extension MySQLParser {
       take(",")
     }
     if take("partition", "by") { table.partitioning = try partitioning() }
+    (table.ignores, table.replaces) = (take("ignore"), take("replace"))
     if take("as") || isAtQuery { table.query = try query() }
     return .createTable(table)
   }

@@ -13,8 +13,8 @@ extension MySQLParser {
   }
 
   mutating func query() throws(SQLError) -> SelectStatement {
-    let outer = depth
-    defer { depth = outer }
+    let outer = (depth, commonTables)
+    defer { (depth, commonTables) = outer }
     try descend()
     let with = try withClause()
     var query = try setOperations(onlyIntersect: false)
@@ -28,14 +28,9 @@ extension MySQLParser {
     }
     query.with = with ?? query.with
     if isOrdered { query.orderBy = order }
-    if take("limit") {
-      query.limit = try rowCount()
-      if take(",") { (query.offset, query.limit) = (query.limit, try rowCount()) }
-    }
-    if take("offset") {
-      query.offset = try rowCount()
-      take(any: "row", "rows")
-    }
+    if let (offset, count) = try limit() { (query.offset, query.limit) = (offset ?? query.offset, count) }
+    if take("offset") { query.offset = try rowCount() }
+    if query.offset != nil { take(any: "row", "rows") }
     if take("fetch", "first") || take("fetch", "next") {
       query.limit = token.kind == .word ? .integer(1) : try rowCount()
       take(any: "row", "rows")
@@ -54,6 +49,13 @@ extension MySQLParser {
     let relations = take("of") ? try list { try $0.relation() } : []
     let wait: LockWait = take("nowait") ? .noWait : take("skip", "locked") ? .skipLocked : .block
     query.locking = [LockingClause(strength: isShared ? .share : .update, wait: wait, relations: relations)]
+  }
+
+  mutating func limit() throws(SQLError) -> (offset: Expression?, count: Expression)? {
+    guard take("limit") else { return nil }
+    let first = try rowCount()
+    if take(",") { return (first, try rowCount()) }
+    return (take("offset") ? try rowCount() : nil, first)
   }
 
   mutating func rowCount() throws(SQLError) -> Expression {
@@ -80,11 +82,14 @@ extension MySQLParser {
 
   private mutating func withClause() throws(SQLError) -> WithClause? {
     guard take("with") else { return nil }
+    let isRecursive = take("recursive")
     return WithClause(
-      isRecursive: take("recursive"),
+      isRecursive: isRecursive,
       tables: try list { parser in
         let (name, columns) = (try parser.name(), parser.key == "(" ? try parser.names() : [])
         try parser.expect("as")
+        if isRecursive { parser.commonTables.append(name) }
+        defer { parser.commonTables.append(name) }
         return CommonTable(name: name, columnNames: columns, statement: .select(try parser.enclosedQuery()))
       })
   }
@@ -240,6 +245,11 @@ extension MySQLParser {
     }
     var table = try relation()
     var alias = try selectPartition(of: &table)
+    if table.schema == nil, !commonTables.contains(table.name),
+      let common = commonTables.last(where: { $0.lowercased() == table.name.lowercased() })
+    {
+      (alias, table.name) = (table.name, common)
+    }
     if take("as") || isAtAlias { alias = try name() }
     // SQLite chooses its indexes itself.
     while take(any: "use", "force", "ignore") != nil {

@@ -12,7 +12,7 @@ extension MySQLParser {
     return true
   }
 
-  private mutating func assignments() throws(SQLError) -> [(table: String?, assignment: Assignment)] {
+  private mutating func assignments() throws(SQLError) -> [(table: RelationName?, assignment: Assignment)] {
     try list { parser in
       let (table, target) = try parser.assignmentTarget()
       if !parser.take(":=") { try parser.expect("=") }
@@ -20,10 +20,10 @@ extension MySQLParser {
     }
   }
 
-  private mutating func assignmentTarget() throws(SQLError) -> (table: String?, target: AssignmentTarget) {
-    var table: String?
+  private mutating func assignmentTarget() throws(SQLError) -> (table: RelationName?, target: AssignmentTarget) {
+    var table: RelationName?
     var column = try name()
-    while take(".") { (table, column) = (column, try name()) }
+    while take(".") { (table, column) = (RelationName(schema: table?.name, name: column), try name()) }
     return (table, AssignmentTarget(column: column))
   }
 
@@ -106,7 +106,7 @@ extension MySQLParser {
     }
     if take("where") { delete.condition = try expression() }
     delete.mysql = try orderAndLimit()
-    if !delete.using.isEmpty { delete.mysql?.targets = targets.map(\.name) }
+    if !delete.using.isEmpty { delete.mysql?.targets = targets }
     delete.returning = try returning()
     return .delete(delete)
   }

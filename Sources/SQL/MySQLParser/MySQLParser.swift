@@ -29,6 +29,8 @@ package struct MySQLParser {
   var intoVariables: [String] = []
   /// The name that an INSERT gives to its new row.
   var rowAlias: String?
+  /// The names that WITH has defined here, the innermost last. FROM finds them in any letter case.
+  var commonTables: [String] = []
   /// Set within ON DUPLICATE KEY UPDATE, where `VALUES (a)` is a function and not a query.
   var isInUpsert = false
   /// Set for a stored query without `joinsMark`.

@@ -42,7 +42,7 @@ package struct MySQLModification: Sendable, Hashable {
   package var limit: Expression?
   /// For a statement over several tables, which are all in FROM or USING then: the names there of those to delete from,
   /// or for each assignment that of its table, if it is given.
-  package var targets: [String?] = []
+  package var targets: [RelationName?] = []
 
   package init(mode: MySQLMode) { self.mode = mode }
 }

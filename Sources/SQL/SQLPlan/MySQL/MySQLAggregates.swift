@@ -1,3 +1,4 @@
+import Metadata
 import MySQLValues
 import SQLTree
 import SQLTypes
@@ -96,18 +97,48 @@ struct MySQLAggregates: AnalyzerPart {
     }
   }
 
+  /// - Parameter separator: with LIMIT, a row of the separator, the offset and the count.
   private func joined(_ item: Expression, by separator: Expression, _ call: FunctionCall, _ scope: Scope)
     throws(SQLError) -> TypedExpression
   {
-    var other = call
-    (other.name, other.arguments, other.isDistinct) =
-      call.isDistinct ? (["array_agg"], [item], false) : (["string_agg"], [item, separator], false)
-    if call.isDistinct, call.orderBy.isEmpty { other.orderBy = [SortItem(expression: call.arguments[0])] }
-    let value = try expressions.function(other, scope)
-    guard call.isDistinct else { return value }
-    let type = value.children.first?.type ?? .text
+    let parts = call.name == ["group_concat"] ? Array(call.arguments.dropLast()) : [call.arguments[0]]
+    let order = try order(of: call, parts)
+    func aggregate(_ name: String, _ arguments: Expression...) throws(SQLError) -> TypedExpression {
+      var other = call
+      (other.name, other.arguments, other.isDistinct, other.orderBy) = ([name], arguments, false, order)
+      return try expressions.function(other, scope)
+    }
+    let options = if case .row(let items, _) = separator { items } else { [separator] }
+    guard call.isDistinct || options.count > 1 else { return try aggregate("string_agg", item, separator) }
+    let values = try aggregate("array_agg", item)
+    let type = values.children.first?.type ?? .text
+    let head = [.integer(type.folding?.argument ?? 0), values, try expressions.analyze(options[0], scope)]
+    guard options.count > 1 || parts.count > 1 && analyzer.hasRevisedCalls else {
+      return try typing.apply("_join_distinct", head, type)
+    }
+    try requireLevel(FeatureLevel.mysqlFunctions, for: "LIMIT in GROUP_CONCAT", at: call.location)
+    // Without the quotes, 1 and 23 would equal 12 and 3.
+    let key =
+      parts.count == 1 ? item : Self.cast(Self.call("concat", parts.map { Self.call("quote", [$0]) }), .longtext)
+    let bounds = try expressions.all(Array(options.dropFirst()), scope).map { bound throws(SQLError) in
+      try typing.converted(bound, to: .int8)
+    }
     return try typing.apply(
-      "_join_distinct", [.integer(type.folding?.argument ?? 0), value, expressions.analyze(separator, scope)], type)
+      "_join_part", head + [call.isDistinct ? aggregate("array_agg", key) : .text("{}")] + bounds, type)
+  }
+
+  /// A number in ORDER BY is the position of an argument. DISTINCT sorts by all arguments.
+  private func order(of call: FunctionCall, _ parts: [Expression]) throws(SQLError) -> [SortItem] {
+    if call.isDistinct, call.orderBy.isEmpty { return parts.map { SortItem(expression: $0) } }
+    return try call.orderBy.map { written throws(SQLError) in
+      guard case .constant(.integer(let position), _) = written.expression else { return written }
+      guard position >= 1, position <= parts.count else {
+        throw SQLError(mysql: 1054, "Unknown column '\(position)' in 'ORDER BY'")
+      }
+      var key = written
+      key.expression = parts[Int(position) - 1]
+      return key
+    }
   }
 
   private static func call(_ name: String, _ arguments: [Expression]) -> Expression {

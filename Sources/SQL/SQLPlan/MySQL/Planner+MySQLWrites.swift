@@ -69,12 +69,13 @@ extension ModifyPlanner {
       }
     }
     let tables = statement.from.flatMap(\.tables)
-    var byTable: [ExactText: [Assignment]] = [:]
+    var byTable: [Int: [Assignment]] = [:]
     for (target, item) in zip(targets, statement.assignments) {
       let column = item.targets[0].column
-      let owners = tables.filter { table in
-        (target ?? table.alias) == table.alias
-          && (try? analyzer.writtenTable(table.name))?.columns.contains { analyzer.isSameName($0.name, column) } == true
+      let owners = tables.indices.filter { place in
+        target.map { names($0, tables[place], checksDatabase: $0.schema != nil, analyzer) } != false
+          && (try? analyzer.writtenTable(tables[place].name))?.columns.contains { analyzer.isSameName($0.name, column) }
+            == true
       }
       guard owners.count == 1 else {
         throw SQLError(
@@ -82,11 +83,11 @@ extension ModifyPlanner {
           "column \"\(column)\" is not in exactly one of the tables"
         ).about(column)
       }
-      byTable[owners[0].alias, default: []].append(item)
+      byTable[owners[0], default: []].append(item)
     }
-    return try tables.filter { byTable[$0.alias] != nil }.map { table throws(SQLError) in
+    return try byTable.keys.sorted().map { place throws(SQLError) in
       var one = statement
-      (one.table, one.alias, one.assignments) = (table.name, table.alias, byTable[table.alias] ?? [])
+      (one.table, one.alias, one.assignments) = (tables[place].name, tables[place].alias, byTable[place] ?? [])
       return try ModifyPlanner(one, analyzer)
     }
   }
@@ -97,9 +98,11 @@ extension ModifyPlanner {
         try ModifyPlanner(statement, analyzer, heir: heir)
       }
     }
-    let planners = try targets.map { target throws(SQLError) in
-      guard let table = statement.using.flatMap(\.tables).first(where: { $0.alias == target }) else {
-        throw SQLError(mysql: 1109, "Unknown table '\(target ?? "")' in MULTI DELETE")
+    let tables = statement.using.flatMap(\.tables)
+    let planners = try targets.compactMap(\.self).map { target throws(SQLError) in
+      let checksDatabase = target.schema != nil || tables.count { $0.alias == target.name } > 1
+      guard let table = tables.first(where: { names(target, $0, checksDatabase: checksDatabase, analyzer) }) else {
+        throw SQLError(mysql: 1109, "Unknown table '\(target.name)' in MULTI DELETE")
       }
       var one = statement
       (one.table, one.alias) = table
@@ -112,6 +115,15 @@ extension ModifyPlanner {
       sorted.append(rest.remove(at: unreferenced ?? 0))
     }
     return sorted
+  }
+
+  /// Whether the target means this table of the join. Tables of different databases can have the same name.
+  private static func names(
+    _ target: RelationName, _ table: (name: RelationName, alias: String), checksDatabase: Bool, _ analyzer: Analyzer
+  ) -> Bool {
+    guard checksDatabase, target.name == table.alias else { return target.name == table.alias }
+    let meant = RelationName(schema: target.schema, name: table.name.name)
+    return (try? analyzer.findRelation(meant))?.oid == (try? analyzer.findRelation(table.name))?.oid
   }
 
   static func plan(_ planners: [ModifyPlanner], byRow: Bool) throws(SQLError) -> WritePlan {

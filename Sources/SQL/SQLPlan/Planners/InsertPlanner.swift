@@ -180,8 +180,11 @@ struct InsertPlanner {
       let written = try ExpressionText.text(row[place]).lowercased()
       for (index, column) in table.columns.enumerated() where written.contains(column.name.lowercased()) {
         let earlier = given.prefix(place).firstIndex(of: index)
-        let known =
+        var known =
           if let earlier { try value(at: earlier, in: row, scope) } else { try analyzer.writes.defaultValue(column) }
+        if earlier == nil, column.isNotNull, known.isNullLiteral {
+          known = analyzer.writes.implicitDefault(index, MySQLTable(table, analyzer.planner.image))
+        }
         if !known.isVolatile, column.sequenceID == nil || earlier != nil {
           columns.append(Scope.Column(name: column.name, expression: known))
         }

@@ -97,7 +97,8 @@ extension WriteAnalyzer {
 
   /// One of the tables that MySQL's UPDATE or DELETE joins. It becomes the first of the scope.
   func writeTarget(_ name: RelationName, alias: String?, in scope: Scope) throws(SQLError) -> WriteTarget {
-    guard let place = scope.items.firstIndex(where: { $0.hasName && $0.name == alias }),
+    let oid = try analyzer.findRelation(name)?.oid
+    guard let place = scope.items.firstIndex(where: { $0.hasName && $0.name == alias && $0.relationOID == oid }),
       case .column(let id, _, _)? = scope.items[place].columns.first?.expression,
       case .table = analyzer.rangeTable[id].source
     else { throw unsupported("a change over several tables of a view, a subquery or a table with policies") }

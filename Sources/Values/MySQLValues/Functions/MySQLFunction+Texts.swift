@@ -69,6 +69,16 @@ extension MySQLFunction {
       }
       return texts.isEmpty ? .null : .text(texts.joined(separator: a.text(2)))
     },
+    // The same with a key for each value (or no keys, to keep duplicates), an offset and a count.
+    MySQLFunction("_join_part", "ittt|ii>t") { a throws(SQLError) in
+      var seen: Set<[UInt8]> = []
+      let keys = try ArrayText.parse(a.text(3)).texts.map { Array(a.collation.key($0 ?? "").utf8) }
+      let texts = try ArrayText.parse(a.text(1)).texts.enumerated().compactMap { place, text in
+        text != nil && (place >= keys.count || seen.insert(keys[place]).inserted) ? text : nil
+      }
+      let part = texts.dropFirst(max(0, a.small(4))).prefix(max(0, a.small(5, or: .max)))
+      return texts.isEmpty ? .null : .text(part.joined(separator: a.text(2)))
+    },
     // The number of a value of ENUM or SET.
     MySQLFunction("_label_number", "tt>i") { a in
       StoredValue(MySQLType(encoded: a.text(1))?.number(ofLabels: a.text(0)))

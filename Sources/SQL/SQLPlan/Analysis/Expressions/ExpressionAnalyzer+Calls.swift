@@ -350,7 +350,7 @@ extension ExpressionAnalyzer {
   /// `OVER w` and `OVER (w …)`, completed from the named window.
   private func resolveWindow(_ over: WindowDefinition, _ scope: Scope) throws(SQLError) -> WindowDefinition {
     guard let name = over.baseName ?? over.name else { return over }
-    guard let base = scope.windows.first(where: { $0.name == name }) else {
+    guard let base = scope.windows.first(where: { isSameName($0.name ?? "", name) }) else {
       throw failure(.undefinedObject, "window \"\(name)\" does not exist", at: over.location)
     }
     var definition = try resolveWindow(
