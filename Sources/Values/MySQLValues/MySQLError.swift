@@ -116,7 +116,7 @@ package struct MySQLError: Sendable, Equatable {
     42S01 1050
     42S02 1051 1109 1146 4092
     42S21 1060
-    42S22 1054
+    42S22 1054 1247
     44000 1369
     70100 1317 1969
     """.split(separator: "\n").reduce(into: [:]) { states, line in

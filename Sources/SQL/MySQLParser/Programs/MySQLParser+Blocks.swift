@@ -117,12 +117,17 @@ extension MySQLParser {
     }
     let (quoted, stride) = (MySQLQuoting.name(counter), isReversed ? -1 : 1)
     let (back, next) = (try compute("\(quoted) - \(stride)"), try compute("\(quoted) + \(stride)"))
-    let isPast = try compute("(\(quoted) \(isReversed ? ">=" : "<=") `\(end)`) IS NOT TRUE")
+    let isPast = try compute("\(quoted) \(isReversed ? "<" : ">") `\(end)`")
+    let items = [
+      ("mysql_errno", try compute("1048")), ("message_text", try compute("'A bound of FOR cannot be null'")),
+    ]
+    let refusal = step("for", .mysql(.signal(state: "23000", isAgain: false, items: items)))
     let top = [.mysql(.set(slots[0], next)), .leave(label: nil, continues: false, isPast)].map { step("for", $0) }
     let body = try steps(until: "end")
     try expect("end", "for")
     let actions: [Program.Action] = [
       .mysql(.set(slots[0], isReversed ? high : low)), .mysql(.set(slots[1], isReversed ? low : high)),
+      .choice([(try compute("isnull(\(quoted) = `\(end)`)"), [refusal])], otherwise: []),
       .mysql(.set(slots[0], back)), .loop(label: label, .while(nil), top + body),
     ]
     return sequence(actions.map { step("for", $0) })

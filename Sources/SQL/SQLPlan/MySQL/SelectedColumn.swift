@@ -2,12 +2,14 @@ import Metadata
 import SQLTree
 import SQLTypes
 
-/// A table's column that a query passes on unchanged. It keeps its default, except through a view.
+/// A table's column that a query passes on unchanged. Views hide their columns' sources.
 package struct SelectedColumn {
   package let table: TableDefinition
   package let index: Int
   /// False if an outer join or an aggregate over no rows can put NULL in its place.
   package var isNotNull: Bool
+  /// Whether it comes through a subquery that MariaDB merges into the outer query, like a view.
+  fileprivate var isMerged = false
 
   init?(_ value: TypedExpression, _ analyzer: Analyzer) {
     guard case .column(let relation, let index, _) = value else { return nil }
@@ -18,6 +20,7 @@ package struct SelectedColumn {
     } else {
       guard analyzer.relations[relation] == nil, let query = analyzer.query(ofRelation: relation) else { return nil }
       self.init(index, of: query, analyzer)
+      if query.mergedSelect != nil { isMerged = true }
     }
   }
 
@@ -34,10 +37,10 @@ package struct SelectedColumn {
 }
 
 extension Planner {
-  /// For CREATE TABLE … SELECT: the source of each result column, or nil if it is computed.
+  /// For CREATE TABLE … SELECT: the column whose default each result takes over, if any.
   package func selectedColumns(of select: SelectStatement) throws(SQLError) -> [SelectedColumn?] {
     let analyzer = Analyzer(planner: self, text: nil)
     let query = try analyzer.analyzeQuery(select, parent: Scope(parent: nil))
-    return query.columns.indices.map { SelectedColumn($0, of: query, analyzer) }
+    return query.columns.indices.map { SelectedColumn($0, of: query, analyzer) }.map { $0?.isMerged == true ? nil : $0 }
   }
 }
