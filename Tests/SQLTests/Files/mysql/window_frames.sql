@@ -27,4 +27,4 @@ SELECT SUM(id) OVER (ORDER BY id RANGE 1.5 PRECEDING) AS a FROM sale WHERE id = 
 --> [a decimal]
 --> 1
 -- differs: MariaDB rounds the bound, in a direction that depends on its sign
---< ERROR 1235 42000: RANGE with the offset 1.5 over integers is not supported
+--< ERROR 1235 42000: RANGE with the offset 1.5 over integers is not supported. Use a whole number

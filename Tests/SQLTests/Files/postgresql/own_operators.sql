@@ -199,9 +199,21 @@ SELECT opcname FROM pg_opclass WHERE opcname LIKE '%trgm%' OR opcname LIKE '%hst
 --> gist_trgm_ops
 -- Comparisons without a written operator must not ignore one of users.
 CREATE FUNCTION alike(a varchar, b varchar) RETURNS boolean LANGUAGE sql IMMUTABLE AS $$ SELECT lower(a) = lower(b) $$;
+--> CREATE FUNCTION
 CREATE OPERATOR = (LEFTARG = varchar, RIGHTARG = varchar, FUNCTION = alike);
+--> CREATE OPERATOR
 SELECT 'a'::varchar = 'A', 'a'::text IN ('A', 'B');
+--> [?column? bool | ?column? bool]
+--> t | f
 SELECT 'a'::varchar IN ('A', 'B');
+--> [?column? bool]
+--> t
 -- differs: IN can use only built-in operators
+--< [?column? bool]
+--< f
 SELECT 'a'::varchar IS DISTINCT FROM 'A';
+--> [?column? bool]
+--> f
 -- differs: so can IS DISTINCT FROM
+--< [?column? bool]
+--< t

@@ -96,6 +96,8 @@ INSERT INTO journal VALUES (100, 1, 'Nice');
 INSERT INTO journal (id) VALUES (1);
 --> INSERT 0 1
 SELECT id - (SELECT number FROM journal WHERE id = 1 AND note IS NULL) AS ahead FROM city WHERE name IS NULL;
+--> [ahead int4]
+--> 1
 -- A rule sees new generated values, each row of a join, and the rows of a cascade.
 CREATE TABLE stay (id int PRIMARY KEY REFERENCES visit ON DELETE CASCADE, days int, hours int GENERATED ALWAYS AS (days * 24) STORED);
 --> CREATE TABLE

@@ -125,11 +125,22 @@ SELECT d::date, count(*) OVER (ORDER BY d::date RANGE '1 month' PRECEDING),
   count(*) OVER (ORDER BY d DESC RANGE BETWEEN '1 year 1 day' PRECEDING AND '2 months -3 hours' FOLLOWING),
   min(d) OVER (ORDER BY d RANGE BETWEEN '3 months' PRECEDING AND '1 month' PRECEDING)
   FROM generate_series(timestamp '2023-01-01', '2024-04-05', '1 day') d;
+--> [d date | count int8 | count int8 | min timestamp]
+--> (461 rows, SHA-256 0a1cbf53098aebce)
 SELECT count(*) OVER (ORDER BY t::timestamp RANGE '1 month' PRECEDING)
   FROM (VALUES ('2023-02-28 23:30'), ('2023-03-30 23:00'), ('2023-03-31 01:00')) v (t);
+--> [count int8]
+--> 1
+--> 2
+--> 3
 SELECT count(*) OVER (ORDER BY t::timestamp RANGE '1 month' PRECEDING)
   FROM (VALUES ('2023-02-28 12:00'), ('2023-03-30 23:00'), ('2023-03-31 01:00')) v (t);
+--> [count int8]
+--> 1
+--> 1
+--> 2
 -- differs: PostgreSQL leaves 28 February out of the last frame, because it never moves a bound back
+--< ERROR 54000: RANGE with an offset of months is not supported from day 30 into a month without that day
 -- The printed definition of a view must load again.
 CREATE VIEW weekly AS SELECT id, sum(id) OVER (ORDER BY day RANGE '7 days' PRECEDING) FROM term;
 --> CREATE VIEW
