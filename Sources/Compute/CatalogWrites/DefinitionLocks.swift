@@ -21,7 +21,7 @@ package struct DefinitionLocks {
     let parent = change.parentID
     let given: Attachment? = if case .set(let attachment) = change { attachment } else { nil }
     switch (given ?? image.attachments[parent]?.first { $0.id == change.id })?.content {
-    case .trigger where given != nil: return [TableLock(parent, .shareRowExclusive)]
+    case .trigger where given != nil, .property(.triggerFiring): return [TableLock(parent, .shareRowExclusive)]
     case .property(.unvalidatedCheck) where given == nil: return [TableLock(parent, .shareUpdateExclusive)]
     case .publication, .membership, .statisticsObject:
       return image.tables[parent] == nil ? [] : [TableLock(parent, .shareUpdateExclusive)]

@@ -32,37 +32,15 @@ struct AttachmentCommands {
     } else {
       try session.catalog.checkOwner(of: relation)
     }
-    for case .firing(let name, let firing) in statement.actions {
-      try refuseSharedTriggers(named: name, of: table, getting: firing, isOnly: !statement.relation.includesDescendants)
-    }
     var commands: [Command] = []
-    for action in statement.actions { commands += try self.commands(action, on: table, text: text) }
+    for action in statement.actions {
+      commands += try self.commands(action, on: table, isOnly: !statement.relation.includesDescendants, text: text)
+    }
     if !commands.isEmpty { try await session.append(commands) }
   }
 
-  /// A row trigger of a partitioned table has one state for all partitions.
-  ///
-  /// - Parameter name: nil for ALL and USER.
-  private func refuseSharedTriggers(
-    named name: String?, of table: TableDefinition, getting firing: String, isOnly: Bool
-  )
+  private func commands(_ action: AttachmentStatement.Action, on table: TableDefinition, isOnly: Bool, text: String)
     throws(SQLError)
-  {
-    let sparesPartitions = isOnly && !session.image.partitions(of: table.id).isEmpty
-    for part in session.image.triggers(of: table.id) where part.parentID != table.id || sparesPartitions {
-      guard part.rule == nil, let trigger = part.trigger, trigger.kind.contains(.row), trigger.firing != firing,
-        part.name == name ?? part.name
-      else { continue }
-      throw SQLError(
-        .featureNotSupported,
-        "enabling or disabling trigger \"\(part.name)\" for a part of a partitioned table is not supported",
-        hint:
-          "Alter table \"\(session.catalog.name(of: part.parentID))\" without ONLY, or set session_replication_role to replica."
-      )
-    }
-  }
-
-  private func commands(_ action: AttachmentStatement.Action, on table: TableDefinition, text: String) throws(SQLError)
     -> [Command]
   {
     let (image, isView) = (session.image, session.image.views[table.id] != nil)
@@ -74,7 +52,9 @@ struct AttachmentCommands {
     case .policy where isView, .rowSecurity where isView, .viewOptions where !isView, .viewDefault where !isView:
       throw SQLError(.wrongObjectType, "\"\(table.name)\" is not a \(isView ? "table" : "view")")
     case .createTrigger(let name, let given):
-      return [.attachment(.set(try trigger(name, given, on: table, isView: isView)))]
+      let trigger = try trigger(name, given, on: table, isView: isView)
+      // OR REPLACE enables it again.
+      return [.attachment(.set(trigger))] + partitionCommands(setting: "O", of: trigger, from: table, isOnly: false)
     case .createRule(let name, let given): return [.attachment(.set(try rule(name, given, on: table, isView: isView)))]
     case .policy(let name, let command, let isPermissive, let roles, let condition, let check):
       var attachment =
@@ -90,12 +70,16 @@ struct AttachmentCommands {
       return [.attachment(.set(attachment))]
     case .comment(let kind, let name, let text):
       return [.setComment(Comment(objectID: try known(kind, name).id, subject: .object, text: text))]
-    case .firing(let name?, let firing): return Self.commands(setting: firing, of: [try known("trigger", name)])
-    case .firing(nil, let firing):
-      return Self.commands(setting: firing, of: image.attachments[table.id]?.filter { $0.rule == nil } ?? [])
+    case .firing(let name, let firing):
+      let triggers = image.triggers(of: table.id).filter { $0.rule == nil && $0.name == name ?? $0.name }
+      if let name, triggers.isEmpty { _ = try known("trigger", name) }
+      return triggers.flatMap { trigger in
+        (trigger.parentID == table.id ? [.attachment(.set(trigger.with(firing: firing)))] : [])
+          + partitionCommands(setting: firing, of: trigger, from: table, isOnly: isOnly)
+      }
     case .ruleFiring(let name, let firing):
       guard !isView else { throw SQLError(.wrongObjectType, "\"\(table.name)\" is not a table") }
-      return Self.commands(setting: firing, of: [try known("rule", name)])
+      return [.attachment(.set(try known("rule", name).with(firing: firing)))]
     case .references(let areChecked):
       let hasKeys = !image.foreignKeys(of: table.id).isEmpty || !image.references(to: table.id).isEmpty
       guard session.isSuperuser || !hasKeys else {
@@ -125,13 +109,29 @@ struct AttachmentCommands {
     }
   }
 
-  private static func commands(setting firing: String, of all: [Attachment]) -> [Command] {
-    all.compactMap { given in
-      guard case var (attachment, trigger?) = (given, given.trigger) else { return nil }
-      trigger.firing = firing
-      attachment.content = .trigger(trigger)
-      return .attachment(.set(attachment))
+  /// Gives a row trigger this state in the table and, without ONLY, in the partitions below it.
+  private func partitionCommands(
+    setting firing: String, of trigger: Attachment, from table: TableDefinition, isOnly: Bool
+  ) -> [Command] {
+    guard trigger.trigger?.kind.contains(.row) == true else { return [] }
+    let image = session.image
+    let family = image.family(of: table.id)
+    let changed = Set(isOnly ? [table.id] : family.map(\.id))
+    func state(in id: ObjectID) -> String? {
+      changed.contains(id) ? firing : image.triggers(of: id).first { $0.id == trigger.id }?.trigger?.firing
     }
+    let commands = family.flatMap { member -> [Command] in
+      guard member.id != trigger.parentID, let parent = member.partition?.parentID, let own = state(in: member.id)
+      else { return [] }
+      return image.properties(of: member.id).setting(.triggerFiring(trigger.id, own), own != state(in: parent))
+    }
+    guard image.featureLevel < FeatureLevel.partitionTriggers, !commands.isEmpty else { return commands }
+    let warning = SQLError(
+      SQLState(rawValue: "01000"),
+      "trigger \"\(trigger.name)\" has one state for all partitions below feature level \(FeatureLevel.partitionTriggers)"
+    )
+    session.report(SQLNotice(severity: .warning, fields: warning))
+    return []
   }
 
   private func rule(_ name: String, _ given: AttachmentStatement.Rule, on table: TableDefinition, isView: Bool)

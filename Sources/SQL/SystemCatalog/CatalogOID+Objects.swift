@@ -46,7 +46,7 @@ extension CatalogOID {
   static let catalogs: [String: UInt32] = [
     "pg_class": relationCatalog, "pg_namespace": schemaCatalog, "pg_proc": functionCatalog,
     "pg_constraint": constraintCatalog, "pg_database": databaseCatalog, "pg_authid": roleCatalog,
-    "pg_type": typeCatalog, "pg_extension": extensionCatalog, "pg_trigger": 2620, "pg_policy": 3256,
+    "pg_type": typeCatalog, "pg_extension": extensionCatalog, "pg_trigger": triggerCatalog, "pg_policy": 3256,
     "pg_rewrite": ruleCatalog, "pg_operator": 2617, "pg_cast": 2605, "pg_collation": 3456,
     "pg_statistic_ext": statisticsCatalog,
   ]
@@ -54,5 +54,6 @@ extension CatalogOID {
   static let defaultCatalog: UInt32 = 2604
   static let statisticsCatalog: UInt32 = 3381
   static let ruleCatalog: UInt32 = 2618
+  static let triggerCatalog: UInt32 = 2620
   static let proceduralLanguage: UInt32 = 13_600
 }

@@ -44,6 +44,11 @@ package struct ObjectProperties: Sendable {
     first { if case .viewDefault(column, let expression) = $0 { expression } else { nil } }
   }
 
+  /// nil if a partition fires the inherited trigger as its parent does.
+  package func firing(of trigger: ObjectID) -> String? {
+    first { if case .triggerFiring(trigger, let firing) = $0 { firing } else { nil } }
+  }
+
   /// A view's `WITH (…)`, by name.
   package var options: [(name: String, value: String)] {
     attachments.filter { !$0.name.hasPrefix(Self.wholeNamePrefix) }.compactMap { part in

@@ -52,7 +52,7 @@ extension Property {
     case .statistics(let statistics): statistics.text
     case .replicaIdentity(.index(let id)): "\(id)"
     case .replicaIdentity(let identity): identity.letter
-    case .viewDefault(_, let text), .setting(_, let text), .locale(.collate(let text)),
+    case .viewDefault(_, let text), .triggerFiring(_, let text), .setting(_, let text), .locale(.collate(let text)),
       .locale(.characterClasses(let text)):
       text
     case .locale(.collation(let oid)): "\(oid)"

@@ -13,6 +13,8 @@ package enum Property: Sendable, Hashable {
   case uncheckedReferences
   /// No publication includes the table. Its rows are as durable as any others.
   case unlogged
+  /// The `Trigger.firing` of an inherited trigger, if the partition has another one than its parent.
+  case triggerFiring(ObjectID, String)
   case viewDefault(column: String, expression: String)
   /// Of a role or a database. Settings of the whole cluster belong to `pg_catalog`.
   case setting(name: String, value: String)
@@ -39,6 +41,7 @@ package enum Property: Sendable, Hashable {
     case .unvalidatedCheck(let name): "not valid \(name)"
     case .uncheckedReferences: "unchecked references"
     case .unlogged: "unlogged"
+    case .triggerFiring(let id, _): "trigger \(id)"
     case .viewDefault(let column, _): "default \(column)"
     case .setting(let name, _): "set \(name)"
     case .locale(.collate): "lc_collate"

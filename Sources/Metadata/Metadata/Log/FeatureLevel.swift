@@ -95,6 +95,8 @@ package enum FeatureLevel {
   package static let rangeFrames: UInt32 = 23
   /// Partitions whose columns have another order than their parent's.
   package static let reorderedPartitions: UInt32 = 24
+  /// Triggers that are enabled or disabled for single partitions.
+  package static let partitionTriggers: UInt32 = 24
   /// Rules from before level 23 stay what they are in dumps and copies of databases (`Trigger.Kind.formerRule`).
   package static let markedRules: UInt32 = 24
   /// `anyrange` and the like in users' functions.

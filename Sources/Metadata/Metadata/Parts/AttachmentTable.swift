@@ -92,6 +92,7 @@ package enum AttachmentChange: Sendable, Hashable {
       switch attachment.content {
       case .property(.globalIndex): FeatureLevel.scaling
       case .property(.unlogged): FeatureLevel.orderedChanges
+      case .property(.triggerFiring): FeatureLevel.partitionTriggers
       case .statisticsObject: FeatureLevel.statisticsObjects
       case _ where topic != nil: FeatureLevel.typedProperties
       case .publication, .membership: FeatureLevel.streams

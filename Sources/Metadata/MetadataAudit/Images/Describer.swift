@@ -99,6 +99,10 @@ package struct Describer {
     case .replicaIdentity(.nothing): Field(property.name, "nothing")
     case .replicaIdentity(.full): Field(property.name, "full")
     case .replicaIdentity(.index(let index)): Field(property.name, "using index \(names.name(index))")
+    case .triggerFiring(let trigger, let firing):
+      Field(
+        "trigger \(names.name(trigger))",
+        ["D": "disabled", "R": "enabled for replicas", "A": "enabled for all sessions"][firing] ?? "enabled")
     case .viewDefault(let column, let expression): Field("default of column \(column)", expression)
     case .setting(let name, let value): Field("\(id == WellKnown.catalogSchema ? "system " : "")setting \(name)", value)
     case .locale(.collate(let name)), .locale(.characterClasses(let name)): Field(property.name, name)

@@ -14,6 +14,10 @@ struct TableFactDecider {
     for event in decision.events {
       if case .tableAltered(let table, _) = event { changed.insert(table.id) }
       if case .indexDropped(let id) = event, let index = before.indexes[id] { changed.insert(index.tableID) }
+      if case .attachment(.drop(_, let id)) = event { removeOrphanedFirings(below: id) }
+      if case .tableAltered(let table, _) = event, table.partition != before.tables[table.id]?.partition {
+        removeOrphanedFirings(below: table.id)
+      }
     }
     for table in changed.sorted().compactMap({ decision.image.tables[$0] }) {
       removeOrphanedComments(of: table.id)
@@ -29,6 +33,19 @@ struct TableFactDecider {
           decision.emit(attachment.removal(at: decision.image.featureLevel))
         default: break
         }
+      }
+    }
+  }
+
+  /// After DROP TRIGGER and DETACH PARTITION.
+  private func removeOrphanedFirings(below id: ObjectID) {
+    let image = decision.image
+    for table in decision.family(of: id).compactMap({ image.tables[$0] }) {
+      for attachment in image.attachments[table.id] ?? [] {
+        guard case .triggerFiring(let trigger, _)? = attachment.property,
+          !image.ancestry(of: table).flatMap({ image.attachments[$0.id] ?? [] }).contains(where: { $0.id == trigger })
+        else { continue }
+        decision.emit(attachment.removal(at: image.featureLevel))
       }
     }
   }

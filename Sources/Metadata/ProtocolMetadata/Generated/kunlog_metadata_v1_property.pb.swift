@@ -228,6 +228,15 @@ package nonisolated struct Kunlog_Metadata_V1_Property: Sendable {
     set {value = .unlogged(newValue)}
   }
 
+  /// Of a partition, for a row trigger of a table above it. Since feature level 24.
+  package var triggerFiring: Kunlog_Metadata_V1_Property.TriggerFiring {
+    get {
+      if case .triggerFiring(let v)? = value {return v}
+      return Kunlog_Metadata_V1_Property.TriggerFiring()
+    }
+    set {value = .triggerFiring(newValue)}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum OneOf_Value: Equatable, Sendable {
@@ -268,6 +277,8 @@ package nonisolated struct Kunlog_Metadata_V1_Property: Sendable {
     case globalIndex(Kunlog_Metadata_V1_GlobalIndex)
     /// Of a table. Since feature level 21.
     case unlogged(Bool)
+    /// Of a partition, for a row trigger of a table above it. Since feature level 24.
+    case triggerFiring(Kunlog_Metadata_V1_Property.TriggerFiring)
 
   }
 
@@ -350,6 +361,21 @@ package nonisolated struct Kunlog_Metadata_V1_Property: Sendable {
     package init() {}
   }
 
+  package nonisolated struct TriggerFiring: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var triggerID: UInt32 = 0
+
+    /// As pg_trigger.tgenabled.
+    package var firing: String = String()
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+  }
+
   package nonisolated struct Runs: Sendable {
     // SwiftProtobuf.Message conformance is added in an extension below. See the
     // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -385,7 +411,7 @@ fileprivate nonisolated let _protobuf_package = "kunlog.metadata.v1"
 
 nonisolated extension Kunlog_Metadata_V1_Property: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Property"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}row_security\0\u{3}forced_row_security\0\u{3}bypasses_row_security\0\u{3}no_inherit\0\u{1}replicates\0\u{3}valid_until_microseconds\0\u{1}parent\0\u{1}child\0\u{3}inherited_columns\0\u{3}own_check\0\u{1}statistics\0\u{3}replica_identity\0\u{3}replica_identity_index_id\0\u{3}unvalidated_check\0\u{3}unchecked_references\0\u{3}view_default\0\u{1}setting\0\u{3}lc_collate\0\u{3}collation_oid\0\u{3}lc_ctype\0\u{3}claimed_runs\0\u{3}global_index\0\u{1}unlogged\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}row_security\0\u{3}forced_row_security\0\u{3}bypasses_row_security\0\u{3}no_inherit\0\u{1}replicates\0\u{3}valid_until_microseconds\0\u{1}parent\0\u{1}child\0\u{3}inherited_columns\0\u{3}own_check\0\u{1}statistics\0\u{3}replica_identity\0\u{3}replica_identity_index_id\0\u{3}unvalidated_check\0\u{3}unchecked_references\0\u{3}view_default\0\u{1}setting\0\u{3}lc_collate\0\u{3}collation_oid\0\u{3}lc_ctype\0\u{3}claimed_runs\0\u{3}global_index\0\u{1}unlogged\0\u{3}trigger_firing\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -617,6 +643,19 @@ nonisolated extension Kunlog_Metadata_V1_Property: SwiftProtobuf.Message, SwiftP
           self.value = .unlogged(v)
         }
       }()
+      case 24: try {
+        var v: Kunlog_Metadata_V1_Property.TriggerFiring?
+        var hadOneofValue = false
+        if let current = self.value {
+          hadOneofValue = true
+          if case .triggerFiring(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.value = .triggerFiring(v)
+        }
+      }()
       default: break
       }
     }
@@ -719,6 +758,10 @@ nonisolated extension Kunlog_Metadata_V1_Property: SwiftProtobuf.Message, SwiftP
     case .unlogged?: try {
       guard case .unlogged(let v)? = self.value else { preconditionFailure() }
       try visitor.visitSingularBoolField(value: v, fieldNumber: 23)
+    }()
+    case .triggerFiring?: try {
+      guard case .triggerFiring(let v)? = self.value else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 24)
     }()
     case nil: break
     }
@@ -917,6 +960,41 @@ nonisolated extension Kunlog_Metadata_V1_Property.NamedText: SwiftProtobuf.Messa
   package static func ==(lhs: Kunlog_Metadata_V1_Property.NamedText, rhs: Kunlog_Metadata_V1_Property.NamedText) -> Bool {
     if lhs.name != rhs.name {return false}
     if lhs.text != rhs.text {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Metadata_V1_Property.TriggerFiring: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = Kunlog_Metadata_V1_Property.protoMessageName + ".TriggerFiring"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}trigger_id\0\u{1}firing\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt32Field(value: &self.triggerID) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self.firing) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.triggerID != 0 {
+      try visitor.visitSingularUInt32Field(value: self.triggerID, fieldNumber: 1)
+    }
+    if !self.firing.isEmpty {
+      try visitor.visitSingularStringField(value: self.firing, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Metadata_V1_Property.TriggerFiring, rhs: Kunlog_Metadata_V1_Property.TriggerFiring) -> Bool {
+    if lhs.triggerID != rhs.triggerID {return false}
+    if lhs.firing != rhs.firing {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -160,12 +160,24 @@ package struct RowwisePlan: Sendable {
   }
 }
 
+extension Attachment {
+  /// A trigger or rule with another `Trigger.firing`.
+  package func with(firing: String) -> Attachment {
+    guard case var (attachment, trigger?) = (self, trigger) else { return self }
+    trigger.firing = firing
+    attachment.content = .trigger(trigger)
+    return attachment
+  }
+}
+
 extension Image {
   /// The triggers of a relation, with the row triggers of the tables of which it is a partition; by name.
   package func triggers(of id: ObjectID) -> [Attachment] {
     let inherited =
       tables[id]?.partition.map {
-        triggers(of: $0.parentID).filter { $0.trigger?.kind.contains(.row) == true && $0.rule == nil }
+        triggers(of: $0.parentID).filter { $0.trigger?.kind.contains(.row) == true && $0.rule == nil }.map { part in
+          properties(of: id).firing(of: part.id).map(part.with(firing:)) ?? part
+        }
       } ?? []
     return ((attachments[id] ?? []).filter { $0.trigger != nil } + inherited).sorted {
       (mysqlOrder(of: $0) ?? -.infinity, $0.name) < (mysqlOrder(of: $1) ?? -.infinity, $1.name)

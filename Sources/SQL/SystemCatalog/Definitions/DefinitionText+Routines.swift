@@ -9,9 +9,10 @@ extension DefinitionText {
   }
 
   func triggerDefinition(_ oid: UInt32, isPretty: Bool) -> String? {
-    guard let attachment = image.attachments.values.joined().first(where: { $0.id.rawValue == oid }),
+    guard let part = image.attachments.values.joined().first(where: { $0.id.rawValue == oid }),
+      case let attachment = image.clonedTrigger(part)?.trigger ?? part,
       let trigger = attachment.trigger, attachment.rule == nil,
-      let (schema, table) = names.relationName(attachment.parentID.rawValue)
+      let (schema, table) = names.relationName(part.parentID.rawValue)
     else { return nil }
     let events = trigger.kind.events.map {
       $0 == "UPDATE" && !trigger.columns.isEmpty
@@ -22,7 +23,7 @@ extension DefinitionText {
       events.joined(separator: " OR "), "ON",
     ]
     words.append(
-      (isPretty && names.isVisible(attachment.parentID.rawValue) ? "" : Quoting.name(schema) + ".")
+      (isPretty && names.isVisible(part.parentID.rawValue) ? "" : Quoting.name(schema) + ".")
         + Quoting.name(table))
     if trigger.isConstraint {
       words.append(

@@ -22,6 +22,7 @@ package struct CatalogDependencies: CatalogPart {
   func dependencies() -> [CatalogRow] {
     ownedSequences() + sequencesOfDefaults() + relationsOfViews() + partitions() + partsOfTypes() + typesOfExtensions()
       + typesOfRoutines() + parentsAndRules() + columnsOfStatistics() + needsOfDefinitions() + functionsOfTables()
+      + clonedTriggers()
       + relationsOfDomainsAndRoutines().map { user, relation in
         let catalog = image.types[user] == nil ? objects.catalog(of: user) : CatalogOID.typeCatalog
         return row((catalog, user.rawValue, 0), on: (CatalogOID.relationCatalog, relation.rawValue, 0), "n")
@@ -132,6 +133,15 @@ package struct CatalogDependencies: CatalogPart {
         part.rule == nil
         ? (CatalogOID.relationCatalog, part.parentID.rawValue, 0) : (CatalogOID.ruleCatalog, part.id.rawValue, 0)
       return Set(part.dependencies).sorted().map { row(object, on: (objects.catalog(of: $0), $0.rawValue, 0), "n") }
+    }
+  }
+
+  private func clonedTriggers() -> [CatalogRow] {
+    objects.attachments.compactMap { part in
+      image.clonedTrigger(part).map {
+        row(
+          (CatalogOID.triggerCatalog, part.id.rawValue, 0), on: (CatalogOID.triggerCatalog, $0.parent.rawValue, 0), "P")
+      }
     }
   }
 

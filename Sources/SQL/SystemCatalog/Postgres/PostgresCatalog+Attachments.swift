@@ -5,14 +5,16 @@ import SQLTypes
 // Triggers, rules, policies and stored settings.
 extension PostgresCatalog {
   func triggerRows() -> [CatalogRow] {
-    objects.attachments.compactMap { attachment in
-      guard let trigger = attachment.trigger, attachment.rule == nil, let table = image.asTable(attachment.parentID)
+    objects.attachments.compactMap { part in
+      let clone = image.clonedTrigger(part)
+      let attachment = clone?.trigger ?? part
+      guard let trigger = attachment.trigger, attachment.rule == nil, let table = image.asTable(part.parentID)
       else { return nil }
       let columns = trigger.columns.compactMap(table.columnNumber).map { "\(table.attributeNumber(ofColumn: $0))" }
       let arguments: [UInt8] = trigger.arguments.flatMap { $0.utf8 + [0] }
       return [
-        "oid": .oid(attachment.id.rawValue), "tgrelid": .oid(table.id.rawValue), "tgname": .name(attachment.name),
-        "tgfoid": .oid(trigger.functionID.rawValue),
+        "oid": .oid(part.id.rawValue), "tgrelid": .oid(table.id.rawValue), "tgname": .name(attachment.name),
+        "tgfoid": .oid(trigger.functionID.rawValue), "tgparentid": .oid(clone?.parent.rawValue ?? 0),
         "tgtype": .oid(trigger.kind.rawValue), "tgenabled": .text(trigger.firing),
         "tgdeferrable": .boolean(trigger.isDeferrable), "tginitdeferred": .boolean(trigger.isDeferred),
         "tgnargs": .number(trigger.arguments.count), "tgattr": .text(columns.joined(separator: " ")),
@@ -85,5 +87,16 @@ extension PostgresCatalog {
         "setconfig": CatalogRow.list(image.properties(of: $0).settings),
       ]
     }
+  }
+}
+
+extension Image {
+  /// PostgreSQL shows `Property.triggerFiring` as the partition's clone of a trigger or of another clone. nil for other attachments.
+  func clonedTrigger(_ part: Attachment) -> (trigger: Attachment, parent: ObjectID)? {
+    guard case .triggerFiring(let id, _)? = part.property,
+      let trigger = triggers(of: part.parentID).first(where: { $0.id == id })
+    else { return nil }
+    let above = sequence(first: part.parentID) { self.tables[$0]?.partition?.parentID }.dropFirst()
+    return (trigger, above.flatMap { attachments[$0] ?? [] }.first { $0.property?.name == part.name }?.id ?? id)
   }
 }

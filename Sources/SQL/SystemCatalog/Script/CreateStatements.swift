@@ -225,14 +225,17 @@ struct CreateStatements: CatalogPart {
   }
 
   func creation(of attachment: Attachment, _ trigger: Trigger) -> [String] {
-    let state = ["D": "DISABLE", "R": "ENABLE REPLICA", "A": "ENABLE ALWAYS"][trigger.firing]
     let rule = text.definition(ofRule: attachment).map { String($0.dropLast()) }
-    return [
-      (rule ?? text.triggerDefinition(attachment.id.rawValue, isPretty: false)).map(sql),
-      state.map {
-        "ALTER TABLE \(name(attachment.parentID)) \($0) \(attachment.kind.uppercased()) \(Quoting.name(attachment.name))"
-      },
-    ].compactMap { $0 }
+    let creation = (rule ?? text.triggerDefinition(attachment.id.rawValue, isPretty: false)).map { [sql($0)] } ?? []
+    // Each statement also sets the partitions below its table.
+    func firings(of id: ObjectID, _ firing: String?) -> [String] {
+      let own = firing.map { ["D": "DISABLE", "R": "ENABLE REPLICA", "A": "ENABLE ALWAYS"][$0] ?? "ENABLE" }.map {
+        ["ALTER TABLE \(name(id)) \($0) \(attachment.kind.uppercased()) \(Quoting.name(attachment.name))"]
+      }
+      return (own ?? [])
+        + image.partitions(of: id).flatMap { firings(of: $0.id, image.properties(of: $0.id).firing(of: attachment.id)) }
+    }
+    return creation + firings(of: attachment.parentID, trigger.firing == "O" ? nil : trigger.firing)
   }
 
   func creation(of attachment: Attachment, _ policy: Policy) -> String {

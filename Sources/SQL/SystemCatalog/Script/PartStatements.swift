@@ -112,7 +112,7 @@ struct PartStatements: CatalogPart {
       "SET \(Quoting.name(name)) TO \(Self.values(value, isList: name == "search_path"))"
     // The definition includes these.
     case .inheritance(.parent), .inheritance(.child), .inheritance(.inheritedColumns), .inheritance(.ownCheck),
-      .unvalidatedCheck,
+      .unvalidatedCheck, .triggerFiring,
       .locale(.collate), .locale(.collation), .locale(.characterClasses):
       nil
     // The cluster records these by itself.

@@ -190,14 +190,19 @@ struct TableLoad {
   private func disableInheritedTriggers() throws -> [String] {
     var enablings: [String] = []
     for table in selection.existingAncestors {
-      for (state, words) in [("O", "ENABLE"), ("A", "ENABLE ALWAYS")] {
-        let triggers = try target.run(
-          "SELECT quote_ident(tgname) FROM pg_trigger WHERE tgrelid = \(Quoting.literal(table))::regclass "
-            + "AND NOT tgisinternal AND tgparentid = 0 AND tgenabled = '\(state)'")
-        for trigger in triggers {
-          try target.run("ALTER TABLE \(table) DISABLE TRIGGER \(trigger)")
-          enablings.append("ALTER TABLE \(table) \(words) TRIGGER \(trigger)")
-        }
+      let relation = Quoting.literal(table) + "::regclass"
+      let names = try target.run(
+        "SELECT tgname FROM pg_trigger WHERE tgrelid = \(relation) AND NOT tgisinternal AND tgenabled IN ('O', 'A')")
+      for name in names {
+        // Other partitions may have their own states.
+        let states = try target.run(
+          """
+          SELECT format('ALTER TABLE %s %s TRIGGER %I', relid::text, CASE tgenabled WHEN 'D' THEN 'DISABLE'
+            WHEN 'R' THEN 'ENABLE REPLICA' WHEN 'A' THEN 'ENABLE ALWAYS' ELSE 'ENABLE' END, tgname)
+          FROM pg_partition_tree(\(relation)) JOIN pg_trigger ON tgrelid = relid::oid WHERE tgname = \(Quoting.literal(name)) ORDER BY level
+          """)
+        enablings = states + enablings
+        try target.run("ALTER TABLE \(table) DISABLE TRIGGER \(Quoting.name(name))")
       }
     }
     return enablings

@@ -118,10 +118,19 @@ SELECT * FROM copied;
 --> (j,,2,7,21) | NULL | 2 | 7 | 21
 --> (k,{},2,7,22) | {} | 2 | 7 | 22
 --> (k,{},2,7,22) | {} | 2 | 7 | 22
+-- A partition has its own state of its parent's trigger.
 ALTER TABLE sale_1 DISABLE TRIGGER USER;
---> ALTER TABLE
--- differs: a trigger has one state for all partitions
---< ALTER TABLE
+INSERT INTO sale VALUES (23, 1, 7, 'p'), (23, 2, 7, 'p') RETURNING part, note;
+ALTER TABLE ONLY sale DISABLE TRIGGER stamp;
+INSERT INTO sale VALUES (24, 1, 7, 'q'), (24, 2, 7, 'q') RETURNING part, note;
+SELECT t.tgrelid::regclass, t.tgenabled FROM pg_trigger t JOIN pg_trigger u ON u.oid = t.tgparentid AND u.tgenabled <> t.tgenabled;
+ALTER TABLE sale DISABLE TRIGGER stamp;
+ALTER TABLE sale_1 ENABLE TRIGGER stamp;
+INSERT INTO sale VALUES (25, 1, 7, 'r'), (25, 2, 7, 'r') RETURNING part, note;
+ALTER TABLE sale DETACH PARTITION sale_1;
+ALTER TABLE sale ATTACH PARTITION sale_1 FOR VALUES IN (1);
+INSERT INTO sale VALUES (26, 1, 7, 's') RETURNING part, note;
+DELETE FROM sale WHERE id > 22;
 DROP TRIGGER stamp ON sale;
 --> DROP TRIGGER
 DROP RULE kept ON sale_2;
