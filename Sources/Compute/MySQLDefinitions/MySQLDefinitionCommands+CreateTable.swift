@@ -12,6 +12,8 @@ import SessionModel
 import SystemCatalog
 
 extension MySQLDefinitionCommands {
+  private static let interimName = "#new"
+
   /// Creates the table with its columns and its primary key. The rest are changes of it.
   func create(_ written: MySQLDefinition.Table) async throws(SQLError) {
     let schema = try await session.temporaryObjects.creationSchema(
@@ -19,25 +21,30 @@ extension MySQLDefinitionCommands {
     let name = RelationName(schema: schema.name, name: written.name.name)
     if let existing = session.image.relation(named: name.name, in: schema.id) {
       guard written.orReplace else {
-        return try refuse(SQLError(mysql: 1050, "Table '\(name.name)' already exists"), onlyWarns: written.ifNotExists)
+        // It may be the temporary table of another database.
+        let isMeant =
+          !written.isTemporary || (try? session.catalog.relation(backend.catalogName(written.name)))?.id == existing.id
+        return try refuse(
+          SQLError(mysql: 1050, "Table '\(name.name)' already exists"), onlyWarns: written.ifNotExists && isMeant)
       }
       try backend.checkCanReplace(existing.id)
       try await dropTables([name], ifExists: false, isTemporary: false)
     }
-    if written.isTemporary, written.query != nil,
-      try session.catalog.optionalRelation(RelationName(name: name.name)) != nil
+    if written.isTemporary, written.query != nil, name.name != Self.interimName,
+      try session.catalog.optionalRelation(written.name) != nil
     {
       // The query may read the table that the new one is going to hide.
       var unnamed = written
-      unnamed.name = RelationName(name: "#new")
-      if name.name != unnamed.name.name {
-        try await create(unnamed)
-        return try await rename(unnamed.name, to: name)
-      }
+      unnamed.name.name = Self.interimName
+      try await create(unnamed)
+      return try await rename(RelationName(schema: name.schema, name: Self.interimName), to: written.name)
     }
-    let table = if let source = written.like { try copy(of: source) } else { written }
+    let table = if let source = written.like { try copy(of: backend.catalogName(source)) } else { written }
     var statement = CreateTableStatement(name: written.isTemporary ? RelationName(name: name.name) : name)
     statement.isTemporary = written.isTemporary
+    if written.isTemporary, let database = written.name.schema ?? backend.variables.database {
+      statement.options.append(.init(name: MySQLTable.databaseOption, value: .string(database)))
+    }
     var collation = session.image.mysqlCollation(ofSchema: schema.id)
     var (columns, others) = ([MySQLDefinition.Column](), [MySQLDefinition.Change]())
     var primaryKey: MySQLDefinition.Key?
@@ -89,15 +96,22 @@ extension MySQLDefinitionCommands {
     if let primaryKey { try await changes.enforcePrefixes(ofPrimaryKey: primaryKey, on: key) }
     try await changes.apply(others)
     if !written.isTemporary { try await disown(session.catalog.table(name), in: schema) }
-    guard let query = table.query else { return }
+    if let query = table.query { try await fill(name, selected, from: query, table) }
+  }
+
+  private func fill(
+    _ name: RelationName, _ selected: [ResultColumn], from query: SelectStatement, _ table: MySQLDefinition.Table
+  ) async throws(SQLError) {
     var insert = InsertStatement(
       table: name, columns: selected.map { AssignmentTarget(column: $0.name) }, source: .query(query))
+    // With its catalog, the name cannot mean a temporary table that hides the new one.
+    insert.table.catalog = session.state.planner().session.database
     (insert.mysql, insert.replaces) = (backend.variables.mode, table.replaces)
     if table.ignores {
       insert.mysql = backend.variables.mode.subtracting(.strict).union(.ignores)
       insert.onConflict = OnConflict(target: .none, action: .nothing)
     }
-    if written.isTemporary, session.transaction?.isBlock == true { return try await runKeepingRows(insert) }
+    if table.isTemporary, session.transaction?.isBlock == true { return try await runKeepingRows(insert) }
     try await backend.execute(backend.plan(.insert(insert)))
   }
 

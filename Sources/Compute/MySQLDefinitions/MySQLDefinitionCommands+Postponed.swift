@@ -41,7 +41,7 @@ extension MySQLDefinitionCommands {
 
   func postpone(_ view: PostponedView) async throws(SQLError) {
     try await record(view.creation(in: session.image))
-    warn("View '\(view.definition.name)' names a missing table. It cannot be used until that table is created")
+    warn("View '\(view.definition.name)' names a missing table or function. It cannot be used until that is created")
   }
 
   private func warn(_ message: String) { backend.warn(SQLError(mysql: 1105, message), level: "Warning") }

@@ -31,8 +31,10 @@ extension MySQLDefinitionCommands {
     runner.temporaryChanges.removeAll { if case .created(let id, _, _, _) = $0 { dropped.contains(id) } else { false } }
     runner.temporaryChanges += dropped.sorted().map { .dropped($0) }
     for table in after where !before.contains(table.id) {
-      var definition = try copy(of: RelationName(name: table.name))
-      (definition.name, definition.isTemporary) = (RelationName(name: table.name), true)
+      var definition = try copy(of: name(of: .table(table)))
+      (definition.name, definition.isTemporary) = (
+        RelationName(schema: table.options[MySQLTable.databaseOption], name: table.name), true
+      )
       let counter = counter(of: table)
       if let counter {
         let next = session.services.sequences.firstUnused(counter.id) ?? counter.nextUnreserved
@@ -94,9 +96,10 @@ extension MySQLDefinitionCommands {
         runner.selectedRows = rows
         defer { runner.selectedRows = nil }
         try await run(.createTable(definition))
-        if let rows { try await refill(definition.name, with: rows) }
+        let name = backend.catalogName(definition.name)
+        if let rows { try await refill(name, with: rows) }
         if let highest = oldCounter.flatMap({ counters[$0] }),
-          let new = counter(of: try session.catalog.table(definition.name))
+          let new = counter(of: try session.catalog.table(name))
         {
           try await session.writes.advance(new.id, past: highest)
         }

@@ -61,14 +61,14 @@ extension MySQLDefinitionCommands {
     }
   }
 
-  /// The views of MySQL's dialect that read a table, also through each other, unless a PostgreSQL client has added to them.
-  private func views(reading table: ObjectID) -> [ViewDefinition] {
+  /// The views of MySQL's dialect that use a table or function, also through each other, unless a PostgreSQL client has added to them.
+  func views(reading object: ObjectID) -> [ViewDefinition] {
     let image = session.image
     var rest = image.views.values.filter {
       MySQLParser.isView($0.query)
         && (image.attachments[$0.id] ?? []).allSatisfy { ["security_invoker", "check_option"].contains($0.name) }
     }.sorted { $0.id < $1.id }
-    var (found, ids) = ([ViewDefinition](), Set([table]))
+    var (found, ids) = ([ViewDefinition](), Set([object]))
     while let place = rest.firstIndex(where: { !ids.isDisjoint(with: $0.dependencies) }) {
       ids.insert(rest[place].id)
       found.append(rest.remove(at: place))

@@ -42,7 +42,7 @@ struct MySQLDefinitionCommands {
     }
     switch definition {
     case .createTable(let table) where table.isTemporary: break
-    case .createTable, .createView, .renameTables, .alterTable:
+    case .createTable, .createView, .renameTables, .alterTable, .createProgram:
       do { try await restorePostponed(since: before) } catch { throw error.afterCommittedSteps }
     default: break
     }
@@ -73,22 +73,23 @@ struct MySQLDefinitionCommands {
         try check(.temporaryTable, in: schema)
       }
       try await session.atomically { () throws(SQLError) in try await create(table) }
-    case .alterTable(let name, let ifExists, let changes):
+    case .alterTable(let written, let ifExists, let changes):
+      let name = backend.catalogName(written)
       if ifExists, try session.catalog.optionalRelation(name) == nil { return }
       let table = try session.catalog.table(name)
       try session.catalog.checkOwner(of: .table(table))
       try await alter(table, changes)
     case .renameTables(let old, let new):
       try await renaming { () throws(SQLError) in
-        try await lockTogether(old)
-        if let renames = independentRenames(old, to: new) {
+        try await lockTogether(old.map(backend.catalogName))
+        if let renames = independentRenames(old.map(backend.catalogName), to: new) {
           return try await CatalogDefinitions.append(renames: renames, text: text, in: session)
         }
-        for (old, new) in zip(old, new) { try await rename(old, to: new) }
+        for (old, new) in zip(old, new) { try await rename(backend.catalogName(old), to: new) }
       }
     case .dropTables(let names, let ifExists, let isTemporary):
-      try await dropTables(names, ifExists: ifExists, isTemporary: isTemporary)
-    case .truncate(let name): try await truncate(name)
+      try await dropTables(names.map(backend.catalogName), ifExists: ifExists, isTemporary: isTemporary)
+    case .truncate(let name): try await truncate(backend.catalogName(name))
     case .createView(let view, let ifNotExists, let definer, let isInvoker, let isAlter):
       if ifNotExists, try session.catalog.optionalRelation(view.name) != nil { return }
       try await create(view, definer: definer, isInvoker: isInvoker, isAlter: isAlter)
@@ -172,6 +173,11 @@ struct MySQLDefinitionCommands {
             AlterObjectStatement(
               kind: .table, name: name(of: session.image.relation(part.id) ?? part), ifExists: false, change: change)))
       }
+    }
+    if case .table(let table) = relation, table.options[MySQLTable.databaseOption] != nil {
+      try await MySQLTableChanges(self, table).setOptions([
+        MySQLTable.databaseOption: new.schema ?? backend.variables.database
+      ])
     }
   }
 

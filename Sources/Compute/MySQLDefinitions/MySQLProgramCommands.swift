@@ -109,7 +109,12 @@ struct MySQLProgramCommands {
     }
     try checkMayChange(known)
     try await record { () throws(SQLError) in
-      try await session.append([.function(.drop([known.function.id], isCascade: kind == .trigger))])
+      let views = definitions.views(reading: known.function.id).map {
+        PostponedView($0, session.state.alterationPlanner(session.image))
+      }
+      let drops: [Command] = views.isEmpty ? [] : [.dropViews(views.map(\.definition.id), isCascade: false)]
+      try await session.append(drops + [.function(.drop([known.function.id], isCascade: kind == .trigger))])
+      for view in views { try await definitions.postpone(view) }
     }
   }
 

@@ -8,6 +8,10 @@ import SQLTypes
 
 // The privileges that statements need to show a definition. They are MariaDB's.
 extension MySQLBackend {
+  package func catalogName(_ name: RelationName) -> RelationName {
+    session.image.catalogName(name, in: variables.database)
+  }
+
   /// What a statement needs on the relation that it describes.
   package enum Need {
     /// Any privilege on the relation itself.
@@ -26,7 +30,7 @@ extension MySQLBackend {
     let denial = SQLError(
       mysql: 1142,
       "\(command) command denied to user '\(session.user)'@'%' for table `\(database ?? "")`.`\(name.name)`")
-    guard let relation = try? session.catalog.relation(name) else {
+    guard let relation = try? session.catalog.relation(catalogName(name)) else {
       if !session.isSuperuser, let schema = database.flatMap({ image.schema(named: $0) }),
         image.privileges(of: role, on: schema.id, scope: .contents).isEmpty,
         !image.privileges(of: role, on: schema.id).contains(.create)

@@ -44,7 +44,7 @@ extension MySQLBackend {
   private func tableLocks(on names: [RelationName], _ mode: TableLock.Mode) throws(SQLError) -> [TableLock] {
     var locks: [TableLock] = []
     for name in names {
-      let id = try session.catalog.relation(name).id
+      let id = try session.catalog.relation(catalogName(name)).id
       guard session.image.sequences[id] == nil, session.image.isShared(id) else { continue }
       locks += try session.lockCommands.locks(on: name, mode)
     }

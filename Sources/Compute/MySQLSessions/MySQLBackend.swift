@@ -125,7 +125,10 @@ package final class MySQLBackend {
 
   /// Warns of the values that a statement has made to fit, and of the rows that INSERT IGNORE has skipped.
   func warnOfChanges(by command: PreparedCommand) {
-    func report(_ warning: SQLError) { warn(warning, level: warning.cause == .allowedTruncation ? "Note" : "Warning") }
+    func report(_ warning: SQLError) {
+      warn(warning, level: warning.cause == .allowedTruncation ? "Note" : "Warning")
+      session.state.valueWarnings?.exchangeLast(warning)
+    }
     for warning in command.analyzed?.warnings ?? [] { report(warning) }
     let (kept, count) = session.state.valueWarnings?.take() ?? ([], 0)
     var skipped = 0
@@ -239,7 +242,7 @@ package final class MySQLBackend {
         ])
       }
       if verb == "analyze" || verb == "optimize" {
-        let tables = names.compactMap { try? session.catalog.table($0).id }
+        let tables = names.compactMap { try? session.catalog.table(catalogName($0)).id }
         try await asStatement(usesTables: false) { () throws(SQLError) in
           if verb == "optimize" {
             let leaves = tables.flatMap { session.image.leaves(of: $0) }.map(\.id)

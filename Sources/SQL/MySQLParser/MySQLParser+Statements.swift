@@ -204,7 +204,8 @@ extension MySQLParser {
     if !take(":=") { try expect("=") }
     if take("default") { return [.init(name: name, value: nil)] }
     let isBareWord =
-      name.hasPrefix("@@") && token.kind == .word && key != "null" && locals[key] == nil
+      name.hasPrefix("@@") && [.word, .quotedName].contains(token.kind) && key != "null"
+      && locals[token.kind == .word ? key : token.text.lowercased()] == nil
       && (peek().kind == .end || [",", ";"].contains(peek().key))
     return [.init(name: name, value: isBareWord ? .string(try word()) : try expression())]
   }

@@ -34,6 +34,8 @@ package enum RoutineRequest: Sendable {
   case nextRows(any PendingRows)
   /// The answer has the values of `@name`, `@@name` or `name()`.
   case variables([String])
+  /// The latest warning about a value since the last such request.
+  case takeWarning
   case setVariable(String, MySQLValue)
   /// An OUT parameter for the client of a prepared CALL.
   case returnParameter(String, MySQLValue, MySQLType?)
@@ -101,6 +103,7 @@ package struct RoutineAnswer: Sendable {
   /// The first key that an INSERT has generated.
   package var insertID: Int64?
   package var values: [MySQLValue] = []
+  package var warning: SQLError?
   /// Whether several runs of this write can travel together.
   package var runsTogether = false
   /// Set if a joined command has not run: see `RuleRows.misplacedRowStates`.

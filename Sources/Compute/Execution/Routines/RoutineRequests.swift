@@ -52,7 +52,8 @@ struct RoutineRequests {
     case .cursorNumber:
       session.state.routines.lastCursor += 1
       return RoutineAnswer(count: session.state.routines.lastCursor)
-    case .notice, .nextRows, .variables, .setVariable, .returnParameter, .checkFrozenValues, .topLevel: break
+    case .notice, .nextRows, .variables, .takeWarning, .setVariable, .returnParameter, .checkFrozenValues, .topLevel:
+      break
     }
     return RoutineAnswer()
   }
@@ -79,6 +80,7 @@ struct RoutineRequests {
         }
         answer.values.append(value)
       }
+    case .takeWarning: answer.warning = session.state.valueWarnings?.exchangeLast(nil)
     case .returnParameter(let name, let value, let type): host?.returnParameter(name, value, as: type)
     case .setVariable(let name, let value):
       if let host { host.setVariable(name, to: value) } else { session.state.routines.variables[name] = value }

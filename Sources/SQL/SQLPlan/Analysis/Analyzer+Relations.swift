@@ -39,7 +39,7 @@ extension Analyzer {
         .featureNotSupported, "cross-database references are not implemented: \"\(parts)\"", at: name.location)
     }
     if let table = transitionTable(name) { return .virtual(table) }
-    for schema in name.schema.map({ [$0] }) ?? effectiveSearchPath {
+    for schema in schema(of: name).map({ [$0] }) ?? effectiveSearchPath {
       if mysql != nil, let virtual = MySQLSchema.relation(schema: schema, name: name.name) {
         guard virtual.schema == "mysql" else { return .virtual(virtual) }
         // A dump of all databases creates tables with these names.
@@ -51,6 +51,17 @@ extension Analyzer {
       if let stored = storedRelation(name.name, in: schema) { return .relation(stored) }
     }
     return nil
+  }
+
+  /// Only the statements that run see MySQL's temporary tables under their databases' names; views never do.
+  private func schema(of name: RelationName) -> String? {
+    guard mysql != nil, viewDepth == 0, appliesPolicies, storedRelation(name.name, in: "pg_temp") != nil else {
+      return name.schema
+    }
+    let database = planner.session.searchPath.last
+    // The plan also depends on whether the database has such a table.
+    if let database { _ = storedRelation(name.name, in: database) }
+    return planner.image.catalogName(name, in: database).schema
   }
 
   private func storedRelation(_ name: String, in schema: String) -> Relation? {

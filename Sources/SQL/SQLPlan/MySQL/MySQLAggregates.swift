@@ -13,6 +13,7 @@ struct MySQLAggregates: AnalyzerPart {
     func aggregate(_ name: String, _ arguments: Expression...) throws(SQLError) -> TypedExpression {
       var other = call
       (other.name, other.arguments) = ([name], arguments)
+      if ["min", "max"].contains(call.name[0]) { other.isDistinct = false }
       return try typing.collated(expressions.function(other, scope))
     }
     switch (name, a.count) {

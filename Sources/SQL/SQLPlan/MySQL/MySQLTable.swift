@@ -10,6 +10,7 @@ import SQLTypes
 ///     mysql.check.NAME  set if the check belongs to the table, although a column has its name
 ///     mysql.name.HASH   the whole name of a check or foreign key, if the catalog has only its first 63 bytes
 ///     mysql.collation   the default of new columns
+///     mysql.database    the database of a temporary table
 ///     mysql.bounds      the function in which bounds of partitions are given, such as YEAR
 ///     mysql.nulls       set if NULL is the lowest key of its range partitions; otherwise no range has it
 ///
@@ -26,6 +27,7 @@ package struct MySQLTable {
   package static let orderOption = TableDefinition.mysqlOptionPrefix + "order"
   package static let collationOption = TableDefinition.mysqlOptionPrefix + "collation"
   package static let partitionFunctionOption = TableDefinition.mysqlOptionPrefix + "bounds"
+  package static let databaseOption = TableDefinition.mysqlOptionPrefix + "database"
   package static let nullsOption = TableDefinition.mysqlOptionPrefix + "nulls"
   package static func columnOption(_ attribute: Int) -> String {
     TableDefinition.mysqlOptionPrefix + "column.\(attribute)"

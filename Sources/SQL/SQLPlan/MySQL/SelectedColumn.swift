@@ -40,6 +40,7 @@ extension Planner {
   /// For CREATE TABLE … SELECT: the column whose default each result takes over, if any.
   package func selectedColumns(of select: SelectStatement) throws(SQLError) -> [SelectedColumn?] {
     let analyzer = Analyzer(planner: self, text: nil)
+    analyzer.appliesPolicies = true
     let query = try analyzer.analyzeQuery(select, parent: Scope(parent: nil))
     return query.columns.indices.map { SelectedColumn($0, of: query, analyzer) }.map { $0?.isMerged == true ? nil : $0 }
   }

@@ -6,16 +6,30 @@ extension Call {
   /// Runs a statement whose error a handler may catch. The error undoes only that statement.
   func runGuarded(_ action: Program.Action) throws(SQLError) -> Jump? {
     var savepoint = !mysql.isTopLevel && mayWrite(action) ? try ask(.setSavepoint).count : nil
+    let watchesWarnings = mayHandleWarning(of: action)
+    if watchesWarnings { try ask(.takeWarning) }
+    let jump: Jump?
     do {
-      let jump = try insertRowByRow(action, &savepoint) ? nil : run(action)
+      jump = try insertRowByRow(action, &savepoint) ? nil : run(action)
       if let savepoint { try ask(.endSavepoint(savepoint, keeps: true)) }
-      return jump
     } catch {
       guard !mysql.isFailing, canHandle(error) else { throw error }
       if let savepoint { try ask(.endSavepoint(savepoint, keeps: false)) }
       if let (level, handler) = handler(for: error, isWarning: false) { return try run(handler, at: level, for: error) }
       mysql.isFailing = true
       throw error
+    }
+    guard watchesWarnings, jump == nil, let warning = try ask(.takeWarning).warning,
+      let (level, handler) = handler(for: warning, isWarning: true)
+    else { return jump }
+    return try run(handler, at: level, for: warning)
+  }
+
+  /// Whether it is a write, and a handler may be meant for its warnings.
+  private func mayHandleWarning(of action: Program.Action) -> Bool {
+    guard case .mysql(.run(let sql, _)) = action, sql.tree.writtenRelation != nil else { return false }
+    return mysql.handlers.joined().contains {
+      !Set($0.conditions).isSubset(of: [.notFound, .exception, .state("02000")])
     }
   }
 
