@@ -74,7 +74,7 @@ struct QueryForms: AnalyzerPart {
       throw SQLError(mysql: 4101, "Numeric datatype is required for \(name) function")
     }
     guard try typing.labelNumber(value) == nil else { throw unsupported("a percentile of an ENUM or SET") }
-    if isContinuous { value = try typing.converted(value, to: .float8) }
+    if isContinuous { value = try typing.converted(typing.retyped(value, value.type), to: .float8) }
     window.arguments = [share, .constant(.boolean(key.isDescending), .bool), value]
     if let collation = expressions.aggregateCollation(of: value) { window.arguments.append(.text(collation)) }
     window.type = value.type

@@ -97,6 +97,7 @@ SELECT id, median(price) OVER (PARTITION BY shelf) AS a, percentile_cont(0.25) W
 SELECT DISTINCT percentile_disc(0.5) WITHIN GROUP (ORDER BY name) OVER () AS a FROM item;
 --> [a text]
 --> Bolt
+SELECT DISTINCT median(id / 3) OVER () AS a FROM item;
 SELECT median(name) OVER () AS a FROM item;
 --> ERROR 4101 HY000: Numeric datatype is required for percentile_cont function
 SELECT percentile_cont(price / 10) WITHIN GROUP (ORDER BY id) OVER () AS a FROM item;

@@ -37,6 +37,8 @@ extension ExpressionAnalyzer {
       }
       if let column = found.first { return column }
       if current !== scope, let output = current.earlierOutputs.first(where: { isSameName($0.name, name) }) {
+        // The aggregate would be taken for one of the outer query.
+        guard analyzer.clause != .aggregateArgument else { throw unsupported("an aggregate of an outer query's alias") }
         guard output.expression.hasAggregate || output.expression.hasWindow || output.expression.isVolatile else {
           return output
         }
