@@ -4,6 +4,21 @@ import SQLTypes
 
 // A table stands for its rows and those of the tables that inherit from it.
 extension Analyzer {
+  /// The row of a partition or child table as one of a table above it, by the names of the columns. nil for other rows, and if
+  /// the columns are the same.
+  func row(_ value: TypedExpression, asAncestor target: SQLType) -> TypedExpression? {
+    guard let own = value.type.composite?.relationOID, let form = target.composite,
+      let ancestor = form.relationOID.map(ObjectID.init(rawValue:)), let columns = typing.columns(of: value),
+      columns.map(\.name) != form.attributes.map(\.name),
+      (planner.image.family(of: ancestor) + planner.image.inheritance.descendants(of: ancestor)).contains(where: {
+        $0.id.rawValue == own
+      })
+    else { return nil }
+    let fields = form.attributes.compactMap { field in columns.first { $0.name == field.name }?.expression }
+    guard fields.count == form.attributes.count else { return nil }
+    return typing.unless(.isNull(value, isNegated: false), typing.retyped(.row(fields), target.base))
+  }
+
   /// The tables that a statement reaches through this one. Checks of keys and definitions, for which no policies hold, mean
   /// only the table itself.
   func descendants(of table: TableDefinition, _ name: RelationName) -> [TableDefinition] {

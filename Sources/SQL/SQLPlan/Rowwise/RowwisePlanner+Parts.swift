@@ -101,7 +101,9 @@ extension RowwisePlanner {
     var statement = InsertStatement(table: RelationName(name: table.name), columns: [], source: .defaultValues)
     (statement.onConflict, statement.mysql) = (conflictClause, analyzer.mysql)
     statement.onConflict?.action = .nothing
-    statement.returning = [SelectTarget(expression: .column([], isStar: true, location: -1))]
+    statement.returning = table.columns.map {
+      SelectTarget(expression: .column([$0.name], isStar: false, location: -1))
+    }
     analyzer.use(analyzer.writes.root(of: table))
     // The plan depends on their routines.
     _ = try ComputedValues(.all, of: table, analyzer)

@@ -78,6 +78,10 @@ SELECT * FROM remark;
 SELECT a, to_json(s)::text, ('(n,{},2,7,5)'::sale_2).id FROM sale_2 s (a) WHERE id = 1;
 --> [a text | to_json text | id int4]
 --> z | {"note":"z","tags":[1,1],"part":2,"shop":7,"id":1} | 5
+CREATE FUNCTION shop_of(s sale) RETURNS int LANGUAGE plpgsql AS $$ BEGIN RETURN s.shop; END $$;
+SELECT s::sale::text, shop_of(s) FROM sale_2 s WHERE id = 1;
+MERGE INTO sale_2 USING (VALUES (1), (15)) v (n) ON id = n WHEN MATCHED THEN UPDATE SET tags = '{}'
+  WHEN NOT MATCHED THEN INSERT VALUES ('merged', '{}', 2, 7, n);
 SELECT attname, attnum FROM pg_attribute WHERE attrelid = 'sale_2'::regclass AND attnum > 0 AND NOT attisdropped;
 --> [attname name | attnum int2]
 --> id | 6

@@ -53,6 +53,8 @@ struct TypeResolver: AnalyzerPart {
       return value
     }
     if source.composite != nil, source.oid == SQLType.record.oid || target.oid == SQLType.record.oid {
+      // PL/pgSQL assigns rows by position.
+      if context != .assignment, let row = analyzer.row(expression, asAncestor: target) { return row }
       if target.oid == SQLType.record.oid, target.definition == nil || target.hasFields(of: source) {
         guard context == .explicit, target.composite?.relationOID != nil else { return expression }
         return call(Self.rowFunction, [expression], target, .inline("$1"))
