@@ -45,6 +45,7 @@ extension Analyzer {
         // A dump of all databases creates tables with these names.
         if virtual.name != "user", let stored = storedRelation(name.name, in: schema) { return .relation(stored) }
         dependencies.readsMySQLUsers = true
+        dependencies.lacksMySQLSchema = planner.image.schema(named: "mysql") == nil
         return .virtual(virtual)
       }
       if let virtual = SystemRelations.relation(schema: schema, name: name.name) { return .virtual(virtual) }

@@ -31,6 +31,8 @@ package struct PlanDependencies: Sendable, Hashable {
   package var types: [ObjectID: UInt64] = [:]
   /// How names were resolved; nil: no such relation existed, and a later schema of the search path was used.
   package var names: [RelationKey: ObjectID?] = [:]
+  /// Whether it reads a system table that a new schema `mysql` could hide.
+  package var lacksMySQLSchema = false
   /// The names by which it has found the oids of schemas and roles.
   package var registered: [ObjectID: String] = [:]
   /// What roles must be allowed for the plan to run.
@@ -118,7 +120,9 @@ package struct PlanDependencies: Sendable, Hashable {
     ] {
       self[keyPath: path].formUnion(other[keyPath: path])
     }
-    for path in [\Self.isMySQL, \.readsMySQLUsers, \.runsRoutines, \.runsStableRoutines, \.readsSettings]
+    for path in [
+      \Self.isMySQL, \.readsMySQLUsers, \.lacksMySQLSchema, \.runsRoutines, \.runsStableRoutines, \.readsSettings,
+    ]
     where other[keyPath: path] {
       self[keyPath: path] = true
     }
@@ -162,6 +166,7 @@ package struct PlanDependencies: Sendable, Hashable {
       && types.allSatisfy { image.versions[$0.key] == $0.value }
       && indexes.allSatisfy { image.indexes[$0.key] == $0.value }
       && registered.allSatisfy { image.schemas[$0.key]?.name ?? image.roles[$0.key]?.name == $0.value }
+      && (!lacksMySQLSchema || image.schema(named: "mysql") == nil)
       && names.allSatisfy { image.relationNames[$0.key] == $0.value }
   }
 }

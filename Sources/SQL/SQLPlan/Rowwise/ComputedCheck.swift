@@ -1,7 +1,7 @@
 import Metadata
 import SQLTypes
 
-/// A CHECK constraint that tablets cannot evaluate, because it calls a routine or reads the session, as `now()` does. The compute
+/// A CHECK constraint that tablets cannot evaluate, because it calls a routine or reads the session, as `current_setting` does. The compute
 /// node tests it for each written row.
 package struct ComputedCheck: Sendable {
   package let name: String

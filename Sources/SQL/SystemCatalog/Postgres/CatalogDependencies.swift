@@ -76,9 +76,10 @@ package struct CatalogDependencies: CatalogPart {
     }
   }
 
-  /// The functions that defaults and checks call. A dump creates functions before tables anyway, unless a body needs a table.
+  /// The functions that defaults and checks call. A dump creates functions before tables anyway, unless a function needs a table.
   private func functionsOfTables() -> [CatalogRow] {
-    guard objects.routines.contains(where: { $0.bodyObjects.contains { image.relation($0) != nil } }) else { return [] }
+    guard objects.routines.contains(where: { ($0.bodyObjects + $0.typeObjects).contains { image.relation($0) != nil } })
+    else { return [] }
     func rows(_ object: Address, _ text: String?, _ table: TableDefinition) -> [CatalogRow] {
       guard let text, text.contains("."),
         let references = objects.planner.references(of: text, on: table, rows: [table.name])
