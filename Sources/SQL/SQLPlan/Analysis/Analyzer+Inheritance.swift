@@ -8,12 +8,18 @@ extension Analyzer {
   /// the columns are the same.
   func row(_ value: TypedExpression, asAncestor target: SQLType) -> TypedExpression? {
     guard let own = value.type.composite?.relationOID, let form = target.composite,
-      let ancestor = form.relationOID.map(ObjectID.init(rawValue:)), let columns = typing.columns(of: value),
+      let ancestor = form.relationOID.map(ObjectID.init(rawValue:)), var columns = typing.columns(of: value),
       columns.map(\.name) != form.attributes.map(\.name),
       (planner.image.family(of: ancestor) + planner.image.inheritance.descendants(of: ancestor)).contains(where: {
         $0.id.rawValue == own
       })
     else { return nil }
+    // An alias in FROM may have renamed them.
+    if let names = planner.image.tables[ObjectID(rawValue: own)]?.declaredColumns.map(\.name),
+      names.sorted() != columns.map(\.name).sorted()
+    {
+      for (place, name) in zip(columns.indices, names) { columns[place].name = name }
+    }
     let fields = form.attributes.compactMap { field in columns.first { $0.name == field.name }?.expression }
     guard fields.count == form.attributes.count else { return nil }
     return typing.unless(.isNull(value, isNegated: false), typing.retyped(.row(fields), target.base))

@@ -49,7 +49,7 @@ enum OpenFrames {
       return rows.isPositive
         ? TypedFrame(unit: .rows, start: .unboundedPreceding, end: .following(rows), exclusion: .none) : nil
     default:
-      guard let frame = window.frame, case .following = frame.end else { return nil }
+      guard let frame = window.frame, frame.calendar == nil, case .following = frame.end else { return nil }
       return TypedFrame(unit: frame.unit, start: .unboundedPreceding, end: frame.end, exclusion: .none)
     }
   }

@@ -75,7 +75,7 @@ SELECT * FROM second;
 SELECT * FROM remark;
 --> [id int4 | note text]
 --> 1 | z
-SELECT a, to_json(s)::text, ('(n,{},2,7,5)'::sale_2).id FROM sale_2 s (a) WHERE id = 1;
+SELECT a, s::text, ('(n,{},2,7,5)'::sale_2).id FROM sale_2 s (a) WHERE id = 1;
 --> [a text | to_json text | id int4]
 --> z | {"note":"z","tags":[1,1],"part":2,"shop":7,"id":1} | 5
 CREATE FUNCTION shop_of(s sale) RETURNS int LANGUAGE plpgsql AS $$ BEGIN RETURN s.shop; END $$;
