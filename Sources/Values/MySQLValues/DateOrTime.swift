@@ -12,7 +12,7 @@ enum DateOrTime {
     case time
     /// The number 20240229 is 2024 hours.
     case duration
-    /// Like `duration`, but a text is a date if it can be one.
+    /// Like `duration`, but a text is a date if it can be one, and digits alone are no time.
     case day
   }
 
@@ -69,7 +69,10 @@ enum DateOrTime {
       rest.removeFirst()
       fields.append(number(rest.takeDigits()))
     }
-    if fields.count == 1, !hasDays { fields = unpacked(fields[0]) }
+    if fields.count == 1, !hasDays {
+      guard preference != .day, fields[0] <= UInt32.max else { return nil }
+      fields = unpacked(fields[0])
+    }
     if preference == .time { fields[0] = min(fields[0], maximumHours) }
     guard let time = time(fields + [0, 0], rest.takeFraction()) else { return nil }
     let exponent = rest.dropFirst().drop { "+-".utf8.contains($0) }
@@ -140,9 +143,10 @@ extension MySQLValue {
 
   /// The digits of a second's fraction that a text has written; 6 if it is neither a date nor a time.
   package var writtenFractionDigits: Int {
-    guard let read = DateOrTime(self, .day, .standard) else { return 6 }
-    let time = if case .time(let time) = read { time } else { read.time }
     let parts = Array(text().utf8).split(separator: UInt8(ascii: "."))
+    guard let read = (parts.count == 2 ? nil : DateOrTime(self, .day, .standard)) ?? DateOrTime(self, .time, .standard)
+    else { return 6 }
+    let time = if case .time(let time) = read { time } else { read.time }
     let digits = parts.dropFirst().last?.prefix(while: isDigit) ?? []
     return fraction(digits[...]) == abs(time) % MySQLMoment.second ? min(6, digits.count) : 0
   }

@@ -32,6 +32,8 @@ FORMS = {
     "GET_FORMAT": "(DATE, {})", "POSITION": "({} IN {})", "TIMESTAMP(ADD|DIFF)": "(DAY, {}, {})", "GET_LOCK": "('a', 0)",
     "(IS_FREE|IS_USED|RELEASE)_LOCK": "('a')", "MEDIAN": "(n) OVER () FROM abc", "LAST_VALUE": "(n) OVER (ORDER BY n) FROM abc",
     "PERCENTILE_.*": "(0.5) WITHIN GROUP (ORDER BY n) OVER () FROM abc", "TO_CHAR": f"({MOMENT})",
+    # As a window function, MariaDB's BIT_XOR gets the high 32 bits wrong, and contradicts its own aggregate.
+    "BIT_XOR": "({})",
     "SLEEP": "(0)", "BENCHMARK": "(0, 0)", ".*_WAIT.*": "('', 0)"}
 EMPTY = {
     "information_schema.innodb_cmp(mem)?": "Kunlog compresses no pages",

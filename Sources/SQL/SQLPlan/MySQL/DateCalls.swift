@@ -22,6 +22,7 @@ struct DateCalls: AnalyzerPart {
       return try typing.converted(value, to: value.type.with(modifier: digits))
     }
     switch (name, a.count) {
+    case ("year", 1) where typing.declaredType(of: a[0])?.name == .year: return typing.retyped(a[0], .int8)
     case ("date", 1): return try cast(a[0], to: .date)
     case ("time", 1): return try cast(a[0], to: .time.with(modifier: digits(a)))
     case ("timestamp", 1): return try cast(a[0], to: .timestamp.with(modifier: digits(a)))
@@ -38,7 +39,9 @@ struct DateCalls: AnalyzerPart {
     case ("str_to_date", 2):
       if case .parameter = a[1] { analyzer.dependencies.needsLiterals = true }
       let type = a[1].unwrapped.literal?.textValue.map { DateFormat($0).resultType } ?? .timestamp.with(modifier: 6)
-      return nonzero(try typing.mysqlFunction("_str_to_date", a + type.literals + [.integer(rules.rawValue)], as: type))
+      let date = try typing.mysqlFunction("_str_to_date", a + type.literals + [.integer(rules.rawValue)], as: type)
+      // Unlike a cast's zero date, this one is also NULL in a comparison.
+      return typing.retyped(nonzero(date), type)
     case ("week", 1): return try typing.mysqlFunction(name, a + [.integer(analyzer.mysqlSettings.weekMode)])
     case ("extract", 2):
       let unit = a[0].literal?.textValue ?? ""
@@ -65,6 +68,7 @@ struct DateCalls: AnalyzerPart {
   private func adding(_ amount: TypedExpression, _ unit: String, to start: TypedExpression, sign: TypedExpression)
     throws(SQLError) -> TypedExpression
   {
+    let amount = try unit == "second" && amount.kind.isTemporal ? typing.number(amount) : amount
     let isWhole = unit != "second" && MySQLInterval.fields(unit).count == 1
     let a = [start, try isWhole ? typing.converted(amount, to: .int8) : amount, .text(unit), sign]
     let own = unit.hasSuffix("microsecond") ? 6 : unit == "second" ? scale(amount) ?? 6 : 0
@@ -133,9 +137,10 @@ struct DateCalls: AnalyzerPart {
   }
 
   /// With NO_ZERO_DATE, the zero date becomes NULL. A strict write keeps it, so that its column rejects it.
-  private func nonzero(_ date: TypedExpression) -> TypedExpression {
+  func nonzero(_ date: TypedExpression) -> TypedExpression {
     let zero = StoredValue.integer(date.kind == .date ? CivilCalendar.dateNegativeInfinity : .min)
-    guard analyzer.mysql?.intersection([.noZeroDate, .strictComparisons]) == .noZeroDate, date.kind != .time,
+    guard analyzer.mysql?.intersection([.noZeroDate, .strictComparisons]) == .noZeroDate,
+      [.date, .moment].contains(date.kind),
       date.literal ?? zero == zero
     else { return date }
     return typing.call("_nonzero", [date, .constant(zero, date.type)], date.type, .inline("nullif($1, $2)"))
@@ -151,8 +156,11 @@ struct DateCalls: AnalyzerPart {
 
   /// A time or timestamp type with as many digits of a second as any of the values.
   func withFraction(_ type: SQLType, of values: [TypedExpression]) -> SQLType {
-    guard [.time, .moment].contains(MySQLValue.Kind(type)), analyzer.hasRevisedCalls else { return type }
-    return type.with(modifier: digits(values))
+    hasFraction(type) ? type.with(modifier: digits(values)) : type
+  }
+
+  func hasFraction(_ type: SQLType) -> Bool {
+    [.time, .moment].contains(MySQLValue.Kind(type)) && analyzer.hasRevisedCalls
   }
 
   /// The digits of a second's fraction in a result that is computed from these dates or times; -1 if they are not known.

@@ -47,7 +47,9 @@ struct MixedComparisons: AnalyzerPart {
     let converted = try values.map { value throws(SQLError) in
       let isValid = value.kind.isTemporal || value.literal == nil && value.type == .unknown
       return try typing.converted(
-        isValid ? value : typing.compared(value, as: type == .date ? .timestamp : type.base, .momentBefore), to: type)
+        isValid
+          ? dates.comparand(value) : typing.compared(value, as: type == .date ? .timestamp : type.base, .momentBefore),
+        to: type)
     }
     return (type, converted)
   }

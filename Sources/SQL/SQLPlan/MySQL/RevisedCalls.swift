@@ -25,10 +25,9 @@ struct RevisedCalls: AnalyzerPart {
       throw SQLError(mysql: 4079, "Illegal parameter data type for operation 'json_length'")
     // CHAR(… USING utf16) is parsed as `chr` with a last argument of -1, and takes code points.
     case ("chr", 2...): return try typing.apply(name, a.map(integer), .text)
-    case ("bin", 1) where a[0].type == .hexadecimalLiteral, ("oct", 1) where a[0].type == .hexadecimalLiteral,
-      ("conv", 3) where a[0].type == .hexadecimalLiteral:
-      let number = try typing.converted(a[0], to: .numeric)
-      return try typing.mysqlFunction(name, a.count == 1 ? [number] : [number, .integer(10), a[2]])
+    // As in MySQL. MariaDB reads the bytes as digits.
+    case ("bin", 1) where a[0].type == .hexadecimalLiteral, ("oct", 1) where a[0].type == .hexadecimalLiteral:
+      return try typing.mysqlFunction(name, [typing.converted(a[0], to: .numeric)])
     case ("format", 2...3):
       return try typing.mysqlFunction(name, [typing.number(typing.unrounded(a[0]))] + a.dropFirst())
     case ("last_insert_id", 1):
@@ -43,7 +42,12 @@ struct RevisedCalls: AnalyzerPart {
       return try typing.mysqlFunction("elt", [.integer(1), text, typing.converted(a[0], to: .text)])
     case ("name_const", 2): return a[1]
     case ("random_bytes", 1):
-      return try typing.builtIn("gen_random_bytes", typing.cast(integer(a[0]), to: .int4, at: -1))
+      let arguments = try [typing.builtIn("gen_random_bytes", .constant(.integer(1024), .int4)), integer(a[0])]
+      return typing.call(
+        name, arguments, .bytea, .inline("(CASE WHEN $2 BETWEEN 0 AND 1024 THEN substr($1, 1, $2) END)"))
+    case ("make_set", 1...), ("export_set", 1...):
+      return try a[0].isInteger || a[0].kind == .decimal
+        ? nil : typing.mysqlFunction(name, [integer(a[0])] + a.dropFirst())
     case ("sys_guid", 0):
       return try typing.mysqlFunction("replace", [typing.builtIn("gen_random_uuid"), .text("-"), .text("")])
     default: return nil
@@ -65,8 +69,11 @@ struct RevisedCalls: AnalyzerPart {
     case .bigint where !type.isUnsigned && value.type == .hexadecimalLiteral:
       return try typing.mysqlFunction("_signed", [value])
     case .bigint
-    where type.isUnsigned && [.decimal, .double, .time].contains(value.kind) && value.type != .wholeNumber:
-      return try typing.mysqlFunction("_not_negative", [value])
+    where type.isUnsigned && [.decimal, .double, .time, .moment].contains(value.kind) && value.type != .wholeNumber:
+      return try typing.mysqlFunction("_not_negative", [value.kind.isTemporal ? integer(value) : value])
+    case .decimal:
+      guard let number = try dates.number(ofText: value) else { return nil }
+      return try typing.fitted(number, type, type.stored, column: "CAST", [])
     case .double where type.scale != nil, .float:
       let fitted = try typing.fitted(typing.converted(value, to: .float8), type, type.stored, column: "CAST", [])
       return typing.declaring(fitted, as: type.computed)

@@ -203,7 +203,8 @@ extension TypeResolver {
       let (type, values) = try MixedComparisons(analyzer: analyzer).extremes(uuids.converted(a))
       let others = (2...a.count).map { ", $\($0)" }.joined()
       let sql = "\(name == "least" ? "min" : "max")($1 COLLATE \(type.sqliteOrderCollation ?? "BINARY")\(others))"
-      return try computing(type, from: values) { call(name, $0, type, .inline(sql)) }
+      let result = try computing(type, from: values) { call(name, $0, type, .inline(sql)) }
+      return analyzer.hasRevisedCalls ? dates.nonzero(result) : result
     case ("like", 3)
     where analyzer.hasRevisedCalls && mysql?.contains(.noBackslashEscapes) != true
       && (a[2].isNullLiteral || a[2].literal == .text("")):

@@ -4,12 +4,12 @@ import SQLTypes
 enum AddressFunctions {
   static let all: [MySQLFunction] = [
     // In a short form such as `127.1`, the last number is the last byte.
-    MySQLFunction("inet_aton", "t>u") { a in
+    MySQLFunction("inet_aton", "t>i") { a in
       let parts = a.text(0).split(separator: ".", omittingEmptySubsequences: false)
       var bytes = parts.compactMap { UInt8("0" + $0) }
       guard bytes.count == parts.count, parts.last?.isEmpty == false else { return .null }
       bytes.insert(contentsOf: repeatElement(0, count: max(0, 4 - bytes.count)), at: bytes.count - 1)
-      return .text(String(bytes.reduce(UInt64(0)) { $0 << 8 | UInt64($1) }))
+      return .integer(bytes.reduce(0) { $0 << 8 | Int64($1) })
     },
     MySQLFunction("inet6_aton", "t>b") { a in bytes(a.text(0)).map { .blob($0) } ?? .null },
     MySQLFunction("inet6_ntoa", "v>t") { a in

@@ -73,19 +73,23 @@ enum DateFunctions {
     return text.isEmpty || isMissing ? .null : .text(format.text(date.unchecked))
   }
 
+  private static func formatted(time: Int64, _ text: String) -> StoredValue {
+    var date = WrittenDate(MySQLMoment(timestamp: .min), hasTime: true)
+    date.time = abs(time)
+    return StoredValue(formatted(date, text).textValue.map { (time < 0 ? "-" : "") + $0 })
+  }
+
   private static let fields: [MySQLFunction] = [
     ofFields("year") { date, _ in StoredValue(date.year) },
     ofFields("quarter") { date, _ in StoredValue((date.month + 2) / 3) },
     ofFields("month") { date, _ in StoredValue(date.month) },
     ofFields("day,dayofmonth") { date, _ in StoredValue(date.day) },
     ofFields("monthname", "w>t") { date, _ in formatted(date, "%M") },
-    ofFields("date_format", "wt>t") { date, a in formatted(date, a.text(3)) },
+    ofFields("date_format", "wt>t") { date, a in
+      a.type(1).base == .time ? formatted(time: a.time(0), a.text(3)) : formatted(date, a.text(3))
+    },
     MySQLFunction("time_format", "ht>t") { a in
-      let format = DateFormat(a.text(1))
-      guard !a.text(1).isEmpty, !format.hasField(among: "YymcdeDMbjWawUuVvXx") else { return .null }
-      var date = MySQLMoment(timestamp: 0)
-      date.time = abs(a.time(0))
-      return .text((a.time(0) < 0 ? "-" : "") + format.text(date))
+      DateFormat(a.text(1)).hasField(among: "YymcdeD") ? .null : formatted(time: a.time(0), a.text(1))
     },
     MySQLFunction("week", "m|i>i", acceptsNull: true) { a in
       a[0].isNull ? .null : StoredValue(a.moment(0)?.week(mode: a.wrapped(1)).week)
@@ -98,7 +102,8 @@ enum DateFunctions {
     // EXTRACT with a unit from DAY to MICROSECOND. The hours of a time carry over into days.
     MySQLFunction("_extract", "wt>i") { a in
       let time: Int64
-      switch DateOrTime(a.value(0), .day, a.context) {
+      let isPacked = !a.text(3).hasPrefix("day") && a[0].textValue.flatMap { Double($0) } != nil
+      switch DateOrTime(a.value(0), isPacked ? .duration : .day, a.context) {
       case nil: return .null
       case .date(let date): time = Int64(date.day) * MySQLMoment.dayLength + date.time
       case .time(let duration): time = duration

@@ -65,8 +65,9 @@ enum NumberFunctions {
     MySQLFunction("conv", "tii>t") { a in converted(a.text(0), from: a.wrapped(1), to: a.wrapped(2)) },
     MySQLFunction("bin", "t>t") { a in converted(a.text(0), from: 10, to: 2) },
     MySQLFunction("oct", "t>t") { a in converted(a.text(0), from: 10, to: 8) },
-    MySQLFunction("format", "vi|t>t") { a throws(SQLError) in
-      guard let (group, point) = separators[a.count > 4 ? a.text(4).lowercased() : "en_us"] else {
+    MySQLFunction("format", "vi|t>t", acceptsNull: true) { a throws(SQLError) in
+      if a[0].isNull || a[3].isNull { return .null }
+      guard let (group, point) = separators[a[4].textValue?.lowercased() ?? "en_us"] else {
         throw SQLError(.featureNotSupported, "The locale '\(a.text(4))' is not supported")
       }
       var value = a.value(0)

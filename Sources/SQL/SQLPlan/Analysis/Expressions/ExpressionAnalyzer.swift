@@ -396,7 +396,8 @@ struct ExpressionAnalyzer: AnalyzerPart {
     }
     let values = otherwise == nil ? results[...] : results.dropFirst()
     let typed = zip(conditions, values).map { TypedExpression.TypedBranch(condition: $0.0, result: $0.1) }
-    let keepsModifier = otherwise != nil || type.keepsBlanks || mysql != nil && results[0].kind.isNumber
+    let keepsModifier =
+      otherwise != nil || type.keepsBlanks || mysql != nil && (results[0].kind.isNumber || dates.hasFraction(type))
     return .caseWhen(typed, otherwise: otherwise == nil ? nil : results[0], keepsModifier ? type : type.base)
   }
 

@@ -49,7 +49,9 @@ enum DocumentFunctions {
       return .text((isList ? .array(found.map { document[$0] }) : document[first]).text())
     },
     MySQLFunction("json_value", "tt>t") { a in
-      guard let value = a.matches(.untilError)?.first(where: \.isScalar), value.kind != .null else { return .null }
+      guard let value = a.part(of: a.document(0, .untilError), at: 1), value.isScalar, value.kind != .null else {
+        return .null
+      }
       return .text(value.kind != .boolean ? value.unquoted : value.unquoted == "true" ? "1" : "0")
     },
     MySQLFunction("json_query", "tt>j") { a in StoredValue(a.matches(.firstValue)?.first { !$0.isScalar }?.sourceText)
@@ -64,6 +66,7 @@ enum DocumentFunctions {
     },
     // The document, `one` or `all`, a pattern of LIKE, its escape, and paths.
     MySQLFunction("json_search", "cttt*t>j", acceptsNull: true) { a throws(SQLError) in
+      guard a.scalars(4).count <= 1 else { throw SQLError(mysql: 1210, "Incorrect arguments to ESCAPE") }
       guard let document = a.document(1), let wantsAll = a.wantsAll(2), !a[3].isNull, let paths = a.paths(from: 5)
       else { return .null }
       let starts = paths.isEmpty ? [[]] : paths.flatMap { $0.positions(in: document) }
