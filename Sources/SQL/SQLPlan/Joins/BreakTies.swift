@@ -53,7 +53,8 @@ struct BreakTies {
         else { continue }
         guard !key.allSatisfy({ sorted.contains($0.expression) }) else { return nil }
         var result = root
-        result.orderBy += (joins == nil ? key : groups).filter { !sorted.contains($0.expression) }
+        let joined = groups.filter { $0.isMergedColumn(of: root.ownRelations.filter { $0 != id }) }
+        result.orderBy += (joins == nil ? key + joined : groups).filter { !sorted.contains($0.expression) }
         return result
       }
     }
@@ -83,6 +84,7 @@ struct BreakTies {
     // Otherwise all rows are fetched, whatever the LIMIT.
     guard select.from.filterable.contains(first),
       cut != nil || hasPrefix || !select.hasWindows && select.distinct == .no || !isTable(first)
+        || select.hasWindows && loops?.multiplyingTables.isEmpty == false
     else { return nil }
     guard let loops else { return sorting(query, ties, order: query.ownRelations, from: first, after: sorted) }
     if let cut, cut.first?.paging == nil, !hasPrefix {
@@ -217,9 +219,12 @@ struct BreakTies {
   /// Gives the rows of `PagedSubquery` and `FirstParts` the same order in pages as in the ordinary plan.
   private func orderingParts(of root: Query, limited: Set<Query>) -> Query {
     let parts = FirstParts(rewriter: rewriter, predicates: predicates, shared: shared)
-    let ties = TieKeys(rewriter: rewriter, select: Select(targets: [])) { predicates[$0] ?? [] }
     func sortingTables(of query: Query) -> Query {
-      for id in query.ownRelations.compactMap(parts.table) { sortInputs([id], ties) }
+      guard case .select(let select) = query.body else { return query }
+      let ties = TieKeys(rewriter: rewriter, select: select) { predicates[$0] ?? [] }
+      for id in query.ownRelations.prefix(1).compactMap(rewriter.table) + query.ownRelations.dropFirst() {
+        sortInputs([id], ties)
+      }
       return query
     }
     var (branches, firstSets) = ([PagedSubquery.Branch](), [Query]())
@@ -257,8 +262,14 @@ struct BreakTies {
   }
 
   private func sortInputs(_ joined: ArraySlice<Int>, _ ties: TieKeys) {
-    for place in joined.indices where isTable(joined[place]) {
-      sortInput(joined[place], by: ties.keys(joined[place], unread: joined[place...], after: []))
+    for (place, id) in zip(joined.indices, joined) {
+      guard let table = rewriter.table(behind: id), table == id || !rangeTable[id].isLateral else { continue }
+      if table == id {
+        sortInput(id, by: ties.keys(id, unread: joined[place...], after: []))
+      } else {
+        let keys = ties.keysOfPartners(in: id) + rangeTable[table].scanOrder
+        rewriter.rangeTable.setScanOrder(keys.withoutRepeats, of: table)
+      }
     }
   }
 
@@ -268,7 +279,7 @@ struct BreakTies {
 
   private func isTable(_ id: Int) -> Bool { if case .table = rangeTable[id].source { true } else { false } }
 
-  private static func isJoin(_ condition: TypedExpression) -> Bool {
+  static func isJoin(_ condition: TypedExpression) -> Bool {
     if case .call(let call) = condition {
       call.signature.isNativeEquality && condition.relations.count > 1
     } else {

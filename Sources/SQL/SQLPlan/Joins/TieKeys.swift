@@ -34,9 +34,23 @@ struct TieKeys {
       return keys.isEmpty ? [] : keys + [tablet].compactMap(\.self).map(SortKey.init(ascending:))
     }
     guard isUnsortedSubquery(id) else { return [] }
-    return rewriter.rangeTable.columns(in: select.targets, of: [id]).map {
-      SortKey(ascending: .call(.init(signature: Self.stored, arguments: [$0], type: .int8)))
+    return rewriter.rangeTable.columns(in: select.targets, of: [id]).map(Self.storedOrder)
+  }
+
+  /// For the table behind a joined subquery. SQLite's automatic index sorts a row's partners by the columns that it does not compare.
+  func keysOfPartners(in id: Int) -> [SortKey] {
+    guard case .subquery(let query) = rewriter.rangeTable[id].source, case .select(let inner) = query.body else {
+      return []
     }
+    let compared =
+      select.from.flatMap(\.conditions).first { $0.relations.contains(id) }?.conjuncts
+      .filter(BreakTies.isJoin).flatMap(\.children).map(\.unwrapped) ?? []
+    return inner.targets.enumerated().filter { !$1.isRowIndependent && !compared.contains(column($0, of: id)) }
+      .map { Self.storedOrder($1) }
+  }
+
+  private static func storedOrder(_ value: TypedExpression) -> SortKey {
+    SortKey(ascending: .call(.init(signature: stored, arguments: [value], type: .int8)))
   }
 
   /// Whether it passes on the rows of tables in the order in which they were fetched.

@@ -12,7 +12,7 @@ struct FirstParts {
     lazy var stopping = EarlyStops(rewriter: rewriter, predicates: predicates).queries(in: root)
     return rewriter.rewrite(root) { query, _ in
       if let join = leftJoin(of: query), stopping.contains(query) {
-        guard table(behind: join.ownRelations[0]) != nil else { return marked(join) }
+        guard rewriter.table(behind: join.ownRelations[0]) != nil else { return marked(join) }
         return marked(MergeSubqueries(rewriter: rewriter, shared: shared).apply(to: join) ?? join)
       }
       if let (id, first) = firstSet(of: query), stopping.contains(first) {
@@ -31,7 +31,9 @@ struct FirstParts {
       !select.from.dropFirst().contains(where: \.hasRightOrFullJoin), isPlain(query.ownRelations[0]),
       shared.isDisjoint(with: query.ownRelations), Paging.admits(query, select, rewriter.rangeTable),
       rewriter.colocation(of: query) == nil,
-      query.ownRelations.dropFirst().allSatisfy({ table(behind: $0) != nil || tables(in: [.relation($0)]).isEmpty })
+      query.ownRelations.dropFirst().allSatisfy({
+        rewriter.table(behind: $0) != nil || tables(in: [.relation($0)]).isEmpty
+      })
     else { return nil }
     (select.from, select.isOrdered) = (from, true)
     let preserved = tables(in: from.filterable.map(FromNode.relation))
@@ -51,17 +53,6 @@ struct FirstParts {
 
   private func tables(in from: [FromNode]) -> [Int] {
     QueryParts(of: Query(Select(targets: [], from: from)), rewriter.rangeTable).tables
-  }
-
-  /// The table itself, or the only one of a subquery that just filters it and computes columns.
-  func table(behind id: Int) -> Int? {
-    switch rewriter.rangeTable[id].source {
-    case .table: id
-    case .subquery(let query)
-    where query.ownRelations.count == 1 && query.plainBranches != nil && query.orderBy.isEmpty:
-      table(behind: query.ownRelations[0])
-    default: nil
-    }
   }
 
   /// The union of grouping sets that the query reads, and its first set. nil unless that set can have pages.

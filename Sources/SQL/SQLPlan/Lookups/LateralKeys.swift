@@ -76,7 +76,8 @@ struct LateralKeys {
       conditions.contains { !links.sources(of: $0, for: id).isSubset(of: lookedUp) }
     }
     var searches = loops.searches
-    if !(hasPrefix && loops.query == root),
+    // `BreakTies` can order the partners only in such a subquery.
+    if rewriter.table(behind: id) != nil, !(hasPrefix && loops.query == root),
       EarlyStops(rewriter: rewriter, predicates: predicates).queries(in: root).contains(loops.query)
     {
       searches =

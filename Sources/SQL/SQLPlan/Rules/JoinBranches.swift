@@ -74,7 +74,11 @@ struct JoinBranches {
     let rangeTable = rewriter.rangeTable
     return select.distinct == .no && !select.isGrouped && !select.hasWindows && !query.hasRightOrFullJoin
       && query.ownRelations.allSatisfy {
-        if case .subquery(let inner) = rangeTable[$0].source { inner.plainBranches != nil } else { true }
+        if case .subquery(let inner) = rangeTable[$0].source {
+          inner.plainBranches != nil
+        } else {
+          rewriter.table(behind: $0) != nil
+        }
       }
       && query.orderBy.allSatisfy(\.expression.isPushable)
       && (select.targets.allSatisfy(\.isPushable) || RepeatableQuery(root, rangeTable, pushed: []) != nil)

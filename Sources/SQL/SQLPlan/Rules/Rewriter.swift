@@ -49,6 +49,20 @@ final class Rewriter {
     }
   }
 
+  /// The table itself, or the only one of a subquery that just filters it and selects columns.
+  func table(behind id: Int) -> Int? {
+    var source = id
+    if case .subquery(let query) = rangeTable[id].source, case .select(let select) = query.body,
+      query.ownRelations.count == 1, query.plainBranches != nil, query.orderBy.isEmpty,
+      select.targets.allSatisfy({
+        if case .column(query.ownRelations[0], _, _) = $0 { true } else { $0.planParameter != nil }
+      })
+    {
+      source = query.ownRelations[0]
+    }
+    return if case .table = rangeTable[source].source { source } else { nil }
+  }
+
   /// Whether the join seems to have more rows than are cheap to fetch.
   func hasManyRows(_ from: [FromNode], _ predicates: [Int: [TypedExpression]]) -> Bool {
     let shards = ShardQueries(rangeTable: rangeTable, image: image, rules: rules, predicates: predicates, planned: [])
