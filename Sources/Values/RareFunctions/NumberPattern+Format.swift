@@ -56,7 +56,6 @@ extension NumberPattern {
   }
 
   private func roman(_ number: Int64) throws(SQLError) -> String {
-    guard !hasFixedSign else { throw SQLError(.featureNotSupported, "\"RN\" with a sign is not supported") }
     let numerals: [(Int64, String)] = [
       (1000, "M"), (900, "CM"), (500, "D"), (400, "CD"), (100, "C"), (90, "XC"), (50, "L"), (40, "XL"), (10, "X"),
       (9, "IX"), (5, "V"), (4, "IV"), (1, "I"),

@@ -53,7 +53,8 @@ struct NumberPrinter {
         case .comma, .localComma: result += followsDigit ? "," : blank
         case .currency: result += pattern.currencySymbol
         case .minus: result += isNegative ? "-" : blank
-        case .plus: result += isNegative ? blank : "+"
+        case .plus: result += isNegative || pattern.has(.roman) ? blank : "+"
+        case .eitherSign where pattern.has(.roman): return result
         case .eitherSign: result += sign
         case .roman: result += String(repeating: blank, count: padding) + (isUpper ? number : number.lowercased())
         case .ordinal: result += try ordinal(isUpper: isUpper)

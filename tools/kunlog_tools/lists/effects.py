@@ -34,7 +34,7 @@ EFFECTS = {
     "statement_timeout": Effect(["SELECT pg_sleep(2)"], ["0", "1s"]),
     "TimeZone": Effect(["SELECT to_timestamp(0), to_timestamp(id)::text FROM abc WHERE id = 1"], ["UTC", "Asia/Tokyo"]),
     "timezone_abbreviations": Effect(["SELECT extract(epoch FROM timestamptz '2024-01-01 IST')"], ["Default", "India"]),
-    "transaction_isolation": Effect(["SET LOCAL transaction_isolation = serializable; SHOW transaction_isolation"]),
+    "transaction_isolation": Effect(["SET LOCAL transaction_isolation = serializable; SHOW transaction_isolation"], ["read committed"]),
     "transaction_read_only": Effect([f"SET LOCAL transaction_read_only = on; {WRITE}"]),
     "transform_null_equals": Effect(["SELECT 1 = NULL"]),
     "xmloption": Effect(["SELECT id::text::xml FROM abc WHERE id = 1", "SELECT '<a/><b/>'::xml", "SELECT ' <a>b<c/></a>'::xml"]),

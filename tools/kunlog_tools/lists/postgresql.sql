@@ -1,5 +1,6 @@
 -- One object of each kind, so that the system views have something to show.
 SET TimeZone = 'UTC';
+REVOKE CREATE ON DATABASE abc FROM PUBLIC;
 CREATE ROLE readers;
 GRANT readers TO abc WITH ADMIN OPTION;
 ALTER ROLE readers SET work_mem = '8MB';

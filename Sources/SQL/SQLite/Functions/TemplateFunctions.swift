@@ -31,9 +31,13 @@ enum TemplateFunctions {
       function("char_interval") { a, template, _ throws(SQLError) in
         a.text(1).isEmpty ? .null : .text(try template.format(DateTimeParts(a.interval(0))))
       },
-      function("date") { a, template, _ throws(SQLError) in .integer(try template.parseDate(a.text(0))) },
+      function("date") { a, template, _ throws(SQLError) in
+        .integer(try isRevised ? DateReader.read(a.text(0), template).days() : template.parseDate(a.text(0)))
+      },
       function("timestamp") { a, template, zone throws(SQLError) in
-        .integer(try template.parseTimestamp(a.text(0), in: zone))
+        .integer(
+          try isRevised
+            ? DateReader.read(a.text(0), template).instant(in: zone) : template.parseTimestamp(a.text(0), in: zone))
       },
     ]
   }

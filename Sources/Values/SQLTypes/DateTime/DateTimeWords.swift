@@ -1,5 +1,5 @@
 /// The words used in dates.
-enum DateTimeWords {
+package enum DateTimeWords {
   /// The meaning of a word in a date or time.
   enum Word: Equatable {
     case month(Int)
@@ -52,10 +52,10 @@ enum DateTimeWords {
     return words
   }()
 
-  static let monthNames = [
+  package static let monthNames = [
     "January", "February", "March", "April", "May", "June", "July", "August", "September", "October", "November",
     "December",
   ]
 
-  static let weekdayNames = ["Sunday", "Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday"]
+  package static let weekdayNames = ["Sunday", "Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday"]
 }

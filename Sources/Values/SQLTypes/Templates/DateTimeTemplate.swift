@@ -1,7 +1,7 @@
 /// The templates of `to_char`, `to_date` and `to_timestamp` for dates and times (manual, 9.8, tables 9.27 and 9.28).
 package struct DateTimeTemplate: Sendable {
   /// An element of a template.
-  enum Node: Sendable {
+  package enum Node: Sendable {
     case field(Field)
     /// A character that is neither a letter nor a digit: on input it matches any separators.
     case separator(String)
@@ -9,13 +9,13 @@ package struct DateTimeTemplate: Sendable {
   }
 
   /// A pattern with its modifiers.
-  struct Field: Sendable {
-    var name: String
+  package struct Field: Sendable {
+    package var name: String
     /// As written: `Month`, `MONTH`, `month`.
-    var written: String
+    package var written: String
     /// `FM`: no padding.
-    var isTrimmed: Bool
-    var ordinal: Bool?
+    package var isTrimmed: Bool
+    package var ordinal: Bool?
     /// Whether digits follow immediately on input, so that this field has a fixed width.
     var isFixedWidth = false
     /// `TM` before the name of a month or a day.
@@ -36,7 +36,7 @@ package struct DateTimeTemplate: Sendable {
     "j",
   ]
 
-  let nodes: [Node]
+  package let nodes: [Node]
 
   /// Whether it depends on `lc_time`.
   package var translatesNames: Bool {
@@ -102,7 +102,8 @@ package struct DateTimeTemplate: Sendable {
         name: name, written: written, isTrimmed: isTrimmed || isTranslated, ordinal: ordinal, isTranslated: isTranslated
       )
     }
-    return accept("fx") != nil || isTrimmed || hasTM ? Field(name: "", written: "", isTrimmed: true, ordinal: nil) : nil
+    if let written = accept("fx") { return Field(name: "fx", written: written, isTrimmed: true, ordinal: nil) }
+    return isTrimmed || hasTM ? Field(name: "", written: "", isTrimmed: true, ordinal: nil) : nil
   }
 
   private static func formerField(_ scanner: inout ByteScanner) -> Field? {

@@ -7,6 +7,10 @@ SELECT n, to_char(n, 'abc'), to_char(n, '9999.99PR "x"'), to_char(n, 'FM9G990D09
 SELECT to_number('1,5', '999'), to_number('12.345', '9999.99'), to_number('<1 2>', '999PR'), to_number('5-', '9S');
 SELECT to_char(1, '9PR9');
 SELECT to_char(timestamp '2024-05-06 07:08', 'TMMonth TMDay HH24:Mi Dd');
+SELECT to_date('2024年05月06日', 'YYYY"年"MM"月"DD"日"'), to_date('20 05', 'CC YY'), to_date('2024 10 Fri', 'IYYY IW Dy'),
+  to_date('2024', 'IYYY'), to_date('2024-00-00', 'YYYY-MM-DD'), to_timestamp('2024 -05', 'YYYY TZH');
+SELECT to_date('60', 'DDD');
+SELECT to_date('2024  May', 'FXYYYY Mon');
 SELECT right('abc', -2147483647 - id), ts_delete('a b'::tsvector, nullif(id, 1)::text) FROM sample WHERE id = 1;
 SELECT jsonb_set_lax('{}', '{a}', '1', true, NULL);
 SELECT ts_headline('english', '{"b": "cats", "a": [1.0e1, null], "b": 2}'::json, 'cat');

@@ -14,12 +14,10 @@ struct ModeEffects: AnalyzerPart {
     {
       throw unsupported("\"= NULL\" with transform_null_equals", at: location, hint: "Write IS NULL.")
     }
-    guard case .call(let call) = value else { return value }
-    if call.arguments.contains(where: { Self.hasMoney($0.type) }), !call.isRoutine, !Self.hasMoney(call.type),
-      call.type != .bool
-    {
+    if analyzer.modes.contains(.otherMoney), Self.convertsMoney(value) {
       try analyzer.modes.refuse(.otherMoney, "converting money")
     }
+    guard case .call(let call) = value else { return value }
     // What tablets store must not depend on a session.
     guard analyzer.modes.contains(.quotesAllIdentifiers), call.signature.implementation == .sqlite("pg_quote_ident"),
       analyzer.formerFunctionLevel == nil,
@@ -29,6 +27,14 @@ struct ModeEffects: AnalyzerPart {
       kind: .function, name: call.signature.name, argumentTypes: [.text], resultType: .text,
       implementation: .inline(#"('"' || replace($1, '"', '""') || '"')"#))
     return .call(TypedExpression.Call(signature: signature, arguments: call.arguments, type: call.type))
+  }
+
+  /// Constants are folded with the default modes, which accept more.
+  func check(_ literal: String, as type: SQLType) throws(SQLError) {
+    guard !analyzer.readsStoredText, Self.hasMoney(type) || type.hasPart(where: { $0.withoutDomain == .xml }),
+      !type.holdsNames, let context = analyzer.conversion
+    else { return }
+    _ = try TypeInput.parse(literal, as: type, context: context)
   }
 
   /// COPY of a whole table is exempt, like other queries that Kunlog builds, so that dumps always work.
@@ -41,6 +47,11 @@ struct ModeEffects: AnalyzerPart {
       return
     }
     try analyzer.modes.refuse(.otherMoney, "returning money")
+  }
+
+  private static func convertsMoney(_ value: TypedExpression) -> Bool {
+    value.children.contains { hasMoney($0.type) } && !hasMoney(value.type)
+      && value.type.hasPart { $0.category == .string || [.json, .jsonb, .numeric].contains($0.base) }
   }
 
   private static func isNull(_ expression: Expression) -> Bool {

@@ -251,6 +251,7 @@ struct TypeResolver: AnalyzerPart {
       return name
     }
     do throws(SQLError) {
+      if !analyzer.modes.isEmpty { try ModeEffects(analyzer: analyzer).check(literal, as: read) }
       if let value = try ConstantFolder.input(literal, read, session: analyzer.conversion) {
         return .constant(value, read)
       }
