@@ -8,8 +8,6 @@ struct LateralKeys {
   /// See `MergeSubqueries`.
   let shared: Set<Int>
   let predicates: [Int: [TypedExpression]]
-  /// Whether `FetchSchedule` fetches the first rows of the root, so that it needs no pages.
-  let hasPrefix: Bool
 
   func apply(to query: Query) -> Query {
     shared.isDisjoint(with: query.ownRelations) ? query.ownRelations.reduce(query) { joining($1, in: $0) ?? $0 } : query
@@ -75,17 +73,7 @@ struct LateralKeys {
     func isLinked(_ conditions: [TypedExpression], _ id: Int) -> Bool {
       conditions.contains { !links.sources(of: $0, for: id).isSubset(of: lookedUp) }
     }
-    var searches = loops.searches
-    // `BreakTies` can order the partners only in such a subquery.
-    if rewriter.table(behind: id) != nil, !(hasPrefix && loops.query == root),
-      EarlyStops(rewriter: rewriter, predicates: predicates).queries(in: root).contains(loops.query)
-    {
-      searches =
-        NestedLoops(
-          loops.query, demand: .result(isExistence: false, stopsEarly: true), rewriter, predicates: predicates)?
-        .searches ?? []
-    }
-    for search in searches where !isLinked(search.conjuncts, search.relation) { lookedUp.insert(search.relation) }
+    for search in loops.searches where !isLinked(search.conjuncts, search.relation) { lookedUp.insert(search.relation) }
     return isLinked(keys, id)
   }
 

@@ -109,8 +109,7 @@ struct LookupPlanner {
     let nested = IsolateJoins(rewriter, root: root)
     root = rewriter.rewrite(root) { query, _ in query.hasRightOrFullJoin ? nil : nested.apply(to: query) }
     let keys = SubqueryKeys(rewriter: rewriter, shared: shared)
-    let lateral = LateralKeys(
-      rewriter: rewriter, root: root, shared: shared, predicates: shards.predicates, hasPrefix: prefixTable != nil)
+    let lateral = LateralKeys(rewriter: rewriter, root: root, shared: shared, predicates: shards.predicates)
     var hasFullJoin = false
     root = rewriter.rewrite(root) { query, _ in
       if query.hasRightOrFullJoin {

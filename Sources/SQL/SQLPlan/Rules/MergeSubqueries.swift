@@ -8,7 +8,8 @@ struct MergeSubqueries {
   func apply(to given: Query) -> Query? {
     guard shared.isDisjoint(with: given.ownRelations) else { return nil }
     var query = given
-    while let merged = query.ownRelations.lazy.compactMap({ merge($0, into: query) }).first { query = merged }
+    while let merged = query.ownRelations.lazy.compactMap({ merge($0, into: query) ?? mergeLeftJoined($0, into: query) }
+    ).first { query = merged }
     return query
   }
 
@@ -29,6 +30,29 @@ struct MergeSubqueries {
     var merged = query.with(outer)
     if merged.orderBy.isEmpty { merged.orderBy = inner.orderBy }
     return rewriter.rangeTable.replace(in: merged) { part in
+      if case .column(id, let index, _) = part { select.targets[index] } else { nil }
+    }
+  }
+
+  /// The right side of a LEFT JOIN, if it only filters one split table. Its condition moves into ON.
+  private func mergeLeftJoined(_ id: Int, into query: Query) -> Query? {
+    let entry = rewriter.rangeTable[id]
+    guard case .subquery(let inner) = entry.source, !entry.isLateral, !entry.isIsland,
+      case .select(var outer) = query.body,
+      case .select(let select) = inner.body, let table = rewriter.table(behind: id), isPlain(inner, select),
+      select.condition?.isPushable != false, rewriter.readsPieces(inner)
+    else { return nil }
+    func merged(_ node: FromNode) -> FromNode {
+      guard case .join(let kind, let left, let right, let condition) = node else { return node }
+      guard kind == .left, right == .relation(id) else {
+        return .join(kind, merged(left), merged(right), condition: condition)
+      }
+      return .join(
+        kind, left, .relation(table), condition: .all([select.condition, condition].flatMap { $0?.conjuncts ?? [] }))
+    }
+    outer.from = outer.from.map(merged)
+    guard !outer.from.flatMap(\.relations).contains(id) else { return nil }
+    return rewriter.rangeTable.replace(in: query.with(outer)) { part in
       if case .column(id, let index, _) = part { select.targets[index] } else { nil }
     }
   }

@@ -55,7 +55,7 @@ final class Rewriter {
     if case .subquery(let query) = rangeTable[id].source, case .select(let select) = query.body,
       query.ownRelations.count == 1, query.plainBranches != nil, query.orderBy.isEmpty,
       select.targets.allSatisfy({
-        if case .column(query.ownRelations[0], _, _) = $0 { true } else { $0.planParameter != nil }
+        if case .column(query.ownRelations[0], _, _) = $0 { true } else { $0.planParameter == .constant(.null) }
       })
     {
       source = query.ownRelations[0]
