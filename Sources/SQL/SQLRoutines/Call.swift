@@ -215,6 +215,7 @@ final class Call {
     var scope = RoutineVariables(
       names, values.map(\.type), conflict: routine.program.conflict, tables: tables.mapValues(\.relation))
     scope.isBound = routine.function.isBound
+    scope.formerFunctionLevel = interpreter.planner.image.formerFunctionLevel(of: routine.function)
     if routine.program.mysql != nil { (scope.declaredTypes, scope.rowTable) = (routine.declaredTypes, mysql.table) }
     return scope
   }

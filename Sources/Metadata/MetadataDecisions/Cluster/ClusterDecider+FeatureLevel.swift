@@ -20,6 +20,7 @@ extension ClusterDecider {
       // Their stored lexemes have all letters in lower case: see `LetterRules`.
       let image = decision.image
       list(image.databases.keys.filter { image.properties(of: $0).characterClasses != nil }, in: "sql.former_searches")
+      list(routinesOfStoredValues, in: "sql.former_routines")
     }
     decision.emit(.featureLevelRaised(level))
     if bringsEpochs { try EpochDecider(decision).beginAll() }
@@ -31,6 +32,22 @@ extension ClusterDecider {
     let keys = image.indexes.values.filter { $0.isUnique && image.keyTypes(of: $0).contains(where: \.hasSpellings) }
     list(keys.map(\.id), in: "sql.former_keys")
     list(image.allAttachments.filter { $0.rule != nil }.map(\.id), in: "sql.former_rules")
+  }
+
+  /// The routines that indexes and generated columns may call, directly or not. They keep the former built-in functions.
+  private var routinesOfStoredValues: [ObjectID] {
+    let image = decision.image
+    var texts = image.indexes.values.flatMap { IndexValue.all($0.parts, $0.options.condition) }.map(\.expression)
+    texts += image.tables.values.flatMap(\.columns).filter(\.isGenerated).compactMap(\.defaultExpression)
+    func words(_ text: String) -> [Substring] { text.lowercased().split { !$0.isLetter && !$0.isNumber && $0 != "_" } }
+    var found: Set<ObjectID> = []
+    while let text = texts.popLast() {
+      let mentioned = Set(words(text))
+      for routine in image.functions.values where routine.isRoutine && mentioned.isSuperset(of: words(routine.name)) {
+        if found.insert(routine.id).inserted { texts.append(routine.body) }
+      }
+    }
+    return Array(found)
   }
 
   private func list(_ ids: [ObjectID], in setting: String) {

@@ -57,7 +57,7 @@ final class Analyzer: AnalyzerPart {
   /// Whether the result is printed as a definition, and never runs.
   var isForDisplay = false
   /// See `Planner.formerFunctionLevel`; also set within the expressions of an older index.
-  lazy var formerFunctionLevel = planner.formerFunctionLevel
+  lazy var formerFunctionLevel = planner.formerFunctionLevel ?? planner.session.variables?.formerFunctionLevel
   /// The first location of each column in the clause, for messages; not in aggregates' arguments.
   var columnLocations: [TypedExpression: SourceLocation] = [:]
   /// The last location of a quoted literal: it is only parsed as a value when its type is known.

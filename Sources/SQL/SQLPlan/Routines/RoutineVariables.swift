@@ -17,6 +17,8 @@ package struct RoutineVariables: Sendable, Hashable {
   var joinsRuleRows: Bool { ruleOwner != nil && names.isEmpty && !types.isEmpty }
   /// Whether the statement is part of a `StoredBody`.
   package var isBound = false
+  /// See `Image.formerFunctionLevel(of:)`.
+  package var formerFunctionLevel: UInt32?
   /// In MySQL's dialect: the declared types by slot, and the table of a trigger's NEW and OLD.
   package var declaredTypes: [MySQLType?] = []
   package var rowTable: ObjectID?
@@ -32,6 +34,7 @@ package struct RoutineVariables: Sendable, Hashable {
       right.names, right.conflict, right.tables, right.ruleOwner, right.isBound
     )
       && left.declaredTypes == right.declaredTypes && left.rowTable == right.rowTable
+      && left.formerFunctionLevel == right.formerFunctionLevel
       && left.types.elementsEqual(right.types) { $0.isSame(as: $1) }
   }
 

@@ -45,9 +45,19 @@ package enum TypeOutput {
       if integer == 0 { return "-" }
       let oid = UInt32(truncatingIfNeeded: integer)
       guard let name = context.nameObject(type, oid) else { return String(integer) }
-      return context.isStored && context.storesOIDs && oid >= SQLType.firstUserOID
-        ? StoredObject(oid: oid, name: name).text : context.quoting(name)
+      guard context.isStored else { return context.quoting(name) }
+      return context.storesOIDs && oid >= SQLType.firstUserOID
+        ? StoredObject(oid: oid, name: name).text : storedName(name, type)
     }
+  }
+
+  /// Stored names of relations, schemas and roles have no quotes around keywords, and unique keys compare their bytes.
+  private static func storedName(_ name: String, _ type: SQLType) -> String {
+    guard [.regclass, .regnamespace, .regrole].contains(type.base) else { return name }
+    return name.split(separator: ".", omittingEmptySubsequences: false).map { part in
+      let word = String(part.dropFirst().dropLast())
+      return part.first == "\"" && part.last == "\"" && SQLKeywords.reserved.contains(word) ? word : String(part)
+    }.joined(separator: ".")
   }
 
   /// The text of a type that has a form of its own; nil for the others.

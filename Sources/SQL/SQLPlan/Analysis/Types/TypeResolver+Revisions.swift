@@ -82,6 +82,14 @@ extension TypeResolver {
   }
 }
 
+extension Image {
+  /// The level whose built-in functions a routine keeps, because older indexes or generated columns store its results.
+  package func formerFunctionLevel(of routine: FunctionDefinition) -> UInt32? {
+    settings["sql.former_routines"] != nil && isFormer(routine.id, listedIn: "sql.former_routines")
+      ? FeatureLevel.moreFunctions - 1 : nil
+  }
+}
+
 extension Planner {
   /// A planner that translates the index's expressions with the functions that its stored keys were computed with.
   package func keepingFunctions(of index: IndexDefinition, on table: TableDefinition) -> Planner {
