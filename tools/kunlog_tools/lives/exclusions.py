@@ -14,7 +14,6 @@ from kunlog_tools.compat.connection import Answer
 
 from .servers import COUNTER
 from .steps import Step
-from .values import Type
 
 
 @dataclass(frozen=True)
@@ -42,8 +41,8 @@ RANGE_NUMBERS = ("-Infinity", "-0.5", "1.5", "2.50", "1e30")
 HASHED = "SELECT 1 FROM pg_partitioned_table WHERE partrelid = '{table}'::regclass AND partstrat = 'h'"
 # sql.md, Inheritance: MERGE into a parent is refused.
 CHILDREN = "SELECT 1 FROM pg_inherits JOIN pg_class c ON c.oid = inhparent WHERE c.oid = '{table}'::regclass AND relkind = 'r'"
-# Ends a statement that assigns a column of a unique key. MariaDB's REPLACE counts otherwise if a key has a `text` or `blob`.
-ASSIGNS_KEY = " /* assigns a key */"
+# Ends a REPLACE into a table with a key on a `text` or `blob`. MariaDB then also counts the deletion of an equal row.
+HAS_LONG_KEY = " /* has a long key */"
 # Ends an upsert that assigns a column which holds NULL, or may get it.
 MAY_KEEP_NULL = " /* may keep NULL */"
 # mysql.md, generated columns: MariaDB computes all again in each UPDATE and ALTER, and then refuses values that IGNORE or a
@@ -186,11 +185,6 @@ def can_be_hashed(family: str) -> bool:
     return family not in ("bits", "money", "tsvector")
 
 
-def converts_differently(old: Type, new: Type) -> bool:
-    """mysql.md, bit: MODIFY to `text` gives digits. Lives leave that out."""
-    return old.family == "bit" and new.name == "text"
-
-
 def is_beyond_timestamps(value: str) -> bool:
     """mysql.md, accepted: a timestamp before 1970 or after 2038. Lives make none."""
     return bool(re.match(r"\d{4}-", value)) and not 1970 < int(value[:4]) < 2038
@@ -219,11 +213,6 @@ def checks_by_zone(family: str) -> bool:
 def refuses_default(family: str, is_required: bool) -> bool:
     """mysql.md, accepted: SET c = DEFAULT for a NOT NULL enum. Lives leave that out."""
     return family == "enum" and is_required
-
-
-def orders_differently(is_folded: bool, texts: Iterable[str]) -> bool:
-    """mysql.md: the order of control characters and U+FFFF in `_ci` collations. Lives test only equality."""
-    return is_folded and any(re.search(r"[\x00-\x1f\uffff]|\\0", text) for text in texts)
 
 
 def ignores_differently(family: str, is_required: bool) -> bool:
@@ -261,9 +250,8 @@ def comparable(step: Step, answer: Answer) -> Answer:
     """The answer without what the servers number in their own ways."""
     # sql.md: the types of extensions are built in, so they have no user's object id.
     answer = replace(answer, types=[FIRST_USER_TYPE if type_ >= FIRST_EXTENSION_TYPE else type_ for type_ in answer.types])
-    # mysql.md, affected rows: a row that gets its own key again may count as changed.
-    # MariaDB may also count a row to which an upsert gives NULL again.
-    may_count_more = step.sql.endswith((ASSIGNS_KEY, MAY_KEEP_NULL))
+    # mysql.md, affected rows: MariaDB may count a row to which an upsert gives NULL again.
+    may_count_more = step.sql.endswith((HAS_LONG_KEY, MAY_KEEP_NULL))
     if may_count_more and answer.tag.endswith(" rows"):
         answer = replace(answer, tag="some rows")
     # MariaDB has no result for DELETE … RETURNING if no row can match.

@@ -5,12 +5,11 @@ statement that failed or was rolled back. The same seed thus gives the same step
 """
 
 import random
-import re
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
-from .exclusions import WITHOUT_COALESCE, converts_differently
+from .exclusions import WITHOUT_COALESCE
 from .servers import COUNTER, Server
 from .steps import Sending, Step
 from .values import TWINS, Type
@@ -200,8 +199,6 @@ class Life(ABC):
         if family == "text" and column.name in self.themes:
             return self.themes[column.name]
         target = self.any_type(self.chance.choice([family, "text", *self.conversions.get(family, [])]))
-        if converts_differently(column.type, target):
-            return column.type
         if target.family == "text" and family != "text":
             self.themes[column.name] = column.type
         return target
@@ -253,10 +250,6 @@ class Life(ABC):
             return self.literal(column.type, self.chance.choice(column.type.misfits))
         return self.value(table, column, stored)
 
-    def can_order(self, _table: Table, _column: Column, _sql: str, /) -> bool:
-        """Whether a life may sort the column's values, or compare them with those in the SQL by `<`."""
-        return True
-
     def fill(self, template: str, table: Table, column: Column, stored: float = 0.5) -> str:
         return template.format(c=column.name, v=self.value(table, column, stored), w=self.value(table, column, stored))
 
@@ -274,17 +267,14 @@ class Life(ABC):
             templates += ["{c} = {v}"] * 4 + ["{c} <> {v}", "{c} < {v}", "{c} >= {v}"]
             templates += ["{c} IN ({v}, {w})", "{c} BETWEEN {v} AND {w}"]
         template = self.chance.choice(templates)
-        text = self.fill(template, table, column, 0.7)
-        is_allowed = not re.search(" (<|>=|BETWEEN) ", template) or self.can_order(table, column, text)
-        return text if is_allowed else f"{column.name} IS NOT NULL"
+        return self.fill(template, table, column, 0.7)
 
     def check(self, table: Table, column: Column) -> str:
         """A condition that most values meet."""
         if not column.type.is_ordered:
             return f"{column.name} IS NOT NULL"
         template = self.chance.choice(["{c} <> {v}", "{c} <> {v}", "{c} NOT IN ({v}, {w})", "{c} <> {v} OR {c} > {w}"])
-        text = self.fill(template, table, column, 0.2)
-        return text if " > " not in template or self.can_order(table, column, text) else f"{column.name} IS NOT NULL"
+        return self.fill(template, table, column, 0.2)
 
     def where(self, table: Table) -> str:
         if table.keys and self.happens(0.5) and (rows := self.rows(table)):
@@ -340,8 +330,7 @@ class Life(ABC):
         if table.ordered:
             column, other = self.chance.choice(table.ordered), self.tables[self.chance.choice(sorted(self.tables))]
             name, direction = column.name, self.chance.choice(["", " DESC"])
-            if self.can_order(table, column, ""):
-                queries.append(f"SELECT {name} AS v FROM {table.name} ORDER BY {name}{direction}, {self.as_text(column)} LIMIT 5")
+            queries.append(f"SELECT {name} AS v FROM {table.name} ORDER BY {name}{direction}, {self.as_text(column)} LIMIT 5")
             queries.append(f"SELECT count(*) AS n FROM {table.name} GROUP BY {name}")
             if alike := [one.name for one in other.columns if one.type is column.type]:
                 partner = self.chance.choice(alike)

@@ -89,10 +89,6 @@ class MySQLLife(Life):
             return all(column.type.family != "year" for table in self.tables.values() for column in table.columns)
         return step.is_write and " RETURNING " not in step.sql
 
-    def can_order(self, table: Table, column: Column, sql: str) -> bool:
-        is_folded = column.type.family == "text" and not column.type.name.endswith(mysql_types.BINARY)
-        return not exclusions.orders_differently(is_folded, [sql, *self.stored(table, column.name)])
-
     def condition(self, table: Table, column: Column | None = None) -> str:
         column = column or self.chance.choice(table.columns)
         text = super().condition(table, column)
@@ -130,13 +126,9 @@ class MySQLLife(Life):
         is_left_out = text.endswith(" = DEFAULT") and exclusions.refuses_default(column.type.family, column.is_required)
         return f"{column.name} = {column.name}" if is_left_out else text
 
-    def marked(self, table: Table, sql: str, changes: str) -> str:
-        is_key = any(f", {name} = " in f", {changes}" for key in table.keys for name in key)
-        return sql + (exclusions.ASSIGNS_KEY if is_key else "")
-
     def update(self, table: Table) -> Iterator[str]:
         changes = self.assignments(table)
-        yield self.marked(table, f"UPDATE {table.name} SET {changes}{self.where(table)}", changes)
+        yield f"UPDATE {table.name} SET {changes}{self.where(table)}"
 
     def upsert(self, table: Table) -> Iterator[str]:
         assigned = self.some(table.writable, 2)
@@ -148,12 +140,12 @@ class MySQLLife(Life):
         may_get_null = "), (" in rows and ("NULL" in rows + changes or any(column not in given for column in assigned))
         has_null = may_get_null or any(row[column.name] is None for column in assigned for row in self.rows(table))
         sql = f"INSERT INTO {table.name} {rows} ON DUPLICATE KEY UPDATE {changes}"
-        yield self.marked(table, sql, changes) + exclusions.MAY_KEEP_NULL * has_null
+        yield sql + exclusions.MAY_KEEP_NULL * has_null
 
     def replace(self, table: Table) -> Iterator[str]:
         has_long_key = any(
             column.type.name in ("text", "blob") and column.name in key for key in table.keys for column in table.columns)
-        yield f"REPLACE INTO {table.name} {self.new_rows(table, stored=0.5)[1]}{exclusions.ASSIGNS_KEY * has_long_key}"
+        yield f"REPLACE INTO {table.name} {self.new_rows(table, stored=0.5)[1]}{exclusions.HAS_LONG_KEY * has_long_key}"
 
     def insert_ignore(self, table: Table) -> Iterator[str]:
         yield f"INSERT IGNORE INTO {table.name} {self.new_rows(table, stored=0.4)[1]}"

@@ -460,13 +460,13 @@ def truncated_names() -> None:
     ask(session, f"DROP TABLE {name}")
     ask(session, f"CREATE TEMPORARY TABLE {name} (a int)")
     ask(session, f"CREATE PROCEDURE p{name}() DO 1")
-    ask(session, f"CREATE TABLE long_parts (a int) PARTITION BY LIST (a) (PARTITION {name} VALUES IN (1), PARTITION b VALUES IN (2))")
-    for sql in (f"DELETE FROM {name}2", f"CALL p{name}2()", f"ALTER TABLE long_parts DROP PARTITION {name}2"):
+    ask(session, f"CREATE TABLE parted (a int) PARTITION BY LIST (a) (PARTITION {name} VALUES IN (1), PARTITION b VALUES IN (2))")
+    for sql in (f"DELETE FROM {name}2", f"CALL p{name}2()", f"ALTER TABLE parted DROP PARTITION {name}2"):
         with fails(1059):
             ask(session, sql)
     ask(session, f"CALL p{name}()")
     ask(session, f"DROP PROCEDURE p{name}")
-    ask(session, f"DROP TABLE long_parts, {name}")
+    ask(session, f"DROP TABLE parted, {name}")
 
 
 def missing_parent() -> None:
