@@ -51,10 +51,12 @@ package struct CheckedKeys {
   }
 
   /// Adds the values that a tablet returned for one row.
-  package mutating func add(_ values: ArraySlice<StoredValue>) {
+  ///
+  /// - Parameter kept: the foreign keys whose references need no check.
+  package mutating func add(_ values: ArraySlice<StoredValue>, kept: [ObjectID] = []) {
     let first = values.startIndex
     rowCount += 1
-    for (place, check) in checks.referencing.enumerated() {
+    for (place, check) in checks.referencing.enumerated() where !kept.contains(check.reference.key.id) {
       let key = check.values.map { values[first + $0] }
       guard key.contains(.null) else {
         needed[place].insert(key)

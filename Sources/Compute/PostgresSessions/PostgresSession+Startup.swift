@@ -102,6 +102,7 @@ extension PostgresSession {
         user: request.user, database: request.database,
         parameters: request.settings.map { ($0.name, $0.value) }, client: self)
       self.backend = backend
+      (backend as? ComputeSession)?.warnOfIncompleteDump()
       if request.replicates {
         guard let session = backend as? ComputeSession, let slots = session.host.slots as? ReplicationSlots else {
           throw SQLError(.featureNotSupported, "replication connections are not supported here")

@@ -28,7 +28,30 @@ extension RowwiseWrite {
 
   func checkAtOnce(_ written: [Change]) async throws {
     try await check(.written, written)
+    for change in written where change.event == .delete && writes.checksForeignKeys {
+      try refuseOwnReference(change.old ?? [])
+    }
     try await finishKeys()
+  }
+
+  /// An orphan must not be skipped for a reference that it keeps. InnoDB checks that again only if the primary key changes.
+  func keptReferences(of change: Change) -> [ObjectID] {
+    let rowKey = session.image.rowKey(of: plan.table.id)?.keyColumns ?? []
+    return plan.table.foreignKeys.filter { key in
+      (key.columns + rowKey).allSatisfy { change.old?[$0 - 1] == change.new?[$0 - 1] }
+    }.map(\.id)
+  }
+
+  /// InnoDB keeps a row that refers to itself.
+  private func refuseOwnReference(_ row: [StoredValue]) throws(SQLError) {
+    for key in ownKeys where [.noAction, .restrict].contains(key.options.onDelete) {
+      let sides = [key.columns, key.referencedColumns].map {
+        KeyColumns(key.referencedColumns, of: plan.table).identity($0.map { row[$0 - 1] })
+      }
+      guard sides[0] == sides[1], !sides[0].contains(.null) else { continue }
+      throw SQLError(.foreignKeyViolation, "the row refers to itself", table: plan.table.name, constraint: key.name)
+        .caused(by: .stillReferenced)
+    }
   }
 
   /// Writes one row, or several that stay in their tablets. nil: IGNORE has undone that, and has warned if it was one row.
@@ -48,7 +71,7 @@ extension RowwiseWrite {
       session.dialect.generatedKeys?.unsent = before.unsent
       guard given.count == 1 else { return nil }
       session.valueWarnings?.add(cause)
-      if plan.counting == nil, countsAsFound(cause, given[0].event) { outcome.affected += 1 }
+      if countsAsFound(cause, given[0].event) { outcome.affected += Int(plan.counting?.unchanged ?? 1) }
       return nil
     }
   }

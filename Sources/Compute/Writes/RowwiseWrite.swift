@@ -419,7 +419,8 @@ package final class RowwiseWrite {
   func noteKeys(of change: Change) {
     guard let checks = plan.changes[change.event]?.checks, let old = change.old else { return }
     let values = checks.values(of: change.new ?? old, old: old, indexValues: change.indexValues)
-    keys[change.event, default: CheckedKeys(checks)].add(values[...])
+    keys[change.event, default: CheckedKeys(checks)].add(
+      values[...], kept: plan.skipping == nil ? [] : keptReferences(of: change))
     noteNewReferences(of: change)
   }
 
@@ -460,7 +461,7 @@ package final class RowwiseWrite {
     if plan.skipping == nil { try await check(.written, changes) }
     if let rules { try await rules.note(written: changes, of: self) }
     if case .rows(_, let automatic?) = plan.source, automatic.isReturned {
-      writtenKeys += changes.compactMap { $0.new?[automatic.column] }
+      writtenKeys = writes.notable(writtenKeys + changes.compactMap { $0.new?[automatic.column] })
     }
     for change in changes {
       let counting = change.event == .update ? plan.counting : nil

@@ -170,6 +170,13 @@ extension WriteExecution {
     }
   }
 
+  /// Those of the written keys so far that `note` may need.
+  func notable(_ keys: [StoredValue]) -> [StoredValue] {
+    let first = session.sequences.firstOfStatement ?? .max
+    return [keys.compactMap(\.integerValue).filter { $0 >= first }.min().map(StoredValue.integer), keys.last]
+      .compactMap(\.self)
+  }
+
   /// Notes the keys of the written rows for the client. A new value counts only if its row was inserted.
   func note(writtenKeys values: [StoredValue], _ outcome: WriteOutcome, _ automatic: InsertPlan.AutoIncrement) {
     let keys = values.compactMap(\.integerValue)

@@ -4,6 +4,7 @@ import RowStreams
 import SQLPlan
 import SQLTypes
 import SessionCore
+import SessionModel
 import ShardClient
 import WriteRequests
 
@@ -18,17 +19,17 @@ extension WriteExecution {
   ) async throws(AttemptFailure) {
     let scope = end.scope
     try await lockMirror(plan, scope)
+    let automatic = plan.autoIncrement?.isReturned == true ? plan.autoIncrement : nil
+    if automatic != nil { outcome = WriteOutcome(columnCount: 1, checks: plan.checks) }
     switch plan.source {
     case .values(let rows):
-      let automatic = plan.autoIncrement?.isReturned == true ? plan.autoIncrement : nil
-      if automatic != nil { outcome = WriteOutcome(columnCount: 1, checks: plan.checks) }
       try await insert(rows, plan, parameters, &outcome, scope, mayCommit: mayCommit)
-      if let automatic { note(writtenKeys: outcome.rows.take()?.values ?? [], outcome, automatic) }
     case .query(let query, let slots):
       try await insert(query, slots, plan, parameters, &outcome, end, mayCommit: mayCommit)
     case .rows:
       throw .failed(SQLError(.internalError, "rows of COPY outside of COPY"))
     }
+    if let automatic { note(writtenKeys: outcome.rows.take()?.values ?? [], outcome, automatic) }
   }
 
   /// Locks a mirror table for ON CONFLICT. Otherwise the row that is in the way at one copy could be gone at the next.
@@ -98,6 +99,9 @@ extension WriteExecution {
         slice, &arbiter, &outcome, scope, mayCommit: mayCommit && plan.checks == nil && present == nil, isFirst: isFirst
       )
       isFirst = false
+      if plan.autoIncrement?.isReturned == true {
+        outcome.rows = RowBatch(columnCount: 1, rows: notable(outcome.rows?.values ?? []).map { [$0] })
+      }
       try await checkLarge(&outcome, end)
     }
   }

@@ -21,6 +21,8 @@ package struct ColumnFit: Sendable {
   package var replaces = Replacement.nothing
   /// Whether it follows the rules of feature level 24. Older stored expressions do not.
   package var isRevised = true
+  /// MariaDB would store a date such as `2020-00-15`. Kunlog cannot, so that is an error in every mode.
+  package var meetsZeroInDate = false
   /// Whether it fails with `valueNeedsWarning` instead of warning.
   private var isProbing = false
 
@@ -47,7 +49,8 @@ package struct ColumnFit: Sendable {
   }
 
   private var flags: Int64 {
-    (isRevised ? 32 : 0) | type.repertoire.rawValue << 3 | replaces.rawValue | (refusesZeroDates ? 1 : 0)
+    (meetsZeroInDate ? 64 : 0) | (isRevised ? 32 : 0) | type.repertoire.rawValue << 3 | replaces.rawValue
+      | (refusesZeroDates ? 1 : 0)
   }
 
   /// Stands for the column in a CAST.
@@ -75,7 +78,7 @@ package struct ColumnFit: Sendable {
     (column, isStrict, refusesZeroDates) = (a.text(first + 4), a.integer(first + 5) == 1, a.integer(first + 6) & 1 != 0)
     replaces = Replacement(rawValue: a.integer(first + 6) & 6) ?? .nothing
     type.repertoire = Repertoire(rawValue: a.integer(first + 6) >> 3 & 3) ?? .unicode
-    isRevised = a.integer(first + 6) & 32 != 0
+    (isRevised, meetsZeroInDate) = (a.integer(first + 6) & 32 != 0, a.integer(first + 6) & 64 != 0)
     isProbing = a.integer(first + 5) == Self.probing
     (takesLargeValues, type.hasUUIDOrder) = (a.integer(first + 3) == 2, a.integer(first + 3) == 3)
   }
@@ -241,6 +244,11 @@ package struct ColumnFit: Sendable {
 
   private func temporal(_ source: MySQLValue, _ context: ConversionContext) throws(SQLError) -> StoredValue {
     let value = try source.converted(to: type.stored, context)
+    if value.isNull, meetsZeroInDate, let date = source.writtenDate(context), date.month == 0 || date.day == 0 {
+      throw SQLError(
+        .featureNotSupported, "The date '\(source.text(context).prefix(128))' for column '\(column)' is not supported",
+        hint: "With NO_ZERO_IN_DATE in sql_mode, it becomes 0000-00-00.")
+    }
     let zero = StoredValue.integer(
       type.name == .time ? 0 : type.name == .date ? CivilCalendar.dateNegativeInfinity : .min)
     let isRefused =
@@ -262,7 +270,9 @@ package struct ColumnFit: Sendable {
     let text = source.text(context)
     func key(_ label: String) -> String { (type.collation?.order.former ?? .folded).key(label) }
     let isSet = type.name == .set
-    let wanted = Set(texts: isSet ? text.split(separator: ",").map { key(String($0)) } : [key(text)])
+    // A blank before a comma counts.
+    let members = (isRevised && isSet ? text.replacing(" ,", with: " ?,") : text).split(separator: ",")
+    let wanted = Set(texts: isSet ? members.map { key(String($0)) } : [key(text)])
     let found = MySQLValue.Kind(source.type).isNumber ? [] : type.labels.filter { wanted.contains(key($0)) }
     if found.count == wanted.count { return found.joined(separator: ",") }
     if let number = isRevised ? labelNumber(source, text) : UInt64(text) {

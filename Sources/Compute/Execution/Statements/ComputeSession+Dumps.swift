@@ -1,6 +1,5 @@
 import Metadata
 import SQLPlan
-import SQLTree
 import SQLTypes
 import SessionCore
 import SessionModel
@@ -8,8 +7,9 @@ import Settings
 
 extension ComputeSession {
   /// Tells pg_dump about MySQL's views and foreign keys that wait for a table. PostgreSQL's SQL cannot create them.
-  func warnOfIncompleteDump(after statement: Statement) {
-    guard case .set(SessionInfo.dumpSetting, _, _) = statement, state.info.isDumping else { return }
+  /// It prints warnings only while it connects, when nothing but its name tells it from other clients.
+  package func warnOfIncompleteDump() {
+    guard state.settings.known("application_name") == "pg_dump" else { return }
     func warn(_ object: String, _ name: String, in schemaID: ObjectID) {
       guard let schema = image.schemas[schemaID] else { return }
       report(

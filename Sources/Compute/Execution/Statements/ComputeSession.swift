@@ -246,7 +246,6 @@ package final class ComputeSession: SessionBackend {
     case .set, .reset, .setTransaction, .resetAll:
       // Later statements of the query or pipeline share this transaction: they see SET LOCAL, and their failure undoes SET.
       if !endsTransaction { transactions.beginImplicitly() }
-      defer { warnOfIncompleteDump(after: tree) }
       return try await settingCommands.run(tree, scope)
     case .show, .discard: return try await settingCommands.run(tree, scope)
     case .lockTables(let names, let mode, let isNoWait):

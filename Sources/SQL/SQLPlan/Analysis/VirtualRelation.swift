@@ -65,6 +65,5 @@ package struct SessionInfo: Sendable, Hashable {
   }
 
   /// pg_dump empties its search path, and then turns this setting off.
-  package static let dumpSetting = "synchronize_seqscans"
-  package var isDumping: Bool { settings[Self.dumpSetting] == "off" && searchPath.allSatisfy(\.isEmpty) }
+  package var isDumping: Bool { settings["synchronize_seqscans"] == "off" && searchPath.allSatisfy(\.isEmpty) }
 }

@@ -9,7 +9,11 @@ struct Latin1Bytes: AnalyzerPart {
   func marked(_ value: TypedExpression) -> TypedExpression {
     guard isLatin1(value.type) else { return value }
     let hasUnicode = value.contains(intoQueries: false) {
-      if case .column = $0 { $0.kind == .text && !isLatin1($0.type) } else { false }
+      switch $0 {
+      case .column: $0.kind == .text && !isLatin1($0.type)
+      case .call(let call): call.signature.name.hasPrefix("json_quote")
+      default: false
+      }
     }
     return hasUnicode && !value.hasExplicitCollation ? value : typing.retyped(value, .latin1Literal)
   }

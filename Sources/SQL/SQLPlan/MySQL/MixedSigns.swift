@@ -27,6 +27,7 @@ struct MixedSigns: AnalyzerPart {
       ["min", "max"].contains(call.signature.name) && call.arguments.contains(where: isDecimal)
     case .column(let relation, let index, _):
       analyzer.query(ofRelation: relation).flatMap { type(ofColumn: index, in: $0) } != nil
+    case .subquery(let subquery): subquery.kind == .scalar && type(ofColumn: 0, in: subquery.query) != nil
     default: false
     }
   }

@@ -354,6 +354,8 @@ extension TypeResolver {
       type, column: column, isStrict: mode.contains(.strict), refusesZeroDates: mode.contains(.noZeroDate))
     fit.takesLargeValues = stored == .unsignedBigint
     (fit.replaces, fit.isRevised) = (replacing, isRevised)
+    fit.meetsZeroInDate =
+      isRevised && !fit.isStrict && mode.contains(.zeroInDate) && [.date, .datetime].contains(type.name)
     let checked = try apply(
       "_fit",
       [source] + source.type.literals + fit.arguments.map { .constant($0, $0.textValue == nil ? .int8 : .text) }, stored

@@ -477,7 +477,7 @@ struct InsertPlanner {
     if case .query(let select) = statement.source, case .values = select.body { hasQuery = false }
     return .init(
       column: column, sequence: sequence.id, replacesZero: !mode.contains(.noAutoValueOnZero),
-      isReturned: statement.onConflict != nil && statement.returning.isEmpty && !hasQuery,
+      isReturned: statement.onConflict != nil && statement.returning.isEmpty && !(hasQuery && statement.replaces),
       remembersExisting: remembersExisting, check: autoIncrementCheck(of: column))
   }
 

@@ -479,7 +479,7 @@ def missing_parent() -> None:
             ask(pg, write)
     with fails("23503", "absent"), pg.cursor().copy("COPY orphan FROM STDIN") as copy:
         copy.write_row((2, 1))
-    dump = subprocess.run(["pg_dump", "--schema-only", "--table=orphan", f"postgresql://abc:abc@127.0.0.1:{PORT}/postgres?application_name=x"],
+    dump = subprocess.run(["pg_dump", "--schema-only", "--table=orphan", f"postgresql://abc:abc@127.0.0.1:{PORT}/postgres"],
                           capture_output=True, text=True, check=False)
     assert "pg_dump omits foreign key orphan_ibfk_1 of public.orphan" in dump.stderr, dump.stderr
     ask(my, "DROP TABLE orphan")

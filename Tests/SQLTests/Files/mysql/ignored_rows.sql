@@ -123,3 +123,15 @@ UPDATE player SET shirt = shirt * 1, id = id + 0;
 --> OK
 INSERT INTO node VALUES (1, NULL) ON DUPLICATE KEY UPDATE id = VALUES(id), parent = NULL;
 --> OK
+-- An orphan may keep its reference, and a row that refers to itself stays.
+SET foreign_key_checks = 0;
+INSERT INTO player VALUES (50, 99, 1, 50);
+SET foreign_key_checks = 1;
+UPDATE IGNORE player SET team = 99, age = 2 WHERE id = 50;
+DELETE IGNORE FROM node WHERE id = 4;
+-- LAST_INSERT_ID() names a row that was not skipped.
+CREATE TABLE tag (id int AUTO_INCREMENT PRIMARY KEY, n int UNIQUE);
+CREATE PROCEDURE add_tags(one int, other int) INSERT IGNORE INTO tag (n) SELECT one UNION ALL SELECT other;
+CALL add_tags(1, 2);
+CALL add_tags(2, 3);
+SELECT n FROM tag WHERE id = LAST_INSERT_ID();
