@@ -126,14 +126,16 @@ struct DateCalls: AnalyzerPart {
 
   private var rules: DateRules {
     guard let mode = analyzer.mysql else { return [] }
-    let isStored = mode.contains(.strictComparisons) && [.values, .updateSource].contains(analyzer.clause)
+    let isStored = mode.contains(.strictComparisons) && [.values, .updateSource, .select].contains(analyzer.clause)
     return [isStored ? .strict : [], mode.contains(.zeroInDate) ? .zeroInDate : []]
   }
 
   /// A conversion that the statement has written, to which `sql_mode` applies.
   func cast(_ value: TypedExpression, to type: SQLType) throws(SQLError) -> TypedExpression {
     let result = try typing.converted(value, to: type, rules)
-    return value.kind.isTemporal && value.relations.isEmpty ? result : nonzero(result)
+    guard value.kind.isTemporal else { return nonzero(result) }
+    // The zero date of a column is also NULL in a comparison.
+    return value.relations.isEmpty || nonzero(result) == result ? result : typing.retyped(nonzero(result), type)
   }
 
   /// With NO_ZERO_DATE, the zero date becomes NULL. A strict write keeps it, so that its column rejects it.
