@@ -37,7 +37,8 @@ SELECT * FROM mixed;
 CREATE TEMPORARY TABLE skipped (id int PRIMARY KEY) IGNORE SELECT name, 1 AS id FROM part ORDER BY name;
 --> OK, 1 affected
 SELECT * FROM skipped;
---> [name | id]
+--> [name text | id int]
+--> awl | 1
 -- A temporary table is filled from the table that it hides.
 CREATE TEMPORARY TABLE part SELECT * FROM part WHERE id = 2;
 --> OK, 1 affected

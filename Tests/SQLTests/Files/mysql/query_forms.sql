@@ -90,14 +90,16 @@ SELECT group_concat(DISTINCT a, b) AS pairs FROM (SELECT 1 AS a, 23 AS b UNION A
 -- Windows.
 SELECT id, median(price) OVER (PARTITION BY shelf) AS a, percentile_cont(0.25) WITHIN GROUP (ORDER BY shelf DESC) OVER () AS b FROM item ORDER BY id;
 --> [id int | a double | b double]
---> 3 | 4.0000000000 | 3.0000000000
 --> 1 | 1.8750000000 | 3.0000000000
 --> 2 | 1.8750000000 | 3.0000000000
+--> 3 | 4.0000000000 | 3.0000000000
 --> 4 | 9.0000000000 | 3.0000000000
 SELECT DISTINCT percentile_disc(0.5) WITHIN GROUP (ORDER BY name) OVER () AS a FROM item;
 --> [a text]
 --> Bolt
 SELECT DISTINCT median(id / 3) OVER () AS a FROM item;
+--> [a double]
+--> 0.8333500000
 SELECT median(name) OVER () AS a FROM item;
 --> ERROR 4101 HY000: Numeric datatype is required for percentile_cont function
 SELECT percentile_cont(price / 10) WITHIN GROUP (ORDER BY id) OVER () AS a FROM item;
