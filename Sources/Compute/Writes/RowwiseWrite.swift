@@ -132,12 +132,12 @@ package final class RowwiseWrite {
       try await applyAll(found, search)
       try await reinsert()
       try await checkSkippedRows(of: search)
-    case .rows(let source, let automatic):
+    case .rows(_, let automatic):
       try await forEachProposal { given in
         let rows = if let rules { try await rules.unreplaced(given, of: self) } else { given }
         try await insert(writes.completed(rows))
       }
-      if case .values = source, let automatic, automatic.isReturned {
+      if let automatic, automatic.isReturned {
         writes.note(writtenKeys: writtenKeys, outcome, automatic)
       }
     }

@@ -174,6 +174,7 @@ extension Analyzer {
       let pair = [sample(first, index), sample(second, index)]
       types.append(try typing.commonType(pair, context: name, at: firstLocation(right)))
     }
+    if mysql != nil, case .setOperation = first.body { first = first.collated(like: types) }
     first = try coerceColumns(first, types, context: name)
     second = try coerceColumns(second, types, context: name)
     var columns = first.columns
@@ -197,6 +198,12 @@ extension Analyzer {
   /// A stand-in for a column's values. In MySQL's dialect it matters what they are: NULL has no type, a string has one.
   private func sample(_ query: Query, _ index: Int) -> TypedExpression {
     if mysql != nil, case .select(let select) = query.body { return select.targets[index] }
+    // A nested operation keeps the collation that its columns or COLLATE have given it.
+    if mysql != nil, query.columns[index].type.collation != nil,
+      query.values(ofColumn: index).contains(where: { !$0.relations.isEmpty || $0.hasExplicitCollation })
+    {
+      return .column(relation: query.outputRelation, index: index, query.columns[index].type)
+    }
     return .constant(.null, query.columns[index].type)
   }
 

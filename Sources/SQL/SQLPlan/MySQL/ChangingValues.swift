@@ -98,9 +98,11 @@ extension RowwisePlanner {
 
   /// In MySQL, a subquery in VALUES sees the earlier rows of its INSERT. So each row becomes a write of its own.
   func separatingRows(of insert: InsertStatement, _ whole: RowwisePlan) throws(SQLError) -> RowwisePlan {
-    guard case .rows(.query(let query, _), let automatic) = whole.source, insert.readsEarlierRows(query, of: table.id),
+    guard case .rows(.query(let query, _), var automatic) = whole.source, insert.readsEarlierRows(query, of: table.id),
       case .query(let select) = insert.source, case .values(let rows) = select.body, target.named.id == table.id
     else { return whole }
+    // The later rows must not replace the first generated value.
+    automatic?.isReturned = false
     var plans = try rows.map { (row) throws(SQLError) in
       var (statement, values, plan) = (insert, select, whole)
       values.body = .values([row])

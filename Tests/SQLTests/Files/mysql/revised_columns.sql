@@ -141,3 +141,6 @@ ALTER TABLE odd_copy MODIFY e int;
 SELECT y + 0 AS y, e FROM odd_copy;
 --> [y int | e int]
 --> 0 | 2
+-- Any branch of a UNION can decide its collation.
+SELECT 'x' AS s UNION SELECT 'X' UNION SELECT 'y' COLLATE utf8mb4_bin;
+SELECT b FROM word WHERE id = 1 UNION SELECT 'y' UNION SELECT 'A';
