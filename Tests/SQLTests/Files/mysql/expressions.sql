@@ -132,13 +132,9 @@ SELECT MD5('a'), SHA1('a'), SHA2('a', 256), INET_ATON('10.0.0.1'), INET_NTOA(167
 SELECT SOUNDEX('Robert');
 --> [SOUNDEX('Robert') text]
 --> R163
--- differs: not supported
---< ERROR 1305 42000: function soundex(unknown) does not exist. No function matches the given name and argument types. You might need to add e
 SELECT HEX(AES_ENCRYPT('a', 'key'));
 --> [HEX(AES_ENCRYPT('a', 'key')) text]
 --> 5529FA69BE3A14B5BD8952004C4FCE5A
--- differs: not supported
---< ERROR 1305 42000: function aes_encrypt(unknown, unknown) does not exist. No function matches the given name and argument types. You might 
 SELECT ST_AsText(POINT(1, 2));
 --> [ST_AsText(POINT(1, 2)) text]
 --> POINT(1 2)
@@ -204,8 +200,6 @@ SELECT JSON_EXTRACT('{"a": "x"}', '$.a') = 'x', JSON_EXTRACT('{"a": 10}', '$.a')
 SELECT JSON_SEARCH('["a"]', 'one', 'a');
 --> [JSON_SEARCH('["a"]', 'one', 'a') text]
 --> "\"$[0]\""
--- differs: not supported
---< ERROR 1305 42000: function json_search(unknown, unknown, unknown) does not exist. No function matches the given name and argument types. Y
 SELECT no_such_function(1);
 --> ERROR 1305 42000: FUNCTION compat.no_such_function does not exist
 SELECT LENGTH(1, 2);
