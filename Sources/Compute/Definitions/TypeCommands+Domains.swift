@@ -160,7 +160,12 @@ extension TypeCommands {
 
   private func attribute(_ column: ColumnDeclaration, text: String) throws(SQLError) -> CompositeForm.Attribute {
     guard let type = column.type else { throw SQLError(.syntaxError, "an attribute needs a type") }
-    return CompositeForm.Attribute(name: column.name, type: try storable(type, text: text))
+    let collation = session.image.featureLevel >= FeatureLevel.exactValues ? column.collation : nil
+    let collated = try session.definitions.collated(storable(type, text: text), by: collation)
+    guard collated.collation?.isFolded != true else {
+      throw SQLError(.featureNotSupported, "a nondeterministic collation for an attribute is not supported")
+    }
+    return CompositeForm.Attribute(name: column.name, type: collated)
   }
 
   func alterAttributes(

@@ -72,7 +72,7 @@ extension StatementPlans {
     let context = session.conversionContext
     for (literal, type) in zip(literals.literals, types) {
       // In a comparison, the literal is not truncated to the column's length or scale.
-      let type = literal.isRowValue ? type : type.base
+      let type = literal.isRowValue || type.keepsBlanks ? type : type.base
       guard let value = try? TypeInput.parse(literal.text, as: type, context: context) else { return nil }
       // The number -0.0 is a numeric, whose zero has no sign.
       if literal.isNumber, case .real(0) = value { values.append(.real(0)) } else { values.append(value) }

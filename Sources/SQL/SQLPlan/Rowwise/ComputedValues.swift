@@ -119,7 +119,7 @@ extension ExpressionAnalyzer {
       case .table(let table) = analyzer.rangeTable[id].source,
       let value = planner.image.indexes(of: table.id).computedValues.first(where: { $0.columnName == name })
     else { return nil }
-    let type = try TableExpressions(table, planner).analyze(value.expression).type
+    let type = try TableExpressions(table, planner).key(value.expression).type
     return Scope.Column(name: name, expression: analyzer.rangeTable.indexValue(value.number, type, of: id))
   }
 }
@@ -159,10 +159,13 @@ struct TableExpressions {
     try analyzer.expressions.analyze(analyzer.parseExpression(text), scope)
   }
 
+  /// The same as an index stores it.
+  func key(_ text: String) throws(SQLError) -> TypedExpression { try analyzer.typing.blanks.trimmed(analyze(text)) }
+
   /// The key of a partial index may fail for rows outside the index, so its condition guards it.
   fileprivate func values(_ wanted: [IndexValue]) throws(SQLError) -> [TypedExpression] {
     try wanted.map { (value) throws(SQLError) in
-      let key = try analyze(value.expression)
+      let key = try self.key(value.expression)
       guard let condition = value.condition else { return key }
       let test: TypedExpression =
         if let place = wanted.firstIndex(where: { $0.number == condition.valueNumber }) {

@@ -51,7 +51,7 @@ struct ReadIndexValues {
         ($0, TypedExpression.column(relation: id, index: $0, rewriter.rangeTable[id].columns[$0].type))
       }
       func analyzed(_ text: String) -> TypedExpression? {
-        try? stored.analyze(text).replacingColumns(of: stored.relation, Dictionary(uniqueKeysWithValues: row))
+        try? stored.key(text).replacingColumns(of: stored.relation, Dictionary(uniqueKeysWithValues: row))
       }
       for value in planner.image.indexes(of: table.id).computedValues {
         // A function may have been replaced by one that is inlined. The stored values are not those of its new body.

@@ -17,6 +17,23 @@ extension SQLWriter {
     return "(\(start) AND \(end) AND \(try self.call(call)))"
   }
 
+  /// `=` between a float column that keeps -0 and an older one; nil for other calls. SQLite would give the comparison the older
+  /// column's affinity, and then not use the newer one's index.
+  mutating func equalityOfFloats(_ call: TypedExpression.Call) throws(SQLError) -> SQLText? {
+    guard let type = call.signature.argumentTypes.first, type == .float4 || type == .float8, call.signature.name == "=",
+      !inlinesConstants
+    else { return nil }
+    let areNew = call.arguments.compactMap { value -> Bool? in
+      guard case .column(let relation, let index, _) = value.unwrapped,
+        case .table(let table) = rangeTable[relation].source
+      else { return nil }
+      return table.columns.dropFirst(index).first?.keepsNegativeZero
+    }
+    guard let new = areNew.firstIndex(of: true), let old = areNew.firstIndex(of: false) else { return nil }
+    let sides = try list(call.arguments)
+    return "(\(sides[new]) = \(sides[old]) AND \(sides[new]) = +\(sides[old]))"
+  }
+
   private func mayBeIndexed(_ key: TypedExpression) -> Bool {
     guard key.relations.count == 1, let relation = key.relations.first, rangeTable[relation].indexes.findsSpellings
     else { return false }

@@ -162,6 +162,7 @@ struct SQLWriter {
       }
       if let like = try likeWithRange(call) { return like }
       if let equality = try equalityWithRange(call) { return equality }
+      if let equality = try equalityOfFloats(call) { return equality }
       if let formula = try formula(expression) { return formula }
       guard let likelihood = likelihoods.isEmpty ? nil : likelihoods[expression] else { return try self.call(call) }
       return "likelihood(\(try self.call(call)), \(SQLText(value: .real(likelihood))))"
@@ -239,8 +240,6 @@ struct SQLWriter {
 
   mutating func constant(_ value: StoredValue, _ type: SQLType) -> SQLText {
     if value.isNull { return "NULL" }
-    // As a parameter, -0 would share the place of 0.
-    if case .real(let real) = value, real == 0, real.sign == .minus { return "(-0.0)" }
     // By default, SQLite allows 32766 parameters.
     let isInline = inlinesConstants || parameters.count >= Self.maximumParameters
     return isInline ? SQLText(value: value) : parameter(.constant(value))

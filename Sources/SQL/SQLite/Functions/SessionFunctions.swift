@@ -87,6 +87,10 @@ enum SessionFunctions {
       let modifier = a.isNull(1) ? -1 : Int32(truncatingIfNeeded: a.integer(1))
       let oid = UInt32(truncatingIfNeeded: a.integer(0))
       if oid == 0 { return .text("-") }
+      // In a dump, `character` would mean one character.
+      if !a.isNull(1), modifier < 0, oid == SQLType.bpchar.oid || oid == SQLType.bpcharArray.oid {
+        return .text(oid == SQLType.bpchar.oid ? "bpchar" : "bpchar[]")
+      }
       if oid >= SQLType.firstUserOID || SQLType(oid: oid).isOfExtension {
         return .text(context.conversion.nameObject(.regtype, oid).map(context.conversion.quoting) ?? "???")
       }

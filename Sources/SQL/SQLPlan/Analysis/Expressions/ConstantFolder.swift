@@ -12,7 +12,12 @@ enum ConstantFolder {
     // Names are looked up when the statement runs.
     guard !type.hasPart(where: \.isRegistered) else { return nil }
     if type.hasPart(where: { $0.oid == SQLType.timetz.oid }) { return valueWithOffsets(text, type) }
-    guard type.isTemporal else { return try TypeInput.parse(text, as: type, context: .standard) }
+    guard type.isTemporal else {
+      let value = try TypeInput.parse(text, as: type, context: .standard)
+      // The planner takes equal constants for the same, and -0 equals 0.
+      if case .real(let real) = value, real == 0, real.sign == .minus { return nil }
+      return value
+    }
     // `now`, `today` and so on depend on the transaction that runs the statement.
     guard !isRelative(text), let context = session() else { return nil }
     do throws(SQLError) {

@@ -151,7 +151,8 @@ extension ExpressionAnalyzer {
     let places = subscripts.indices.map { "$\($0 + 2)" }.joined(separator: ", ")
     let signature = FunctionSignature(
       kind: .function, name: "array_subscript", argumentTypes: [operand.type] + subscripts.map(\.type),
-      resultType: element.base, implementation: .inline("pg_in(\(element.stored.oid), pg_array_get($1, \(places)), -1)")
+      resultType: element.base,
+      implementation: .inline("pg_in(\(element.stored.oid), pg_array_get($1, \(places)), \(element.readingModifier))")
     )
     return .call(
       TypedExpression.Call(signature: signature, arguments: [operand] + subscripts, type: element.paddedBase))

@@ -13,7 +13,8 @@ extension ExpressionAnalyzer {
         "cannot subscript type \(array.type.displayName) because it does not support subscripting", at: location)
     }
     return typing.call(
-      "array_slice", [array] + (try bounds(steps, scope, at: location)), array.type.base, .sqlite("pg_array_slice"))
+      "array_slice", [array] + (try bounds(steps, scope, at: location)), array.type.paddedBase,
+      .sqlite("pg_array_slice"))
   }
 
   private func subscriptValue(
@@ -106,7 +107,8 @@ extension ExpressionAnalyzer {
         "subscripted assignment to \"\(column)\" requires type \(wanted.displayName) but expression is of type "
           + source.type.displayName, at: location, hint: "You will need to rewrite or cast the expression.")
     }
-    let value = try typing.coerce(source, to: isSlice ? type.base : element.withoutDomain, .assignment, at: location)
+    let value = try typing.coerce(
+      source, to: isSlice ? type.paddedBase : element.withoutDomain, .assignment, at: location)
     if isSlice {
       return typing.call(
         "array_set", [old, value] + (try bounds(subscripts, scope, at: location)), type.base,

@@ -67,8 +67,11 @@ struct LetterRules: AnalyzerPart {
     case .matching, .capturing:
       guard let prefix = prefix(signature, operands, isCapturing: operation == .capturing, try alphabet(of: operands))
       else { break }
-      let pattern = general.contains("pg_similar_regex") ? "pg_similar_regex($2, $3)" : "$2"
-      sql = general.replacing(pattern, with: "'\(prefix)' || \(pattern)")
+      let isSimilar = signature.name == "substring" && operands.count == 3
+      sql =
+        isSimilar
+        ? "pg_substring_regex($1, '\(prefix)' || pg_similar_regex($2, $3))"
+        : general.replacing("$2", with: "'\(prefix)' || $2")
     }
     return sql.map { signature.with(.inline($0)) }
   }

@@ -133,7 +133,8 @@ extension ExpressionAnalyzer {
     let outer = analyzer.formerFunctionLevel
     analyzer.formerFunctionLevel = planner.keepingFunctions(of: index, on: table).formerFunctionLevel
     defer { analyzer.formerFunctionLevel = outer }
-    return try inStoredText { () throws(SQLError) in try analyze(analyzer.parseExpression(text), scope) }
+    return try inStoredText { () throws(SQLError) in try blanks.trimmed(analyze(analyzer.parseExpression(text), scope))
+    }
   }
 }
 

@@ -258,7 +258,8 @@ struct TypeResolver: AnalyzerPart {
     } catch { throw error.at(position(location)) }
     let signature = FunctionSignature(
       kind: .function, name: target.entry?.name ?? "cast", argumentTypes: [.text], resultType: target.base,
-      volatility: .stable, implementation: .inline("pg_in(\(target.argument), $1, -1)"))
+      volatility: target.sqliteColumnType == "REAL" ? .immutable : .stable,
+      implementation: .inline("pg_in(\(target.argument), $1, -1)"))
     return .call(
       TypedExpression.Call(signature: signature, arguments: [.constant(.text(literal), .text)], type: target.base))
   }

@@ -159,7 +159,7 @@ final class FloatSum: AggregateState {
   func step(_ arguments: SQLiteArguments) throws(SQLError) {
     if arguments.isNull(0) { return }
     let value = arguments.double(0)
-    let next = narrow(sum + value)
+    let next = narrow(count == 0 ? value : sum + value)
     if next.isInfinite, sum.isFinite, value.isFinite { throw FloatFunctions.overflow }
     sum = next
     count += 1
