@@ -31,9 +31,20 @@ struct Document {
     }
   }
 
-  /// The positions of this value and of all values within it, in the order of the text.
-  func positions(from start: [Int] = []) -> [[Int]] {
-    [start] + children.indices.flatMap { children[$0].positions(from: start + [$0]) }
+  /// These positions and all within them, each once and in the order of the text.
+  /// As in MariaDB, nothing is found in a very deep document, whose positions would take too much memory.
+  func positions(within starts: [[Int]]) -> [[Int]] {
+    guard depth <= 100 else { return [] }
+    var found: [[Int]] = []
+    func add(_ position: [Int], _ value: Document) {
+      found.append(position)
+      for (index, child) in value.children.enumerated() { add(position + [index], child) }
+    }
+    for start in starts.sorted(by: { $0.lexicographicallyPrecedes($1) })
+    where found.last?.lexicographicallyPrecedes(start) ?? true {
+      add(start, self[start])
+    }
+    return found
   }
 
   func index(ofKey key: ArraySlice<UInt8>) -> Int? {

@@ -70,9 +70,9 @@ enum DocumentFunctions {
       guard let document = a.document(1), let wantsAll = a.wantsAll(2), !a[3].isNull, let paths = a.paths(from: 5)
       else { return .null }
       let starts = paths.isEmpty ? [[]] : paths.flatMap { $0.positions(in: document) }
-      let candidates = Set(starts.flatMap { document[$0].positions(from: $0) }).filter { document[$0].isScalar }
+      let candidates = document.positions(within: starts).filter { document[$0].isScalar }
       var found: [Document] = []
-      for position in candidates.sorted(by: { $0.lexicographicallyPrecedes($1) }) where wantsAll || found.isEmpty {
+      for position in candidates where wantsAll || found.isEmpty {
         let like = [a[0], .text(document[position].unquoted), a[3]] + (a.text(4).isEmpty ? [] : [a[4]])
         guard try MySQLFunction.call("like", like, a.context) == .boolean(true) else { continue }
         found.append(DocumentPath.written(position, in: document))

@@ -55,6 +55,7 @@ struct DocumentPath {
   /// The positions of the matching values, in the order of the text.
   func positions(in document: Document) -> [[Int]] {
     steps.reduce([[]]) { positions, step in
+      if step == .anyDepth { return document.positions(within: positions) }
       let found = positions.flatMap { start in Self.follow(step, in: document[start]).map { start + $0 } }
       return positions.count > 1 ? Set(found).sorted { $0.lexicographicallyPrecedes($1) } : found
     }
@@ -70,7 +71,6 @@ struct DocumentPath {
     case (.elements(let first, let last), .array):
       return indexes.filter { counted(first) <= $0 && $0 <= counted(last) }.map { [$0] }
     case (.anyMember, .object): return indexes.map { [$0] }
-    case (.anyDepth, _): return value.positions()
     default: return []
     }
   }
