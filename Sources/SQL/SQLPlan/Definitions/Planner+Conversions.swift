@@ -87,6 +87,9 @@ extension Planner {
     return call.arguments.contains { argument in
       let type = argument.type.elementType ?? argument.type
       if type.isRegistered {
+        if case .sqliteTyped(let name) = call.signature.implementation, argument.type.isArray {
+          return !["pg_array_cat", "pg_array_append", "pg_array_prepend", "pg_array_eq", "pg_array_ne"].contains(name)
+        }
         return argument.type.isArray && call.isCast && call.type.isArray
       }
       return call.type.holdsNames && (type.category == .string || [.unknown, .json, .jsonb].contains(type))

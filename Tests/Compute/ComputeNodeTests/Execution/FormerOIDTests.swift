@@ -25,7 +25,8 @@ import Testing
     let cluster = try await cluster()
     try await cluster.run("create table u (a regclass[], b text[])")
     try await cluster.run("insert into u values ('{u}', '{u}')")
-    for change in ["a type oid[]", "b type regclass[] using b::regclass[]"] {
+    for change in ["a type oid[]", "a type text using array_to_string(a, '')", "b type regclass[] using b::regclass[]"]
+    {
       #expect(await cluster.failure("alter table u alter \(change)")?.sqlState == .featureNotSupported)
     }
   }
