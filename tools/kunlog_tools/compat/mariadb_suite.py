@@ -10,7 +10,6 @@ from collections import Counter
 from collections.abc import Iterator
 from contextlib import closing, suppress
 from dataclasses import dataclass
-from pathlib import Path
 
 import pymysql
 
@@ -25,7 +24,6 @@ GOAL_PERCENT = 95
 SHOWN = 400
 # The number of internal errors, and of some that have none of their own.
 UNKNOWN_ERROR = "1105 "
-TIME_ZONES = Path("/usr/share/mysql/mysql_test_data_timezone.sql")
 # Statements that reach beyond the file's databases: files, other hosts, accounts and the server itself.
 OUTSIDE = re.compile(
     r"\b(outfile|dumpfile|infile|load_file|directory|soname|shutdown|kill|grant|revoke|(change|start|stop)\s+(master|slave|replica)"
@@ -194,7 +192,8 @@ def compare(arguments: argparse.Namespace) -> int:
     names = arguments.names or random.Random(arguments.seed).sample(pool, min(arguments.mariadb_suite, len(pool)))
     counts: dict[str, Counter[str]] = {"queries": Counter(), "other statements": Counter()}
     with ports(arguments) as (mariadb, kunlog), open(arguments.json or "/dev/null", "w", encoding="utf-8") as file:
-        subprocess.run(["mariadb", *login(mariadb), "mysql"], input=TIME_ZONES.read_bytes(), check=True, timeout=60)
+        zones = subprocess.run(["mariadb-tzinfo-to-sql", "/usr/share/zoneinfo"], capture_output=True, check=True).stdout
+        subprocess.run(["mariadb", *login(mariadb), "mysql"], input=zones, check=True, timeout=300)
         for name in names:
             before = counts["queries"].copy()
             for outcome in outcomes(name, mariadb, kunlog):
