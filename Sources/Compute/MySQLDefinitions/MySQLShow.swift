@@ -86,7 +86,7 @@ struct MySQLShow {
   private func tables(_ title: String) async throws(SQLError) {
     let name = show.database ?? backend.variables.database ?? ""
     let system = MySQLSchema.names(in: name.lowercased())
-    guard system.isEmpty || session.image.schema(named: name) != nil else {
+    guard system.isEmpty || isStored(name) else {
       try backend.checkAccess(toDatabase: name)
       return try await list(
         system.map { show.isFull ? [$0, "SYSTEM VIEW"] : [$0] },
@@ -98,9 +98,14 @@ struct MySQLShow {
       where: ofDatabase(), order: "1")
   }
 
+  /// Whether somebody has created a database with the name of a system database.
+  private func isStored(_ name: String) -> Bool {
+    name != "information_schema" && session.image.schema(named: name) != nil
+  }
+
   private func systemView() throws(SQLError) -> VirtualRelation? {
     guard let view = MySQLSchema.relation(schema: show.database ?? backend.variables.database ?? "", name: show.name),
-      session.image.schema(named: view.schema) == nil
+      !isStored(view.schema)
     else { return nil }
     try backend.checkAccess(toDatabase: view.schema)
     return view

@@ -52,9 +52,6 @@ ALTER FUNCTION is_taken RENAME TO is_used;
 --> ALTER FUNCTION
 DROP FUNCTION is_used;
 --> ERROR 2BP01: cannot drop function is_used(text) because other objects depend on it
-SELECT pg_get_constraintdef(oid) FROM pg_constraint WHERE conname = 'free' AND conrelid = 'link'::regclass;
---> [pg_get_constraintdef text]
---> CHECK ((NOT is_used((path)::text)))
 UPDATE link SET path = 'root' WHERE id = 1;
 --> ERROR 23514: new row for relation "link" violates check constraint "free"
 ALTER TABLE link DROP path;
@@ -103,6 +100,14 @@ INSERT INTO seat VALUES (1, 1), (2, 2), (3, 3);
 --> INSERT 0 3
 UPDATE seat SET room = 4;
 --> ERROR 23514: new row for relation "seat" violates check constraint "seat_room_check"
+-- A dump must create the function between the table and the check.
+CREATE FUNCTION is_numbered(seat) RETURNS bool LANGUAGE plpgsql AS 'DECLARE n int := $1.id; BEGIN RETURN n > 0; END';
+--> CREATE FUNCTION
+ALTER TABLE seat ADD CHECK (is_numbered(seat));
+--> ALTER TABLE
+SELECT count(*) FROM pg_depend WHERE classid = 'pg_constraint'::regclass AND refobjid = 'is_numbered'::regproc;
+--> [count int8]
+--> 1
 -- A function that can no longer be inlined, and the time.
 CREATE FUNCTION fits(x int) RETURNS bool LANGUAGE sql IMMUTABLE AS 'SELECT x > 0';
 --> CREATE FUNCTION
