@@ -209,11 +209,9 @@ SELECT 'a'::varchar IN ('A', 'B');
 --> [?column? bool]
 --> t
 -- differs: IN can use only built-in operators
---< [?column? bool]
---< f
+--< ERROR 0A000: the user-defined operator = in this kind of expression is not supported
 SELECT 'a'::varchar IS DISTINCT FROM 'A';
 --> [?column? bool]
 --> f
 -- differs: so can IS DISTINCT FROM
---< [?column? bool]
---< t
+--< ERROR 0A000: the user-defined operator = in this kind of expression is not supported

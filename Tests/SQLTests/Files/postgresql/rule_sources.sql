@@ -78,6 +78,7 @@ DELETE FROM trail RETURNING *;
 -- Functions see what the commands have changed.
 CREATE FUNCTION trail_length() RETURNS int STABLE LANGUAGE plpgsql AS $$ BEGIN RETURN (SELECT count(*) FROM trail); END $$;
 --> CREATE FUNCTION
+-- unwrapped: PostgreSQL refuses this rule in WITH
 UPDATE item SET n = trail_length() RETURNING *;
 --> [id int4 | n int4]
 --> 1 | 6
@@ -112,6 +113,7 @@ CREATE TRIGGER inserted AFTER INSERT ON item FOR EACH ROW EXECUTE FUNCTION noted
 --> CREATE TRIGGER
 CREATE RULE i AS ON INSERT TO item DO INSERT INTO trail VALUES ('item ' || new.id, new.n);
 --> CREATE RULE
+-- unwrapped: PostgreSQL refuses this rule in WITH
 INSERT INTO item SELECT max(id) + 1, 5 FROM item RETURNING *;
 --> [id int4 | n int4]
 --> 4 | 10
@@ -130,6 +132,7 @@ INSERT INTO ticket (n) VALUES (-1), (1), (2);
 --> INSERT 0 2
 CREATE OR REPLACE RULE r AS ON INSERT TO ticket DO INSERT INTO trail VALUES ('n', new.n);
 --> CREATE RULE
+-- unwrapped: PostgreSQL refuses this rule in WITH
 INSERT INTO ticket (n) VALUES ((SELECT count(*) FROM ticket));
 --> INSERT 0 1
 CREATE OR REPLACE RULE r AS ON INSERT TO ticket WHERE EXISTS (SELECT FROM ticket WHERE n = new.n) DO INSTEAD NOTHING;
@@ -202,7 +205,7 @@ SELECT * FROM seat JOIN tally USING (id);
 DELETE FROM item;
 --> DELETE 1
 -- differs: PostgreSQL leaves a row without its parent
---< DELETE 1
+--< ERROR 0A000: replacing the action of a foreign key by rule "kept" is not supported
 CREATE OR REPLACE RULE r AS ON INSERT TO ticket DO INSERT INTO trail VALUES (new.id, new.id);
 --> CREATE RULE
 INSERT INTO ticket (n) VALUES (9);

@@ -140,7 +140,7 @@ SELECT count(*) OVER (ORDER BY t::timestamp RANGE '1 month' PRECEDING)
 --> 1
 --> 2
 -- differs: PostgreSQL leaves 28 February out of the last frame, because it never moves a bound back
---< ERROR 54000: RANGE with an offset of months is not supported from day 30 into a month without that day
+--< ERROR 54000: RANGE with an offset of months is not supported if the frame moves back at the end of a month; order the window by a dat
 -- The printed definition of a view must load again.
 CREATE VIEW weekly AS SELECT id, sum(id) OVER (ORDER BY day RANGE '7 days' PRECEDING) FROM term;
 --> CREATE VIEW
