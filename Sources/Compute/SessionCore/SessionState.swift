@@ -339,7 +339,7 @@ extension SessionState {
 
   /// The catalog as this session sees it, from an image of the whole cluster.
   func visible(_ image: Image) -> Image {
-    guard temporary.schemaID != nil || image.databases.count > 1 else { return image }
+    guard temporary.schemaID != nil || image.databases.count > 1 || otherDatabaseID != nil else { return image }
     return seenCatalog.of(image, from: databaseID, temporarySchema: temporary.schemaID)
   }
 
