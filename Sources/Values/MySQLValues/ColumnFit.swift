@@ -1,5 +1,4 @@
 import SQLTypes
-import Synchronization
 
 /// Coerces a value to a column. What does not fit is an error in strict mode; otherwise it becomes the nearest value
 /// that fits.
@@ -25,6 +24,7 @@ package struct ColumnFit: Sendable {
   package var meetsZeroInDate = false
   /// Whether it fails with `valueNeedsWarning` instead of warning.
   private var isProbing = false
+  private var throwsNotes = false
 
   package init(_ type: MySQLType, column: String, isStrict: Bool, refusesZeroDates: Bool = false) {
     self.type = type
@@ -132,11 +132,10 @@ package struct ColumnFit: Sendable {
     guard type.name == .decimal || type.name == .date || source.value.textValue?.utf8.last ?? .max <= 0x20 else {
       return []
     }
-    var context = ConversionContext.standard
-    let notes = Mutex([SQLError]())
-    context.warn = { note in notes.withLock { $0.append(note) } }
-    _ = try? fitted(source, context)
-    return notes.withLock { $0 }
+    var trial = self
+    trial.throwsNotes = true
+    do { _ = try trial.fitted(source, .standard) } catch { return error.cause == .allowedTruncation ? [error] : [] }
+    return []
   }
 
   private func refuse(_ context: ConversionContext, _ state: SQLState, _ message: String) throws(SQLError) {
@@ -153,9 +152,11 @@ package struct ColumnFit: Sendable {
   }
 
   /// Reports a loss that even strict mode allows.
-  private func noteTruncation(_ context: ConversionContext) {
+  private func noteTruncation(_ context: ConversionContext) throws(SQLError) {
     guard column != Self.cast else { return }
-    context.warn?(SQLError(mysql: 1265, "Data truncated for column '\(column)'").caused(by: .allowedTruncation))
+    let note = SQLError(mysql: 1265, "Data truncated for column '\(column)'").caused(by: .allowedTruncation)
+    if throwsNotes { throw note }
+    context.warn?(note)
   }
 
   private func number(_ source: MySQLValue, _ context: ConversionContext) throws(SQLError) -> NumericValue {
@@ -237,7 +238,7 @@ package struct ColumnFit: Sendable {
     if fitting != number {
       try refuse(context, .numericValueOutOfRange, "Out of range value")
     } else if type.name == .decimal, number != given {
-      noteTruncation(context)
+      try noteTruncation(context)
     }
     return try MySQLValue(.text(fitting.text), .numeric).converted(to: type.stored, context)
   }
@@ -260,8 +261,10 @@ package struct ColumnFit: Sendable {
         .invalidDatetimeFormat,
         "Incorrect \(type.name == .timestamp ? "datetime" : type.name.rawValue) value: '\(source.text(context).prefix(128))'"
       )
-    } else if type.name == .date, source.type != .date, context.warn != nil, source.moment(context)?.time ?? 0 != 0 {
-      noteTruncation(context)
+    } else if type.name == .date, source.type != .date, throwsNotes || context.warn != nil,
+      source.moment(context)?.time ?? 0 != 0
+    {
+      try noteTruncation(context)
     }
     return value.isNull ? zero : value
   }
@@ -316,7 +319,7 @@ package struct ColumnFit: Sendable {
     if text.unicodeScalars[kept.endIndex...].contains(where: { $0 != " " && !(9...13).contains($0.value) }) {
       try refuse(context, .stringDataRightTruncation, "Data too long")
     } else if type.name != .char, kept.endIndex < text.endIndex {
-      noteTruncation(context)
+      try noteTruncation(context)
     }
     return type.name == .char ? CharacterLength.trimmingTrailingBlanks(String(kept)) : String(kept)
   }

@@ -60,11 +60,6 @@ SELECT -u AS n, IFNULL(u, 0) - 5 AS i, CAST(u AS signed) - 5 AS c, u + -1 AS p F
 --> -1 | -4 | -4 | 0
 --> -2 | -3 | -3 | 1
 --> NULL | -5 | NULL | NULL
--- differs: IFNULL of an unsigned and a signed integer is described as an integer
---< [n int | i int | c int | p int]
---< -1 | -4 | -4 | 0
---< -2 | -3 | -3 | 1
---< NULL | -5 | NULL | NULL
 -- Doubles with a scale.
 SELECT SUM(f) AS s, AVG(f) AS a, MAX(f) AS m, CONCAT('EUR ', ROUND(SUM(f), 2)) AS t, VARIANCE(id) AS v FROM shown;
 --> [s double | a double | m double | t text | v double]

@@ -125,13 +125,24 @@ INSERT INTO node VALUES (1, NULL) ON DUPLICATE KEY UPDATE id = VALUES(id), paren
 --> OK
 -- An orphan may keep its reference, and a row that refers to itself stays.
 SET foreign_key_checks = 0;
+--> OK
 INSERT INTO player VALUES (50, 99, 1, 50);
+--> OK, 1 affected
 SET foreign_key_checks = 1;
+--> OK
 UPDATE IGNORE player SET team = 99, age = 2 WHERE id = 50;
+--> OK, 1 affected
 DELETE IGNORE FROM node WHERE id = 4;
+--> OK
 -- LAST_INSERT_ID() names a row that was not skipped.
 CREATE TABLE tag (id int AUTO_INCREMENT PRIMARY KEY, n int UNIQUE);
+--> OK
 CREATE PROCEDURE add_tags(one int, other int) INSERT IGNORE INTO tag (n) SELECT one UNION ALL SELECT other;
+--> OK
 CALL add_tags(1, 2);
+--> OK, 2 affected
 CALL add_tags(2, 3);
+--> OK, 1 affected
 SELECT n FROM tag WHERE id = LAST_INSERT_ID();
+--> [n int]
+--> 3

@@ -143,4 +143,12 @@ SELECT y + 0 AS y, e FROM odd_copy;
 --> 0 | 2
 -- Any branch of a UNION can decide its collation.
 SELECT 'x' AS s UNION SELECT 'X' UNION SELECT 'y' COLLATE utf8mb4_bin;
+--> [s text]
+--> X
+--> x
+--> y
 SELECT b FROM word WHERE id = 1 UNION SELECT 'y' UNION SELECT 'A';
+--> [b text]
+--> A
+--> a
+--> y

@@ -160,8 +160,6 @@ CREATE PROCEDURE walk(OUT seen text) BEGIN
 --> OK
 CALL walk(@seen);
 --> OK
--- differs: SELECT … INTO counts as one affected row even if it finds none
---< OK, 1 affected
 SELECT @seen;
 --> [@seen text]
 --> NUTBOLT1

@@ -74,8 +74,6 @@ UPDATE item SET code = 'a' WHERE id = 20;
 --> ERROR 1062 23000: Duplicate entry 'a' for key 'code'
 UPDATE IGNORE item SET code = 'a' WHERE id = 20;
 --> OK
--- differs: IGNORE
---< ERROR 1062 23000: Duplicate entry 'a' for key 'code'
 UPDATE item SET n = 1 / 0 WHERE id = 20;
 --> ERROR 1365 22012: Division by 0
 UPDATE item SET n = LAST_INSERT_ID(n + 10) WHERE id = 20;
@@ -221,8 +219,6 @@ INSERT INTO child VALUES (3, 3, NULL);
 --> ERROR 1452 23000: Cannot add or update a child row: a foreign key constraint fails (`compat`.`child`, CONSTRAINT `child_ibfk_1` FOREIGN KE
 INSERT IGNORE INTO child VALUES (3, 3, NULL);
 --> OK
--- differs: IGNORE
---< ERROR 1452 23000: Cannot add or update a child row: a foreign key constraint fails (`compat`.`child`, CONSTRAINT `child_ibfk_1`). Key (a)=
 DELETE FROM parent WHERE id = 2;
 --> ERROR 1451 23000: Cannot delete or update a parent row: a foreign key constraint fails (`compat`.`child`, CONSTRAINT `keeps` FOREIGN KEY (
 DELETE FROM parent WHERE id = 1;
