@@ -7,7 +7,7 @@ extension NumberPattern {
     if has(.exponent) { return scientific(number, asFloat: false) }
     let shifted = shift == 0 ? number : try number.multiplied(by: Self.powerOfTen(shift))
     let rounded = shifted.rounded(toScale: fractionPlaces)
-    return try print(rounded, isNegative: rounded.signum < 0)
+    return try text(of: rounded, isNegative: rounded.signum < 0)
   }
 
   package func format(_ number: Int64, width: IntegerWidth) throws(SQLError) -> String {
@@ -29,11 +29,12 @@ extension NumberPattern {
     let wholeDigits = Self.roundedToEven(exact, scale: 0).absolute().text.utf8.count
     var pattern = self
     pattern.fractionPlaces = max(0, min(fractionPlaces, (isSingle ? 6 : 15) - wholeDigits))
-    return try pattern.print(
-      Self.roundedToEven(exact, scale: pattern.fractionPlaces), isNegative: number.sign == .minus && !number.isNaN)
+    return try pattern.text(
+      of:
+        Self.roundedToEven(exact, scale: pattern.fractionPlaces), isNegative: number.sign == .minus && !number.isNaN)
   }
 
-  private func print(_ number: NumericValue, isNegative: Bool) throws(SQLError) -> String {
+  private func text(of number: NumericValue, isNegative: Bool) throws(SQLError) -> String {
     var digits = number.absolute().text
     let padding = integerPlaces + shift - digits.utf8.prefix { $0 != UInt8(ascii: ".") }.count
     if padding < 0 { digits = Self.marks(integerPlaces + shift) + "." + Self.marks(fractionPlaces) }
