@@ -30,10 +30,8 @@ class Exclusion:
         return all(re.search(pattern, text, re.DOTALL) for pattern, text in texts)
 
 
-# sql.md: char(n) has no padding in an array.
-WITHOUT_ARRAYS = ["character(4)"]
-# sql.md: nor beside a value of another length. mysql.md: a uuid beside a text gives a text.
-WITHOUT_COALESCE = ["character(4)", "uuid"]
+# mysql.md: a uuid beside a text gives a text.
+WITHOUT_COALESCE = ["uuid"]
 # sql.md: 1.0 and 1.00 differ within a composite value or a range. Their numbers have one text each.
 FIELD_NUMBERS = ("0.5", "2.5", "-1.5", "1e-20", "1e30", "9007199254740993", "NaN", "Infinity", "-Infinity")
 RANGE_NUMBERS = ("-Infinity", "-0.5", "1.5", "2.50", "1e30")
@@ -168,11 +166,6 @@ REFERENCE_REFUSALS = [
         "mysql.md, accepted: what only MariaDB refuses",
         "^(CREATE|ALTER) ", "^(1071|1075|1170|1830|1832|1833|1846|1901|1903): ", SUCCESS),
 ]
-
-
-def without_letter_case(template: str, type_name: str) -> str:
-    """sql.md, Collations: `upper` and `lower` ignore the collation, which is "C" for a name. Lives give them no names."""
-    return re.sub(r"\b(lower|upper)\(", "(", template) if type_name == "name" else template
 
 
 def converts_generated(family: str) -> bool:

@@ -56,7 +56,7 @@ class PostgreSQLLife(Life):
         return f"{column.name}::text"
 
     def fill(self, template: str, table: Table, column: Column, stored: float = 0.5) -> str:
-        return super().fill(exclusions.without_letter_case(template, column.type.name), table, column, stored)
+        return super().fill(template, table, column, stored)
 
     def read_tables(self) -> list[Table]:
         tables: dict[str | None, Table] = {}

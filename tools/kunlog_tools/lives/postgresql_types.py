@@ -3,7 +3,7 @@
 import random
 from dataclasses import replace
 
-from .exclusions import FIELD_NUMBERS, RANGE_NUMBERS, WITHOUT_ARRAYS
+from .exclusions import FIELD_NUMBERS, RANGE_NUMBERS
 from .values import DOCUMENTS, Type, Values, days, hexadecimal, integers, mixed, moments, one_of, texts, times, uuids
 
 LABELS = ["low", "\u00e9", "e\u0301", "it's", "'\u0301", "High"]
@@ -113,7 +113,7 @@ SCALARS = [
     Type("int4multirange", "multirange", one_of("{}", "{[1,3)}", "{[1,2),[2,3)}", "{(,0],[7,)}"), ["{"], 0.5, is_ordered=False),
     Type("oid", "oid", integers(0, 2**32 - 1), ["4294967296"], 0.5),
 ]
-TYPES = SCALARS + [array_of(element) for element in SCALARS if element.name not in WITHOUT_ARRAYS]
+TYPES = SCALARS + [array_of(element) for element in SCALARS]
 
 # Immutable expressions of each family, with the types of their results (None: the column's own). {c} is the column, {v} and
 # {w} are values of its type.
