@@ -60,7 +60,7 @@ struct DescriberTests {
       ]
     ) { describe(.table($0)) }
     check(
-      column, ignoring: ["sequenceID", "missingValue"],
+      column, ignoring: ["sequenceID", "missingValue", "keepsNegativeZero"],
       [
         { $0.name = "x" }, { $0.type = .text }, { $0.type.collation = .binary }, { $0.isNotNull = true },
         { $0.defaultExpression = nil }, { $0.identity = .always }, { $0.isGenerated = true },

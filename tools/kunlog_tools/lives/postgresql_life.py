@@ -55,9 +55,6 @@ class PostgreSQLLife(Life):
     def as_text(self, column: Column) -> str:
         return f"{column.name}::text"
 
-    def fill(self, template: str, table: Table, column: Column, stored: float = 0.5) -> str:
-        return super().fill(template, table, column, stored)
-
     def read_tables(self) -> list[Table]:
         tables: dict[str | None, Table] = {}
         for name, kind, column, type_, generated, required, parent, key in self.ask(COLUMNS):

@@ -149,7 +149,10 @@ import Testing
   @Test(
     arguments: [
       ("create table t of u", "CREATE TABLE OF is not supported", nil),
-      ("create table t (a citext collate \"de-x-icu\")", "collation \"de-x-icu\" for type citext is not supported", 17),
+      (
+        "create table t (a citext collate utf8mb4_general_ci)",
+        "collation \"utf8mb4_general_ci\" for type citext is not supported", 17
+      ),
     ] as [(String, String, Int?)])
   func `What is not supported is named`(sql: String, message: String, position: Int?) async throws {
     let cluster = try await SQLCluster()
