@@ -21,7 +21,7 @@ extension ExpressionAnalyzer {
       throw typing.noFunction(call, arguments)
     }
     if name == "grouping" { return try analyzer.grouping(call, scope) }
-    if call.isWithinGroup { return try orderedSetAggregate(name, call, scope) }
+    if call.isWithinGroup { return try blanks.withoutLength(orderedSetAggregate(name, call, scope)) }
     if !call.argumentNames.isEmpty {
       guard let positional = ArgumentNames.positional(call) else {
         throw typing.noFunction(call, try all(call.arguments, scope).map(\.type))
