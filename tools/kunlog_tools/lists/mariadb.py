@@ -38,7 +38,7 @@ FORMS = {
 EMPTY = {
     "information_schema.innodb_cmp(mem)?": "Kunlog compresses no pages",
     "information_schema.(all_)?plugins|mysql.(plugin|func)": "Kunlog has no plugins",
-    "information_schema.(key_caches|innodb_metrics|spatial_ref_sys)|mysql.(help_topic|proxies_priv)": "Kunlog lacks what they describe"}
+    "information_schema.(key_caches|innodb_metrics|spatial_ref_sys)|mysql.(help_topic|proxies_priv)": "Kunlog lacks these parts"}
 
 
 def entry(trials: Trials, name: str, templates: list[str]) -> Entry:
