@@ -28,16 +28,8 @@ extension Analyzer {
     var condition: TypedExpression?
     if let written = core.condition { condition = try whereCondition(written, over: from, scope) }
     if mysql != nil { scope.outputs = zip(columns, targets).map { Scope.Column(name: $0.name, expression: $1) } }
-    var having: TypedExpression?
     columnLocations = [:]
-    if var written = core.having {
-      let outputs = scope.outputs
-      defer { scope.outputs = outputs }
-      if mysql != nil { scope.outputs = try namesInHaving(core, scope) }
-      clause = .having
-      if !changing.variables.isEmpty, core.groupBy.isEmpty { written = written.rereading(changing.variables) }
-      having = try typing.coerceToBoolean(expressions.analyze(written, scope), clause: "HAVING", at: location(written))
-    }
+    var having = try havingCondition(core, scope)
     clause = .orderBy
     var orderBy: [SortKey] = []
     for item in statement.orderBy {
@@ -99,6 +91,16 @@ extension Analyzer {
       query.orderBy = MatchRanks(analyzer: self).order(of: select)
     }
     return try afterPasses(query, select, scope, sets: sets, functions: functions, isExpandedLate: isExpandedLate)
+  }
+
+  private func havingCondition(_ core: SelectCore, _ scope: Scope) throws(SQLError) -> TypedExpression? {
+    guard var written = core.having else { return nil }
+    let outputs = scope.outputs
+    defer { scope.outputs = outputs }
+    if mysql != nil { scope.outputs = try namesInHaving(core, scope) }
+    clause = .having
+    if !changing.variables.isEmpty, core.groupBy.isEmpty { written = written.rereading(changing.variables) }
+    return try typing.coerceToBoolean(expressions.analyze(written, scope), clause: "HAVING", at: location(written))
   }
 
   /// MySQL's HAVING prefers a column of GROUP BY, then the alias of a computed value, then the rest of the select list.
