@@ -33,10 +33,14 @@ package struct DateFields {
       }
       usesISOWeeks = isISO
     }
+    try check(part, equals: value, by: field)
+    if value != 0 { parts[part] = value }
+  }
+
+  func check(_ part: Part, equals value: Int, by field: DateTimeTemplate.Field) throws(SQLError) {
     guard parts[part] ?? value == value else {
       throw SQLError(.invalidDatetimeFormat, "conflicting values for \"\(field.written)\" field in formatting string")
     }
-    if value != 0 { parts[part] = value }
   }
 
   /// Microseconds since 2000-01-01 UTC. The zone applies if the text has none.

@@ -69,7 +69,7 @@ package struct DateReader {
         default: false
         }
       try readNumber(field, part, width: width, isFixed: touchesNumber && !field.isTrimmed && field.ordinal == nil)
-      if field.ordinal != nil { rest = rest.dropFirst(2) }
+      if field.ordinal != nil, part != .zoneHour, part != .zoneMinute { rest = rest.dropFirst(2) }
     } else {
       try readWord(field)
     }
@@ -86,6 +86,7 @@ package struct DateReader {
     }
     let start = rest.startIndex
     var value = try integer(field, width: isFixed && field.name != "y,yyy" ? width : nil)
+    if field.name != "y,yyy" { try fields.check(part, equals: value, by: field) }
     let length = rest.startIndex - start
     func scaled(_ number: Int, from digits: Int, to wanted: Int) -> Int {
       (min(digits, wanted)..<wanted).reduce(number) { number, _ in number * 10 }

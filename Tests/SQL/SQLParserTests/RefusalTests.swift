@@ -105,3 +105,17 @@ func refusedNormalizations() {
 func refusedPrograms() {
   expectRefusals(programs) { _ = try ProgramParser.parse($0, isProcedural: true, .init(name: "f")) }
 }
+
+private let strings = #"""
+  checkStrings | SELECT '\n' | a backslash in a plain string is not supported while standard_conforming_strings is off
+  checkStrings | SELECT E'\'' | unsafe use of \' in a string literal
+  """#
+
+@Suite struct StringRefusalTests {
+  @Test("Settings that are off forbid some backslashes", arguments: strings.split(separator: "\n").map(String.init))
+  func backslashes(line: String) {
+    let parts = line.split(separator: " | ").map(String.init)
+    let error = #expect(throws: SQLError.self) { try SQLParser.checkStrings(in: parts[1]) { _ in "off" } }
+    #expect(error?.message == parts[2])
+  }
+}

@@ -12,7 +12,8 @@ EFFECTS = {
     "bytea_output": Effect(["SELECT 'a'::bytea, id::text::bytea::text FROM abc WHERE id = 1"]),
     "check_function_bodies": Effect(["CREATE OR REPLACE FUNCTION bad() RETURNS int LANGUAGE sql AS 'SELECT x'"]),
     "client_encoding": Effect(["SELECT pg_client_encoding()"], ["UTF8", "LATIN1"]),
-    "DateStyle": Effect(["SELECT date '01/02/03', (date '2024-02-03' + id)::text FROM abc WHERE id = 1"], ["ISO, YMD", "German", "SQL"]),
+    "DateStyle": Effect(
+        ["SELECT date '01/02/03', (date '2024-02-03' + id)::text FROM abc WHERE id = 1"], ["ISO, YMD", "German", "SQL"]),
     "default_text_search_config": Effect(["SELECT to_tsvector('cats ' || id) FROM abc WHERE id = 1"], ["simple", "english"]),
     "default_transaction_isolation": Effect(["SHOW transaction_isolation"]),
     "default_transaction_read_only": Effect([WRITE]),
@@ -34,7 +35,8 @@ EFFECTS = {
     "statement_timeout": Effect(["SELECT pg_sleep(2)"], ["0", "1s"]),
     "TimeZone": Effect(["SELECT to_timestamp(0), to_timestamp(id)::text FROM abc WHERE id = 1"], ["UTC", "Asia/Tokyo"]),
     "timezone_abbreviations": Effect(["SELECT extract(epoch FROM timestamptz '2024-01-01 IST')"], ["Default", "India"]),
-    "transaction_isolation": Effect(["SET LOCAL transaction_isolation = serializable; SHOW transaction_isolation"], ["read committed"]),
+    "transaction_isolation": Effect(
+        ["SET LOCAL transaction_isolation = serializable; SHOW transaction_isolation"], ["read committed"]),
     "transaction_read_only": Effect([f"SET LOCAL transaction_read_only = on; {WRITE}"]),
     "transform_null_equals": Effect(["SELECT 1 = NULL"]),
     "xmloption": Effect(["SELECT id::text::xml FROM abc WHERE id = 1", "SELECT '<a/><b/>'::xml", "SELECT ' <a>b<c/></a>'::xml"]),

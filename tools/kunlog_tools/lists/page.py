@@ -19,7 +19,7 @@ MariaDB's lists leave out its spatial functions, which Kunlog lacks.
 
 | Verdict | Meaning |
 |---|---|
-| works | Kunlog answers, although it may refuse some arguments. A [setting](settings.md) has the same effect, or is read-only on both. |
+| works | Kunlog answers, although it may refuse some arguments. A [setting](settings.md) takes effect, or is read-only. |
 | harmless | A setting is accepted and ignored, because it cannot change results. |
 | limited | A setting refuses some values or uses, or a view lacks rows or columns. |
 | missing | Kunlog gives an error. A missing status value is left out of SHOW STATUS. |
