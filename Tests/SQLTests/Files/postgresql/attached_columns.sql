@@ -76,12 +76,16 @@ SELECT * FROM remark;
 --> [id int4 | note text]
 --> 1 | z
 SELECT a, s::text, ('(n,{},2,7,5)'::sale_2).id FROM sale_2 s (a) WHERE id = 1;
---> [a text | to_json text | id int4]
---> z | {"note":"z","tags":[1,1],"part":2,"shop":7,"id":1} | 5
+--> [a text | s text | id int4]
+--> z | (z,"{1,1}",2,7,1) | 5
 CREATE FUNCTION shop_of(s sale) RETURNS int LANGUAGE plpgsql AS $$ BEGIN RETURN s.shop; END $$;
+--> CREATE FUNCTION
 SELECT s::sale::text, shop_of(s) FROM sale_2 s WHERE id = 1;
+--> [s text | shop_of int4]
+--> (1,2,7,z,"{1,1}") | 7
 MERGE INTO sale_2 USING (VALUES (1), (15)) v (n) ON id = n WHEN MATCHED THEN UPDATE SET tags = '{}'
   WHEN NOT MATCHED THEN INSERT VALUES ('merged', '{}', 2, 7, n);
+--> MERGE 2
 SELECT attname, attnum FROM pg_attribute WHERE attrelid = 'sale_2'::regclass AND attnum > 0 AND NOT attisdropped;
 --> [attname name | attnum int2]
 --> id | 6
@@ -124,17 +128,41 @@ SELECT * FROM copied;
 --> (k,{},2,7,22) | {} | 2 | 7 | 22
 -- A partition has its own state of its parent's trigger.
 ALTER TABLE sale_1 DISABLE TRIGGER USER;
+--> ALTER TABLE
 INSERT INTO sale VALUES (23, 1, 7, 'p'), (23, 2, 7, 'p') RETURNING part, note;
+--> [part int4 | note text]
+--> 1 | p
+--> 2 | (p,,2,7,23)
+--> INSERT 0 2
 ALTER TABLE ONLY sale DISABLE TRIGGER stamp;
+--> ALTER TABLE
 INSERT INTO sale VALUES (24, 1, 7, 'q'), (24, 2, 7, 'q') RETURNING part, note;
+--> [part int4 | note text]
+--> 1 | q
+--> 2 | (q,,2,7,24)
+--> INSERT 0 2
 SELECT t.tgrelid::regclass, t.tgenabled FROM pg_trigger t JOIN pg_trigger u ON u.oid = t.tgparentid AND u.tgenabled <> t.tgenabled;
+--> [tgrelid regclass | tgenabled "char"]
+--> sale_2 | O
 ALTER TABLE sale DISABLE TRIGGER stamp;
+--> ALTER TABLE
 ALTER TABLE sale_1 ENABLE TRIGGER stamp;
+--> ALTER TABLE
 INSERT INTO sale VALUES (25, 1, 7, 'r'), (25, 2, 7, 'r') RETURNING part, note;
+--> [part int4 | note text]
+--> 1 | (25,1,7,r,)
+--> 2 | r
+--> INSERT 0 2
 ALTER TABLE sale DETACH PARTITION sale_1;
+--> ALTER TABLE
 ALTER TABLE sale ATTACH PARTITION sale_1 FOR VALUES IN (1);
+--> ALTER TABLE
 INSERT INTO sale VALUES (26, 1, 7, 's') RETURNING part, note;
+--> [part int4 | note text]
+--> 1 | s
+--> INSERT 0 1
 DELETE FROM sale WHERE id > 22;
+--> DELETE 7
 DROP TRIGGER stamp ON sale;
 --> DROP TRIGGER
 DROP RULE kept ON sale_2;
@@ -165,6 +193,7 @@ SELECT * FROM sale;
 --> 10 | 2 | 7 | c | 5/10
 --> 11 | 1 | 7 | d | 5/11
 --> 12 | 2 | 7 | (h,{},2,7,12) | 5/12
+--> 15 | 2 | 7 | merged | 5/15
 --> 20 | 1 | 7 | (20,1,7,i,) | 5/20
 --> 3 | 2 | 7 | e | 5/3
 --> 30 | 3 | 7 | l | 5/30
@@ -191,4 +220,5 @@ SELECT * FROM sale_2;
 --> (h,{},2,7,12) | 2 | 7 | 12 | 5/12
 --> c | 2 | 7 | 10 | 5/10
 --> e | 2 | 7 | 3 | 5/3
+--> merged | 2 | 7 | 15 | 5/15
 --> z | 2 | 7 | 1 | 5/1
