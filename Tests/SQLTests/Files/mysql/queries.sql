@@ -109,9 +109,9 @@ SELECT team_id, GROUP_CONCAT(name ORDER BY id DESC SEPARATOR '|') FROM person GR
 SELECT GROUP_CONCAT(DISTINCT team_id), GROUP_CONCAT(id, ':', size ORDER BY id) FROM person;
 --> [GROUP_CONCAT(DISTINCT team_id) text | GROUP_CONCAT(id, ':', size ORDER BY id) text]
 --> 1,2 | 1:large,2:small,3:medium,5:small
-SELECT JSON_ARRAYAGG(Name ORDER BY id), JSON_EXTRACT(JSON_OBJECTAGG(Name, id), '$.Red', '$.blue', '$.Empty') AS ids FROM team;
+SELECT JSON_ARRAYAGG(Name ORDER BY id), JSON_NORMALIZE(JSON_OBJECTAGG(Name, id)) AS ids FROM team;
 --> [JSON_ARRAYAGG(Name ORDER BY id) text | ids text]
---> ["Red","blue","Empty"] | [1, 2, 3]
+--> ["Red","blue","Empty"] | {"Empty":3.0E0,"Red":1.0E0,"blue":2.0E0}
 SELECT team_id, COUNT(*) AS n FROM person GROUP BY team_id HAVING n > 1 ORDER BY n + 1, 1;
 --> ERROR 1247 42S22: Reference 'n' not supported (reference to group function)
 -- differs: accepted
