@@ -20,4 +20,30 @@ enum FunctionRevisions {
     default: return nil
     }
   }
+
+  /// The same for the earlier revision, `FeatureLevel.revisedFunctions`.
+  static func sqlOfLevel22(for signature: FunctionSignature, _ arguments: [TypedExpression]) -> String? {
+    func literal(_ place: Int) -> String? {
+      if case .constant(.text(let text), _) = arguments[place].unwrapped { text } else { nil }
+    }
+    switch signature.implementation {
+    case .sqlite("pg_similar_to_escape"):
+      guard literal(0)?.utf8.contains(UInt8(ascii: "\"")) != false else { return nil }
+      return arguments.count == 1 ? #"pg_similar_regex($1, '\')"# : "pg_similar_regex($1, $2)"
+    case .sqlite("pg_similar_escape"): return #"pg_similar_regex($1, ifnull($2, '\'))"#
+    case .sqlite("pg_substring_similar"):
+      if let pattern = literal(1), let escape = literal(2),
+        (try? SimilarPattern.regularExpression(pattern, escape: escape))
+          == (try? SimilarPattern.formerSubstringExpression(pattern, escape: escape))
+      {
+        return nil
+      }
+      return "pg_substring_regex($1, pg_similar_regex($2, $3))"
+    case .sqlite("pg_websearch_to_tsquery"):
+      return literal(1)?.contains(where: \.isNumber) == false ? nil : "pg_websearch_query($1, $2)"
+    case .inline("pg_websearch_to_tsquery(pg_ts_configuration(), $1)"):
+      return "pg_websearch_query(pg_ts_configuration(), $1)"
+    default: return nil
+    }
+  }
 }

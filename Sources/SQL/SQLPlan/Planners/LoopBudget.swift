@@ -1,15 +1,16 @@
 import SQLTree
 import SQLTypes
-import Synchronization
 
 /// Bounds the work of planning a statement on a loop. A short text can have a thousand grouping sets, also through a view.
-final class LoopBudget: Sendable {
-  private let remainingSets = Atomic(32)
+///
+/// Unchecked: only one call of `analyzeOnLoop` uses it.
+final class LoopBudget: @unchecked Sendable {
+  private var remainingSets = 32
 
-  var isSpent: Bool { remainingSets.load(ordering: .relaxed) < 0 }
+  var isSpent: Bool { remainingSets < 0 }
 
   func charge(groupingSets count: Int) throws(SQLError) {
-    remainingSets.subtract(count, ordering: .relaxed)
+    remainingSets -= count
     if isSpent { throw SQLError(.programLimitExceeded, "the statement takes too long to plan on a loop") }
   }
 }

@@ -13,36 +13,10 @@ extension TypeResolver {
   func revised(_ signature: FunctionSignature, for arguments: [TypedExpression]) -> FunctionSignature {
     guard usesRevisions, signature.kind == .function else { return signature }
     let newest = functionLevel >= FeatureLevel.moreFunctions ? FunctionRevisions.sql(for: signature, arguments) : nil
-    guard let sql = newest ?? Self.revision(of: signature, arguments) else { return signature }
+    guard let sql = newest ?? FunctionRevisions.sqlOfLevel22(for: signature, arguments) else { return signature }
     return FunctionSignature(
       kind: .function, name: signature.name, argumentTypes: signature.argumentTypes, resultType: signature.resultType,
       isStrict: signature.isStrict, volatility: signature.volatility, implementation: .inline(sql))
-  }
-
-  /// nil also for constants that both implementations read alike, so that older indexes still serve the statement.
-  private static func revision(of signature: FunctionSignature, _ arguments: [TypedExpression]) -> String? {
-    func literal(_ place: Int) -> String? {
-      if case .constant(.text(let text), _) = arguments[place].unwrapped { text } else { nil }
-    }
-    switch signature.implementation {
-    case .sqlite("pg_similar_to_escape"):
-      guard literal(0)?.utf8.contains(UInt8(ascii: "\"")) != false else { return nil }
-      return arguments.count == 1 ? #"pg_similar_regex($1, '\')"# : "pg_similar_regex($1, $2)"
-    case .sqlite("pg_similar_escape"): return #"pg_similar_regex($1, ifnull($2, '\'))"#
-    case .sqlite("pg_substring_similar"):
-      if let pattern = literal(1), let escape = literal(2),
-        (try? SimilarPattern.regularExpression(pattern, escape: escape))
-          == (try? SimilarPattern.formerSubstringExpression(pattern, escape: escape))
-      {
-        return nil
-      }
-      return "pg_substring_regex($1, pg_similar_regex($2, $3))"
-    case .sqlite("pg_websearch_to_tsquery"):
-      return literal(1)?.contains(where: \.isNumber) == false ? nil : "pg_websearch_query($1, $2)"
-    case .inline("pg_websearch_to_tsquery(pg_ts_configuration(), $1)"):
-      return "pg_websearch_query(pg_ts_configuration(), $1)"
-    default: return nil
-    }
   }
 
   // MARK: - The sign of an oid
