@@ -129,7 +129,5 @@ enum StringFunctions {
       MySQLFunction("password", "b>t", acceptsNull: true) { a in
         .text(a.bytes(0).isEmpty ? "" : "*" + ByteaText.hexadecimal(Digest.sha1(Digest.sha1(a.bytes(0)))).uppercased())
       },
-      MySQLFunction("aes_encrypt", "bb>b") { a in .blob(AES(key: a.bytes(1)).encrypt(a.bytes(0))) },
-      MySQLFunction("aes_decrypt", "bb>b") { a in AES(key: a.bytes(1)).decrypt(a.bytes(0)).map { .blob($0) } ?? .null },
     ]
 }

@@ -72,10 +72,9 @@ SELECT make_set(NULL, 'a') a, export_set(5, 'y', 'n', '', 4) b, find_in_set('', 
 SELECT soundex('Tymczak Ashcraft') a, 'Meyer' SOUNDS LIKE 'Maier' b, natural_sort_key('a01b12') c, crc32c('a') d, crc32(crc32('a'), 'b') e;
 --> [a text | b int | c text | d int | e int]
 --> T52613 | 1 | a01b112 | 3251651376 | 2659403885
-SELECT hex(aes_encrypt('more than one block', 'a key of more than 16 bytes')) a, cast(aes_decrypt(aes_encrypt('x', 'k'), 'k') AS char) b,
-  aes_decrypt('x', 'k') c, password('abc') d, length(random_bytes(5)) e, random_bytes(2000) f;
---> [a text | b text | c | d text | e int | f]
---> 9C0A86419702D35256CC159F539354331E3636E5E3E5D136F8097015AE99C5C9 | x | NULL | *0D3CED9BEC10A777AEC23CCC353A8C08A633045E | 5 | NULL
+SELECT password('abc') d, length(random_bytes(5)) e, random_bytes(2000) f;
+--> [d text | e int | f]
+--> *0D3CED9BEC10A777AEC23CCC353A8C08A633045E | 5 | NULL
 SELECT inet_aton('127.1') a, inet6_ntoa(inet6_aton('2001:DB8:0:0:0:0:0:1')) b, is_ipv4('1.2.3') c, is_ipv6('::1') d,
   is_ipv4_mapped(inet6_aton('::ffff:1.2.3.4')) e;
 --> [a int | b text | c int | d int | e int]
