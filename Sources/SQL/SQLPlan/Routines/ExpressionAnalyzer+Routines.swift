@@ -296,7 +296,9 @@ extension ExpressionAnalyzer {
       planner.image.grants[function.id]?.contains(where: { $0.grantee == nil }) == true,
       let parsed = try? planner.parse(body), parsed.count == 1, let expression = parsed[0].statement.onlyExpression
     else { return nil }
-    let before = analyzer.dependencies.access
+    let (before, outerLevel) = (analyzer.dependencies.access, analyzer.formerFunctionLevel)
+    analyzer.formerFunctionLevel = outerLevel ?? planner.image.formerFunctionLevel(of: function)
+    defer { analyzer.formerFunctionLevel = outerLevel }
     guard
       let value = try? with(
         arguments, named: function.inputs.map(\.name), label: function.name,
