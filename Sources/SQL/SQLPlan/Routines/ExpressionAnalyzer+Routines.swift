@@ -228,8 +228,9 @@ extension ExpressionAnalyzer {
     }
     let arguments = try inputs.map { (input) throws(SQLError) -> TypedExpression in
       let type = try concrete(input.type)
+      let element = input.isSpread ? type.elementType ?? type : type
       let values = try input.values.map { (value) throws(SQLError) in
-        try typing.coerce(value, to: input.isSpread ? type.elementType ?? type : type, .assignment, at: location)
+        try typing.coerce(analyzer.row(value, asAncestor: element) ?? value, to: element, .assignment, at: location)
       }
       return input.isSpread ? .array(values, type) : values[0]
     }
