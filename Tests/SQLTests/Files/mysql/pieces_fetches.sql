@@ -72,3 +72,31 @@ SELECT DISTINCT karma FROM post p LEFT JOIN author a ON a.id = p.author ORDER BY
 --> 0
 --> 7
 --> 14
+-- Pages by key skip no rows of other partitions.
+CREATE TABLE visit (id int, zone int, pages int, PRIMARY KEY (id, zone))
+  PARTITION BY LIST (zone) (PARTITION odd VALUES IN (1), PARTITION even VALUES IN (0));
+--> OK
+INSERT INTO visit SELECT id, id % 2, karma FROM author WHERE id < 20;
+--> OK, 20 affected
+SELECT * FROM visit WHERE id > 13 LIMIT 3;
+--> [id int | zone int | pages int]
+--> 14 | 0 | 14
+--> 15 | 1 | 15
+--> 16 | 0 | 16
+SELECT id FROM visit LIMIT 3;
+--> [id int]
+--> 0
+--> 1
+--> 2
+-- A column outside of GROUP BY comes from the group's first row.
+SELECT * FROM (SELECT karma % 3 AS k, id FROM author WHERE id BETWEEN 1 AND 8 GROUP BY 1 WITH ROLLUP) g WHERE k IS NOT NULL;
+--> [k int | id int]
+--> 0 | 3
+--> 1 | 1
+--> 2 | 2
+-- The partners in a left-joined view come in the order of their index.
+SELECT * FROM (SELECT b.author FROM post a LEFT JOIN (SELECT title, author FROM post WHERE author <> 5) b ON b.title = a.title
+  WHERE a.id = 228 LIMIT 2) j;
+--> [author int]
+--> 1596
+--> 3

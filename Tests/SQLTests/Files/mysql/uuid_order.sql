@@ -17,7 +17,10 @@ SELECT n FROM ticket WHERE u > '90000000-0000-1000-8000-100000000000' ORDER BY u
 --> [n int]
 --> 2
 --> 3
--- unpartitioned: pages without ORDER BY go partition by partition
+SELECT n FROM ticket LIMIT 2;
+--> [n int]
+--> 1
+--> 2
 CREATE TABLE job (u uuid PRIMARY KEY, n int, state varchar(5), KEY (state));
 --> OK
 INSERT INTO job SELECT u, n, 'new' FROM ticket;
@@ -114,11 +117,11 @@ SELECT * FROM pair ORDER BY b;
 --> [c text | b text]
 --> 90000000-0000-1000-8000-100000000000 | 70000000-0000-4000-8000-300000000000
 -- Pages without ORDER BY skip no rows.
-SELECT t.n FROM job t JOIN job j ON j.u = t.u WHERE t.u > '90000000-0000-1000-8000-100000000000' LIMIT 2;
+SELECT t.n FROM ticket t JOIN job j ON j.u = t.u WHERE t.u > '90000000-0000-1000-8000-100000000000' LIMIT 2;
 --> [n int]
 --> 2
 --> 3
-SELECT t.n FROM job t JOIN job j ON j.u = t.u WHERE t.u > '70000000-0000-4000-8000-300000000000' LIMIT 1;
+SELECT t.n FROM ticket t JOIN job j ON j.u = t.u WHERE t.u > '70000000-0000-4000-8000-300000000000' LIMIT 1;
 --> [n int]
 --> 4
 SELECT hex(u) AS h, hex(CAST(u AS binary)) AS b, CAST(word AS uuid) < CAST('10000000-0000-5000-8000-500000000000' AS uuid) AS l FROM ticket WHERE n = 3;

@@ -157,3 +157,44 @@ SELECT a.id FROM post p FULL JOIN author a ON a.id = p.author WHERE p.id IS NULL
 SELECT count(*), sum(a.id) FROM post p LEFT JOIN author a ON a.id > p.id * 2 AND a.id <= p.id * 2 + kind;
 --> [count int8 | sum int8]
 --> 1500 | 281625
+-- FULL JOIN with a small left side, and with subqueries.
+SELECT short('SELECT 1 FROM (VALUES (1), (-1)) v (n) FULL JOIN post p ON p.id = n LIMIT 4');
+--> [short text]
+--> (1)(1)(1)(1)
+SELECT count(*), count(n) AS n, sum(id) FROM (SELECT * FROM (VALUES (1), (-1), (NULL)) v (n) FULL JOIN post p ON p.topic = n LIMIT 2000) j;
+--> [count int8 | n int8 | sum int8]
+--> 1502 | 4 | 1125750
+SELECT short('SELECT row_number() OVER () FROM post p FULL JOIN (SELECT * FROM author WHERE karma > 3) a ON a.id = p.author LIMIT 2');
+--> [short text]
+--> (1)(2)
+-- Frames that reach beyond the first page.
+SELECT short('SELECT sum(id) OVER (ORDER BY id ROWS BETWEEN CURRENT ROW AND 40 FOLLOWING) FROM post ORDER BY id LIMIT 2');
+--> [short text]
+--> (861)(902)
+SELECT short('SELECT lead(id, 40) OVER (ORDER BY id) FROM post ORDER BY id LIMIT 2');
+--> [short text]
+--> (41)(42)
+SELECT short('SELECT count(*) OVER (ORDER BY topic RANGE BETWEEN 9 FOLLOWING AND 12 FOLLOWING) FROM post ORDER BY topic LIMIT 2');
+--> [short text]
+--> (12)(12)
+-- A sorted window over many partners, a union beside a function, and grouping sets.
+SELECT short('SELECT row_number() OVER (ORDER BY a.id) FROM author a JOIN post p ON p.kind = a.karma JOIN author b ON b.id = p.author WHERE a.id = 1 LIMIT 2');
+--> [short text]
+--> (1)(2)
+SELECT short('SELECT m.id FROM mixed m, generate_series(1, 2) ORDER BY 1 LIMIT 5');
+--> [short text]
+--> (1)(1)(1)(1)(2)
+SELECT short('SELECT count(*) > 0 FROM post p JOIN author a ON a.id = p.author GROUP BY ROLLUP (p.id) LIMIT 2');
+--> [short text]
+--> (t)(t)
+SELECT short('SELECT id, count(*) FROM (SELECT p.id FROM post p JOIN author a ON a.id = p.author ORDER BY 1 LIMIT 2) j GROUP BY ROLLUP (id) ORDER BY 1');
+--> [short text]
+--> (1,1)(2,1)(,2)
+SELECT count(*), max(n) FROM (SELECT count(*) AS n FROM post GROUP BY ROLLUP (id) LIMIT 2000) g;
+--> [count int8 | max int8]
+--> 1501 | 1500
+CREATE VIEW cubed AS SELECT count(*) AS n FROM post WHERE id < 3 GROUP BY CUBE (id, topic, author, kind, title, -id);
+--> CREATE VIEW
+SELECT count(*), sum(n) FROM cubed;
+--> [count int8 | sum numeric]
+--> 126 | 128
