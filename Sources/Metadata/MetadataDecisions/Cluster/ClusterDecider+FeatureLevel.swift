@@ -37,7 +37,8 @@ extension ClusterDecider {
   /// The routines that indexes and generated columns may call, directly or not. They keep the former built-in functions.
   private var routinesOfStoredValues: [ObjectID] {
     let image = decision.image
-    var texts = image.indexes.values.flatMap { IndexValue.all($0.parts, $0.options.condition) }.map(\.expression)
+    let expressions = image.indexes.values.flatMap { $0.parts.map(\.expression) + [$0.options.condition] }
+    var texts = expressions.compactMap { $0?.expression }
     texts += image.tables.values.flatMap(\.columns).filter(\.isGenerated).compactMap(\.defaultExpression)
     func words(_ text: String) -> [Substring] { text.lowercased().split { !$0.isLetter && !$0.isNumber && $0 != "_" } }
     var found: Set<ObjectID> = []
