@@ -106,7 +106,7 @@ struct InlinedFunctions {
     return changed
   }
 
-  /// REINDEX: computes stored values again, and builds the indexes again whose inlined functions have changed.
+  /// REINDEX: computes stored values again, and builds the indexes again whose inlined or built-in functions have changed.
   func reindex(_ indexes: [IndexDefinition]) async throws(SQLError) {
     try await session.definitions.computedValues.refill(indexes)
     for id in indexes.filter({ $0.parentID == nil && $0.constraint == nil }).map(\.id).sorted() {
@@ -135,9 +135,10 @@ struct InlinedFunctions {
   /// The index with the present bodies of its functions; nil if it has them already.
   private func renewed(_ id: ObjectID) throws(SQLError) -> IndexDraft? {
     guard let index = session.image.indexes[id], let table = session.image.tables[index.tableID] else { return nil }
+    let planner = session.state.alterationPlanner(session.image).forStoredText
+    let mayBeOlder = planner.mayHaveFormerFunctions(index, on: table)
     func translated(_ old: IndexExpression?, _ place: Planner.IndexPlace) throws(SQLError) -> IndexExpression? {
-      guard var value = old, !value.isComputed, mayCall(value.expression) else { return old }
-      let planner = session.state.alterationPlanner(session.image).forStoredText
+      guard var value = old, !value.isComputed, mayBeOlder || mayCall(value.expression) else { return old }
       do {
         value.storageExpression = try planner.indexExpression(
           StoredExpression(value.expression).tree(), place, of: table, replacing: value

@@ -35,14 +35,14 @@ struct LetterRules: AnalyzerPart {
   {
     guard Self.operations[call.signature.name] != nil else { return call }
     var call = call
-    let signature = try revised(call.signature, for: written)
-    // Before feature level 24, only these two followed the database's locale, whatever the operand's collation.
-    if ["upper", "lower"].contains(call.signature.name), call.type == .text, properties.characterClasses != nil {
-      let general = call.signature
-      call.signature = general.with(.sqlite(general.name))
-      if signature == nil, isAvailable, !isIndexed(call) { call.signature = general }
+    if let signature = try revised(call.signature, for: written) {
+      call.signature = signature
+    } else if !isAvailable, ["upper", "lower"].contains(call.signature.name), call.type == .text,
+      properties.characterClasses != nil
+    {
+      // Before feature level 24, only these two followed the database's locale, whatever the operand's collation.
+      call.signature = call.signature.with(.sqlite(call.signature.name))
     }
-    if let signature, !isIndexed(call) { call.signature = signature }
     return call
   }
 
@@ -54,11 +54,7 @@ struct LetterRules: AnalyzerPart {
     switch operation {
     case .parsing: sql = parsing(general, signature)
     case .unaccenting:
-      // Both sides of a search must agree with an older index.
-      let isFormer = planner.image.indexes.values.contains {
-        $0.storageExpressions.contains { $0.contains("pg_unaccent(") }
-      }
-      if !isFormer { sql = general.replacing("pg_unaccent(", with: "pg_unaccent_exactly(") }
+      if !hasFormerUnaccent { sql = general.replacing("pg_unaccent(", with: "pg_unaccent_exactly(") }
     case _ where signature.argumentTypes.prefix(2).contains { $0.category != .string }: break
     case .conversion: sql = conversion(signature.name, try alphabet(of: operands))
     case .likeness:
@@ -142,19 +138,13 @@ struct LetterRules: AnalyzerPart {
     ["tr", "az"].contains(language.prefix(2)) ? .turkish : .unicode
   }
 
-  /// Whether an older index has the call. It then keeps its implementation, so that the index still serves.
-  private func isIndexed(_ call: TypedExpression.Call) -> Bool {
-    let relations = TypedExpression.call(call).relations
-    guard relations.count == 1, let relation = relations.first,
-      case .table(let table) = analyzer.rangeTable[relation].source
-    else { return false }
-    let stored = planner.image.indexes(of: table.id).flatMap(\.storageExpressions)
-    guard !stored.isEmpty,
-      let text = SQLWriter(definitionOver: analyzer.rangeTable, relation).definitionText(
-        .call(call), of: relation, isKey: false)?.plain
-    else { return false }
-    // `lower(a)` is also the end of `pg_lower(a)`.
-    return stored.contains { $0.replacing("_" + text, with: "").contains(text) }
+  /// Whether an older index's routine keeps the former `unaccent`. Both sides of a search must then agree with it.
+  private var hasFormerUnaccent: Bool {
+    let image = planner.image
+    return image.settings["sql.former_routines"] != nil
+      && image.functions.values.contains {
+        image.formerFunctionLevel(of: $0) != nil && $0.body.lowercased().contains("unaccent")
+      }
   }
 }
 
@@ -163,11 +153,5 @@ extension FunctionSignature {
     FunctionSignature(
       kind: kind, name: name, argumentTypes: argumentTypes, resultType: resultType, isStrict: isStrict,
       volatility: volatility, implementation: implementation)
-  }
-}
-
-extension IndexDefinition {
-  fileprivate var storageExpressions: [String] {
-    (parts.map(\.expression) + [options.condition]).compactMap { $0?.storageExpression }
   }
 }

@@ -88,6 +88,11 @@ extension Planner {
     }
   }
 
+  /// Whether an earlier feature level would have stored the same expressions for the index.
+  package func mayHaveFormerFunctions(_ index: IndexDefinition, on table: TableDefinition) -> Bool {
+    keepingFunctions(of: index, on: table).formerFunctionLevel != nil
+  }
+
   /// Tries the functions before each revision, and falls back on the newest.
   private func oldest(where matches: (Planner) -> Bool) -> Planner {
     var former = self

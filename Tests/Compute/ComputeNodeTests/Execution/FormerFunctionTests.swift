@@ -1,0 +1,44 @@
+import EventLoop
+import Metadata
+import SQLTypes
+import Testing
+
+/// Indexes and routines from before feature level 24, when `lower` ignored collations.
+@Suite(.stopsClusters) @LoopActor struct FormerFunctionTests {
+  private func append(_ command: Command, to cluster: SQLCluster) async throws {
+    _ = try await cluster.metadata.append(AppendRequest(principal: "test", commands: [command]))
+  }
+
+  @Test func `An older index changes no query's result, and REINDEX renews it`() async throws {
+    let cluster = try await SQLCluster()
+    try await cluster.run(#"create table t (s text collate "C"); create index model on t (lower(s))"#)
+    let model = try #require(cluster.metadata.image.indexes.values.first { $0.name == "model" })
+    var parts = model.parts
+    parts[0].expression?.storageExpression.replace("lower(", with: "pg_lower(")
+    try await cluster.run("drop index model")
+    let older = IndexDraft(name: "older", tableID: model.tableID, parts: parts, isUnique: true, options: model.options)
+    try await append(.createIndex(older), to: cluster)
+    try await cluster.run("insert into t values ('ÄB')")
+    let search = #"select lower(s) from t where lower(s) = lower('ÄB' collate "C")"#
+    #expect(try await cluster.query(search) == [["Äb"]])
+    #expect(await cluster.failure("insert into t values ('äb')")?.sqlState == .uniqueViolation)
+    try await cluster.run("insert into t values ('äb') on conflict (lower(s)) do nothing")
+    try await cluster.run("reindex table t")
+    try await cluster.run("insert into t values ('äb')")
+    #expect(await cluster.failure("insert into t values ('Äb')")?.sqlState == .uniqueViolation)
+    #expect(try await cluster.query(search) == [["Äb"]])
+  }
+
+  @Test(arguments: [
+    #"sql as 'select lower($1 collate "C")'"#, #"plpgsql as 'begin return lower($1 collate "C"); end'"#,
+  ])
+  func `Only a listed routine keeps the former functions`(body: String) async throws {
+    let cluster = try await SQLCluster()
+    for name in ["older", "newer"] {
+      try await cluster.run("create function \(name)(text) returns text immutable language \(body)")
+    }
+    let older = try #require(cluster.metadata.image.functions(named: "older").first)
+    try await append(.setSetting(name: "sql.former_routines", value: String(older.id.rawValue)), to: cluster)
+    #expect(try await cluster.query("select older('ÄB'), newer('ÄB')") == [["äb", "Äb"]])
+  }
+}
