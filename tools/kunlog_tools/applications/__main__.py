@@ -1,6 +1,7 @@
 """Runs real applications, as they come from PyPI and Debian, against a quick start. They are installed in .build/applications."""
 
 import argparse
+import signal
 import sys
 import tempfile
 import time
@@ -25,6 +26,7 @@ APPLICATIONS: dict[str, Callable[[Site], None]] = {
 
 
 def main() -> int:
+    signal.signal(signal.SIGTERM, lambda number, _: sys.exit(128 + number))
     parser = argparse.ArgumentParser(prog="tools/check-applications", description=__doc__)
     parser.add_argument("names", nargs="*", metavar="NAME", help=f"only these of: {', '.join(APPLICATIONS)}")
     parser.add_argument("--kunlog", help="the executable (.build/release/kunlog)")

@@ -14,6 +14,7 @@ difference is found. The project's own SQL files have their answers in them, and
 import argparse
 import contextlib
 import json
+import signal
 import sys
 import tempfile
 import time
@@ -135,6 +136,7 @@ def parse() -> argparse.Namespace:
 
 
 def main() -> int:
+    signal.signal(signal.SIGTERM, lambda number, _: sys.exit(128 + number))
     arguments = parse()
     if arguments.mariadb_suite:
         return mariadb_suite.compare(arguments)

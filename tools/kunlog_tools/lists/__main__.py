@@ -4,6 +4,7 @@ It calls administrative functions too, so it uses only servers that it starts it
 ports. The exit status is 1 if an entry differs, and after an internal error, a crash, a hang, or a view that is wrongly empty."""
 
 import argparse
+import signal
 import sys
 import tempfile
 from collections.abc import Iterator
@@ -70,6 +71,7 @@ def entries(arguments: argparse.Namespace, port: int) -> Iterator[tuple[str, str
 
 
 def main() -> int:
+    signal.signal(signal.SIGTERM, lambda number, _: sys.exit(128 + number))
     arguments = parse()
     results: Results = {}
     with (

@@ -12,6 +12,7 @@ import math
 import os
 import random
 import shutil
+import signal
 import sys
 import tempfile
 
@@ -120,6 +121,7 @@ def make_cluster(given: argparse.Namespace, data: str, clocks: Clocks | None) ->
 
 
 def main() -> int:
+    signal.signal(signal.SIGTERM, lambda number, _: sys.exit(128 + number))
     given = arguments()
     if given.partition_every > 0 and (reason := isolate()) is not None:
         print(f"tools/check-sessions: skipped, because network namespaces cannot be made: {reason}")
