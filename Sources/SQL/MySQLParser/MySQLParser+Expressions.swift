@@ -186,10 +186,10 @@ extension MySQLParser {
       return .call("_value", Expression(value))
     }
     if parts.count == 2, ["new", "old"].contains(parts[0].lowercased()), programScope?.definition?.trigger != nil {
-      guard scope.variable(parts[0]) != nil else {
+      guard programScope?.variable(parts[0]) != nil else {
         throw SQLError(mysql: 1363, "There is no \(parts[0].uppercased()) row in this trigger")
       }
-      scope.program.rowColumns.append(parts[1])
+      programScope?.program.rowColumns.append(parts[1])
     }
     if parts.count == 2, parts[0] == rowAlias { parts[0] = "excluded" }
     return .column(parts, isStar: false, location: start)
@@ -269,7 +269,7 @@ extension MySQLParser {
   }
 
   mutating func sessionValue(_ name: String) -> Expression? {
-    if programScope != nil { return scope.sessionValue(name) }
+    if programScope != nil { return programScope?.sessionValue(name) }
     guard let value = session?(name) else { return nil }
     parsed.readsSession = true
     // Without a point, a whole decimal would be read as an integer.

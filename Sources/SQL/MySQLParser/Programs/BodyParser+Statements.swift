@@ -2,38 +2,44 @@ import MySQLValues
 import SQLTree
 
 // The statements of stored programs that contain no others.
-extension MySQLParser {
-  mutating func simpleStatement() throws(SQLError) -> Program.Action {
-    if key == "set", !["transaction", "statement", "password"].contains(peek().key), peek(2).key != "transaction" {
-      place += 1
-      return sequence(try list { try $0.assignment() })
+extension BodyParser {
+  func simpleStatement() throws(SQLError) -> Program.Action {
+    if key == "set", !["transaction", "statement", "password"].contains(parser.peek().key),
+      parser.peek(2).key != "transaction"
+    {
+      parser.place += 1
+      return sequence(try list { try assignment() })
     }
-    switch take(any: "call", "open", "fetch", "close", "signal", "resignal", "get") {
+    switch parser.take(any: "call", "open", "fetch", "close", "signal", "resignal", "get") {
     case "call": return .mysql(try procedureCall())
     case "open":
       let cursor = try declaredCursor()
       return .mysql(.open(cursor.slot, cursor.query))
     case "close": return .mysql(.close(try declaredCursor().slot))
     case "fetch":
-      if !take("next", "from") { take("from") }
+      if !parser.take("next", "from") { parser.take("from") }
       let slot = try declaredCursor().slot
-      try expect("into")
-      return .mysql(.fetch(slot, into: try list { try $0.variableTarget() }))
-    case "signal", "resignal": return .mysql(try signal(isAgain: peek(-1).key == "resignal"))
+      try parser.expect("into")
+      return .mysql(.fetch(slot, into: try list { try variableTarget() }))
+    case "signal", "resignal": return .mysql(try signal(isAgain: parser.peek(-1).key == "resignal"))
     case "get": return .mysql(try diagnostics())
     default: return .mysql(try sqlStatement())
     }
   }
 
-  private mutating func sqlStatement() throws(SQLError) -> Program.MySQLAction {
+  private func sqlStatement() throws(SQLError) -> Program.MySQLAction {
     let start = beginSQL()
-    var outer = (mode, parsed)
-    defer { (mode, parsed, intoVariables, rowAlias, fieldVariables) = (outer.0, outer.1, [], nil, []) }
-    let statement = try statement()
+    var outer = (mode, parser.parsed)
+    defer {
+      (parser.mode, parser.parsed, parser.intoVariables, parser.rowAlias, parser.fieldVariables) = (
+        outer.0, outer.1, [], nil, []
+      )
+    }
+    let statement = try parser.statement()
     // The session checks the names of a definition when it runs.
     if case .definition = statement {
     } else {
-      (outer.1.longNames, outer.1.relations) = (parsed.longNames, parsed.relations)
+      (outer.1.longNames, outer.1.relations) = (parser.parsed.longNames, parser.parsed.relations)
     }
     switch statement {
     case .into(let names, var query):
@@ -42,8 +48,8 @@ extension MySQLParser {
       return .run(sql(from: start, .select(query)), into: targets)
     case .planned(.select) where scope.isNested, .show where scope.isNested, .explain where scope.isNested:
       throw SQLError(mysql: 1415, "Not allowed to return a result set from a \(scope.definition?.kind.rawValue ?? "")")
-    case .planned(let tree) where !parsed.countsAllRows: return .run(sql(from: start, tree), into: nil)
-    case .nothing where location == start: throw unexpected("a statement")
+    case .planned(let tree) where !parser.parsed.countsAllRows: return .run(sql(from: start, tree), into: nil)
+    case .nothing where location == start: throw parser.unexpected("a statement")
     case .use, .lockTables, .load:
       throw SQLError(mysql: 1314, "USE, LOCK TABLES and LOAD DATA are not allowed in stored programs")
     case .prepare where scope.isNested, .execute where scope.isNested, .executeImmediate where scope.isNested:
@@ -51,11 +57,11 @@ extension MySQLParser {
     case .transaction where scope.isNested, .definition where scope.isNested:
       throw SQLError(
         mysql: 1422, "Statements about transactions, and definitions, are not allowed in stored function or trigger")
-    default: return other(lexer.text(start..<peek(-1).end))
+    default: return other(parser.lexer.text(start..<parser.peek(-1).end))
     }
   }
 
-  private mutating func other(_ text: String) -> Program.MySQLAction {
+  private func other(_ text: String) -> Program.MySQLAction {
     // The session reads its own values when it parses the text.
     _ = scope.takeSQL("", .maintenance(""))
     return .other(text, scope.declared.variables)
@@ -63,31 +69,31 @@ extension MySQLParser {
 
   // MARK: Variables
 
-  private mutating func assignment() throws(SQLError) -> Program.Step {
+  private func assignment() throws(SQLError) -> Program.Step {
     let start = location
     guard isAtVariable else {
-      _ = try settings()
-      let action = other("SET " + lexer.text(start..<peek(-1).end))
+      _ = try parser.settings()
+      let action = other("SET " + parser.lexer.text(start..<parser.peek(-1).end))
       return step("set", .mysql(action))
     }
     let target = try variableTarget()
-    if !take(":=") { try expect("=") }
+    if !parser.take(":=") { try parser.expect("=") }
     let value = try sqlExpression()
     return step("set", .mysql(.set(target, value)))
   }
 
   /// Whether a variable of the program or of the user follows, or a column of the trigger's row.
   private var isAtVariable: Bool {
-    if token.kind == .variable { return !token.text.hasPrefix("@@") }
-    let name = token.kind == .quotedName ? token.text.lowercased() : key
-    return peek().key == "."
+    if parser.token.kind == .variable { return !parser.token.text.hasPrefix("@@") }
+    let name = parser.token.kind == .quotedName ? parser.token.text.lowercased() : key
+    return parser.peek().key == "."
       ? scope.definition?.trigger != nil && ["new", "old"].contains(name) : scope.variable(name) != nil
   }
 
-  private mutating func variableTarget() throws(SQLError) -> Program.Target {
-    guard token.kind != .variable else { return try target(named: variableName()) }
-    let name = try name()
-    guard take(".") else { return try target(named: name) }
+  private func variableTarget() throws(SQLError) -> Program.Target {
+    guard parser.token.kind != .variable else { return try target(named: parser.variableName()) }
+    let name = try parser.name()
+    guard parser.take(".") else { return try target(named: name) }
     let isNew = name.lowercased() == "new"
     guard scope.variable(name) != nil else {
       throw SQLError(
@@ -97,12 +103,12 @@ extension MySQLParser {
       throw SQLError(
         mysql: 1362, "Updating of \(isNew ? "NEW row is not allowed in after" : "OLD row is not allowed in") trigger")
     }
-    let column = try self.name()
+    let column = try parser.name()
     scope.program.rowColumns.append(column)
     return Program.Target(0, field: column)
   }
 
-  private mutating func target(named name: String) throws(SQLError) -> Program.Target {
+  private func target(named name: String) throws(SQLError) -> Program.Target {
     if name.hasPrefix("@"), !name.hasPrefix("@@") { return Program.Target(scope.sessionSlot(name)) }
     guard let slot = scope.variable(name), scope.program.variables[slot].mysqlType != nil else {
       throw SQLError(mysql: 1327, "Undeclared variable: \(name)")
@@ -110,27 +116,25 @@ extension MySQLParser {
     return Program.Target(slot)
   }
 
-  private mutating func declaredCursor() throws(SQLError) -> (name: String, slot: Int, query: Program.SQL) {
-    let name = try name().lowercased()
+  private func declaredCursor() throws(SQLError) -> (name: String, slot: Int, query: Program.SQL) {
+    let name = try parser.name().lowercased()
     guard let cursor = scope.declared.cursors.last(where: { $0.name == name }) else {
       throw SQLError(mysql: 1324, "Undefined CURSOR: \(name)")
     }
     return cursor
   }
 
-  private mutating func procedureCall() throws(SQLError) -> Program.MySQLAction {
-    let name = try relation()
+  private func procedureCall() throws(SQLError) -> Program.MySQLAction {
+    let name = try parser.relation()
     let arguments: [(value: Program.SQL, target: Program.Target?)] =
-      key != "("
-      ? []
-      : try enclosed(mayBeEmpty: true) { parser in
+      try optionalList {
         let start = parser.place
         let receiver = parser.receivers.dropFirst(parser.parsed.parameterCount).first ?? nil
-        let target = parser.isAtVariable ? try? parser.variableTarget() : nil
+        let target = isAtVariable ? try? variableTarget() : nil
         let end = exchange(&parser.place, with: start)
-        let value = try parser.sqlExpression()
+        let value = try sqlExpression()
         if parser.place == start + 1, parser.peek(-1).key == "?", let receiver {
-          return (value, Program.Target(parser.scope.sessionSlot(receiver)))
+          return (value, Program.Target(scope.sessionSlot(receiver)))
         }
         return (value, parser.place == end ? target : nil)
       }
@@ -145,39 +149,39 @@ extension MySQLParser {
     "catalog_name", "schema_name", "table_name", "column_name", "cursor_name",
   ]
 
-  private mutating func signal(isAgain: Bool) throws(SQLError) -> Program.MySQLAction {
+  private func signal(isAgain: Bool) throws(SQLError) -> Program.MySQLAction {
     var state: String?
-    if !isAgain || isAtName {
+    if !isAgain || parser.isAtName {
       guard case .state(let code) = try conditionValue() else {
         throw SQLError(mysql: 1646, "SIGNAL/RESIGNAL can only use a CONDITION defined with SQLSTATE")
       }
       state = code
     }
     let items: [(name: String, value: Program.SQL)] =
-      !take("set")
+      !parser.take("set")
       ? []
-      : try list { parser in
-        guard Self.conditionItems.contains(parser.key) else {
+      : try list {
+        guard Self.conditionItems.contains(key) else {
           throw parser.unexpected("MESSAGE_TEXT or another item of a condition")
         }
         let name = try parser.word().lowercased()
         try parser.expect("=")
-        return (name, try parser.sqlExpression())
+        return (name, try sqlExpression())
       }
     return .signal(state: state, isAgain: isAgain, items: items)
   }
 
-  private mutating func diagnostics() throws(SQLError) -> Program.MySQLAction {
-    take(any: "current", "stacked")
-    try expect("diagnostics")
-    let number = take("condition") ? try sqlExpression() : nil
+  private func diagnostics() throws(SQLError) -> Program.MySQLAction {
+    parser.take(any: "current", "stacked")
+    try parser.expect("diagnostics")
+    let number = parser.take("condition") ? try sqlExpression() : nil
     let known = number == nil ? ["number", "row_count"] : Self.conditionItems + ["returned_sqlstate"]
     return .diagnostics(
       number: number,
-      try list { parser in
-        let target = try parser.variableTarget()
+      try list {
+        let target = try variableTarget()
         try parser.expect("=")
-        guard known.contains(parser.key) else { throw parser.unexpected(known[0].uppercased() + " or another item") }
+        guard known.contains(key) else { throw parser.unexpected(known[0].uppercased() + " or another item") }
         return (target, try parser.word().lowercased())
       })
   }

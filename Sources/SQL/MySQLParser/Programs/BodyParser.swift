@@ -1,51 +1,78 @@
 import MySQLValues
 import SQLTree
 
-// The bodies of stored programs: blocks, declarations and control structures.
-extension MySQLParser {
-  /// Only within `body`.
+/// Parses the body of a stored program: blocks, declarations and control structures. `parser` reads the SQL within it.
+final class BodyParser {
+  var parser: MySQLParser
+
+  fileprivate init(_ parser: MySQLParser) { self.parser = parser }
+
+  var key: String { parser.key }
+  var location: SourceLocation { parser.location }
+  var mode: MySQLMode { parser.mode }
   var scope: ProgramScope {
-    _read { yield programScope! }
-    _modify { yield &programScope! }
+    _read { yield parser.programScope! }
+    _modify { yield &parser.programScope! }
   }
 
-  /// One statement, as a program and as it was written.
-  mutating func body(of definition: MySQLProgram?) throws(SQLError) -> (program: Program, text: String) {
-    guard programScope == nil else {
+  /// Items with commas between them.
+  func list<Item>(_ item: () throws -> Item) throws(SQLError) -> [Item] {
+    var items: [Item] = []
+    do {
+      repeat { items.append(try item()) } while parser.take(",")
+    } catch {
+      throw error as? SQLError ?? parser.unexpected()
+    }
+    return items
+  }
+
+  /// The same in parentheses, which may be empty or missing.
+  func optionalList<Item>(_ item: () throws -> Item) throws(SQLError) -> [Item] {
+    guard !parser.take("(", ")"), parser.take("(") else { return [] }
+    let items = try list(item)
+    try parser.expect(")")
+    return items
+  }
+
+  fileprivate func body(of definition: MySQLProgram?) throws(SQLError) -> (program: Program, text: String) {
+    guard parser.programScope == nil else {
       throw SQLError(mysql: 1303, "Can't create a stored program from within another one")
     }
-    if definition != nil { arguments = [] }
+    if definition != nil { parser.arguments = [] }
     let names = definition?.parameters.map { $0.name.lowercased() } ?? []
     guard Set(texts: names).count == names.count else { throw SQLError(mysql: 1330, "Duplicate parameter") }
-    programScope = ProgramScope(definition, mode: mode.subtracting(.latin1Client))
-    defer { programScope = nil }
-    let (start, found) = (place, scope.slot("found"))
+    parser.programScope = ProgramScope(definition, mode: mode.subtracting(.latin1Client))
+    defer { parser.programScope = nil }
+    let (start, found) = (parser.place, scope.slot("found"))
     let root = try step()
     scope.program.body = .procedural(root, found: found)
-    scope.program.words = Set(tokens[start..<place].map { $0.kind == .quotedName ? $0.text.lowercased() : $0.key })
+    scope.program.words = Set(
+      parser.tokens[start..<parser.place].map { $0.kind == .quotedName ? $0.text.lowercased() : $0.key })
     guard definition?.kind != .function || scope.hasReturn else {
       throw SQLError(mysql: 1320, "No RETURN found in FUNCTION \(definition?.name.name ?? "")")
     }
-    return (scope.program, lexer.text(tokens[start].start..<peek(-1).end))
+    return (scope.program, parser.lexer.text(parser.tokens[start].start..<parser.peek(-1).end))
   }
 
   func step(_ name: String, _ action: Program.Action) -> Program.Step { Program.Step(line: 0, name, action) }
 
-  private mutating func step() throws(SQLError) -> Program.Step {
-    let outer = (depth, scope.declared)
-    defer { (depth, scope.declared) = outer }
-    try descend()
+  private func step() throws(SQLError) -> Program.Step {
+    let outer = (parser.depth, scope.declared)
+    defer { (parser.depth, scope.declared) = outer }
+    try parser.descend()
     var label: String?
-    if peek().key == ":" {
-      label = try name().lowercased()
+    if parser.peek().key == ":" {
+      label = try parser.name().lowercased()
       guard !scope.declared.labels.contains(where: { $0.name == label }) else {
         throw SQLError(mysql: 1309, "Redefining label \(label ?? "")")
       }
-      place += 1
-      guard ["begin", "loop", "while", "repeat", "for"].contains(key) else { throw unexpected("BEGIN or a loop") }
+      parser.place += 1
+      guard ["begin", "loop", "while", "repeat", "for"].contains(key) else {
+        throw parser.unexpected("BEGIN or a loop")
+      }
       scope.declared.labels.append((label ?? "", key != "begin"))
     }
-    let word = take(any: "begin", "loop", "while", "repeat", "for", "if", "case", "leave", "iterate", "return")
+    let word = parser.take(any: "begin", "loop", "while", "repeat", "for", "if", "case", "leave", "iterate", "return")
     let action: Program.Action =
       switch word {
       case "begin": try block(label)
@@ -56,60 +83,62 @@ extension MySQLParser {
       case "return": try result()
       default: try simpleStatement()
       }
-    if let label, isAtName, try name().lowercased() != label { throw SQLError(mysql: 1310, "End-label without match") }
+    if let label, parser.isAtName, try parser.name().lowercased() != label {
+      throw SQLError(mysql: 1310, "End-label without match")
+    }
     return step(word ?? "statement", action)
   }
 
   /// Statements with their semicolons, up to one of the words.
-  private mutating func steps(until ends: String...) throws(SQLError) -> [Program.Step] {
+  private func steps(until ends: String...) throws(SQLError) -> [Program.Step] {
     var all: [Program.Step] = []
     while !ends.contains(key) {
       all.append(try step())
-      try expect(";")
+      try parser.expect(";")
     }
     return all
   }
 
   /// An expression as a SELECT.
-  mutating func sqlExpression(_ wrap: (Expression) -> Expression = { $0 }) throws(SQLError) -> Program.SQL {
+  func sqlExpression(_ wrap: (Expression) -> Expression = { $0 }) throws(SQLError) -> Program.SQL {
     let start = beginSQL()
-    let value = try expression()
+    let value = try parser.expression()
     return sql(from: start, .select(SelectStatement([wrap(value)], mode: mode.union(.assigns))))
   }
 
-  private mutating func condition() throws(SQLError) -> Program.SQL {
+  private func condition() throws(SQLError) -> Program.SQL {
     try sqlExpression { .not(.not($0, location: -1), location: -1) }
   }
 
-  mutating func beginSQL() -> SourceLocation {
-    noteAssignedVariables(in: tokens[place...].prefix { $0.key != ";" })
+  func beginSQL() -> SourceLocation {
+    parser.noteAssignedVariables(in: parser.tokens[parser.place...].prefix { $0.key != ";" })
     return location
   }
 
-  mutating func sql(from start: SourceLocation, _ tree: Statement) -> Program.SQL {
-    let text = lexer.text(start..<max(start, peek(-1).end))
+  func sql(from start: SourceLocation, _ tree: Statement) -> Program.SQL {
+    let text = parser.lexer.text(start..<max(start, parser.peek(-1).end))
     return scope.takeSQL(text, tree)
   }
 
   // MARK: Control
 
-  private mutating func loop(_ word: String, _ label: String?) throws(SQLError) -> Program.Action {
+  private func loop(_ word: String, _ label: String?) throws(SQLError) -> Program.Action {
     let test = word == "while" ? try condition() : nil
-    if word == "while" { try expect("do") }
+    if word == "while" { try parser.expect("do") }
     var body = try steps(until: word == "repeat" ? "until" : "end")
-    if take("until") { body.append(step("until", .leave(label: nil, continues: false, try condition()))) }
-    try expect("end", word)
+    if parser.take("until") { body.append(step("until", .leave(label: nil, continues: false, try condition()))) }
+    try parser.expect("end", word)
     return .loop(label: label, .while(test), body)
   }
 
   /// `FOR i IN 1..n DO`. The counter advances at the top, where ITERATE continues.
-  private mutating func countingLoop(_ label: String?) throws(SQLError) -> Program.Action {
-    let (counter, end) = (try name().lowercased(), "end \(location)")
-    try expect("in")
-    let (isReversed, low) = (take("reverse"), try sqlExpression())
-    guard take("..") else { throw unsupported("a FOR loop over a cursor or a query") }
+  private func countingLoop(_ label: String?) throws(SQLError) -> Program.Action {
+    let (counter, end) = (try parser.name().lowercased(), "end \(location)")
+    try parser.expect("in")
+    let (isReversed, low) = (parser.take("reverse"), try sqlExpression())
+    guard parser.take("..") else { throw parser.unsupported("a FOR loop over a cursor or a query") }
     let high = try sqlExpression()
-    try expect("do")
+    try parser.expect("do")
     let slots = [counter, end].map { Program.Target(scope.declare($0, MySQLType(.bigint))) }
     func compute(_ text: String) throws(SQLError) -> Program.SQL {
       var parser = try MySQLParser(text, mode: mode)
@@ -124,7 +153,7 @@ extension MySQLParser {
     let refusal = step("for", .mysql(.signal(state: "23000", isAgain: false, items: items)))
     let top = [.mysql(.set(slots[0], next)), .leave(label: nil, continues: false, isPast)].map { step("for", $0) }
     let body = try steps(until: "end")
-    try expect("end", "for")
+    try parser.expect("end", "for")
     let actions: [Program.Action] = [
       .mysql(.set(slots[0], isReversed ? high : low)), .mysql(.set(slots[1], isReversed ? low : high)),
       .choice([(try compute("isnull(\(quoted) = `\(end)`)"), [refusal])], otherwise: []),
@@ -133,7 +162,7 @@ extension MySQLParser {
     return sequence(actions.map { step("for", $0) })
   }
 
-  private mutating func choice(_ word: String) throws(SQLError) -> Program.Action {
+  private func choice(_ word: String) throws(SQLError) -> Program.Action {
     var (before, operand) = ([Program.Step](), Program.Name?.none)
     if word == "case", key != "when" {
       // It is computed once, into a variable that takes any type.
@@ -142,7 +171,7 @@ extension MySQLParser {
       (before, operand) = ([step(word, .mysql(.set(.init(slot), value)))], Program.Name(name, slot: slot))
       scope.declared.variables += [operand!]
     }
-    if word == "case" { try expect("when") }
+    if word == "case" { try parser.expect("when") }
     var branches: [(condition: Program.SQL, body: [Program.Step])] = []
     repeat {
       let test =
@@ -151,11 +180,11 @@ extension MySQLParser {
             .binary(["="], left: .column([operand.name], isStar: false, location: -1), right: $0, location: -1)
           }
         } else { try condition() }
-      try expect("then")
+      try parser.expect("then")
       branches.append((test, try steps(until: "elseif", "when", "else", "end")))
-    } while take(word == "if" ? "elseif" : "when")
-    let otherwise: [Program.Step]? = take("else") ? try steps(until: "end") : word == "if" ? [] : nil
-    try expect("end", word)
+    } while parser.take(word == "if" ? "elseif" : "when")
+    let otherwise: [Program.Step]? = parser.take("else") ? try steps(until: "end") : word == "if" ? [] : nil
+    try parser.expect("end", word)
     return sequence(before + [step(word, .choice(branches, otherwise: otherwise))])
   }
 
@@ -163,15 +192,15 @@ extension MySQLParser {
     steps.count == 1 ? steps[0].action : .block(label: nil, variables: [], steps, handlers: [], state: 0)
   }
 
-  private mutating func jump(continues: Bool) throws(SQLError) -> Program.Action {
-    let label = try name().lowercased()
+  private func jump(continues: Bool) throws(SQLError) -> Program.Action {
+    let label = try parser.name().lowercased()
     guard scope.declared.labels.contains(where: { $0.name == label && ($0.isLoop || !continues) }) else {
       throw SQLError(mysql: 1308, "\(continues ? "ITERATE" : "LEAVE") with no matching label: \(label)")
     }
     return .leave(label: label, continues: continues, nil)
   }
 
-  private mutating func result() throws(SQLError) -> Program.Action {
+  private func result() throws(SQLError) -> Program.Action {
     guard scope.definition?.kind == .function else {
       throw SQLError(mysql: 1313, "RETURN is only allowed in a FUNCTION")
     }
@@ -181,39 +210,40 @@ extension MySQLParser {
 
   // MARK: Declarations
 
-  private mutating func block(_ given: String?) throws(SQLError) -> Program.Action {
-    take("not", "atomic")
+  private func block(_ given: String?) throws(SQLError) -> Program.Action {
+    parser.take("not", "atomic")
     let (label, outer) = (given ?? "block \(location)", scope.declared)
     var (initials, handlers) = ([Program.Step](), [Program.Handler]())
-    while take("declare") {
-      if peek().key == "handler" {
+    while parser.take("declare") {
+      if parser.peek().key == "handler" {
         handlers.append(try handler(exiting: label, besides: handlers))
-      } else if peek().key == "cursor" {
+      } else if parser.peek().key == "cursor" {
         guard handlers.isEmpty else { throw SQLError(mysql: 1338, "Cursor declaration after handler declaration") }
         try cursor(besides: outer.cursors.count)
       } else if !handlers.isEmpty || scope.declared.cursors.count > outer.cursors.count {
         throw SQLError(mysql: 1337, "Variable or condition declaration after cursor or handler declaration")
-      } else if peek().key == "condition" {
-        let name = try name().lowercased()
-        try expect("condition", "for")
+      } else if parser.peek().key == "condition" {
+        let name = try parser.name().lowercased()
+        try parser.expect("condition", "for")
         scope.declared.conditions.append((name, try conditionValue()))
       } else {
         initials += try variables(besides: outer.variables.count)
       }
-      try expect(";")
+      try parser.expect(";")
     }
     let body = try steps(until: "end")
-    try expect("end")
+    try parser.expect("end")
     let cursors = scope.declared.cursors.dropFirst(outer.cursors.count).map(\.slot)
     let guarded = step("block", .mysql(.guarded(handlers, cursors: cursors, body)))
     return .block(label: label, variables: [], initials + [guarded], handlers: [], state: 0)
   }
 
   /// Returns what gives them their first values.
-  private mutating func variables(besides outer: Int) throws(SQLError) -> [Program.Step] {
-    let (names, type) = (try list { try $0.name() }, try variableType())
+  private func variables(besides outer: Int) throws(SQLError) -> [Program.Step] {
+    let (names, type) = (try list { try parser.name() }, try parser.variableType())
     let initial =
-      take("default") ? try sqlExpression() : scope.takeSQL("NULL", .select(SelectStatement([.null], mode: mode)))
+      parser.take("default")
+      ? try sqlExpression() : scope.takeSQL("NULL", .select(SelectStatement([.null], mode: mode)))
     return try names.map { name throws(SQLError) in
       guard !scope.declared.variables[outer...].contains(where: { $0.name == name.lowercased() }) else {
         throw SQLError(mysql: 1331, "Duplicate variable: \(name)")
@@ -223,31 +253,31 @@ extension MySQLParser {
     }
   }
 
-  private mutating func cursor(besides outer: Int) throws(SQLError) {
-    let name = try name().lowercased()
+  private func cursor(besides outer: Int) throws(SQLError) {
+    let name = try parser.name().lowercased()
     guard !scope.declared.cursors[outer...].contains(where: { $0.name == name }) else {
       throw SQLError(mysql: 1333, "Duplicate cursor: \(name)")
     }
-    try expect("cursor", "for")
+    try parser.expect("cursor", "for")
     let start = beginSQL()
-    let select = try query()
-    guard exchange(&intoVariables, with: []).isEmpty else {
+    let select = try parser.query()
+    guard exchange(&parser.intoVariables, with: []).isEmpty else {
       throw SQLError(mysql: 1323, "Cursor SELECT must not have INTO")
     }
     let (query, slot) = (sql(from: start, .select(select)), scope.slot(name))
     scope.declared.cursors.append((name, slot, query))
   }
 
-  private mutating func handler(exiting label: String, besides others: [Program.Handler]) throws(SQLError)
+  private func handler(exiting label: String, besides others: [Program.Handler]) throws(SQLError)
     -> Program.Handler
   {
-    guard let kind = take(any: "continue", "exit") else { throw unexpected("CONTINUE or EXIT") }
-    try expect("handler", "for")
-    let conditions = try list { parser -> Program.Condition in
+    guard let kind = parser.take(any: "continue", "exit") else { throw parser.unexpected("CONTINUE or EXIT") }
+    try parser.expect("handler", "for")
+    let conditions = try list { () -> Program.Condition in
       parser.take("sqlwarning")
         ? .warning
         : parser.take("not", "found")
-          ? .notFound : parser.take("sqlexception") ? .exception : try parser.conditionValue()
+          ? .notFound : parser.take("sqlexception") ? .exception : try conditionValue()
     }
     guard !others.contains(where: { !Set($0.conditions).isDisjoint(with: conditions) }) else {
       throw SQLError(mysql: 1413, "Duplicate handler declared in the same block")
@@ -259,21 +289,30 @@ extension MySQLParser {
   }
 
   /// An error's number, an SQLSTATE, or the name of one.
-  mutating func conditionValue() throws(SQLError) -> Program.Condition {
-    if token.kind == .number { return .number(try integer()) }
-    guard take("sqlstate") else {
-      let name = try name().lowercased()
+  func conditionValue() throws(SQLError) -> Program.Condition {
+    if parser.token.kind == .number { return .number(try parser.integer()) }
+    guard parser.take("sqlstate") else {
+      let name = try parser.name().lowercased()
       guard let known = scope.declared.conditions.last(where: { $0.name == name }) else {
         throw SQLError(mysql: 1319, "Undefined CONDITION: \(name)")
       }
       return known.value
     }
-    take("value")
-    let state = try string()
+    parser.take("value")
+    let state = try parser.string()
     guard state.utf8.count == 5, !state.hasPrefix("00"), state.utf8.allSatisfy({ $0 &- 0x30 < 10 || $0 &- 0x41 < 26 })
     else {
       throw SQLError(mysql: 1407, "Bad SQLSTATE: '\(state)'")
     }
     return .state(state)
+  }
+}
+
+extension MySQLParser {
+  /// One statement, as a program and as it was written.
+  mutating func body(of definition: MySQLProgram?) throws(SQLError) -> (program: Program, text: String) {
+    let reader = BodyParser(self)
+    defer { self = reader.parser }
+    return try reader.body(of: definition)
   }
 }
