@@ -49,7 +49,7 @@ struct RulePlanner {
     let readsTable =
       analyzer.mysql != nil || !analyzer.rangeTable.columns(in: tests, of: [rows.target.relation]).isEmpty
     let volatile = Set(action.values.filter(\.value.isVolatile).keys)
-    var plan = try plan(volatileColumns: volatile) { (read, namesRow) throws(SQLError) in
+    var plan = try plan(volatileColumns: volatile, needsRowNames: !readsTable) { (read, namesRow) throws(SQLError) in
       guard readsTable || namesRow else {
         let one = TypedExpression.constant(.integer(1), .int4)
         var query = Query(Select(targets: [one], from: others, condition: analyzer.typing.conjunction(tests)))
@@ -71,13 +71,26 @@ struct RulePlanner {
   }
 
   private func plan(
-    volatileColumns: Set<Int>, source: (_ read: Set<Int>, _ namesRow: Bool) throws(SQLError) -> RulePlan.Rows
+    volatileColumns: Set<Int>, needsRowNames: Bool = false,
+    source: (_ read: Set<Int>, _ namesRow: Bool) throws(SQLError) -> RulePlan.Rows
   ) throws(SQLError) -> RulePlan {
     var plan = RulePlan(volatileColumns: volatileColumns)
-    let all = RowMentions(rules.compactMap(\.rule).flatMap { [$0.condition] + $0.arguments }.joined(separator: "\n;"))
-    if table.columns.contains(where: { $0.isGenerated && all.count(ofNew: $0.name) > 0 }) {
+    // Most writes need not know what their rules read.
+    let isNeeded = needsRowNames || !volatileColumns.isEmpty || table.columns.contains(where: \.isGenerated)
+    func mentions(in text: String) throws(SQLError) -> RowMentions {
+      RowMentions(isNeeded ? try analyzer.planner.parse(text).map(\.statement) : [])
+    }
+    var (conditions, commands) = ([ObjectID: RowMentions](), [(rule: ObjectID, text: String, mentions: RowMentions)]())
+    for attachment in rules {
+      guard let rule = attachment.rule else { continue }
+      conditions[attachment.id] = try mentions(in: "SELECT " + rule.condition)
+      for text in rule.arguments { commands.append((attachment.id, text, try mentions(in: text))) }
+    }
+    let all = Array(conditions.values) + commands.map(\.mentions)
+    func isRead(_ column: ColumnDefinition) -> Bool { all.contains { $0.count(ofNew: column.name) > 0 } }
+    if table.columns.contains(where: { $0.isGenerated && isRead($0) }) {
       plan.generated = try ComputedValues.generated(from: Array(table.columns.indices), of: table, analyzer).filter {
-        all.count(ofNew: table.columns[$0.column].name) > 0
+        isRead(table.columns[$0.column])
       }
     }
     func reads(_ mentions: RowMentions) -> [Int: Int] {
@@ -88,48 +101,13 @@ struct RulePlanner {
       }
       return counts.filter { $0.value > 0 }
     }
-    for attachment in rules {
-      guard let rule = attachment.rule else { continue }
-      plan.conditionReads[attachment.id] = reads(RowMentions(rule.condition))
-      for text in rule.arguments {
-        let both = RowMentions(rule.condition + "\n;" + text)
-        let rows = try source(Set(reads(both).keys), both.namesRow)
-        plan.commands.append(.init(ruleID: attachment.id, text: text, reads: reads(RowMentions(text)), rows: rows))
-      }
+    plan.conditionReads = conditions.mapValues(reads)
+    for (rule, text, own) in commands {
+      let both = [own, conditions[rule]].compactMap(\.self)
+      let rows = try source(Set(both.flatMap { reads($0).keys }), both.contains(where: \.namesRow))
+      plan.commands.append(.init(ruleID: rule, text: text, reads: reads(own), rows: rows))
     }
     return plan
-  }
-}
-
-/// Where the text of a rule names NEW and OLD. An analysis cannot tell, because it would plan the rules of further tables without end.
-private struct RowMentions {
-  private(set) var namesRow = false
-  /// The words after `new.`, with `*`.
-  private var fields: [String] = []
-  /// NEW alone may also be the name of a column, so it never counts as a further read.
-  private var namesWholeRow = false
-
-  init(_ text: String) {
-    let words: [String] = Array(text.utf8).withUnsafeBufferPointer { bytes in
-      sequence(state: SQLScanner(bytes)) { $0.next() }.map { token in
-        let word = String(decoding: bytes[token.start..<token.end], as: UTF8.self).lowercased()
-        return token.kind == .quotedName ? String(word.dropFirst().dropLast()).replacing("\"\"", with: "\"") : word
-      }
-    }
-    for (place, word) in words.enumerated()
-    where (word == "new" || word == "old") && (place == 0 || words[place - 1] != ".") {
-      namesRow = true
-      guard word == "new" else { continue }
-      if place + 2 < words.count, words[place + 1] == "." {
-        fields.append(words[place + 2])
-      } else {
-        namesWholeRow = true
-      }
-    }
-  }
-
-  func count(ofNew column: String) -> Int {
-    max(fields.count { $0 == "*" || $0 == column.lowercased() }, namesWholeRow ? 1 : 0)
   }
 }
 
