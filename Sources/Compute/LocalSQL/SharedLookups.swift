@@ -46,6 +46,10 @@ package final class SharedLookups: Sendable {
         try rounds.boundaryReached(Int(arguments[0].integerValue ?? 0))
         return .boolean(false)
       },
+      function("pg_branch_began") { (arguments, rounds) throws(SQLError) in
+        try rounds.branchBegan(Int(arguments[0].integerValue ?? 0))
+        return .boolean(false)
+      },
       function("pg_lookups_fail") { (_, _) throws(SQLError) in throw LookupRounds.changedValue },
       function("pg_lookups_done") { _, rounds in .boolean(rounds.isDone) },
       // The ordinary plan calls this too, and may run without any dry run.

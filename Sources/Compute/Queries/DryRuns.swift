@@ -28,11 +28,16 @@ struct DryRuns {
 
   /// False if the lookups cost too much, or if the query fails. The ordinary plan decides about an error, because a lookup
   /// may compute a value that a condition was to guard.
-  func fetchLookups(_ values: [StoredValue], inputRows: Int) async throws(AttemptFailure) -> Bool {
+  func fetchLookups(_ values: [StoredValue], _ schedule: inout FetchSchedule) async throws(AttemptFailure) -> Bool {
     while true {
-      rounds.use { $0.beginDryRun(inputRows: inputRows) }
+      rounds.use { $0.beginDryRun(inputRows: schedule.loadedRows) }
       let hasEnded = await runDry(values)
       try failing { () throws(SQLError) in try query.scope.check() }
+      if let branch = rounds.use({ $0.takeMissedBranch() }) {
+        schedule.reach(branch: branch)
+        try await query.fetch(&schedule, at: snapshot, into: run)
+        continue
+      }
       guard let missed = rounds.use({ $0.missedLookup }) else {
         rounds.use { $0.beginLastRun() }
         return hasEnded

@@ -80,7 +80,7 @@ struct LocalQuery {
         return try await reading.engine.expressions.evaluate(parameters)
       }
       while true {
-        if let dryRuns, try await !dryRuns.fetchLookups(values, inputRows: schedule.loadedRows) {
+        if let dryRuns, try await !dryRuns.fetchLookups(values, &schedule) {
           run.close()
           return nil
         }
@@ -102,7 +102,7 @@ struct LocalQuery {
     }
   }
 
-  private func fetch(
+  func fetch(
     _ schedule: inout FetchSchedule, at snapshot: ClusterSnapshot?, into run: any LocalRun
   ) async throws(AttemptFailure) {
     func load(_ rows: FetchSchedule.Rows) async throws(SQLError) {

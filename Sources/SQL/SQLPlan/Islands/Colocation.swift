@@ -67,7 +67,9 @@ extension Rewriter {
       queries.append($0)
       commonTables.formUnion($0.commonTables.map(\.id))
     }
-    walker.onExpression = { if $0.needsComputeNode || $0.holdsNames { isPossible = false } }
+    walker.onExpression = {
+      if $0.needsComputeNode || $0.holdsNames || LaterBranches.isMarker($0) { isPossible = false }
+    }
     walker.onRelation = { [rangeTable] id in
       switch rangeTable[id].source {
       case .table: if !tables.contains(id) { tables.append(id) }

@@ -216,9 +216,9 @@ struct BreakTies {
     return order
   }
 
-  /// Gives the rows of `PagedSubquery` and `FirstParts` the same order in pages as in the ordinary plan.
+  /// Gives the rows of `PagedSubquery` and `FirstGroupingSet` the same order in pages as in the ordinary plan.
   private func orderingParts(of root: Query, limited: Set<Query>) -> Query {
-    let parts = FirstParts(rewriter: rewriter, predicates: predicates, shared: shared)
+    let parts = FirstGroupingSet(rewriter: rewriter, predicates: predicates, shared: shared)
     func sortingTables(of query: Query) -> Query {
       guard case .select(let select) = query.body else { return query }
       let ties = TieKeys(rewriter: rewriter, select: select) { predicates[$0] ?? [] }
@@ -229,17 +229,13 @@ struct BreakTies {
     }
     var (branches, firstSets) = ([PagedSubquery.Branch](), [Query]())
     return rewriter.rewrite(root) { query, _ in
-      guard case .select(var select) = query.body else { return nil }
+      guard case .select(let select) = query.body else { return nil }
       if let branch = branches.first(where: { query.ownRelations.contains($0.table) }) {
         return sortingTables(of: query.orderBy.isEmpty ? fixingJoins(of: query, for: .pages(branch)) : query)
       }
       guard limited.contains(query) else { return nil }
       if let first = parts.firstSet(of: query) { firstSets.append(first.set) }
       if firstSets.contains(query) { return sorting(query, by: select.groupBy) }
-      if parts.leftJoin(of: query) != nil {
-        select.isOrdered = true
-        return sortingTables(of: query.with(select))
-      }
       let isSorted =
         select.hasWindows
         || !query.orderBy.isEmpty && !query.ownRelations.allSatisfy(isTable) && rewriter.readsPieces(query)

@@ -62,6 +62,8 @@ package struct FetchSchedule {
   private var isPrefixCut = false
   /// Whether a prefix was too short. The keys of small inputs then filter the next one.
   private var hasWidened = false
+  /// See `LaterBranches`.
+  private var reachedBranches: Set<Int> = []
   package private(set) var loadedRows = 0
 
   /// - Parameter takesChances: whether it may ask for rows that it then drops. Not if asking locks them.
@@ -112,11 +114,16 @@ package struct FetchSchedule {
     return stale
   }
 
+  /// Lets the next rounds fetch the inputs of one of the `LaterBranches`.
+  package mutating func reach(branch: Int) { reachedBranches.insert(branch) }
+
   // MARK: Choosing
 
   /// What to fetch next, side by side; nil if all inputs are fetched. `endRound` must follow.
   package mutating func beginRound() -> [Fetch]? {
-    let pending = states.indices.filter { !states[$0].isFetched }
+    let pending = states.indices.filter {
+      !states[$0].isFetched && inputs[$0].narrowing.branch.map(reachedBranches.contains) != false
+    }
     guard !pending.isEmpty else { return nil }
     let sources = { [inputs] (input: Int) in inputs[input].narrowing.links.map(\.source).filter(pending.contains) }
     let ranks = Dictionary(uniqueKeysWithValues: pending.map { ($0, rank($0)) })

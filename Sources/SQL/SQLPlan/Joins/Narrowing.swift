@@ -57,6 +57,8 @@ package struct Narrowing: Sendable {
   var estimate: Estimate?
   /// An island does all its work before its first row, so a trial would not be cheap.
   var isIsland = false
+  /// Set if it waits for one of the `LaterBranches`.
+  var branch: Int?
   var links: [Link] = []
   var prefix: Prefix?
 

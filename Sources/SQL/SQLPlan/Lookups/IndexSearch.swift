@@ -11,8 +11,12 @@ struct IndexSearch {
   private static let rangeShare = 0.3
   /// For an equality without statistics.
   private static let keyShare = 0.005
+  /// For a split table without statistics.
+  private static let splitRows = 1_000_000.0
 
   let estimates: TableEstimates
+  /// Whether the table is analysed, or split and therefore large.
+  let knowsSize: Bool
   private let id: Int
   private let writer: SQLWriter
   private let indexes: [IndexDefinition]
@@ -22,6 +26,7 @@ struct IndexSearch {
     guard case .table(let table) = rangeTable[id].source else { return nil }
     let writer = SQLWriter(rangeTable: rangeTable, place: .storage, tables: [:])
     (self.id, self.writer, estimates) = (id, writer, TableEstimates(table, id, image))
+    knowsSize = estimates.isAnalyzed || image.hasPieces(table)
     indexes = image.indexes(of: table.id).filter { index in
       guard index.options.isOrdered, let condition = index.options.condition else { return index.servesAllRows }
       return (predicates + [.and(predicates)]).contains {
@@ -42,6 +47,12 @@ struct IndexSearch {
       }
     }
     return matches.min { $0.rows < $1.rows }
+  }
+
+  /// The rows of a search, or of a scan; nil unless it `knowsSize`.
+  func rows(of match: Match?) -> Double? {
+    guard knowsSize, case let rows = match?.rows ?? estimates.rows else { return nil }
+    return estimates.isAnalyzed || rows == 1 ? rows : rows / estimates.rows * Self.splitRows
   }
 
   /// Whether the value is a part of an index, which may then give its order.

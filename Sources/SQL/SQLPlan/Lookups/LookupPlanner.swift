@@ -90,10 +90,19 @@ struct LookupPlanner {
       if search.first?.paging?.followsLoops == true { rewriter.rangeTable.setScanOrder([], of: search.relation) }
     }
     guard let query = ordering(loops, for: searches, rowOrders: rowOrders, in: root) else { return nil }
-    let (local, budget) = (try finish(query, rewriter, repeatable.replayedSites), sizes.reduce(0, +))
+    var later = LaterBranches(rewriter)
+    let marked = later.marking(query, after: Set(searches.filter { $0.first?.paging != nil }.map(\.relation)))
+    var local = try finish(marked, rewriter, repeatable.replayedSites)
+    for (place, input) in local.inputs.enumerated() {
+      guard case .tablets(let placement, _) = input.source else { continue }
+      local.inputs[place].narrowing.branch = placement.relations.first.flatMap { later.branches[shards.planned[$0]] }
+    }
+    let budget = sizes.reduce(0, +)
     // Next to a scan of that size, lookups would save little. Another branch of a union may be larger, as it causes no lookups.
     let largest = searches.allSatisfy { isInUnion($0.relation, root) } ? budget * 2 : budget / 2
-    let scans = local.inputs.map(\.narrowing).filter { !$0.isIsland && $0.filter == nil && $0.prefix == nil }
+    let scans = local.inputs.map(\.narrowing).filter {
+      $0.branch == nil && !$0.isIsland && $0.filter == nil && $0.prefix == nil
+    }
     guard !scans.contains(where: { $0.links.isEmpty && $0.estimate?.rows ?? 0 > largest }) else { return nil }
     return LookupPlan(local: local, lookups: lookups, budgetRows: Int(min(budget, 1e15)), repeatable)
   }
@@ -104,7 +113,7 @@ struct LookupPlanner {
   private func prepared(_ given: Query) -> Query {
     var root = CommonTableMoves(rewriter: rewriter).storingVolatileSubqueries(in: given)
     if rewriter.rules.contains(.fetchFirstRows) {
-      root = FirstParts(rewriter: rewriter, predicates: shards.predicates, shared: shared).apply(to: root)
+      root = FirstGroupingSet(rewriter: rewriter, predicates: shards.predicates, shared: shared).apply(to: root)
     }
     let nested = IsolateJoins(rewriter, root: root)
     root = rewriter.rewrite(root) { query, _ in query.hasRightOrFullJoin ? nil : nested.apply(to: query) }
@@ -175,7 +184,7 @@ struct LookupPlanner {
     let stopping = rewriter.rules.contains(.fetchFirstRows) ? earlyStops.queries(in: root) : []
     // `FetchSchedule` needs no dry runs to fetch the first rows.
     let hasPrefix = prefixTable != nil && !root.isVolatile(rewriter.rangeTable)
-    // `FirstParts` may have left only one grouping set.
+    // `FirstGroupingSet` may have left only one grouping set.
     let shared = shared.isEmpty ? [] : shared.intersection(root.sharedRelations(rewriter.rangeTable))
     let branches = usable.filter(stopping.contains).flatMap {
       PagedSubquery($0, rewriter, shared: shared)?.branches ?? []

@@ -59,6 +59,9 @@ package struct LookupRounds: Sendable {
   private var boundaries: [Int: PageBoundary<Key>] = [:]
   /// Whether this run has asked for rows that were never fetched. It may then reach the end of a page that is large enough.
   private var lacksRows = false
+  /// See `LaterBranches`.
+  private var fetchedBranches: Set<Int> = []
+  private var missedBranch: Int?
   private var calls = RecordedCalls()
   /// Whether the run is not dry.
   package private(set) var isDone = false
@@ -143,6 +146,18 @@ package struct LookupRounds: Sendable {
     guard !lacksRows, missedLookup ?? lookup == lookup else { return }
     openPages[lookup]?.incomplete = []
     for page in pages where missedKeys.insert(page.key).inserted { missed.append(page) }
+  }
+
+  /// The query has reached one of the `LaterBranches`. After a missed lookup, it may have done so only for lack of rows.
+  package mutating func branchBegan(_ branch: Int) throws(SQLError) {
+    guard !fetchedBranches.contains(branch) else { return }
+    if missed.isEmpty { missedBranch = branch }
+    throw Self.changedValue
+  }
+
+  /// The branch whose inputs the caller must fetch before the next run.
+  package mutating func takeMissedBranch() -> Int? {
+    missedBranch.take().map { fetchedBranches.insert($0).memberAfterInsert }
   }
 
   /// See `PageBoundary.admits`.

@@ -10,7 +10,7 @@ struct NestedLoops {
     /// The conjuncts of the query from which these come.
     var conjuncts: [TypedExpression]
     var first: FirstRows?
-    /// An estimate for one lookup, without `first`; nil without statistics.
+    /// An estimate for one lookup, without `first`: see `IndexSearch.rows`.
     var rows: Double?
     /// See `MembershipTests`.
     var tested: TypedExpression?
@@ -288,12 +288,11 @@ struct NestedLoops {
     // An equality without an index is better left to the compute node's hash table.
     let isHashed = usable.contains { index.compared(by: $0.condition)?.isEquality == true }
     guard !used.isEmpty || first != nil && !isHashed else { return nil }
-    let rows = match?.rows ?? index.estimates.rows
     let conjuncts = (used.isEmpty ? usable : used).map(\.conjunct)
     if first != nil { used = usable }
     return Search(
       relation: id, conditions: used.map(\.condition), conjuncts: conjuncts, first: first,
-      rows: index.estimates.isAnalyzed ? rows : nil,
+      rows: index.rows(of: match),
       replaced: used.filter(\.isExact).map(\.conjunct).filter(\.hasSubquery))
   }
 
@@ -303,7 +302,7 @@ struct NestedLoops {
     else { return nil }
     let earlier = order.prefix { $0 != id }
     paging.isInnerLoop = paging.followsLoops && !earlier.isEmpty
-    guard earlier.isEmpty || index.estimates.isAnalyzed || paging.isInnerLoop && conjuncts(on: id).isEmpty,
+    guard earlier.isEmpty || index.knowsSize || paging.isInnerLoop && conjuncts(on: id).isEmpty,
       paging.order.isEmpty || paging.isInnerLoop || earlier.allSatisfy(hasOneRow)
     else { return nil }
     let found = search(id, without: Set(order).subtracting(earlier), first: FirstRows(paging, of: id, for: query))

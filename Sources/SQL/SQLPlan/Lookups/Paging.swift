@@ -66,15 +66,17 @@ struct Paging {
       guard let first = keys.first, case let isIndexed = index.isIndexed(first.expression),
         areSmall
           ? select.having == nil || isIndexed
-          : isIndexed && estimates.isAnalyzed && Self.takesFew(of: groups, query, select)
+          : isIndexed && index.knowsSize && Self.takesFew(of: groups, query)
       else { return nil }
     }
-    // A window needs all peers of a row. Otherwise a page may end wherever the order of the rows allows.
+    // Most windows need all peers of a row. Otherwise a page may end wherever the order of the rows allows.
     followsLoops = select.isOrdered && wanted.isEmpty
     let rowOrder = followsLoops ? rangeTable[id].scanOrder : select.rowOrder
     let finer = Array(rowOrder.prefix(while: isMerged))
     guard !followsLoops || finer == rowOrder else { return nil }
-    let isRefined = !finer.isEmpty && finer.starts(with: wanted) && (windows.isEmpty || wanted.isEmpty)
+    let isRefined =
+      !finer.isEmpty && finer.starts(with: wanted)
+      && (wanted.isEmpty || windows.allSatisfy { $0.followsRows(by: finer, query, select) })
     order = isRefined ? finer : keys
     isIndexed = order.first.map { index.isIndexed($0.expression) } ?? false
     keepsTies =
@@ -83,8 +85,8 @@ struct Paging {
   }
 
   /// Whether it is a join, which shards may be unable to aggregate, and its LIMIT takes at most a quarter of its groups.
-  private static func takesFew(of groups: Double, _ query: Query, _ select: Select) -> Bool {
-    guard query.ownRelations.count > 1, select.having == nil else { return false }
+  private static func takesFew(of groups: Double, _ query: Query) -> Bool {
+    guard query.ownRelations.count > 1 else { return false }
     guard case .constant(.integer(let count))? = query.limitPlusOffset?.planParameter else { return groups >= 4 }
     return groups >= 4 * Double(count)
   }
@@ -101,10 +103,13 @@ struct Paging {
 
   /// The order that ORDER BY, the groups or a window give the result.
   static func resultOrder(_ query: Query, _ select: Select) -> [SortKey] {
-    let orders: [[SortKey]] =
-      [query.orderBy.filter { !$0.expression.isRowIndependent }, select.groupBy.map(SortKey.init(ascending:))]
-      + select.outputs(query).flatMap(\.windows).map { $0.partitionBy.map(SortKey.init(ascending:)) + $0.orderBy }
-    return orders.first { !$0.isEmpty } ?? []
+    let sorted = query.orderBy.filter { !$0.expression.isRowIndependent }
+    let windows = select.outputs(query).flatMap(\.windows).map(\.sortKeys)
+    // The rows that tie in ORDER BY keep the order of their window.
+    if !select.isGrouped, select.distinct == .no, Set(windows).count == 1, windows[0].starts(with: sorted) {
+      return windows[0]
+    }
+    return ([sorted, select.groupBy.map(SortKey.init(ascending:))] + windows).first { !$0.isEmpty } ?? []
   }
 
   /// For `ORDER BY min(column)` without other aggregates: the order in which each group needs only its first row.
@@ -161,14 +166,13 @@ struct Paging {
     return .call(.init(signature: signature, arguments: arguments, type: .bool))
   }
 
-  /// Makes these calls around the rows of a SELECT, within its LIMIT. OFFSET keeps outer conditions away from them.
+  /// Makes these calls around the rows of a query, within its LIMIT. OFFSET keeps outer conditions away from them.
   static func enclosing(
     _ query: Query, before: [TypedExpression], after: [TypedExpression], _ rangeTable: inout RangeTable
   ) -> Query {
-    guard case .select(var select) = query.body else { preconditionFailure("only a SELECT has markers") }
     var rows = query
     (rows.commonTables, rows.limit, rows.offset) = ([], nil, nil)
-    if rows.columns.isEmpty {
+    if rows.columns.isEmpty, case .select(var select) = rows.body {
       select.targets = [.constant(.null, .int8)]
       (rows.body, rows.columns) = (.select(select), Query(select).columns)
     }
@@ -201,6 +205,19 @@ extension TypedExpression {
 }
 
 extension TypedExpression.WindowCall {
+  /// The order into which SQLite brings its rows.
+  var sortKeys: [SortKey] { partitionBy.map(SortKey.init(ascending:)) + orderBy }
+
+  /// Whether it keeps this order of its rows, and a page may end between two peers.
+  fileprivate func followsRows(by order: [SortKey], _ query: Query, _ select: Select) -> Bool {
+    let countsRows =
+      frame?.unit == .rows || ["row_number", "rank", "dense_rank", "lag", "lead"].contains(signature.name)
+    guard countsRows, !select.isGrouped, order.starts(with: sortKeys) else { return false }
+    var finer = self
+    finer.orderBy = Array(order.dropFirst(partitionBy.count))
+    return finer.ignoresLaterRows(by: order) || OpenFrames.admits(finer, by: order, query, select)
+  }
+
   /// Whether a row's value is the same without the rows that follow it and its ties in this order. No keys: the order of the scan.
   func ignoresLaterRows(by keys: [SortKey]) -> Bool {
     let withinPartition = keys.filter { !partitionBy.contains($0.expression) }

@@ -100,13 +100,23 @@ struct KeepScanOrder {
       shared.isDisjoint(with: query.ownRelations)
     {
       var sorted = select
-      sorted.rowOrder = self.keys(select, after: [])
+      let leading = draws ? [] : windowOrder(query, select)
+      sorted.rowOrder = leading + self.keys(select, after: leading)
       // `Paging` cannot look into a sorted subquery.
       return draws || query.isVolatile(rangeTable)
         ? rewriter.overSortedRows(query, select, by: sorted.rowOrder) : query.with(sorted)
     }
     query.orderBy += keys
     return query
+  }
+
+  /// The order that all windows over one table share. One shard reads an index that has it.
+  private func windowOrder(_ query: Query, _ select: Select) -> [SortKey] {
+    let orders = select.outputs(query).flatMap(\.windows).map(\.sortKeys)
+    guard query.ownRelations.count == 1, Set(orders).count == 1,
+      orders[0].allSatisfy({ $0.isMergedColumn(of: query.ownRelations) })
+    else { return [] }
+    return orders[0]
   }
 
   /// Whether DISTINCT is sorted by values that differ among equal rows. The row that the scan meets first supplies them.

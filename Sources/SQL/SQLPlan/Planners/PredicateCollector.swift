@@ -126,6 +126,11 @@ struct PredicateCollector {
       let place = depths[id, default: []].prefix { $0 <= depth }.count
       depths[id, default: []].insert(depth, at: place)
       predicates[id, default: []].insert(conjunct, at: place)
+    case .subquery(let sets) where rangeTable[id].name == GroupingSets.name && !shared.contains(id):
+      guard let rest = DropBranches.remaining(sets, as: id, where: conjunct),
+        let set = Self.set(of: rest, groupedBy: conjunct, id)
+      else { return }
+      push(conjunct.substituting(id, set.targets), to: set.from.filterable, depth: depth + 1)
     case .subquery(let query): push(conjunct, on: id, into: query, depth: depth + 1)
     case .commonTable(let common):
       if let table = commonTables[common], !table.query.isVolatile(rangeTable), !table.isMaterialized {
@@ -133,6 +138,19 @@ struct PredicateCollector {
       }
     default: return
     }
+  }
+
+  /// One of the grouping sets, if the condition names only keys that all of them have.
+  private static func set(of sets: Query, groupedBy condition: TypedExpression, _ id: Int) -> Select? {
+    if case .setOperation(_, _, let left, let right) = sets.body {
+      return set(of: right, groupedBy: condition, id) == nil ? nil : set(of: left, groupedBy: condition, id)
+    }
+    guard case .select(let select) = sets.body else { return nil }
+    let namesOthers = condition.contains(intoQueries: false) {
+      guard case .column(id, let index, let type) = $0 else { return false }
+      return !type.isEqualOnlyToItself || !select.groupBy.contains(select.targets[index])
+    }
+    return namesOthers ? nil : select
   }
 
   private static func cannotFail(_ value: TypedExpression) -> Bool {

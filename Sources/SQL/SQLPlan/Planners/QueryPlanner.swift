@@ -36,11 +36,10 @@ final class QueryPlanner {
       query = rewriter.rewrite(query) { query, _ in TurnRightJoins(rewriter: rewriter).apply(to: query) }
     }
     if written.entries.count > 1, !isMySQL, rules.contains(.splitFullJoins), rules.contains(.lookUpRows) {
-      let rule = SmallFullJoins(rewriter: rewriter, root: query)
-      query = rewriter.rewrite(query) { query, _ in rule.apply(to: query) }
+      query = LimitFullJoins.apply(to: query, rewriter)
     }
     if written.entries.count > 3, rules.contains(.splitLimit), rules.contains(.lookUpRows) {
-      query = JoinBranches.apply(to: query, rewriter)
+      query = JoinBranches.apply(to: query, rewriter, keepsOrder: isMySQL)
     }
     if ReadIndexValues.applies(to: written) {
       let rule = ReadIndexValues(rewriter: rewriter, planner: planner)
@@ -195,6 +194,14 @@ final class QueryPlanner {
       query = rewriter.rewrite(query) { query, _ in
         MergeSubqueries(rewriter: rewriter, shared: collector.shared).apply(to: query)
           .map { reducingOuterJoins(of: $0, rewriter) }
+      }
+    }
+    if rules.contains(.pushConditions), !parts.subqueries.isEmpty, !parts.tables.isEmpty, !parts.isVolatile,
+      !parts.identifiesRows(rangeTable)
+    {
+      query = rewriter.rewrite(query) { query, _ in
+        DropBranches(rewriter: rewriter, shared: collector.shared).apply(to: query)
+        return nil
       }
     }
     if rules.contains(.splitLimit), parts.hasLimit {

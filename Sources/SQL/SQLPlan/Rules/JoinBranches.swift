@@ -3,25 +3,28 @@ import SQLTypes
 
 /// `(a UNION ALL b) JOIN c ORDER BY … LIMIT …` becomes `(a JOIN c) UNION ALL (b JOIN c)`, so that `LimitBranches` applies.
 /// A condition that shards cannot apply, such as EXISTS, moves into the branches in the same way.
+///
+/// In MySQL's dialect it also applies to unsplit tables, so that a split does not change the order of the rows.
 struct JoinBranches {
   /// Each branch reads the joined tables again.
   private static let maximumBranches = 16
 
   let rewriter: Rewriter
   let root: Query
+  let keepsOrder: Bool
 
-  static func apply(to root: Query, _ rewriter: Rewriter) -> Query {
+  static func apply(to root: Query, _ rewriter: Rewriter, keepsOrder: Bool) -> Query {
     let original = rewriter.rangeTable
     let inlines = root.limit != nil && !root.commonTables.isEmpty && rewriter.rules.contains(.mergeSubqueries)
     var query = inlines ? CommonTableMoves(rewriter: rewriter).inlining(in: root) : root
-    if rewriter.rangeTable.entries.contains(where: { splitUnion($0, rewriter) != nil }) {
+    if rewriter.rangeTable.entries.contains(where: { union(in: $0, rewriter, ofAnyTables: keepsOrder) != nil }) {
       if rewriter.rules.contains(.mergeSubqueries) {
         let shared = PredicateCollector(rangeTable: rewriter.rangeTable, query: query, rules: []).shared
         query = rewriter.rewrite(query) { query, _ in
           MergeSubqueries(rewriter: rewriter, shared: shared).apply(to: query)
         }
       }
-      let rule = JoinBranches(rewriter: rewriter, root: query)
+      let rule = JoinBranches(rewriter: rewriter, root: query, keepsOrder: keepsOrder)
       query = rewriter.rewrite(query) { query, _ in rule.apply(to: query) }
     }
     guard rewriter.rangeTable.entries.count == original.entries.count else { return query }
@@ -30,10 +33,11 @@ struct JoinBranches {
     return root
   }
 
-  /// The entry's query, if that is a UNION ALL over a split table.
-  private static func splitUnion(_ entry: RangeTable.Entry, _ rewriter: Rewriter) -> Query? {
+  /// The entry's query, if that is a UNION ALL over a split table, or over any tables.
+  private static func union(in entry: RangeTable.Entry, _ rewriter: Rewriter, ofAnyTables: Bool) -> Query? {
     guard case .subquery(let union) = entry.source, !entry.isLateral, let branches = union.plainBranches,
-      (2...maximumBranches).contains(branches.count), rewriter.readsPieces(union),
+      (2...maximumBranches).contains(branches.count),
+      ofAnyTables ? !QueryParts(of: union, rewriter.rangeTable).tables.isEmpty : rewriter.readsPieces(union),
       branches.allSatisfy({ $0.columns.map(\.type) == union.columns.map(\.type) })
     else { return nil }
     return union
@@ -43,7 +47,8 @@ struct JoinBranches {
     guard query.limit != nil, case .select(let select) = query.body,
       query.ownRelations.count > 1 || select.condition?.isPushable == false,
       let id = leadingRelation(query, select), select.from.filterable.contains(id),
-      let union = Self.splitUnion(rewriter.rangeTable[id], rewriter), let branches = union.plainBranches,
+      let union = Self.union(in: rewriter.rangeTable[id], rewriter, ofAnyTables: keepsOrder),
+      let branches = union.plainBranches,
       !hasWith(union), !union.isVolatile(rewriter.rangeTable), isPlainJoin(query, select)
     else { return nil }
     let columns = rewriter.rangeTable.columns(in: select.outputs(query), of: Set(query.ownRelations))
@@ -53,15 +58,21 @@ struct JoinBranches {
     let all = joins.dropFirst().reduce(joins[0]) {
       Query(body: .setOperation(.union, isAll: true, left: $0, right: $1), columns: $0.columns, outputRelation: output)
     }
-    return rewriter.reading(columns, from: all, in: query.with(Select(targets: select.targets)))
+    let result = rewriter.reading(columns, from: all, in: query.with(Select(targets: select.targets)))
+    if keepsOrder { _ = LimitBranches(rewriter: rewriter, shared: []).apply(to: result) }
+    return result
   }
 
-  /// The relation whose first rows give the first rows of the query. Without ORDER BY or WHERE, `Paging` needs no copies.
+  /// The relation whose branches get the copies. If an unsorted join without WHERE begins with it, `Paging` needs none.
   private func leadingRelation(_ query: Query, _ select: Select) -> Int? {
-    guard let key = query.orderBy.first?.expression else {
-      return select.condition == nil ? nil : query.ownRelations.first
+    let key = query.orderBy.first?.expression
+    guard key.map(EarlyStops(rewriter: rewriter, predicates: [:]).isIndexed) != false,
+      let first = key?.relations.first ?? query.ownRelations.first
+    else { return nil }
+    if keepsOrder, case .table = rewriter.rangeTable[first].source {
+      return query.ownRelations.first { Self.union(in: rewriter.rangeTable[$0], rewriter, ofAnyTables: true) != nil }
     }
-    return EarlyStops(rewriter: rewriter, predicates: [:]).isIndexed(key) ? key.relations.first : nil
+    return key == nil && select.condition == nil ? nil : first
   }
 
   private func hasWith(_ query: Query) -> Bool {
@@ -97,7 +108,7 @@ struct JoinBranches {
     return branches.map { branch in
       let copy = rewriter.rangeTable.copy(join)
       rewriter.rangeTable.replace(copy.ownRelations[place], .subquery(branch))
-      return copy
+      return keepsOrder ? MergeSubqueries(rewriter: rewriter, shared: []).apply(to: copy) ?? copy : copy
     }
   }
 }

@@ -63,13 +63,6 @@ final class Rewriter {
     return if case .table = rangeTable[source].source { source } else { nil }
   }
 
-  /// Whether the join seems to have more rows than are cheap to fetch.
-  func hasManyRows(_ from: [FromNode], _ predicates: [Int: [TypedExpression]]) -> Bool {
-    let shards = ShardQueries(rangeTable: rangeTable, image: image, rules: rules, predicates: predicates, planned: [])
-    return QueryEstimates(shards: shards).estimate(Query(Select(targets: [], from: from))).rows
-      > Double(FetchSchedule.fewRows)
-  }
-
   func columns(of node: FromNode, among used: [Int: Set<Int>]) -> [TypedExpression] {
     node.relations.flatMap { id in
       (used[id] ?? []).sorted().map { TypedExpression.column(relation: id, index: $0, rangeTable[id].columns[$0].type) }
