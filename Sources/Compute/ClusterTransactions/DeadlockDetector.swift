@@ -96,16 +96,18 @@ package final class DeadlockDetector {
     var followed = Set(requests.values.filter { $0.since <= now }.map(\.transaction))
     guard let own = followed.first else { return [] }
     var (asked, reports) = (Set<ShardID>(), [ShardTransactions]())
+    // A cycle through a request that gives way is then never seen twice.
+    let hadCycle = !previous.victims().isEmpty
     while followed.allSatisfy(own.hasLoop) {
       let resources = requests.values.filter { followed.contains($0.transaction) }.flatMap { $0.scope.resources }
       let next = Set(resources.compactMap { ($0 as? ShardReader)?.request.shardID }).subtracting(asked)
       guard !next.isEmpty else { return reports }
       asked.formUnion(next)
-      reports += await shards.waits(on: next.contains).values
+      reports += await shards.waits(on: next.contains, suspectsDeadlock: hadCycle).values
       followed.formUnion(WaitGraph(reports: reports).blockers(of: followed))
     }
     // A transaction of another loop may wait anywhere.
-    return await reports + shards.waits(on: { !asked.contains($0) }).values
+    return await reports + shards.waits(on: { !asked.contains($0) }, suspectsDeadlock: hadCycle).values
   }
 
   private func look() async {

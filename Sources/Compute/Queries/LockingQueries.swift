@@ -17,9 +17,6 @@ import WriteRequests
 extension QueryExecution {
   /// How long NOWAIT and SKIP LOCKED wait for a whole tablet, whose holder may be a single statement.
   private static let patienceMilliseconds = 200
-  /// A statement that waits in one tablet while it holds another's rows or gaps can deadlock. So it first tries this often without
-  /// waiting. Then it keeps its locks while it waits, because it might otherwise never get them all.
-  private static func tries(forRows count: Int) -> Int { count <= 100 ? 64 : 4 }
 
   /// A query that calls routines runs to its end at once: they must not run while the session does something else. Only a
   /// cursor can compute its rows later.
@@ -259,6 +256,7 @@ extension QueryExecution {
 
   /// Runs a body that locks the query's rows in several tablets. If one is not free, it first waits for them in the query's order.
   /// After each failed try it releases them: they may no longer match, and the holder of another row may want them.
+  /// Any wait with locks held out of that order gives way, so it causes no deadlock.
   ///
   /// - Parameter runPart: does the body's work in one tablet.
   package func lockingInOrder<Value, Part>(
@@ -269,27 +267,23 @@ extension QueryExecution {
     if let value = try await engine.writer.ifRowsAreFree(body) { return value }
     var unlocked = plan
     guard let locks = unlocked.rowLocks.take() else { return try await body() }
-    var tries = 0
-    var former: Set<[StoredValue]>?
+    func lockRows() async throws(AttemptFailure) {
+      let rows = try await engine.queries.allRows(of: unlocked.bind(parameters), plan, scope)
+      _ = try await lock(rows, plan, locks, scope)
+    }
+    func lockAndRun() async throws(AttemptFailure) -> Value {
+      try await lockRows()
+      return try await body()
+    }
     while true {
       try await engine.transactions.takeSnapshot(scope, joins: true)
-      let rows = try await engine.queries.allRows(of: unlocked.bind(parameters), plan, scope)
-      func lockRows() async throws(AttemptFailure) { _ = try await lock(rows, plan, locks, scope) }
-      tries += 1
-      guard tries < Self.tries(forRows: rows.rowCount) else {
-        try await lockRows()
-        return try await body()
+      if let value = try await engine.writer.ifRowsAreFree(after: lockRows, body) { return value }
+      // A gap, a unique value or a new row was in its way. A deadlock with its earlier statements' locks shows here.
+      for part in parts {
+        try await engine.writer.awaitLocks { () throws(AttemptFailure) in try await runPart(part) }
       }
-      let found = try await identities(of: rows, locks, scope)
-      if exchange(&former, with: found) == found {
-        // The last try had all these rows. So a gap, a unique value or an uncommitted row was in its way.
-        for part in parts {
-          try await engine.writer.awaitLocks { () throws(AttemptFailure) in try await runPart(part) }
-        }
-        former = nil
-      } else if let value = try await engine.writer.ifRowsAreFree(after: lockRows, body) {
-        return value
-      }
+      // Beside steady writers, its tablets are never all free at once.
+      if let value = try await engine.writer.givingWay(scope, lockAndRun) { return value }
     }
   }
 

@@ -199,7 +199,7 @@ package struct QueryExecution {
 
   /// The transaction goes on after a failed try, so all requests of the try must have ended.
   func awaitTrial(_ readers: [ShardReader]) async {
-    for reader in readers where isTrial || !engine.writer.waitsForLocks {
+    for reader in readers where isTrial || !engine.writer.waitsForLocks || engine.writer.givesWay {
       if case .staleRoute? = await reader.readAhead() { session.transaction?.refused(reader.request) }
     }
   }
@@ -339,6 +339,7 @@ package struct QueryExecution {
     let locks = fragments.contains { !$0.rowLocks.isEmpty || $0.locksGaps }
     if let transaction = session.transaction, locks || mustJoin(shard) {
       transaction.address(request, transaction.machine.header(for: shard))
+      request.givesWay = locks && engine.writer.givesWay
       // It may still write temporary tables.
       request.isReadOnly = transaction.isReadOnly && session.temporary.schemaID == nil
       if !locks, let place = hiddenSince.flatMap(request.savepoints.firstIndex) {

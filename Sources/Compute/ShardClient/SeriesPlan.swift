@@ -10,7 +10,7 @@ import WireFormat
 final class SeriesPlan {
   struct Options: Equatable {
     let shardID: ShardID
-    let isContinuation, commits, isReadOnly, isRepeatableRead, isSerializable, isUnasked, readsNewest: Bool
+    let isContinuation, commits, isReadOnly, isRepeatableRead, isSerializable, isUnasked, readsNewest, givesWay: Bool
     let lockTimeoutMilliseconds: Int
     let rollbackToSavepoint, beforeSavepoint: UInt32
     let replicaPoint: ReplicaPoint?
@@ -27,7 +27,7 @@ final class SeriesPlan {
       (isReadOnly, isUnasked, readsNewest) = (request.isReadOnly, request.isUnasked, request.readsNewest)
       (rollbackToSavepoint, beforeSavepoint) = (request.rollbackToSavepoint, request.beforeSavepoint)
       (replicaPoint, askedTerm, self.savepoints) = (request.replicaPoint, request.askedTerm, savepoints)
-      clockQuestion = request.clockQuestion
+      (clockQuestion, givesWay) = (request.clockQuestion, request.givesWay)
       (lockTimeoutMilliseconds, session) = (request.lockTimeoutMilliseconds, request.session)
       (session.transactionTimeMicroseconds, session.statementTimeMicroseconds) = (0, 0)
     }
@@ -65,7 +65,7 @@ final class SeriesPlan {
     (request.rollbackToSavepoint, request.beforeSavepoint) = (options.rollbackToSavepoint, options.beforeSavepoint)
     (request.isUnasked, request.readsNewest) = (options.isUnasked, options.readsNewest)
     (request.replicaPoint, request.askedTerm) = (options.replicaPoint, options.askedTerm)
-    request.clockQuestion = options.clockQuestion
+    (request.clockQuestion, request.givesWay) = (options.clockQuestion, options.givesWay)
     return request
   }
 }

@@ -74,7 +74,9 @@ package protocol ShardAccess: AnyObject {
   func transactions(onlyBlocking: Bool) async -> [ShardID: ShardTransactions]
 
   /// The same with `onlyBlocking`, for the shards that pass the test.
-  func waits(on isAsked: (ShardID) -> Bool) async -> [ShardID: ShardTransactions]
+  ///
+  /// - Parameter suspectsDeadlock: the shards first end the waits of requests that give way.
+  func waits(on isAsked: (ShardID) -> Bool, suspectsDeadlock: Bool) async -> [ShardID: ShardTransactions]
 
   /// The sizes of tablets' files in bytes, of all shards whose leaders answer.
   func tabletSizes() async -> [ShardID: [TabletID: UInt64]]

@@ -46,6 +46,8 @@ package final class ShardRequest {
   package var session: ShardSession
   /// 0 for no limit.
   package var lockTimeoutMilliseconds: Int
+  /// Whether its waits end with 40P01 before another transaction loses a deadlock.
+  package var givesWay = false
   /// The open savepoints, outermost first.
   package var savepoints: [UInt32] = []
   /// Savepoint to roll back to before the fragments run; 0 for none.

@@ -280,11 +280,15 @@ package final class StorageClient: ShardAccess {
     await transactions(of: image().shards.values.filter { !$0.replicas.isEmpty }, onlyBlocking: onlyBlocking)
   }
 
-  package func waits(on isAsked: (ShardID) -> Bool) async -> [ShardID: ShardTransactions] {
-    await transactions(of: image().shards.values.filter { !$0.replicas.isEmpty && isAsked($0.id) }, onlyBlocking: true)
+  package func waits(on isAsked: (ShardID) -> Bool, suspectsDeadlock: Bool) async -> [ShardID: ShardTransactions] {
+    await transactions(
+      of: image().shards.values.filter { !$0.replicas.isEmpty && isAsked($0.id) }, onlyBlocking: true,
+      suspectsDeadlock: suspectsDeadlock)
   }
 
-  package func transactions(of shards: [ShardDefinition], onlyBlocking: Bool) async -> [ShardID: ShardTransactions] {
+  package func transactions(of shards: [ShardDefinition], onlyBlocking: Bool, suspectsDeadlock: Bool = false) async
+    -> [ShardID: ShardTransactions]
+  {
     let timeout = onlyBlocking ? Self.waitsMilliseconds : Self.transactionsMilliseconds
     let asking = shards.map { shard in
       Task { @LoopActor in
@@ -292,7 +296,8 @@ package final class StorageClient: ShardAccess {
         let known = knownLeader(of: shard.id).map { [$0] } ?? []
         return await ShardTransactions.ask(
           shard.id, of: clusterID, replicas: known + shard.replicas.filter { !known.contains($0) },
-          onlyBlocking: onlyBlocking, timeoutMilliseconds: timeout, channel: { channel(to: $0) })
+          onlyBlocking: onlyBlocking, suspectsDeadlock: suspectsDeadlock, timeoutMilliseconds: timeout,
+          channel: { channel(to: $0) })
       }
     }
     var all: [ShardID: ShardTransactions] = [:]

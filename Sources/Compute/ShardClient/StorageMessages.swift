@@ -38,6 +38,7 @@ enum StorageMessages {
       }
       $0.isUnasked = request.isUnasked
       $0.askedTerm = request.askedTerm ?? 0
+      $0.givesWay = request.givesWay
       $0.readsNewest = request.readsNewest
       if let question = request.clockQuestion {
         $0.clockQuestion.tabletIds = question.tablets.map(\.rawValue)

@@ -20,6 +20,8 @@ package final class ShardWriter {
   var entryRouters: (index: UInt64?, known: [ObjectID: EntryRouter]) = (nil, [:])
   /// If not, writes and locking queries fail with 55P03 when a row is not free.
   package private(set) var waitsForLocks = true
+  /// See `ShardRequest.givesWay`.
+  package private(set) var givesWay = false
 
   package init(_ session: SessionState, _ transactions: TransactionControl, _ admission: Admission) {
     self.session = session
@@ -55,6 +57,23 @@ package final class ShardWriter {
       guard case .failed(let failure) = error, failure.sqlState == .lockNotAvailable else { throw error }
     }
     session.commitProgress = progress
+    try await failingAsync { () throws(SQLError) in try await transactions.rollBack(transaction, to: savepoint) }
+    return nil
+  }
+
+  /// Runs a body that may wait. If that could cause a deadlock, undoes its requests and returns nil. It must call no routine that writes.
+  package func givingWay<Value>(_ scope: StatementScope, _ body: () async throws(AttemptFailure) -> Value)
+    async throws(AttemptFailure) -> Value?
+  {
+    guard let transaction = session.transaction else { return try await body() }
+    let savepoint = transactions.setSavepoint(in: transaction)
+    defer { transaction.machine.release(savepoint) }
+    let former = exchange(&givesWay, with: true)
+    defer { givesWay = former }
+    do { return try await body() } catch {
+      guard case .failed(let failure) = error, failure.sqlState == .deadlockDetected, scope.cancellation.failure == nil
+      else { throw error }
+    }
     try await failingAsync { () throws(SQLError) in try await transactions.rollBack(transaction, to: savepoint) }
     return nil
   }

@@ -66,7 +66,7 @@ package struct ShardWrites {
     var queues = byShard.keys.sorted { place($0) < place($1) }.map { WriteChunks(byShard[$0]!, to: $0) }
     let isSideBySide = queues.count > 1 && (isTrial || canGoSideBySide(fragments, outcome, transaction))
     let early =
-      mayCommit && isFirst && writer.transactions.owesNothing(transaction)
+      mayCommit && isFirst && !writer.givesWay && writer.transactions.owesNothing(transaction)
       ? transaction.machine.earlyCommit(shardCount: queues.count) : nil
     // A shard that has nothing to prepare would unlock the search before the others have run it.
     if early == .twoPhases, isSideBySide, !fragments[0].locksSearch,
@@ -197,7 +197,7 @@ package struct ShardWrites {
       fragments: chunk.fragments, commits: commits,
       session: session.shardSession,
       lockTimeoutMilliseconds: lockTimeoutMilliseconds ?? session.statementSettings.lockTimeoutMilliseconds)
-    request.parameters = chunk.parameters
+    (request.parameters, request.givesWay) = (chunk.parameters, writer.givesWay)
     // As in InnoDB, the rows that keep out those of INSERT IGNORE stay until the transaction ends.
     if !commits, transaction.locksGaps {
       for place in chunk.fragments.indices where chunk.fragments[place].kind == .insertOrSkip {

@@ -56,7 +56,9 @@ package protocol StorageEngine: AnyObject {
   /// Ends the transaction's wait for a lock with an error.
   func cancelWait(of id: TransactionName, _ error: SQLError)
   /// Sets how long the transaction's next writes wait for a lock; 0: no limit; negative: not at all.
-  func setLockTimeout(_ milliseconds: Int, of id: TransactionName)
+  func setLockTimeout(_ milliseconds: Int, givesWay: Bool, of id: TransactionName)
+  /// Ends the waits of all transactions that give way (`TransactionOptions.givesWay`), with 40P01.
+  func endWaitsThatGiveWay()
   /// Sets the open savepoints, outermost first. Their numbers ascend, and a transaction uses each number once. nil
   /// keeps those of the last write.
   func setSavepoints(_ savepoints: [UInt32]?, in id: TransactionName) throws(SQLError)
@@ -392,6 +394,8 @@ package struct TransactionOptions: Sendable, Hashable {
   package var isSerializable = false
   /// How long a write waits for a lock; 0: no limit.
   package var lockTimeoutMilliseconds: Int
+  /// Whether its waits end before another transaction loses a deadlock.
+  package var givesWay = false
   package init(isReadOnly: Bool = false, isRepeatableRead: Bool = false, lockTimeoutMilliseconds: Int = 0) {
     self.isReadOnly = isReadOnly
     self.isRepeatableRead = isRepeatableRead

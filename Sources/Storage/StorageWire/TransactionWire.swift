@@ -57,10 +57,12 @@ extension ShardTransactions {
   /// Asks the replicas one after another until the leader answers; nil: none did.
   @LoopActor
   package static func ask(
-    _ shard: ShardID, of clusterID: ClusterID, replicas: [NodeID], onlyBlocking: Bool = false, timeoutMilliseconds: Int,
+    _ shard: ShardID, of clusterID: ClusterID, replicas: [NodeID], onlyBlocking: Bool = false,
+    suspectsDeadlock: Bool = false, timeoutMilliseconds: Int,
     channel: (NodeID) -> RPCChannel?
   ) async -> ShardTransactions? {
-    let request = request(shard, of: clusterID, onlyBlocking: onlyBlocking)
+    var request = request(shard, of: clusterID, onlyBlocking: onlyBlocking)
+    request.suspectsDeadlock = suspectsDeadlock
     for replica in replicas {
       guard let channel = channel(replica),
         let response = try? await channel.unary(

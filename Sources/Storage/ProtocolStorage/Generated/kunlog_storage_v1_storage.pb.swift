@@ -920,6 +920,12 @@ package nonisolated struct Kunlog_Storage_V1_ExecuteRequest: @unchecked Sendable
     set {_uniqueStorage()._beforeSavepoint = newValue}
   }
 
+  /// Its waits for locks fail with 40P01 before any other transaction loses a deadlock. Older nodes ignore it.
+  package var givesWay: Bool {
+    get {_storage._givesWay}
+    set {_uniqueStorage()._givesWay = newValue}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -1883,6 +1889,9 @@ package nonisolated struct Kunlog_Storage_V1_TransactionsRequest: Sendable {
 
   /// List only prepared transactions, and those that wait for a lock or block another one.
   package var onlyBlocking: Bool = false
+
+  /// First end the waits of all requests that have `gives_way`.
+  package var suspectsDeadlock: Bool = false
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -2888,7 +2897,7 @@ nonisolated extension Kunlog_Storage_V1_AdvisoryLock: SwiftProtobuf.Message, Swi
 
 nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ExecuteRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}shard_id\0\u{3}metadata_index\0\u{3}transaction_id\0\u{1}fragments\0\u{1}commit\0\u{3}read_only\0\u{3}repeatable_read\0\u{1}session\0\u{3}lock_timeout_milliseconds\0\u{1}continues\0\u{1}savepoints\0\u{3}rollback_to_savepoint\0\u{1}snapshot\0\u{1}serializable\0\u{3}read_at\0\u{3}is_unasked\0\u{3}reads_newest\0\u{3}clock_question\0\u{1}clock\0\u{3}asked_term\0\u{3}replica_point\0\u{1}prepare\0\u{1}slot\0\u{1}sequence\0\u{3}before_savepoint\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}shard_id\0\u{3}metadata_index\0\u{3}transaction_id\0\u{1}fragments\0\u{1}commit\0\u{3}read_only\0\u{3}repeatable_read\0\u{1}session\0\u{3}lock_timeout_milliseconds\0\u{1}continues\0\u{1}savepoints\0\u{3}rollback_to_savepoint\0\u{1}snapshot\0\u{1}serializable\0\u{3}read_at\0\u{3}is_unasked\0\u{3}reads_newest\0\u{3}clock_question\0\u{1}clock\0\u{3}asked_term\0\u{3}replica_point\0\u{1}prepare\0\u{1}slot\0\u{1}sequence\0\u{3}before_savepoint\0\u{3}gives_way\0")
 
   fileprivate class _StorageClass {
     var _clusterID: Data = Data()
@@ -2917,6 +2926,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, S
     var _slot: UInt32 = 0
     var _sequence: UInt64 = 0
     var _beforeSavepoint: UInt32 = 0
+    var _givesWay: Bool = false
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -2953,6 +2963,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, S
       _slot = source._slot
       _sequence = source._sequence
       _beforeSavepoint = source._beforeSavepoint
+      _givesWay = source._givesWay
     }
   }
 
@@ -2997,6 +3008,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, S
         case 24: try { try decoder.decodeSingularUInt32Field(value: &_storage._slot) }()
         case 25: try { try decoder.decodeSingularUInt64Field(value: &_storage._sequence) }()
         case 26: try { try decoder.decodeSingularUInt32Field(value: &_storage._beforeSavepoint) }()
+        case 27: try { try decoder.decodeSingularBoolField(value: &_storage._givesWay) }()
         default: break
         }
       }
@@ -3087,6 +3099,9 @@ nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, S
       if _storage._beforeSavepoint != 0 {
         try visitor.visitSingularUInt32Field(value: _storage._beforeSavepoint, fieldNumber: 26)
       }
+      if _storage._givesWay != false {
+        try visitor.visitSingularBoolField(value: _storage._givesWay, fieldNumber: 27)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -3122,6 +3137,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, S
         if _storage._slot != rhs_storage._slot {return false}
         if _storage._sequence != rhs_storage._sequence {return false}
         if _storage._beforeSavepoint != rhs_storage._beforeSavepoint {return false}
+        if _storage._givesWay != rhs_storage._givesWay {return false}
         return true
       }
       if !storagesAreEqual {return false}
@@ -4810,7 +4826,7 @@ nonisolated extension Kunlog_Storage_V1_HoldResponse: SwiftProtobuf.Message, Swi
 
 nonisolated extension Kunlog_Storage_V1_TransactionsRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".TransactionsRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}shard_id\0\u{3}only_blocking\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}shard_id\0\u{3}only_blocking\0\u{3}suspects_deadlock\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -4821,6 +4837,7 @@ nonisolated extension Kunlog_Storage_V1_TransactionsRequest: SwiftProtobuf.Messa
       case 1: try { try decoder.decodeSingularBytesField(value: &self.clusterID) }()
       case 2: try { try decoder.decodeSingularUInt32Field(value: &self.shardID) }()
       case 3: try { try decoder.decodeSingularBoolField(value: &self.onlyBlocking) }()
+      case 4: try { try decoder.decodeSingularBoolField(value: &self.suspectsDeadlock) }()
       default: break
       }
     }
@@ -4836,6 +4853,9 @@ nonisolated extension Kunlog_Storage_V1_TransactionsRequest: SwiftProtobuf.Messa
     if self.onlyBlocking != false {
       try visitor.visitSingularBoolField(value: self.onlyBlocking, fieldNumber: 3)
     }
+    if self.suspectsDeadlock != false {
+      try visitor.visitSingularBoolField(value: self.suspectsDeadlock, fieldNumber: 4)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -4843,6 +4863,7 @@ nonisolated extension Kunlog_Storage_V1_TransactionsRequest: SwiftProtobuf.Messa
     if lhs.clusterID != rhs.clusterID {return false}
     if lhs.shardID != rhs.shardID {return false}
     if lhs.onlyBlocking != rhs.onlyBlocking {return false}
+    if lhs.suspectsDeadlock != rhs.suspectsDeadlock {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -73,7 +73,7 @@ extension SQLiteEngine {
     do throws(SQLError) {
       try await tabletLocks.acquireRow(
         tablet, row, for: .transaction(transaction.id),
-        timeoutMilliseconds: transaction.options.lockTimeoutMilliseconds)
+        timeoutMilliseconds: transaction.options.lockTimeoutMilliseconds, givesWay: transaction.options.givesWay)
     } catch {
       throw EngineFailure(error: error, tabletID: tablet)
     }

@@ -19,9 +19,12 @@ extension SQLiteEngine {
     transactions[id]?.hiddenSince = savepoint
   }
 
-  package func setLockTimeout(_ milliseconds: Int, of id: TransactionName) {
-    transactions[id]?.options.lockTimeoutMilliseconds = milliseconds
+  package func setLockTimeout(_ milliseconds: Int, givesWay: Bool, of id: TransactionName) {
+    guard let transaction = transactions[id] else { return }
+    (transaction.options.lockTimeoutMilliseconds, transaction.options.givesWay) = (milliseconds, givesWay)
   }
+
+  package func endWaitsThatGiveWay() { tabletLocks.endWaitsThatGiveWay() }
 
   package func interrupt(_ id: TransactionName) {
     guard let transaction = transactions[id] else { return }

@@ -235,7 +235,8 @@ extension SQLiteEngine {
     do throws(SQLError) {
       try await tabletLocks.acquire(
         tablet, mode, for: .transaction(transaction.id),
-        timeoutMilliseconds: timeoutMilliseconds ?? transaction.options.lockTimeoutMilliseconds)
+        timeoutMilliseconds: timeoutMilliseconds ?? transaction.options.lockTimeoutMilliseconds,
+        givesWay: transaction.options.givesWay)
     } catch {
       throw EngineFailure(error: error, tabletID: tablet)
     }

@@ -17,6 +17,8 @@ final class TabletLocks {
     var timer: LoopTimer?
     /// Whether it loses a deadlock with a request for a tablet.
     var yields = false
+    /// See `TransactionOptions.givesWay`.
+    let givesWay: Bool
     let continuation: UnsafeContinuation<SQLError?, Never>
   }
 
@@ -35,14 +37,15 @@ final class TabletLocks {
   /// Takes a tablet's lock, waiting for its turn. `timeoutMilliseconds` 0: no limit. Throws 40P01, 55P03, or the error
   /// given to `cancel`.
   func acquire(
-    _ tablet: TabletID, _ mode: Mode = .exclusive, for owner: Owner, timeoutMilliseconds: Int
+    _ tablet: TabletID, _ mode: Mode = .exclusive, for owner: Owner, timeoutMilliseconds: Int, givesWay: Bool = false
   ) async throws(SQLError) {
     var answer = table.acquire(tablet, mode, for: owner, now: Loop.now)
     if answer == .deadlock, let name = owner.transaction {
+      endWaitsThatGiveWay()
       endYieldingWaits(for: name, among: table.holders(of: tablet))
       answer = table.acquire(tablet, mode, for: owner, now: Loop.now)
     }
-    try await pass(answer, tablet, timeoutMilliseconds)
+    try await pass(answer, tablet, timeoutMilliseconds, givesWay: givesWay)
   }
 
   /// The same if it need not wait. Returns whether it has the lock.
@@ -54,9 +57,14 @@ final class TabletLocks {
 
   /// Locks a row of a tablet that the owner holds. Throws as `acquire`.
   func acquireRow(
-    _ tablet: TabletID, _ row: Row, for owner: Owner, timeoutMilliseconds: Int
+    _ tablet: TabletID, _ row: Row, for owner: Owner, timeoutMilliseconds: Int, givesWay: Bool = false
   ) async throws(SQLError) {
-    try await pass(table.acquireRow(tablet, row, for: owner, now: Loop.now), tablet, timeoutMilliseconds)
+    var answer = table.acquireRow(tablet, row, for: owner, now: Loop.now)
+    if answer == .deadlock {
+      endWaitsThatGiveWay()
+      answer = table.acquireRow(tablet, row, for: owner, now: Loop.now)
+    }
+    try await pass(answer, tablet, timeoutMilliseconds, givesWay: givesWay)
   }
 
   /// The same if it need not wait. Returns whether it has the lock.
@@ -125,6 +133,13 @@ final class TabletLocks {
     if let ticket = table.ticket(of: owner) { cancel(ticket, error) }
   }
 
+  /// Also ends those that are in no cycle, which only costs them another try.
+  func endWaitsThatGiveWay() {
+    for ticket in waiters.filter(\.value.givesWay).keys.sorted() {
+      cancel(ticket, SQLError(.deadlockDetected, "deadlock detected"))
+    }
+  }
+
   /// Refuses these tablets to all transactions, including waiting ones.
   func setFences(_ tablets: Set<TabletID>) {
     for (tablet, ticket) in table.setFences(tablets) { cancel(ticket, .fenced(tablet)) }
@@ -142,7 +157,7 @@ final class TabletLocks {
   // MARK: Waiting
 
   private func pass(
-    _ answer: Table.Answer, _ tablet: TabletID, _ timeoutMilliseconds: Int
+    _ answer: Table.Answer, _ tablet: TabletID, _ timeoutMilliseconds: Int, givesWay: Bool
   ) async throws(SQLError) {
     switch answer {
     case .granted: return
@@ -157,7 +172,7 @@ final class TabletLocks {
       throw Self.timeout
     case .waits(let ticket):
       let error = await withUnsafeContinuation { continuation in
-        waiters[ticket] = Waiter(continuation: continuation)
+        waiters[ticket] = Waiter(givesWay: givesWay, continuation: continuation)
         guard timeoutMilliseconds > 0 else { return }
         waiters[ticket]!.yields = timeoutMilliseconds <= Self.yieldingMilliseconds
         waiters[ticket]!.timer = LoopTimer(afterMilliseconds: timeoutMilliseconds) { [weak self] in

@@ -136,6 +136,7 @@ final class StorageService {
     }
     server.handle(StorageMethods.transactions) { [self] request, _ in
       try check(request.clusterID, request.shardID)
+      if request.suspectsDeadlock { engine.endWaitsThatGiveWay() }
       return await list(onlyBlocking: request.onlyBlocking)
     }
     server.handle(StorageMethods.rollback) { [self] request, _ in

@@ -95,7 +95,7 @@ extension ExecuteCall {
   private func enterAfterOthers() async throws(Stop) -> OpenTransactions.Entry {
     if epoch > 0, shape.isAdvisory {
       let entry = try await service.advisoryLocks.entry(for: id, epoch: epoch, sequence: sequence)
-      service.engine.setLockTimeout(Int(request.lockTimeoutMilliseconds), of: id)
+      service.engine.setLockTimeout(Int(request.lockTimeoutMilliseconds), givesWay: request.givesWay, of: id)
       return occupy(entry)
     }
     // A cancelled request takes a moment to end.
@@ -125,7 +125,7 @@ extension ExecuteCall {
       open.sequence = sequence
     }
     open.heard(on: context.connectionProbe)
-    service.engine.setLockTimeout(Int(request.lockTimeoutMilliseconds), of: id)
+    service.engine.setLockTimeout(Int(request.lockTimeoutMilliseconds), givesWay: request.givesWay, of: id)
     return occupy(open)
   }
 
@@ -152,7 +152,7 @@ extension ExecuteCall {
     var options = TransactionOptions(
       isReadOnly: request.readOnly, isRepeatableRead: request.repeatableRead,
       lockTimeoutMilliseconds: Int(request.lockTimeoutMilliseconds))
-    options.isSerializable = request.serializable
+    (options.isSerializable, options.givesWay) = (request.serializable, request.givesWay)
     do throws(SQLError) {
       let entry = try service.transactions.open(id, options: options, isConnected: context.connectionProbe)
       entry.sequence = sequence

@@ -77,7 +77,7 @@ final class GroupCommit {
   func complete(_ group: Group, _ engine: any StorageEngine) async -> Group {
     var (group, isLate) = (group, false)
     // A wait with the rows of other sessions held could cause a deadlock.
-    engine.setLockTimeout(-1, of: group.host)
+    engine.setLockTimeout(-1, givesWay: false, of: group.host)
     let timer = LoopTimer(afterMilliseconds: Self.patienceMilliseconds) { [host = group.host] in
       isLate = true
       engine.interrupt(host)

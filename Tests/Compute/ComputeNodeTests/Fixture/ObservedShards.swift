@@ -110,7 +110,9 @@ final class ObservedShards: ShardAccess {
     await real.transactions(onlyBlocking: onlyBlocking)
   }
 
-  func waits(on isAsked: (ShardID) -> Bool) async -> [ShardID: ShardTransactions] { await real.waits(on: isAsked) }
+  func waits(on isAsked: (ShardID) -> Bool, suspectsDeadlock: Bool) async -> [ShardID: ShardTransactions] {
+    await real.waits(on: isAsked, suspectsDeadlock: suspectsDeadlock)
+  }
 
   func diskSpaces(of replicas: [NodeID]) async -> [NodeID: DiskSpace] { await real.diskSpaces(of: replicas) }
   func tabletSizes() async -> [ShardID: [TabletID: UInt64]] { await real.tabletSizes() }
